@@ -41,8 +41,12 @@ pub use single_writer::SingleWriter;
 pub use solo::Solo;
 pub use work_stealing::WorkStealing;
 
+use std::sync::Arc;
+
 use crate::engine::Stream;
-use crate::team::{Action, AssignmentRule, Claims, LocalState, Outbox, ProtocolEvent, Reports, RunBy, View};
+use crate::team::{
+    Action, AssignmentRule, Claims, Extensions, LocalState, Outbox, ProtocolEvent, Reports, RunBy, View,
+};
 
 /// A coordination protocol.
 pub trait Architecture: Sync + Send {
@@ -61,6 +65,13 @@ pub trait Architecture: Sync + Send {
     /// The terms under which the team works; those of an ordinary team of equals unless said otherwise.
     fn spec(&self) -> ProtocolSpec {
         ProtocolSpec::default()
+    }
+
+    /// Returns the scenario settings attached to this protocol, and the protocol without them. Protocols do not
+    /// override this.
+    #[doc(hidden)]
+    fn attached(&self) -> Option<(&Extensions, &Arc<dyn Architecture>)> {
+        None
     }
 }
 

@@ -18,7 +18,7 @@ use crate::scenario::team::TeamTemplate;
 use crate::scenario::team_checks;
 use crate::scenario::workload::{self, Workload};
 use crate::simulation::{DependencyCheck, GraphSource, Limits, Pacing, Scenario};
-use crate::team::{Blocks, Consistency, Mechanisms, Prices, Resource, TeamPrices};
+use crate::team::{Blocks, Consistency, Extensions, Mechanisms, Prices, Resource, TeamPrices};
 use crate::workload::TaskGraph;
 
 /// Parts that the points of a sweep share.
@@ -34,6 +34,7 @@ pub(super) struct Parts {
     dependency_check: DependencyCheck,
     resources: Vec<Resource>,
     mechanisms: Mechanisms,
+    extensions: Extensions,
     limits: GivenLimits,
     prices: Prices,
 }
@@ -113,6 +114,7 @@ impl Resolver<'_> {
             },
             resources,
             mechanisms,
+            extensions: Extensions {},
             limits: limits(root),
             prices,
         })
@@ -206,7 +208,7 @@ impl Parts {
             prices::check_limit(&TeamPrices::new(self.prices, own), source)?;
         }
         let generous = Limits::generous(graph.len());
-        Ok(Scenario {
+        let scenario = Scenario {
             name: self.name.clone(),
             team,
             architecture,
@@ -228,7 +230,8 @@ impl Parts {
             graph,
             graphs,
             parallel_fraction,
-        })
+        };
+        Ok(scenario.with_extensions(self.extensions.clone()))
     }
 
     fn work_for(&self, size: u32, source: Document<'_>) -> Result<Work, Problems> {

@@ -40,6 +40,7 @@ mod audit;
 mod batch;
 mod commands;
 mod commit;
+mod compat;
 mod compiled_profile;
 mod consistency;
 mod decide;

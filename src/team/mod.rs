@@ -8,6 +8,7 @@ pub mod board;
 pub mod consistency;
 pub mod envelope;
 mod expected_times;
+mod extensions;
 pub mod failure;
 pub mod knowledge;
 pub mod learned_policy;
@@ -33,6 +34,7 @@ pub use board::{Board, TaskCell};
 pub use consistency::{Consistency, LockHeld, LockOrder, Locking, MergeConflict, WhenLocked};
 pub use envelope::{Accuracy, Envelope, Learned};
 pub(crate) use expected_times::ExpectedTimes;
+pub use extensions::Extensions;
 pub use failure::FailureHandling;
 pub use knowledge::Knowledge;
 pub use learned_policy::{

@@ -1,0 +1,58 @@
+//! Attaches [`Extensions`] to a [`Scenario`].
+//!
+//! A wrapper around `Scenario` would be dropped by every released function that takes or returns one, and its settings
+//! would be ignored silently. They are stored behind `Scenario::architecture` instead, which survives cloning and
+//! struct update syntax.
+
+use std::sync::{Arc, LazyLock};
+
+use crate::architecture::{Architecture, ProtocolSpec};
+use crate::engine::Stream;
+use crate::simulation::Scenario;
+use crate::team::{Action, Extensions, LocalState, Outbox, ProtocolEvent, View};
+
+struct Extended {
+    protocol: Arc<dyn Architecture>,
+    extensions: Extensions,
+}
+
+impl Architecture for Extended {
+    fn decide(&self, view: &View<'_>, rng: &mut Stream) -> Action {
+        self.protocol.decide(view, rng)
+    }
+
+    fn on(&self, view: &View<'_>, local: &mut LocalState, event: &ProtocolEvent, out: &mut Outbox) {
+        self.protocol.on(view, local, event, out);
+    }
+
+    fn spec(&self) -> ProtocolSpec {
+        self.protocol.spec()
+    }
+
+    fn attached(&self) -> Option<(&Extensions, &Arc<dyn Architecture>)> {
+        Some((&self.extensions, &self.protocol))
+    }
+}
+
+impl Scenario {
+    /// Returns the scenario under another protocol. Unlike assigning to `architecture`, this keeps the settings that
+    /// have no public field, such as tool loops and scripted faults.
+    pub fn with_architecture(self, name: impl Into<String>, architecture: Arc<dyn Architecture>) -> Scenario {
+        let extensions = self.extensions().clone();
+        Scenario { architecture, architecture_name: name.into(), ..self }.with_extensions(extensions)
+    }
+
+    /// Returns the settings that have no public field.
+    pub(crate) fn extensions(&self) -> &Extensions {
+        static NONE: LazyLock<Extensions> = LazyLock::new(Extensions::default);
+        self.architecture.attached().map_or_else(|| &*NONE, |(extensions, _)| extensions)
+    }
+
+    /// Replaces the settings that have no public field.
+    pub(crate) fn with_extensions(self, extensions: Extensions) -> Scenario {
+        let protocol = Arc::clone(self.architecture.attached().map_or(&self.architecture, |(_, protocol)| protocol));
+        let architecture =
+            if extensions == Extensions::default() { protocol } else { Arc::new(Extended { protocol, extensions }) };
+        Scenario { architecture, ..self }
+    }
+}

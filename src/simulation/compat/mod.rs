@@ -1,0 +1,3 @@
+//! Adapters between the kernel and the frozen types of released versions.
+
+mod extended;

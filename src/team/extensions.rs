@@ -1,0 +1,9 @@
+//! Scenario settings that the released structs cannot hold.
+//!
+//! `Scenario`, `Profile` and `Mechanisms` have only public fields, so a new field would break programs that construct
+//! them. A new setting gets a type of its own and a field here.
+
+/// Additional settings of a scenario. The default changes nothing.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Extensions {}
