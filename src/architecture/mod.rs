@@ -45,7 +45,8 @@ use std::sync::Arc;
 
 use crate::engine::Stream;
 use crate::team::{
-    Action, AssignmentRule, Claims, Extensions, LocalState, Outbox, ProtocolEvent, Reports, RunBy, View,
+    Action, AssignmentRule, Claims, Extensions, LocalState, Outbox, ProtocolEvent, ProtocolMessage, Reports, RunBy,
+    View,
 };
 
 /// A coordination protocol.
@@ -65,6 +66,20 @@ pub trait Architecture: Sync + Send {
     /// The terms under which the team works; those of an ordinary team of equals unless said otherwise.
     fn spec(&self) -> ProtocolSpec {
         ProtocolSpec::default()
+    }
+
+    /// Describes a message or timer for narration and diagrams, such as "prepare, ballot 3". `None` selects a
+    /// generic description.
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        let _ = message;
+        None
+    }
+
+    /// Checks the protocol's own invariants after a handler has run, and describes the first one that is broken.
+    /// `locals` holds the state of every agent.
+    fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
+        let _ = (view, locals);
+        None
     }
 
     /// Returns the scenario settings attached to this protocol, and the protocol without them. Protocols do not

@@ -6,6 +6,7 @@ use crate::record::entry::{
 };
 use crate::record::incident::Incident;
 use crate::record::observer::Observer;
+use crate::record::transmission::Transmission;
 use crate::team::AgentId;
 
 /// All entries of one run, in order.
@@ -14,6 +15,8 @@ pub struct Log {
     /// The entries.
     pub entries: Vec<Entry>,
     shape: (usize, usize, usize),
+    transmissions: Vec<(usize, Transmission)>,
+    violation: Option<String>,
 }
 
 impl Entry {
@@ -81,6 +84,16 @@ impl Log {
         self.entries.iter().filter_map(|entry| if let Entry::Step(step) = entry { Some(step) } else { None })
     }
 
+    /// Returns the stages of all messages in order, each with the number of entries that precede it.
+    pub fn transmissions(&self) -> &[(usize, Transmission)] {
+        &self.transmissions
+    }
+
+    /// Returns the broken invariant or handler error that ended the run.
+    pub fn protocol_violation(&self) -> Option<&str> {
+        self.violation.as_deref()
+    }
+
     /// Number of agents the team had.
     pub fn agents(&self) -> usize {
         self.shape.0
@@ -90,6 +103,8 @@ impl Log {
 impl Observer for Log {
     fn begin(&mut self, agents: usize, tasks: usize, artifacts: usize) {
         self.entries.clear();
+        self.transmissions.clear();
+        self.violation = None;
         self.shape = (agents, tasks, artifacts);
     }
     fn start(&mut self, start: &Start) {
@@ -106,6 +121,12 @@ impl Observer for Log {
     }
     fn message(&mut self, message: &Message) {
         self.entries.push(Entry::Message(*message));
+    }
+    fn transmission(&mut self, transmission: &Transmission) {
+        self.transmissions.push((self.entries.len(), *transmission));
+    }
+    fn violation(&mut self, description: &str) {
+        self.violation.get_or_insert_with(|| description.to_owned());
     }
     fn incident(&mut self, incident: &Incident) {
         self.entries.push(Entry::Incident(*incident));

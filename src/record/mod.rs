@@ -11,6 +11,7 @@ pub mod metrics;
 pub mod observer;
 pub mod snapshot;
 pub mod stats;
+mod transmission;
 
 pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
 pub use entry::{
@@ -24,3 +25,4 @@ pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
 pub use stats::Stats;
+pub use transmission::{Stage, Transmission};

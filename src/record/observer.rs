@@ -3,6 +3,7 @@
 use crate::engine::Time;
 use crate::record::entry::{Ending, InputParts, Message, Round, Service, Start, Step, TaskEvent, TestRun, Wait, Write};
 use crate::record::incident::Incident;
+use crate::record::transmission::Transmission;
 use crate::team::AgentId;
 
 /// Told of every entry as it happens. The default is not to care, which costs nothing: calls are resolved at compile
@@ -22,6 +23,10 @@ pub trait Observer {
     fn test(&mut self, _test: &TestRun) {}
     /// A message was sent.
     fn message(&mut self, _message: &Message) {}
+    /// A message was sent to one recipient, delivered or lost, or a protocol's timer fired.
+    fn transmission(&mut self, _transmission: &Transmission) {}
+    /// The protocol broke one of its own invariants, or its handler failed. The run ends.
+    fn violation(&mut self, _description: &str) {}
     /// A mechanism has an incident.
     fn incident(&mut self, _incident: &Incident) {}
     /// An agent has waited.
@@ -66,6 +71,14 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn message(&mut self, message: &Message) {
         self.0.message(message);
         self.1.message(message);
+    }
+    fn transmission(&mut self, transmission: &Transmission) {
+        self.0.transmission(transmission);
+        self.1.transmission(transmission);
+    }
+    fn violation(&mut self, description: &str) {
+        self.0.violation(description);
+        self.1.violation(description);
     }
     fn incident(&mut self, incident: &Incident) {
         self.0.incident(incident);

@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock};
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::Stream;
 use crate::simulation::Scenario;
-use crate::team::{Action, Extensions, LocalState, Outbox, ProtocolEvent, View};
+use crate::team::{Action, Extensions, LocalState, Outbox, ProtocolEvent, ProtocolMessage, View};
 
 struct Extended {
     protocol: Arc<dyn Architecture>,
@@ -27,6 +27,14 @@ impl Architecture for Extended {
 
     fn spec(&self) -> ProtocolSpec {
         self.protocol.spec()
+    }
+
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        self.protocol.describe(message)
+    }
+
+    fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
+        self.protocol.violation(view, locals)
     }
 
     fn attached(&self) -> Option<(&Extensions, &Arc<dyn Architecture>)> {
