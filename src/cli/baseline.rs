@@ -176,7 +176,21 @@ pub(super) fn read(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
 
 /// Parses a baseline; errors name the command that records it.
 pub(super) fn parse(path: &Path, bytes: &[u8]) -> Result<RecordedBaseline, Failure> {
-    Ok(file::read(&path.display().to_string(), bytes, &default_record_command(path))?)
+    let document: serde_json::Value = serde_json::from_slice(bytes).unwrap_or_default();
+    let record = match file::source(&document) {
+        Some(source) => {
+            let usual = Path::new("baselines").join(file_name(document["scenario"].as_str().unwrap_or_default()));
+            record_command(&source, (path != usual).then_some(path), None, None)
+        }
+        None => default_record_command(path),
+    };
+    Ok(file::read(&path.display().to_string(), bytes, &record)?)
+}
+
+/// Returns the model version of a baseline file if it is older than the current model.
+pub(super) fn older_model(bytes: &[u8]) -> Option<u64> {
+    let document: serde_json::Value = serde_json::from_slice(bytes).ok()?;
+    document["model_version"].as_u64().filter(|&model| model < u64::from(baseline::MODEL))
 }
 
 /// Returns the command that records a baseline, from its file name alone.
@@ -240,7 +254,9 @@ fn compared(path: &Path, new: &RecordedBaseline) -> Result<Option<CheckedScenari
     let Some(bytes) = read(path)? else { return Ok(None) };
     let old = parse(path, &bytes)?;
     let mut notes = Vec::new();
-    if old.identity != new.identity {
+    if let Some(model) = older_model(&bytes) {
+        notes.push(format!("{}: the old baseline is from model {model}; the model has changed since", new.scenario));
+    } else if old.identity != new.identity {
         notes.push(format!("{}: the scenario itself changed too", new.scenario));
     }
     let (before, after) = (old.points.len(), new.points.len());

@@ -4,7 +4,9 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use crate::cli::args::{CheckArgs, Format};
-use crate::cli::baseline::{default_record_command, file_name, listed, open, parse, pending, read, record_command};
+use crate::cli::baseline::{
+    default_record_command, file_name, listed, older_model, open, parse, pending, read, record_command,
+};
 use crate::cli::console::{CommandResult, Console, Failure, command, shell_word};
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
@@ -150,7 +152,7 @@ fn from_baseline_file(args: &CheckArgs, settings: &Settings, path: &Path) -> Res
     };
     let recorded = parse(path, &bytes)?;
     let source = recorded.source.clone();
-    job(args, settings, source, Some((path.to_owned(), recorded)))
+    job(args, settings, source, Some((path.to_owned(), recorded)), older_model(&bytes))
 }
 
 fn from_scenario(args: &CheckArgs, settings: &Settings, scenario: &str) -> Result<Job, Failure> {
@@ -164,9 +166,9 @@ fn from_scenario(args: &CheckArgs, settings: &Settings, scenario: &str) -> Resul
         Some(bytes) => {
             let recorded = parse(&path, &bytes)?;
             let source = ScenarioSource { scenario: scenario.to_owned(), ..recorded.source.clone() };
-            job(args, settings, source, Some((path, recorded)))
+            job(args, settings, source, Some((path, recorded)), older_model(&bytes))
         }
-        None if file.asserts().next().is_some() => job(args, settings, source, None),
+        None if file.asserts().next().is_some() => job(args, settings, source, None, None),
         None => {
             let record = record_command(&source, None, None, None);
             Err(Failure::Incomplete(format!("{}: no such baseline; record it: {record}", path.display())))
@@ -179,6 +181,7 @@ fn job(
     settings: &Settings,
     source: ScenarioSource,
     baseline: Option<(PathBuf, RecordedBaseline)>,
+    older_model: Option<u64>,
 ) -> Result<Job, Failure> {
     let mut file = open(&source, None).map_err(|failure| in_baseline(failure, baseline.as_ref()))?;
     // Random workloads use the recorded seed, independent of the seed of the runs.
@@ -200,7 +203,7 @@ fn job(
         job.notes.push(format!("{name}: {left} claims skipped: their points are not in this sweep"));
     }
     if job.baseline.is_some() {
-        comparable(args, settings, &mut job)?;
+        comparable(args, settings, &mut job, older_model)?;
     } else {
         let record = record_command(&job.source, None, None, None);
         job.notes.push(format!("{}: only claims checked; to check the curve too: {record}", job.file.name()));
@@ -235,7 +238,7 @@ fn problem(code: &'static str, path: &Path, message: String, expected: String) -
 }
 
 /// Checks that the scenario is the recorded one, and that the baseline contains every checked metric.
-fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job) -> Result<(), Failure> {
+fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job, older_model: Option<u64>) -> Result<(), Failure> {
     let Some((path, recorded)) = &job.baseline else { return Ok(()) };
     let record = record_command(&job.source, explicit_path(path, &job.file), None, None);
     let lacks = |held: &Held| {
@@ -251,10 +254,19 @@ fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job) -> Result<()
         let expected = format!("a tolerance in the check of the scenario, then: {record}");
         return Err(Problems::one(problem("baseline", path, message, expected)).into());
     }
+    if let Some(model) = older_model {
+        job.notes.push(format!(
+            "{}: the model changed from version {model} to {} since this baseline, so differences may come from \
+             brooks itself. To record it again: {record}",
+            recorded.scenario,
+            baseline::MODEL
+        ));
+    }
     let now = job.grid.identity();
     if now != recorded.identity {
         let what = changed(&recorded.identity, &now, recorded.points.len(), job.grid.points.len());
-        if !args.despite_changes {
+        // Fingerprints include defaults and built-in profiles, which change with the model.
+        if !args.despite_changes && older_model.is_none() {
             let message = format!("belongs to another scenario: {what} of {} changed", job.source.scenario);
             let name = shell_word(&path.display().to_string());
             let expected = format!(
@@ -262,7 +274,12 @@ fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job) -> Result<()
             );
             return Err(Problems::one(problem("baseline-scenario", path, message, expected)).into());
         }
-        job.notes.push(format!("{}: compared although {what} changed since the recording", recorded.scenario));
+        job.notes.push(match older_model {
+            Some(_) => {
+                format!("{}: the scenario or its defaults differ; points are matched by their axes", recorded.scenario)
+            }
+            None => format!("{}: compared although {what} changed since the recording", recorded.scenario),
+        });
         let compared = pairs(recorded, &job.grid).len();
         if compared == 0 {
             let message = "has no point of the current scenario".to_owned();
@@ -273,7 +290,7 @@ fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job) -> Result<()
             job.notes.push(format!("{}: not compared: {gone} removed points, {new} new points", recorded.scenario));
         }
     }
-    if recorded.brooks != VERSION {
+    if recorded.brooks != VERSION && older_model.is_none() {
         job.notes.push(format!("{}: recorded by brooks {}, this is {VERSION}", recorded.scenario, recorded.brooks));
     }
     Ok(())

@@ -32,6 +32,9 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
         return Err(Failure::Usage(format!("-o {output}: it is one of the folders to merge; expected another folder")));
     }
     PlanFile::agree(&shards)?;
+    if let Some(note) = plan.model_note() {
+        console.note(&note);
+    }
     let missing = PlanFile::missing(&shards);
     if !missing.is_empty() {
         let (numbers, of) = (sweep::ranges(&missing), plan.shard.of);

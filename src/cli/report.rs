@@ -21,6 +21,10 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     let missing_shards = (!gathered.missing_shards.is_empty())
         .then(|| (sweep::ranges(&gathered.missing_shards), gathered.plan.shard.of));
     let plan = gathered.plan;
+    if let Some(note) = plan.model_note() {
+        console.note(&note);
+    }
+    let how_to_finish = plan.how_to_finish();
     let origin = Provenance {
         plan: plan.plan,
         brooks: plan.brooks,
@@ -36,12 +40,12 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     } else {
         atomic_file::write(output.clone(), page.as_bytes())?;
         console.status(&format!("wrote {}", output.display()));
-        print(console, &report, &output);
+        print(console, &report, &output, plan.model_version);
     }
     if gathered.missing > 0 {
         let (missing, all) = (gathered.missing, plan.points);
         return Err(Failure::Incomplete(format!(
-            "{missing} of {all} points are missing, and marked on the page; the sweep command with --resume continues"
+            "{missing} of {all} points are missing, and marked on the page; {how_to_finish}"
         )));
     }
     if gathered.is_in_parts {
@@ -62,9 +66,10 @@ fn check_name(output: &Path) -> CommandResult {
 }
 
 /// Prints a summary of the page.
-fn print(console: &Console, report: &SweepReport<'_>, output: &Path) {
+fn print(console: &Console, report: &SweepReport<'_>, output: &Path, model: u32) {
     let mut json = report.to_json();
     if let Value::Object(json) = &mut json {
+        json.insert("model_version".to_owned(), model.into());
         json.insert("page".to_owned(), output.display().to_string().into());
     }
     let answer = CommandOutput {

@@ -97,6 +97,7 @@ fn preamble(seed: u64, command: &str) -> serde_json::Map<String, serde_json::Val
     document.insert("brooks".to_owned(), VERSION.into());
     document.insert("seed".to_owned(), seed.into());
     document.insert("command".to_owned(), command.into());
+    document.insert("model_version".to_owned(), crate::engine::MODEL_VERSION.into());
     document
 }
 

@@ -41,6 +41,7 @@ pub fn about(sweep: &SweepResult, plan: Option<&str>) -> Vec<(String, String)> {
         ("brooks.axes", Some(sweep.axes.join(","))),
         ("brooks.baseline", Some(sweep.baseline.clone())),
         ("brooks.plan", plan.map(str::to_owned)),
+        ("brooks.model_version", Some(crate::engine::MODEL_VERSION.to_string())),
     ];
     known.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?))).collect()
 }

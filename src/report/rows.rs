@@ -4,8 +4,10 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value};
 
+use crate::engine::MODEL_VERSION;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::law_fits::Fits;
+use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::{INCIDENTS, METRICS, Metrics, TimeBudget};
@@ -134,6 +136,11 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
     }
     all.extend(shares(sweep));
     all.push(Series::text("digest", rows().map(|row| row.digest.to_string())));
+    // Programs rely on the positions of the columns above: add new ones at the end.
+    for (name, cause) in model1::SHARE_COLUMNS {
+        all.push(Series::real(name.to_owned(), rows().map(|row| (row.completed > 0).then(|| row.shares.cause(cause)))));
+    }
+    all.push(Series::whole("model_version", rows().map(|_| MODEL_VERSION as usize)));
     all
 }
 
@@ -189,6 +196,7 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
         all.push(Series::whole(incident.name, counts));
     }
     all.push(Series::text("digest", runs().map(|run| run.digest().to_string())));
+    all.push(Series::whole("model_version", runs().map(|_| MODEL_VERSION as usize)));
     all
 }
 

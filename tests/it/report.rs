@@ -180,12 +180,12 @@ fn other_folders_and_damage_are_told() {
     std::fs::write(at.join("out/report.html"), "before").expect("written");
     fails(at, "report out", 2, "cells under");
     assert_eq!(read(at.join("out/report.html")), "before");
-    // Other versions: their tables are read, their parts are not.
+    // Other versions: both their tables and their parts are read.
     with(&plan.replace(concat!("\"brooks\": \"", env!("CARGO_PKG_VERSION")), "\"brooks\": \"0.0.1"), &csv);
     done(at, "report out");
     assert!(read(at.join("out/report.html")).contains("brooks 0.0.1; this page by brooks"));
     std::fs::remove_file(at.join("out/sweep.csv")).expect("it can go");
-    fails(at, "report out", 2, "points of brooks 0.0.1 that are not assembled");
+    done(at, "report out");
     // A plan of before the command was kept.
     let older: String = plan.lines().filter(|line| !line.contains("\"command\"")).collect::<Vec<_>>().join("\n");
     with(&older.replace("\"complete\": true,", "\"complete\": true"), &csv);

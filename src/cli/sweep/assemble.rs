@@ -10,12 +10,13 @@ use crate::cli::sweep::merged_points::MergedPoints;
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::row_file::{RowFile, RunFile};
 use crate::cli::sweep::show::SHOWN;
+use crate::cli::sweep::stored_model;
 use crate::cli::sweep::totals::Total;
 use crate::experiment::sweep::Finished;
 use crate::experiment::{PointResult, SweepResult};
+use crate::report::curve;
 use crate::report::parquet::GROUP;
 use crate::report::rows;
-use crate::report::{curve, parquet};
 
 /// Maximum curves of a chart.
 const MAX_CURVES: usize = 60;
@@ -41,7 +42,7 @@ pub(in crate::cli) fn assemble(
     output: &Path,
     each: &mut dyn FnMut(&PointResult),
 ) -> Result<Assembled, Failure> {
-    let mut points = MergedPoints::new(folders, &plan.plan)?;
+    let mut points = MergedPoints::new(folders, plan)?;
     let mut assembly = Assembly::new(console, plan, output, each)?;
     while let Some(point) = points.next()? {
         assembly.add(point)?;
@@ -65,6 +66,7 @@ pub(in crate::cli) fn assemble(
 struct Assembly<'a> {
     console: &'a Console,
     head: SweepResult,
+    model: u32,
     csv: RowFile,
     parquet: RowFile,
     runs: Option<RunFile>,
@@ -82,17 +84,28 @@ impl<'a> Assembly<'a> {
         each: &'a mut dyn FnMut(&PointResult),
     ) -> Result<Assembly<'a>, Failure> {
         let head = plan.head();
-        let about = parquet::about(&head, Some(&plan.plan));
+        let about = stored_model::about(plan);
         let csv = RowFile::create(output.join("sweep.csv"), PerRun::Csv, Vec::new())?;
         let parquet = RowFile::create(output.join("sweep.parquet"), PerRun::Parquet, about.clone())?;
         let format = plan.per_run.as_deref().and_then(PerRun::from_name);
         let runs = format.map(|format| {
             let path = output.join(format!("runs.{}", format.name()));
-            RowFile::create(path, format, about).map(RunFile::new)
+            RowFile::create(path, format, about).map(|file| RunFile::new(file, plan.model_version))
         });
         let runs = runs.transpose()?;
         let (group, kept) = (Vec::new(), Vec::new());
-        Ok(Assembly { console, head, csv, parquet, runs, total: Total::default(), group, kept, each })
+        Ok(Assembly {
+            console,
+            head,
+            model: plan.model_version,
+            csv,
+            parquet,
+            runs,
+            total: Total::default(),
+            group,
+            kept,
+            each,
+        })
     }
 
     fn add(&mut self, point: Finished) -> Result<(), Failure> {
@@ -109,7 +122,7 @@ impl<'a> Assembly<'a> {
     fn flush(&mut self) -> Result<(), Failure> {
         let is_first = self.total.points == self.group.len();
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
-        let series = rows::series(&chunk);
+        let series = stored_model::series(&chunk, self.model);
         self.csv.write(&series)?;
         self.parquet.write(&series)?;
         chunk.rows.iter().for_each(&mut *self.each);

@@ -50,6 +50,12 @@ impl Folder {
         folder.remove_unfinished()?;
         let parts = parts(&folder.path)?;
         match PlanFile::read(&folder.path)? {
+            Some(saved) if saved.model_version != folder.plan.model_version && (resume || !saved.complete) => {
+                let (path, note) = (folder.path.display(), saved.model_note().unwrap_or_default());
+                return Err(Failure::Usage(format!(
+                    "{path}: {note}. Read them with brooks report {path}, or run the sweep in another folder"
+                )));
+            }
             Some(saved) if resume => {
                 let differs = folder.plan.differs(&saved);
                 let differs = differs.or((folder.plan.shard != saved.shard).then(|| "another shard".to_owned()));

@@ -12,7 +12,7 @@ use crate::experiment::sweep::table_reader;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::parquet::GROUP;
 use crate::report::render::number;
-use crate::report::{VERSION, rows};
+use crate::report::rows;
 
 /// Maximum points in memory: about 600 MB.
 const MAX_POINTS: usize = 200_000;
@@ -56,20 +56,14 @@ pub(in crate::cli) fn gather(folder: &Path) -> Result<Gathered, Failure> {
     PlanFile::agree(&plans)?;
     let missing_shards = PlanFile::missing(&plans);
     let folders: Vec<PathBuf> = plans.iter().map(|(path, _)| path.clone()).collect();
-    let Some((path, plan)) = plans.into_iter().next() else {
+    let Some((_, plan)) = plans.into_iter().next() else {
         return Err(no_sweep("no plan.json in it or in a folder shard-*"));
     };
-    if plan.brooks != VERSION {
-        let (path, version) = (path.join("plan.json").display().to_string(), &plan.brooks);
-        return Err(Failure::Usage(format!(
-            "{path}: points of brooks {version} that are not assembled; expected brooks {VERSION}, or a finished sweep"
-        )));
-    }
     let rows = points(&plan, &folders)?;
     let missing = plan.points.saturating_sub(rows.len());
     if rows.is_empty() {
         let how = match (plan.complete, plan.shard.of) {
-            (false, _) => "the sweep command with --resume continues",
+            (false, _) => plan.how_to_finish(),
             (true, 1) => "neither sweep.csv nor parts; the sweep command with --resume runs them again",
             (true, _) => "this shard has no points; expected the folder of all shards",
         };
@@ -99,7 +93,7 @@ fn whole(plan: PlanFile, table: &Path) -> Result<Gathered, Failure> {
 /// Reads points from parts, with the precision of the table that the finished sweep will have.
 fn points(plan: &PlanFile, folders: &[PathBuf]) -> Result<Vec<PointResult>, Failure> {
     let head = plan.head();
-    let mut points = MergedPoints::new(folders, &plan.plan)?;
+    let mut points = MergedPoints::new(folders, plan)?;
     let (mut rows, mut group) = (Vec::new(), Vec::new());
     loop {
         let point = points.next()?;

@@ -4,12 +4,13 @@ use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 
 use crate::cli::console::Failure;
+use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::{folder, part};
 use crate::experiment::sweep::Finished;
 
 /// Points of one folder, in order. Only one part is in memory.
 struct FolderPoints {
-    plan: String,
+    plan: PlanFile,
     parts: VecDeque<PathBuf>,
     read: VecDeque<Finished>,
     /// Number after that of the last point passed. Two processes in one folder may save a point twice.
@@ -17,9 +18,9 @@ struct FolderPoints {
 }
 
 impl FolderPoints {
-    fn new(folder: &Path, plan: &str) -> Result<FolderPoints, Failure> {
+    fn new(folder: &Path, plan: &PlanFile) -> Result<FolderPoints, Failure> {
         let parts = folder::parts(folder)?.into_iter().map(|(_, path)| path).collect();
-        Ok(FolderPoints { plan: plan.to_owned(), parts, read: VecDeque::new(), passed: 0 })
+        Ok(FolderPoints { plan: plan.clone(), parts, read: VecDeque::new(), passed: 0 })
     }
 
     /// Returns the number of the next point.
@@ -43,7 +44,7 @@ pub(super) struct MergedPoints {
 }
 
 impl MergedPoints {
-    pub(super) fn new(folders: &[PathBuf], plan: &str) -> Result<MergedPoints, Failure> {
+    pub(super) fn new(folders: &[PathBuf], plan: &PlanFile) -> Result<MergedPoints, Failure> {
         let folders = folders.iter().map(|folder| FolderPoints::new(folder, plan)).collect::<Result<_, _>>()?;
         Ok(MergedPoints { folders, expected: 0, missing: 0, duplicates: 0 })
     }

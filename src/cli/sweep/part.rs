@@ -7,6 +7,7 @@ use std::path::Path;
 
 use crate::cli::console::Failure;
 use crate::cli::regular_file;
+use crate::cli::sweep::plan::PlanFile;
 use crate::experiment::sweep::{Finished, part};
 
 /// Returns the numbers of the first and the last point of a part file.
@@ -24,8 +25,16 @@ pub(super) fn range(path: &Path) -> Result<RangeInclusive<usize>, Failure> {
 /// # Errors
 ///
 /// An unreadable or damaged file, or a part of another plan.
-pub(super) fn read(plan: &str, path: &Path) -> Result<Vec<Finished>, Failure> {
-    part::decode(plan, open(path)?).map_err(|why| damaged(path, &why))
+pub(super) fn read(plan: &PlanFile, path: &Path) -> Result<Vec<Finished>, Failure> {
+    let (model, points) = part::decode_with_model(&plan.plan, open(path)?).map_err(|why| damaged(path, &why))?;
+    if model != plan.model_version {
+        return Err(Failure::Usage(format!(
+            "{}: results of model {model} in a sweep of model {}; move the file back to its own sweep",
+            path.display(),
+            plan.model_version
+        )));
+    }
+    Ok(points)
 }
 
 fn open(path: &Path) -> Result<BufReader<File>, Failure> {
@@ -34,6 +43,9 @@ fn open(path: &Path) -> Result<BufReader<File>, Failure> {
 }
 
 fn damaged(path: &Path, why: &str) -> Failure {
+    if why == part::NEWER_FORMAT {
+        return Failure::Usage(format!("{}: {why}; upgrade brooks to read it", path.display()));
+    }
     let why = format!("damaged ({why}); remove it and run the sweep again with --resume");
     Failure::Io { path: path.to_owned(), error: Error::other(why) }
 }

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::cli::console::{Failure, command_without};
 use crate::cli::input;
 use crate::cli::sweep::shard::{MAX_SHARDS, Shard};
+use crate::engine::MODEL_VERSION;
 use crate::experiment::sweep::fingerprint::fingerprint;
 use crate::experiment::{Sweep, SweepResult};
 use crate::problem::one_line;
@@ -18,6 +19,9 @@ use crate::report::{SCHEMA_VERSION, VERSION};
 pub(in crate::cli) struct PlanFile {
     pub(in crate::cli) schema_version: u32,
     pub(in crate::cli) brooks: String,
+    /// Version of the simulation model. Plans of models 1 and 2 do not store it; `read` infers it.
+    #[serde(default)]
+    pub(in crate::cli) model_version: u32,
     /// Hash of everything that the rows depend on.
     pub(in crate::cli) plan: String,
     pub(in crate::cli) scenario: String,
@@ -60,6 +64,7 @@ impl PlanFile {
         PlanFile {
             schema_version: SCHEMA_VERSION,
             brooks: VERSION.to_owned(),
+            model_version: MODEL_VERSION,
             plan: fingerprint(sweep, &input::files_read()),
             scenario: head.scenario,
             question: head.question,
@@ -74,6 +79,26 @@ impl PlanFile {
             shard,
             complete: false,
             command: Some(command),
+        }
+    }
+
+    /// Returns a note if another model than the current one produced the results.
+    pub(in crate::cli) fn model_note(&self) -> Option<String> {
+        (self.model_version != MODEL_VERSION).then(|| {
+            format!(
+                "these results are from model {} (brooks {}); this version simulates model {MODEL_VERSION}, so it can \
+                 report and merge them but not add to them",
+                self.model_version, self.brooks
+            )
+        })
+    }
+
+    /// Returns the advice for completing an unfinished sweep.
+    pub(in crate::cli) fn how_to_finish(&self) -> &'static str {
+        if self.model_version == MODEL_VERSION {
+            "the sweep command with --resume continues"
+        } else {
+            "finish the sweep with the version that started it, or run it again in another folder"
         }
     }
 
@@ -99,6 +124,7 @@ impl PlanFile {
                 differences.push(format!("{what} {others} there, {own} here"));
             }
         };
+        compare("model", self.model_version.to_string(), other.model_version.to_string());
         compare("version", self.brooks.clone(), other.brooks.clone());
         compare("scenario", self.scenario.clone(), other.scenario.clone());
         compare("seed", self.seed.to_string(), other.seed.to_string());
@@ -158,6 +184,11 @@ impl PlanFile {
             Failure::Usage(why)
         })?;
         plan.check(&path)?;
+        if plan.model_version == 0 {
+            // Model 2 always wrote `width`, even as null, and model 1 never did.
+            let keys: serde_json::Value = serde_json::from_str(&text).unwrap_or_default();
+            plan.model_version = if keys.get("width").is_some() { 2 } else { 1 };
+        }
         let PlanFile { scenario, question, axes, baseline, command, .. } = &mut plan;
         for text in [scenario, baseline].into_iter().chain(question).chain(axes).chain(command) {
             *text = one_line(text).into_owned();

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use crate::cli::args::PerRun;
 use crate::cli::atomic_file::AtomicFile;
 use crate::cli::console::{Console, Failure};
+use crate::cli::sweep::stored_model;
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::Metrics;
 use crate::report::parquet;
@@ -68,11 +69,12 @@ pub(super) struct RunFile {
     pub(super) file: RowFile,
     points: Vec<(PointResult, Vec<Metrics>)>,
     runs: usize,
+    model: u32,
 }
 
 impl RunFile {
-    pub(super) fn new(file: RowFile) -> RunFile {
-        RunFile { file, points: Vec::new(), runs: 0 }
+    pub(super) fn new(file: RowFile, model: u32) -> RunFile {
+        RunFile { file, points: Vec::new(), runs: 0, model }
     }
 
     /// Adds the runs of a point; writes a row group when it is full.
@@ -89,6 +91,6 @@ impl RunFile {
         }
         let points = std::mem::take(&mut self.points);
         let group: Vec<(&PointResult, &[Metrics])> = points.iter().map(|(row, runs)| (row, runs.as_slice())).collect();
-        self.file.write(&rows::run_series(head, &group))
+        self.file.write(&stored_model::run_series(head, &group, self.model))
     }
 }

@@ -111,7 +111,7 @@ fn of_curve(curve: &RecordedCurve) -> Value {
 ///
 /// # Errors
 ///
-/// Reports damage, and another version of the format or of the figures.
+/// Reports damage, and a format or model that this version does not know.
 pub fn read(file: &str, bytes: &[u8], command: &str) -> Result<RecordedBaseline, Problems> {
     let fail = |code: &'static str, message: String, expected: String| {
         let (file, path) = (file.to_owned(), String::new());
@@ -144,12 +144,18 @@ pub fn read(file: &str, bytes: &[u8], command: &str) -> Result<RecordedBaseline,
         return Err(damaged("its checksum does not match its content"));
     }
     let model = version("model_version").unwrap_or_default();
-    if model != u64::from(MODEL) {
+    if !(1..=u64::from(MODEL)).contains(&model) {
         let message =
             format!("has figures of model version {model}, not comparable with version {MODEL} of this brooks");
         return Err(fail("baseline-version", message, format!("a baseline of this model version: {command}")));
     }
     Reader::recorded(&document).ok_or_else(|| damaged("a value is missing or out of range"))
+}
+
+/// Returns the scenario that a baseline document names, even if the rest of it cannot be read.
+#[cfg(feature = "cli")]
+pub(crate) fn source(document: &Value) -> Option<ScenarioSource> {
+    Reader::source(document.get("source")?)
 }
 
 /// Reader of JSON values; none where one is missing or of another type.

@@ -95,6 +95,9 @@ impl Identifier {
             // Debug output contains every figure to its last digit.
             rules.text(&format!("{mechanisms:?}"));
         }
+        if *scenario.extensions() != crate::team::Extensions::default() {
+            rules.text(&format!("{:?}", scenario.extensions()));
+        }
         Identity { work: self.graph(graph), team: self.team(team), rules: rules.0 }
     }
 

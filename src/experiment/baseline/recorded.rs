@@ -6,9 +6,8 @@ use crate::experiment::baseline::values::MetricValues;
 
 /// Version of the file format. A change that an older brooks can't read increases it.
 pub const SCHEMA: u32 = 1;
-/// Version of the definitions of the figures. A definition that gives another number for the same run increases it. A
-/// change of behaviour does not, as checks are made to detect that.
-pub const MODEL: u32 = 2;
+/// Version of the simulation model that new baselines record.
+pub const MODEL: u32 = crate::engine::MODEL_VERSION;
 
 /// A baseline: the recorded points of a scenario.
 #[derive(Clone, Debug, PartialEq)]

@@ -4,16 +4,16 @@ use std::fmt::Write as _;
 
 use sha2::{Digest as _, Sha256};
 
-use crate::engine::VERSION;
+use crate::engine::{MODEL_VERSION, VERSION};
 use crate::experiment::Sweep;
 
-/// Returns sixteen hexadecimal digits of the SHA-256 of everything that the rows of a sweep depend on: the version,
+/// Returns sixteen hexadecimal digits of the SHA-256 of everything that the rows of a sweep depend on: both versions,
 /// [`Sweep::identity`], and the files of the scenario. Each file is given by its name, as written there, and the
 /// [`sha256`] of its contents, in order of the names. The sweep must have been checked, so that all files have been
 /// read.
 pub fn fingerprint(sweep: &Sweep<'_>, files: &[(String, String)]) -> String {
     let mut hash = Sha256::new();
-    hash.update(format!("brooks {VERSION}\n{}", sweep.identity()));
+    hash.update(format!("brooks {VERSION} model {MODEL_VERSION}\n{}", sweep.identity()));
     for (name, contents) in files {
         hash.update(format!("file {name} {contents}\n"));
     }

@@ -9,6 +9,9 @@ mod definition;
 pub mod design;
 pub mod fingerprint;
 pub mod law_fits;
+pub(crate) mod model1;
+#[cfg(feature = "cli")]
+pub(crate) mod model1_part;
 #[cfg(feature = "cli")]
 pub mod part;
 mod points;

@@ -10,12 +10,16 @@ use csv::StringRecord;
 use crate::engine::Digest;
 use crate::engine::VERSION;
 use crate::experiment::result::is_agents;
+use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{Laws, PointResult, Spend, SweepResult};
 use crate::problem::{Problem, Problems};
 use crate::record::{INCIDENTS, METRICS, TimeBudget};
 use crate::scaling::{Interval, Summary};
 use crate::table::csv_cell;
+
+/// Index of a column that the file does not have. Its cells read as empty.
+const ABSENT: usize = usize::MAX;
 
 /// Counts of runs, in the order of the file.
 const COUNTS: [&str; 4] = ["runs", "completed", "stalled", "timed_out"];
@@ -94,6 +98,8 @@ struct ColumnIndex {
     parts: [usize; 6],
     causes: [usize; 10],
     queues: Vec<(String, usize)>,
+    /// Columns of barrier and queue time in a table of model 1.
+    model1_causes: Option<[usize; 2]>,
     digest: usize,
     names: StringRecord,
 }
@@ -101,8 +107,13 @@ struct ColumnIndex {
 impl ColumnIndex {
     fn new(head: &SweepResult, file: &str, names: &StringRecord) -> Result<ColumnIndex, Problems> {
         let mut missing = Problems::default();
+        let has = |name: &str| names.iter().any(|own| own == name);
+        let is_model1 = has("share.at_barrier") && !has("share.waiting_barrier");
         let mut index = |name: &str| {
             names.iter().position(|own| own == name).unwrap_or_else(|| {
+                if is_model1 && model1::lacks(name) {
+                    return ABSENT;
+                }
                 let expected = format!("the columns of a sweep as brooks {VERSION} writes them");
                 missing.push(problem(file, 1, name, "table", "there is no such column".to_owned(), &expected));
                 0
@@ -131,6 +142,7 @@ impl ColumnIndex {
                 .waiting_by_cause
                 .parts()
                 .map(|(cause, _)| index(&format!("share.waiting_{cause}"))),
+            model1_causes: is_model1.then(|| model1::SHARE_COLUMNS.map(|(name, _)| index(name))),
             queues: queues(names),
             digest: index("digest"),
             names: names.clone(),
@@ -162,8 +174,12 @@ impl ColumnIndex {
         for indices in &self.metrics {
             metrics.push(cells.summary(*indices, completed)?);
         }
-        let incidents: Result<Vec<f64>, Problem> =
-            self.incidents.iter().map(|&index| Ok(cells.real(index)?.unwrap_or(0.0))).collect();
+        let incidents: Result<Vec<f64>, Problem> = self
+            .incidents
+            .iter()
+            .take_while(|&&index| index != ABSENT)
+            .map(|&index| Ok(cells.real(index)?.unwrap_or(0.0)))
+            .collect();
         let speedup = match cells.real(self.speedup[0])? {
             Some(estimate) => {
                 let half_width = cells.half_width(estimate, self.speedup[2])?;
@@ -209,6 +225,9 @@ impl ColumnIndex {
         }
         for (share, index) in shares.causes.iter_mut().zip(self.causes) {
             *share = cells.real(index)?.unwrap_or(0.0);
+        }
+        if let Some([barrier, queue]) = self.model1_causes {
+            model1::set_causes(&mut shares, cells.real(barrier)?.unwrap_or(0.0), cells.real(queue)?.unwrap_or(0.0));
         }
         for (name, index) in &self.queues {
             shares.queues.push((name.clone(), cells.real(*index)?.unwrap_or(0.0)));

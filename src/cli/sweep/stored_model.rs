@@ -1,0 +1,48 @@
+//! Tables of stored results, labelled with the model that produced them and limited to the figures that it recorded.
+
+use crate::cli::sweep::plan::PlanFile;
+use crate::experiment::sweep::{model1, model1_part};
+use crate::experiment::{PointResult, SweepResult};
+use crate::record::Metrics;
+use crate::report::parquet;
+use crate::report::rows::{self, Series, Values};
+
+/// Returns the columns of the table of points.
+pub(super) fn series(sweep: &SweepResult, model: u32) -> Vec<Series> {
+    restrict(rows::series(sweep), sweep, model)
+}
+
+/// Returns the columns of the table of single runs.
+pub(super) fn run_series(head: &SweepResult, points: &[(&PointResult, &[Metrics])], model: u32) -> Vec<Series> {
+    let mut all = restrict(rows::run_series(head, points), head, model);
+    if model == 1
+        && let Some(digests) = all.iter_mut().find(|series| series.name == "digest")
+    {
+        let runs = points.iter().flat_map(|(_, runs)| *runs);
+        digests.values = Values::Text(runs.map(|run| model1_part::run_digest(run).to_string()).collect());
+    }
+    all
+}
+
+/// Returns the metadata of the Parquet files.
+pub(super) fn about(plan: &PlanFile) -> Vec<(String, String)> {
+    let mut about = parquet::about(&plan.head(), Some(&plan.plan));
+    for (key, value) in &mut about {
+        match key.as_str() {
+            "brooks.version" => value.clone_from(&plan.brooks),
+            "brooks.model_version" => *value = plan.model_version.to_string(),
+            _ => {}
+        }
+    }
+    about
+}
+
+fn restrict(mut all: Vec<Series>, head: &SweepResult, model: u32) -> Vec<Series> {
+    all.retain(|series| model > 1 || head.axes.contains(&series.name) || !model1::lacks(&series.name));
+    for series in &mut all {
+        if let ("model_version", Values::Whole(values)) = (series.name.as_str(), &mut series.values) {
+            values.fill(model.into());
+        }
+    }
+    all
+}
