@@ -8,6 +8,7 @@ use std::sync::Mutex;
 use serde_json::{Value, json};
 
 use crate::cli::args::{Color, Format, Global};
+use crate::cli::arguments;
 use crate::cli::atomic_file::{self, WriteError};
 use crate::cli::safe_output;
 use crate::problem::{Problems, is_obeyed, one_line};
@@ -214,7 +215,7 @@ pub(super) fn usage(error: &clap::Error) -> CommandResult {
             stdout_failure(error)
         });
     }
-    let words: Vec<String> = std::env::args_os().map(|word| word.to_string_lossy().into_owned()).collect();
+    let words: Vec<String> = arguments::all().map(|word| word.to_string_lossy().into_owned()).collect();
     let asks_for_json =
         words.iter().any(|word| word == "--format=json") || words.windows(2).any(|pair| pair == ["--format", "json"]);
     let text = error.render().to_string();
@@ -236,13 +237,13 @@ fn errors(code: &str, file: &str, message: &str) -> String {
 
 /// Returns the command as typed.
 pub(super) fn command() -> String {
-    let words: Vec<String> = std::env::args_os().skip(1).map(|word| shell_os_word(&word)).collect();
+    let words: Vec<String> = arguments::all().skip(1).map(|word| shell_os_word(&word)).collect();
     format!("brooks {}", words.join(" "))
 }
 
 /// Returns the command as typed, with the seed used: it repeats the result.
 pub(super) fn repeat(seed: u64) -> String {
-    let mut words: Vec<String> = std::env::args_os().skip(1).map(|word| shell_os_word(&word)).collect();
+    let mut words: Vec<String> = arguments::all().skip(1).map(|word| shell_os_word(&word)).collect();
     if !words.iter().any(|word| word == "--seed" || word.starts_with("--seed=")) {
         words.push(format!("--seed {seed}"));
     }
@@ -258,7 +259,7 @@ pub(super) fn command_without(options: &[&str], flags: &[&str]) -> String {
 /// Returns the words of the command as typed, without its name, these options with their values, and these flags.
 pub(super) fn words_without(options: &[&str], flags: &[&str]) -> Vec<OsString> {
     let mut words = Vec::new();
-    let mut typed = std::env::args_os().skip(1);
+    let mut typed = arguments::all().skip(1);
     while let Some(raw) = typed.next() {
         let word = raw.to_string_lossy();
         let is =

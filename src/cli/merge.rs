@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::args::MergeArgs;
+use crate::cli::args::{Format, MergeArgs};
 use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::sweep::{self, FolderLock, PlanFile, Shard};
@@ -51,7 +51,11 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
         console.status(&format!("{} points existed more than once, with equal results", assembled.duplicates));
     }
     save_plan(plan.clone(), &args.output)?;
-    sweep::show(console, &assembled.result, &assembled.total, Some(&args.output), &repeat(plan.seed));
+    if console.format == Format::Json && !assembled.result.rows.is_empty() {
+        console.print_json(&sweep::stored_model::to_json(&assembled.result, &repeat(plan.seed), plan.model_version));
+    } else {
+        sweep::show(console, &assembled.result, &assembled.total, Some(&args.output), &repeat(plan.seed));
+    }
     assembled.total.check_complete(args.require_complete)
 }
 

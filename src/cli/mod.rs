@@ -3,11 +3,13 @@
 mod analyze;
 mod anomalies;
 pub mod args;
+mod arguments;
 mod atomic_file;
 mod baseline;
 mod calibrate;
 mod calibrate_summary;
 mod check;
+mod command_line;
 mod command_output;
 mod compare;
 mod console;
@@ -44,58 +46,81 @@ mod validate;
 
 use std::process::ExitCode;
 
-use clap::Parser;
+use clap::{ArgMatches, FromArgMatches};
 
-use crate::cli::args::{Cli, Command};
-use crate::cli::console::Console;
+use crate::cli::args::Command;
+use crate::cli::command_line::{AnyCommand, CommandLine, added};
+use crate::cli::console::{CommandResult, Console};
 
 /// Parses the command line, runs the command and returns the exit code.
 pub fn main() -> ExitCode {
-    let cli = match Cli::try_parse() {
-        Ok(cli) => cli,
+    ExitCode::from(execute())
+}
+
+/// Runs the command with these arguments, program name first, and returns the exit code. This is for launchers whose
+/// process has other arguments, such as the `brooks` script of the Python package.
+///
+/// # Panics
+///
+/// Panics if this process has already run a command.
+pub fn main_with(arguments: Vec<std::ffi::OsString>) -> u8 {
+    assert!(arguments::set(arguments), "a process can run only one brooks command");
+    execute()
+}
+
+fn execute() -> u8 {
+    let matches = command_line::definition().try_get_matches_from(arguments::all());
+    let (cli, matches) = match matches.and_then(|matches| Ok((CommandLine::from_arg_matches(&matches)?, matches))) {
+        Ok(parsed) => parsed,
         Err(error) => {
-            return ExitCode::from(match console::usage(&error) {
+            return match console::usage(&error) {
                 Ok(()) if error.use_stderr() => exit_code::USAGE,
                 Ok(()) => exit_code::SUCCESS,
                 Err(failure) => exit_code::from_failure(&failure),
-            });
+            };
         }
     };
     let console = Console::new(&cli.global);
     let result = match &cli.command {
         None => tour::tour(&console),
-        Some(Command::Run(args)) => run::run(&console, args),
-        Some(Command::Sweep(args)) => sweep::sweep(&console, args),
-        Some(Command::Merge(args)) => merge::merge(&console, args),
-        Some(Command::Report(args)) => report::report(&console, args),
-        Some(Command::Compare(args)) => compare::compare(&console, args),
-        Some(Command::Diff(args)) => diff::diff(&console, args),
-        Some(Command::Optimal(args)) => optimal::optimal(&console, args),
-        Some(Command::Plan(args)) => plan::plan(&console, args),
-        Some(Command::Explore(args)) => explore::explore(&console, args),
-        Some(Command::Import(args)) => import::import(&console, args),
-        Some(Command::Replay(args)) => replay::replay(&console, args),
-        Some(Command::Analyze(args)) => analyze::analyze(&console, args),
-        Some(Command::Anomalies(args)) => anomalies::anomalies(&console, args),
-        Some(Command::Validate(args)) => validate::validate(&console, args),
-        Some(Command::Calibrate(args)) => calibrate::calibrate(&console, args),
-        Some(Command::Fit(args)) => fit::fit(&console, args),
-        Some(Command::InferP(args)) => infer_p::infer_p(&console, args),
-        Some(Command::Check(args)) => check::check(&console, args),
-        Some(Command::Baseline { command }) => baseline::baseline(&console, command),
-        Some(Command::Lesson(args)) => lesson::lesson(&console, args),
-        Some(Command::List { table }) => list::list(&console, *table),
-        Some(Command::Explain { word }) => explain::explain(&console, &word.join(" ")),
-        Some(Command::Schema) => pages::schema(&console),
-        Some(Command::New { path, from }) => new::new(&console, path, from),
-        Some(Command::Completions { shell }) => pages::completions(&console, *shell),
-        Some(Command::Man { output }) => pages::man(&console, output),
+        Some(AnyCommand::Released(command)) => dispatch(&console, command, &matches),
     };
     match result.and_then(|()| console.check_stdout()) {
-        Ok(()) => ExitCode::SUCCESS,
+        Ok(()) => exit_code::SUCCESS,
         Err(failure) => {
             console.error(&failure);
-            ExitCode::from(exit_code::from_failure(&failure))
+            exit_code::from_failure(&failure)
         }
+    }
+}
+
+fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> CommandResult {
+    match command {
+        Command::Run(args) => run::run(console, args),
+        Command::Sweep(args) => sweep::sweep(console, args),
+        Command::Merge(args) => merge::merge(console, args),
+        Command::Report(args) => report::report(console, args),
+        Command::Compare(args) => compare::compare(console, args),
+        Command::Diff(args) => diff::diff(console, args),
+        Command::Optimal(args) => optimal::optimal(console, args),
+        Command::Plan(args) => plan::plan(console, args),
+        Command::Explore(args) => explore::explore(console, args),
+        Command::Import(args) => import::import(console, args),
+        Command::Replay(args) => replay::replay(console, args),
+        Command::Analyze(args) => analyze::analyze(console, args),
+        Command::Anomalies(args) => anomalies::anomalies(console, args),
+        Command::Validate(args) => validate::validate(console, args),
+        Command::Calibrate(args) => calibrate::calibrate(console, args),
+        Command::Fit(args) => fit::fit(console, args),
+        Command::InferP(args) => infer_p::infer_p(console, args),
+        Command::Check(args) => check::check(console, args),
+        Command::Baseline { command } => baseline::baseline(console, command),
+        Command::Lesson(args) => lesson::lesson(console, args),
+        Command::List { table } => list::list(console, *table),
+        Command::Explain { word } => explain::explain(console, &word.join(" ")),
+        Command::Schema => pages::schema(console),
+        Command::New { path, from } => new::new(console, path, from),
+        Command::Completions { shell } => pages::completions(console, *shell),
+        Command::Man { output } => pages::man(console, output),
     }
 }

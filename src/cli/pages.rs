@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
-use clap::CommandFactory;
 use clap_complete::Shell;
 
-use crate::cli::args::Cli;
+use crate::cli::command_line;
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::scenario;
 
@@ -16,13 +15,13 @@ pub(super) fn schema(console: &Console) -> CommandResult {
 
 pub(super) fn completions(console: &Console, shell: Shell) -> CommandResult {
     let mut script = Vec::new();
-    clap_complete::generate(shell, &mut Cli::command(), "brooks", &mut script);
+    clap_complete::generate(shell, &mut command_line::definition(), "brooks", &mut script);
     console.print(&String::from_utf8_lossy(&script));
     Ok(())
 }
 
 pub(super) fn man(console: &Console, folder: &Path) -> CommandResult {
-    let mut root = Cli::command();
+    let mut root = command_line::definition();
     root.build();
     let pages = std::iter::once(root.clone()).chain(root.get_subcommands().cloned().map(|command| {
         let name = format!("brooks-{}", command.get_name());

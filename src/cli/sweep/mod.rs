@@ -22,7 +22,7 @@ mod row_file;
 mod sensitivity;
 mod shard;
 mod show;
-mod stored_model;
+pub(super) mod stored_model;
 mod stream;
 mod totals;
 mod verify;

@@ -24,6 +24,21 @@ pub(super) fn run_series(head: &SweepResult, points: &[(&PointResult, &[Metrics]
     all
 }
 
+/// Returns the JSON document of a sweep.
+pub(in crate::cli) fn to_json(sweep: &SweepResult, command: &str, model: u32) -> serde_json::Value {
+    let mut document = rows::to_json(sweep, command);
+    document["model_version"] = model.into();
+    for row in document["rows"].as_array_mut().into_iter().flatten().filter_map(serde_json::Value::as_object_mut) {
+        row.retain(|column, _| is_recorded(column, sweep, model));
+        row.insert("model_version".to_owned(), model.into());
+    }
+    document
+}
+
+fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
+    model > 1 || head.axes.iter().any(|axis| axis == column) || !model1::lacks(column)
+}
+
 /// Returns the metadata of the Parquet files.
 pub(super) fn about(plan: &PlanFile) -> Vec<(String, String)> {
     let mut about = parquet::about(&plan.head(), Some(&plan.plan));
@@ -38,7 +53,7 @@ pub(super) fn about(plan: &PlanFile) -> Vec<(String, String)> {
 }
 
 fn restrict(mut all: Vec<Series>, head: &SweepResult, model: u32) -> Vec<Series> {
-    all.retain(|series| model > 1 || head.axes.contains(&series.name) || !model1::lacks(&series.name));
+    all.retain(|series| is_recorded(&series.name, head, model));
     for series in &mut all {
         if let ("model_version", Values::Whole(values)) = (series.name.as_str(), &mut series.values) {
             values.fill(model.into());
