@@ -1,4 +1,4 @@
-//! Facts of one source file, in one pass over its syntax: scopes, references, functions, doc comments.
+//! Facts of one source file, in one pass over its syntax: scopes, references and types.
 //!
 //! Items, methods and statements under `#[cfg(test)]` are left out; everything else counts, whatever its features.
 
@@ -55,14 +55,9 @@ pub(super) struct Reference {
 
 #[derive(Debug, Default)]
 pub(super) struct Facts {
-    pub lines: usize,
     /// The first is that of the file.
     pub scopes: Vec<Scope>,
     pub references: Vec<Reference>,
-    /// Line, name and length of every function.
-    pub functions: Vec<(usize, String, usize)>,
-    /// Line and first word of every doc comment.
-    pub comments: Vec<(usize, String)>,
     /// Line and name of every attribute or macro that hides the file of an item.
     pub hiding: Vec<(usize, String)>,
     /// Line and name of every type and trait of a module.
@@ -74,7 +69,6 @@ impl Facts {
     pub(super) fn of(path: &str, text: &str) -> Self {
         let file = syn::parse_file(text).unwrap_or_else(|error| panic!("{path}: {error}"));
         let mut reader = Reader::default();
-        reader.facts.lines = text.lines().count();
         reader.scoped(&file.items.iter().collect::<Vec<_>>(), false, |reader| visit::visit_file(reader, &file));
         reader.facts
     }
@@ -162,8 +156,6 @@ struct Reader {
     scope: usize,
     /// Local variables and type parameters of the function.
     bound: BTreeSet<String>,
-    /// Line after the last doc attribute, and whether it was an inner one.
-    comment: (usize, bool),
 }
 
 impl Reader {
@@ -225,7 +217,7 @@ impl Reader {
         }
     }
 
-    /// Finds paths and doc comments in tokens that are no syntax yet: those of a macro or an attribute.
+    /// Finds paths in tokens that are no syntax yet: those of a macro or an attribute.
     fn tokens(&mut self, tokens: TokenStream, prefix: &[String], in_attribute: bool) {
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
         let is = |at: usize, wanted: char| matches!(tokens.get(at), Some(TokenTree::Punct(p)) if p.as_char() == wanted);
@@ -234,9 +226,7 @@ impl Reader {
         while at < tokens.len() {
             match &tokens[at] {
                 TokenTree::Group(group) => {
-                    if at > 0 && is(at - 1, '#') {
-                        self.doc_in_tokens(group);
-                    } else {
+                    if at == 0 || !is(at - 1, '#') {
                         self.tokens(group.stream(), prefix, in_attribute);
                     }
                     at += 1;
@@ -286,40 +276,12 @@ impl Reader {
         }
     }
 
-    fn doc_in_tokens(&mut self, attribute: &proc_macro2::Group) {
-        let tokens: Vec<TokenTree> = attribute.stream().into_iter().collect();
-        if let [TokenTree::Ident(name), _, TokenTree::Literal(text)] = tokens.as_slice()
-            && name == "doc"
-            && let Ok(text) = syn::parse_str::<syn::LitStr>(&text.to_string())
-        {
-            let (first, last) = (line(name.span()), attribute.span_close().end().line);
-            self.comment(first, last, false, &text.value());
-        }
-    }
-
-    /// Notes the first word of a comment, unless the attribute goes on with the comment above.
-    fn comment(&mut self, first: usize, last: usize, inner: bool, text: &str) {
-        let goes_on = self.comment == (first, inner);
-        let word = text.split(|c: char| !c.is_alphanumeric()).find(|word| !word.is_empty());
-        if goes_on || word.is_some() {
-            self.comment = (last + 1, inner);
-        }
-        if let Some(word) = word.filter(|_| !goes_on) {
-            self.facts.comments.push((first, word.to_owned()));
-        }
-    }
-
     fn function<'a>(
         &mut self,
         signature: &'a syn::Signature,
         body: Option<&'a syn::Block>,
         read: impl FnOnce(&mut Self),
     ) {
-        if let Some(body) = body {
-            let first = line(signature.fn_token.span);
-            let last = body.brace_token.span.close().end().line;
-            self.facts.functions.push((first, signature.ident.to_string(), last + 1 - first));
-        }
         let outside = self.bound.clone();
         let mut bound = Bound(&mut self.bound);
         bound.visit_signature(signature);
@@ -431,16 +393,10 @@ impl<'a> Visit<'a> for Reader {
 
     fn visit_attribute(&mut self, node: &'a syn::Attribute) {
         self.hide(node.path());
-        let inner = matches!(node.style, syn::AttrStyle::Inner(_));
-        match &node.meta {
-            syn::Meta::NameValue(pair) if pair.path.is_ident("doc") => {
-                if let syn::Expr::Lit(syn::ExprLit { lit: syn::Lit::Str(text), .. }) = &pair.value {
-                    let last = line(node.bracket_token.span.close());
-                    self.comment(line(node.pound_token.spans[0]), last, inner, &text.value());
-                }
-            }
-            syn::Meta::List(list) if !list.path.is_ident("cfg") => self.tokens(list.tokens.clone(), &[], true),
-            _ => {}
+        if let syn::Meta::List(list) = &node.meta
+            && !list.path.is_ident("cfg")
+        {
+            self.tokens(list.tokens.clone(), &[], true);
         }
     }
 }

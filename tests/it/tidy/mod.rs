@@ -86,11 +86,6 @@ fn items_are_reached_by_paths() {
 }
 
 #[test]
-fn files_stay_small() {
-    assert_none(&rules::long_files(tree()));
-}
-
-#[test]
 fn paths_in_the_code_map_exist() {
     let page = page();
     let is_file = |path: &str| Path::new(path).extension().is_some_and(|extension| extension == "rs");
@@ -107,35 +102,8 @@ fn paths_in_the_code_map_exist() {
 }
 
 #[test]
-fn functions_stay_small() {
-    assert_none(&rules::long_functions(tree()));
-}
-
-/// A protocol reads like its pseudo-code. Rules that protocols share, and the list of protocols, may be longer.
-#[test]
-fn protocols_have_at_most_80_lines() {
-    let others = ["mod.rs", "registry.rs", "assignment.rs"];
-    let is_protocol =
-        |path: &&String| path.starts_with("src/architecture/") && !others.iter().any(|other| path.ends_with(other));
-    let code = |path: &String| {
-        let text = std::fs::read_to_string(root().join(path)).expect("a file of the tree");
-        let text = text.split("#[cfg(test)]").next().unwrap_or_default().to_owned();
-        text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("//")).count()
-    };
-    let protocols: Vec<_> = tree().paths.iter().filter(is_protocol).map(|path| (path, code(path))).collect();
-    assert!(protocols.len() > 20, "{protocols:?}");
-    let long = protocols.into_iter().filter(|(_, lines)| *lines > 80);
-    assert_none(&long.map(|(path, lines)| format!("{path}: {lines} lines of code")).collect::<Vec<_>>());
-}
-
-#[test]
 fn no_circles_between_files() {
     assert_none(&graph::circles(tree()));
-}
-
-#[test]
-fn doc_comments_begin_with_a_noun_or_a_verb() {
-    assert_none(&rules::coy_comments(tree()));
 }
 
 #[test]

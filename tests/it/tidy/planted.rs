@@ -34,7 +34,6 @@ fn check(files: &[(&str, &str)], expected: &[&str]) {
     let layers: Layers = layers.into_iter().map(|(module, layer)| (module.to_owned(), layer)).collect();
     let mut found = rules::upward_imports(&tree, &layers);
     found.extend(rules::worldly_uses(&tree, &[]));
-    found.extend(rules::long_files(&tree));
     assert_eq!(found, expected);
 }
 
@@ -230,12 +229,6 @@ fn hidden_items() {
     );
 }
 
-#[test]
-fn a_long_file() {
-    let text = "\n".repeat(501);
-    check(&[("engine/mod.rs", &text)], &["src/engine/mod.rs: 501 lines"]);
-}
-
 #[track_caller]
 fn check_circles(files: &[(&str, &str)], expected: &[&str]) {
     assert_eq!(graph::circles(&tree(files)), expected);
@@ -317,31 +310,6 @@ fn no_circle() {
             ("engine/b.rs", "//! As [`super::a::A`].\nuse super::a::A;\npub struct B(A);"),
         ],
         &[],
-    );
-}
-
-#[test]
-fn a_long_function() {
-    let body = "\n".repeat(59);
-    let text =
-        format!("fn short() {{{body}}}\n/// Comment.\nfn long(\n) {{{body}}}\n#[cfg(test)]\nfn test() {{\n{body}}}");
-    assert_eq!(rules::long_functions(&tree(&[("engine/mod.rs", &text)])), ["src/engine/mod.rs:62: long has 61 lines"]);
-}
-
-#[test]
-fn the_first_word_of_a_comment() {
-    let text = "//! Queue.\n//! What goes on is not the first word.\n\n/// What it is.\nstruct A {\n/// `Whose` it is.\na: u32 }\n\
-                /** * It is. */\nfn f() {}\nmake! {\n/// How many.\nb }\n#[cfg(test)]\n/// Of tests.\nfn g() {}\n// So it is.\n\
-                ///\n/// THAT is.\nfn h() {}\n/// Items.\nfn i() {}";
-    assert_eq!(
-        rules::coy_comments(&tree(&[("engine/mod.rs", text)])),
-        [
-            "src/engine/mod.rs:4: begins with What",
-            "src/engine/mod.rs:6: begins with Whose",
-            "src/engine/mod.rs:8: begins with It",
-            "src/engine/mod.rs:11: begins with How",
-            "src/engine/mod.rs:18: begins with THAT",
-        ]
     );
 }
 

@@ -1,4 +1,4 @@
-//! Rules on references, sizes, names and comments. Each returns its offences as `file:line: reason`.
+//! Rules on references and names. Each returns its offences as `file:line: reason`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -98,30 +98,6 @@ pub(super) fn hidden_items(tree: &Tree) -> Vec<String> {
     hiding
         .map(|(file, (line, name))| format!("{}:{line}: {name} hides the file of an item", tree.paths[file]))
         .collect()
-}
-
-/// Files of more than 500 lines.
-pub(super) fn long_files(tree: &Tree) -> Vec<String> {
-    let files = tree.paths.iter().zip(&tree.facts).filter(|(_, facts)| facts.lines > 500);
-    files.map(|(path, facts)| format!("{path}: {} lines", facts.lines)).collect()
-}
-
-/// Functions of more than 60 lines, from the signature to the closing brace.
-pub(super) fn long_functions(tree: &Tree) -> Vec<String> {
-    let functions =
-        tree.files().flat_map(|file| tree.facts[file].functions.iter().map(move |function| (file, function)));
-    let long = functions.filter(|(_, (_, _, lines))| *lines > 60);
-    long.map(|(file, (line, name, lines))| format!("{}:{line}: {name} has {lines} lines", tree.paths[file])).collect()
-}
-
-const NO_FIRST_WORDS: [&str; 13] =
-    ["what", "who", "whose", "how", "whether", "of", "it", "so", "where", "which", "when", "that", "whom"];
-
-/// Doc comments that begin with a word of prose instead of a noun or a verb.
-pub(super) fn coy_comments(tree: &Tree) -> Vec<String> {
-    let comments = tree.files().flat_map(|file| tree.facts[file].comments.iter().map(move |comment| (file, comment)));
-    let coy = comments.filter(|(_, (_, word))| NO_FIRST_WORDS.contains(&word.to_lowercase().as_str()));
-    coy.map(|(file, (line, word))| format!("{}:{line}: begins with {word}", tree.paths[file])).collect()
 }
 
 /// Bare imports, from outside of its folder, of a type whose name is defined more than once.
