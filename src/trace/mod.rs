@@ -7,6 +7,7 @@
 //! | read other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
 //! | write other formats | [`export`] |
 
+mod activity;
 pub mod bill;
 pub mod builder;
 pub mod check;
@@ -24,9 +25,11 @@ mod run_files;
 mod run_steps;
 mod run_times;
 pub mod summary;
+mod usage;
 mod vocabulary;
 mod work;
 
+pub use activity::{Activity, AgentTime, time_split};
 pub use bill::Bill;
 pub use builder::Builder;
 pub use from_run::RunFacts;
@@ -37,4 +40,5 @@ pub use model::{
 };
 pub use person_time::time_for_persons;
 pub use summary::TraceSummary;
+pub use usage::Tokens;
 pub use work::{RecordedWork, work_of};
