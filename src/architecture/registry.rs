@@ -27,15 +27,38 @@ impl ArchitectureEntry {
     }
 }
 
-/// A parameter with a closed set of values.
+/// A parameter: one of a set of words, or a count.
 #[derive(Clone, Copy, Debug)]
 pub struct Parameter {
     /// Its key in scenarios.
     pub name: &'static str,
     /// Effect of the parameter, for help.
     pub about: &'static str,
-    /// Its values; the first is the default.
+    /// Its values; the first is the default. If all are numbers, they are examples of a count.
     pub values: &'static [&'static str],
+}
+
+impl Parameter {
+    /// Largest value of a count.
+    pub(crate) const MAX_COUNT: u32 = 1_000;
+
+    /// True if the parameter takes any whole number from 1 to [`Parameter::MAX_COUNT`].
+    pub(crate) fn is_count(&self) -> bool {
+        self.values.iter().all(|value| value.parse::<u32>().is_ok())
+    }
+
+    /// Describes the allowed values, with `separator` between words.
+    pub(crate) fn allowed(&self, separator: &str) -> String {
+        match self.values.first() {
+            Some(default) if self.is_count() => format!("1 to {}, by default {default}", Self::MAX_COUNT),
+            _ => self.values.join(separator),
+        }
+    }
+
+    pub(crate) fn accepts(&self, value: &str) -> bool {
+        self.values.contains(&value)
+            || self.is_count() && value.parse().is_ok_and(|count: u32| (1..=Self::MAX_COUNT).contains(&count))
+    }
 }
 
 /// The values chosen for a row's parameters, one each, in the row's order.
@@ -48,13 +71,17 @@ impl<'a> Choices<'a> {
     /// Takes one value for each of the row's parameters, or `None` if a value is not among its choices.
     pub fn new(row: &ArchitectureEntry, chosen: &'a [&'a str]) -> Option<Choices<'a>> {
         let fits = row.parameters.len() == chosen.len()
-            && row.parameters.iter().zip(chosen).all(|(parameter, value)| parameter.values.contains(value));
+            && row.parameters.iter().zip(chosen).all(|(parameter, value)| parameter.accepts(value));
         fits.then_some(Choices { parameters: row.parameters, chosen })
     }
 
     fn is(&self, name: &str, value: &str) -> bool {
         let place = self.parameters.iter().position(|parameter| parameter.name == name);
         place.is_some_and(|place| self.chosen[place] == value)
+    }
+
+    fn count(&self, name: &str) -> Option<u32> {
+        self.chosen[self.parameters.iter().position(|parameter| parameter.name == name)?].parse().ok()
     }
 
     fn arrival_rule(&self) -> ArrivalRule {
@@ -190,10 +217,7 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
             Parameter { name: "rounds", about: "number of rounds before the work", values: &["2", "1", "3", "5"] },
             RUN_BY,
         ],
-        make: |choices| {
-            let rounds = [1, 3, 5].into_iter().find(|rounds| choices.is("rounds", &rounds.to_string()));
-            Box::new(Debate { rounds: rounds.unwrap_or(2), run_by: choices.run_by() })
-        },
+        make: |choices| Box::new(Debate { rounds: choices.count("rounds").unwrap_or(2), run_by: choices.run_by() }),
     },
     ArchitectureEntry {
         name: "pipeline",

@@ -96,7 +96,7 @@ fn meanings() -> Vec<Meaning> {
         Meaning { kind: INCIDENT, name: row.name.to_owned(), text }
     });
     let architectures = ARCHITECTURES.iter().map(|row| {
-        let parameters = row.parameters.iter().map(|p| format!("\n{}: {} ({})", p.name, p.about, p.values.join(" | ")));
+        let parameters = row.parameters.iter().map(|p| format!("\n{}: {} ({})", p.name, p.about, p.allowed(" | ")));
         let text = format!("{}{}", row.about, parameters.collect::<String>());
         Meaning { kind: "architecture", name: row.name.to_owned(), text }
     });

@@ -46,7 +46,7 @@ fn architectures() -> Table {
     let mut table = Table::new(columns);
     for row in ARCHITECTURES {
         let parameters: Vec<String> =
-            row.parameters.iter().map(|p| format!("{}: {}", p.name, p.values.join("|"))).collect();
+            row.parameters.iter().map(|p| format!("{}: {}", p.name, p.allowed("|"))).collect();
         table.push(vec![Cell::text(row.name), Cell::text(row.about), Cell::text(parameters.join("; "))]);
     }
     for row in ORGANISATIONS {

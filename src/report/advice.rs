@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::advice::{INDIFFERENCE, LargerTeams, TeamAdvice, advise_points, is_reliable};
+use crate::experiment::advice::{Choice, Goal, INDIFFERENCE, LargerTeams, TeamAdvice, advise_points, is_reliable};
 use crate::experiment::result::curve_of;
 use crate::experiment::{Laws, PointResult, SweepResult};
 use crate::problem::plural;
@@ -12,6 +12,31 @@ use crate::report::render::number;
 pub(in crate::report) const NOTABLE: f64 = 0.05;
 /// Most groups of points with an advice of their own.
 const MOST_GROUPS: usize = 12;
+
+/// Says in one sentence why a team was chosen, or which limit no team meets. Costs are taken to be money.
+pub fn reason(goal: &Goal, choice: &Choice) -> String {
+    let budget = goal.budget.map_or(String::new(), |budget| format!(" within the budget of {}", number::money(budget)));
+    let deadline =
+        goal.deadline.map(|deadline| format!("finishes within {} in 9 of 10 runs", number::seconds(deadline)));
+    match (deadline, goal.value_of_hour) {
+        (Some(deadline), _) if choice.misses_budget && choice.misses_deadline => {
+            format!("No team stays{budget}, and none of the cheapest {deadline}.")
+        }
+        _ if choice.misses_budget => format!("No team stays{budget}; this one is the cheapest."),
+        (Some(deadline), _) if choice.misses_deadline => format!("No team{budget} {deadline}; this one comes closest."),
+        (deadline, Some(hour)) => {
+            let deadline = deadline.map_or(String::new(), |deadline| format!(" that {deadline}"));
+            format!("With an hour worth {}, it is the cheapest team{budget}{deadline}.", number::money(hour))
+        }
+        (Some(deadline), None) => format!("It is the cheapest team{budget} that {deadline}."),
+        (None, None) => {
+            format!(
+                "It is the cheapest team within {} of the fastest{budget}.",
+                number::percent_of(goal.time_tolerance)
+            )
+        }
+    }
+}
 
 /// Advice on one group of points, which differ in team size and architecture only.
 pub(in crate::report) struct PointAdvice<'a> {

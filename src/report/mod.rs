@@ -1,7 +1,7 @@
 //! L9: results as text or picture. Values in, text or bytes out: no files, no simulation, no fitting. The same values
 //! give the same bytes.
 
-mod advice;
+pub mod advice;
 mod agent_activity;
 pub mod analyze;
 pub mod anomalies;

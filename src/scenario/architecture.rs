@@ -16,13 +16,12 @@ pub(super) fn known(node: &Node) -> Option<Named> {
         _ => return None,
     };
     let row = architecture::protocol(name)?;
-    let mut chosen: Vec<&str> = row.parameters.iter().map(|parameter| parameter.values[0]).collect();
+    let mut chosen: Vec<String> = row.parameters.iter().map(|parameter| parameter.values[0].to_owned()).collect();
     for (key, value) in given {
         let index = row.parameters.iter().position(|parameter| parameter.name == key.name)?;
-        // A number is one of the words, too.
-        let word = value.to_string();
-        chosen[index] = row.parameters[index].values.iter().find(|known| **known == word)?;
+        chosen[index] = value.whole().map_or_else(|| value.to_string(), |count| count.to_string());
     }
+    let chosen: Vec<&str> = chosen.iter().map(String::as_str).collect();
     let made = (row.make)(&Choices::new(row, &chosen)?);
     Some((Arc::from(made), architecture::organisation(name).map_or(row.name, |organisation| organisation.name)))
 }

@@ -149,9 +149,15 @@ impl<'a> Checker<'a> {
                     self.path.push(PathStep::Key(&key.name));
                     match row.parameters.iter().find(|parameter| parameter.name == key.name) {
                         None => self.unknown(key, row.parameters.iter().map(|parameter| parameter.name)),
+                        Some(parameter) if node.text().is_some_and(|text| parameter.accepts(text)) => {}
                         Some(parameter) => {
-                            if let Err((code, message)) = choice(node, parameter.values) {
-                                self.report(node.line, code, message, parameter.values.join(" or "));
+                            let checked = if parameter.is_count() {
+                                whole(node, 1, architecture::Parameter::MAX_COUNT.into())
+                            } else {
+                                choice(node, parameter.values)
+                            };
+                            if let Err((code, message)) = checked {
+                                self.report(node.line, code, message, parameter.allowed(" or "));
                             }
                         }
                     }

@@ -287,8 +287,9 @@ impl ScenarioFile {
         let touches = |part: &str| others.iter().any(|(path, _)| path.starts_with(part));
         let same_graph = !["workload", "order", "seed", "scaling", "limits"].into_iter().any(touches);
         let mut root = base_of_point(&self.root, !same_graph);
-        // Members are checked against the size of the team.
-        let size = agents.filter(|_| touches("team")).map(Node::from);
+        // Members must fit the size in the file or that of the point. A smaller team takes the first members.
+        let declared = self.root.get(TEAM_SIZE).and_then(team::size_of).filter(|_| touches("team"));
+        let size = agents.zip(declared).map(|(agents, declared)| Node::from(agents.max(declared)));
         let size = size.iter().map(|size| (TEAM_SIZE.to_owned(), size));
         for (path, value) in size.chain(others.iter().map(|(path, value)| (path.clone(), *value))) {
             if let Err((at, why)) = put(&mut root, &path, value.clone()) {

@@ -86,12 +86,6 @@ fn value_schema(expects: &Expects) -> Value {
     }
 }
 
-/// Returns the words, and the numbers among them as numbers, too.
-fn choices(words: &[&str]) -> Vec<Value> {
-    let numbers = words.iter().filter_map(|word| word.parse::<u32>().ok());
-    words.iter().map(|word| json!(word)).chain(numbers.map(|number| json!(number))).collect()
-}
-
 fn architecture_schema() -> Value {
     let mut properties = Map::new();
     let organisations =
@@ -99,7 +93,14 @@ fn architecture_schema() -> Value {
     for (name, about, row) in ARCHITECTURES.iter().map(|row| (row.name, row.about, row)).chain(organisations) {
         let mut parameters = Map::new();
         for parameter in row.parameters {
-            let value = json!({ "enum": choices(parameter.values), "description": parameter.about });
+            let value = if parameter.is_count() {
+                json!({
+                    "type": ["integer", "string"], "minimum": 1, "maximum": architecture::Parameter::MAX_COUNT,
+                    "pattern": "^[1-9][0-9]*$", "description": parameter.about,
+                })
+            } else {
+                json!({ "enum": parameter.values, "description": parameter.about })
+            };
             parameters.insert(parameter.name.to_owned(), value);
         }
         let value = json!({

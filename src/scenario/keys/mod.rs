@@ -37,6 +37,12 @@ pub static SCENARIO: Section = section(
         key("name", Expects::Text, "(the name of the file)", "Name in results."),
         key("about", Expects::Text, "(nothing)", "Description, in one or two sentences."),
         key("question", Expects::Text, "(nothing)", "Question that the scenario answers."),
+        key(
+            "metric",
+            METRIC,
+            "(quality if it differs between points, response_s if tasks arrive over time, else makespan_s)",
+            "Figure that answers the question: the main chart of a sweep shows it.",
+        ),
         needed("workload", Expects::Section(&WORKLOAD), "Tasks and their dependencies."),
         key("order", ORDER, "list", "Order in which every protocol takes ready tasks of equal priority."),
         key("scaling", SCALING, "fixed", "Change of the workload with the team size."),
@@ -103,6 +109,19 @@ pub static SCENARIO: Section = section(
 
 const SWEEP_ABOUT: &str = "Axes: each path with a range or a list. Ranges are `1..16`, `1..64 by 4` and \
                            `1..64 by x2`, ends included. `agents` is short for `team.agents`.";
+
+const METRIC: Expects = Expects::OneOf(&[
+    ("makespan_s", "time of the whole job"),
+    ("response_s", "mean time from the arrival of a task to its completion"),
+    ("quality", "share of correct results"),
+    ("all_right", "share of runs in which every result is correct"),
+    ("cost", "cost of a run"),
+    ("tokens", "input and output tokens of a run"),
+    ("llm_calls", "calls of a run"),
+    ("completed", "share of runs that finish"),
+    ("conflicts", "conflicts in a run"),
+    ("failed_calls", "calls that the provider refuses or drops"),
+]);
 
 const ORDER: Expects = Expects::OneOf(&[
     ("list", "as listed"),

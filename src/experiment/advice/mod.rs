@@ -1,14 +1,12 @@
-//! Advice on the team: the smallest that cannot be told from the best of all that were tried.
+//! Advice on the team.
 //!
-//! Every command takes its advice from [`advise`], so that two commands on the same runs never disagree.
+//! Every command takes its advice from [`choose`], so that two commands on the same runs never disagree.
+
+mod rule;
 
 use crate::experiment::PointResult;
 
-/// Difference that does not matter, as a fraction of the best team's time.
-pub const INDIFFERENCE: f64 = 0.02;
-
-/// Least fraction of completed runs of a reliable team: the mean of one that completes fewer lacks the others.
-pub const COMPLETING: f64 = 0.99;
+pub use rule::{COMPLETING, Candidate, Choice, Goal, INDIFFERENCE, choose, is_reliable};
 
 /// A team that was tried.
 #[derive(Clone, Copy, Debug)]
@@ -110,11 +108,6 @@ fn tried<'a>(row: &PointResult, architecture: &'a str) -> TriedTeam<'a> {
         half_width: if half_width.is_finite() { half_width } else { 0.0 },
         is_eligible: is_reliable(row),
     }
-}
-
-/// True if nearly all runs of a point completed: the figures of another lack its longest runs.
-pub fn is_reliable(row: &PointResult) -> bool {
-    row.completed > 0 && row.completed as f64 >= COMPLETING * row.runs as f64
 }
 
 #[cfg(test)]
