@@ -13,12 +13,10 @@ pub struct SingleWriter;
 impl Architecture for SingleWriter {
     fn decide(&self, view: &View<'_>, _rng: &mut Stream) -> Action {
         let writer = view.workers().next().unwrap_or_default();
-        let tasks = view.ready();
-        let mut ready = tasks.iter();
         let task = if view.me() == writer {
-            ready.find(|&task| view.writes_shared(task)).or_else(|| tasks.first())
+            view.first_ready_reserved(writer, true).or_else(|| view.ready().first())
         } else {
-            ready.find(|&task| !view.writes_shared(task) || !view.is_able(writer, task))
+            view.first_ready_reserved(writer, false)
         };
         task.map_or(Action::Wait(WaitFor::Ready), Action::Work)
     }

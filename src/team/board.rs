@@ -25,6 +25,7 @@ pub(crate) use copy::NO_STATE;
 pub use copy::TaskCell;
 
 use std::ops::Range;
+use std::sync::{Arc, OnceLock};
 
 use crate::engine::idset::Words;
 use crate::engine::{BitMatrix, Id, IdSet, InlineVec, Time};
@@ -62,6 +63,10 @@ pub struct Board {
     fresh_pending: u32,
     /// All tasks fit into one word of a set.
     is_narrow: bool,
+    /// Tasks that may have changed since [`Board::take_changes`]; `None` unless copies follow this board.
+    journal: Option<Vec<TaskId>>,
+    /// Tasks that write an artifact that another task uses; computed on first use.
+    shared_writers: Arc<OnceLock<IdSet<TaskId>>>,
 }
 
 impl Board {
@@ -121,6 +126,8 @@ impl Board {
             barred: IdSet::empty(graph.len()),
             done: 0,
             is_narrow: graph.len() <= 64,
+            journal: None,
+            shared_writers: Arc::default(),
         }
     }
 
@@ -152,6 +159,7 @@ impl Board {
         self.owned.copy_from(&self.fresh_owned);
         self.barred.clear();
         self.found.clear();
+        self.journal.iter_mut().for_each(Vec::clear);
         self.done = 0;
         self.pending = self.fresh_pending;
     }
@@ -186,6 +194,28 @@ impl Board {
             Status::Assigned(agent) => Some(agent),
             _ => None,
         }
+    }
+
+    #[inline]
+    fn record(&mut self, task: TaskId) {
+        if let Some(journal) = &mut self.journal {
+            journal.push(task);
+        }
+    }
+
+    /// Returns the tasks that write an artifact that another task writes or reads.
+    pub(crate) fn shared_writers(&self, graph: &TaskGraph) -> &IdSet<TaskId> {
+        self.shared_writers.get_or_init(|| {
+            let mut users = vec![0_u32; graph.artifacts().len()];
+            for task in graph.tasks() {
+                let only_read = task.reads.iter().filter(|artifact| !task.writes.contains(artifact));
+                task.writes.iter().chain(only_read).for_each(|artifact| users[artifact.index()] += 1);
+            }
+            let is_shared = |task: &TaskId| graph[*task].writes.iter().any(|artifact| users[artifact.index()] > 1);
+            let mut writers = IdSet::empty(graph.len());
+            TaskId::all(graph.len()).filter(is_shared).for_each(|task| writers.insert(task));
+            writers
+        })
     }
 
     /// Number of tasks.
@@ -265,6 +295,7 @@ impl Board {
 
     /// Gives a pending task to an agent; says whether it was pending.
     pub fn assign(&mut self, task: TaskId, agent: AgentId) -> bool {
+        self.record(task);
         let entry = &mut self.tasks[task];
         if entry.status != Status::Pending {
             return false;
@@ -286,6 +317,7 @@ impl Board {
     /// A step begins on a task and asks for it at once: [`Board::start`] and [`Board::claim`] in one.
     #[inline]
     pub fn start_claiming(&mut self, task: TaskId, agent: AgentId) -> ((u32, u32), ClaimOutcome) {
+        self.record(task);
         let entry = &mut self.tasks[task];
         let started = entry.start();
         (started, entry.claim((&mut self.ready, &mut self.pending), task, agent, true))
@@ -295,6 +327,7 @@ impl Board {
     /// dependencies are open; an unowned one is blocked then, if `check` is set.
     #[inline]
     pub fn claim(&mut self, task: TaskId, agent: AgentId, seen: u32, check: bool) -> ClaimOutcome {
+        self.record(task);
         let entry = &mut self.tasks[task];
         // What changed since the decision surfaces here.
         if entry.version == seen {
@@ -307,6 +340,7 @@ impl Board {
     /// A claimed task is not finished: it stays with the agent it was assigned to, or goes back to the pool.
     #[inline]
     pub fn release(&mut self, task: TaskId, agent: AgentId) {
+        self.record(task);
         let entry = &mut self.tasks[task];
         if entry.owner == agent {
             entry.status = Status::Assigned(agent);
@@ -337,6 +371,7 @@ impl Board {
 
     /// Hides a task from all agents while its artifacts are locked.
     pub fn bar(&mut self, task: TaskId) {
+        self.record(task);
         self.barred.insert(task);
         self.ready.remove(task);
         self.startable.remove(task);
@@ -344,6 +379,7 @@ impl Board {
 
     /// Shows a task again whose artifacts are no longer locked.
     pub fn unbar(&mut self, task: TaskId) {
+        self.record(task);
         self.barred.remove(task);
         let entry = &self.tasks[task];
         if entry.waits_for == 0 {
@@ -361,6 +397,7 @@ impl Board {
 
     /// A claimed task is forgotten.
     pub fn orphan(&mut self, task: TaskId, agent: AgentId) {
+        self.record(task);
         let entry = &mut self.tasks[task];
         entry.status = Status::Orphaned(agent);
         entry.owner = NOBODY;
@@ -380,6 +417,7 @@ impl Board {
     /// A claimed task is said to be done; says whether that made others startable.
     #[inline(always)]
     pub fn complete(&mut self, task: TaskId, agent: AgentId) -> bool {
+        self.record(task);
         let entry = &mut self.tasks[task];
         entry.status = Status::Done;
         entry.version += 1;
@@ -440,6 +478,7 @@ impl Board {
 
     /// A task is released or discovered: it may be seen from now on. Says whether it can be started.
     pub fn publish(&mut self, task: TaskId) -> bool {
+        self.record(task);
         self.visible.insert(task);
         self.pending += u32::from(self.status(task) == Status::Pending);
         self.waits_for_one_less(task)
@@ -462,6 +501,7 @@ impl Board {
     }
 
     fn give_back(&mut self, task: TaskId, owner: Option<AgentId>) {
+        self.record(task);
         let entry = &mut self.tasks[task];
         entry.status = owner.map_or(Status::Pending, Status::Assigned);
         if let Some(agent) = owner {

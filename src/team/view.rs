@@ -130,11 +130,17 @@ impl<'a> View<'a> {
 
     /// Returns true if a task writes an artifact that another task writes or reads.
     pub fn writes_shared(&self, task: TaskId) -> bool {
-        let graph = &self.team.graph;
-        let uses =
-            |other: TaskId, artifact| graph[other].writes.contains(artifact) || graph[other].reads.contains(artifact);
-        let is_shared = |artifact| TaskId::all(graph.len()).any(|other| other != task && uses(other, artifact));
-        graph[task].writes.iter().any(is_shared)
+        self.board.shared_writers(self.graph()).contains(task)
+    }
+
+    /// Returns my first ready task that is reserved for `writer`, or the first that is not. A task is reserved if it
+    /// writes a shared artifact and `writer` has the skill for it.
+    pub(crate) fn first_ready_reserved(&self, writer: AgentId, is_reserved: bool) -> Option<TaskId> {
+        let shared = self.board.shared_writers(self.graph()).words();
+        let (ready, reserved) = (self.ready(), TaskList { tasks: shared, among: self.team.able.row(writer) });
+        let flip = if is_reserved { 0 } else { u64::MAX };
+        let words = ready.words().zip(reserved.words()).map(|(ready, reserved)| ready & (reserved ^ flip));
+        ones(words).next().map(TaskId::new)
     }
 
     /// Returns true if an agent owns nothing that it could work on. Its tasks may wait for one that was reopened, and

@@ -20,7 +20,47 @@ pub struct TaskCell {
 pub(crate) static NO_STATE: LocalState =
     LocalState { term: 0, round: 0, leader: None, vote: None, value: 0, value_term: 0, set: 0, numbers: [0; 4] };
 
+impl TaskCell {
+    /// Returns the cell as it looks to somebody who believes the task to have another status.
+    pub(crate) fn with_status(self, status: Status) -> TaskCell {
+        let owner = match status {
+            Status::Assigned(agent) => agent,
+            Status::Claimed(agent) if agent == self.owner => agent,
+            _ => NOBODY,
+        };
+        TaskCell { status, owner, ..self }
+    }
+}
+
 impl Board {
+    /// Starts or stops recording which tasks change.
+    pub(crate) fn keep_journal(&mut self, keep: bool) {
+        self.journal = keep.then(|| self.journal.take().unwrap_or_default());
+    }
+
+    /// Moves the tasks that may have changed since the last call to `changes`. A task may occur more than once.
+    pub(crate) fn take_changes(&mut self, changes: &mut Vec<TaskId>) {
+        if let Some(journal) = &mut self.journal {
+            changes.append(journal);
+        }
+    }
+
+    /// Hides or shows a task as another board does.
+    pub(crate) fn follow_bar(&mut self, other: &Board, task: TaskId) {
+        match (self.is_barred(task), other.is_barred(task)) {
+            (false, true) => self.bar(task),
+            (true, false) => self.unbar(task),
+            _ => {}
+        }
+    }
+
+    /// Adds the late dependencies that another board has found since the last call.
+    pub(crate) fn follow_found(&mut self, other: &Board) {
+        for &(on, task) in &other.found[self.found.len()..] {
+            self.find_dependency(task, on);
+        }
+    }
+
     /// Returns the state of a task.
     pub fn cell(&self, task: TaskId) -> TaskCell {
         let entry = &self.tasks[task];
@@ -94,13 +134,7 @@ impl Board {
 
     /// Hides the tasks that another board hides because of locks, which all agents see.
     pub fn follow_locks(&mut self, other: &Board) {
-        for task in TaskId::all(self.len()) {
-            match (self.is_barred(task), other.is_barred(task)) {
-                (false, true) => self.bar(task),
-                (true, false) => self.unbar(task),
-                _ => {}
-            }
-        }
+        TaskId::all(self.len()).for_each(|task| self.follow_bar(other, task));
     }
 }
 
