@@ -6,10 +6,11 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::resolver::{Document, file_at};
 use crate::scenario::{agreement, quality};
 use crate::simulation::Pacing;
+use crate::team::network::BoardPlacement;
 use crate::team::quality::{VerifiedAt, Verifier};
 use crate::team::{
-    Agent, Consistency, Fallibility, Knowledge, LockHeld, Locking, Mechanisms, Network, Profile, Reports, RunBy,
-    SpreadOf, Topology,
+    Agent, Consistency, Extensions, Fallibility, Knowledge, LockHeld, Locking, Mechanisms, Network, Profile, Reports,
+    RunBy, SpreadOf, Topology,
 };
 
 /// Most agents of a network that is not perfect: something is kept for each pair of them.
@@ -41,6 +42,29 @@ pub(super) fn announcements(
         format!("at most {MAX_ANNOUNCED} tasks times agents: fewer of them, or lead_dynamic with shared knowledge");
     let (file, path) = (file_at(source.file, line), path.to_owned());
     Err(Problems::one(Problem { code: "workload-limit", file, line, path, message, expected }))
+}
+
+/// Checks that link cuts and the board name agents of the team. A single agent needs no network.
+pub(super) fn network_members(extensions: &Extensions, agents: usize, source: Document<'_>) -> Result<(), Problems> {
+    let mut problems = Problems::default();
+    let mut check = |path: String, agent: u32| {
+        let (message, expected) = if agents > MAX_LINKED {
+            (format!("{agents} agents"), format!("at most {MAX_LINKED} agents"))
+        } else if agents > 1 && agent as usize >= agents {
+            (format!("there is no agent {agent} in a team of {agents}"), "agents counted from 0".to_owned())
+        } else {
+            return;
+        };
+        let line = source.root.get(&path).map_or(0, |node| node.line);
+        problems.push(Problem { code: "combination", file: file_at(source.file, line), line, path, message, expected });
+    };
+    for (index, cut) in extensions.cuts.iter().enumerate() {
+        check(format!("network.cuts[{index}].between"), cut.between[0].max(cut.between[1]));
+    }
+    if let BoardPlacement::With(agent) = extensions.board {
+        check("network.board.with".to_owned(), agent);
+    }
+    problems.or(())
 }
 
 /// Checks the mechanisms of a point; reports all problems.

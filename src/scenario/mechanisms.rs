@@ -5,6 +5,7 @@ use crate::problem::plural;
 use crate::problem::quantity::{self, Unit};
 use crate::scenario::node::{Node, NodeKind};
 use crate::scenario::resolver::Resolver;
+use crate::team::network::{BoardPlacement, LinkCut};
 use crate::team::{Delivery, Knowledge, Mechanisms, MessageOrder, Network, Partition, Topology};
 
 impl Resolver<'_> {
@@ -69,10 +70,10 @@ impl Resolver<'_> {
     }
 
     fn partition(&mut self, index: usize, node: &Node) -> Partition {
-        let time = |key: &str| node.key(key).and_then(duration).unwrap_or_default();
+        let (from, to) = interval(node);
         let groups = node.key("groups").map_or(&[][..], Node::items).iter();
         let groups: Vec<Vec<u32>> = groups.map(|group| group.items().iter().filter_map(number).collect()).collect();
-        let partition = Partition { from: time("from"), to: time("to"), groups };
+        let partition = Partition { from, to, groups };
         let path = format!("network.partitions[{index}]");
         let named: Vec<u32> = partition.groups.concat();
         let is_repeated = |(index, agent): &(usize, &u32)| named[..*index].contains(agent);
@@ -95,6 +96,41 @@ impl Resolver<'_> {
             self.report("out-of-range", node.line, &format!("{path}.groups"), message, "groups such as [[0, 1], [2]]");
         }
         partition
+    }
+
+    /// Resolves `network.cuts`.
+    pub(super) fn cuts(&mut self) -> Vec<LinkCut> {
+        let mut cuts = Vec::new();
+        for (index, node) in self.root.get("network.cuts").map_or(&[][..], Node::items).iter().enumerate() {
+            let path = |key: &str| format!("network.cuts[{index}].{key}");
+            let (from, to) = interval(node);
+            if to <= from {
+                let message = format!("the cut ends at {to}, and starts at {from}");
+                self.report("out-of-range", node.line, &path("to"), message, "a later time than \"from\"");
+            }
+            let ends: Vec<u32> = node.key("between").map_or(&[][..], Node::items).iter().filter_map(number).collect();
+            match ends[..] {
+                [one, other] if one != other => cuts.push(LinkCut { between: [one, other], from, to }),
+                _ => {
+                    let (message, expected) = (format!("{ends:?} is not a link"), "two agents, such as [0, 1]");
+                    self.report("out-of-range", node.line, &path("between"), message, expected);
+                }
+            }
+        }
+        cuts
+    }
+
+    /// Resolves `network.board`.
+    pub(super) fn board(&self) -> BoardPlacement {
+        match self.root.get("network.board").and_then(Node::text) {
+            Some("quorum") => BoardPlacement::Quorum,
+            Some("available") => BoardPlacement::Available,
+            _ => self
+                .root
+                .get("network.board.with")
+                .and_then(number)
+                .map_or(BoardPlacement::Everywhere, BoardPlacement::With),
+        }
     }
 
     fn knowledge(&mut self) -> Knowledge {
@@ -142,6 +178,12 @@ fn topology(node: &Node) -> Topology {
             Topology::Explicit(links.iter().filter_map(ends).collect())
         }
     }
+}
+
+/// Returns the start and the end of a partition or a cut.
+fn interval(node: &Node) -> (Time, Time) {
+    let time = |key: &str| node.key(key).and_then(duration);
+    (time("from").unwrap_or_default(), time("to").unwrap_or(Time::MAX))
 }
 
 /// Returns a duration.

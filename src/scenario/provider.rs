@@ -5,8 +5,9 @@ use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
 use crate::scenario::backoff;
 use crate::scenario::mechanisms::duration;
-use crate::scenario::node::Node;
+use crate::scenario::node::{Node, NodeKind};
 use crate::scenario::resolver::{Document, Resolver, file_at};
+use crate::team::provider::{CountedTokens, TokenCounting};
 use crate::team::{
     Agent, Allowed, ApiErrors, CountedUse, Jitter, LimitScope, Outage, Provider, RateLimit, Renewal, RetryPolicy,
     WhenLimited,
@@ -62,13 +63,17 @@ impl Resolver<'_> {
             let quota = node.key("tokens").and_then(tokens).unwrap_or(u64::MAX);
             return vec![Allowed { counts: CountedUse::Tokens, amount: quota, renewal: Renewal::Window { every } }];
         }
-        let tokens = node.key("tokens_per_minute").and_then(tokens);
-        if requests.is_none() && tokens.is_none() {
+        let tokens: Vec<_> = token_limits(node).collect();
+        if counts_cached(node) && !tokens.iter().any(|(_, counted)| counted.input) {
+            let message = "\"counts_cached\" applies to input tokens, but the limit counts none";
+            report("counts_cached", "combination", message, "tokens_per_minute or input_tokens_per_minute");
+        }
+        if requests.is_none() && tokens.is_empty() {
             report(
                 "requests_per_minute",
                 "missing-key",
                 "the limit counts nothing",
-                "this, tokens_per_minute, or both",
+                "this, tokens_per_minute, input_tokens_per_minute or output_tokens_per_minute",
             );
         } else if requests.is_none() && node.key("burst").is_some() {
             let message = "\"burst\" counts calls, but \"requests_per_minute\" is not given";
@@ -76,7 +81,8 @@ impl Resolver<'_> {
         }
         let allowed = |counts, amount, burst| Allowed { counts, amount, renewal: Renewal::Bucket { burst } };
         let calls = requests.map(|amount| allowed(CountedUse::Requests, amount, whole("burst").unwrap_or(amount)));
-        calls.into_iter().chain(tokens.map(|amount| allowed(CountedUse::Tokens, amount, amount))).collect()
+        let tokens = tokens.into_iter().map(|(amount, _)| allowed(CountedUse::Tokens, amount, amount));
+        calls.into_iter().chain(tokens).collect()
     }
 
     fn api_errors(&mut self, node: &Node) -> ApiErrors {
@@ -136,6 +142,44 @@ impl Resolver<'_> {
     }
 }
 
+fn counts_cached(limit: &Node) -> bool {
+    limit.key("counts_cached").is_some_and(|node| node.kind == NodeKind::Bool(true))
+}
+
+/// Returns the token allowances of an item of `rate_limits`, and what each counts.
+fn token_limits(limit: &Node) -> impl Iterator<Item = (u64, CountedTokens)> {
+    let all = CountedTokens { cached: counts_cached(limit), ..CountedTokens::DEFAULT };
+    let keys = [
+        ("tokens", all),
+        ("tokens_per_minute", all),
+        ("input_tokens_per_minute", CountedTokens { output: false, ..all }),
+        ("output_tokens_per_minute", CountedTokens { input: false, cached: false, output: true }),
+    ];
+    keys.into_iter().filter_map(|(key, counted)| Some((tokens(limit.key(key)?)?, counted)))
+}
+
+/// Resolves which tokens the allowances count. Within a limit they follow the allowance of requests.
+pub(super) fn token_counting(root: &Node) -> TokenCounting {
+    let mut counting = TokenCounting::default();
+    for (index, limit) in root.key("rate_limits").map_or(&[][..], Node::items).iter().enumerate() {
+        let first = usize::from(limit.key("requests_per_minute").is_some());
+        for (allowance, (_, counted)) in (first..).zip(token_limits(limit)) {
+            counting.set(index, allowance, counted);
+        }
+    }
+    counting
+}
+
+/// Returns the fewest tokens that a call of an agent takes from an allowance that counts input.
+fn least_tokens(agent: &Agent, graph: &TaskGraph, counted: CountedTokens) -> Option<u64> {
+    let tokens = &agent.profile.tokens;
+    let whole = tokens.fixed_input(graph.len());
+    let share = if tokens.cache_lifetime.is_some() { 0.0 } else { 1.0 - tokens.cached_share };
+    let uncached = (f64::from(whole) * share) as u64;
+    let output = agent.profile.least_tokens(graph)?.saturating_sub(uncached);
+    Some(if counted.cached { u64::from(whole) } else { uncached } + if counted.output { output } else { 0 })
+}
+
 /// Returns a size in tokens.
 fn tokens(node: &Node) -> Option<u64> {
     let size = node.text().map_or_else(|| node.number(), |text| quantity::size(text).ok())?;
@@ -145,6 +189,7 @@ fn tokens(node: &Node) -> Option<u64> {
 /// Checks the limits of a provider against a team and its work: each has agents, and lets their smallest call pass.
 pub(super) fn check(
     provider: &Provider,
+    counting: &TokenCounting,
     team: &[Agent],
     graph: &TaskGraph,
     source: Document<'_>,
@@ -164,11 +209,21 @@ pub(super) fn check(
             let message = format!("no agent has the profile \"{model}\"");
             report("combination", format!("rate_limits[{index}].model"), message, format!("any, {}", names.join(", ")));
         }
-        let Some(least) = counted.filter_map(|agent| agent.profile.least_tokens(graph)).min() else { continue };
-        for allowed in &limit.allows {
-            if allowed.counts == CountedUse::Tokens && allowed.amount < least {
+        for (place, allowed) in limit.allows.iter().enumerate() {
+            let tokens = counting.get(index, place);
+            let Some(least) = counted.clone().filter_map(|agent| least_tokens(agent, graph, tokens)).min() else {
+                continue;
+            };
+            // Output is metered while it is written, so a reply may be longer than a minute's allowance.
+            if allowed.counts == CountedUse::Tokens && tokens.input && allowed.amount < least {
                 let is_window = matches!(allowed.renewal, Renewal::Window { .. });
-                let key = if is_window { "tokens" } else { "tokens_per_minute" };
+                let key = if is_window {
+                    "tokens"
+                } else if tokens.output {
+                    "tokens_per_minute"
+                } else {
+                    "input_tokens_per_minute"
+                };
                 let message = format!("{} tokens, but the smallest call takes {least}: none can pass", allowed.amount);
                 report("out-of-range", format!("rate_limits[{index}].{key}"), message, format!("at least {least}"));
             }

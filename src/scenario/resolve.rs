@@ -114,7 +114,11 @@ impl Resolver<'_> {
             },
             resources,
             mechanisms,
-            extensions: Extensions {},
+            extensions: Extensions {
+                token_counting: provider::token_counting(root),
+                cuts: self.cuts(),
+                board: self.board(),
+            },
             limits: limits(root),
             prices,
         })
@@ -202,7 +206,8 @@ impl Parts {
         consistency::check(self.consistency, &graph, &team, source)?;
         mechanism_checks::check(&self.mechanisms, (self.pacing, self.consistency), &team, protocol, source)?;
         mechanism_checks::announcements(&self.mechanisms, (graph.len(), team.len()), protocol, source)?;
-        provider::check(&self.mechanisms.provider, &team, &graph, source)?;
+        mechanism_checks::network_members(&self.extensions, team.len(), source)?;
+        provider::check(&self.mechanisms.provider, &self.extensions.token_counting, &team, &graph, source)?;
         if self.limits.cost.is_some() {
             let own = team.iter().map(|agent| agent.profile.prices);
             prices::check_limit(&TeamPrices::new(self.prices, own), source)?;

@@ -3,7 +3,14 @@
 //! `Scenario`, `Profile` and `Mechanisms` have only public fields, so a new field would break programs that construct
 //! them. A new setting gets a type of its own and a field here.
 
+use crate::team::network::{BoardPlacement, LinkCut};
+use crate::team::provider::TokenCounting;
+
 /// Additional settings of a scenario. The default changes nothing.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
-pub struct Extensions {}
+pub struct Extensions {
+    pub(crate) token_counting: TokenCounting,
+    pub(crate) cuts: Vec<LinkCut>,
+    pub(crate) board: BoardPlacement,
+}

@@ -53,6 +53,39 @@ pub enum CountedUse {
     Tokens,
 }
 
+/// The tokens of a call that a limit counts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct CountedTokens {
+    /// Input that is not read from the prompt cache. Cache writes are part of it.
+    pub(crate) input: bool,
+    /// Input that is read from the prompt cache.
+    pub(crate) cached: bool,
+    pub(crate) output: bool,
+}
+
+impl CountedTokens {
+    /// What [`CountedUse::Tokens`] counts unless the scenario says otherwise.
+    pub(crate) const DEFAULT: CountedTokens = CountedTokens { input: true, cached: false, output: true };
+}
+
+/// The allowances that do not count [`CountedTokens::DEFAULT`], by their index in [`Provider::limits`] and
+/// [`RateLimit::allows`].
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct TokenCounting(Vec<((usize, usize), CountedTokens)>);
+
+impl TokenCounting {
+    pub(crate) fn set(&mut self, limit: usize, allowance: usize, counted: CountedTokens) {
+        if counted != CountedTokens::DEFAULT {
+            self.0.push(((limit, allowance), counted));
+        }
+    }
+
+    pub(crate) fn get(&self, limit: usize, allowance: usize) -> CountedTokens {
+        let found = self.0.iter().find(|(index, _)| *index == (limit, allowance));
+        found.map_or(CountedTokens::DEFAULT, |&(_, counted)| counted)
+    }
+}
+
 /// Renewal of the allowance of a rate limit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Renewal {

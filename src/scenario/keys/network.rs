@@ -18,6 +18,8 @@ pub(super) static NETWORK: Section = section(
         key("delivery", DELIVERY, "at_least_once", "Guarantee of delivery."),
         key("order", ORDER, "fifo", "Order in which messages arrive."),
         key("partitions", Expects::ListOf(&Expects::Section(&PARTITION)), "[]", "Times without a link between groups."),
+        key("cuts", Expects::ListOf(&Expects::Section(&CUT)), "[]", "Times without a link between two agents."),
+        key("board", BOARD, "everywhere", "Where the task board is, and who can use it during a partition."),
         key("relays", Expects::Bool, "true", "With true, agents pass messages on between those without a link."),
         key("resend", Expects::Duration, "2s", "Time after which a message without a receipt is sent again."),
     ],
@@ -74,11 +76,34 @@ const ORDER: Expects = Expects::OneOf(&[
     ("total", "all messages in one order at all recipients, set by a sequencer"),
 ]);
 
+const BOARD: Expects = Expects::Either(&[
+    Expects::OneOf(&[
+        ("everywhere", "every agent reaches it at once, even during a partition"),
+        ("quorum", "replicated: a change needs a majority of the agents, so a minority stops"),
+        ("available", "replicated: each side of a partition goes on alone, and work is duplicated"),
+    ]),
+    Expects::Section(&BOARD_WITH),
+]);
+
+static BOARD_WITH: Section = section(
+    "Board on one side of the network.",
+    &[needed("with", AGENT, "Agent whose machine holds the board, counted from 0.")],
+);
+
+static CUT: Section = section(
+    "Time during which no message passes between two agents.",
+    &[
+        needed("between", AGENTS_OF_GROUP, "The two agents, counted from 0."),
+        needed("from", Expects::Duration, "Start."),
+        key("to", Expects::Duration, "(never)", "End."),
+    ],
+);
+
 static PARTITION: Section = section(
     "Time during which groups of agents can't reach each other.",
     &[
         needed("from", Expects::Duration, "Start."),
-        needed("to", Expects::Duration, "End."),
+        key("to", Expects::Duration, "(never)", "End."),
         needed(
             "groups",
             Expects::ListOf(&AGENTS_OF_GROUP),

@@ -17,8 +17,16 @@ static RATE: Section = section(
             "tokens_per_minute",
             Expects::Tokens,
             "(no limit)",
-            "Tokens a minute: input that is not read from the prompt cache, and output.",
+            "Input and output tokens per minute, counted together.",
         ),
+        key(
+            "input_tokens_per_minute",
+            Expects::Tokens,
+            "(no limit)",
+            "Input tokens per minute, including cache writes.",
+        ),
+        key("output_tokens_per_minute", Expects::Tokens, "(no limit)", "Output tokens per minute."),
+        key("counts_cached", Expects::Bool, "false", COUNTS_CACHED),
         key("burst", Expects::Count(1, u64::MAX), "(those of a minute)", "Calls that may come at once."),
         key("model", Expects::Text, MODEL.0, MODEL.1),
         key("scope", SCOPE, "team", "Calls that share the limit."),
@@ -31,12 +39,14 @@ static QUOTA: Section = section(
     &[
         needed("tokens", Expects::Tokens, "Tokens of a window, counted as those a minute."),
         needed("every", Expects::Duration, "Length of a window."),
+        key("counts_cached", Expects::Bool, "false", COUNTS_CACHED),
         key("model", Expects::Text, MODEL.0, MODEL.1),
         key("scope", SCOPE, "team", "Calls that share the quota."),
         key("when_limited", WHEN_LIMITED, "wait", "Reaction to a call over the quota."),
     ],
 );
 
+const COUNTS_CACHED: &str = "With true, input that is read from the prompt cache counts too, as at OpenAI.";
 const MODEL: (&str, &str) = ("any", "Profile whose calls are counted, or any.");
 
 const SCOPE: Expects =
