@@ -1,8 +1,6 @@
-# Prices per million tokens, in US dollars: an example to copy. Prices change: read those of your provider, and write the day
-# beside them. brooks itself has no prices.
+# Prices per million tokens, in US dollars: an example to copy if the built-in list prices are not yours (docs/prices.md).
 #   brooks replay SESSION --prices prices.yaml
 #   prices: { file: prices.yaml, model: claude-sonnet-5 }      in a scenario or a profile
-# cache_write is the price for five minutes; where agents pause for longer, put in that for an hour.
 about: platform.claude.com/docs/en/models, and for gpt-5 nicolalazzari.ai/articles/openai-api-pricing-explained-2026
 date: 2026-12-23
 models:

@@ -4,7 +4,6 @@ use crate::cli::args::{AnalyzeArgs, Format, StudyPreset};
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::{prices, traces};
 use crate::corpus::{CorpusBaseline, Grouping, RecordedRun, findings, groups, paper};
-use crate::problem::plural;
 use crate::report;
 use crate::report::analyze::AnalyzeReport;
 use crate::team::Prices;
@@ -13,23 +12,16 @@ use crate::team::Prices;
 const PAPER_LABELS: [&str; 4] = ["model", "suite", "p", "architecture"];
 
 pub(super) fn analyze(console: &Console, args: &AnalyzeArgs) -> CommandResult {
-    let prices = prices::read(&args.prices)?;
-    let (mut runs, mut unpriced) = (Vec::new(), 0);
+    let mut billing = prices::Billing::new(&args.prices)?;
+    let mut runs = Vec::new();
     traces::each(console, &args.traces, |trace| {
         let mut run = RecordedRun::from_trace(&trace, Prices::default());
-        if let Some(bill) = prices::bill(&trace, prices.as_ref()) {
-            run.metrics.cost = bill.cost();
-            unpriced += bill.unpriced;
-        }
+        // Summaries leave out NaN, so an unknown cost does not lower a mean.
+        run.metrics.cost = billing.bill(&trace).and_then(|bill| bill.total()).unwrap_or(f64::NAN);
         runs.push(run);
         Ok(())
     })?;
-    if unpriced > 0 {
-        console.note(&format!(
-            "{} without a price: brooks replay TRACE --prices names the models",
-            plural(unpriced, "call")
-        ));
-    }
+    billing.print_notes(console);
     match args.preset {
         Some(StudyPreset::Paper) if args.page.html.is_some() => {
             Err(Failure::Usage("--html shows groups of runs; expected it without --as".to_owned()))

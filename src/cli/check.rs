@@ -107,11 +107,8 @@ fn tolerance(given: &str) -> Result<(String, f64), Failure> {
         let near = if near.is_empty() { format!("; expected one of {names}") } else { near };
         return Err(Failure::Usage(format!("--tolerance {given}: \"{metric}\" is not a checked metric{near}")));
     }
-    let value = value.trim();
-    let number =
-        value.strip_suffix('%').map_or_else(|| value.parse(), |percent| percent.trim().parse().map(|p: f64| p / 100.0));
-    match number {
-        Ok(number) if (0.0..=1.0).contains(&number) => Ok((metric.to_owned(), number)),
+    match crate::problem::quantity::fraction(value) {
+        Ok(number) => Ok((metric.to_owned(), number)),
         _ => Err(Failure::Usage(format!("--tolerance {given}: expected a fraction from 0 to 1, such as 2% or 0.02"))),
     }
 }

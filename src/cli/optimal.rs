@@ -14,8 +14,7 @@ use crate::experiment::optimal::{
 };
 use crate::experiment::variant::Variant;
 use crate::problem::plural;
-use crate::problem::quantity::duration;
-use crate::problem::quantity::size;
+use crate::problem::quantity::{duration, money, money_per_hour, size};
 use crate::report;
 use crate::scaling::kim_nelson::End;
 use crate::scenario::{Node, ScenarioFile};
@@ -171,7 +170,7 @@ fn pays(args: &OptimalArgs, has_prices: bool) -> Result<Pays, Failure> {
                 "--value-of-time: the scenario has no prices; expected prices, such as --set prices.output=15";
             Err(Failure::Usage(message.to_owned()))
         }
-        Some(text) => Ok(Pays::Worth(limit("--value-of-time", text, &dollars, "60usd/h")? / 3600.0)),
+        Some(text) => Ok(Pays::Worth(limit("--value-of-time", text, &money_per_hour, "60usd/h")? / 3600.0)),
     }
 }
 
@@ -226,7 +225,7 @@ fn budget(text: &str, has_prices: bool) -> Result<f64, Failure> {
         (true, _) if is_tokens => {
             Err(Failure::Usage(format!("--budget {text}: this scenario has prices; expected dollars, such as 0.50usd")))
         }
-        (true, _) => limit("--budget", text, &dollars, "0.50usd"),
+        (true, _) => limit("--budget", text, &money, "0.50usd"),
         (false, true) => Err(Failure::Usage(format!(
             "--budget {text}: this scenario has no prices; expected tokens, such as '200k tokens', or prices: --set prices.output=15"
         ))),
@@ -237,13 +236,4 @@ fn budget(text: &str, has_prices: bool) -> Result<f64, Failure> {
 /// True for an amount with the sign or the name of the dollar.
 fn is_dollars(text: &str) -> bool {
     text.contains('$') || text.to_ascii_lowercase().contains("usd")
-}
-
-/// Parses `1.50`, `1.50usd`, `$1.50` or `60usd/h`. The name needs no quotes in a shell, the sign does.
-fn dollars(text: &str) -> Result<f64, String> {
-    let wrong = || format!("\"{text}\" is not an amount in dollars");
-    let lower = text.trim().to_ascii_lowercase();
-    let number = lower.trim_end_matches("/h").trim_end_matches("usd").trim_matches('$').trim();
-    let is_plain = number.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-    number.parse().ok().filter(|value: &f64| is_plain && value.is_finite()).ok_or_else(wrong)
 }

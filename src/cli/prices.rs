@@ -1,23 +1,65 @@
-//! `--prices FILE`: the bill of recorded runs.
+//! `--prices FILE`, and the bills of recorded runs.
 
+use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::io::Read;
+use std::path::Path;
 
 use crate::cli::args::PriceArgs;
-use crate::cli::console::Failure;
+use crate::cli::console::{Console, Failure};
 use crate::cli::regular_file;
-use crate::scenario::{MAX_BYTES, PriceFile};
+use crate::problem::plural;
+use crate::scenario::PriceFile;
 use crate::trace::{Bill, Trace};
 
-/// Reads the price file, if one is given.
-pub(super) fn read(args: &PriceArgs) -> Result<Option<PriceFile>, Failure> {
-    let Some(path) = &args.prices else { return Ok(None) };
+/// Returns the price table in a file, or the built-in one.
+pub(super) fn table(path: Option<&Path>) -> Result<Cow<'static, PriceFile>, Failure> {
+    let Some(path) = path else { return Ok(Cow::Borrowed(PriceFile::built_in())) };
     let mut bytes = Vec::new();
-    let read = regular_file::open(path).and_then(|file| file.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes));
-    read.map_err(|error| Failure::Io { path: path.clone(), error })?;
-    Ok(Some(PriceFile::parse(&path.display().to_string(), &bytes)?))
+    let limit = PriceFile::MAX_BYTES as u64 + 1;
+    let read = regular_file::open(path).and_then(|file| file.take(limit).read_to_end(&mut bytes));
+    read.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
+    Ok(Cow::Owned(PriceFile::parse(&path.display().to_string(), &bytes)?))
 }
 
-/// Returns the bill of a run at these prices.
-pub(super) fn bill(trace: &Trace, prices: Option<&PriceFile>) -> Option<Bill> {
-    prices.map(|prices| Bill::of(trace, &|model| prices.of(model)))
+/// Bills the runs of one command, and collects what the user must know about their prices.
+pub(super) struct Billing {
+    pub(super) table: Cow<'static, PriceFile>,
+    is_built_in: bool,
+    models: BTreeSet<String>,
+    total: Bill,
+}
+
+impl Billing {
+    pub(super) fn new(args: &PriceArgs) -> Result<Billing, Failure> {
+        let table = table(args.prices.as_deref())?;
+        Ok(Billing { table, is_built_in: args.prices.is_none(), models: BTreeSet::new(), total: Bill::default() })
+    }
+
+    /// Returns the bill of a run. Without `--prices`, a run that names no model, such as a simulated one, has none.
+    pub(super) fn bill(&mut self, trace: &Trace) -> Option<Bill> {
+        let billed = trace.steps.iter().filter(|step| step.tokens().is_some());
+        let models: BTreeSet<&str> = billed.filter_map(|step| trace.model_of(step)).collect();
+        if self.is_built_in && models.is_empty() {
+            return None;
+        }
+        self.models.extend(models.into_iter().map(str::to_owned));
+        let bill = self.table.bill(trace);
+        self.total.add(&bill);
+        Some(bill)
+    }
+
+    /// Prints the source of the prices, inexact matches, and models without a price.
+    pub(super) fn print_notes(&self, console: &Console) {
+        if let Some(date) = self.table.date().filter(|_| self.is_built_in && self.total.calls > self.total.unpriced) {
+            console.note(&format!("costs use API list prices of {date}; --prices FILE replaces them"));
+        }
+        for note in self.models.iter().filter_map(|model| self.table.prefix_note(model)) {
+            console.note(&note);
+        }
+        if self.total.unpriced > 0 {
+            let (calls, models) = (plural(self.total.unpriced, "call"), self.total.unknown_models());
+            console.note(&format!("the cost of {calls} is unknown: no price for {models}; list it in --prices FILE"));
+        }
+    }
 }

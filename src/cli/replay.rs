@@ -21,7 +21,7 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
         return what_if(console, args);
     }
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let prices = prices::read(&args.prices)?;
+    let mut billing = prices::Billing::new(&args.prices)?;
     let needs_log = args.timeline.is_some() || format.is_some();
     let mut report = ReplayReport::default();
     let mut drawn: Option<(Trace, Log)> = None;
@@ -30,7 +30,7 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
         let is_single = drawn.is_none() && report.is_empty();
         if !(needs_log || args.page.html.is_some() && is_single) {
             drawn = None;
-            report.add(&trace, replay_trace(&trace, &mut ()), prices::bill(&trace, prices.as_ref()));
+            report.add(&trace, replay_trace(&trace, &mut ()), billing.bill(&trace));
             return Ok(());
         }
         if needs_log && !is_single {
@@ -39,10 +39,11 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
             ));
         }
         let mut log = Log::default();
-        report.add(&trace, replay_trace(&trace, &mut log), prices::bill(&trace, prices.as_ref()));
+        report.add(&trace, replay_trace(&trace, &mut log), billing.bill(&trace));
         drawn = Some((trace, log));
         Ok(())
     })?;
+    billing.print_notes(console);
     let picture = drawn.as_ref().map(|(trace, log)| {
         let title = title(&trace.header.trace, trace.header.architecture.as_deref());
         timeline::to_svg(&title, &replay::facts(trace), log)

@@ -1,11 +1,14 @@
 //! L0: errors in input files: all of a file at once, each with file, line, path, message and expected value.
 
+mod decimal;
+mod duration;
 mod one_line;
 pub mod quantity;
 pub mod suggest;
 
 use std::fmt;
 
+pub(crate) use decimal::shifted;
 pub use one_line::{is_obeyed, one_line};
 
 /// Most problems kept of one file; further ones are counted.

@@ -1,4 +1,9 @@
-//! Parser of durations and sizes: `45s`, `1h 30m`, `250ms`, `110 tokens`, `1.2k tokens`.
+//! Parsers of the values that users type: durations, sizes, numbers, fractions, money and ranges.
+//!
+//! Scenario files, flags, plans and tables all use these, so a value means the same everywhere.
+
+use crate::problem::decimal::{self, Comma, shifted};
+use crate::problem::duration as notation;
 
 /// Unit of a quantity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,6 +20,8 @@ pub enum Unit {
 pub const MAX_SECONDS: f64 = 1e9;
 /// Largest size, tokens.
 pub const MAX_TOKENS: f64 = 1e12;
+/// Whole numbers below this one are exact in floating point.
+pub(crate) const MAX_EXACT: f64 = (1u64 << 53) as f64;
 
 impl Unit {
     /// Parses a quantity of this unit; 0 or more.
@@ -26,8 +33,8 @@ impl Unit {
         match self {
             Unit::Seconds => duration(text),
             Unit::Tokens => size(text),
-            Unit::Count => match leading_number(text.trim()) {
-                Some((value, "")) if (0.0..=MAX_TOKENS).contains(&value) => Ok(value),
+            Unit::Count => match number(text) {
+                Ok(value) if (0.0..=MAX_TOKENS).contains(&value) => Ok(value),
                 _ => Err(format!("\"{text}\" is not a number from 0 up")),
             },
         }
@@ -43,49 +50,14 @@ impl Unit {
     }
 }
 
-/// Parses a duration in seconds: numbers with units, greater units first, such as `1h 30m`. A number without a unit is an
-/// error.
+/// Parses a duration in seconds: `90 sec`, `1.5 hours`, `1h 30m`, `1h30`, `1:30:00` or `PT1H30M`. A number without a unit
+/// is an error.
 ///
 /// # Errors
 ///
 /// A description of the error.
 pub fn duration(text: &str) -> Result<f64, String> {
-    let (mut remaining, mut total, mut smallest) = (text.trim(), 0.0, f64::INFINITY);
-    if remaining.is_empty() {
-        return Err("the duration is empty".to_owned());
-    }
-    while !remaining.is_empty() {
-        let Some((value, after)) = leading_number(remaining) else {
-            return Err(format!("\"{text}\" is not a duration"));
-        };
-        let after = after.trim_start();
-        let end = after.find(|c: char| !c.is_alphabetic()).unwrap_or(after.len());
-        let (unit, following) = after.split_at(end);
-        let microseconds = match unit {
-            // The micro sign and the Greek letter look the same.
-            "us" | "\u{b5}s" | "\u{3bc}s" => 1.0,
-            "ms" => 1e3,
-            "s" => 1e6,
-            "m" | "min" => 60e6,
-            "h" => 3_600e6,
-            "d" => 86_400e6,
-            "" => return Err(format!("{text} has no unit; write \"{value}s\"")),
-            _ => {
-                return Err(format!(
-                    "\"{text}\" is not a duration: unknown unit \"{unit}\"; the units are us, ms, s, m, h, d"
-                ));
-            }
-        };
-        if value.is_sign_negative() && value != 0.0 {
-            return Err(format!("{text} is negative"));
-        }
-        if microseconds >= smallest {
-            return Err(format!("\"{text}\" is not a duration: greater units come first, each at most once"));
-        }
-        smallest = microseconds;
-        total += value * microseconds / 1e6;
-        remaining = following.trim_start();
-    }
+    let total = notation::seconds(text)?;
     if total > MAX_SECONDS { Err(format!("{text} is more than {MAX_SECONDS} s")) } else { Ok(total) }
 }
 
@@ -96,16 +68,10 @@ pub fn duration(text: &str) -> Result<f64, String> {
 /// A description of the error.
 pub fn size(text: &str) -> Result<f64, String> {
     let wrong = || format!("\"{text}\" is not a size in tokens");
-    let (value, unit) = leading_number(text.trim()).ok_or_else(wrong)?;
-    let unit = unit.trim_start();
-    let factor = unit.strip_suffix("tokens").or_else(|| unit.strip_suffix("token")).unwrap_or(unit).trim_end();
-    let factor = match factor {
-        "" => 1.0,
-        "k" => 1e3,
-        "M" => 1e6,
-        _ => return Err(wrong()),
-    };
-    let total = value * factor;
+    let trimmed = text.trim();
+    let number = ["tokens", "token", "tok"].iter().find_map(|word| trimmed.strip_suffix(word)).unwrap_or(trimmed);
+    let (value, prefix) = decimal::leading(number, Comma::Thousands)?.ok_or_else(wrong)?;
+    let total = value * shifted(1.0, power_of(prefix).ok_or_else(wrong)?);
     if total < 0.0 {
         Err(format!("{text} is negative"))
     } else if total > MAX_TOKENS {
@@ -115,24 +81,102 @@ pub fn size(text: &str) -> Result<f64, String> {
     }
 }
 
-/// Splits a text into its leading finite decimal number and the remaining text.
-fn leading_number(text: &str) -> Option<(f64, &str)> {
-    let bytes = text.as_bytes();
-    let digits = |from: usize| from + bytes[from..].iter().take_while(|byte| byte.is_ascii_digit()).count();
-    let start = usize::from(text.starts_with(['+', '-']));
-    let mut end = digits(start);
-    if bytes.get(end) == Some(&b'.') {
-        end = digits(end + 1);
+/// Parses a finite number: `-2.5`, `2,5`, `1_000`, `200k` or `1.5M`.
+///
+/// # Errors
+///
+/// A description of the error.
+pub fn number(text: &str) -> Result<f64, String> {
+    scaled(text, Comma::Ambiguous)?.ok_or_else(|| format!("\"{text}\" is not a number"))
+}
+
+/// Parses a whole number from 0 up: `1000`, `1_000`, `1,000` or `1k`.
+///
+/// # Errors
+///
+/// A description of the error.
+pub fn count(text: &str) -> Result<u64, String> {
+    text.trim().parse().or_else(|_| {
+        let whole =
+            scaled(text, Comma::Thousands)?.filter(|value| value.fract() == 0.0 && (0.0..MAX_EXACT).contains(value));
+        whole.map(|value| value as u64).ok_or_else(|| format!("\"{text}\" is not a whole number from 0 up"))
+    })
+}
+
+/// Parses a number or a percentage of any size.
+pub(crate) fn ratio(text: &str) -> Result<f64, String> {
+    match text.trim().strip_suffix('%') {
+        Some(percent) => number(percent).map(|percent| shifted(percent, -2)),
+        None => number(text),
     }
-    if matches!(bytes.get(end), Some(b'e' | b'E')) {
-        let sign = usize::from(matches!(bytes.get(end + 1), Some(b'+' | b'-')));
-        let exponent = end + 1 + sign;
-        if bytes.get(exponent).is_some_and(u8::is_ascii_digit) {
-            end = digits(exponent);
-        }
+}
+
+/// Parses a fraction from 0 to 1: `10%`, `10 %` or `0.1`.
+///
+/// # Errors
+///
+/// A description of the error.
+pub fn fraction(text: &str) -> Result<f64, String> {
+    let value = ratio(text).ok().filter(|value| (0.0..=1.0).contains(value));
+    value.ok_or_else(|| format!("\"{text}\" is not a fraction from 0 to 1, such as 10% or 0.1"))
+}
+
+/// Parses an amount of dollars from 0 up: `5`, `$5`, `5usd`, `USD 5` or `$1.5k`.
+///
+/// # Errors
+///
+/// A description of the error.
+pub fn money(text: &str) -> Result<f64, String> {
+    let trimmed = text.trim();
+    let lower = trimmed.to_ascii_lowercase();
+    let start = ["us$", "usd", "$"].iter().find(|sign| lower.starts_with(**sign)).map_or(0, |sign| sign.len());
+    let end = ["usd", "$", "dollars", "dollar"].iter().find_map(|sign| lower[start..].strip_suffix(sign));
+    let amount = &trimmed[start..end.map_or(trimmed.len(), |amount| start + amount.len())];
+    // Locales with a decimal comma put the currency last.
+    let comma = if start > 0 { Comma::Thousands } else { Comma::Ambiguous };
+    scaled(amount, comma)?
+        .filter(|value| *value >= 0.0)
+        .ok_or_else(|| format!("\"{text}\" is not an amount in dollars"))
+}
+
+/// Parses a rate in dollars per hour: `60usd/h`, `$1/min`, `$60 per hour`, or an amount alone.
+///
+/// # Errors
+///
+/// A description of the error.
+pub fn money_per_hour(text: &str) -> Result<f64, String> {
+    let Some((amount, per)) = text.split_once('/').or_else(|| text.split_once(" per ")) else { return money(text) };
+    let amount = money(amount)?;
+    let rate = notation::unit(per.trim()).map(|microseconds| amount * (3_600e6 / microseconds));
+    rate.filter(|rate| rate.is_finite()).ok_or_else(|| format!("\"{text}\" is not a rate such as 60usd/h"))
+}
+
+/// Splits a range into its ends, both included: `1..4`, `1..=4`, `1-4` or `1 to 4`. The ends are not validated.
+pub fn range_ends(text: &str) -> Option<(&str, &str)> {
+    let is_end = |end: &str| end.trim().starts_with(|c: char| c.is_ascii_digit()) && !end.contains('-');
+    let informal = || {
+        let ends = [" to ", "\u{2013}", "-"].iter().find_map(|mark| text.split_once(mark));
+        // `1e-3` is a number.
+        ends.filter(|(low, high)| is_end(low) && is_end(high) && number(text).is_err())
+    };
+    let (low, high) = text.split_once("..=").or_else(|| text.split_once("..")).or_else(informal)?;
+    Some((low.trim(), high.trim()))
+}
+
+/// Parses a number with an optional `k`, `M` or `B`; `None` for any other text.
+fn scaled(text: &str, comma: Comma) -> Result<Option<f64>, String> {
+    let number = decimal::leading(text.trim(), comma)?;
+    Ok(number.and_then(|(value, prefix)| Some(shifted(value, power_of(prefix)?))).filter(|value| value.is_finite()))
+}
+
+fn power_of(prefix: &str) -> Option<i32> {
+    match prefix.trim() {
+        "" => Some(0),
+        "k" | "K" => Some(3),
+        "M" => Some(6),
+        "B" => Some(9),
+        _ => None,
     }
-    let value: f64 = text[..end].parse().ok()?;
-    value.is_finite().then_some((value, &text[end..]))
 }
 
 #[cfg(test)]

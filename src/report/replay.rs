@@ -5,7 +5,6 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::engine::Time;
-use crate::problem::one_line;
 use crate::report::answer_page::AnswerPage;
 use crate::report::budget::{budget_lines, waiting_json};
 use crate::report::render::number;
@@ -63,6 +62,21 @@ impl ReplayReport {
         errors
     }
 
+    /// Returns the sum of all bills, if any run has one. The calls of the other runs count as unpriced.
+    fn total_bill(&self) -> Option<Bill> {
+        let mut total = Bill::default();
+        for run in &self.runs {
+            match (run.bill.as_ref().filter(|bill| bill.calls > 0), run.replay.metrics.llm_calls as usize) {
+                (Some(bill), _) => total.add(bill),
+                (None, 0) => {}
+                (None, calls) => {
+                    total.add(&Bill { calls, unpriced: calls, unknown: [String::new()].into(), ..Bill::default() })
+                }
+            }
+        }
+        self.runs.iter().any(|run| run.bill.is_some()).then_some(total)
+    }
+
     fn equal(&self) -> usize {
         self.runs.iter().filter(|run| run.replay.counts_equal()).count()
     }
@@ -76,7 +90,7 @@ impl ReplayReport {
                 let contradictions: usize = runs.iter().map(|run| run.replay.contradictions).sum();
                 let mut text = format!(
                     "{} runs replayed: the error of the length is {} at the median, {} at the 95th percentile, {} at worst\n\
-                     counts equal in {} of {} runs{}\n\n",
+                     counts equal in {} of {} runs{}\n{}\n",
                     number::count(runs.len() as u64),
                     fine_percent(quantile(&errors, 0.5)),
                     fine_percent(quantile(&errors, 0.95)),
@@ -84,6 +98,7 @@ impl ReplayReport {
                     number::count(self.equal() as u64),
                     number::count(runs.len() as u64),
                     contradicted(contradictions),
+                    self.total_bill().map_or_else(String::new, |bill| format!("total {}\n", billed(&bill))),
                 );
                 text.push_str(&self.table(MAX_ROWS).to_text(color));
                 if runs.len() > MAX_ROWS {
@@ -145,7 +160,7 @@ impl ReplayReport {
                 time(Some(replay.replayed)),
                 Cell::shown(replay.error_percent(), fine_percent),
                 equal,
-                Cell::shown(run.bill.as_ref().map(Bill::cost), number::money),
+                Cell::shown(run.bill.as_ref().and_then(Bill::total), number::money),
             ]);
         }
         table.retain(|column, _| column.key != "cost" || self.runs.iter().any(|run| run.bill.is_some()));
@@ -183,15 +198,19 @@ impl ReplayReport {
                 "counts": counted.collect::<serde_json::Map<_, _>>(), "contradictions": replay.contradictions,
                 "time_budget": budget.into_iter().collect::<serde_json::Map<_, _>>(),
                 "waiting_by_cause": waiting_json(&replay.metrics.budget.waiting_by_cause, &run.queues),
-                "cost": run.bill.as_ref().map(Bill::cost),
+                "cost": run.bill.as_ref().and_then(Bill::total),
                 "agents": agents.collect::<Vec<_>>(), "rounds": rounds.collect::<Vec<_>>(),
+                "priced_cost": run.bill.as_ref().and_then(priced_cost),
+                "unpriced_models": run.bill.as_ref().map(|bill| &bill.unknown),
             })
         });
         let errors = self.errors();
         let at = |share: f64| (!errors.is_empty()).then(|| quantile(&errors, share));
+        let bill = self.total_bill();
         let summary = json!({
             "runs": self.runs.len(), "median_ape_percent": at(0.5), "p95_ape_percent": at(0.95),
             "max_ape_percent": at(1.0), "counts_equal": self.equal(),
+            "cost": bill.as_ref().and_then(Bill::total), "priced_cost": bill.as_ref().and_then(priced_cost),
         });
         (runs.collect(), summary)
     }
@@ -341,13 +360,21 @@ impl ReplayedRun {
 fn billed(bill: &Bill) -> String {
     let names = ["input", "cache write", "cache read", "output"];
     let parts = names.iter().zip(bill.parts).map(|(name, cost)| format!("{name} {}", number::money(cost)));
-    let mut text = format!("cost {}: {}", number::money(bill.cost()), parts.collect::<Vec<_>>().join(", "));
+    let bound = if bill.unpriced > 0 { " or more" } else { "" };
+    let mut text = match priced_cost(bill) {
+        Some(cost) => format!("cost {}{bound}: {}", number::money(cost), parts.collect::<Vec<_>>().join(", ")),
+        None if bill.calls == 0 => "cost unknown; no tokens are recorded".to_owned(),
+        None => "cost unknown".to_owned(),
+    };
     if bill.unpriced > 0 {
-        let models = bill.unknown.iter().map(|model| if model.is_empty() { "(unknown)" } else { model });
-        let models: Vec<_> = models.map(one_line).collect();
-        let _ = write!(text, "; {} of {} calls have no price: {}", bill.unpriced, bill.calls, models.join(", "));
+        let _ = write!(text, "; {} of {} calls have no price: {}", bill.unpriced, bill.calls, bill.unknown_models());
     }
     text
+}
+
+/// Returns the cost of the calls that have a price, if any has.
+fn priced_cost(bill: &Bill) -> Option<f64> {
+    (bill.calls > bill.unpriced).then(|| bill.cost())
 }
 
 fn contradicted(steps: usize) -> String {

@@ -2,10 +2,10 @@
 
 use crate::problem::{Problem, Problems};
 use crate::scenario::axis_values::values;
-use crate::scenario::check;
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::path::{TEAM_SIZE, base_of_point, canonical, put};
+use crate::scenario::{check, typed_numbers};
 
 /// Most points of a sweep.
 pub const MAX_POINTS: usize = 10_000_000;
@@ -41,7 +41,10 @@ pub(super) fn axes(file: &str, root: &Node) -> Result<Vec<Axis>, Problems> {
             let (path, expected) = (format!("sweep.{}", key.name), expected.to_owned());
             problems.push(Problem { code, file, line, path, message, expected });
         };
-        let (path, values) = (canonical(&key.name), values(node).unwrap_or_default());
+        let (path, mut values) = (canonical(&key.name), values(node).unwrap_or_default());
+        for value in values.iter_mut().filter(|value| value.number().is_none()) {
+            typed_numbers::convert_at(value, &SCENARIO, &path);
+        }
         if axes.iter().any(|axis| axis.path == path) {
             report(key.line, "sweep", format!("the axis {path} is given twice"), "");
             continue;

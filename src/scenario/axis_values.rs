@@ -1,5 +1,6 @@
 //! Values of an axis: an expanded range or list.
 
+use crate::problem::quantity;
 use crate::scenario::node::{Node, NodeKind, quoted, split_unit};
 
 /// Most values of one axis.
@@ -23,6 +24,11 @@ pub(super) fn values(node: &Node) -> Result<Vec<Node>, String> {
     }
 }
 
+/// Returns true if a command-line value is meant as a range, and not as a list.
+pub(super) fn is_range(text: &str) -> bool {
+    !text.contains(',') && quantity::range_ends(text).is_some()
+}
+
 fn too_many(values: usize) -> String {
     format!("{values} values on one axis; the limit is {MAX_VALUES}")
 }
@@ -30,8 +36,10 @@ fn too_many(values: usize) -> String {
 /// Expands `low..high`, `low..high by step` or `low..high by xfactor`; the upper end is included if a step meets it.
 fn range(text: &str) -> Result<Vec<NodeKind>, String> {
     let wrong = || format!("{} is not a range", quoted(text));
-    let (ends, step) = text.split_once(" by ").map_or((text, None), |(ends, step)| (ends, Some(step.trim())));
-    let (low, high) = ends.split_once("..").ok_or_else(wrong)?;
+    let plain = text.replace('_', "");
+    let (ends, step) =
+        plain.split_once(" by ").map_or((plain.as_str(), None), |(ends, step)| (ends, Some(step.trim())));
+    let (low, high) = quantity::range_ends(ends).ok_or_else(wrong)?;
     let factor = step.and_then(|step| step.strip_prefix('x'));
     // `0s..10s` has values with the unit of its ends.
     let is_factor = factor.is_some();

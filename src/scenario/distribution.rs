@@ -1,7 +1,7 @@
 //! Parser of distributions: `lognormal(mean=4s, cv=0.5)`, or a constant.
 
 use crate::engine::Dist;
-use crate::problem::quantity::Unit;
+use crate::problem::quantity::{self, Unit};
 use crate::problem::suggest::suggestion;
 use crate::scenario::node::{Node, NodeKind};
 
@@ -82,7 +82,7 @@ fn from_text(text: &str, unit: Unit) -> Result<Written<'_>, String> {
     let text = text.trim();
     let Some((name, arguments)) = text.split_once('(') else {
         let is_name = FAMILIES.iter().any(|family| family.name == text);
-        if is_name || text.starts_with(char::is_alphabetic) {
+        if is_name || text.starts_with(char::is_alphabetic) && unit.read(text).is_err() {
             return Err(match family(text) {
                 Ok(family) => format!("\"{text}\" lacks its parameters: it takes {}", family.takes),
                 Err(message) => message,
@@ -177,7 +177,7 @@ impl<'a> Arguments<'a> {
                 Dist::Exponential { mean: self.positive("mean", mean)? }
             }
             "uniform" => {
-                let ends = self.named([""]).and_then(|[range]| range.split_once(".."));
+                let ends = self.named([""]).and_then(|[range]| quantity::range_ends(range));
                 let Some((low, high)) = ends.or_else(|| self.named(["low", "high"]).map(|[low, high]| (low, high)))
                 else {
                     return Ok(None);
@@ -239,7 +239,7 @@ impl<'a> Arguments<'a> {
 }
 
 fn between(name: &str, text: &str, low: f64, high: f64) -> Result<f64, String> {
-    match text.parse::<f64>() {
+    match quantity::ratio(text) {
         Ok(value) if (low..=high).contains(&value) => Ok(value),
         Ok(_) => Err(format!("{name}: {text} is not from {low} to {high}")),
         Err(_) => Err(format!("{name}: \"{}\" is not a number", shortened(text))),

@@ -1,6 +1,8 @@
 //! Paths of values in a scenario document, such as `team.agents`.
 
+use crate::scenario::keys::SCENARIO;
 use crate::scenario::node::{Node, NodeKind};
+use crate::scenario::typed_numbers;
 
 /// Path of the team size.
 pub const TEAM_SIZE: &str = "team.agents";
@@ -14,7 +16,8 @@ pub(super) fn canonical(path: &str) -> String {
 }
 
 /// Sets a value. A missing profile is first set to its default, so that only this value changes.
-pub(super) fn put(root: &mut Node, path: &str, value: Node) -> Result<(), (String, String)> {
+pub(super) fn put(root: &mut Node, path: &str, mut value: Node) -> Result<(), (String, String)> {
+    typed_numbers::convert_at(&mut value, &SCENARIO, path);
     if let Some(end) = path.find("profile.").map(|start| start + "profile".len())
         && root.get(&path[..end]).is_none()
     {

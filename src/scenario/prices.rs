@@ -1,91 +1,89 @@
-//! Key `prices`, and price files: prices by model, kept by the user.
+//! Key `prices` of a scenario or a profile.
 
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
-use crate::scenario::check;
-use crate::scenario::keys::prices::PRICE_FILE;
 use crate::scenario::node::{Node, quoted};
-use crate::scenario::read;
+use crate::scenario::price_file::{PriceFile, model_prices};
 use crate::scenario::resolver::{Document, Resolver, file_at};
-use crate::team::{Prices, TeamPrices};
+use crate::team::prices::{ModelPrices, Prices, TeamPrices};
 
-/// Prices by model.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct PriceFile {
-    models: Vec<(String, Prices)>,
-}
-
-impl PriceFile {
-    /// Reads a price file. `file` is its name in errors.
-    ///
-    /// # Errors
-    ///
-    /// All errors of the file, each with its line.
-    pub fn parse(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
-        let root = read::read(file, bytes)?;
-        check::check(file, &root, &PRICE_FILE).or(())?;
-        let models = root.key("models").map_or(&[][..], Node::entries);
-        Ok(PriceFile { models: models.iter().map(|(key, node)| (key.name.clone(), given(node))).collect() })
-    }
-
-    /// Returns the prices of a model. The name of a recorded model may be longer by a date: the longest name that it begins
-    /// with counts.
-    pub fn of(&self, model: &str) -> Option<Prices> {
-        let fitting = self.models.iter().filter(|(name, _)| model.starts_with(name.as_str()));
-        fitting.max_by_key(|(name, _)| name.len()).map(|(_, prices)| *prices)
-    }
-
-    fn names(&self) -> impl Iterator<Item = &str> + Clone {
-        self.models.iter().map(|(name, _)| name.as_str())
-    }
-}
+/// Most model names in a message.
+const MOST_NAMES: usize = 12;
 
 impl Resolver<'_> {
-    /// Returns the prices that a map contains, or those of the file that it names.
+    /// Returns the prices that a map contains, or those of the model that it names.
     pub(super) fn prices(&mut self, node: &Node, path: &str) -> Prices {
-        let Some(file) = node.key("file") else {
-            if let Some(model) = node.key("model") {
-                let message = "a model without a price file".to_owned();
-                self.report("combination", model.line, &format!("{path}.model"), message, "prices.file as well");
-            }
-            return given(node);
+        let hour_share = if node.key("cache_lifetime").and_then(Node::text) == Some("1h") { 1.0 } else { 0.0 };
+        let (file, model) = (node.key("file"), node.key("model"));
+        let Some(source) = file.or(model) else {
+            // A price of cache writes that stands beside their lifetime is the price for that lifetime.
+            return model_prices(node).at(0, if node.key("cache_write").is_some() { 0.0 } else { hour_share });
         };
         if ["input", "cache_write", "cached_input", "output"].iter().any(|key| node.key(key).is_some()) {
-            let message = "there are prices beside the price file".to_owned();
-            let expected = "one of them, such as prices: { file: prices.yaml, model: NAME }";
-            self.report("combination", file.line, &format!("{path}.file"), message, expected);
+            let (key, what) = if file.is_some() { ("file", "price file") } else { ("model", "model") };
+            let expected = "one of them, such as prices: { model: NAME } or prices: { file: prices.yaml, model: NAME }";
+            let message = format!("there are prices beside the {what}");
+            self.report("combination", source.line, &format!("{path}.{key}"), message, expected);
         }
-        self.listed(file, node.key("model"), path).unwrap_or_default()
+        let listed = match file {
+            Some(file) => self.listed(file, model, path),
+            None => self.built_in_prices(source, path),
+        };
+        listed.map_or_else(Prices::default, |prices| prices.at(0, hour_share))
+    }
+
+    fn built_in_prices(&mut self, model: &Node, path: &str) -> Option<ModelPrices> {
+        let (table, name) = (PriceFile::built_in(), model.text()?);
+        let found = table.find(name);
+        if found.is_none() {
+            let expected = "a model of the built-in price table, or prices.file as well";
+            self.report("unknown-name", model.line, &format!("{path}.model"), table.unknown_model(name), expected);
+        }
+        found.map(|found| found.prices.clone())
     }
 
     /// Returns the prices of a model in a price file; of the only model if none is named.
-    fn listed(&mut self, file: &Node, model: Option<&Node>, path: &str) -> Option<Prices> {
+    fn listed(&mut self, file: &Node, model: Option<&Node>, path: &str) -> Option<ModelPrices> {
         let name = file.text()?;
         let bytes = self.read_file(name, file.line, &format!("{path}.file"))?;
-        let listed = match PriceFile::parse(name, &bytes) {
-            Ok(listed) => listed,
-            Err(problems) => {
-                self.problems.append(problems);
-                return None;
-            }
+        let listed = PriceFile::parse(name, &bytes).map_err(|problems| self.problems.append(problems)).ok()?;
+        let mut names: Vec<&str> = listed.names().collect();
+        let wanted = match (model, names.as_slice()) {
+            (None, [only]) => only,
+            _ => model.and_then(Node::text).unwrap_or_default(),
         };
-        if let (None, [(_, only)]) = (model, listed.models.as_slice()) {
-            return Some(*only);
-        }
-        let wanted = model.and_then(Node::text).unwrap_or_default();
-        let prices = listed.of(wanted);
-        if prices.is_none() {
+        let found = listed.find(wanted);
+        if found.is_none() {
             let near = suggestion(wanted, listed.names());
-            let names: Vec<&str> = listed.names().collect();
             let message = match model {
                 Some(_) => format!("{} has no prices of {}{near}", quoted(name), quoted(wanted)),
                 None => format!("{} has several models", quoted(name)),
             };
+            if names.len() > MOST_NAMES {
+                names.splice(MOST_NAMES.., [".."]);
+            }
             let line = model.map_or(file.line, |model| model.line);
             self.report("unknown-name", line, &format!("{path}.model"), message, &names.join(", "));
         }
-        prices
+        found.map(|found| found.prices.clone())
     }
+}
+
+/// Returns the prices of a scenario that limits its cost but states no price anywhere: those of the default model.
+pub(super) fn assumed(root: &Node, team: &TeamPrices) -> Option<Prices> {
+    let is_needed = root.get("limits.cost").is_some() && root.key("prices").is_none() && *team == TeamPrices::default();
+    is_needed.then(|| PriceFile::built_in().of(PriceFile::DEFAULT_MODEL))?
+}
+
+/// Returns a warning if the `prices` that a scenario resolved to are assumed, or are those of a similarly named model.
+pub(super) fn note(source: Document<'_>, prices: Prices) -> Option<String> {
+    let Some(given) = source.root.key("prices") else {
+        let model = PriceFile::DEFAULT_MODEL;
+        return (prices != Prices::default())
+            .then(|| format!("limits.cost: assuming the list prices of {model}; set prices.model for another model"));
+    };
+    let (file, model) = (given.key("file")?.text()?, given.key("model")?.text()?);
+    PriceFile::parse(file, &(source.files)(file).ok()?).ok()?.prefix_note(model)
 }
 
 /// Checks that the team of a point has prices, which a limit of its cost needs.
@@ -98,18 +96,6 @@ pub(super) fn check_limit(prices: &TeamPrices, source: Document<'_>) -> Result<(
     let message = "tokens have no price, so no run costs anything".to_owned();
     let expected = "prices, such as prices: { input: 3, output: 15 }".to_owned();
     Err(Problems::one(Problem { code: "combination", file, line, path, message, expected }))
-}
-
-/// Returns the prices that a map contains. Input tokens of the cache cost as much as others unless told.
-fn given(node: &Node) -> Prices {
-    let price = |key: &str| node.key(key).and_then(Node::number);
-    let input = price("input").unwrap_or(0.0);
-    Prices {
-        input,
-        cache_write: price("cache_write").unwrap_or(input),
-        cached_input: price("cached_input").unwrap_or(input),
-        output: price("output").unwrap_or(0.0),
-    }
 }
 
 #[cfg(test)]

@@ -94,7 +94,7 @@ impl Resolver<'_> {
             return fallback();
         };
         let root = match read::read(file, &bytes) {
-            Ok(root) => root,
+            Ok(root) => crate::scenario::typed_numbers::converted(root, &PROFILE),
             Err(problems) => {
                 self.problems.append(problems);
                 return fallback();

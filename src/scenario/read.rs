@@ -6,6 +6,7 @@ use serde_yaml::granit_parser::{ErrorKind, Event, Marker, Parser, ScalarStyle, S
 
 use crate::problem::{Problem, Problems, one_line};
 use crate::scenario::node::{Node, NodeKey, NodeKind};
+use crate::table::encoding;
 
 /// Largest file, bytes.
 pub const MAX_BYTES: usize = 4_000_000;
@@ -28,7 +29,8 @@ pub(super) fn read(file: &str, bytes: &[u8]) -> Result<Node, Problems> {
         let message = format!("{} bytes; the limit is {MAX_BYTES}", bytes.len());
         return Err(fail(("too-large", 0, message)));
     }
-    let text = std::str::from_utf8(bytes).map_err(|error| {
+    let bytes = encoding::unmarked(bytes);
+    let text = std::str::from_utf8(&bytes).map_err(|error| {
         let offset = error.valid_up_to();
         let line = bytes[..offset].split(|&byte| byte == b'\n').count() as u32;
         fail(("not-utf8", line, format!("byte {offset} is not UTF-8 text")))

@@ -50,6 +50,89 @@ impl Prices {
     }
 }
 
+/// Prices per million tokens as a table lists them, with gaps.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ListedPrices {
+    pub(crate) input: Option<f64>,
+    pub(crate) cache_write: Option<f64>,
+    pub(crate) cache_write_1h: Option<f64>,
+    pub(crate) cached_input: Option<f64>,
+    pub(crate) output: Option<f64>,
+}
+
+impl ListedPrices {
+    /// Returns true if the prices without a default are listed.
+    pub(crate) fn is_complete(&self) -> bool {
+        self.input.is_some() && self.output.is_some()
+    }
+}
+
+/// All prices of one model: by the size of the prompt, and by the lifetime of cache writes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ModelPrices {
+    base: Tier,
+    /// Prices of calls whose prompt exceeds a number of tokens, ascending.
+    long_context: Vec<(u64, Tier)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Tier {
+    prices: Prices,
+    cache_write_1h: f64,
+}
+
+impl Tier {
+    /// Cached tokens cost as much as other input, and one-hour writes twice as much.
+    const DEFAULT: Tier =
+        Tier { prices: Prices { input: 1.0, cache_write: 1.0, cached_input: 1.0, output: 0.0 }, cache_write_1h: 2.0 };
+
+    /// Fills the gaps in `listed` from this tier. Cache prices keep their ratio to the input price.
+    fn filling(&self, listed: ListedPrices) -> Tier {
+        let input = listed.input.unwrap_or(self.prices.input);
+        let scale = if self.prices.input > 0.0 { input / self.prices.input } else { 1.0 };
+        let prices = Prices {
+            input,
+            cache_write: listed.cache_write.unwrap_or(self.prices.cache_write * scale),
+            cached_input: listed.cached_input.unwrap_or(self.prices.cached_input * scale),
+            output: listed.output.unwrap_or(self.prices.output),
+        };
+        Tier { prices, cache_write_1h: listed.cache_write_1h.unwrap_or(self.cache_write_1h * scale) }
+    }
+}
+
+impl ModelPrices {
+    pub(crate) fn new(base: ListedPrices, mut long_context: Vec<(u64, ListedPrices)>) -> ModelPrices {
+        let base = Tier::DEFAULT.filling(ListedPrices { input: base.input.or(Some(0.0)), ..base });
+        long_context.sort_by_key(|(above, _)| *above);
+        let long_context = long_context.into_iter().map(|(above, listed)| (above, base.filling(listed))).collect();
+        ModelPrices { base, long_context }
+    }
+
+    /// Returns the prices of a call with a prompt of `context_tokens`, if `hour_share` of its cache writes last an hour.
+    pub fn at(&self, context_tokens: u64, hour_share: f64) -> Prices {
+        let reached = self.long_context.iter().rfind(|(above, _)| context_tokens > *above);
+        let tier = reached.map_or(&self.base, |(_, tier)| tier);
+        let cache_write = tier.prices.cache_write * (1.0 - hour_share) + tier.cache_write_1h * hour_share;
+        Prices { cache_write, ..tier.prices }
+    }
+
+    /// Returns the largest prompt that has the base prices, if longer ones have others.
+    pub fn long_context_above(&self) -> Option<u64> {
+        self.long_context.first().map(|(above, _)| *above)
+    }
+
+    pub(crate) fn is_free(&self) -> bool {
+        self.base.prices == Prices::default()
+    }
+}
+
+impl From<Prices> for ModelPrices {
+    fn from(prices: Prices) -> ModelPrices {
+        let cache_write_1h = Tier::DEFAULT.cache_write_1h * prices.input;
+        ModelPrices { base: Tier { prices, cache_write_1h }, long_context: Vec::new() }
+    }
+}
+
 /// Prices of the agents of a team.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TeamPrices {

@@ -1,9 +1,11 @@
 //! Cost of a recorded run: every call at the prices of its model.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::team::{BilledTokens, Prices};
-use crate::trace::model::Trace;
+use crate::problem::one_line;
+use crate::team::prices::{BilledTokens, ModelPrices, Prices};
+use crate::trace::model::{Trace, TraceStep};
+use crate::trace::usage::Tokens;
 
 /// Bill of a recorded run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -21,33 +23,67 @@ pub struct Bill {
 impl Bill {
     /// Returns the bill of a run, with failed calls. `price` returns the prices of a model.
     pub fn of(trace: &Trace, price: &dyn Fn(&str) -> Option<Prices>) -> Bill {
-        let mut bill = Bill::default();
-        for step in trace.steps.iter().filter(|step| step.usage.input.is_some() || step.usage.output.is_some()) {
-            let own = step.model.map(|model| trace.name(model));
-            let model = own.or_else(|| trace.header.agents.get(step.agent.index())?.model.as_deref()).unwrap_or("");
-            bill.calls += 1;
-            let Some(prices) = price(model).filter(|_| !model.is_empty()) else {
-                bill.unpriced += 1;
-                bill.unknown.insert(model.to_owned());
-                continue;
-            };
-            let count = |tokens: Option<u32>| u64::from(tokens.unwrap_or(0));
-            let usage = &step.usage;
-            let tokens = BilledTokens {
-                input: count(usage.input),
-                cache_write: count(usage.cache_write),
-                cached_input: count(usage.cache_read),
-                output: count(usage.output),
-            };
-            for (sum, (_, cost)) in bill.parts.iter_mut().zip(prices.bill(tokens)) {
-                *sum += cost;
-            }
+        Bill::of_steps(trace, &mut trace.steps.iter(), &|model| price(model).map(ModelPrices::from))
+    }
+
+    /// Returns the bill of some steps of a run.
+    pub(crate) fn of_steps(
+        trace: &Trace,
+        steps: &mut dyn Iterator<Item = &TraceStep>,
+        price: &dyn Fn(&str) -> Option<ModelPrices>,
+    ) -> Bill {
+        let (mut bill, mut known) = (Bill::default(), BTreeMap::new());
+        for step in steps {
+            let Some(tokens) = step.tokens() else { continue };
+            let model = trace.model_of(step).unwrap_or("");
+            let prices = known.entry(model).or_insert_with(|| price(model).filter(|_| !model.is_empty()));
+            bill.charge(model, prices.as_ref(), tokens);
         }
         bill
     }
 
-    /// Returns the whole cost.
+    /// Adds one call. A call without tokens is free, whatever its model.
+    pub(crate) fn charge(&mut self, model: &str, prices: Option<&ModelPrices>, tokens: Tokens) {
+        if tokens.input() + tokens.output == 0 {
+            return;
+        }
+        self.calls += 1;
+        let Some(prices) = prices else {
+            self.unpriced += 1;
+            self.unknown.insert(model.to_owned());
+            return;
+        };
+        let (input, cache_write) = (tokens.input(), tokens.cache_write + tokens.cache_write_1h);
+        let prices = prices.at(input, tokens.cache_write_1h as f64 / cache_write.max(1) as f64);
+        let billed = BilledTokens { input, cache_write, cached_input: tokens.cache_read, output: tokens.output };
+        for (sum, (_, cost)) in self.parts.iter_mut().zip(prices.bill(billed)) {
+            *sum += cost;
+        }
+    }
+
+    /// Adds the calls of another bill.
+    pub fn add(&mut self, other: &Bill) {
+        for (sum, cost) in self.parts.iter_mut().zip(other.parts) {
+            *sum += cost;
+        }
+        self.calls += other.calls;
+        self.unpriced += other.unpriced;
+        self.unknown.extend(other.unknown.iter().cloned());
+    }
+
+    /// Returns the cost of the calls that have a price.
     pub fn cost(&self) -> f64 {
         self.parts.iter().sum()
+    }
+
+    /// Returns the whole cost; `None` if a call has no price or no tokens are recorded.
+    pub fn total(&self) -> Option<f64> {
+        (self.calls > 0 && self.unpriced == 0).then(|| self.cost())
+    }
+
+    /// Lists the models without a price, for messages.
+    pub(crate) fn unknown_models(&self) -> String {
+        let models = self.unknown.iter().map(|model| if model.is_empty() { "(unknown)" } else { model });
+        models.map(one_line).collect::<Vec<_>>().join(", ")
     }
 }

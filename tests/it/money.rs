@@ -97,7 +97,7 @@ fn a_price_file_serves_scenarios_and_recordings() {
     assert_eq!(listed["metrics"]["cost"], given["metrics"]["cost"]);
     with("file: prices.yaml, model: swif").fails(2, "swift");
     with("file: prices.yaml").fails(2, "several models");
-    with("model: swift, input: 1").fails(2, "a model without a price file");
+    with("model: swift, input: 1").fails(2, "prices beside the model");
     run("run hello --set prices.file=prices.yaml").fails(2, "prices beside the price file");
     run("run hello --trace-out run.steps.jsonl").done();
     let text = std::fs::read_to_string(folder.path().join("run.steps.jsonl")).expect("a trace");

@@ -108,7 +108,7 @@ pub(super) fn file_of(extensions: &'static [&'static str]) -> impl TypedValuePar
 /// Prices of recorded calls.
 #[derive(Clone, Debug, Default, Args)]
 pub struct PriceArgs {
-    /// Price file: prices per million tokens by model (see scenarios/prices)
-    #[arg(long, value_name = "FILE.yaml")]
+    /// Price file: YAML, or the JSON of LiteLLM or models.dev [default: built-in list prices]
+    #[arg(long, value_name = "FILE")]
     pub prices: Option<PathBuf>,
 }

@@ -9,7 +9,13 @@ pub(super) static PRICES: Section = section(
     "Prices per million tokens, in any currency.",
     &[
         key("file", Expects::File, "(none)", "Price file, in place of the prices below."),
-        key("model", Expects::Text, "(the only one)", "Model in the price file."),
+        key("model", Expects::Text, "(the only one)", "Model in the price file, or else in the built-in table."),
+        key(
+            "cache_lifetime",
+            Expects::OneOf(&[("5m", "the standard price"), ("1h", "the one-hour price")]),
+            "5m",
+            "Lifetime for which cache writes are billed.",
+        ),
         key("input", PRICE, "0", "Input tokens."),
         key("cache_write", PRICE, "(as input)", "Input tokens written to the cache."),
         key("cached_input", PRICE, "(as input)", "Input tokens read from the cache."),
@@ -36,5 +42,19 @@ static LISTED: Section = section(
         key("cache_write", PRICE, "(as input)", "Input tokens written to the cache."),
         key("cached_input", PRICE, "(as input)", "Input tokens read from the cache."),
         needed("output", PRICE, "Output tokens."),
+        key("cache_write_1h", PRICE, "(twice the input)", "Input tokens written to the cache for one hour."),
+        key("tiers", Expects::ListOf(&Expects::Section(&TIER)), "(none)", "Prices of calls with long prompts."),
+    ],
+);
+
+static TIER: Section = section(
+    "Prices of all tokens of a call whose prompt exceeds a size.",
+    &[
+        needed("above", Expects::Count(1, 1_000_000_000), "Size of the prompt in tokens, including cached ones."),
+        needed("input", PRICE, "Input tokens."),
+        key("cache_write", PRICE, "(scaled like input)", "Input tokens written to the cache."),
+        key("cache_write_1h", PRICE, "(scaled like input)", "Input tokens written to the cache for one hour."),
+        key("cached_input", PRICE, "(scaled like input)", "Input tokens read from the cache."),
+        key("output", PRICE, "(the base price)", "Output tokens."),
     ],
 );

@@ -1,0 +1,74 @@
+//! Public price catalogues in JSON: that of `LiteLLM` and that of models.dev.
+
+use serde_json::Value;
+
+use crate::problem::shifted;
+use crate::team::prices::{ListedPrices, ModelPrices};
+
+/// Providers whose prices apply to a model name without a provider; resellers list the same models.
+const MAKERS: [&str; 7] = ["anthropic", "openai", "google", "gemini", "xai", "mistral", "deepseek"];
+
+/// Returns the priced models of a catalogue, the preferred offer of each model first. Empty for any other document.
+pub(super) fn read(document: &Value) -> Vec<(String, ModelPrices)> {
+    let mut offers = Vec::new();
+    for (name, entry) in entries(document).filter(|(name, _)| *name != "sample_spec") {
+        let provider = entry["litellm_provider"].as_str().unwrap_or(name);
+        let is_reseller = !MAKERS.contains(&provider);
+        offers.extend(litellm(entry).map(|prices| (is_reseller, name.clone(), prices)));
+        for (id, model) in entries(&entry["models"]) {
+            offers.extend(models_dev(&model["cost"]).map(|prices| (is_reseller, format!("{name}/{id}"), prices)));
+        }
+    }
+    // Catalogues write 0 for subscriptions and for prices that they do not know.
+    offers.retain(|(_, _, prices)| !prices.is_free());
+    offers.sort_by_key(|(is_reseller, name, _)| (*is_reseller, name.len()));
+    offers.into_iter().map(|(_, name, prices)| (name, prices)).collect()
+}
+
+fn entries(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    value.as_object().into_iter().flatten()
+}
+
+fn price(value: &Value) -> Option<f64> {
+    value.as_f64().or_else(|| value.as_str()?.trim().parse().ok()).filter(|price| (0.0..=1e9).contains(price))
+}
+
+/// Reads prices per token. Tiers are keys such as `.._above_200k_tokens`, or a list of ranges.
+fn litellm(entry: &Value) -> Option<ModelPrices> {
+    let listed = |entry: &Value, suffix: &str| {
+        let per_million = |key: &str| price(&entry[format!("{key}{suffix}")]).map(|price| shifted(price, 6));
+        ListedPrices {
+            input: per_million("input_cost_per_token"),
+            cache_write: per_million("cache_creation_input_token_cost").filter(|price| *price > 0.0),
+            cache_write_1h: per_million("cache_creation_input_token_cost_above_1hr"),
+            cached_input: per_million("cache_read_input_token_cost"),
+            output: per_million("output_cost_per_token"),
+        }
+    };
+    let by_key = entries(entry).filter_map(|(key, _)| {
+        let suffix = key.strip_prefix("input_cost_per_token")?;
+        let thousands: u32 = suffix.strip_prefix("_above_")?.strip_suffix("k_tokens")?.parse().ok()?;
+        Some((u64::from(thousands) * 1_000, listed(entry, suffix)))
+    });
+    let ranges = &entry["tiered_pricing"];
+    let by_range = ranges.as_array().into_iter().flatten().skip(1);
+    let by_range = by_range.filter_map(|tier| Some((tier["range"][0].as_f64()? as u64, listed(tier, ""))));
+    let base = [entry, &ranges[0]].into_iter().map(|entry| listed(entry, "")).find(ListedPrices::is_complete)?;
+    Some(ModelPrices::new(base, by_key.chain(by_range).collect()))
+}
+
+/// Reads prices per million tokens. Tiers are a list, or the older key `context_over_200k`.
+fn models_dev(cost: &Value) -> Option<ModelPrices> {
+    let listed = |cost: &Value| ListedPrices {
+        input: price(&cost["input"]),
+        cache_write: price(&cost["cache_write"]).filter(|price| *price > 0.0),
+        cache_write_1h: None,
+        cached_input: price(&cost["cache_read"]),
+        output: price(&cost["output"]),
+    };
+    let tiers = match cost["tiers"].as_array() {
+        Some(tiers) => tiers.iter().filter_map(|tier| Some((tier["tier"]["size"].as_u64()?, listed(tier)))).collect(),
+        None => cost.get("context_over_200k").map(|tier| (200_000, listed(tier))).into_iter().collect(),
+    };
+    Some(listed(cost)).filter(ListedPrices::is_complete).map(|base| ModelPrices::new(base, tiers))
+}

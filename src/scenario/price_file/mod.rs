@@ -1,0 +1,183 @@
+//! Price tables: the built-in one, a user's YAML file, and public catalogues.
+
+mod catalogues;
+mod model_name;
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use crate::problem::suggest::suggestion;
+use crate::problem::{Problem, Problems};
+use crate::scenario::keys::prices::PRICE_FILE;
+use crate::scenario::node::{Node, quoted};
+use crate::scenario::{check, read, typed_numbers};
+use crate::table::encoding;
+use crate::team::prices::{ListedPrices, ModelPrices, Prices};
+use crate::trace::{Bill, Trace, TraceStep};
+
+/// Prices by model.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct PriceFile {
+    models: Vec<(String, ModelPrices)>,
+    /// Index of `models` by every spelling that names a model exactly.
+    spellings: BTreeMap<String, usize>,
+    date: Option<String>,
+    /// True for a user's YAML file, in which a name also covers longer names.
+    matches_prefixes: bool,
+}
+
+/// Entry of a price table that applies to a model.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct PriceMatch<'a> {
+    /// Name of the entry.
+    pub name: &'a str,
+    /// Its prices.
+    pub prices: &'a ModelPrices,
+    /// True if the name is only a prefix of the model's, so the entry may describe another model.
+    pub by_prefix: bool,
+}
+
+impl PriceFile {
+    /// Model whose built-in prices apply where a cost is needed and no model is named.
+    pub const DEFAULT_MODEL: &'static str = "claude-sonnet-5";
+    /// Largest catalogue, in bytes.
+    pub const MAX_BYTES: usize = 64_000_000;
+
+    /// Returns the list prices of Anthropic, `OpenAI` and Google that ship with brooks, in US dollars.
+    pub fn built_in() -> &'static PriceFile {
+        static TABLE: LazyLock<PriceFile> = LazyLock::new(|| {
+            let table =
+                PriceFile::from_yaml("built-in.yaml", include_bytes!("../../../scenarios/prices/built-in.yaml"));
+            PriceFile { matches_prefixes: false, ..table.expect("the built-in price table is valid") }
+        });
+        &TABLE
+    }
+
+    /// Reads a price file: YAML, or the JSON of `LiteLLM` or models.dev. `file` is its name in errors.
+    ///
+    /// # Errors
+    ///
+    /// All errors of the file, each with its line.
+    pub fn parse(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
+        let fail = |code, line, message: String, expected: &str| {
+            let (file, path, expected) = (file.to_owned(), String::new(), expected.to_owned());
+            Err(Problems::one(Problem { code, file, line, path, message, expected }))
+        };
+        if bytes.len() > PriceFile::MAX_BYTES {
+            return fail("too-large", 0, format!("more than {} bytes", PriceFile::MAX_BYTES), "");
+        }
+        let bytes = encoding::unmarked(bytes);
+        match serde_json::from_slice::<serde_json::Value>(&bytes) {
+            Ok(document) if document.get("models").is_none() => match catalogues::read(&document) {
+                models if models.is_empty() => {
+                    let expected = "the key \"models\", or a catalogue of LiteLLM or models.dev";
+                    fail("missing-key", 0, "no model has an input and an output price".to_owned(), expected)
+                }
+                models => Ok(PriceFile::new(models)),
+            },
+            Err(error) if bytes.windows(14).any(|window| window == b"cost_per_token") && bytes.starts_with(b"{") => {
+                fail("syntax", error.line() as u32, format!("invalid JSON: {error}"), "")
+            }
+            _ => PriceFile::from_yaml(file, &bytes),
+        }
+    }
+
+    fn from_yaml(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
+        let root = typed_numbers::converted(read::read(file, bytes)?, &PRICE_FILE);
+        check::check(file, &root, &PRICE_FILE).or(())?;
+        let models = root.key("models").map_or(&[][..], Node::entries);
+        let models = models.iter().map(|(key, node)| (key.name.clone(), model_prices(node))).collect();
+        let date = root.key("date").and_then(Node::text).map(str::to_owned);
+        Ok(PriceFile { date, matches_prefixes: true, ..PriceFile::new(models) })
+    }
+
+    /// Indexes the models. Where several share a spelling, the more literal one wins, and then the first.
+    fn new(models: Vec<(String, ModelPrices)>) -> PriceFile {
+        let all: Vec<[String; 3]> = models.iter().map(|(name, _)| spellings_of(name)).collect();
+        let mut spellings = BTreeMap::new();
+        for level in 0..3 {
+            for (index, own) in all.iter().enumerate() {
+                spellings.entry(own[level].clone()).or_insert(index);
+            }
+        }
+        PriceFile { models, spellings, date: None, matches_prefixes: false }
+    }
+
+    /// Returns the day on which the prices were read, if the table states it.
+    pub fn date(&self) -> Option<&str> {
+        self.date.as_deref()
+    }
+
+    /// Finds a model by its name, ignoring provider prefixes and date suffixes. A user's YAML file falls back to the longest
+    /// entry that the name starts with.
+    pub fn find(&self, model: &str) -> Option<PriceMatch<'_>> {
+        let exact = || spellings_of(model).iter().find_map(|spelling| self.spellings.get(spelling));
+        if let Some(&index) = self.spellings.get(model).or_else(exact) {
+            let (name, prices) = &self.models[index];
+            return Some(PriceMatch { name, prices, by_prefix: false });
+        }
+        if !self.matches_prefixes {
+            return None;
+        }
+        let bare = model_name::without_provider(model);
+        let prefixes = self.models.iter().filter(|(name, _)| model.starts_with(name) || bare.starts_with(name));
+        prefixes.max_by_key(|(name, _)| name.len()).map(|(name, prices)| PriceMatch { name, prices, by_prefix: true })
+    }
+
+    /// Returns the base prices of the model that [`PriceFile::find`] finds.
+    pub fn of(&self, model: &str) -> Option<Prices> {
+        self.find(model).map(|found| found.prices.at(0, 0.0))
+    }
+
+    /// Returns the message for a model that the table lacks, with a suggestion if a name is similar.
+    pub fn unknown_model(&self, model: &str) -> String {
+        format!("no price for the model {}{}", quoted(model), suggestion(model, self.names()))
+    }
+
+    /// Returns a warning if the model is found only by a prefix of its name.
+    pub fn prefix_note(&self, model: &str) -> Option<String> {
+        let entry = self.find(model).filter(|found| found.by_prefix)?.name;
+        Some(format!(
+            "{model} is billed as {entry}, a prefix of its name; add it to the price file if its prices differ"
+        ))
+    }
+
+    /// Returns the bill of a recorded run.
+    pub fn bill(&self, trace: &Trace) -> Bill {
+        self.bill_steps(trace, &mut trace.steps.iter())
+    }
+
+    /// Returns the bill of some steps of a recorded run.
+    pub fn bill_steps(&self, trace: &Trace, steps: &mut dyn Iterator<Item = &TraceStep>) -> Bill {
+        Bill::of_steps(trace, steps, &|model| self.find(model).map(|found| found.prices.clone()))
+    }
+
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> + Clone {
+        self.models.iter().map(|(name, _)| name.as_str())
+    }
+}
+
+/// Returns the spellings of a name, from the most literal to the least.
+fn spellings_of(name: &str) -> [String; 3] {
+    let normalised = model_name::normalised(name);
+    let undated = model_name::undated(&normalised).to_owned();
+    [name.to_owned(), normalised, undated]
+}
+
+/// Returns the prices in a validated map.
+pub(super) fn model_prices(node: &Node) -> ModelPrices {
+    let listed = |node: &Node| {
+        let price = |key: &str| node.key(key).and_then(Node::number);
+        ListedPrices {
+            input: price("input"),
+            cache_write: price("cache_write"),
+            cache_write_1h: price("cache_write_1h"),
+            cached_input: price("cached_input"),
+            output: price("output"),
+        }
+    };
+    let tiers = node.key("tiers").map_or(&[][..], Node::items).iter();
+    let tiers = tiers.filter_map(|tier| Some((tier.key("above")?.whole()? as u64, listed(tier))));
+    ModelPrices::new(listed(node), tiers.collect())
+}
