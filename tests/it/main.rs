@@ -72,6 +72,7 @@ mod random_worlds;
 mod reach;
 mod readme;
 mod recorded;
+mod releases;
 mod replay;
 mod report;
 mod scenario_files;

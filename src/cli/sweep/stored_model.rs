@@ -5,7 +5,7 @@ use crate::experiment::sweep::{model1, model1_part};
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::Metrics;
 use crate::report::parquet;
-use crate::report::rows::{self, Series, Values};
+use crate::report::rows::{self, Series};
 
 /// Returns the columns of the table of points.
 pub(super) fn series(sweep: &SweepResult, model: u32) -> Vec<Series> {
@@ -19,7 +19,7 @@ pub(super) fn run_series(head: &SweepResult, points: &[(&PointResult, &[Metrics]
         && let Some(digests) = all.iter_mut().find(|series| series.name == "digest")
     {
         let runs = points.iter().flat_map(|(_, runs)| *runs);
-        digests.values = Values::Text(runs.map(|run| model1_part::run_digest(run).to_string()).collect());
+        digests.values = rows::Values::Text(runs.map(|run| model1_part::run_digest(run).to_string()).collect());
     }
     all
 }
@@ -55,7 +55,7 @@ pub(super) fn about(plan: &PlanFile) -> Vec<(String, String)> {
 fn restrict(mut all: Vec<Series>, head: &SweepResult, model: u32) -> Vec<Series> {
     all.retain(|series| is_recorded(&series.name, head, model));
     for series in &mut all {
-        if let ("model_version", Values::Whole(values)) = (series.name.as_str(), &mut series.values) {
+        if let ("model_version", rows::Values::Whole(values)) = (series.name.as_str(), &mut series.values) {
             values.fill(model.into());
         }
     }

@@ -1,0 +1,183 @@
+//! Compatibility with released versions, checked against the fixtures that `tests/releases/record.py` recorded.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::binary::brooks;
+
+/// Released commits and their model versions.
+const RELEASES: [(&str, u32); 2] = [("3cb26da", 1), ("bcbf2db", 2)];
+
+fn copy(from: &Path, to: &Path) {
+    fs::create_dir_all(to).unwrap();
+    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
+        if entry.path().is_dir() {
+            copy(&entry.path(), &to.join(entry.file_name()));
+        } else {
+            fs::copy(entry.path(), to.join(entry.file_name())).unwrap();
+        }
+    }
+}
+
+fn fixtures(release: &str) -> TempDir {
+    let folder = TempDir::new().unwrap();
+    copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases").join(release), folder.path());
+    folder
+}
+
+fn key_paths(value: &Value, path: &str, into: &mut BTreeSet<String>) {
+    for (key, child) in value.as_object().into_iter().flatten() {
+        let path = format!("{path}/{key}");
+        key_paths(child, &path, into);
+        into.insert(path);
+    }
+    for child in value.as_array().into_iter().flatten() {
+        key_paths(child, path, into);
+    }
+}
+
+/// Returns the names of one kind in the output of a command.
+fn names(kind: &str, output: &str) -> Vec<String> {
+    let mut paths = BTreeSet::new();
+    key_paths(&serde_json::from_str(output).unwrap_or_default(), "", &mut paths);
+    let scenario_key = |path: &String| {
+        path.split("/properties/").skip(1).filter_map(|rest| rest.split('/').next()).collect::<Vec<_>>().join("/")
+    };
+    match kind {
+        "flags" => {
+            let options = output.lines().map(str::trim).filter(|line| line.starts_with('-'));
+            options.flat_map(|line| line.split([' ', ',', '[', '.']).take(3)).map(str::to_owned).collect()
+        }
+        "columns" => output.lines().next().unwrap_or_default().split(',').map(str::to_owned).collect(),
+        "properties" => paths.iter().map(scenario_key).collect(),
+        _ => paths.into_iter().collect(),
+    }
+}
+
+fn assert_interface_remains(release: &str, keeps_column_order: bool) {
+    let folder = fixtures(release);
+    let interface = fs::read_to_string(folder.path().join("interface.jsonl")).unwrap();
+    assert!(interface.lines().count() > 50);
+    let mut breaks = Vec::new();
+    for entry in interface.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {
+        let ran = brooks(entry["command"].as_str().unwrap()).within(&folder).run();
+        if i64::from(ran.code) != entry["exit"].as_i64().unwrap_or(0) {
+            breaks.push(format!("{}: exit code {}: {}", ran.line, ran.code, ran.stderr));
+            continue;
+        }
+        let (kind, before) = entry.as_object().unwrap().iter().next_back().unwrap();
+        let before: Vec<String> = serde_json::from_value(before.clone()).unwrap();
+        let now = names(kind, &ran.stdout);
+        // A renamed flag stays as an alias, which the help does not list.
+        let is_alias = |flag: &str| {
+            let line = entry["command"].as_str().unwrap().replace("--help", flag);
+            kind == "flags" && !brooks(&line).within(&folder).run().stderr.contains("unexpected argument")
+        };
+        let gone: Vec<_> = before.iter().filter(|name| !now.contains(name) && !is_alias(name)).collect();
+        if !gone.is_empty() {
+            breaks.push(format!("{}: missing {kind} {gone:?}", ran.line));
+        } else if kind == "columns" && keeps_column_order && !now.starts_with(&before) {
+            breaks.push(format!("{}: columns moved; new ones go at the end", ran.line));
+        }
+    }
+    assert!(breaks.is_empty(), "{}", breaks.join("\n"));
+}
+
+#[test]
+fn slow_interface_of_3cb26da_remains() {
+    // The two releases order their columns differently, and the later order is the one that is kept.
+    assert_interface_remains("3cb26da", false);
+}
+
+#[test]
+fn slow_interface_of_bcbf2db_remains() {
+    assert_interface_remains("bcbf2db", true);
+}
+
+fn table(path: &Path) -> Vec<BTreeMap<String, String>> {
+    csv::Reader::from_path(path).unwrap().deserialize().map(Result::unwrap).collect()
+}
+
+#[test]
+fn merging_old_shards_reproduces_every_cell() {
+    for (release, model) in RELEASES {
+        let folder = fixtures(release);
+        let merged = brooks("merge shards -o merged --format json").within(&folder).run().json();
+        assert_eq!(merged["model_version"], model);
+        for file in ["sweep.csv", "runs.csv"] {
+            let [before, after] = ["finished", "merged"].map(|name| table(&folder.path().join(name).join(file)));
+            assert_eq!(before.len(), after.len());
+            for (before, mut after) in before.into_iter().zip(after) {
+                assert_eq!(after.remove("model_version"), Some(model.to_string()));
+                if model == 2 {
+                    assert_eq!(after.remove("share.at_barrier").as_ref(), before.get("share.waiting_barrier"));
+                    assert_eq!(after.remove("share.in_queue").as_ref(), before.get("share.waiting_queue"));
+                }
+                assert_eq!(before, after, "{release} {file}");
+            }
+        }
+        for name in ["finished", "shards", "merged"] {
+            let report = brooks(&format!("report {name} --format json")).within(&folder).run();
+            assert!(report.stderr.contains(&format!("from model {model}")), "{}", report.stderr);
+            assert_eq!(report.json()["model_version"], model);
+        }
+    }
+}
+
+#[test]
+fn interrupted_old_sweep_stays_readable_and_is_not_resumed() {
+    for (release, model) in RELEASES {
+        let folder = fixtures(release);
+        fs::remove_dir_all(folder.path().join("shards/shard-0002-of-0002")).unwrap();
+        let plan = folder.path().join("shards/shard-0001-of-0002/plan.json");
+        fs::write(&plan, fs::read_to_string(&plan).unwrap().replace("\"complete\": true", "\"complete\": false"))
+            .unwrap();
+        for resume in ["", "--resume"] {
+            let line = format!("sweep mine.yaml -o shards --per-run csv --shard 1/2 {resume}");
+            brooks(&line).within(&folder).run().fails(2, &format!("from model {model}"));
+        }
+        brooks("report shards").within(&folder).run().fails(3, "of 4 points are missing");
+        assert!(folder.path().join("shards/report.html").is_file());
+    }
+}
+
+#[test]
+fn results_of_two_models_are_never_merged() {
+    let second = "shards/shard-0002-of-0002";
+    let [old, new] = RELEASES.map(|(release, _)| fixtures(release));
+    copy(&new.path().join(second).join("parts"), &old.path().join(second).join("parts"));
+    brooks("merge shards -o merged").within(&old).run().fails(2, "results of model 2 in a sweep of model 1");
+    copy(&new.path().join(second), &old.path().join(second));
+    brooks("merge shards -o merged").within(&old).run().fails(2, "model 2 there, 1 here");
+    fs::remove_dir_all(new.path().join(second)).unwrap();
+    brooks("sweep mine.yaml -o shards --per-run csv --shard 2/2").within(&new).run().done();
+    brooks("merge shards -o merged").within(&new).run().fails(2, "there, 2 here");
+}
+
+#[test]
+fn old_baseline_is_compared_and_its_repair_command_works() {
+    for (release, model) in RELEASES {
+        let folder = fixtures(release);
+        let ran = brooks("check").within(&folder).run();
+        assert!([0, 1, 4].contains(&ran.code), "{}", ran.stderr);
+        assert!(ran.stdout.contains(&format!("the model changed from version {model}")), "{}", ran.stdout);
+        let repair = ran.stdout.split("To record it again: brooks ").nth(1).unwrap().lines().next().unwrap();
+        brooks(repair).within(&folder).run().done();
+        assert!(!brooks("check").within(&folder).run().done().contains("the model changed"));
+    }
+}
+
+#[test]
+fn old_traces_and_profiles_open() {
+    for (release, _) in RELEASES {
+        let folder = fixtures(release);
+        let replay = brooks("replay run.steps.jsonl --format json").within(&folder).run().json();
+        assert_eq!(replay["runs"][0]["ape_percent"].as_f64(), Some(0.0));
+        let run = brooks("run mine.yaml --set team.profile=profile.yaml --format json").within(&folder).run().json();
+        assert!(run["metrics"]["llm_calls"].as_f64().unwrap() > 0.0);
+    }
+}

@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+"""Records the fixtures of a release: files that it wrote, and its command-line and Python interfaces.
+
+usage: record.py BINARY CHECKOUT FOLDER
+
+Run it once per release, with the binary built from CHECKOUT. Never regenerate the folder of an earlier release.
+"""
+
+import ast
+import json
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+SCENARIO = """\
+name: job
+workload: { amdahl: { tasks: 6, parallel_fraction: 0.75 } }
+team: { agents: 2, profile: { base: plain, error_rate: 0.1 } }
+pacing: rounds
+resources: { tests: { capacity: 1, service: 10s } }
+prices: { input: 3, output: 15 }
+sweep: { agents: 1..4 }
+replications: 5
+"""
+WRITERS = [
+    "sweep mine.yaml -o finished --per-run csv",
+    "sweep mine.yaml -o shards --per-run csv --shard 1/2",
+    "sweep mine.yaml -o shards --per-run csv --shard 2/2",
+    "baseline record mine.yaml --reps 30",
+    "run mine.yaml --trace-out run.steps.jsonl",
+    "calibrate alone.steps.jsonl.zst -o profile.yaml",
+]
+READERS = [
+    "run mine.yaml",
+    "sweep mine.yaml",
+    "sweep hello -r 5",
+    "compare mine.yaml -a preassigned,self_claim",
+    "diff mine.yaml --between preassigned,self_claim",
+    "optimal mine.yaml --max-agents 3",
+    "plan mine.yaml",
+    "explore forgotten-claim",
+    "report finished",
+    "merge shards -o merged",
+    "replay run.steps.jsonl",
+    "replay run.steps.jsonl --agents 1,2",
+    "import auto run.steps.jsonl -o imported.steps.jsonl",
+    "analyze run.steps.jsonl",
+    "anomalies run.steps.jsonl",
+    "calibrate alone.steps.jsonl.zst -o learned.yaml",
+    "validate profile.yaml teams.steps.jsonl.zst -r 10 --splits 5",
+    "fit times.csv",
+    "infer-p --t1 100s --tn 40s --n 4",
+    "baseline record mine.yaml --reps 30 -o new.json",
+    "check new.json",
+    "explain speedup",
+    *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
+]
+
+
+def run(line: str, folder: Path) -> subprocess.CompletedProcess[str]:
+    command = [Path(sys.argv[1]).resolve(), *line.split()]
+    return subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+
+
+def key_paths(value: object, path: str = "") -> Iterator[str]:
+    if isinstance(value, dict):
+        for key, child in value.items():
+            yield f"{path}/{key}"
+            yield from key_paths(child, f"{path}/{key}")
+    elif isinstance(value, list):
+        for child in value:
+            yield from key_paths(child, path)
+
+
+def flags(command: str, folder: Path) -> Iterator[dict[str, object]]:
+    text = run(f"{command} --help", folder).stdout
+    pairs = re.findall(r"^ {2,6}(?:(-\w), )?(--[\w-]+)", text, re.MULTILINE)
+    yield {"command": f"{command} --help".strip(), "flags": [flag for pair in pairs for flag in pair if flag]}
+    listed = text.partition("Commands:\n")[2].partition("\n\n")[0]
+    for name in re.findall(r"^  ([a-z-]+)", listed, re.MULTILINE):
+        yield from flags(f"{command} {name}", folder)
+
+
+def outputs(folder: Path) -> Iterator[dict[str, object]]:
+    for line in READERS:
+        done = run(f"{line} --format json", folder)
+        if not done.stdout:
+            print(f"not in this release: {line}")
+            continue
+        keys = sorted(set(key_paths(json.loads(done.stdout))))
+        yield {"command": f"{line} --format json", "exit": done.returncode, "keys": keys}
+        header = run(f"{line} --format csv", folder).stdout.partition("\n")[0]
+        if re.search(r"\w,\w", header):
+            yield {"command": f"{line} --format csv", "exit": done.returncode, "columns": header.split(",")}
+    # Scenario keys are the names below `properties` in the schema.
+    paths = key_paths(json.loads(run("schema", folder).stdout))
+    yield {"command": "schema", "properties": sorted({"/".join(re.findall("/properties/([^/]+)", p)) for p in paths})}
+
+
+def signatures(body: list[ast.stmt], owner: str) -> Iterator[str]:
+    for node in body:
+        if isinstance(node, ast.ClassDef):
+            yield from signatures(node.body, f"{owner}.{node.name}")
+        elif isinstance(node, ast.FunctionDef) and not node.name.startswith("_"):
+            for argument in ast.walk(node.args):
+                if isinstance(argument, ast.arg):
+                    argument.annotation = None
+            yield f"{owner}.{node.name}({ast.unparse(node.args)})\n"
+
+
+def main() -> None:
+    package, folder = Path(sys.argv[2]) / "python/brooks", Path(sys.argv[3])
+    folder.mkdir()
+    (folder / "mine.yaml").write_text(SCENARIO)
+    (folder / "times.csv").write_text("agents,time\n1,100\n2,56\n3,43\n4,36\n6,33\n8,34\n12,40\n16,49\n")
+    shutil.copytree(Path(sys.argv[2]) / "docs/book/runs", folder, dirs_exist_ok=True)
+    for line in WRITERS:
+        run(line, folder).check_returncode()
+    kept = {path for path in folder.rglob("*") if not path.name.endswith((".lock", ".parquet", ".svg"))}
+    interface = [*flags("", folder), *outputs(folder)]
+    for path in sorted(set(folder.rglob("*")) - kept, reverse=True):
+        (path.rmdir if path.is_dir() else path.unlink)()
+    (folder / "interface.jsonl").write_text("".join(json.dumps(entry) + "\n" for entry in interface))
+    with (folder / "python.txt").open("w") as out:
+        for file, module in [("__init__.py", "brooks"), ("ray.py", "brooks.ray"), ("_brooks.pyi", "brooks._brooks")]:
+            out.writelines(signatures(ast.parse((package / file).read_text()).body, module))
+
+
+if __name__ == "__main__":
+    main()
