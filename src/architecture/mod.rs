@@ -21,6 +21,7 @@ mod registry;
 mod self_claim;
 mod single_writer;
 mod solo;
+mod waves;
 mod work_stealing;
 
 pub use consensus::{AgreementProtocol, Consensus};
@@ -39,6 +40,7 @@ pub use registry::{ARCHITECTURES, ArchitectureEntry, Choices, Parameter, find};
 pub use self_claim::{Pick, SelfClaim};
 pub use single_writer::SingleWriter;
 pub use solo::Solo;
+pub(crate) use waves::Waves;
 pub use work_stealing::WorkStealing;
 
 use std::sync::Arc;

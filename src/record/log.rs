@@ -17,6 +17,8 @@ pub struct Log {
     shape: (usize, usize, usize),
     transmissions: Vec<(usize, Transmission)>,
     violation: Option<String>,
+    /// Calls of the steps that are tool loops, by the index of their entry.
+    loops: Vec<(usize, u32)>,
 }
 
 impl Entry {
@@ -67,7 +69,17 @@ impl Log {
     pub fn replay_first<O: Observer>(&self, count: usize, observer: &mut O) {
         let (agents, tasks, artifacts) = self.shape;
         observer.begin(agents, tasks, artifacts);
-        self.entries.iter().take(count).for_each(|entry| entry.replay(observer));
+        for (index, entry) in self.entries.iter().enumerate().take(count) {
+            if let Some(calls) = self.loop_calls(index) {
+                observer.calls(calls);
+            }
+            entry.replay(observer);
+        }
+    }
+
+    /// Returns the number of calls of the step at this index of the entries, if the step is a tool loop.
+    pub fn loop_calls(&self, index: usize) -> Option<u32> {
+        self.loops.binary_search_by_key(&index, |&(entry, _)| entry).ok().map(|found| self.loops[found].1)
     }
 
     /// Returns the wait in which an agent is at a time, with its index. It is an entry of a later time.
@@ -105,6 +117,7 @@ impl Observer for Log {
         self.entries.clear();
         self.transmissions.clear();
         self.violation = None;
+        self.loops.clear();
         self.shape = (agents, tasks, artifacts);
     }
     fn start(&mut self, start: &Start) {
@@ -139,6 +152,9 @@ impl Observer for Log {
     }
     fn input(&mut self, agent: AgentId, parts: &InputParts) {
         self.entries.push(Entry::Input(agent, *parts));
+    }
+    fn calls(&mut self, count: u32) {
+        self.loops.push((self.entries.len(), count));
     }
     fn step(&mut self, step: &Step) {
         self.entries.push(Entry::Step(*step));

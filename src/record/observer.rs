@@ -35,6 +35,8 @@ pub trait Observer {
     fn service(&mut self, _service: &Service) {}
     /// Parts of the input of the call whose step ends next.
     fn input(&mut self, _agent: AgentId, _parts: &InputParts) {}
+    /// The step that ends next is a tool loop of `count` calls instead of a single call.
+    fn calls(&mut self, _count: u32) {}
     /// A step ended.
     fn step(&mut self, _step: &Step) {}
     /// A round ended.
@@ -95,6 +97,10 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn input(&mut self, agent: AgentId, parts: &InputParts) {
         self.0.input(agent, parts);
         self.1.input(agent, parts);
+    }
+    fn calls(&mut self, count: u32) {
+        self.0.calls(count);
+        self.1.calls(count);
     }
     fn step(&mut self, step: &Step) {
         self.0.step(step);

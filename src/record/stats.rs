@@ -255,6 +255,11 @@ impl Observer for Stats {
         metrics.cache_write_tokens += u64::from(parts.cache_write);
     }
 
+    fn calls(&mut self, count: u32) {
+        // The step itself counts as one.
+        self.metrics.llm_calls += count.saturating_sub(1);
+    }
+
     #[inline(always)]
     fn step(&mut self, step: &Step) {
         let is_reply = step.kind.is_call() && !step.is_cut;

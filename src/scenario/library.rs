@@ -81,6 +81,7 @@ pub static PROFILES: &[BuiltIn] = &[
     built_in!("scenarios/profiles", "claude-sonnet-4.6"),
     built_in!("scenarios/profiles", "gpt-5.2"),
     built_in!("scenarios/profiles", "gemini-3-flash"),
+    built_in!("scenarios/profiles", "coding-agent"),
 ];
 
 /// Returns the file of this name.

@@ -12,6 +12,7 @@ use crate::scenario::library::{self, PROFILES};
 use crate::scenario::node::{Node, NodeKind, quoted};
 use crate::scenario::read;
 use crate::scenario::resolver::{GivenKey, Resolver, stem};
+use crate::team::tool_loop::ToolLoop;
 use crate::team::{BatchSize, Fallibility, Latency, LearnedPolicy, Profile, ReadingSpeed, SpreadOf, Tokens};
 
 /// Longest chain of base profiles.
@@ -43,6 +44,7 @@ const BESIDE_A_POLICY: usize = 2;
 pub(super) struct ResolvedProfile {
     pub(super) profile: Arc<Profile>,
     pub(super) of_a_lead: Arc<[GivenKey]>,
+    pub(super) tool_loop: Option<Arc<ToolLoop>>,
 }
 
 impl Resolver<'_> {
@@ -52,7 +54,7 @@ impl Resolver<'_> {
         let profile = Arc::new(self.any_profile(node, path, 0));
         let given = std::mem::take(&mut self.of_a_lead);
         let of_a_lead = if profile.learned_policy.is_some() { given.into() } else { Arc::default() };
-        ResolvedProfile { profile, of_a_lead }
+        ResolvedProfile { profile, of_a_lead, tool_loop: self.tool_loop.take().map(Arc::new) }
     }
 
     /// Returns the built-in profile of this name.
@@ -159,6 +161,7 @@ impl Resolver<'_> {
             }
         }
         self.overlay_faults(&mut profile.fallibility, node, path);
+        self.overlay_tool_loop(node, &inside);
         self.note_keys_of_a_lead(node, path);
         if let Some(learned) = node.key("behaviour") {
             match calibration(&self.file, learned) {

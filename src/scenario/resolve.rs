@@ -7,6 +7,7 @@ use crate::engine::Time;
 use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
 use crate::scenario::architecture;
+use crate::scenario::coding_team::CodingTeam;
 use crate::scenario::consistency;
 use crate::scenario::keys::MAX_RESOURCES;
 use crate::scenario::mechanism_checks;
@@ -34,6 +35,7 @@ pub(super) struct Parts {
     dependency_check: DependencyCheck,
     resources: Vec<Resource>,
     mechanisms: Mechanisms,
+    coding_team: CodingTeam,
     extensions: Extensions,
     limits: GivenLimits,
     prices: Prices,
@@ -68,7 +70,7 @@ pub(super) struct Keep<'a> {
 pub(super) fn parts(source: Document<'_>, keep: Option<Keep<'_>>) -> Result<Parts, Problems> {
     let Document { file, root, files } = source;
     let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
-    let mut resolver = Resolver { file, root, files, problems, of_a_lead };
+    let mut resolver = Resolver { file, root, files, problems, of_a_lead, tool_loop: None };
     let parts = resolver.parts(keep);
     let problems = resolver.problems.sorted();
     match parts {
@@ -114,7 +116,9 @@ impl Resolver<'_> {
             },
             resources,
             mechanisms,
+            coding_team: CodingTeam::new(root),
             extensions: Extensions {
+                tool_loops: None,
                 token_counting: provider::token_counting(root),
                 cuts: self.cuts(),
                 board: self.board(),
@@ -213,7 +217,7 @@ impl Parts {
             prices::check_limit(&TeamPrices::new(self.prices, own), source)?;
         }
         let generous = Limits::generous(graph.len());
-        let scenario = Scenario {
+        let mut scenario = Scenario {
             name: self.name.clone(),
             team,
             architecture,
@@ -236,7 +240,9 @@ impl Parts {
             graphs,
             parallel_fraction,
         };
-        Ok(scenario.with_extensions(self.extensions.clone()))
+        let loops = self.team.tool_loops(size);
+        let tool_loops = self.coding_team.apply(&mut scenario, loops, &self.workload.efforts, source)?;
+        Ok(scenario.with_extensions(Extensions { tool_loops, ..self.extensions.clone() }))
     }
 
     fn work_for(&self, size: u32, source: Document<'_>) -> Result<Work, Problems> {

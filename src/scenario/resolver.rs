@@ -6,6 +6,7 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::distribution::{self, Written};
 use crate::scenario::library::Files;
 use crate::scenario::node::{Node, quoted};
+use crate::team::tool_loop::ToolLoop;
 
 /// Document and its origin.
 #[derive(Clone, Copy)]
@@ -24,6 +25,8 @@ pub(super) struct Resolver<'a> {
     pub(super) problems: Problems,
     /// Keys of the current profile that describe a lead only if it has a learned policy.
     pub(super) of_a_lead: Vec<GivenKey>,
+    /// Tool loop of the current profile.
+    pub(super) tool_loop: Option<ToolLoop>,
 }
 
 /// Key that a file gives, and its place.

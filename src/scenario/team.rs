@@ -7,6 +7,7 @@ use crate::scenario::keys::MAX_AGENTS;
 use crate::scenario::node::Node;
 use crate::scenario::profile::ResolvedProfile;
 use crate::scenario::resolver::{GivenKey, Resolver};
+use crate::team::tool_loop::ToolLoop;
 use crate::team::{Agent, Role};
 
 /// Template of a team of any size.
@@ -64,6 +65,12 @@ impl TeamTemplate {
             agents.push(Agent { name, role: Role::Worker, profile, skills: Vec::new() });
         }
         agents
+    }
+
+    /// Returns the tool loops of the members of a team of this size, then that of all further agents if there are any.
+    pub(super) fn tool_loops(&self, size: u32) -> Vec<Option<Arc<ToolLoop>>> {
+        let members = self.members.iter().flat_map(|member| (0..member.count).map(move |_| &member.profile));
+        members.chain([&self.profile]).take(size as usize).map(|profile| profile.tool_loop.clone()).collect()
     }
 
     /// Returns the keys of the profiles of `team`, which is this one at some size, that apply to none of its agents: they

@@ -11,6 +11,7 @@ use crate::scenario::node::Node;
 use crate::scenario::resolver::Resolver;
 use crate::scenario::unfolding::is_dynamic;
 use crate::simulation::GraphSource;
+use crate::team::tool_loop::Efforts;
 use crate::workload::paper_file::{self, PaperFileError};
 use crate::workload::{
     BaseWork, CompiledGenerator, Direction, Discovery, DrawnWork, Free, Generator, GeneratorError, GraphError,
@@ -31,6 +32,7 @@ pub(super) struct Workload {
     /// Graph of all listed tasks, if some may not come to exist.
     pub(super) whole: Option<Arc<TaskGraph>>,
     pub(super) rules: DrawRules,
+    pub(super) efforts: Arc<Efforts>,
 }
 
 /// Rules by which the work of the replications is drawn.
@@ -221,9 +223,11 @@ impl Resolver<'_> {
         let scaled = self.root.key("scaling").filter(|scaling| scaling.text() == Some("scaled"));
         let (key, inner) = node.entries().iter().find(|(key, _)| WORKLOAD.exactly_one.contains(&key.name.as_str()))?;
         let before = self.problems.list().len();
+        let efforts = Arc::new(self.efforts(node));
         let size = match node.key("size") {
             Some(size) => self.dist(size, Unit::Tokens, "workload.size"),
-            None => Dist::Constant(100.0),
+            None if efforts.listed.is_empty() => Dist::Constant(100.0),
+            None => Dist::Constant(efforts.common.nominal_size()),
         };
         let draw = match node.key("draw").and_then(Node::text) {
             Some("once") => WorkDraw::Once,
@@ -231,7 +235,7 @@ impl Resolver<'_> {
         };
         let mut generator = None;
         let mut tasks = match key.name.as_str() {
-            "tasks" => self.tasks(inner, &size, seed),
+            "tasks" => self.tasks(inner, &size, &efforts, seed),
             "file" => self.task_file(inner, &size, seed)?,
             "trace" => Tasks::Fixed(self.recorded_work(inner)?),
             name => {
@@ -266,6 +270,7 @@ impl Resolver<'_> {
                 parallel_fraction: rules.parallel_fraction(generator.as_ref()),
                 grows: generator.filter(|_| scaled.is_some()),
                 rules,
+                efforts,
             }),
             Err(errors) => {
                 for error in &errors {
@@ -342,7 +347,7 @@ impl Resolver<'_> {
         None
     }
 
-    fn tasks(&mut self, list: &Node, size: &Dist, seed: u64) -> Tasks {
+    fn tasks(&mut self, list: &Node, size: &Dist, efforts: &Efforts, seed: u64) -> Tasks {
         let items = list.items();
         if items.len() as u64 > MAX_TASKS {
             let message = format!("{} tasks", items.len());
@@ -359,7 +364,10 @@ impl Resolver<'_> {
             };
             let id = node.key("id").and_then(Node::text).unwrap_or_default();
             let size = match node.key("size") {
-                None => common.clone(),
+                None => match efforts.listed.get(&key_of(id)) {
+                    Some(effort) => Sizes::new(&Dist::Constant(effort.nominal_size())),
+                    None => common.clone(),
+                },
                 Some(size) => Sizes::new(&self.dist(size, Unit::Tokens, &format!("workload.tasks[{index}].size"))),
             };
             let priority = node.key("priority").and_then(Node::whole);

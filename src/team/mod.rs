@@ -24,6 +24,7 @@ pub mod provider;
 pub mod quality;
 pub mod resource;
 pub mod task_entry;
+pub(crate) mod tool_loop;
 pub mod topology;
 pub mod view;
 

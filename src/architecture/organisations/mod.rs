@@ -3,6 +3,7 @@
 //! A scenario names one as its `architecture`. Its settings apply where the scenario has none of its own.
 
 mod adaptive_graph;
+mod coding_teams;
 mod independent;
 mod merge_queue;
 mod organisation;
@@ -20,6 +21,10 @@ pub static ORGANISATIONS: &[Organisation] = &[
     planner_worker_judge::PLANNER_WORKER_JUDGE,
     merge_queue::MERGE_QUEUE,
     adaptive_graph::ADAPTIVE_GRAPH,
+    coding_teams::WORKTREES,
+    coding_teams::PEERS,
+    coding_teams::SUBAGENTS,
+    coding_teams::TEAMMATES,
 ];
 
 /// Returns the organisation of that name.

@@ -10,6 +10,7 @@ pub mod prices;
 pub mod profile;
 mod provider;
 mod quality;
+mod tool_loop;
 mod workload;
 
 pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
@@ -24,6 +25,7 @@ use crate::scenario::keys::prices::PRICES;
 use crate::scenario::keys::profile::PROFILE;
 use crate::scenario::keys::provider::{API_ERRORS, RATE_LIMITS, RETRY};
 use crate::scenario::keys::quality::{AGREEMENT, VERIFICATION};
+use crate::scenario::keys::tool_loop::TEAMWORK;
 pub(super) use crate::scenario::keys::workload::WORKLOAD;
 use crate::scenario::node::{PathStep, steps};
 use crate::workload::MAX_TASKS;
@@ -53,6 +55,7 @@ pub static SCENARIO: Section = section(
             "self_claim",
             "Coordination protocol: a name, or a map from the name to its parameters.",
         ),
+        key("teamwork", Expects::Section(&TEAMWORK), "(as below)", "Overheads of a team of tool-loop agents."),
         key("pacing", PACING, "async", "Synchronisation of the agents."),
         key("consistency", CONSISTENCY, "last_writer_wins", "Handling of concurrent writes to one artifact."),
         key("dependency_check", DEPENDENCY_CHECK, "claim", "Point at which open dependencies are detected."),

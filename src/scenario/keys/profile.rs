@@ -4,6 +4,7 @@ use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, section};
 use crate::scenario::keys::learned_profile::BEHAVIOUR;
 use crate::scenario::keys::prices::PRICES;
+use crate::scenario::keys::tool_loop::TOOL_LOOP;
 
 const SECONDS: Expects = Expects::Dist(Unit::Seconds);
 /// Token count of a call.
@@ -49,6 +50,12 @@ pub static PROFILE: Section = section(
             Expects::Section(&TOKEN_COUNTS),
             "(as below, and a call does not read the outputs that its tasks depend on)",
             "Input and output tokens of a call, which also reads the outputs of the tasks that its tasks depend on.",
+        ),
+        key(
+            "tool_loop",
+            Expects::Section(&TOOL_LOOP),
+            "(one call for each task)",
+            "Model of a coding agent; replaces latency, tokens and batching.",
         ),
         key("prices", Expects::Section(&PRICES), "(those of the scenario)", "Prices of its tokens."),
         key("batching", Expects::Section(&BATCHING), "{}", "Number of tasks of a call."),

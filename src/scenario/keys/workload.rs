@@ -2,6 +2,7 @@
 
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
+use crate::scenario::keys::tool_loop::{CALLS, SCALE, TIME, UNCERTAINTY};
 use crate::workload::MAX_TASKS;
 
 const TASKS: Expects = Expects::Count(1, MAX_TASKS);
@@ -35,6 +36,10 @@ pub(in crate::scenario) static WORKLOAD: Section = Section {
             "100 tokens",
             "Output tokens of every task without a size of its own; sampled for each task by its name.",
         ),
+        TIME,
+        CALLS,
+        SCALE,
+        key("uncertainty", Expects::Section(&UNCERTAINTY), "(as below)", "Uncertainty of stated times and calls."),
         key("discovery", Expects::Section(&DISCOVERY), "(none)", "Tasks that are found while others are completed."),
         key("draw", DRAW, "per_replication", "Draws of random sizes, edges and arrivals."),
     ],
@@ -136,6 +141,9 @@ static TASK: Section = section(
     &[
         needed("id", Expects::Text, "Unique name."),
         key("size", Expects::Dist(Unit::Tokens), "(the workload's)", "Output tokens of useful work."),
+        TIME,
+        CALLS,
+        SCALE,
         key("depends_on", NAMES, "[]", "Tasks that must be completed before."),
         key("reads", NAMES, "[]", "Artifacts that the task reads."),
         key("writes", NAMES, "(one of its own)", "Artifacts that the task writes."),

@@ -1,0 +1,139 @@
+//! Fits tool loops, task sizes and teamwork to the team of one point, and rejects settings that would have no effect.
+
+use std::sync::Arc;
+
+use crate::architecture::{Waves, protocol};
+use crate::engine::Dist;
+use crate::problem::{Problem, Problems};
+use crate::scenario::node::{Node, quoted};
+use crate::scenario::resolver::{Document, file_at};
+use crate::scenario::tool_loop::{self, EFFORT_KEYS};
+use crate::simulation::Scenario;
+use crate::team::tool_loop::{Effort, Efforts, LoopSettings, Setup, Teamwork, ToolLoop};
+use crate::team::{Consistency, Profile};
+
+/// The settings that all points of a sweep share.
+#[derive(Clone)]
+pub(super) struct CodingTeam {
+    setup: Option<Setup>,
+    teamwork: Teamwork,
+    has_call_limit: bool,
+    has_consistency: bool,
+}
+
+impl CodingTeam {
+    pub(super) fn new(root: &Node) -> CodingTeam {
+        let has_call_limit = root.get("limits.calls").is_some();
+        CodingTeam {
+            setup: tool_loop::setup(root),
+            teamwork: tool_loop::teamwork(root),
+            has_call_limit,
+            has_consistency: root.key("consistency").is_some(),
+        }
+    }
+
+    /// Adapts the scenario to its agents' `loops`, of which the last also describes all further agents. Returns `None`
+    /// if no agent loops.
+    pub(super) fn apply(
+        &self,
+        scenario: &mut Scenario,
+        loops: Vec<Option<Arc<ToolLoop>>>,
+        efforts: &Arc<Efforts>,
+        source: Document<'_>,
+    ) -> Result<Option<Arc<LoopSettings>>, Problems> {
+        self.check_protocol(scenario, source)?;
+        if self.setup == Some(Setup::Subagents) {
+            scenario.architecture = Arc::new(Waves(Arc::clone(&scenario.architecture)));
+        }
+        if loops.iter().all(Option::is_none) {
+            return self.check_unused(efforts, source).map(|()| None);
+        }
+        let Some(agents) = loops.into_iter().collect() else {
+            let message = "only some agents have a tool loop".to_owned();
+            return Err(problem(source, "team.members", message, "tool_loop in all profiles of a team, or in none"));
+        };
+        let settings =
+            LoopSettings { agents, efforts: Arc::clone(efforts), setup: self.setup, teamwork: self.teamwork };
+        let calls = expected_calls(scenario, &settings, source)?;
+        if !self.has_call_limit {
+            scenario.limits.calls += (100.0 * calls) as u64 * scenario.team.len().isqrt() as u64;
+        }
+        if !self.has_consistency {
+            // Branches are merged, so no write is lost. Teamwork charges for the conflicts.
+            scenario.consistency = Consistency::Crdt;
+        }
+        if scenario.team.len() == 1 && self.setup == Some(Setup::Worktrees) {
+            scenario.resources.retain(|resource| resource.name != "merging");
+        }
+        set_expected_times(scenario, &settings);
+        Ok(Some(Arc::new(settings)))
+    }
+
+    fn check_protocol(&self, scenario: &Scenario, source: Document<'_>) -> Result<(), Problems> {
+        let (name, spec) = (&scenario.architecture_name, scenario.architecture.spec());
+        let expected = match self.setup {
+            _ if spec.alone => return Ok(()),
+            Some(Setup::Subagents) if protocol(name).is_none_or(|row| row.name != "lead_dynamic") => "lead_dynamic",
+            Some(Setup::Teammates) if !spec.has_lead => "an architecture with a lead",
+            Some(Setup::Peers) if spec.has_lead => "an architecture without a lead",
+            _ => return Ok(()),
+        };
+        Err(problem(source, "teamwork.setup", format!("this setup does not work with {name}"), expected))
+    }
+
+    fn check_unused(&self, efforts: &Efforts, source: Document<'_>) -> Result<(), Problems> {
+        let path = if *efforts != Efforts::default() {
+            let tasks = source.root.get("workload.tasks").map_or(0, |tasks| tasks.items().len());
+            let places = (0..tasks).map(|index| format!("workload.tasks[{index}]")).chain(["workload".to_owned()]);
+            let mut paths = places.flat_map(|place| EFFORT_KEYS.map(|key| format!("{place}.{key}")));
+            paths.find(|path| source.root.get(path).is_some()).unwrap_or_else(|| "workload.uncertainty".to_owned())
+        } else if self.teamwork != Teamwork::default() {
+            "teamwork".to_owned()
+        } else {
+            return Ok(());
+        };
+        let message = "this needs agents with a tool loop".to_owned();
+        Err(problem(source, &path, message, "team: { profile: coding-agent }, or another profile with tool_loop"))
+    }
+}
+
+/// Returns the mean calls of all tasks, or an error for a task that is too long for one step.
+fn expected_calls(scenario: &Scenario, settings: &LoopSettings, source: Document<'_>) -> Result<f64, Problems> {
+    let mut total = 0.0;
+    for task in scenario.graph.tasks() {
+        let effort = settings.efforts.of(task, &scenario.graph);
+        let calls = settings.agents.iter().map(|agent| effort.mean_calls(agent)).fold(0.0, f64::max);
+        if calls > Effort::MAX_CALLS {
+            let message = format!("task {} would take about {calls:.0} calls", quoted(&task.id));
+            let expected = format!("at most {} (about a day of an agent's time); split the task", Effort::MAX_CALLS);
+            return Err(problem(source, "workload", message, &expected));
+        }
+        total += calls;
+    }
+    Ok(total)
+}
+
+/// Schedulers and bounds take the expected time of a task from a profile's latency, so it is set to match the loop.
+fn set_expected_times(scenario: &mut Scenario, settings: &LoopSettings) {
+    let graph = &scenario.graph;
+    let weight = graph.tasks().iter().map(|task| task.size).sum::<f64>() / graph.reference_size();
+    let mut previous: Option<(Arc<Profile>, Arc<Profile>)> = None;
+    for (index, agent) in scenario.team.iter_mut().enumerate() {
+        previous.take_if(|(given, _)| !Arc::ptr_eq(given, &agent.profile));
+        let (_, timed) = previous.get_or_insert_with(|| {
+            let efforts = graph.tasks().iter().map(|task| settings.efforts.of(task, graph));
+            let seconds: f64 = efforts.map(|effort| effort.mean_seconds(settings.agent(index))).sum();
+            let given = Arc::clone(&agent.profile);
+            let plain = Profile::with_latency(&given.name, Dist::Constant(seconds / weight));
+            let timed = Profile { prices: given.prices, fallibility: given.fallibility.clone(), ..plain };
+            (given, Arc::new(timed))
+        });
+        agent.profile = Arc::clone(timed);
+    }
+}
+
+fn problem(source: Document<'_>, path: &str, message: String, expected: &str) -> Problems {
+    let line = source.root.get(path).map_or(0, |node| node.line);
+    let (file, path, expected) = (file_at(source.file, line), path.to_owned(), expected.to_owned());
+    Problems::one(Problem { code: "combination", file, line, path, message, expected })
+}

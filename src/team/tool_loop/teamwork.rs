@@ -1,0 +1,117 @@
+//! What it costs coding agents to work at the same time. docs/coding-agents.md gives the source of each default.
+
+use crate::engine::math;
+use crate::workload::{Task, TaskGraph};
+
+/// How several agents work together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Setup {
+    /// A harness starts a session in a worktree for each agent.
+    Worktrees,
+    /// Equals that message each other.
+    Peers,
+    /// A lead spawns a fresh agent for each task and waits for all of them.
+    Subagents,
+    /// A lead directs agents that stay for the whole job.
+    Teammates,
+}
+
+/// Overheads of a team, in calls unless stated otherwise. One set serves all setups.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Teamwork {
+    /// To join a team, once for each agent.
+    pub(crate) join: f64,
+    /// To talk about a concurrent task of another agent, at full overlap.
+    pub(crate) talk: f64,
+    /// To integrate that task, as a share of its calls, at full overlap.
+    pub(crate) integrate: f64,
+    /// To resolve one conflict.
+    pub(crate) resolve: f64,
+    /// For a lead to study and divide the job.
+    pub(crate) plan: f64,
+    /// For a teammate to take a task and report on it.
+    pub(crate) report: f64,
+    /// Under a lead, the workers integrate each other's tasks as well.
+    pub(crate) all_integrate: bool,
+    /// Sigma of a factor on all these calls, drawn for each run.
+    pub(crate) spread: f64,
+    /// Seconds to start a session in a worktree, including its first calls.
+    pub(crate) dispatch: f64,
+    /// Seconds until a lead has handed out one task.
+    pub(crate) spawn: f64,
+    /// Seconds for each further task.
+    pub(crate) spawn_next: f64,
+    /// Seconds for a lead to read the results of its subagents.
+    pub(crate) synthesis: f64,
+    /// Most of a subagent's first input that is in the cache; it has a system prompt of its own.
+    pub(crate) subagent_cached: f64,
+    /// Least share of `talk` between agents that can message each other.
+    pub(crate) chatter: f64,
+    /// Conflict probability for each shared file.
+    pub(crate) file_conflict: f64,
+    /// Conflict probability of identical write sets.
+    pub(crate) coupled_conflict: f64,
+    /// Conflict probability if a write set is unknown.
+    pub(crate) unknown_conflict: f64,
+    /// Overlap if a write set is unknown.
+    pub(crate) unknown_overlap: f64,
+}
+
+impl Default for Teamwork {
+    fn default() -> Teamwork {
+        Teamwork {
+            join: 4.0,
+            talk: 6.0,
+            integrate: 0.5,
+            resolve: 6.0,
+            plan: 20.0,
+            report: 4.0,
+            all_integrate: false,
+            spread: 0.3,
+            dispatch: 111.0,
+            spawn: 11.0,
+            spawn_next: 4.6,
+            synthesis: 20.0,
+            subagent_cached: 0.3,
+            chatter: 0.5,
+            file_conflict: 0.1,
+            coupled_conflict: 0.75,
+            unknown_conflict: 0.08,
+            unknown_overlap: 0.05,
+        }
+    }
+}
+
+/// How two tasks interfere when they run at the same time.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Contact {
+    /// From 0 for separate files to 1 for identical write sets.
+    pub(crate) overlap: f64,
+    /// Probability of a merge conflict.
+    pub(crate) conflict: f64,
+}
+
+impl Teamwork {
+    /// Returns the contact of two write sets of sizes `a` and `b` with `shared` files in common.
+    pub(crate) fn contact(&self, shared: usize, a: usize, b: usize) -> Contact {
+        if shared == 0 {
+            return Contact::default();
+        }
+        // Squared, so that two tasks which only share a manifest or a module list count as nearly independent.
+        let jaccard = shared as f64 / (a + b - shared) as f64;
+        let overlap = jaccard * jaccard;
+        let by_files = 1.0 - math::pow(1.0 - self.file_conflict, shared as f64);
+        Contact { overlap, conflict: by_files + overlap * (self.coupled_conflict - by_files).max(0.0) }
+    }
+
+    /// Returns the contact of two tasks of a graph.
+    pub(crate) fn between(&self, a: &Task, b: &Task, graph: &TaskGraph) -> Contact {
+        let shared = a.writes.iter().filter(|file| b.writes.binary_search(file).is_ok()).count();
+        // A task that names no file writes one artifact with its own name.
+        let is_unknown = |task: &Task| matches!(task.writes[..], [only] if graph.artifacts()[only.index()] == task.id);
+        if shared == 0 && (is_unknown(a) || is_unknown(b)) {
+            return Contact { overlap: self.unknown_overlap, conflict: self.unknown_conflict };
+        }
+        self.contact(shared, a.writes.len(), b.writes.len())
+    }
+}
