@@ -1,6 +1,7 @@
 //! Table in memory: cells of the requested columns.
 
 use crate::engine::Time;
+use crate::problem::quantity;
 use crate::table::timestamp;
 use crate::table::totals::TotalRow;
 
@@ -64,7 +65,8 @@ impl CellValue {
 
     /// Returns true for a text that programs write for no value.
     pub fn is_word_for_nothing(&self) -> bool {
-        let words = ["none", "null", "nan", "nil", "na", "n/a", "<na>", "undefined", "-", "--", "\u{2013}", "\u{2014}"];
+        let words =
+            ["none", "null", "nan", "nil", "na", "n/a", "#n/a", "<na>", "undefined", "-", "--", "\u{2013}", "\u{2014}"];
         matches!(self, CellValue::Text(text) if words.iter().any(|word| text.eq_ignore_ascii_case(word)))
     }
 
@@ -73,7 +75,11 @@ impl CellValue {
         match self {
             CellValue::Int(number) => Some(*number as f64),
             CellValue::Number(number) => Some(*number),
-            CellValue::Text(text) => text.parse().ok().filter(|number: &f64| number.is_finite()),
+            CellValue::Text(text) => {
+                // The meaning of a comma depends on the rest of the column.
+                let typed = || (!text.contains([',', ':'])).then(|| quantity::number(text).ok())?;
+                text.parse().ok().filter(|number: &f64| number.is_finite()).or_else(typed)
+            }
             CellValue::Nothing | CellValue::Time(_) => None,
         }
     }
@@ -141,6 +147,23 @@ impl DataTable {
         for cell in self.columns.get_mut(column).into_iter().flatten() {
             *cell = with(cell);
         }
+    }
+
+    /// Replaces one cell.
+    pub(crate) fn set(&mut self, row: usize, column: usize, value: CellValue) {
+        if let Some(cell) = self.columns.get_mut(column).and_then(|cells| cells.get_mut(row)) {
+            *cell = value;
+        }
+    }
+
+    /// Removes the rows at these ascending positions.
+    pub(crate) fn remove_lines(&mut self, lines: &[u32]) {
+        let is_kept = |line: &u32| lines.binary_search(line).is_err();
+        for cells in &mut self.columns {
+            let mut positions = self.positions.iter();
+            cells.retain(|_| positions.next().is_some_and(is_kept));
+        }
+        self.positions.retain(is_kept);
     }
 
     /// Appends a cell to a column. The error names the limit that the table would exceed.

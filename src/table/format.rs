@@ -1,15 +1,24 @@
 //! Format of a table, inferred from its first bytes, and the reader of each format.
 
+use std::borrow::Cow;
+
 use crate::table::cells::{DataTable, PARQUET};
 #[cfg(feature = "parquet")]
 use crate::table::parquet_table;
 use crate::table::source::{Head, ImportContext, SourceFile};
 use crate::table::text;
+#[cfg(feature = "recordings")]
+use crate::table::workbook::first_sheet;
+
+/// First bytes of a zip archive, such as an .xlsx file.
+const ZIP: &[u8] = b"PK\x03\x04";
+/// First bytes of an .xls file, and of an encrypted .xlsx file.
+const COMPOUND_FILE: &[u8] = b"\xd0\xcf\x11\xe0";
 
 /// File format of a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TableFormat {
-    /// Values separated by commas, semicolons or tabs, with names in the first line.
+    /// Values separated by commas, semicolons or tabs, with names in the first line. Excel workbooks are read like these.
     Csv,
     /// One object a line, or a list of objects.
     Json,
@@ -32,6 +41,9 @@ impl TableFormat {
 /// Returns the names of the columns, as far as the start and the end of a file contain them.
 pub fn names_of(head: &Head<'_>) -> Vec<String> {
     match TableFormat::infer(head.start) {
+        TableFormat::Csv if head.start.starts_with(ZIP) => {
+            first_sheet(head.start).and_then(|(csv, _)| text::csv_names(&csv)).unwrap_or_default()
+        }
         TableFormat::Csv => text::csv_names(head.start).unwrap_or_default(),
         TableFormat::Json => text::json_names_of_head(head.start),
         #[cfg(feature = "parquet")]
@@ -44,7 +56,7 @@ pub fn names_of(head: &Head<'_>) -> Vec<String> {
 /// Returns the names of the columns in order. If the file is invalid, reports a problem and returns none.
 pub fn names(file: &SourceFile, reading: &mut ImportContext) -> Option<Vec<String>> {
     let names = match TableFormat::infer(&file.bytes) {
-        TableFormat::Csv => text::csv_names(&file.bytes),
+        TableFormat::Csv => text::csv_names(&as_csv(file, reading)?.bytes),
         TableFormat::Json => Ok(text::json_names(&file.bytes)),
         #[cfg(feature = "parquet")]
         TableFormat::Parquet => parquet_table::names(&file.bytes),
@@ -57,7 +69,9 @@ pub fn names(file: &SourceFile, reading: &mut ImportContext) -> Option<Vec<Strin
 /// Reads columns of a table by name. Reports invalid rows and skips them.
 pub fn read(file: &SourceFile, wanted: &[String], reading: &mut ImportContext) -> DataTable {
     match TableFormat::infer(&file.bytes) {
-        TableFormat::Csv => text::read_csv(file, wanted, reading),
+        TableFormat::Csv => {
+            as_csv(file, reading).map(|file| text::read_csv(&file, wanted, reading)).unwrap_or_default()
+        }
         TableFormat::Json => text::read_json(file, wanted, reading),
         #[cfg(feature = "parquet")]
         TableFormat::Parquet => parquet_table::read(&file.bytes, wanted).unwrap_or_else(|message| {
@@ -70,6 +84,41 @@ pub fn read(file: &SourceFile, wanted: &[String], reading: &mut ImportContext) -
             DataTable::default()
         }
     }
+}
+
+/// Reads a CSV file or a workbook as text: the header, and each row with its line. Cells are not shortened, short rows are
+/// padded, and a final row of totals is left out.
+pub(crate) fn text_rows(file: &SourceFile, reading: &mut ImportContext) -> Option<(Vec<String>, Vec<text::TextRow>)> {
+    let file = as_csv(file, reading)?;
+    let names = names(&file, reading)?;
+    let rows = text::csv_rows(&file, names.len(), reading);
+    Some((names, rows))
+}
+
+/// Returns true for a workbook whose columns are unknown because the start of the file is not all of it.
+pub(crate) fn is_large_workbook(head: &Head<'_>) -> bool {
+    let lists_workbook = || head.end.windows(15).any(|window| window == b"xl/workbook.xml");
+    head.start.starts_with(ZIP) && head.start != head.end && lists_workbook()
+}
+
+/// Converts a workbook to CSV, and returns any other file as it is.
+fn as_csv<'a>(file: &'a SourceFile, reading: &mut ImportContext) -> Option<Cow<'a, SourceFile>> {
+    let sheet = match &file.bytes {
+        bytes if bytes.starts_with(ZIP) => first_sheet(bytes),
+        bytes if bytes.starts_with(COMPOUND_FILE) => Err("an .xls or password-protected workbook".to_owned()),
+        _ => return Some(Cow::Borrowed(file)),
+    };
+    let (bytes, note) =
+        sheet.map_err(|why| reading.bad(&file.path, 0, "", why, "a table saved as .xlsx or CSV")).ok()?;
+    if let Some(note) = note {
+        reading.note(format!("{}: {note}", file.path));
+    }
+    Some(Cow::Owned(SourceFile { path: file.path.clone(), bytes }))
+}
+
+#[cfg(not(feature = "recordings"))]
+fn first_sheet(_: &[u8]) -> Result<(Vec<u8>, Option<String>), String> {
+    Err("this build of brooks cannot read workbooks (feature `recordings`)".to_owned())
 }
 
 #[cfg(not(feature = "parquet"))]

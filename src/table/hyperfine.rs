@@ -1,7 +1,10 @@
 //! Results of `hyperfine --export-json`: a list of commands, each with the times of its runs and its parameters.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Map, Value};
 
+use crate::table::cells::{DataTable, MAX_CELL_TEXT};
 use crate::table::json::{at, value_of};
 use crate::table::source::SourceFile;
 
@@ -13,6 +16,8 @@ pub(super) fn means(names: &[String]) -> Option<&'static str> {
     COLUMNS.iter().all(|column| names.iter().any(|name| name == column)).then_some("mean")
 }
 
+/// Column of the command lines.
+pub(super) const COMMAND: &str = "command";
 /// Column of the times.
 pub(super) const TIME: &str = "time";
 
@@ -46,6 +51,7 @@ pub(super) fn runs(file: &SourceFile) -> Option<HyperfineRuns> {
             |value: &Value| value.as_str().map_or(value.is_number(), |text| text.trim().parse::<f64>().is_ok());
         let numbers = row.iter().filter(|(_, value)| is_number(value)).map(|(name, _)| name.clone()).collect();
         parameters.get_or_insert(numbers);
+        row.insert(COMMAND.to_owned(), shortened(result.get(COMMAND)?.as_str().unwrap_or_default(), &row).into());
         let list = |key: &str| at(result, key).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
         let codes = list("exit_codes");
         // Older versions and `--export-json` without single runs have the mean only.
@@ -66,4 +72,59 @@ pub(super) fn runs(file: &SourceFile) -> Option<HyperfineRuns> {
         _ => None,
     };
     Some(HyperfineRuns { file: SourceFile { path: file.path.clone(), bytes: rows.into_bytes() }, parameter, failed })
+}
+
+/// Replaces a command that is too long for a cell by its start and a digest of the rest without the parameters' values.
+fn shortened(command: &str, parameters: &Map<String, Value>) -> String {
+    if command.len() <= MAX_CELL_TEXT {
+        return command.to_owned();
+    }
+    let is_value = |word: &&str| parameters.values().any(|value| value.as_str() == Some(word));
+    let words: String = command.split(|c: char| !c.is_alphanumeric()).filter(|word| !is_value(word)).collect();
+    format!(
+        "{} .. {:x}",
+        command.chars().take_while(|c| *c != ' ').take(60).collect::<String>(),
+        crate::engine::key_of(&words)
+    )
+}
+
+/// Returns true if rows that agree in the other `columns` of a table have different commands in its first.
+pub(super) fn mixes_commands(table: &DataTable, columns: usize) -> bool {
+    let mut seen = BTreeMap::new();
+    (0..table.rows()).any(|row| {
+        let point: Vec<_> = (1..columns).map(|column| table.cell(row, column).text()).collect();
+        *seen.entry(point).or_insert(table.cell(row, 0)) != table.cell(row, 0)
+    })
+}
+
+/// Maps each command in the first column to its template, such as `make -j {n}`; the second column has the team sizes.
+/// A number is the parameter if it equals the team size in all commands that differ only in their numbers, so the 3 of
+/// `python3` stays.
+pub(super) fn templates(table: &DataTable) -> BTreeMap<String, String> {
+    let sized = |row| Some((table.cell(row, 0).text()?, table.cell(row, 1).text()?));
+    let commands: BTreeMap<String, String> = (0..table.rows()).filter_map(sized).collect();
+    let shape = |command: &str| {
+        pieces(command).map(|piece| if is_digits(piece) { b"0" } else { piece }).collect::<Vec<_>>().concat()
+    };
+    let mut parameters: BTreeMap<(Vec<u8>, usize), bool> = BTreeMap::new();
+    for (command, size) in &commands {
+        for (place, piece) in pieces(command).enumerate().filter(|(_, piece)| is_digits(piece)) {
+            *parameters.entry((shape(command), place)).or_insert(true) &= piece == size.as_bytes();
+        }
+    }
+    let template = |command: &String| {
+        let is_parameter = |place| parameters.get(&(shape(command), place)) == Some(&true);
+        let filled = pieces(command).enumerate().map(|(place, piece)| if is_parameter(place) { b"{n}" } else { piece });
+        (command.clone(), String::from_utf8_lossy(&filled.collect::<Vec<_>>().concat()).into_owned())
+    };
+    commands.keys().map(template).collect()
+}
+
+/// Splits a command into runs of digits and the text between them.
+fn pieces(command: &str) -> impl Iterator<Item = &[u8]> {
+    command.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit())
+}
+
+fn is_digits(piece: &[u8]) -> bool {
+    piece.iter().all(u8::is_ascii_digit)
 }

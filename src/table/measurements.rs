@@ -62,11 +62,11 @@ impl Measurements {
     }
 
     fn read_in(file: &SourceFile, wanted: &Columns) -> Result<Measurements, Problems> {
-        let Some(runs) = hyperfine::runs(file) else { return Measurements::read_table(file, wanted) };
+        let Some(runs) = hyperfine::runs(file) else { return Measurements::read_table(file, wanted, false) };
         let mut wanted = wanted.clone();
         wanted.x = wanted.x.or(runs.parameter);
         wanted.y = wanted.y.or_else(|| Some(hyperfine::TIME.to_owned()));
-        let mut measurements = Measurements::read_table(&runs.file, &wanted)?;
+        let mut measurements = Measurements::read_table(&runs.file, &wanted, true)?;
         if runs.failed > 0 {
             let failed = plural(runs.failed, "run");
             measurements.notes.push(format!("{failed} with an exit code other than 0 left out"));
@@ -74,7 +74,7 @@ impl Measurements {
         Ok(measurements)
     }
 
-    fn read_table(file: &SourceFile, wanted: &Columns) -> Result<Measurements, Problems> {
+    fn read_table(file: &SourceFile, wanted: &Columns, is_hyperfine: bool) -> Result<Measurements, Problems> {
         let mut reading = ImportContext::default();
         let Some(names) = format::names(file, &mut reading) else { return Err(reading.problems) };
         let mut wanted = wanted.clone();
@@ -90,7 +90,12 @@ impl Measurements {
             return Err(reading.problems);
         }
         let Some(mut chosen) = choose(file, &names, wanted, &mut reading) else { return Err(reading.problems) };
-        let mut table = format::read(file, &chosen.all(), &mut reading);
+        let mut table = if is_hyperfine || hyperfine::means(&names).is_some() {
+            chosen.read_by_command(file, &mut reading)
+        } else {
+            format::read(file, &chosen.all(), &mut reading)
+        };
+        chosen.notes.append(&mut reading.notes);
         if !chosen.settle_numbers(file, &mut table, &mut reading) {
             return Err(reading.problems);
         }
@@ -118,6 +123,25 @@ impl ChosenColumns {
         all.extend(self.weight.clone());
         all.extend(self.by.iter().cloned());
         all
+    }
+
+    /// Reads the results of hyperfine, where different commands never share a curve.
+    fn read_by_command(&mut self, file: &SourceFile, reading: &mut ImportContext) -> DataTable {
+        let command = hyperfine::COMMAND.to_owned();
+        let others = self.by.iter().filter(|name| **name != command);
+        let columns: Vec<String> = [&command, &self.x].into_iter().chain(others).cloned().collect();
+        let commands = format::read(file, &columns, &mut ImportContext::default());
+        if !self.by.contains(&command) && hyperfine::mixes_commands(&commands, columns.len()) {
+            self.notes.push("the file has several commands; each gets its own curve, as with --by command".to_owned());
+            self.by.push(command.clone());
+        }
+        let (all, templates) = (self.all(), hyperfine::templates(&commands));
+        let mut table = format::read(file, &all, reading);
+        if let Some(column) = all.iter().position(|name| *name == command) {
+            let template = |cell: &CellValue| Some(CellValue::Text(templates.get(&cell.text()?)?.as_str().into()));
+            table.replace(column, |cell| template(cell).unwrap_or_default());
+        }
+        table
     }
 
     /// Reads the curves with their labels, in the order of their first rows.
@@ -270,7 +294,9 @@ impl ChosenColumns {
         let value = number.or_else(|| Some((true, with_unit()?))).filter(|(_, value)| (1e-50..=1e50).contains(value));
         if value.is_none() {
             let expected = if is_time { "a time above 0: 12.5, or with a unit: 1m30s" } else { "a number above 0" };
-            reading.bad(&file.path, line, &self.y, shown(cell), expected);
+            let clock = cell.text().filter(|text| is_time && text.contains(':'));
+            let message = clock.and_then(|text| duration(&text).err()).unwrap_or_else(|| shown(cell));
+            reading.bad(&file.path, line, &self.y, message, expected);
         }
         value
     }

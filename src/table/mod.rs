@@ -1,4 +1,4 @@
-//! L2: tables of any origin (CSV, JSON, Parquet), their source files, and measurements of scaling in them.
+//! L2: tables of any origin (CSV, Excel, JSON, Parquet), their source files, and measurements of scaling in them.
 //!
 //! Only the requested columns are kept, at most [`MAX_CELLS`] cells. Parquet files of unknown origin are read by this
 //! module, as the crate `parquet` panics on damaged files (docs/DESIGN.md).
@@ -11,6 +11,7 @@ mod format;
 mod hidden_curves;
 mod hyperfine;
 pub mod json;
+pub(crate) mod local_time;
 mod measurement_columns;
 pub mod measurements;
 #[cfg(feature = "parquet")]
@@ -26,9 +27,12 @@ mod text;
 mod thrift;
 pub mod timestamp;
 pub mod totals;
+#[cfg(feature = "recordings")]
+mod workbook;
 
 pub use cells::{CellValue, DataTable, MAX_CELL_TEXT, MAX_CELLS, MAX_COLUMNS, MAX_TEXT};
 pub use format::{TableFormat, names, names_of, read};
+pub(crate) use format::{is_large_workbook, text_rows};
 pub use source::{ColumnMap, Head, ImportContext, SourceFile};
 
 #[cfg(all(test, feature = "parquet"))]

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use crate::problem::Problems;
-use crate::problem::quantity::duration;
+use crate::problem::quantity::{self, duration};
 use crate::scaling::Proportion;
 use crate::table::SourceFile;
 use crate::table::cells::{CellValue, DataTable};
@@ -99,7 +99,7 @@ fn read(file: &SourceFile, reading: &mut ImportContext) -> SummaryFigures {
         let (tasks, failures) = (whole("tasks", 0).unwrap_or(0), whole("failures", 0));
         let agents = whole("agents", 1).unwrap_or(1);
         let cell = table.cell(row, 1);
-        let seconds = match cell.number() {
+        let seconds = match cell.number().or_else(|| quantity::number(&cell.text()?).ok()) {
             Some(number) => Some(number * unit),
             None => cell.text().and_then(|text| duration(&text).ok()),
         };
@@ -136,7 +136,10 @@ fn count(
     reading: &mut ImportContext,
 ) -> u64 {
     let cell = table.cell(row, column);
-    let number = cell.whole().filter(|number| (least..=1_000_000_000).contains(number));
+    let number = cell
+        .text()
+        .and_then(|text| quantity::count(&text).ok())
+        .filter(|number| (least..=1_000_000_000).contains(number));
     number.unwrap_or_else(|| {
         let expected = format!("a whole number from {least} to 1,000,000,000");
         reading.bad(&file.path, table.positions[row] as usize, name, shown(cell), &expected);

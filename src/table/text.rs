@@ -7,7 +7,7 @@ use std::fmt;
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 use serde_json::{Map, Value};
 
-use super::cells::{CellValue, DataTable, MAX_COLUMNS};
+use super::cells::{CellValue, DataTable, MAX_CELLS, MAX_COLUMNS};
 use crate::table::encoding::{ByteOrder, unmarked};
 use crate::table::json::{MAX_LINE, is_value, message_of, value_of, without_nan};
 use crate::table::source::{ImportContext, SourceFile};
@@ -31,7 +31,7 @@ pub(super) fn csv_names(bytes: &[u8]) -> Result<Vec<String>, String> {
     if names.iter().all(<[u8]>::is_empty) {
         return Err("the file is empty".to_owned());
     }
-    Ok(names.iter().map(|name| String::from_utf8_lossy(name).trim().to_owned()).collect())
+    Ok(names.iter().map(|name| decoded(name).trim().to_owned()).collect())
 }
 
 /// CSV in UTF-8, from the line with the names on.
@@ -75,6 +75,14 @@ impl CsvText<'_> {
             .find(|line| !line.trim_ascii().is_empty());
         let separator = given.unwrap_or_else(|| separator_of(header.unwrap_or_default()));
         CsvText { start: start.min(text.len()), text, skipped, separator }
+    }
+
+    /// Returns the line of a row. The reader's position is before the line ends that precede the row.
+    fn line_of(&self, row: &csv::ByteRecord) -> usize {
+        let Some(position) = row.position() else { return 0 };
+        let rest = self.text.get(self.start + position.byte() as usize..).unwrap_or_default();
+        let breaks = rest.iter().take_while(|byte| b"\r\n".contains(byte)).filter(|byte| **byte == b'\n').count();
+        self.skipped + position.line() as usize + breaks
     }
 
     fn reader(&self) -> csv::Reader<&[u8]> {
@@ -145,7 +153,7 @@ pub(super) fn read_csv(file: &SourceFile, wanted: &[String], reading: &mut Impor
             // An empty line, whatever spaces and separators it has.
             continue;
         }
-        let line = row.position().map_or(0, |position| position.line() as usize) + text.skipped;
+        let line = text.line_of(&row);
         if row.len() != names.len() {
             if row.get(0).is_some_and(|cell| cell.starts_with(b"#")) {
                 continue;
@@ -158,14 +166,51 @@ pub(super) fn read_csv(file: &SourceFile, wanted: &[String], reading: &mut Impor
             table.totals.push(TotalRow { line: line as u32, label });
         }
         let cells = columns.iter().map(|column| {
-            let text = column.and_then(|column| row.get(column)).map(std::str::from_utf8);
-            text.and_then(Result::ok).map_or(CellValue::Nothing, CellValue::from_text)
+            column
+                .and_then(|column| row.get(column))
+                .map_or(CellValue::Nothing, |cell| CellValue::from_text(&decoded(cell)))
         });
         if let Err(message) = table.push_row(line, cells) {
             reading.bad(&file.path, line, "", message, "a smaller table");
             return table;
         }
     }
+}
+
+/// Line of a row, and its cells.
+pub(crate) type TextRow = (u32, Vec<String>);
+
+/// Reads the rows of a CSV file as `width` texts each.
+pub(super) fn csv_rows(file: &SourceFile, width: usize, reading: &mut ImportContext) -> Vec<TextRow> {
+    let text = CsvText::new(&file.bytes);
+    let mut rows: Vec<TextRow> = Vec::new();
+    // A flexible reader of bytes in memory has no errors.
+    for row in text.reader().byte_records().flatten() {
+        let line = text.line_of(&row);
+        let mut cells: Vec<String> = row.iter().map(|cell| decoded(cell).trim().to_owned()).collect();
+        if cells.iter().all(String::is_empty) || row.len() != width && row.as_slice().starts_with(b"# ") {
+            continue;
+        }
+        if cells.iter().skip(width).any(|cell| !cell.is_empty()) {
+            let message = format!("{} values for {width} columns", cells.len());
+            reading.bad(&file.path, line, "", message, "quotes around a value that contains the separator");
+        } else if rows.len() * width > MAX_CELLS {
+            reading.bad(&file.path, line, "", "more than 40 million cells", "a smaller table");
+            break;
+        } else {
+            cells.resize(width, String::new());
+            rows.push((line as u32, cells));
+        }
+    }
+    while let Some((line, _)) = rows.pop_if(|(_, cells)| totals::is_label_and_figures(cells)) {
+        reading.note(format!("{}: {}", file.path, totals::left_out(&[line])));
+    }
+    rows
+}
+
+/// Decodes a cell as UTF-8, or else as Latin-1, which covers the letters that Excel writes on western Windows.
+fn decoded(cell: &[u8]) -> Cow<'_, str> {
+    std::str::from_utf8(cell).map_or_else(|_| cell.iter().copied().map(char::from).collect(), Cow::Borrowed)
 }
 
 /// Returns the names of the columns of a JSON file, in the order of the first rows.

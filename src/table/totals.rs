@@ -28,6 +28,12 @@ pub(super) fn label<'a>(cells: impl Iterator<Item = &'a str>) -> Option<String> 
     })
 }
 
+/// Returns true for a row that has the label of a total and no other words.
+pub(super) fn is_label_and_figures(cells: &[String]) -> bool {
+    let words = cells.iter().filter(|cell| cell.starts_with(char::is_alphabetic));
+    words.count() == 1 && label(cells.iter().map(String::as_str)).is_some()
+}
+
 /// Returns the lines of the labels that occur once. A label of several rows can be a name: a benchmark of sums.
 pub(super) fn single(rows: &[TotalRow]) -> Vec<u32> {
     let mut count: BTreeMap<&str, usize> = BTreeMap::new();

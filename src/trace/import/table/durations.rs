@@ -7,7 +7,7 @@ pub(super) const MAX_COMPARED: usize = 10_000;
 /// Smaller units than a second, with their seconds.
 const UNITS: [(TimeUnit, f64); 3] = [(TimeUnit::Ms, 1e-3), (TimeUnit::Us, 1e-6), (TimeUnit::Ns, 1e-9)];
 /// Shortest typical call of a model, seconds.
-const SHORTEST: f64 = 0.1;
+pub(super) const SHORTEST: f64 = 0.1;
 
 /// Calls of an agent: the time between each and the next, seconds, and the number in the column.
 pub(super) type CallGaps = Vec<(f64, f64)>;

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::table::local_time::DateOrder;
+
 /// A field of a step that a column can provide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum StepField {
@@ -22,14 +24,16 @@ pub(super) enum StepField {
     Tool,
     Error,
     Status,
+    /// Day of a start or an end that is a time of day.
+    Date,
 }
 
 use StepField::{
-    Agent, CachedTokens, Duration, End, Error, FirstChunk, Id, InputTokens, Model, OutputTokens, Parent, Round, Run,
-    Start, Status, Task, Tool,
+    Agent, CachedTokens, Date, Duration, End, Error, FirstChunk, Id, InputTokens, Model, OutputTokens, Parent, Round,
+    Run, Start, Status, Task, Tool,
 };
 
-/// Unit of a time.
+/// Unit or notation of a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TimeUnit {
     /// Inferred from the size of the numbers.
@@ -38,7 +42,28 @@ pub(super) enum TimeUnit {
     Ms,
     Us,
     Ns,
+    Minute,
+    Hour,
+    Day,
+    /// A spreadsheet's count of days since 1900.
+    Serial,
+    /// A local date.
+    Date(DateOrder),
 }
+
+/// Units as `--columns` names them.
+static UNIT_NAMES: &[(&str, TimeUnit)] = &[
+    ("s", TimeUnit::S),
+    ("ms", TimeUnit::Ms),
+    ("us", TimeUnit::Us),
+    ("ns", TimeUnit::Ns),
+    ("min", TimeUnit::Minute),
+    ("h", TimeUnit::Hour),
+    ("d", TimeUnit::Day),
+    ("serial", TimeUnit::Serial),
+    ("dmy", TimeUnit::Date(DateOrder::DayFirst)),
+    ("mdy", TimeUnit::Date(DateOrder::MonthFirst)),
+];
 
 /// A column that provides a field.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -112,6 +137,7 @@ pub(super) static FIELDS: &[(StepField, &str, &str)] = &[
         "status",
         "status statuscode httpstatus httpstatuscode httpcode httpresponsestatuscode responsestatus responsecode",
     ),
+    (Date, "date", "date startdate"),
 ];
 
 /// Suffixes of column names that define a unit, the longest first.
@@ -121,11 +147,15 @@ static UNITS: &[(&str, TimeUnit)] = &[
     ("nanoseconds", TimeUnit::Ns),
     ("unixnano", TimeUnit::Ns),
     ("seconds", TimeUnit::S),
+    ("minutes", TimeUnit::Minute),
     ("millis", TimeUnit::Ms),
     ("micros", TimeUnit::Us),
     ("nanos", TimeUnit::Ns),
+    ("hours", TimeUnit::Hour),
+    ("mins", TimeUnit::Minute),
     ("secs", TimeUnit::S),
     ("sec", TimeUnit::S),
+    ("utc", TimeUnit::Unknown),
     ("ms", TimeUnit::Ms),
     ("us", TimeUnit::Us),
     ("ns", TimeUnit::Ns),
@@ -231,6 +261,8 @@ fn unit_of(field: StepField, wanted: &str, plain: &str) -> Option<TimeUnit> {
 }
 
 fn plain(name: &str) -> String {
+    // Without parentheses, `latency_min` may be a minimum.
+    let name = name.replace("(min)", "minutes").replace("(h)", "hours");
     name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
@@ -255,13 +287,14 @@ pub(super) fn field(text: &str) -> Option<(StepField, TimeUnit)> {
     let (field, ..) = FIELDS.iter().find(|(_, field, _)| *field == name.trim())?;
     let unit = match unit.trim() {
         "" => TimeUnit::Unknown,
-        "s" => TimeUnit::S,
-        "ms" => TimeUnit::Ms,
-        "us" => TimeUnit::Us,
-        "ns" => TimeUnit::Ns,
-        _ => return None,
+        given => UNIT_NAMES.iter().find(|(name, _)| *name == given)?.1,
     };
-    (unit == TimeUnit::Unknown || field.is_time()).then_some((*field, unit))
+    let applies = match unit {
+        TimeUnit::Unknown => true,
+        TimeUnit::Serial | TimeUnit::Date(_) => matches!(field, Start | End),
+        _ => field.is_time(),
+    };
+    applies.then_some((*field, unit))
 }
 
 impl TimeUnit {
@@ -278,12 +311,6 @@ impl TimeUnit {
 
     /// Returns the name after a field.
     pub(super) fn name(self) -> &'static str {
-        match self {
-            TimeUnit::Unknown => "",
-            TimeUnit::S => "s",
-            TimeUnit::Ms => "ms",
-            TimeUnit::Us => "us",
-            TimeUnit::Ns => "ns",
-        }
+        UNIT_NAMES.iter().find(|(_, unit)| *unit == self).map_or("", |(name, _)| name)
     }
 }

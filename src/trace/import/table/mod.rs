@@ -1,6 +1,7 @@
 //! Tables of calls in CSV, JSON or Parquet, one row per call, with a map from fields to columns. Known tables have a fixed
 //! map. Other columns are matched by common names, and every match is reported.
 
+mod dates;
 mod durations;
 mod kv_cache;
 mod map;
@@ -20,7 +21,7 @@ use crate::trace::model::Trace;
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
     name: "table",
-    about: "any table of calls in CSV, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
+    about: "any table of calls in CSV, .xlsx, JSON lines or Parquet; kv-cache-tester, Azure LLM inference, Mooncake and \
             BurstGPT are recognized by their columns",
     obtain: "Write one row per call with its start, its end or duration, and its agent. Map columns to fields with \
              --columns start=ts,end=te,agent=who (units as in start:ms=ts). The public traces are at \
@@ -46,6 +47,9 @@ const NEEDED: &str = "a start and an end or a duration: --columns start=ts,end=t
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
     if kv_cache::is_session(head.start) {
         return Some("the keys of a session of kv-cache-tester");
+    }
+    if table::is_large_workbook(head) {
+        return Some("an Excel workbook");
     }
     let names = table::names_of(head);
     if let Some(preset) = TablePreset::find(&names) {
@@ -78,7 +82,7 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
 
 fn read_table(file: &SourceFile, names: &[String], reading: &mut ImportContext) -> Vec<Trace> {
     let preset = TablePreset::find(names);
-    let Some(map) = resolve(file, names, preset, reading) else { return Vec::new() };
+    let Some(mut map) = resolve(file, names, preset, reading) else { return Vec::new() };
     let mut wanted: Vec<String> = map.values().map(|column| column.name.clone()).collect();
     wanted.sort_unstable();
     wanted.dedup();
@@ -91,10 +95,34 @@ fn read_table(file: &SourceFile, names: &[String], reading: &mut ImportContext) 
     }
     let columns = map.iter().filter_map(|(&field, column)| Some((field, wanted.binary_search(&column.name).ok()?)));
     let columns: BTreeMap<StepField, usize> = columns.collect();
-    if !settle_numbers(&file.path, &columns, &wanted, &mut table, reading) {
+    drop_totals(&file.path, &columns, &mut table, reading);
+    let mut dates = dates::DateColumns { file: &file.path, table: &mut table, map: &mut map, columns: &columns };
+    if !dates.settle_text(reading) || !settle_numbers(&file.path, &columns, &wanted, dates.table, reading) {
         return Vec::new();
     }
+    dates.settle_serials(reading);
     rows::read(&rows::MappedTable { file: &file.path, table: &table, map: &map, columns, preset }, reading)
+}
+
+/// Removes the rows of totals. Their label can also be the name of a tool or an agent, but such a row has times of its own.
+fn drop_totals(file: &str, columns: &BTreeMap<StepField, usize>, table: &mut DataTable, reading: &mut ImportContext) {
+    let Some(&column) = columns.get(&StepField::Start).or(columns.get(&StepField::End)) else { return };
+    let has_time =
+        |row: usize| table.cell(row, column).text().is_some_and(|text| text.contains(|c: char| c.is_ascii_digit()));
+    // A spreadsheet also sums a column of numeric starts.
+    let is_sum = |row: usize| {
+        let above = || table.column(column).iter().take(row).filter_map(CellValue::number).sum::<f64>();
+        row + 1 == table.rows()
+            && row > 1
+            && table.cell(row, column).number().is_some_and(|own| (own - above()).abs() < 1e-6 * own)
+    };
+    let rows =
+        table.positions.iter().enumerate().filter(|&(row, _)| table.is_total(row) && (!has_time(row) || is_sum(row)));
+    let lines: Vec<u32> = rows.map(|(_, line)| *line).collect();
+    if !lines.is_empty() {
+        reading.note(format!("{file}: {}", table::totals::left_out(&lines)));
+        table.remove_lines(&lines);
+    }
 }
 
 /// Converts the numbers of a table to one notation. Returns false if the user must settle it.

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::durations::{self, CallGaps, MAX_COMPARED};
 use super::map::{Map, StepField, TablePreset, TimeUnit};
 use crate::engine::Time;
+use crate::problem::quantity;
 use crate::table::ImportContext;
 use crate::table::json::as_tokens;
 use crate::table::timestamp::LATEST;
-use crate::table::totals;
 use crate::table::{CellValue, DataTable};
 use crate::trace::Builder;
 use crate::trace::import::{naming, session};
@@ -48,12 +48,7 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
     let clock = source.clock(reading);
     let mut runs: Vec<TableRun> = Vec::new();
     let mut index_of: BTreeMap<String, usize> = BTreeMap::new();
-    let mut totals = Vec::new();
     for row in 0..source.table.rows() {
-        if let Some(line) = source.total_line(row) {
-            totals.push(line);
-            continue;
-        }
         let name =
             source.text(row, StepField::Run).map_or_else(|| naming::stem(source.file), |name| naming::name(&name));
         let index = *index_of.entry(name.clone()).or_insert_with(|| {
@@ -64,9 +59,6 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
             source.row(row, &clock, run, reading);
         }
     }
-    if !totals.is_empty() {
-        reading.note(format!("{}: {}", source.file, totals::left_out(&totals)));
-    }
     let finished = runs.into_iter().filter_map(|run| source.finish(run, &clock, reading));
     finished.collect()
 }
@@ -76,12 +68,6 @@ impl MappedTable<'_> {
         static NOTHING: CellValue = CellValue::Nothing;
         let cell = self.columns.get(&field).map_or(&NOTHING, |column| self.table.cell(row, *column));
         if cell.is_word_for_nothing() { &NOTHING } else { cell }
-    }
-
-    /// Returns the line of a row of totals. Its label can also be the name of a tool, but such a row has a time.
-    fn total_line(&self, row: usize) -> Option<u32> {
-        let is_timeless = self.cell(row, StepField::Start).is_nothing() && self.cell(row, StepField::End).is_nothing();
-        self.table.positions.get(row).copied().filter(|_| is_timeless && self.table.is_total(row))
     }
 
     fn text(&self, row: usize, field: StepField) -> Option<String> {
@@ -115,8 +101,10 @@ impl MappedTable<'_> {
                 list.push(format!("{}:{}={}", field.name(), unit.name(), column.name));
             }
             if field == StepField::Start || (field == StepField::End && !self.map.contains_key(&StepField::Start)) {
-                clock.since_1970 =
-                    first.is_none_or(|first| TimeUnit::since_1970(first * scale(unit) * 1e-6) == Some(TimeUnit::S));
+                clock.since_1970 = match first {
+                    Some(first) => TimeUnit::since_1970(first * scale(unit) * 1e-6) == Some(TimeUnit::S),
+                    None => cells.iter().any(|cell| cell.instant().is_some()),
+                };
             }
             clock.units.insert(field, unit);
         }
@@ -187,7 +175,7 @@ impl MappedTable<'_> {
         field: StepField,
         clock: &Clock,
         reading: &mut ImportContext,
-    ) -> Result<Option<Time>, &'static str> {
+    ) -> Result<Option<Time>, String> {
         let cell = self.cell(row, field);
         if cell.is_nothing() {
             return Ok(None);
@@ -199,13 +187,21 @@ impl MappedTable<'_> {
             return Ok(Some(instant.at));
         }
         let unit = clock.units.get(&field).copied().unwrap_or(TimeUnit::S);
-        let us = match (cell.whole(), unit) {
-            (Some(whole), TimeUnit::Ns) => Some(whole / 1000),
-            _ => Some(cell.number().ok_or("not a time")? * scale(unit))
-                .filter(|us| *us >= 0.0)
-                .map(|us| us.round() as u64),
+        let rounded = |us: f64| (us >= 0.0).then(|| us.round() as u64);
+        let us = match (cell.whole(), cell.number()) {
+            (Some(whole), _) if unit == TimeUnit::Ns => Some(whole / 1000),
+            (_, Some(number)) => rounded(number * scale(unit)),
+            (_, None) => {
+                let text = cell.text().unwrap_or_default();
+                let is_instant = matches!(field, StepField::Start | StepField::End);
+                match quantity::duration(&text) {
+                    Ok(seconds) if !(is_instant && clock.since_1970) => rounded(seconds * 1e6),
+                    Err(why) if !is_instant => return Err(why),
+                    _ => return Err(format!("{text:?} is not a time")),
+                }
+            }
         };
-        us.map(Time::from_us).filter(|at| *at <= LATEST).map(Some).ok_or(OUT_OF_RANGE)
+        us.map(Time::from_us).filter(|at| *at <= LATEST).map(Some).ok_or_else(|| OUT_OF_RANGE.to_owned())
     }
 
     /// Returns start and end of the call of a row; none after a reported error.
@@ -215,7 +211,8 @@ impl MappedTable<'_> {
             match self.when(row, field, clock, reading) {
                 Ok(time) => *slot = time,
                 Err(message) => {
-                    self.bad(row, field, message, "a number, or a time as in 2026-02-25T10:00:00Z", reading);
+                    let example = if field == StepField::Duration { "1m30s" } else { "2026-02-25T10:00:00Z" };
+                    self.bad(row, field, &message, &format!("a number, or a time as in {example}"), reading);
                     return None;
                 }
             }
@@ -443,7 +440,10 @@ fn failure_of(cell: &CellValue) -> Option<String> {
 /// Returns the microseconds of a unit.
 fn scale(unit: TimeUnit) -> f64 {
     match unit {
-        TimeUnit::S | TimeUnit::Unknown => 1e6,
+        TimeUnit::Day | TimeUnit::Serial => 86_400e6,
+        TimeUnit::Hour => 3_600e6,
+        TimeUnit::Minute => 60e6,
+        TimeUnit::S | TimeUnit::Unknown | TimeUnit::Date(_) => 1e6,
         TimeUnit::Ms => 1e3,
         TimeUnit::Us => 1.0,
         TimeUnit::Ns => 1e-3,

@@ -1,0 +1,98 @@
+//! Dates and times as spreadsheets show them: `03/14/2026 9:00 AM`, `14.03.2026 09:00`, `Mar 14, 2026 09:00:00 UTC`.
+
+use jiff::civil::Date;
+
+use crate::engine::Time;
+use crate::problem::quantity;
+use crate::table::timestamp::{Instant, LATEST};
+
+/// Seconds of a day.
+pub(crate) const DAY: f64 = 86_400.0;
+/// Serial number of 1970-01-01 in spreadsheets.
+const SERIAL_OF_1970: f64 = 25_569.0;
+
+#[rustfmt::skip]
+const MONTHS: [&str; 12] = [
+    "january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december",
+];
+/// Words of a date that carry no information.
+const FILLERS: [&str; 8] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday", "at"];
+
+/// Order of day and month in a date such as `03/04/2026`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DateOrder {
+    DayFirst,
+    MonthFirst,
+}
+
+/// Parses a date with an optional time and zone. `order` applies only where the notation leaves it open.
+pub(crate) fn parse(text: &str, order: DateOrder) -> Option<Instant> {
+    let text = text.trim().to_ascii_lowercase();
+    let date_end = text.find(':').map(|colon| text[..colon].trim_end_matches(|c: char| c.is_ascii_digit()).len());
+    let (date, time) = text.split_at(date_end.unwrap_or(text.len()));
+    let (seconds, offset) = if time.is_empty() { (0.0, None) } else { time_of_day(time)? };
+    let midnight = day(date.strip_suffix('t').unwrap_or(date), order)?.duration_since(Date::constant(1970, 1, 1));
+    let at = since_1970(midnight.as_secs_f64() - offset.unwrap_or(0.0) + seconds)?;
+    Some(Instant { at, has_zone: offset.is_some() })
+}
+
+/// Converts a spreadsheet's count of days, which is precise to about a millisecond.
+pub(crate) fn from_serial(days: f64) -> Option<Time> {
+    since_1970(((days - SERIAL_OF_1970) * DAY * 1e3).round() / 1e3)
+}
+
+fn since_1970(seconds: f64) -> Option<Time> {
+    (0.0..=LATEST.as_secs()).contains(&seconds).then(|| Time::from_us((seconds * 1e6).round() as u64))
+}
+
+fn day(text: &str, order: DateOrder) -> Option<Date> {
+    let words = text.split(|c: char| !c.is_alphanumeric());
+    let words: Vec<&str> = words.filter(|word| !FILLERS.iter().any(|filler| filler.starts_with(word))).collect();
+    let &[first, second, third] = words.as_slice() else { return None };
+    let named = |word: &str| MONTHS.iter().position(|month| word.len() >= 3 && month.starts_with(word));
+    let [year, month, day] = if named(first).is_some() {
+        [third, first, second]
+    } else if first.len() == 4 && first.parse::<u16>().is_ok() {
+        [first, second, third]
+    } else if named(second).is_some() || text.contains('.') || order == DateOrder::DayFirst {
+        [third, second, first]
+    } else {
+        [third, first, second]
+    };
+    let year = year.parse::<i16>().ok()? + if year.len() == 2 { 2000 } else { 0 };
+    let month = named(month).map(|index| index as i8 + 1).or_else(|| month.parse().ok())?;
+    let day = ["st", "nd", "rd", "th"].iter().find_map(|ordinal| day.strip_suffix(ordinal)).unwrap_or(day);
+    Date::new(year, month, day.parse().ok()?).ok()
+}
+
+/// Parses `9:00`, `09:00:40.5` or `9:00 PM UTC+1`: the seconds since midnight, and those of the zone's offset.
+pub(crate) fn time_of_day(text: &str) -> Option<(f64, Option<f64>)> {
+    let (clock, rest) =
+        text.split_at(text.find(|c: char| !c.is_ascii_digit() && !":.,".contains(c)).unwrap_or(text.len()));
+    let seconds = match clock.matches(':').count() {
+        1 => quantity::duration(&format!("{clock}:00")),
+        _ => quantity::duration(clock),
+    };
+    let seconds = seconds.ok().filter(|seconds| *seconds <= DAY)?;
+    let rest = rest.to_ascii_lowercase().replace(|c: char| c.is_whitespace() || ".()".contains(c), "");
+    let (seconds, zone) = match rest.split_at_checked(2) {
+        Some(("am" | "pm", _)) if seconds >= 13.0 * 3_600.0 => return None,
+        Some(("am", zone)) => (seconds % (DAY / 2.0), zone),
+        Some(("pm", zone)) => (seconds % (DAY / 2.0) + DAY / 2.0, zone),
+        _ => (seconds, rest.as_str()),
+    };
+    Some((seconds, if zone.is_empty() { None } else { Some(offset(zone)?) }))
+}
+
+/// Parses `utc`, `gmt+1`, `-05:00` or `+0100cet`. Other abbreviations on their own are not unique.
+fn offset(zone: &str) -> Option<f64> {
+    let zone = ["utc", "gmt", "z"].iter().find_map(|name| zone.strip_prefix(name)).unwrap_or(zone);
+    if zone.is_empty() {
+        return Some(0.0);
+    }
+    let digits = zone.strip_prefix(['+', '-'])?.trim_end_matches(char::is_alphabetic).replace(':', "");
+    let number: u32 = digits.parse().ok()?;
+    let (hours, minutes) = if digits.len() <= 2 { (number, 0) } else { (number / 100, number % 100) };
+    let sign = if zone.starts_with('-') { -1.0 } else { 1.0 };
+    (hours < 24 && minutes < 60).then(|| sign * f64::from(hours * 3_600 + minutes * 60))
+}
