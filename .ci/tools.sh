@@ -1,0 +1,69 @@
+# shellcheck shell=bash
+# Shared by the scripts in this folder: common settings, and installers for their tools. A tool that cannot be
+# installed is an error. Tools are cached outside the checkout, in $BROOKS_TOOLS.
+
+export RELEASE=bcbf2db
+export CARGO_TERM_COLOR=never CARGO_INCREMENTAL="${CARGO_INCREMENTAL:-0}"
+export BROOKS_ROOT="$PWD"
+export BROOKS_BIN="${BROOKS_BIN:-$PWD/target/release/brooks}"
+tools="${BROOKS_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/brooks-ci}"
+export PATH="$tools/python/bin:$tools/bin:$PATH"
+mkdir -p "$tools/bin" target
+scratch="$(mktemp -d)"
+trap 'rm -rf "$scratch"' EXIT
+
+fail() {
+    echo "error: $*" >&2
+    exit 1
+}
+
+has() { command -v "$1" >/dev/null; }
+
+# need_debian COMMAND [PACKAGE]
+need_debian() {
+    has "$1" && return
+    local root=()
+    [ "$(id -u)" = 0 ] || root=(sudo)
+    "${root[@]}" apt-get update -qq
+    "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${2:-$1}" >/dev/null
+}
+
+need_conda() {
+    has "$1" && return
+    has micromamba || fail "$1 is missing: install it, or install micromamba so that this script can"
+    micromamba create -q -y -p "$tools/$1" -c conda-forge "$1" >/dev/null
+    ln -sf "$tools/$1/bin/$1" "$tools/bin/$1"
+}
+
+need_python() {
+    cmp -s .ci/requirements.txt "$tools/python/requirements.txt" && return
+    [ -x "$tools/python/bin/pip" ] || python3 -m venv "$tools/python"
+    "$tools/python/bin/pip" install --quiet --disable-pip-version-check --no-compile -r .ci/requirements.txt
+    cp .ci/requirements.txt "$tools/python/"
+    hash -r
+}
+
+need_web() {
+    has npm || fail 'Node.js 20.19 or later is required'
+    [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ] || rustup target add wasm32-unknown-unknown
+    [ web/node_modules -nt web/package-lock.json ] || npm ci --prefix web --no-audit --no-fund
+}
+
+need_semver_checks() {
+    [ "$(cargo semver-checks --version 2>/dev/null)" = 'cargo-semver-checks 0.51.0' ] && return
+    # Optimising the tool takes longer than running it unoptimised.
+    cargo install --quiet --locked --debug --root "$tools" cargo-semver-checks@0.51.0 \
+        --config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false
+}
+
+need_binary() {
+    [ -x "$BROOKS_BIN" ] || fail "$BROOKS_BIN is missing: run cargo build --release, or set BROOKS_BIN"
+}
+
+need_data() {
+    export BROOKS_DATA="${BROOKS_DATA:-$PWD/../shared/data}"
+    local name
+    for name in faults paper plans samples teams; do
+        [ -d "$BROOKS_DATA/$name" ] || fail "the data set $BROOKS_DATA/$name is missing: set BROOKS_DATA"
+    done
+}

@@ -1,0 +1,50 @@
+name: Test
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - uses: Swatinem/rust-cache@v2
+      - run: cargo test --locked
+      - name: List what this workflow omits
+        run: |
+          {
+            echo 'Only .ci/run runs the acceptance cases, the instruction counts, fuzzing, the Ray partition test,'
+            echo 'and these tests, which need recorded data or Python:'
+            cargo test --locked --quiet -- --ignored --list | sed -n 's/^\(.*\): test$/- \1/p'
+          } >>"$GITHUB_STEP_SUMMARY"
+  baselines:
+    strategy:
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/check
+  checks:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - uses: Swatinem/rust-cache@v2
+      - uses: mamba-org/setup-micromamba@v2
+      - run: cargo build --release --locked
+      - run: .ci/lint
+      - run: .ci/semver
+      - run: .ci/install
+      - run: .ci/python --ignore tests/test_ray_cut_off.py
+      - run: .ci/book
+      - run: .ci/web
