@@ -3,7 +3,7 @@ name: load-balancing
 question: how much longer do arriving tasks take if each is given to an agent at once, and by which rule?
 about: >
   Tasks of exponential length arrive at random at eight agents, who are busy 83 % of the time. A task that is given to an
-  agent waits there, even if another one is free. Look at response_s in --format csv, the mean time from arrival to
+  agent waits there, even if another one is free. The response time is the mean time from arrival to
   completion: the shorter of two random queues halves that of a random one, the shortest queue of all comes close to one
   common queue, from which free agents help themselves, and no rule beats that.
 workload:

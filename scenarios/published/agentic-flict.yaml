@@ -8,6 +8,7 @@
 # Test:      agentic_flict_merges_conflict in tests/it/published_consistency.rs.
 name: agentic-flict
 question: how many merges of parallel branches conflict?
+metric: conflicts
 workload:
   tasks:
     - { id: t001, writes: [repository] }

@@ -8,6 +8,7 @@
 # Test:      chen_votes in tests/it/published_quality.rs.
 name: chen-votes
 question: how many answers to each task are worth having?
+metric: quality
 about: >
   50 free tasks. Each gets several answers, and the majority decides. More answers make easy tasks better and hard tasks
   worse, so accuracy rises at first and falls later.

@@ -8,6 +8,7 @@
 # Test:      cooperbench in tests/it/published_quality.rs.
 name: cooperbench
 question: how does the success of a team fall with the number of features that have to fit?
+metric: all_right
 about: >
   Each agent writes one feature, all at the same time. A feature may be wrong, and each pair may contradict each other.
   Nobody notices before the end. The metric all_right is the share of successful runs.

@@ -8,6 +8,7 @@
 # Test:      dpbench_teams_end_in_deadlocks in tests/it/published_consistency.rs.
 name: dpbench-five
 question: how often do five agents that need two locks each end in a deadlock?
+metric: completed
 workload:
   tasks:
     - { id: meal-1-of-1, writes: [fork-1, fork-2] }

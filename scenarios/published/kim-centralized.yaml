@@ -1,14 +1,16 @@
 # Source:    Kim et al., "Towards a Science of Scaling Agent Systems", arXiv 2512.08296
 # Given:     r n k + r calls and r n messages with n = 3 members, k = 3 iterations and at most 5 rounds r; depth r.
 # Assumed:   3 rounds; depth in calls, where the source counts rounds: r (k + 1).
-# Kind:      exact for the counts; calibrated for the turns, 1 free parameter (rounds) for 1 figure: no evidence.
+# Kind:      illustration: the task list spells out the source's formula, so the counts are an input; no evidence.
 # Tolerance: 15 % of the turns; the counts are exact.
 # Published: 27.7 turns, 285 % more than one agent.
 # Reached:   30 calls, 9 messages, 12 calls in sequence.
 # Test:      the_calls_of_kim_et_al in tests/it/published_teams.rs.
 name: kim-centralized
-question: how many calls does a team with a lead need?
+question: how many calls does a team with a lead need? (illustration)
+metric: llm_calls
 about: >
+  An illustration, not a prediction: each call of the published formula is written out as a task.
   In each round three members iterate on their parts, and the lead reads the results and sends them into the next one.
 workload:
   tasks:

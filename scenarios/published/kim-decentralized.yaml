@@ -1,14 +1,16 @@
 # Source:    Kim et al., "Towards a Science of Scaling Agent Systems", arXiv 2512.08296
 # Given:     d n k + 1 calls and d n messages with n = 3 members, k = 3 iterations and d = 3 rounds; depth d.
 # Assumed:   depth in calls, where the source counts rounds: d k + 1.
-# Kind:      exact for the counts; the turns follow without a free parameter.
+# Kind:      illustration: the task list spells out the source's formula, so the counts are an input; no evidence.
 # Tolerance: 15 % of the turns; the counts are exact.
 # Published: 26.1 turns, 263 % more than one agent.
 # Reached:   28 calls, 9 messages, 10 calls in sequence.
 # Test:      the_calls_of_kim_et_al in tests/it/published_teams.rs.
 name: kim-decentralized
-question: how many calls does a debate need?
+question: how many calls does a debate need? (illustration)
+metric: llm_calls
 about: >
+  An illustration, not a prediction: each call of the published formula is written out as a task.
   Three members iterate on the same problem, and read the results of all others after each of three rounds. At the end the
   lead combines them.
 workload:

@@ -1,14 +1,16 @@
 # Source:    Kim et al., "Towards a Science of Scaling Agent Systems", arXiv 2512.08296
 # Given:     r n k + r + p calls and r n + p m messages with n = 3 members, k = 3 iterations and at most 5 rounds r; depth r.
 # Assumed:   4 rounds; p = 4 exchanges among peers, each about the results of m = 2 others; depth in calls, where the source counts rounds: r (k + 1).
-# Kind:      exact for the counts; calibrated for the turns, 2 free parameters (rounds, exchanges) for 1 figure: no evidence.
+# Kind:      illustration: the task list spells out the source's formula, so the counts are an input; no evidence.
 # Tolerance: 15 % of the turns; the counts are exact.
 # Published: 44.3 turns, 515 % more than one agent.
 # Reached:   44 calls, 20 messages, 16 calls in sequence.
 # Test:      the_calls_of_kim_et_al in tests/it/published_teams.rs.
 name: kim-hybrid
-question: how many calls does a team need that has a lead and talks as well?
+question: how many calls does a team need that has a lead and talks as well? (illustration)
+metric: llm_calls
 about: >
+  An illustration, not a prediction: each call of the published formula is written out as a task.
   As with a lead alone, and in each round one member also reads the results of the two others.
 workload:
   tasks:

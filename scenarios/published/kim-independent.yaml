@@ -1,14 +1,16 @@
 # Source:    Kim et al., "Towards a Science of Scaling Agent Systems", arXiv 2512.08296
 # Given:     n k + 1 calls with n = 3 members and k = 3 iterations; one message; depth k.
 # Assumed:   each result that the lead reads is a message, where the source counts the synthesis as one; the call of the lead adds to the depth.
-# Kind:      exact for the calls; the turns follow without a free parameter.
+# Kind:      illustration: the task list spells out the source's formula, so the counts are an input; no evidence.
 # Tolerance: 15 % of the turns; the calls are exact.
 # Published: 11.4 turns, 58 % more than one agent.
 # Reached:   10 calls, 3 messages, 4 calls in sequence.
 # Test:      the_calls_of_kim_et_al in tests/it/published_teams.rs.
 name: kim-independent
-question: how many calls does a team need whose members do not talk?
+question: how many calls does a team need whose members do not talk? (illustration)
+metric: llm_calls
 about: >
+  An illustration, not a prediction: each call of the published formula is written out as a task.
   Three members iterate on the same problem without each other. The lead reads their results and combines them.
 workload:
   tasks:

@@ -8,6 +8,7 @@
 # Test:      copies_save_tokens in tests/it/published_reading.rs.
 name: token-coherence
 question: how many tokens does a team save that reads an artifact again only if it has changed?
+metric: tokens
 about: >
   Four agents read and change three shared artifacts. An agent reads an artifact only if it has no current copy. Look at
   the input tokens: without copies they would be 1,966,080.

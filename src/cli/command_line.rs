@@ -4,6 +4,7 @@
 use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::cli::args::{Command, Global};
+use crate::cli::help;
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]
@@ -23,7 +24,7 @@ pub(super) enum AnyCommand {
 
 /// Returns the definition of all commands and options, for parsing, help, completions and man pages.
 pub(super) fn definition() -> clap::Command {
-    CommandLine::command().mut_subcommands(|command| match command.get_name() {
+    help::grouped(CommandLine::command()).mut_subcommands(|command| match command.get_name() {
         _ => command,
     })
 }

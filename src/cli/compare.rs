@@ -10,9 +10,11 @@ use crate::cli::{input, threads};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::refused::RefusedTeam;
 use crate::experiment::sweep::describe;
+use crate::experiment::{Sweep, SweepResult};
 use crate::problem::plural;
 use crate::report;
 use crate::report::answer_page::AnswerPage;
+use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page;
 use crate::scenario::{Node, ScenarioFile};
 
@@ -33,21 +35,7 @@ pub(super) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
     })??;
     let took = progress.finish();
     console.verbose(&format!("{} runs in {:.2} s", 2 * points * replications, took.as_secs_f64()));
-    let method = method(&file, &comparisons, replications);
-    if let Some(path) = &args.page.html {
-        let seed = file.seed();
-        let sweep = report::compare::as_sweep(file.name(), seed, &describe(&file.baseline()), &comparisons);
-        let page = AnswerPage {
-            title: format!("{}: a comparison", file.name()),
-            verdict: comparisons.iter().map(report::compare::verdict).collect(),
-            pictures: vec![("Pictures".to_owned(), sweep_page::pictures(&sweep))],
-            tables: vec![("Figures".to_owned(), report::compare::table(&comparisons, has_prices(&file)?))],
-            method: method.clone(),
-            footer: report::footer(seed, &repeat(seed)),
-        };
-        console.write(path, page.to_html().as_bytes())?;
-    }
-    print(console, &file, &comparisons, &method)?;
+    show(console, args, &file, &comparisons, replications)?;
     let ask = |given: &ScenarioArgs| {
         let file = input::scenario(console, given, &[])?;
         let variants = input::variants(&file, &args.architectures, args.between.as_deref())?;
@@ -71,7 +59,7 @@ fn has_prices(file: &ScenarioFile) -> Result<bool, Failure> {
     Ok(file.scenario()?.has_prices())
 }
 
-/// Returns the method, and the teams that the scenario refuses.
+/// Returns the method.
 fn method(file: &ScenarioFile, comparisons: &[Comparison], replications: u64) -> Vec<String> {
     let baseline = describe(&file.baseline());
     let mut lines = vec![format!(
@@ -79,7 +67,6 @@ fn method(file: &ScenarioFile, comparisons: &[Comparison], replications: u64) ->
         plural(replications, "replication")
     )];
     lines.extend(report::compare::noise(comparisons));
-    lines.extend(left_out(comparisons));
     lines
 }
 
@@ -88,9 +75,42 @@ fn left_out(comparisons: &[Comparison]) -> Vec<String> {
     report::refused::lines(&refused)
 }
 
-fn print(console: &Console, file: &ScenarioFile, comparisons: &[Comparison], method: &[String]) -> CommandResult {
-    let command = repeat(file.seed());
-    let mut table = report::compare::table(comparisons, has_prices(file)?);
+/// Prints the answer, and writes its page if one is asked for.
+fn show(
+    console: &Console,
+    args: &CompareArgs,
+    file: &ScenarioFile,
+    comparisons: &[Comparison],
+    replications: u64,
+) -> CommandResult {
+    let (command, baseline) = (repeat(file.seed()), describe(&file.baseline()));
+    let footer = report::footer(file.seed(), &command);
+    let sweep = report::compare::as_sweep(file.name(), file.seed(), &baseline, comparisons);
+    let sweep = SweepResult { scaled: file.is_scaled(), ..sweep };
+    let answer = SweepAnswer::new(&sweep, &Sweep::new(file, replications).focus());
+    let mut table = report::compare::table_over(&baseline, comparisons, has_prices(file)?);
+    let by_size = if console.verbose { report::compare::verdict } else { report::compare::fastest };
+    let verdict = [answer.headline(), comparisons.iter().map(by_size).collect()].concat();
+    let mut notes = vec!["Brackets are 95 % confidence intervals of the mean, for comparing teams.".to_owned()];
+    notes.extend(left_out(comparisons));
+    let method = [notes.clone(), method(file, comparisons, replications)].concat();
+    if let Some(path) = &args.page.html {
+        let differences = comparisons.iter().filter_map(|size| report::compare::differences(size, answer.advised()));
+        let pictures = [
+            ("Teams".to_owned(), answer.figure().unwrap_or_default()),
+            ("Differences".to_owned(), differences.collect()),
+            ("Details".to_owned(), sweep_page::pictures(&sweep)),
+        ];
+        let page = AnswerPage {
+            title: format!("{}: a comparison", file.name()),
+            verdict: verdict.clone(),
+            pictures: pictures.into_iter().filter(|(_, picture)| !picture.is_empty()).collect(),
+            tables: vec![("Figures".to_owned(), table.clone())],
+            method: method.clone(),
+            footer: footer.clone(),
+        };
+        console.write(path, page.to_html().as_bytes())?;
+    }
     if matches!(console.format, Format::Markdown | Format::Csv) {
         for line in left_out(comparisons) {
             console.note(&line);
@@ -98,12 +118,11 @@ fn print(console: &Console, file: &ScenarioFile, comparisons: &[Comparison], met
     }
     match console.format {
         Format::Table => {
-            let mut text: String = comparisons.iter().map(|c| report::compare::verdict(c) + "\n").collect();
-            text.push('\n');
+            let mut text = verdict.join("\n") + "\n\n";
             let shown = table.fit(console.width, &report::compare::important(comparisons));
             text.push_str(&table.to_text(console.color));
             let shown = shown.map_or(String::new(), |note| format!("  {note}\n"));
-            let _ = write!(text, "{shown}\n{}\n\n{}", method.join("\n"), report::footer(file.seed(), &command));
+            let _ = write!(text, "{shown}\n{}\n\n{footer}", if console.verbose { method } else { notes }.join("\n"));
             console.print(&text);
         }
         Format::Markdown => console.print(&table.to_markdown()),
@@ -112,6 +131,7 @@ fn print(console: &Console, file: &ScenarioFile, comparisons: &[Comparison], met
             let mut document = report::document(Some(file.seed()), &command);
             document["scenario"] = file.name().into();
             document["comparisons"] = report::compare::to_json(comparisons);
+            document["answer"] = answer.to_json();
             console.print_json(&document);
         }
     }

@@ -54,7 +54,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     if console.format == Format::Json && !assembled.result.rows.is_empty() {
         console.print_json(&sweep::stored_model::to_json(&assembled.result, &repeat(plan.seed), plan.model_version));
     } else {
-        sweep::show(console, &assembled.result, &assembled.total, Some(&args.output), &repeat(plan.seed));
+        sweep::show(console, &assembled.result, &plan.focus, &assembled.total, Some(&args.output), &repeat(plan.seed));
     }
     assembled.total.check_complete(args.require_complete)
 }

@@ -18,6 +18,7 @@ mod exit_code;
 mod explain;
 mod explore;
 mod fit;
+mod help;
 mod idle_settings;
 mod import;
 mod infer_p;

@@ -74,15 +74,37 @@ fn print(
     page: Option<&Path>,
     picture: Option<&str>,
 ) -> CommandResult {
-    let (verdict, mut method) = (report::optimal::verdict(answer), report::optimal::method(answer));
-    method.extend(input::fixed_axes(file, &answer.question.variants, "team.agents"));
-    let (mut table, hidden) = report::optimal_table::short(answer);
-    let (full, json) = (report::optimal_table::full(answer), report::optimal_table::to_json(answer));
-    let mut output = CommandOutput { verdict, method, table: None, full, json };
+    let fixed = input::fixed_axes(file, &answer.question.variants, "team.agents");
+    let mut output = CommandOutput {
+        verdict: report::optimal::short_verdict(answer),
+        method: report::optimal::method(answer).into_iter().chain(fixed.clone()).collect(),
+        table: Some(report::optimal_table::summary(answer)),
+        full: report::optimal_table::full(answer),
+        json: report::optimal_table::to_json(answer),
+    };
     let pictures = picture.map(|picture| ("Time and cost of every team".to_owned(), picture.to_owned()));
     let title = format!("{}: the best team", file.name());
     let footer = report::footer(file.seed(), &repeat(file.seed()));
     output.write_page(console, page, &title, pictures.into_iter().collect(), &footer)?;
+    if console.format == Format::Table && !console.verbose && console.width < usize::MAX {
+        let hint =
+            format!("{} tried; -v shows confidence intervals and the method.", plural(answer.teams.len(), "team"));
+        output.method = report::optimal::left_out(answer).into_iter().chain(fixed).chain([hint]).collect();
+    } else {
+        add_details(console, answer, &mut output);
+    }
+    if console.format == Format::Csv {
+        for line in report::refused::lines(&answer.refused) {
+            console.note(&line);
+        }
+    }
+    output.print(console, file);
+    Ok(())
+}
+
+/// Switches to the long verdict and the table of the selection procedure.
+fn add_details(console: &Console, answer: &OptimalResult, output: &mut CommandOutput) {
+    let (mut table, hidden) = report::optimal_table::short(answer);
     if hidden > 0 {
         let are = if hidden == 1 { "is" } else { "are" };
         output.method.insert(0, format!("{} {are} in --format csv or json", plural(hidden, "more team")));
@@ -92,14 +114,7 @@ fn print(
     {
         output.method.insert(0, note);
     }
-    output.table = Some(table);
-    if console.format == Format::Csv {
-        for line in report::refused::lines(&answer.refused) {
-            console.note(&line);
-        }
-    }
-    output.print(console, file);
-    Ok(())
+    (output.verdict, output.table) = (report::optimal::verdict(answer), Some(table));
 }
 
 fn question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQuestion, Failure> {

@@ -9,6 +9,8 @@ use crate::cli::atomic_file;
 use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::sweep;
+use crate::experiment::advice::Focus;
+use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::{Provenance, SweepReport};
 
 pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
@@ -34,13 +36,13 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
         missing_shards,
     };
     let report = SweepReport { sweep: &gathered.result, origin };
-    let page = report.to_html();
+    let page = report.html_with(&plan.focus);
     if is_stdout {
         console.print(&page);
     } else {
         atomic_file::write(output.clone(), page.as_bytes())?;
         console.status(&format!("wrote {}", output.display()));
-        print(console, &report, &output, plan.model_version);
+        print(console, &report, &plan.focus, &output, plan.model_version);
     }
     if gathered.missing > 0 {
         let (missing, all) = (gathered.missing, plan.points);
@@ -66,17 +68,17 @@ fn check_name(output: &Path) -> CommandResult {
 }
 
 /// Prints a summary of the page.
-fn print(console: &Console, report: &SweepReport<'_>, output: &Path, model: u32) {
-    let mut json = report.to_json();
+fn print(console: &Console, report: &SweepReport<'_>, focus: &Focus, output: &Path, model: u32) {
+    let mut json = report.json_with(focus);
     if let Value::Object(json) = &mut json {
         json.insert("model_version".to_owned(), model.into());
         json.insert("page".to_owned(), output.display().to_string().into());
     }
     let answer = CommandOutput {
-        verdict: report.verdict(),
+        verdict: report.verdict_with(focus),
         method: vec![format!("charts, all points and assumptions: {}", output.display())],
-        table: report.short_table(),
-        full: report.table(),
+        table: Some(SweepAnswer::new(report.sweep, focus).table()),
+        full: report.table_with(focus),
         json,
     };
     answer.print_as(console, &report.sweep.scenario, Some(report.sweep.seed), &command());

@@ -113,6 +113,7 @@ impl PointResult {
         });
         let speedup = baseline.and_then(|(reference, _, times)| {
             paired_ratio(own.paired(reference).map(|(there, here)| (there * times, here)))
+                .filter(|speedup| speedup.estimate.is_finite())
         });
         let token_multiplier = baseline
             .map(|(reference, _, times)| own.mean_tokens(runs) / (reference.mean_tokens(runs) * times))

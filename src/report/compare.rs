@@ -9,9 +9,12 @@ use crate::problem::plural;
 use crate::report::advice::quality_of;
 use crate::report::incidents;
 use crate::report::optimal::common_noise;
+use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::bars::{BarChart, ValueBar};
+use crate::report::render::chart::style::for_architecture;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::{json_interval, json_noise, listed, refused, sweep, token_parts};
+use crate::report::{json_interval, json_noise, listed, refused, sweep_table, token_parts};
 use crate::scaling::Variances;
 use crate::scaling::stats::{Interval, Summary};
 
@@ -51,7 +54,8 @@ pub fn verdict(comparison: &Comparison) -> String {
     fastest(comparison) + &tokens
 }
 
-fn fastest(comparison: &Comparison) -> String {
+/// Returns one line: the fastest architecture of a team size, and its lead over the next.
+pub(crate) fn fastest(comparison: &Comparison) -> String {
     let sizes = comparison.entries.iter().map(|entry| entry.row.agents);
     let is_mixed = sizes.clone().any(|agents| agents != comparison.agents);
     let team = if is_mixed { "teams of different sizes".to_owned() } else { plural(comparison.agents, "agent") };
@@ -71,7 +75,7 @@ fn fastest(comparison: &Comparison) -> String {
     let makespan = first
         .row
         .metric("makespan_s")
-        .map_or(String::new(), |makespan| number::interval_seconds(makespan.mean, makespan.half_width));
+        .map_or(String::new(), |makespan| format!("{} on average", number::seconds(makespan.mean)));
     let rows: Vec<&PointResult> = comparison.entries.iter().map(|entry| &entry.row).collect();
     let quality = quality_of(&first.row, &rows);
     let fastest = format!("{team}: {} is fastest, {makespan}{quality}{}", first.row.architecture, warning(&first.row));
@@ -103,7 +107,35 @@ fn warning(row: &PointResult) -> String {
 }
 
 fn slower(entry: &ArchitectureResult) -> String {
-    entry.slower_by.map_or("?".to_owned(), |by| number::difference_seconds(by.estimate, by.half_width))
+    entry.slower_by.map_or("?".to_owned(), |by| number::difference_seconds(by.estimate, f64::INFINITY))
+}
+
+/// Draws how much longer each team takes than the fastest of its size; none with nothing to compare.
+pub(crate) fn differences(comparison: &Comparison, advised: Option<&PointResult>) -> Option<String> {
+    let bar = |(index, entry): (usize, &ArchitectureResult)| {
+        let row = &entry.row;
+        Some(ValueBar {
+            name: row.architecture.clone(),
+            style: for_architecture(&row.architecture),
+            value: if index == 0 { Interval { estimate: 0.0, half_width: 0.0 } } else { entry.slower_by? },
+            is_advised: advised.is_some_and(|team| team.agents == row.agents && team.architecture == row.architecture),
+            is_pale: !is_reliable(row),
+        })
+    };
+    let chart = BarChart {
+        title: format!("{}: extra time over the fastest", plural(comparison.agents, "agent")),
+        subtitle: "whiskers: 95 % interval of the mean paired difference".to_owned(),
+        axis: ChartAxis::time(""),
+        bars: comparison.entries.iter().enumerate().filter_map(bar).collect(),
+    };
+    chart.to_svg(false).filter(|_| chart.bars.len() > 1)
+}
+
+/// Builds [`table`] with a title that names the baseline of the speedups.
+pub(crate) fn table_over(baseline: &str, comparisons: &[Comparison], has_prices: bool) -> Table {
+    let mut table = table(comparisons, has_prices);
+    table.set_title("speedup.mean", sweep_table::speedup_title(baseline));
+    table
 }
 
 /// Returns a line on the variance reduction over all comparisons; none without variance.
@@ -120,7 +152,7 @@ pub fn table(comparisons: &[Comparison], has_prices: bool) -> Table {
     let mut columns = vec![
         Column::number("agents", "agents"),
         Column::text("architecture", "architecture"),
-        Column::number("makespan_s.mean", "makespan [95 %]"),
+        Column::number("makespan_s.mean", "mean time [95 %]"),
         Column::number("slower_by_s", "slower by [95 %]"),
         Column::number("speedup.mean", "speedup"),
         Column::number("llm_calls.mean", "calls"),
@@ -137,16 +169,16 @@ pub fn table(comparisons: &[Comparison], has_prices: bool) -> Table {
     for comparison in comparisons {
         for entry in &comparison.entries {
             let row = &entry.row;
-            let mean = |name: &str, show: fn(f64) -> String| sweep::mean(row, name, show);
+            let mean = |name: &str, show: fn(f64) -> String| sweep_table::mean(row, name, show);
             let share = |part: &str| Cell::number(row.shares.part(part), number::percent(row.shares.part(part)));
             let mut cells = vec![
                 Cell::count(u64::from(row.agents)),
                 Cell::text(row.architecture.clone()),
-                sweep::makespan(row),
+                sweep_table::makespan(row),
                 Cell::interval(entry.slower_by, number::difference_seconds),
                 Cell::ratio(row.speedup.map(|speedup| speedup.estimate)),
                 mean("llm_calls", number::mean_count),
-                sweep::tokens(row),
+                sweep_table::tokens(row),
                 Cell::ratio(row.token_multiplier),
                 mean("cost", number::money),
                 mean("quality", number::percent),

@@ -2,7 +2,7 @@
 
 use crate::experiment::{Curve, SweepResult};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::style::Look;
+use crate::report::render::chart::style::{Look, for_architectures};
 use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries, Frame};
 use crate::report::render::number;
 
@@ -16,12 +16,17 @@ pub fn to_svg(sweep: &SweepResult) -> Option<String> {
     sizes.dedup();
     let linear = sizes.iter().map(|size| (*size, *size)).collect();
     lines.push(ChartLine { name: "linear".to_owned(), look: Look::Dotted, points: linear });
+    let architectures: Vec<&str> = curves.iter().map(|curve| sweep.architecture(curve.rows[0])).collect();
     let chart = Chart {
         title: format!("{}: speedup of a team", sweep.scenario),
         subtitle: format!("over {}; bands: 95 % intervals of the mean", sweep.baseline),
         x: ChartAxis::chosen("agents", AxisUnit::Whole),
         y: ChartAxis::new("speedup (times as fast)", number::plain),
-        series: curves.iter().enumerate().map(|(style, curve)| series(style, curve)).collect(),
+        series: for_architectures(&architectures)
+            .into_iter()
+            .zip(&curves)
+            .map(|(style, curve)| series(style, curve))
+            .collect(),
         lines,
         ..Chart::default()
     };

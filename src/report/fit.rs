@@ -157,7 +157,12 @@ impl FitReport {
                             format!(" (95 %: {} to {high})", number::significant(interval.low))
                         });
                         let size = self.size(peak.agents);
-                        format!("follows the USL: fastest at {size}{interval}, {times} times one; {parts}")
+                        let caveat = match peak_evidence(study, peak.n) {
+                            "measured" => "",
+                            "extrapolated" => " by extrapolation beyond the data",
+                            _ => " on the fitted curve only, as no significant decline was measured",
+                        };
+                        format!("follows the USL: fastest at {size}{interval}{caveat}, {times} times one; {parts}")
                     }
                     None => format!(
                         "follows the USL without a peak: never more than {} times one; {parts}",
@@ -165,6 +170,12 @@ impl FitReport {
                     ),
                 }
             }
+            "saturation" => format!(
+                "saturates: a plateau at {} times one from about {}; below it Amdahl's law with p = {}",
+                limit.map_or(number::NONE.to_owned(), number::significant),
+                self.size(share("knee").round() as u64),
+                range(fitted, "p"),
+            ),
             "amdahl" if limit.is_none() => {
                 "scales linearly as far as it was measured (Amdahl's law with p = 1)".to_owned()
             }
@@ -282,6 +293,17 @@ impl FitReport {
     }
 }
 
+/// Says how far the data support a fitted peak at team size `n`.
+fn peak_evidence(study: &Study, n: f64) -> &'static str {
+    if study.sample.points.iter().all(|point| point.n < n) {
+        "extrapolated"
+    } else if study.declines() {
+        "measured"
+    } else {
+        "unconfirmed"
+    }
+}
+
 /// Builds a table with a row a parameter.
 fn parameters(study: &Study) -> Table {
     let mut table = Table::new(vec![
@@ -353,6 +375,7 @@ pub(super) fn to_json(study: &Study) -> Map<String, Value> {
             "estimate": peak.n, "ci95": ci95, "agents": peak.agents, "throughput": peak.throughput,
             "method": study.peak.map(|interval| interval.method.name()),
             "resamples": study.peak.map(|interval| interval.resamples),
+            "evidence": peak_evidence(study, peak.n),
         })
     });
     let limit = study.follows().and_then(|fitted| fitted.fit.limit()).map(json_number);

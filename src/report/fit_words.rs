@@ -18,6 +18,8 @@ pub(super) fn how_sure(study: &Study, fitted: &Fitted) -> String {
     let other = if law == "amdahl" { "usl" } else { "amdahl" };
     let nested = if law == "linear" {
         study.law("amdahl").and_then(|amdahl| verdict::needs(&fitted.fit, &amdahl.fit))
+    } else if law == "saturation" {
+        study.law("amdahl").and_then(|amdahl| verdict::needs(&amdahl.fit, &fitted.fit))
     } else {
         study.f_test
     };
@@ -40,7 +42,7 @@ pub(super) fn how_sure(study: &Study, fitted: &Fitted) -> String {
     let mut text = sure.to_owned();
     if let Some(test) = nested.filter(|_| law != "gustafson") {
         let reason = match law {
-            "usl" => "Amdahl's law is not enough",
+            "usl" | "saturation" => "Amdahl's law is not enough",
             "linear" => "Amdahl's law explains no more",
             _ => "the USL explains no more",
         };

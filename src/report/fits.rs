@@ -2,21 +2,64 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::experiment::sweep::law_fits::Fits;
+use crate::experiment::sweep::law_fits::{CurveVerdict, Fits};
+use crate::problem::plural;
 use crate::report::render::number;
-use crate::scaling::{Estimate, Fit, Verdict};
+use crate::scaling::trend::Trend;
+use crate::scaling::{Estimate, Fit, NoRegime, Verdict};
 
 /// Returns one line: the law of the curve with its parameters, or the reason why there is none.
 pub fn to_text(fits: &Fits) -> String {
     let Verdict::Regime { law } = fits.verdict else { return fits.verdict.to_string() };
     let Some(fit) = fits.fits.iter().find(|fit| fit.law.name == law) else { return fits.verdict.to_string() };
-    let parameters = fit.estimates().iter().zip(fit.intervals()).filter(|(estimate, _)| estimate.name != "lambda");
-    let parameters: Vec<String> = parameters.map(|(estimate, interval)| shown(estimate, interval)).collect();
-    let beyond = |agents: u64| if agents > u64::from(fits.largest) { ", beyond the sizes tried" } else { "" };
-    let peak = fit.peak().map_or(String::new(), |peak| {
-        format!(", peak at {} agents{}", number::count(peak.agents), beyond(peak.agents))
+    let peak = fit.peak().filter(|peak| peak.agents < u64::from(fits.largest));
+    let peak = peak.map_or(String::new(), |peak| format!(", peak at {} agents", number::count(peak.agents)));
+    format!("follows {law}: {}{peak}", parameters(fit, true))
+}
+
+fn parameters(fit: &Fit, with_intervals: bool) -> String {
+    let all = fit.estimates().iter().zip(fit.intervals()).filter(|(estimate, _)| estimate.name != "lambda");
+    all.map(|(estimate, interval)| shown(estimate, interval.filter(|_| with_intervals))).collect::<Vec<_>>().join(", ")
+}
+
+/// Says what a curve was measured to do, and which law describes it.
+pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bool) -> String {
+    let Some(trend) = verdict.trend else { return verdict.fits.verdict.to_string() };
+    let largest = verdict.fits.largest;
+    let law = match (&verdict.law, verdict.fits.verdict) {
+        (Some(fit), _) => format!("follows {} ({})", fit.law.name, parameters(fit, with_intervals)),
+        (None, Verdict::NoRegime(NoRegime::Dip { n, .. })) => format!("follows no law, as it dips at {n}"),
+        (None, Verdict::NoRegime(NoRegime::Undecided { .. })) => "too few sizes for a law".to_owned(),
+        (None, _) => "follows no law closely".to_owned(),
+    };
+    let warning = if verdict.overhead_grows { "; overhead grows, so it may fall later" } else { "" };
+    match trend {
+        Trend::Rising => format!("speedup rises up to {largest} agents, the most tried; {law}{warning}"),
+        Trend::Peak { at, slower } => {
+            format!("peak at {}; {largest} take {} longer; {law}", plural(at, "agent"), number::percent(slower))
+        }
+        Trend::Plateau { from, level } => {
+            let bound = verdict.reached_bound.map_or(String::new(), |bound| format!(" (work-span bound {bound:.2})"));
+            format!("speedup saturates at {level:.2} from {}{bound}{warning}", plural(from, "agent"))
+        }
+    }
+}
+
+/// Returns [`to_json`] with the measured shape of the curve.
+pub(in crate::report) fn verdict_json(verdict: &CurveVerdict) -> Value {
+    let mut document = to_json(&verdict.fits);
+    let law = verdict.law.as_ref().map(|fit| fit.law.name);
+    let (shape, agents, law) = match verdict.trend {
+        Some(Trend::Rising) => (Some("rising"), None, law),
+        Some(Trend::Plateau { from, .. }) => (Some("plateau"), Some(from as u64), Some("saturation")),
+        Some(Trend::Peak { at, .. }) => (Some("peak"), Some(at as u64), law),
+        None => (None, None, law),
+    };
+    document["verdict"] = json!({
+        "regime": law.is_some(), "law": law, "reason": verdict_text(verdict, false),
+        "shape": shape, "agents": agents, "overhead_grows": verdict.overhead_grows,
     });
-    format!("follows {law}: {}{peak}", parameters.join(", "))
+    document
 }
 
 /// Returns JSON for programs, with the keys of `brooks fit`.

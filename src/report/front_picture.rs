@@ -1,8 +1,8 @@
 //! Chart of the Pareto front of time and cost: a mark a team, a style an architecture, a line along the front.
 
-use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding};
+use crate::experiment::optimal::{CandidateTeam, OptimalResult, TeamStanding};
 use crate::report::render::chart::axis::ChartAxis;
-use crate::report::render::chart::style::Look;
+use crate::report::render::chart::style::{Look, for_architectures};
 use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries, Frame};
 use crate::report::render::number;
 
@@ -12,18 +12,21 @@ pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
     let (title, shown): (_, fn(f64) -> String) =
         if answer.has_prices { ("cost of a run", number::money) } else { ("tokens of a run", number::tokens) };
     let mut series: Vec<ChartSeries> = Vec::new();
+    let advised = answer.advised().map(|(_, team)| team);
     for team in answer.teams.iter().filter(is_sound) {
-        let Some(mark) = mark(team, shown) else { continue };
+        let is_advised = advised.is_some_and(|advised| std::ptr::eq(advised, team));
+        let Some(mark) = mark(answer, team, is_advised, shown) else { continue };
         match series.iter_mut().find(|series| series.name == team.architecture) {
             Some(series) => series.marks.push(mark),
             None => series.push(ChartSeries {
                 name: team.architecture.clone(),
-                style: series.len(),
                 marks: vec![mark],
                 ..ChartSeries::default()
             }),
         }
     }
+    let styles = for_architectures(&series.iter().map(|series| series.name.as_str()).collect::<Vec<_>>());
+    series.iter_mut().zip(styles).for_each(|(series, style)| series.style = style);
     let front = series.iter().flat_map(|series| &series.marks).filter(|mark| !mark.is_pale);
     let mut front: Vec<(f64, f64)> = front.map(|mark| (mark.x, mark.y)).collect();
     front.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
@@ -40,18 +43,15 @@ pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
     chart.to_svg(Frame::FILE)
 }
 
-fn mark(team: &CandidateTeam, shown: fn(f64) -> String) -> Option<ChartMark> {
-    let mean = |objective| team.runs.summary(objective).map(|summary| summary.mean);
-    let (time, cost) = (mean(Objective::Time)?, mean(Objective::Cost)?);
+fn mark(answer: &OptimalResult, team: &CandidateTeam, is_advised: bool, shown: fn(f64) -> String) -> Option<ChartMark> {
+    let figures = answer.outcome(team)?.candidate(answer.has_prices);
+    let (time, cost) = (figures.time, figures.cost);
     Some(ChartMark {
         x: cost,
         y: time,
         title: format!("{} agents, {}: {} in {}", team.agents, team.architecture, shown(cost), number::seconds(time)),
-        label: if team.standing == TeamStanding::Best {
-            format!("best: {}", team.agents)
-        } else {
-            team.agents.to_string()
-        },
+        label: if is_advised { format!("advised: {}", team.agents) } else { team.agents.to_string() },
+        is_advised,
         is_pale: !team.on_front,
         ..ChartMark::default()
     })

@@ -13,6 +13,39 @@ pub(super) static OUTPUT: &[(&str, &str, &[&str])] = &[
         "Speedup that a team reaches at least if coordination is free and nobody is idle while a task is ready (Graham's bound).",
         &["work-span"],
     ),
+    (
+        "mean time",
+        "Mean makespan of the completed runs. Brackets after it give the 95 % confidence interval of this mean.",
+        &["8 in 10 runs"],
+    ),
+    (
+        "8 in 10 runs",
+        "Range of single runs, from the 10th to the 90th percentile: what to expect of one job.",
+        &["mean time"],
+    ),
+    (
+        "advice",
+        "The cheapest team within 10 % of the fastest, among the reliable teams with the best quality.",
+        &["optimal"],
+    ),
+    ("simulated", "Mean time before the correction by a profile's recorded teams.", &["mean time"]),
+    ("response time", "Mean time from the arrival of a task to its completion.", &[]),
+    (
+        "scaled speedup",
+        "Work done per unit of time, relative to one agent, when the work grows with the team.",
+        &["gustafson"],
+    ),
+    (
+        "speedup vs own n=1",
+        "Speedup over one agent under the same architecture, including its overhead.",
+        &["baseline"],
+    ),
+    ("speedup vs baseline", "Speedup over the scenario's `baseline`, which is not one agent alone.", &["baseline"]),
+    (
+        "saturation",
+        "A plateau of the speedup: the critical path or a bottleneck sets the pace, and more agents only wait.",
+        &["work-span"],
+    ),
     ("longest chain", "Number of tasks in the longest path of dependencies.", &["span"]),
     ("agent-time", "Makespan times team size: the time that a team is paid for.", &["time budget"]),
     (

@@ -1,25 +1,36 @@
 //! Report of `brooks optimal`: the best team, the marginal value of the next agent, teams within the limits, and the
 //! Pareto front.
 
-use crate::experiment::advice::LargerTeams;
+use crate::experiment::advice::Goal;
 use crate::experiment::optimal::{CandidateTeam, FIRST, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops};
 use crate::problem::plural;
 use crate::report::advice;
-use crate::report::optimal_table::{cost, measured};
+use crate::report::optimal_table::{cost, measured, short_organisation};
 use crate::report::render::number;
-use crate::report::{listed, refused};
+use crate::report::{listed, outcome, refused, team_names};
 use crate::scaling::kim_nelson::End;
 use crate::scaling::{Interval, Variances};
 
 /// Returns the lines above the table, the verdict first.
 pub fn verdict(answer: &OptimalResult) -> Vec<String> {
-    let mut lines = vec![headline(answer)];
-    lines.extend(edge(answer));
-    lines.extend(thrift(answer));
+    let mut lines = short_verdict(answer);
     lines.extend(paying(answer));
-    lines.extend(deadline(answer));
-    lines.extend(budget(answer));
     lines
+}
+
+/// Returns the advice and the teams within the limits.
+pub(crate) fn short_verdict(answer: &OptimalResult) -> Vec<String> {
+    let mut lines = headline(answer).unwrap_or_else(|| vec![nothing(answer)]);
+    lines.extend([edge(answer), deadline(answer), budget(answer)].into_iter().flatten());
+    lines
+}
+
+/// Names the teams that complete too rarely or that the scenario refuses.
+pub(crate) fn left_out(answer: &OptimalResult) -> Vec<String> {
+    let incomplete: Vec<&CandidateTeam> = of(answer, |standing| standing == TeamStanding::Incomplete);
+    let line = (!incomplete.is_empty())
+        .then(|| format!("left out, as they complete less than 99 % of their runs: {}", shares(&incomplete)));
+    line.into_iter().chain(refused::lines(&answer.refused)).collect()
 }
 
 /// Returns the lines below the table: the procedure, and the teams left out.
@@ -46,11 +57,10 @@ pub fn method(answer: &OptimalResult) -> Vec<String> {
         _ => lines.push(format!("{runs} runs, {} of every team", number::count(question.pilot))),
     }
     lines.extend(common_noise(&answer.noise));
-    let incomplete: Vec<&CandidateTeam> = of(answer, |standing| standing == TeamStanding::Incomplete);
-    if !incomplete.is_empty() {
-        lines.push(format!("left out, as they complete less than 99 % of their runs: {}", shares(&incomplete)));
-    }
-    lines.extend(refused::lines(&answer.refused));
+    lines.push(
+        "brackets are 95 % confidence intervals of the mean; the advice uses the runs that all teams have".to_owned(),
+    );
+    lines.extend(left_out(answer));
     let twins = of(answer, |standing| matches!(standing, TeamStanding::Twin(_))).len();
     if twins > 0 {
         let are = if twins == 1 { "is" } else { "are" };
@@ -78,47 +88,40 @@ pub fn common_noise(noise: &Variances) -> Option<String> {
     })
 }
 
-fn headline(answer: &OptimalResult) -> String {
-    let objective = answer.question.objective;
-    let Some((advice, team)) = answer.advised() else { return nothing(answer) };
-    let mut value = measured(team, objective, answer.has_prices) + &quality(answer, team);
-    if objective == Objective::CostWithTime {
-        let (time, hour) =
-            (measured(team, Objective::Time, true), number::money(3600.0 * answer.question.pays.second()));
-        value = format!("{time}, the least cost with an hour at {hour}: {value}");
+fn headline(answer: &OptimalResult) -> Option<Vec<String>> {
+    let (advice, team) = answer.advised()?;
+    let figures = answer.outcome(team)?;
+    let is_named = team.agents > 1 || team.mix.is_some() || is_special(answer, advice.team);
+    let organisation = if is_named { short_organisation(answer, team) } else { String::new() };
+    let name = team_names::in_words(team.agents, &organisation);
+    let mut lines =
+        vec![format!("Use {name}: about {}.", outcome::figures(&figures)), outcome::range(&figures), reason(answer)];
+    let all: Vec<_> = answer.teams.iter().filter_map(|team| answer.outcome(team)).collect();
+    lines.extend(outcome::correction_note(all.iter()));
+    if answer.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut) {
+        lines.push("The replications ran out before the best team was certain (--max-reps).".to_owned());
     }
-    let size = advice::sizes(if team.mix.is_some() { team.agents } else { advice.least }, team.agents);
-    let with = if team.agents > 1 || team.mix.is_some() || is_special(answer, advice.team) {
-        format!(" with {}", team.organisation())
-    } else {
-        String::new()
-    };
-    let (sure, zone) =
-        (number::percent_of(answer.question.confidence), number::percent_of(answer.question.indifference_zone));
-    let tail = if answer.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut) {
-        "; replications ran out before that was sure".to_owned()
-    } else if answer.choice == 1 {
-        "; no other team can be chosen, see below".to_owned()
-    } else {
-        let verb = if objective == Objective::Time { "buy nothing" } else { "are no better" };
-        match advice.larger {
-            LargerTeams::Worse => "; every larger team is worse".to_owned(),
-            LargerTeams::NoBetter(most) => format!("; more, up to {most}, {verb} ({sure}, within {zone})"),
-            LargerTeams::Incomplete if breaks_a_limit(answer, team) => "; larger teams break a limit".to_owned(),
-            larger => advice::larger(larger, team.agents, answer.width),
-        }
-    };
-    format!("use {size}{with}: {value}{tail}")
+    Some(lines)
 }
 
-/// Returns the quality of the advised team beside that of the others, unless it is the objective.
-fn quality(answer: &OptimalResult, advised: &CandidateTeam) -> String {
-    let mean = |team: &CandidateTeam| team.runs.summary(Objective::Quality).map(|quality| quality.mean);
-    let Some(own) = mean(advised).filter(|_| answer.question.objective != Objective::Quality) else {
-        return String::new();
+fn reason(answer: &OptimalResult) -> String {
+    let question = &answer.question;
+    let Some(choice) = answer.rule_choice() else {
+        let zone = number::percent_of(question.indifference_zone);
+        return format!("It is the smallest team within {zone} of the best {}.", question.objective.name());
     };
-    let is_eligible = |standing| matches!(standing, TeamStanding::Best | TeamStanding::Alike | TeamStanding::Worse);
-    advice::in_words(own, of(answer, is_eligible).into_iter().filter_map(mean))
+    let value_of_hour = (question.objective == Objective::CostWithTime).then(|| 3600.0 * question.pays.second());
+    if question.deadline.is_some() && value_of_hour.is_none() {
+        return "It is the cheapest team that meets the deadline.".to_owned();
+    }
+    let describe = |index: usize| {
+        let team = &answer.teams[index];
+        let figures = answer.outcome(team).as_ref().map(outcome::figures).unwrap_or_default();
+        format!("{}: {figures}", team_names::in_short(team.agents, &short_organisation(answer, team)))
+    };
+    let reason = advice::reason_with_rival(&Goal { value_of_hour, ..Goal::default() }, &choice, &describe);
+    let has_limits = question.budget.is_some() || question.deadline.is_some();
+    if has_limits { reason + " Only teams within the limits count." } else { reason }
 }
 
 /// Returns true for one agent that does not work as one alone does, as it reviews its own work.
@@ -129,13 +132,6 @@ fn is_special(answer: &OptimalResult, advised: usize) -> bool {
     };
     let alone = answer.teams.iter().enumerate().filter(|(_, team)| team.agents == 1);
     advice::needs_name(alone.map(|(index, team)| (team.architecture.as_str(), same(index) == same(advised))))
-}
-
-/// Returns true if a larger team of this architecture is too late or too dear.
-fn breaks_a_limit(answer: &OptimalResult, team: &CandidateTeam) -> bool {
-    let larger = |other: &&CandidateTeam| other.agents > team.agents && other.architecture == team.architecture;
-    let mut larger = answer.teams.iter().filter(larger);
-    larger.any(|other| matches!(other.standing, TeamStanding::Late | TeamStanding::Dear))
 }
 
 fn nothing(answer: &OptimalResult) -> String {
@@ -177,17 +173,17 @@ pub fn runs_to_be_sure(answer: &OptimalResult) -> Option<u64> {
     answer.best.is_none().then(|| (least / 1000.0).ceil() as u64 * 1000)
 }
 
-/// Names the option that tries larger teams, if the advised one is the largest tried and the work keeps more busy.
+/// Names the option that tries larger teams, if the best one is the largest tried and the work keeps more busy.
 fn edge(answer: &OptimalResult) -> Option<String> {
-    let (team, is_last, gain) = match answer.advised() {
-        Some((advice, team)) => {
+    let (team, is_last, gain) = match answer.best.and_then(|best| answer.team(best)) {
+        Some(team) => {
             let gain = if answer.question.objective == Objective::CostWithTime { "better" } else { "faster" };
-            (team, advice.larger == LargerTeams::NotTried, gain)
+            (team, answer.question.objective != Objective::Cost, gain)
         }
         None => (closest(answer)?, answer.question.deadline.is_some(), "inside the deadline"),
     };
     let sizes = || answer.teams.iter().map(|team| team.agents);
-    let is_last = is_last && (answer.best.is_some() || sizes().max()? == team.agents);
+    let is_last = is_last && sizes().max()? == team.agents;
     let is_full = answer.width.is_some_and(|width| u64::from(team.agents) >= width);
     let more = u64::from(sizes().max()?) * 2;
     let more = answer.width.map_or(more, |width| more.min(width));
@@ -199,22 +195,6 @@ fn edge(answer: &OptimalResult) -> Option<String> {
 fn closest(answer: &OptimalResult) -> Option<&CandidateTeam> {
     let takes = |team: &CandidateTeam| team.runs.quantile(Objective::Time, answer.question.on_time);
     kept(answer).into_iter().min_by(|a, b| takes(a).total_cmp(&takes(b)))
-}
-
-/// Returns the cheapest of the teams that are statistically equal to the best, if it is cheaper than the advised one.
-fn thrift(answer: &OptimalResult) -> Option<String> {
-    let alike = of(answer, |standing| matches!(standing, TeamStanding::Best | TeamStanding::Alike));
-    if alike.len() < 2 || matches!(answer.question.objective, Objective::Cost | Objective::CostWithTime) {
-        return None;
-    }
-    let mean = |team: &&&CandidateTeam| team.runs.summary(Objective::Cost).map_or(f64::INFINITY, |cost| cost.mean);
-    let cheapest = alike.iter().min_by(|a, b| mean(a).total_cmp(&mean(b)))?;
-    let (_, advised) = answer.advised()?;
-    let less = cheapest.runs.beyond(&advised.runs, Objective::Cost)?;
-    let a_run = cost(mean(&cheapest), answer.has_prices);
-    // Rounding of the last digits is no difference.
-    (less.high() < -1e-9 * mean(&cheapest))
-        .then(|| format!("of the teams that are as good, {} costs least: {a_run} a run", name(cheapest)))
 }
 
 /// Returns the team size after which the next agent is not worth its cost.

@@ -1,5 +1,7 @@
 //! Table and JSON of `brooks optimal`.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use crate::experiment::optimal::{
@@ -7,7 +9,7 @@ use crate::experiment::optimal::{
 };
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
-use crate::report::{json_interval, json_noise, refused};
+use crate::report::{json_interval, json_noise, outcome, refused, team_names};
 use crate::scaling::kim_nelson::End;
 use crate::scaling::{Interval, Proportion};
 
@@ -65,6 +67,38 @@ pub fn short(answer: &OptimalResult) -> (Table, usize) {
     (table(answer, &shown), answer.teams.len() - shown.len())
 }
 
+/// Returns a team's organisation, without parameters that distinguish it from no other.
+pub(super) fn short_organisation(answer: &OptimalResult, team: &CandidateTeam) -> String {
+    let all: Vec<&str> = answer.question.variants.iter().map(|variant| variant.label.as_str()).collect();
+    if team.mix.is_some() { team.organisation() } else { team_names::short_name(&team.architecture, &all).to_owned() }
+}
+
+/// Builds the default table: the advised team, the best one, and a sample of the front, smallest first.
+pub(crate) fn summary(answer: &OptimalResult) -> Table {
+    const MOST_ON_FRONT: usize = 10;
+    let advised = answer.advised().map(|(advice, _)| advice.team);
+    let front: Vec<usize> = (0..answer.teams.len()).filter(|&index| answer.teams[index].on_front).collect();
+    let sample = front.iter().copied().step_by(front.len().div_ceil(MOST_ON_FRONT).max(1));
+    let fastest = answer.rule_choice().map(|choice| choice.fastest);
+    let shown: BTreeSet<usize> = sample.chain(advised).chain(answer.best).chain(fastest).collect();
+    let more = vec![Column::number("on_time", "on time"), Column::text("note", "note")];
+    let mut table = Table::new([outcome::columns(), more].concat());
+    for index in shown {
+        let team = &answer.teams[index];
+        let name = team_names::in_short(team.agents, &short_organisation(answer, team));
+        let mut cells = outcome::cells(&name, answer.outcome(team).as_ref(), advised == Some(index));
+        cells.push(Cell::shown(team.on_time.map(|share| share.estimate()), number::percent_of));
+        cells.push(Cell::text(match team.standing {
+            TeamStanding::Late => "late",
+            TeamStanding::Dear => "over budget",
+            _ => "",
+        }));
+        table.push(cells);
+    }
+    outcome::drop_uninformative(&mut table);
+    table
+}
+
 /// Builds the table of all teams.
 pub fn full(answer: &OptimalResult) -> Table {
     table(answer, &ordered(answer))
@@ -94,7 +128,7 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
     let mut table = Table::new(vec![
         Column::number("agents", "agents"),
         Column::text("architecture", "architecture"),
-        Column::number("makespan_s.mean", "makespan [95 %]"),
+        Column::number("makespan_s.mean", "mean time [95 %]"),
         Column::number(&format!("{}.mean", unit.0), unit.1),
         Column::number("quality.mean", "quality [95 %]"),
         Column::number("worse_by", "worse by [95 %]"),

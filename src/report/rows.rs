@@ -5,15 +5,16 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value};
 
 use crate::engine::MODEL_VERSION;
+use crate::experiment::advice::Focus;
 use crate::experiment::result::is_agents;
-use crate::experiment::sweep::law_fits::Fits;
+use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::{INCIDENTS, METRICS, Metrics, TimeBudget};
-use crate::report::advice;
 use crate::report::fits;
 use crate::report::render::table;
+use crate::report::sweep_answer::SweepAnswer;
 use crate::report::{json_number, preamble};
 use crate::scaling::{Interval, Summary};
 use crate::table::csv_cell;
@@ -247,6 +248,12 @@ fn object(series: &[Series], row: usize) -> Map<String, Value> {
 
 /// Returns a JSON document; unknown values are null.
 pub fn to_json(sweep: &SweepResult, command: &str) -> Value {
+    json_with(sweep, &Focus::default(), command)
+}
+
+/// Returns [`to_json`] with the metric and the corrections of the sweep's scenario.
+pub fn json_with(sweep: &SweepResult, focus: &Focus, command: &str) -> Value {
+    let answer = SweepAnswer::new(sweep, focus);
     let series = series(sweep);
     let rows: Vec<Value> = (0..sweep.rows.len()).map(|row| object(&series, row).into()).collect();
     let mut document = preamble(sweep.seed, command);
@@ -254,14 +261,15 @@ pub fn to_json(sweep: &SweepResult, command: &str) -> Value {
     document.insert("question".to_owned(), sweep.question.as_deref().into());
     document.insert("axes".to_owned(), sweep.axes.clone().into());
     document.insert("baseline".to_owned(), sweep.baseline.as_str().into());
-    document.insert("advice".to_owned(), advice::to_json(sweep));
+    document.insert("advice".to_owned(), answer.advice_by_settings());
     document.insert("rows".to_owned(), rows.into());
     let curve = |curve: &crate::experiment::Curve<'_>| {
-        let mut fits = fits::to_json(&Fits::new(curve, sweep.scaled));
+        let mut fits = fits::verdict_json(&CurveVerdict::new(curve, sweep.scaled));
         fits["curve"] = curve.label.as_str().into();
         fits
     };
     document.insert("fits".to_owned(), sweep.curves().iter().map(curve).collect());
+    document.insert("answer".to_owned(), answer.to_json());
     document.into()
 }
 

@@ -103,7 +103,8 @@ impl RunReport {
 
     /// Returns text for a terminal.
     pub fn to_text(&self) -> String {
-        let comparison = self.comparison().map_or(String::new(), |line| line + "\n");
+        let comparison =
+            [self.comparison(), self.all_runs()].into_iter().flatten().map(|line| line + "\n").collect::<String>();
         let (verdict, limits, times) = (self.verdict(), self.limits(), budget_lines(&self.run, &self.queues));
         let advice = self.advice().map_or(String::new(), |advice| advice + "\n");
         let more = [self.billed(), self.tokens(), incidents::of_run(&self.run.incidents), self.anomalies.clone()];
@@ -255,7 +256,10 @@ impl RunReport {
             let count = u64::from(run.incidents.of(incident.kind));
             put(Column::number(incident.name, incident.name), Cell::count(count));
         }
-        put(Column::number("speedup", "speedup"), Cell::ratio(self.speedup()));
+        put(
+            Column::number("speedup", if self.baseline == "solo" { "speedup" } else { "speedup vs baseline" }),
+            Cell::ratio(self.speedup()),
+        );
         let baseline = self.alone.as_ref().map(|_| self.baseline.as_str());
         put(Column::text("baseline", "baseline"), Cell::optional(baseline, Cell::text));
         for (key, title, bound) in
@@ -280,7 +284,7 @@ impl RunReport {
         let mut table = self.table();
         table.retain(|column, _| MAIN.contains(&column.key.as_str()));
         let (verdict, limits) = (markdown(&self.verdict()), markdown(&self.limits()));
-        let more = [self.advice(), self.tokens(), incidents::of_run(&self.run.incidents)];
+        let more = [self.advice(), self.all_runs(), self.tokens(), incidents::of_run(&self.run.incidents)];
         let more: Vec<String> = more.iter().flatten().map(|line| markdown(line)).collect();
         let first: Vec<String> =
             [Some(format!("**{verdict}**")), self.comparison().map(|line| markdown(&line)), Some(limits)]
@@ -288,7 +292,7 @@ impl RunReport {
                 .flatten()
                 .collect();
         let paragraphs = [first, more, vec![table.to_markdown()]].concat();
-        format!("{}\n{}", paragraphs.join("\n\n"), footer(self.seed, &self.command))
+        format!("{}\n{}\n", paragraphs.join("\n\n"), markdown(footer(self.seed, &self.command).trim_end()))
     }
 
     pub(in crate::report) fn laws(&self) -> Laws {
@@ -422,7 +426,7 @@ mod tests {
     fn verdict_reason_figures_and_how_to_repeat() {
         let expected = format!(
             "\
-done in 1m 52s with 4 agents, self_claim (claims: at_commit): speedup 1.35 of at most 4.00
+done in 1m 52s with 4 agents, self_claim (claims: at_commit): in this run, speedup 1.35 of at most 4.00
 speedup over solo: one agent alone, which needs 2m 31s in this run; Amdahl's law (p = 0.9) gives 3.08
 what limits this team: waiting at the barrier 25 %, duplicated work 21 %, waiting in the queue tests 9 %
 what would help: remove the rounds, or balance the tasks
@@ -444,7 +448,7 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
     fn the_verdict_fits_what_happened() {
         let mut report = report();
         report.alone = Some(Metrics { makespan: Time::from_secs(98.6), ..report.run });
-        assert!(report.verdict().ends_with(": speedup 0.88 of at most 4.00"), "{}", report.verdict());
+        assert!(report.verdict().ends_with(": in this run, speedup 0.88 of at most 4.00"), "{}", report.verdict());
         report.alone = Some(Metrics { makespan: Time::from_secs(504.0), ..report.run });
         assert!(report.verdict().ends_with("speedup 4.50, above the 4.00 of agents that work as the one alone does"));
         report.run.ending = Ending::Stalled;

@@ -10,7 +10,8 @@ use crate::report::run::{MAIN, RunReport};
 
 /// Returns the page of a run with its timeline, an SVG.
 pub fn page(report: &RunReport, timeline: String) -> AnswerPage {
-    let verdict = [Some(report.verdict()), report.comparison(), Some(report.limits()), report.advice()];
+    let verdict =
+        [Some(report.verdict()), report.comparison(), report.all_runs(), Some(report.limits()), report.advice()];
     let further =
         [report.billed(), report.tokens(), incidents::of_run(&report.run.incidents), report.anomalies.clone()];
     let mut method = vec![budget_lines(&report.run, &report.queues)];

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use crate::engine::Time;
 use crate::problem::plural;
 use crate::record::{Ending, Entry, Facts, Log, Service, Step, StepKind, Wait, WaitCause};
+use crate::report::critical_path;
 use crate::report::render::chart::axis::{AxisRange, AxisScale, ChartAxis};
 use crate::report::render::chart::style::STYLE;
 use crate::report::render::chart::svg::{self, Svg, cut};
@@ -23,6 +24,8 @@ const TOP: f64 = 78.0;
 const LEGEND_PITCH: f64 = 20.0;
 /// Columns of the longest name.
 const MAX_NAME: usize = 22;
+/// Average width of a character of a task name.
+const TASK_CHARACTER: f64 = 5.4;
 /// Most steps of the axis.
 const MOST_STEPS: f64 = 10.0;
 /// Least width of a bar; thinner ones are invisible.
@@ -68,6 +71,9 @@ pub fn to_svg(title: &str, facts: &Facts, log: &Log) -> String {
         picture.row(&mut svg, facts, log, AgentId::at(agent), name);
     }
     picture.barriers(&mut svg, log);
+    if has_critical_path(log) {
+        picture.critical_path(&mut svg, &critical_path::steps(facts, log));
+    }
     if legend.iter().any(|entry| matches!(entry.of, Meaning::Incident | Meaning::Message)) {
         let rows = Rows { x: &|at| picture.x(at), top, pitch, agents: names.len() };
         svg.push(timeline_marks::STYLE);
@@ -103,9 +109,45 @@ impl Picture {
         svg.push("\n");
     }
 
+    /// Returns the top and the height of an agent's bars.
+    fn lane(&self, agent: AgentId) -> (f64, f64) {
+        (self.top + f64::from(agent.get()) * self.pitch, self.pitch - if self.pitch > 20.0 { 6.0 } else { 2.0 })
+    }
+
+    /// Writes the name of a step's task on the longest of its bars, if there is room.
+    fn task_name(&self, svg: &mut Svg, facts: &Facts, step: &Step, bars: &[(usize, Time, Time)]) {
+        let Some((task, &(of, from, to))) = step.task.zip(bars.iter().max_by_key(|(_, from, to)| *to - *from)) else {
+            return;
+        };
+        let ((y, height), name) = (self.lane(step.agent), facts.task(task));
+        let room = ((self.x(to) - self.x(from) - 3.0) / TASK_CHARACTER) as usize;
+        // Numbered tasks differ only at the end of their names.
+        let number = &name[name.trim_end_matches(|c: char| c.is_ascii_digit()).len()..];
+        let label = match cut(name, room) {
+            whole if whole == name => whole,
+            _ if (1..=room).contains(&number.len()) => number.to_owned(),
+            start if room >= 4 => start,
+            _ => return,
+        };
+        svg.text(if of == WORK { "task light" } else { "task" }, self.x(from) + 3.0, y + height / 2.0 + 3.5, &label);
+    }
+
+    /// Outlines the steps of the critical path and joins them.
+    fn critical_path(&self, svg: &mut Svg, steps: &[&Step]) {
+        let mut outline = String::new();
+        for step in steps {
+            let ((y, height), from, to) = (self.lane(step.agent), self.x(step.start), self.x(step.end));
+            let middle = y + height / 2.0;
+            if !outline.is_empty() {
+                let _ = write!(outline, "L{from:.1} {middle:.0}");
+            }
+            let _ = write!(outline, "{}M{to:.1} {middle:.0}", bar(from, to, y, height));
+        }
+        svg.path("critical", &outline);
+    }
+
     fn row(&self, svg: &mut Svg, facts: &Facts, log: &Log, agent: AgentId, name: &str) {
-        let y = self.top + f64::from(agent.get()) * self.pitch;
-        let height = self.pitch - if self.pitch > 20.0 { 6.0 } else { 2.0 };
+        let (y, height) = self.lane(agent);
         svg.text("end", self.x.from - 8.0, y + height / 2.0 + 4.0, name);
         svg.path(&class(UNKNOWN), &bar(self.x.from, self.x.to, y, height));
         svg.push("\n");
@@ -115,6 +157,7 @@ impl Picture {
         for step in log.steps().filter(|step| step.agent == agent && step.end > step.start) {
             let about = about(facts, step, &held);
             self.bars(svg, &busy(step, &held), (y, height), &about);
+            self.task_name(svg, facts, step, &busy(step, &held));
         }
         // Service that holds nobody up runs beside the other work of its agent.
         let beside = services(log, agent).filter(|service| !service.is_held);
@@ -155,6 +198,11 @@ impl Picture {
     }
 }
 
+/// True if the picture marks a critical path. Every step of a single agent would be on it.
+fn has_critical_path(log: &Log) -> bool {
+    log.agents() > 1 && log.steps().count() <= MAX_TITLES && log.steps().any(|step| step.task.is_some())
+}
+
 /// Class of the style sheet of a use of time.
 fn class(of: usize) -> String {
     format!("p{of}")
@@ -165,6 +213,7 @@ fn class(of: usize) -> String {
 enum Meaning {
     Use(usize),
     Barrier,
+    CriticalPath,
     Incident,
     Message,
     /// Number of messages, none of which is drawn.
@@ -184,6 +233,7 @@ impl LegendEntry {
         match self.of {
             Meaning::Use(of) => use_label(of),
             Meaning::Barrier => "barrier".to_owned(),
+            Meaning::CriticalPath => "critical path".to_owned(),
             Meaning::Incident => "incident".to_owned(),
             Meaning::Message => "message".to_owned(),
             Meaning::TooManyMessages(count) => format!("{} messages are not drawn", number::count(count as u64)),
@@ -195,6 +245,7 @@ impl LegendEntry {
         match self.of {
             Meaning::Use(of) => svg.path(&class(of), &bar(x, x + 12.0, 43.0 + y, 12.0)),
             Meaning::Barrier => svg.path("barrier", &format!("M{:.0} {:.0}v14", x + 4.0, 42.0 + y)),
+            Meaning::CriticalPath => svg.path("critical", &bar(x, x + 12.0, 43.0 + y, 12.0)),
             Meaning::Incident => svg.path("event", &timeline_marks::mark(x + 6.0, 45.0 + y, 4.5, 8)),
             Meaning::Message => {
                 svg.path("message", &format!("M{:.1} {:.0}v11", x + 6.0, 43.0 + y));
@@ -211,6 +262,9 @@ fn legend(log: &Log, makespan: Time, right: f64) -> Vec<LegendEntry> {
     let mut meanings: Vec<Meaning> = uses(log, makespan).into_iter().map(Meaning::Use).collect();
     if log.entries.iter().any(|entry| matches!(entry, Entry::Round(_))) {
         meanings.push(Meaning::Barrier);
+    }
+    if has_critical_path(log) {
+        meanings.push(Meaning::CriticalPath);
     }
     if timeline_marks::has_incidents(log) {
         meanings.push(Meaning::Incident);
@@ -391,7 +445,7 @@ mod tests {
         assert!(!svg.contains("cause not recorded"), "all of the time has its cause");
         assert_eq!(svg.matches("V126").count(), 3, "barriers");
         crate::report::tests::assert_well_formed(&svg);
-        assert!(svg.len() - STYLE.len() < 4_500, "{}", svg.len());
+        assert!(svg.len() - STYLE.len() < 5_500, "{}", svg.len());
         assert_eq!(svg, to_svg("a < b & \"c\"", &facts, &log));
     }
 

@@ -2,7 +2,9 @@
 
 use crate::scaling::bootstrap::{self, PeakInterval};
 use crate::scaling::confidence::{Confidence, confidence};
-use crate::scaling::verdict::{judge_means, needs, superlinear};
+use crate::scaling::saturation::SATURATION;
+use crate::scaling::trend::{Trend, trend};
+use crate::scaling::verdict::{intervals, judge_means, needs, superlinear};
 use crate::scaling::{FTest, Fit, FitError, Law, MeasurementKind, Sample, Verdict, fit, karp_flatt};
 
 /// A fitted law with the intervals of its parameters.
@@ -38,7 +40,7 @@ pub struct Study {
 pub struct StudyOptions {
     /// Laws to fit.
     pub laws: Vec<&'static Law>,
-    /// Judges every law; otherwise Gustafson's law only where the work may grow.
+    /// Judges exactly `laws`; otherwise Gustafson's law only where the work may grow, and saturation too.
     pub judge_all: bool,
     /// Seed of the bootstrap.
     pub seed: u64,
@@ -73,12 +75,34 @@ impl Study {
         let find = |name: &str| laws.iter().find(|fitted| fitted.fit.law.name == name).map(|fitted| &fitted.fit);
         let f_test = find("amdahl").zip(find("usl")).and_then(|(amdahl, usl)| needs(amdahl, usl));
         let mut study = Study { sample, laws, left_out, f_test, verdict, peak: None, one: 0.0 };
+        if !options.judge_all
+            && let Some(fit) = study.saturation()
+        {
+            study.verdict = Verdict::Regime { law: fit.law.name };
+            study.laws.push(Fitted { intervals: confidence(&fit, &study.sample.points), fit });
+        }
         let best = study.best().map(|fitted| fitted.fit.clone());
         study.one = study.sample.one().or(best.as_ref().map(Fit::lambda)).unwrap_or_default();
         study.peak = best
             .filter(|fit| study.follows().is_some() && fit.peak().is_some())
             .and_then(|fit| bootstrap::peak(&fit, &study.sample, options.seed, options.resamples));
         Ok(study)
+    }
+
+    /// True if the largest team is significantly slower than the fastest.
+    pub(crate) fn declines(&self) -> bool {
+        matches!(trend(&intervals(&self.sample.points, self.sample.pure)), Trend::Peak { .. })
+    }
+
+    /// Fits a plateau, if the data reach one: it must span two sizes, beat Amdahl's law and fit better than the USL.
+    fn saturation(&self) -> Option<Fit> {
+        let points = &self.sample.points;
+        let (amdahl, usl) = (&self.law("amdahl")?.fit, &self.law("usl")?.fit);
+        let fit = fit::fit_means(&SATURATION, points, self.sample.pure).ok()?;
+        let knee = fit.estimate("knee")?.value;
+        let is_reached = points.iter().filter(|point| point.n > knee).count() >= 2;
+        let rises = fit.speedup(knee) > 1.05 * fit.speedup(points.first()?.n);
+        (is_reached && rises && !self.declines() && fit.rss < usl.rss && needs(amdahl, &fit)?.p < 0.05).then_some(fit)
     }
 
     /// Returns the fit of the law of that name.

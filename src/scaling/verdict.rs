@@ -88,9 +88,17 @@ pub fn judge_means(points: &[Point], pure: PureError, fits: &[Fit]) -> Verdict {
     if pure.df == 0 {
         return judge(points, fits);
     }
+    decide(points, pure, fits, &intervals(points, pure))
+}
+
+/// Returns the intervals of means by ascending team size. Without repetitions each is taken to be within 3.5 %, so that
+/// a difference of 5 % counts.
+pub(super) fn intervals(points: &[Point], pure: PureError) -> Vec<(f64, Interval)> {
+    if pure.df == 0 {
+        return known(points, points.iter().map(|point| 0.035 * point.x));
+    }
     let (t, variance) = (t_quantile(0.975, pure.df as f64), pure.squares / pure.df as f64);
-    let half_widths = points.iter().map(|point| t * (variance / point.weight).sqrt());
-    decide(points, pure, fits, &known(points, half_widths))
+    known(points, points.iter().map(|point| t * (variance / point.weight).sqrt()))
 }
 
 /// Intervals by ascending team size.

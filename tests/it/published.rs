@@ -194,6 +194,7 @@ Each preset reproduces a figure of a publication: `brooks run published/NAME`, `
 - **Exact**: theory or counts. No parameter is free.
 - **Calibrated**: free parameters were chosen so that the figure comes out. This is no evidence for the mechanism.
 - **Ordering**: only the order of the values is reproduced.
+- **Illustration**: the published figure is an input of the preset. It shows what the figure means, and predicts nothing.
 
 This page is made of the headings of the files and checked by tests/it/published.rs; `BROOKS_BLESS=1` writes it again.
 ";
@@ -271,7 +272,10 @@ fn every_preset_is_built_in_and_says_what_it_is() {
         let headings: Vec<&str> = headings.map(|(heading, _)| heading).collect();
         assert_eq!(headings, HEADINGS, "{name}");
         let kind = preset.heading("Kind");
-        assert!(["exact", "calibrated", "ordering"].iter().any(|known| kind.starts_with(known)), "{name}: {kind}");
+        assert!(
+            ["exact", "calibrated", "ordering", "illustration"].iter().any(|known| kind.starts_with(known)),
+            "{name}: {kind}"
+        );
         let has_counts = kind.contains("free parameter") && kind.contains("figure") && kind.contains("no evidence");
         assert!(!kind.contains("calibrated") || has_counts, "{name} does not give both counts: {kind}");
         assert_test(preset.heading("Test"));

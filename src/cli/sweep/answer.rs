@@ -30,13 +30,16 @@ pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResul
 /// passed.
 pub(super) fn answer(job: SweepJob<'_>, result: &SweepResult, total: &Total, output: Option<&Path>) -> CommandResult {
     let SweepJob { console, args, sweep, command } = job;
-    show(console, result, total, output, command);
+    let focus = sweep.focus();
+    show(console, result, &focus, total, output, command);
     let note = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));
-    if let Some(note) = note.filter(|_| console.format != Format::Csv) {
+    if let Some(note) =
+        note.filter(|_| console.format != Format::Csv && (console.verbose || console.format != Format::Table))
+    {
         console.note(&note);
     }
     let Some(path) = &args.page.html else { return Ok(()) };
     let PlanFile { plan, brooks, points, command, .. } = PlanFile::new(sweep, None, Shard::WHOLE);
     let origin = Provenance { plan, brooks, points, in_folder: output.is_some(), command, missing_shards: None };
-    console.write(path, SweepReport { sweep: result, origin }.to_html().as_bytes())
+    console.write(path, SweepReport { sweep: result, origin }.html_with(&focus).as_bytes())
 }

@@ -9,6 +9,7 @@ use crate::cli::console::{Failure, command_without};
 use crate::cli::input;
 use crate::cli::sweep::shard::{MAX_SHARDS, Shard};
 use crate::engine::MODEL_VERSION;
+use crate::experiment::advice::Focus;
 use crate::experiment::sweep::fingerprint::fingerprint;
 use crate::experiment::{Sweep, SweepResult};
 use crate::problem::one_line;
@@ -45,6 +46,9 @@ pub(in crate::cli) struct PlanFile {
     /// Command without options that change no row; none in folders of earlier versions.
     #[serde(default)]
     pub(in crate::cli) command: Option<String>,
+    /// The metric in question and the corrections of the profile, for the advice.
+    #[serde(default)]
+    pub(in crate::cli) focus: Focus,
 }
 
 /// Options of `sweep` that change no row.
@@ -73,6 +77,7 @@ impl PlanFile {
             baseline: head.baseline,
             scaled: head.scaled,
             width: head.width,
+            focus: sweep.focus(),
             points: sweep.points(),
             replications: sweep.replications(),
             per_run,

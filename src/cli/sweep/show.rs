@@ -7,8 +7,11 @@ use serde_json::{Value, json};
 use crate::cli::args::Format;
 use crate::cli::console::Console;
 use crate::cli::sweep::totals::Total;
+use crate::experiment::advice::Focus;
 use crate::experiment::{PointResult, SweepResult};
+use crate::report::render::table::markdown;
 use crate::report::render::{number, terminal_plot};
+use crate::report::sweep_answer::SweepAnswer;
 use crate::report::{self, rows};
 
 /// Maximum points that are printed.
@@ -18,6 +21,7 @@ pub(super) const SHOWN: usize = 10_000;
 pub(in crate::cli) fn show(
     console: &Console,
     result: &SweepResult,
+    focus: &Focus,
     total: &Total,
     output: Option<&Path>,
     command: &str,
@@ -25,35 +29,40 @@ pub(in crate::cli) fn show(
     let is_short = total.points <= SHOWN;
     match console.format {
         Format::Csv => {}
+        Format::Table if is_short && !console.verbose && console.width < usize::MAX => {
+            console.print(&SweepAnswer::new(result, focus).to_text(command, console.color, console.width));
+        }
         Format::Table if is_short => {
-            let mut text = report::sweep::to_text(result, command, console.color, console.width);
+            let mut text = report::sweep::text_with(result, focus, command, console.color, console.width);
             if console.is_terminal && result.curves().iter().any(|curve| curve.rows.len() > 1) {
                 text = format!("{}\n{text}", terminal_plot::to_text(result, console.color));
             }
             console.print(&text);
         }
-        Format::Json if is_short => console.print_json(&rows::to_json(result, command)),
-        Format::Markdown if is_short => console.print(&report::sweep::to_markdown(result, command)),
+        Format::Json if is_short => console.print_json(&rows::json_with(result, focus, command)),
+        Format::Markdown if is_short => console.print(&report::sweep::markdown_with(result, focus, command)),
         Format::Json => console.print_json(&overview(result, total, command)),
         Format::Table | Format::Markdown => {
-            let best = |row: &Option<PointResult>, what: &str, metric: &str, shown: fn(f64, f64) -> String| {
+            let best = |row: &Option<PointResult>, what: &str, metric: &str, shown: fn(f64) -> String| {
                 let row = row.as_ref()?;
                 let mean = row.metric(metric)?;
-                Some(format!("{what}: {} ({})\n", shown(mean.mean, mean.half_width), axis_values(result, row)))
+                Some(format!("{what}: {} ({})\n", shown(mean.mean), axis_values(result, row)))
             };
-            let fastest = best(&total.fastest, "fastest", "makespan_s", number::interval_seconds).unwrap_or_default();
-            let cheapest = best(&total.cheapest, "cheapest", "cost", |mean, _| number::money(mean));
+            let fastest = best(&total.fastest, "fastest", "makespan_s", number::seconds).unwrap_or_default();
+            let cheapest = best(&total.cheapest, "cheapest", "cost", number::money);
             let cheapest = cheapest.filter(|_| cost(total) > 0.0).unwrap_or_default();
             let rows =
                 output.map_or(String::new(), |output| format!("; all rows: {}", output.join("sweep.csv").display()));
             let counts = [total.points as u64, total.runs, total.completed].map(number::count);
-            console.print(&format!(
+            let text = format!(
                 "{fastest}{cheapest}{} points, {} runs, {} of them completed{rows}\n{}",
                 counts[0],
                 counts[1],
                 counts[2],
                 report::footer(result.seed, command)
-            ));
+            );
+            let escaped = || text.lines().map(|line| markdown(line) + "\n\n").collect();
+            console.print(&if console.format == Format::Markdown { escaped() } else { text });
         }
     }
 }

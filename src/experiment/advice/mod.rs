@@ -2,10 +2,17 @@
 //!
 //! Every command takes its advice from [`choose`], so that two commands on the same runs never disagree.
 
+mod focus;
+mod groups;
+mod outcome;
 mod rule;
 
 use crate::experiment::PointResult;
 
+pub(crate) use focus::Correction;
+pub use focus::Focus;
+pub(crate) use groups::{SweepAdvice, group_rows};
+pub(crate) use outcome::TeamOutcome;
 pub use rule::{COMPLETING, Candidate, Choice, Goal, INDIFFERENCE, choose, is_reliable};
 
 /// A team that was tried.
@@ -47,7 +54,7 @@ pub enum LargerTeams {
     Incomplete,
 }
 
-/// Advises a team. `zone` is the difference that does not matter, in the unit of the values. None if no team is
+/// Picks a team by one figure alone. `zone` is the difference that does not matter, in the unit of the values. None if no team is
 /// eligible.
 ///
 /// A smaller team is preferred to a better one within the zone. Of equal sizes the better one is taken.
@@ -86,6 +93,7 @@ pub fn advise(teams: &[TriedTeam<'_>], zone: f64) -> Option<TeamAdvice> {
 ///
 /// Points of one sweep share their random numbers, so their means compare better than their intervals say. The noise of
 /// the comparison is that of the speedups, which are paired with the baseline.
+#[deprecated(since = "0.2.0", note = "ignores cost and quality; use `choose` with `Candidate::from_points`")]
 pub fn advise_points(rows: &[&PointResult], architectures: &[&str]) -> Option<TeamAdvice> {
     let teams: Vec<TriedTeam<'_>> = rows.iter().zip(architectures).map(|(row, name)| tried(row, name)).collect();
     let best = teams.iter().filter(|team| team.is_eligible).filter_map(|team| team.value).reduce(f64::min)?;

@@ -103,6 +103,14 @@ pub struct Choice {
     pub misses_budget: bool,
 }
 
+impl Choice {
+    /// Translates a choice among some teams, whose own indices are `indices`.
+    pub(crate) fn reindexed(self, indices: &[usize]) -> Choice {
+        let lower_quality = self.lower_quality.map(|index| indices[index]);
+        Choice { team: indices[self.team], fastest: indices[self.fastest], lower_quality, ..self }
+    }
+}
+
 /// Chooses a team; `None` if none is eligible.
 ///
 /// The budget and the deadline narrow the field first, then quality. Of the rest, the cheapest team that is fast enough

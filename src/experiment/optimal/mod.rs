@@ -11,13 +11,17 @@ mod steps;
 
 use std::ops::Range;
 
-use crate::experiment::advice::{COMPLETING, TeamAdvice, TriedTeam, advise};
+use crate::experiment::advice::{
+    COMPLETING, Candidate, Choice, Goal, TeamAdvice, TeamOutcome, TriedTeam, advise, choose,
+};
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::runner;
+use crate::experiment::sweep::{Sweep, baseline_settings, with};
 use crate::experiment::variant::Variant;
 use crate::experiment::work_bounds;
 use crate::problem::Problems;
 use crate::scaling::kim_nelson::{Selection, SelectionConfig, select};
+use crate::scaling::stats::paired_ratio;
 use crate::scaling::{Interval, Proportion, Variances};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
@@ -173,6 +177,7 @@ pub fn optimal(
     let mut trial = Trial { scenarios: &scenarios, has_prices, second: question.pays.second(), progress };
     let all: Vec<usize> = (0..teams.len()).collect();
     trial.run(&all, 0..question.pilot, &mut teams);
+    correct(file, &question, &mut teams);
     judge(&question, &mut teams);
     let (mut selection, mut eligible, mut indifference_zone);
     loop {
@@ -208,6 +213,27 @@ pub fn optimal(
     answer.set_front();
     answer.set_steps();
     Ok(answer)
+}
+
+/// Attaches the corrections of a learned profile, which depend on each team's speedup over its baseline.
+fn correct(file: &ScenarioFile, question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
+    let focus = Sweep::new(file, question.pilot).focus();
+    if !focus.has_corrections() {
+        return;
+    }
+    let settings = baseline_settings(&file.baseline());
+    for variant in question.variants.iter().filter(|variant| variant.mix.is_none()) {
+        let baseline = file.at(&with(&variant.at(&[]), &settings)).ok().filter(|baseline| baseline.team.len() == 1);
+        let Some(baseline) = baseline else { continue };
+        let mut alone = Runs::default();
+        for sample in runner::run(&[&baseline], question.pilot, &|_| ()) {
+            alone.append(&sample, false, 0.0);
+        }
+        for team in teams.iter_mut().filter(|team| team.agents > 1 && team.architecture == variant.label) {
+            let speedup = paired_ratio(alone.pairs(&team.runs, Objective::Time).collect::<Vec<_>>());
+            team.runs.correction = speedup.and_then(|speedup| focus.correction(&team.architecture, speedup.estimate));
+        }
+    }
 }
 
 /// A candidate before its runs.
@@ -359,15 +385,52 @@ impl OptimalResult {
         self.steps = found;
     }
 
-    /// Returns the smallest team that cannot be told from the best, by the rule of all commands.
+    /// Returns the advised team, by the rule of all commands. If the objective is cost or quality alone, it is the
+    /// smallest team that cannot be told from the best.
     pub fn advised(&self) -> Option<(TeamAdvice, &CandidateTeam)> {
         let best = self.team(self.best?)?;
-        let teams: Vec<TriedTeam<'_>> = self.teams.iter().map(|team| self.tried(team)).collect();
+        let mut teams: Vec<TriedTeam<'_>> = self.teams.iter().map(|team| self.tried(team)).collect();
         let mean = best.runs.summary(self.question.objective).map_or(0.0, |value| value.mean.abs());
-        // A smaller team is preferred as it costs less, which this objective includes.
-        let is_whole = self.question.objective == Objective::CostWithTime;
-        let advice = advise(&teams, if is_whole { 0.0 } else { self.question.indifference_zone * mean })?;
+        let mut zone = self.question.indifference_zone * mean;
+        if let Some(choice) = self.rule_choice() {
+            // The choice is made; `advise` only describes the larger teams.
+            zone = f64::INFINITY;
+            for (index, team) in teams.iter_mut().enumerate() {
+                team.is_eligible &= index == choice.team || team.agents > self.teams[choice.team].agents;
+            }
+        }
+        let advice = advise(&teams, zone)?;
         Some((advice, self.team(advice.team)?))
+    }
+
+    /// Applies the rule of all commands to the teams within the limits; none if the objective is cost or quality alone.
+    pub(crate) fn rule_choice(&self) -> Option<Choice> {
+        let value_of_hour = match self.question.objective {
+            Objective::Time => None,
+            Objective::CostWithTime => Some(3600.0 * self.question.pays.second()),
+            Objective::Cost | Objective::Quality => return None,
+        };
+        // The standings already reflect the limits, at the confidence that was asked for.
+        let goal = Goal { deadline: self.question.deadline.map(|_| f64::INFINITY), value_of_hour, ..Goal::default() };
+        let candidate = |index: usize| Some((index, self.outcome(&self.teams[index])?.candidate(self.has_prices)));
+        let (indices, teams): (Vec<usize>, Vec<Candidate>) = (0..self.teams.len()).filter_map(candidate).unzip();
+        Some(choose(&teams, &goal)?.reindexed(&indices))
+    }
+
+    /// Returns a team's figures over the pilot: the runs that every team has, and that a sweep has too.
+    pub(crate) fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
+        let runs = team.runs.first(self.question.pilot as usize);
+        let cost = runs.summary(Objective::Cost)?;
+        let outcome = TeamOutcome {
+            agents: team.agents,
+            time: runs.summary(Objective::Time)?,
+            cost: self.has_prices.then_some(cost),
+            tokens: if self.has_prices { 0.0 } else { cost.mean },
+            quality: runs.summary(Objective::Quality)?,
+            correction: None,
+            is_eligible: self.tried(team).is_eligible,
+        };
+        Some(outcome.corrected(runs.correction))
     }
 
     /// Returns a team in the form of the advice.

@@ -1,6 +1,7 @@
 //! Runs of a team: time, cost, quality and completion of each.
 
 use crate::experiment::Replications;
+use crate::experiment::advice::Correction;
 use crate::record::Ending;
 use crate::scaling::stats::{Summary, paired_difference};
 use crate::scaling::{Interval, Variances};
@@ -43,6 +44,8 @@ impl Objective {
 pub struct Runs {
     columns: [Vec<f64>; 4],
     completed: Vec<bool>,
+    /// Correction of the times by recorded teams, for the advice.
+    pub(super) correction: Option<Correction>,
 }
 
 impl Runs {
@@ -167,7 +170,7 @@ pub(super) mod tests {
     pub(in crate::experiment::optimal) fn runs(rows: &[(f64, f64, f64)]) -> Runs {
         let column = |of: fn(&(f64, f64, f64)) -> f64| rows.iter().map(of).collect();
         let columns = [column(|r| r.0), column(|r| r.1), column(|r| r.2), column(|r| r.1)];
-        Runs { columns, completed: vec![true; rows.len()] }
+        Runs { columns, completed: vec![true; rows.len()], correction: None }
     }
 
     #[test]

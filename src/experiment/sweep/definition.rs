@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use crate::experiment::advice::Focus;
 use crate::experiment::replication::runner;
 use crate::experiment::result::SweepResult;
 use crate::experiment::sweep::points::{PointValues, baseline_settings, describe, key_of, shard_of, with};
@@ -163,6 +164,11 @@ impl<'a> Sweep<'a> {
         let mut profiles = samples.iter().flat_map(|scenario| &scenario.team).map(|agent| &agent.profile.learned);
         let first = profiles.next()?.clone()?;
         profiles.all(|learned| learned.as_ref() == Some(&first)).then_some(first)
+    }
+
+    /// Returns what the advice needs beside the rows: the metric in question and the corrections of the profile.
+    pub fn focus(&self) -> Focus {
+        Focus::new(self.file, self.learned().as_deref())
     }
 
     /// Returns scenarios that contain every value of every axis, one after the other.

@@ -154,6 +154,13 @@ impl Table {
         &self.rows
     }
 
+    /// Changes the printed title of the column with this key.
+    pub(crate) fn set_title(&mut self, key: &str, title: &str) {
+        for column in self.columns.iter_mut().filter(|column| column.key == key) {
+            title.clone_into(&mut column.title);
+        }
+    }
+
     /// Keeps the columns for which `keep` is true, given a column and its cells.
     pub fn retain(&mut self, keep: impl Fn(&Column, &[&Cell]) -> bool) {
         let kept: Vec<bool> = (0..self.columns.len())
@@ -345,7 +352,7 @@ impl Table {
 }
 
 /// Breaks a text at blanks into lines of at most `room` characters; longer words stay whole.
-fn broken(text: &str, room: usize) -> Vec<String> {
+pub(crate) fn broken(text: &str, room: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for word in text.split(' ') {
         match lines.last_mut() {
@@ -367,9 +374,29 @@ pub(crate) fn csv<'a>(lines: impl Iterator<Item = Vec<&'a str>>) -> String {
     String::from_utf8(writer.into_inner().unwrap_or_default()).unwrap_or_default()
 }
 
-/// Escapes text for Markdown and its tables.
+/// Escapes text for Markdown and its tables. Characters that cannot start markup where they stand stay as they are.
 pub(crate) fn markdown(text: &str) -> String {
-    one_line(text).replace('|', "\\|").replace('<', "\\<")
+    let text = one_line(text);
+    let mut escaped = String::with_capacity(text.len());
+    for (index, c) in text.char_indices() {
+        let (before, after) = (&text[..index], &text[index + c.len_utf8()..]);
+        let is_markup = match c {
+            '\\' | '`' | '*' | '|' | '<' | '~' => true,
+            '_' => !(before.ends_with(char::is_alphanumeric) && after.starts_with(char::is_alphanumeric)),
+            '&' => after.starts_with(|next: char| next == '#' || next.is_ascii_alphabetic()),
+            '(' => before.ends_with(']'),
+            '[' => before.trim_start().is_empty() && after.contains("]:"),
+            '#' | '>' | '=' => before.trim_start().is_empty(),
+            '-' | '+' => before.trim_start().is_empty() && after.starts_with([' ', '-']),
+            '.' | ')' => after.starts_with(' ') && before.trim_start().parse::<u32>().is_ok(),
+            _ => false,
+        };
+        if is_markup {
+            escaped.push('\\');
+        }
+        escaped.push(c);
+    }
+    escaped
 }
 
 fn code(tint: Tint) -> &'static str {

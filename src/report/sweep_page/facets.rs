@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::experiment::result::{is_agents, short};
-use crate::experiment::{Curve, PointResult, SweepResult};
+use crate::experiment::{PointResult, SweepResult};
+use crate::report::render::chart::style::for_architectures;
 
 /// The horizontal axis of the pictures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,6 +24,8 @@ pub(super) struct Layout<'a> {
     pub(super) facets: Vec<Facet<'a>>,
     /// Architectures in order of first appearance; the index selects the mark.
     pub(super) architectures: Vec<&'a str>,
+    /// Chart style of each architecture.
+    pub(super) styles: Vec<usize>,
 }
 
 /// Points that differ in architecture and on the horizontal axis only.
@@ -50,7 +53,7 @@ impl<'a> Layout<'a> {
                 && has_several(sweep, *index)
         };
         let others: Vec<usize> = (0..sweep.axes.len()).filter(is_other).collect();
-        let mut layout = Layout { along, others, facets: Vec::new(), architectures: Vec::new() };
+        let mut layout = Layout { along, others, facets: Vec::new(), architectures: Vec::new(), styles: Vec::new() };
         let mut known: BTreeMap<Vec<&str>, usize> = BTreeMap::new();
         let mut styles: BTreeMap<&str, usize> = BTreeMap::new();
         let mut lines: BTreeMap<(usize, usize), usize> = BTreeMap::new();
@@ -76,6 +79,7 @@ impl<'a> Layout<'a> {
         for line in layout.facets.iter_mut().flat_map(|facet| &mut facet.lines) {
             line.rows.sort_by(|a, b| a.0.total_cmp(&b.0));
         }
+        layout.styles = for_architectures(&layout.architectures);
         layout
     }
 
@@ -119,13 +123,6 @@ impl<'a> Layout<'a> {
 impl<'a> Facet<'a> {
     pub(super) fn rows(&self) -> impl Iterator<Item = &'a PointResult> {
         self.lines.iter().flat_map(|line| line.rows.iter().map(|(_, row)| *row))
-    }
-}
-
-impl<'a> FacetLine<'a> {
-    /// The line as a scaling curve.
-    pub(super) fn curve(&self) -> Curve<'a> {
-        Curve { label: String::new(), rows: self.rows.iter().map(|(_, row)| *row).collect() }
     }
 }
 

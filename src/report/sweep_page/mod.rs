@@ -12,11 +12,13 @@ use serde_json::{Value, json};
 
 use crate::engine::Digest;
 use crate::experiment::SweepResult;
+use crate::experiment::advice::Focus;
 use crate::report::VERSION;
 use crate::report::render::chart::shares;
 use crate::report::render::table::Table;
 use crate::report::render::xml::escaped;
 use crate::report::render::{html, number};
+use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::facets::Layout;
 pub use crate::report::sweep_page::provenance::Provenance;
 
@@ -40,15 +42,14 @@ pub struct SweepReport<'a> {
 }
 
 impl SweepReport<'_> {
-    /// Returns a summary: the best team of every facet, the endings of runs, and missing points.
+    /// Returns a summary: the advice, the verdicts on the curves, the endings of runs, and missing points.
     pub fn verdict(&self) -> Vec<String> {
-        let layout = Layout::of(self.sweep);
-        let mut lines = Vec::new();
-        for (name, verdict) in self.judged(&layout) {
-            lines.push(join(&name, &verdict.headline));
-            // A single facet is shown with its reasons.
-            lines.extend(verdict.reasons.into_iter().filter(|_| layout.facets.len() == 1));
-        }
+        self.verdict_with(&Focus::default())
+    }
+
+    pub(crate) fn verdict_with(&self, focus: &Focus) -> Vec<String> {
+        let (layout, answer) = (Layout::of(self.sweep), SweepAnswer::new(self.sweep, focus));
+        let mut lines = [answer.headline(), answer.notes()].concat();
         lines.extend(unjudged(self.sweep, &layout));
         lines.push(words::endings(self.sweep, &layout));
         lines.extend(Some(words::missing(self.sweep, &self.origin)).filter(|line| !line.is_empty()));
@@ -57,7 +58,11 @@ impl SweepReport<'_> {
 
     /// Builds a table with the best team of every facet.
     pub fn table(&self) -> Table {
-        points::facets(self.sweep, &Layout::of(self.sweep), usize::MAX)
+        self.table_with(&Focus::default())
+    }
+
+    pub(crate) fn table_with(&self, focus: &Focus) -> Table {
+        points::facets(self.sweep, focus, &Layout::of(self.sweep), usize::MAX)
     }
 
     /// Builds this table for a terminal; none with one row, nothing to compare, or too many rows.
@@ -69,10 +74,14 @@ impl SweepReport<'_> {
 
     /// Returns the document for programs.
     pub fn to_json(&self) -> Value {
+        self.json_with(&Focus::default())
+    }
+
+    pub(crate) fn json_with(&self, focus: &Focus) -> Value {
         let counts = words::Counts::of(self.sweep.rows.iter());
         json!({
             "scenario": self.sweep.scenario,
-            "verdict": self.verdict(),
+            "verdict": self.verdict_with(focus),
             "points": self.sweep.rows.len(),
             "of_points": self.origin.points,
             "missing_shards": self.origin.missing_shards.as_ref().map(|(shards, _)| shards),
@@ -82,7 +91,8 @@ impl SweepReport<'_> {
             "timed_out": counts.timed_out,
             "plan": self.origin.plan,
             "digest": self.digest().to_string(),
-            "best": self.table().to_json(),
+            "best": self.table_with(focus).to_json(),
+            "answer": SweepAnswer::new(self.sweep, focus).to_json(),
         })
     }
 
@@ -104,17 +114,13 @@ impl SweepReport<'_> {
         digest
     }
 
-    /// Returns the verdicts of the facets; empty if there are too many.
-    fn judged<'s>(&'s self, layout: &Layout<'s>) -> Vec<(String, words::FacetVerdict)> {
-        if layout.facets.len() > MOST_JUDGED {
-            return Vec::new();
-        }
-        let judge = |facet| (layout.name(self.sweep, facet), words::verdict(self.sweep, layout, facet));
-        layout.facets.iter().map(judge).collect()
-    }
-
     /// Returns the page.
     pub fn to_html(&self) -> String {
+        self.html_with(&Focus::default())
+    }
+
+    /// Returns the page, with the metric and the corrections of the sweep's scenario.
+    pub fn html_with(&self, focus: &Focus) -> String {
         let sweep = self.sweep;
         let layout = Layout::of(sweep);
         let mut page = shares::patterns();
@@ -126,11 +132,11 @@ impl SweepReport<'_> {
         if !missing.is_empty() {
             let _ = writeln!(page, "<p class=\"note\" role=\"note\">{}</p>", escaped(&missing));
         }
-        self.write_verdict(&mut page, &layout);
-        page.push_str("<h2>Pictures</h2>\n");
+        self.write_answer(&mut page, &layout, focus);
+        page.push_str("<h2>Details</h2>\n");
         page.push_str(&drawn(sweep, &layout));
-        if layout.facets.len() > 1 && !layout.is_scattered() {
-            let table = points::facets(sweep, &layout, points::MOST_FACETS);
+        if layout.facets.len() > MOST_JUDGED && !layout.is_scattered() {
+            let table = points::facets(sweep, focus, &layout, points::MOST_FACETS);
             let [shown, all] = [table.rows().len(), layout.facets.len()].map(|n| number::count(n as u64));
             let caption = if shown == all {
                 format!("The best team of {all} combinations")
@@ -146,14 +152,14 @@ impl SweepReport<'_> {
         html::page(&format!("{}: brooks report", sweep.scenario), &page)
     }
 
-    fn write_verdict(&self, page: &mut String, layout: &Layout<'_>) {
+    fn write_answer(&self, page: &mut String, layout: &Layout<'_>, focus: &Focus) {
+        let answer = SweepAnswer::new(self.sweep, focus);
+        let lines: Vec<String> = answer.headline().iter().map(|line| escaped(line).to_string()).collect();
         page.push_str("<section aria-label=\"Verdict\">\n");
-        for (name, verdict) in self.judged(layout) {
-            let _ = writeln!(page, "<p class=\"v\"><b>{}</b></p>", escaped(&join(&name, &verdict.headline)));
-            if !verdict.reasons.is_empty() {
-                page.push_str(&list(&verdict.reasons));
-            }
-        }
+        let _ = writeln!(page, "<p class=\"v\"><b>{}</b></p>\n<p>{}</p>", lines[0], lines[1..].join("<br/>"));
+        page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
+        page.push_str(&html::table(&answer.table(), "Main results; > marks the advice"));
+        page.push_str(&list(&answer.notes()));
         for line in unjudged(self.sweep, layout).into_iter().chain([words::endings(self.sweep, layout)]) {
             let _ = writeln!(page, "<p>{}</p>", escaped(&line));
         }
@@ -192,7 +198,10 @@ fn drawn(sweep: &SweepResult, layout: &Layout<'_>) -> String {
     if sweep.rows.iter().all(|row| row.completed == 0) {
         return "<p>No run completed, so there is nothing to draw.</p>\n".to_owned();
     }
-    if layout.facets.len() > pictures::MOST_FACETS {
+    if layout.width() == 1 && sweep.rows.len() <= MOST_SHOWN {
+        return pictures::budget_rows(sweep);
+    }
+    if layout.facets.len() > pictures::MOST_FACETS || layout.width() == 1 {
         return pictures::cloud(sweep, layout);
     }
     let mut page = format!("<p>Where the time goes:</p>\n{}", pictures::budget_key(sweep));
@@ -209,10 +218,6 @@ fn drawn(sweep: &SweepResult, layout: &Layout<'_>) -> String {
 fn list(lines: &[String]) -> String {
     let items: Vec<String> = lines.iter().map(|line| format!("<li>{}</li>\n", escaped(line))).collect();
     format!("<ul>\n{}</ul>\n", items.concat())
-}
-
-fn join(name: &str, text: &str) -> String {
-    if name.is_empty() { text.to_owned() } else { format!("{name}: {text}") }
 }
 
 /// Summarizes facets that are too many to judge one by one: the best of all, and a reference to the table.

@@ -102,27 +102,24 @@ pub(super) fn of_facet(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'
         values: facet.values.clone(),
         lines: drawn.map(|line| facets::FacetLine { style: line.style, rows: line.rows.clone() }).collect(),
     };
-    let is_curve = layout.width() > 1;
-    page.push_str(&key(layout, facet, is_curve && !sweep.scaled));
+    page.push_str(&key(layout, facet, !sweep.scaled));
     page.push_str("<div class=\"grid\">\n");
-    if is_curve {
-        let whiskers = "Whiskers: 95 % interval of the mean";
-        let over = format!("Over {}. {whiskers}", sweep.baseline);
-        for (kind, about) in [(&MAKESPAN, whiskers), (&SPEEDUP, over.as_str())] {
-            let bounds = if kind.title == SPEEDUP.title { bounds(sweep, facet) } else { Vec::new() };
-            let chart = along(sweep, layout, facet, kind, bounds);
-            figure(&mut page, kind.title, about, chart.to_svg(Frame::FIGURE));
-        }
+    let whiskers = "Whiskers: 95 % interval of the mean";
+    let over = format!("Over {}. {whiskers}", sweep.baseline);
+    for (kind, about) in [(&MAKESPAN, whiskers), (&SPEEDUP, over.as_str())] {
+        let bounds = if kind.title == SPEEDUP.title { bounds(sweep, facet) } else { Vec::new() };
+        let chart = along(sweep, layout, facet, kind, bounds);
+        figure(&mut page, kind.title, about, chart.to_svg(Frame::FIGURE));
     }
-    page.push_str(&budgets(sweep, layout, facet, is_curve));
-    if is_curve {
-        let has_any = |kind: &&FigureKind| facet.rows().filter_map(kind.of).any(|(value, _)| value > 0.0);
-        for kind in TAKEN.iter().filter(has_any) {
-            let chart = along(sweep, layout, facet, kind, Vec::new());
-            figure(&mut page, kind.title, "Means over completed runs", chart.to_svg(Frame::FIGURE));
-        }
+    page.push_str(&budgets(sweep, layout, facet));
+    let has_any = |kind: &&FigureKind| facet.rows().filter_map(kind.of).any(|(value, _)| value > 0.0);
+    for kind in TAKEN.iter().filter(has_any) {
+        let chart = along(sweep, layout, facet, kind, Vec::new());
+        figure(&mut page, kind.title, "Means over completed runs", chart.to_svg(Frame::FIGURE));
     }
-    page.push_str(&front(sweep, &lines_of(facet), &facet.rows().collect::<Vec<_>>()));
+    if layout.along == Along::Agents {
+        page.push_str(&front(sweep, &lines_of(layout, facet), &facet.rows().collect::<Vec<_>>()));
+    }
     page + "</div>\n"
 }
 
@@ -138,7 +135,7 @@ fn key(layout: &Layout<'_>, facet: &Facet<'_>, has_bounds: bool) -> String {
     let mut text = "<ul class=\"key\">".to_owned();
     for line in &facet.lines {
         let name = escaped(layout.architectures.get(line.style).copied().unwrap_or_default());
-        let _ = write!(text, "<li>{} {name}</li>", style::key(Look::Style(line.style)));
+        let _ = write!(text, "<li>{} {name}</li>", style::key(Look::Style(layout.styles[line.style])));
     }
     if has_bounds {
         let _ = write!(text, "<li>{} Amdahl's law</li>", style::key(Look::Dashed));
@@ -167,7 +164,7 @@ fn along(
     };
     let series = |line: &facets::FacetLine<'_>| ChartSeries {
         name: layout.architectures.get(line.style).copied().unwrap_or_default().to_owned(),
-        style: line.style,
+        style: layout.styles[line.style],
         is_joined: true,
         marks: line.rows.iter().filter_map(|(x, row)| mark(*x, row)).collect(),
         ..ChartSeries::default()
@@ -219,18 +216,19 @@ fn bar(label: &str, row: &PointResult) -> Option<Bar> {
     (row.completed > 0).then(|| Bar { label: label.to_owned(), title, shares: parts })
 }
 
-/// Budgets of time: a picture an architecture, or one of all where there is one team of each.
-fn budgets(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'_>, is_curve: bool) -> String {
+/// Draws the time budgets of points that form no curves.
+pub(super) fn budget_rows(sweep: &SweepResult) -> String {
+    let bars: Vec<Bar> = sweep.rows.iter().filter_map(|row| bar(&words::point_name(sweep, row), row)).collect();
+    let (mut page, title) = (budget_key(sweep), "Where the team's time goes");
+    figure(&mut page, title, "Shares of agents times makespan", shares::rows_to_svg(title, &bars));
+    page
+}
+
+/// Draws one picture of time budgets for each architecture.
+fn budgets(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'_>) -> String {
     let mut page = String::new();
     let name = |style: usize| layout.architectures.get(style).copied().unwrap_or_default();
     let about = "Shares of agents times makespan";
-    if !is_curve {
-        let rows = facet.lines.iter().flat_map(|line| line.rows.iter().map(|(_, row)| (name(line.style), *row)));
-        let bars: Vec<Bar> = rows.filter_map(|(name, row)| bar(name, row)).collect();
-        let title = "Where the team's time goes";
-        figure(&mut page, title, about, shares::to_svg(title, &bars, ""));
-        return page;
-    }
     for line in &facet.lines {
         let bars: Vec<Bar> = line.rows.iter().filter_map(|(x, row)| bar(&number::plain(*x), row)).collect();
         let title = format!("Where the time of {} goes", name(line.style));
@@ -242,8 +240,12 @@ fn budgets(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'_>, is_curve
 /// Points by architecture.
 type ByStyle<'a> = Vec<(usize, Vec<&'a PointResult>)>;
 
-fn lines_of<'a>(facet: &Facet<'a>) -> ByStyle<'a> {
-    facet.lines.iter().map(|line| (line.style, line.rows.iter().map(|(_, row)| *row).collect())).collect()
+fn lines_of<'a>(layout: &Layout<'_>, facet: &Facet<'a>) -> ByStyle<'a> {
+    facet
+        .lines
+        .iter()
+        .map(|line| (layout.styles[line.style], line.rows.iter().map(|(_, row)| *row).collect()))
+        .collect()
 }
 
 /// Time against cost of `lines`, with the front of `all`: teams that no other beats in both; the others are pale. Labels are
@@ -348,7 +350,7 @@ pub(super) fn cloud(sweep: &SweepResult, layout: &Layout<'_>) -> String {
         }
         figure(&mut page, kind.title, "A mark a point: means over completed runs", chart.to_svg(Frame::FIGURE));
     }
-    page.push_str(&front(sweep, &lines_of(&facet), &sweep.rows.iter().collect::<Vec<_>>()));
+    page.push_str(&front(sweep, &lines_of(layout, &facet), &sweep.rows.iter().collect::<Vec<_>>()));
     page + "</div>\n"
 }
 

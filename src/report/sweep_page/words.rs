@@ -1,80 +1,25 @@
 //! A sweep in words: the best team and its limits, missing points, assumptions.
 
-use crate::experiment::advice::{INDIFFERENCE, is_reliable};
+use crate::experiment::advice::{Candidate, Focus, Goal, TeamOutcome, choose, is_reliable};
 use crate::experiment::result::{is_agents, short};
-use crate::experiment::sweep::law_fits::Fits;
 use crate::experiment::{PointResult, Spend, SweepResult};
 use crate::problem::plural;
-use crate::report::advice::{self, PointAdvice, against, agents};
-use crate::report::fits;
+use crate::report::advice::{above_amdahl, agents};
 use crate::report::render::number;
-use crate::report::sweep::{unfinished, what_limits};
 use crate::report::sweep_page::facets::{Along, Facet, Layout};
 use crate::report::sweep_page::provenance::Provenance;
-use crate::report::token_parts;
+use crate::report::sweep_table::unfinished;
 
 /// Most teams or points named one by one.
 const NAMED: usize = 5;
 
-/// Verdict of a facet: a headline and its reasons.
-pub(super) struct FacetVerdict {
-    pub(super) headline: String,
-    pub(super) reasons: Vec<String>,
-}
-
-/// Returns the best team of a facet, by makespan, or by speedup for scaled work.
-pub(super) fn verdict(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'_>) -> FacetVerdict {
-    let team = |row: &PointResult| team(sweep, layout, row);
-    let Some(best) = best(sweep, facet) else {
-        let counts = Counts::of(facet.rows());
-        return FacetVerdict { headline: format!("no run completed: {}", counts.in_words()), reasons: Vec::new() };
-    };
-    let advice = advised(sweep, layout, facet);
-    let best = advice.as_ref().and_then(|advice| advice.row).unwrap_or(best);
-    let headline = advice.map_or_else(|| fastest(sweep, layout, best), |advice| advice.text);
-    let mut reasons = Vec::new();
-    if !sweep.scaled {
-        reasons.extend(lucky(facet, best).map(|row| {
-            let mean = row.metric("makespan_s").map_or(f64::NAN, |makespan| makespan.mean);
-            format!("{} has {}, but {}", team(row), number::seconds(mean), completed(row))
-        }));
-        reasons.extend(cheapest(facet, best, &team));
-    }
-    reasons.extend(what_limits(best));
-    reasons.extend(token_parts::of_point(best));
-    reasons.extend(laws(sweep, layout, facet));
-    FacetVerdict { headline, reasons }
-}
-
-/// Returns the advice on the teams of a facet; none without team sizes, or for work that grows with the team.
-fn advised<'a>(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'a>) -> Option<PointAdvice<'a>> {
-    (layout.along == Along::Agents && !sweep.scaled)
-        .then(|| advice::of_points(sweep, &facet.rows().collect::<Vec<_>>(), "use"))
-}
-
 /// Returns the advised team of a facet, else the best point.
-pub(super) fn chosen<'a>(sweep: &SweepResult, layout: &Layout<'_>, facet: &Facet<'a>) -> Option<&'a PointResult> {
-    advised(sweep, layout, facet).and_then(|advice| advice.row).or_else(|| best(sweep, facet))
-}
-
-/// Names the best point of a facet without team sizes, or with work that grows with the team.
-fn fastest(sweep: &SweepResult, layout: &Layout<'_>, best: &PointResult) -> String {
-    let makespan = best.metric("makespan_s");
-    let time = makespan.map_or_else(|| number::NONE.to_owned(), |m| number::interval_seconds(m.mean, m.half_width));
-    let speedup = best.speedup.map(|speedup| {
-        if sweep.scaled {
-            let bound = best.laws.gustafson;
-            format!("{:.2} times the work of one in the same time, of {bound:.2} (Gustafson)", speedup.estimate)
-        } else if best.over_one_agent {
-            against(speedup.estimate, f64::INFINITY, &best.laws)
-        } else {
-            format!("speedup {:.2}", speedup.estimate)
-        }
-    });
-    let speedup = speedup.map_or(String::new(), |speedup| format!(", {speedup}"));
-    let censored = if best.completed < best.runs { format!("; {}", completed(best)) } else { String::new() };
-    let what = if sweep.scaled { "most done by" } else { "fastest with" };
-    format!("{what} {}: {time}{speedup}{censored}", team(sweep, layout, best))
+pub(super) fn chosen<'a>(sweep: &SweepResult, focus: &Focus, facet: &Facet<'a>) -> Option<&'a PointResult> {
+    let teams: Vec<_> = facet.rows().filter_map(|row| Some((row, TeamOutcome::from_point(row, focus)?))).collect();
+    let has_prices = teams.iter().any(|(_, team)| team.cost.is_some());
+    let candidates: Vec<Candidate> = teams.iter().map(|(_, team)| team.candidate(has_prices)).collect();
+    let choice = choose(&candidates, &Goal::default()).filter(|_| !sweep.scaled);
+    choice.map(|choice| teams[choice.team].0).or_else(|| best(sweep, facet))
 }
 
 /// Name of a team.
@@ -87,10 +32,6 @@ pub(super) fn team(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) 
             format!("{team}, {} {value}", layout.x_title(sweep))
         }
     }
-}
-
-fn completed(row: &PointResult) -> String {
-    format!("only {} of its {} runs completed", number::count(row.completed as u64), number::count(row.runs as u64))
 }
 
 /// Criterion of the comparison of teams: less is better.
@@ -125,7 +66,7 @@ pub(super) fn extremes(sweep: &SweepResult) -> Vec<String> {
     let reliable = || sweep.rows.iter().filter(|row| is_reliable(row));
     let makespans = reliable().filter_map(|row| Some((row.metric("makespan_s")?, row)));
     let fastest = makespans.min_by(|a, b| a.0.mean.total_cmp(&b.0.mean)).map(|(makespan, row)| {
-        let time = number::interval_seconds(makespan.mean, makespan.half_width);
+        let time = number::seconds(makespan.mean);
         format!("fastest of all points: {}: {time}", point_name(sweep, row))
     });
     let costs = reliable().filter_map(|row| Some((row.cost_per_completed()?, row)));
@@ -133,39 +74,6 @@ pub(super) fn extremes(sweep: &SweepResult) -> Vec<String> {
         format!("cheapest of all points: {}: {} a run", point_name(sweep, row), number::money(cost))
     });
     fastest.into_iter().chain(cheapest).collect()
-}
-
-/// Returns an unreliable team with a shorter mean makespan than the best.
-fn lucky<'a>(facet: &Facet<'a>, best: &PointResult) -> Option<&'a PointResult> {
-    let mean = |row: &PointResult| row.metric("makespan_s").map_or(f64::INFINITY, |makespan| makespan.mean);
-    let faster = facet.rows().filter(|row| !is_reliable(row) && mean(row) < mean(best));
-    faster.min_by(|a, b| mean(a).total_cmp(&mean(b)))
-}
-
-fn cheapest(facet: &Facet<'_>, best: &PointResult, team: &dyn Fn(&PointResult) -> String) -> Option<String> {
-    let rows = facet.rows().filter(|row| is_reliable(row)).filter_map(|row| Some((row.cost_per_completed()?, row)));
-    let (cost, row) = rows.min_by(|a, b| a.0.total_cmp(&b.0)).filter(|(cost, _)| *cost > 0.0)?;
-    let (time, own) = (row.metric("makespan_s")?.mean, best.cost_per_completed()?);
-    if cost >= (1.0 - INDIFFERENCE) * own {
-        return Some(format!("no team costs less: {} a run", number::money(own)));
-    }
-    let (cost, time, own) = (number::money(cost), number::seconds(time), number::money(own));
-    Some(format!("cheapest: {}, {cost} a run in {time}, where the advised team costs {own}", team(row)))
-}
-
-/// The law that every line follows.
-fn laws<'a>(sweep: &SweepResult, layout: &Layout<'a>, facet: &Facet<'a>) -> Vec<String> {
-    if layout.along != Along::Agents {
-        return Vec::new();
-    }
-    let long = facet.lines.iter().filter(|line| line.rows.len() > 2);
-    long.map(|line| {
-        let name = layout.architectures.get(line.style).copied().unwrap_or_default();
-        let law = fits::to_text(&Fits::new(&line.curve(), sweep.scaled));
-        // "follows amdahl", but "no scaling regime" and "too few team sizes".
-        if law.starts_with("follows") { format!("{name} {law}") } else { format!("{name}: {law}") }
-    })
-    .collect()
 }
 
 /// Runs by their ending.
@@ -265,7 +173,7 @@ pub(super) fn assumed(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
     let mut lines = vec![
         "The teams are simulated: their agents are as the scenario's profiles have them, and the figures are as good as these."
             .to_owned(),
-        format!("{each}{noise}. Intervals are 95 % intervals of the mean; a point of one run has none."),
+        format!("{each}{noise}. Brackets and whiskers are 95 % confidence intervals of the mean; single runs vary more."),
         format!("Speedup is over {}, by the same runs.", sweep.baseline),
     ];
     lines.push(if sweep.scaled {
@@ -275,9 +183,12 @@ pub(super) fn assumed(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
          every schedule of the same tasks. Both are over one agent."
             .to_owned()
     });
+    let mut teams = sweep.rows.iter().filter(|row| row.over_one_agent && !sweep.scaled);
+    let excess = teams.find_map(|row| above_amdahl(row.speedup?.estimate, &row.laws));
+    lines.extend(excess.map(|why| format!("At some points {why}.")));
     lines.push(
-        "Laws are fitted to the mean speedups, every team size alike. The best team is among those that complete 99 % of their \
-         runs, if any does; on the front of time and cost is who no other beats in both, by means."
+        "The advice is the cheapest team within 10 % of the fastest, among those that complete 99 % of their runs and have \
+         the best quality. Laws are fitted to the mean speedups with equal weights."
             .to_owned(),
     );
     lines.extend(sweep.axes.iter().enumerate().map(|(index, path)| axis(sweep, index, path)));

@@ -2,6 +2,7 @@
 //! bytes. Nothing is drawn outside of its frame, and labels of an axis do not overlap.
 
 pub(crate) mod axis;
+pub(crate) mod bars;
 mod labels;
 mod legend;
 pub(crate) mod shares;
@@ -69,6 +70,8 @@ pub(crate) struct ChartMark {
     pub(crate) label: String,
     /// True for a mark of less weight.
     pub(crate) is_pale: bool,
+    /// True for the advised team, which gets a ring.
+    pub(crate) is_advised: bool,
 }
 
 /// A line without marks.
@@ -100,6 +103,8 @@ impl Frame {
     pub(crate) const SQUARE: Frame = Frame { width: 520.0, height: 480.0, has_legend: true, ..Frame::FIGURE };
     /// One of many figures, with its title.
     pub(crate) const SMALL: Frame = Frame { width: 260.0, height: 210.0, has_title: true, ..Frame::FIGURE };
+    /// The main chart of a page.
+    pub(crate) const MAIN: Frame = Frame { height: 380.0, is_file: false, ..Frame::FILE };
     /// A file.
     pub(crate) const FILE: Frame =
         Frame { width: 640.0, height: 460.0, has_title: true, has_legend: true, is_file: true };
@@ -281,6 +286,9 @@ impl ChartSeries {
                 }
             }
             mark.draw(svg, self.style, *at, *height);
+        }
+        for (x, y, _) in placed.iter().filter(|(.., mark)| mark.is_advised) {
+            svg.push(&format!("<circle class=\"ink\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"7.5\"/>"));
         }
         svg.push("</g>");
         end(&points, x).filter(|_| self.is_joined)

@@ -102,6 +102,31 @@ pub(crate) fn to_svg(title: &str, bars: &[Bar], x_title: &str) -> Option<String>
     Some(svg.finish())
 }
 
+/// Draws the bars as rows, which leaves room for long names; none without bars.
+pub(crate) fn rows_to_svg(title: &str, bars: &[Bar]) -> Option<String> {
+    const PITCH: f64 = 24.0;
+    let left = 20.0 + bars.iter().map(|bar| width(&cut(&bar.label, 64))).reduce(f64::max)?;
+    let bottom = TOP + PITCH * bars.len() as f64;
+    let mut svg = Svg::new(left + WIDTH + 30.0, bottom + 22.0, title, &bars[0].title, None);
+    for share in [0.0, 0.25, 0.5, 0.75, 1.0] {
+        svg.text("mid faint", left + share * WIDTH, bottom + 12.0, &number::percent(share));
+    }
+    for (index, bar) in bars.iter().enumerate() {
+        let (mut x, y) = (left, TOP + PITCH * index as f64);
+        svg.text("end", left - 8.0, y + 13.0, &cut(&bar.label, 64));
+        svg.push(&format!("<g><title>{}</title>", escaped(&bar.title)));
+        for (part, share) in bar.shares.into_iter().enumerate().filter(|(_, share)| *share >= 0.001) {
+            let wide = (share * WIDTH).min(left + WIDTH - x);
+            svg.push(&format!(
+                "<rect class=\"outline\" x=\"{x:.1}\" y=\"{y}\" width=\"{wide:.1}\" height=\"18\" fill=\"url(#part{part})\"/>"
+            ));
+            x += wide;
+        }
+        svg.push("</g>");
+    }
+    Some(svg.finish())
+}
+
 /// Draws one bar.
 fn stack(bar: &Bar, left: f64, width: f64) -> String {
     let mut from = BOTTOM;

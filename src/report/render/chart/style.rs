@@ -1,4 +1,4 @@
-//! Colours, marks, dashes and their style sheet. Marks also differ by shape, lines by dashes, parts by patterns. The
+//! Colours, marks, dashes and their style sheet. Marks also differ by shape, lines by dashes, parts by patterns.
 
 /// Style sheet of a chart: light, dark where the reader's screen is, light on paper. Colours follow Okabe and Ito.
 pub(crate) const STYLE: &str = "text{font:12px Helvetica,Arial,sans-serif;fill:#1f2937}text.title{font-size:16px;font-weight:600}\
@@ -13,19 +13,71 @@ text.small{font-weight:600}text.faint{fill:#5b6472}text.mid{text-anchor:middle}t
 .p0{fill:#0072b2}.p1{fill:#3fae8f}.p2{fill:#7cc4ee}.p3{fill:#d3d7de}.p4{fill:#b7a5de}.p5{fill:#dfc06a}.p6{fill:#a7aeb9}\
 .p7{fill:#c3b9ad}.p8{fill:#a9d8d0}.p9{fill:#efdcc0}.p10{fill:#6b7280}.p11{fill:#eef0f3}.p12{fill:#e1e4e9}.p13{fill:#e07b2f}\
 .p14{fill:#d99ac0}\
+.bar{fill:currentColor}.ink{fill:none;stroke:#1f2937;stroke-width:1.5}\
+path.critical{fill:none;stroke:#e11d48;stroke-width:2}text.task{font-size:10px;fill:#14181f;pointer-events:none}text.light{fill:#fff}\
 .hatch{stroke:#14181f;stroke-opacity:.55;fill:none}.outline{stroke:#1f2937;stroke-width:.6}\
 .step{stroke:#fff;stroke-width:.6}.step:hover{opacity:.7}.barrier{stroke:#1f2937;stroke-width:.7;stroke-opacity:.45}\
 @media screen and (prefers-color-scheme:dark){text{fill:#e5e7eb}text.faint{fill:#a3acb9}.paper{fill:#14181f}\
 .axis,.guide{stroke:#a3acb9}.rule{stroke:#3b4453}.mark{stroke:#14181f}.hollow .mark{fill:#14181f;stroke:currentColor}\
 .s0{color:#5aa9e6}.s1{color:#ff9a5a}.s2{color:#3fd0a4}.s3{color:#eba6cd}.s4{color:#7ee0f2}.s5{color:#f2c84b}\
 .p0{fill:#2f8fd0}.p3{fill:#5b6472}.p6{fill:#8b95a3}.p7{fill:#7d7468}.p11{fill:#29303b}.p12{fill:#3b4453}.outline,.step{stroke:#14181f}\
-.barrier{stroke:#e5e7eb}}\
+.barrier,.ink{stroke:#e5e7eb}}\
+.c0{color:#0b7fc7}.c1{color:#d95f02}.c2{color:#0a9a6e}.c3{color:#c05a9c}.c4{color:#17a2b8}.c5{color:#b08400}\
+.c6{color:#7b61d1}.c7{color:#d6363c}.c8{color:#6f9a1e}.c9{color:#9c6b4f}.c10{color:#64819c}.c11{color:#e0709a}\
+.c12{color:#4a5fe0}.c13{color:#e08a3c}.c14{color:#3d8f8f}.c15{color:#a64fd1}.c16{color:#8a8a5c}.c17{color:#4fae4f}\
+.c18{color:#b5495b}.c19{color:#8c8c8c}.c20{color:#5aa0e0}.c21{color:#c9a227}\
 @media print{[class^=p]{print-color-adjust:exact}}";
 
 /// Number of shapes, dashes and colours.
 const SHAPES: usize = 6;
 /// Number of distinguishable styles: filled marks, and as many hollow ones.
 pub(crate) const STYLES: usize = 2 * SHAPES;
+
+/// First of the styles that have an architecture's colour: [`STYLES`] of them for each colour.
+const NAMED: usize = 100_000 * STYLES;
+/// Number of the classes `c0`, `c1`, .. in the style sheet.
+const COLOURS: usize = 22;
+/// Architectures with a colour of their own. Others share the remaining colours, by name.
+const COLOURED: [&str; 16] = [
+    "self_claim",
+    "preassigned",
+    "lead_dynamic",
+    "lead_assigned",
+    "work_stealing",
+    "dispatcher",
+    "debate",
+    "contract_net",
+    "hierarchical",
+    "hybrid",
+    "solo",
+    "pipeline",
+    "single_writer",
+    "preassigned_lead",
+    "consensus",
+    "merge_queue",
+];
+
+/// Returns the style of an architecture, with or without parameters. It is the same in every picture.
+pub(crate) fn for_architecture(label: &str) -> usize {
+    let name = label.split(" (").next().unwrap_or(label);
+    let shared = || COLOURED.len() + name.bytes().map(usize::from).sum::<usize>() % (COLOURS - COLOURED.len());
+    let colour = COLOURED.iter().position(|known| *known == name).unwrap_or_else(shared);
+    NAMED + colour * STYLES + colour % SHAPES
+}
+
+/// Returns a style for each series, given its architecture. Series of one colour differ in marks and dashes. If all have
+/// the same architecture, colour is free to tell them apart.
+pub(crate) fn for_architectures(labels: &[&str]) -> Vec<usize> {
+    let own: Vec<usize> = labels.iter().map(|label| for_architecture(label)).collect();
+    if labels.len() > 1 && labels.iter().all(|label| *label == labels[0]) {
+        return (0..own.len()).collect();
+    }
+    let varied = |(index, &style): (usize, &usize)| {
+        let earlier = own[..index].iter().filter(|other| **other == style).count();
+        style - style % STYLES + (style + earlier) % STYLES
+    };
+    own.iter().enumerate().map(varied).collect()
+}
 
 /// Look of a line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -52,7 +104,8 @@ impl Look {
     pub(super) fn group(self) -> String {
         let Look::Style(style) = self else { return String::new() };
         let hollow = if style / SHAPES % 2 == 1 { " hollow" } else { "" };
-        format!("s{}{hollow}", style % SHAPES)
+        let colour = style.checked_sub(NAMED).map_or(String::new(), |named| format!(" c{}", named / STYLES));
+        format!("s{}{hollow}{colour}", style % SHAPES)
     }
 }
 

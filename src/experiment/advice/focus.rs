@@ -1,0 +1,71 @@
+//! What the advice needs to know about a scenario beyond the rows of its sweep.
+
+use serde::{Deserialize, Serialize};
+
+use crate::engine::{Time, math};
+use crate::scaling::recalibration::Recalibration;
+use crate::scenario::{Node, ScenarioFile};
+use crate::team::Learned;
+
+/// The metric that a scenario asks about, and its profile's corrections. See
+/// [`Sweep::focus`](crate::experiment::Sweep::focus).
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Focus {
+    pub(crate) metric: Option<String>,
+    pub(crate) has_arrivals: bool,
+    corrections: Vec<Regression>,
+}
+
+/// The stored form of an architecture's [`Recalibration`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Regression {
+    architecture: String,
+    intercept: f64,
+    slope: f64,
+    sd: f64,
+}
+
+/// The correction of one team's simulated time by recorded teams.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Correction {
+    /// Corrected time over simulated time.
+    pub(crate) factor: f64,
+    /// Logarithm of the factor from the corrected time to either end of its 80 % interval.
+    pub(crate) spread: f64,
+}
+
+impl Focus {
+    pub(crate) fn new(file: &ScenarioFile, learned: Option<&Learned>) -> Focus {
+        let teams = learned.map_or(&[][..], |learned| &learned.teams);
+        let mut architectures: Vec<&str> = teams.iter().map(|group| group.architecture.as_str()).collect();
+        architectures.sort_unstable();
+        architectures.dedup();
+        let regression = |architecture: &str| {
+            let Recalibration { intercept, slope, sd, .. } = Recalibration::learn(teams, architecture, |_| true)?;
+            Some(Regression { architecture: architecture.to_owned(), intercept, slope, sd })
+        };
+        let has_arrivals = file.scenario().is_ok_and(|scenario| {
+            let tasks = scenario.graph.tasks();
+            2 * tasks.iter().filter(|task| task.release > Time::ZERO).count() > tasks.len()
+        });
+        Focus {
+            metric: file.root().key("metric").and_then(Node::text).map(str::to_owned),
+            has_arrivals,
+            corrections: architectures.into_iter().filter_map(regression).collect(),
+        }
+    }
+
+    pub(crate) fn has_corrections(&self) -> bool {
+        !self.corrections.is_empty()
+    }
+
+    /// Returns the correction of a team with this simulated speedup over one agent.
+    pub(crate) fn correction(&self, architecture: &str, speedup: f64) -> Option<Correction> {
+        let name = architecture.split(" (").next()?;
+        let &Regression { intercept, slope, sd, .. } = self.corrections.iter().find(|own| own.architecture == name)?;
+        let by = Recalibration { intercept, slope, sd, groups: 0, cells: 0 };
+        (speedup > 0.0 && speedup.is_finite())
+            .then(|| Correction { factor: speedup / by.speedup(speedup), spread: math::ln(by.factor_80(0.0)) })
+    }
+}

@@ -1,0 +1,117 @@
+//! Advice on a sweep. Points compete if they differ only in what a user can choose.
+
+use std::collections::BTreeMap;
+
+use crate::experiment::advice::focus::Focus;
+use crate::experiment::advice::outcome::TeamOutcome;
+use crate::experiment::advice::rule::{Candidate, Choice, Goal, choose};
+use crate::experiment::result::{SweepResult, is_agents};
+
+/// Keys that a user chooses. Any other axis, such as an error rate, is a condition of the job.
+const CHOICES: [&str; 15] = [
+    "agreement",
+    "agreement.of",
+    "agreement.vote",
+    "consistency",
+    "consistency.lock.acquire",
+    "consistency.lock.held",
+    "consistency.worktree.resolve",
+    "dependency_check",
+    "knowledge",
+    "network.topology",
+    "order",
+    "team.members",
+    "team.profile",
+    "team.profile.base",
+    "verification.by",
+];
+/// Sections in which every key is a choice.
+const CHOSEN_SECTIONS: [&str; 4] = ["architecture", "failure", "pacing", "retry"];
+
+/// Spread of the mean quality over the points from which quality is the metric in question.
+const QUALITY_SPREAD: f64 = 0.03;
+
+/// The outcome of every point of a sweep, and the advice under each of its conditions.
+pub(crate) struct SweepAdvice {
+    /// The metric in question: a value of the scenario key `metric`, or `speedup`.
+    pub(crate) metric: String,
+    /// By row; none where no run completed.
+    pub(crate) outcomes: Vec<Option<TeamOutcome>>,
+    /// Indices of the axes with several values that a user can choose from.
+    pub(crate) choices: Vec<usize>,
+    /// Indices of the other axes with several values.
+    pub(crate) conditions: Vec<usize>,
+    /// Rows under equal conditions, with the choice among them.
+    pub(crate) groups: Vec<(Vec<usize>, Option<Choice>)>,
+    candidates: Vec<Option<Candidate>>,
+}
+
+impl SweepAdvice {
+    pub(crate) fn new(sweep: &SweepResult, focus: &Focus) -> SweepAdvice {
+        let varies = |axis: &usize| sweep.rows.iter().any(|row| row.axes.get(*axis) != sweep.rows[0].axes.get(*axis));
+        let (choices, conditions): (Vec<usize>, Vec<usize>) =
+            (0..sweep.axes.len()).filter(varies).partition(|&axis| is_choice(&sweep.axes[axis], sweep.scaled));
+        let outcomes: Vec<_> = sweep.rows.iter().map(|row| TeamOutcome::from_point(row, focus)).collect();
+        let metric = focus.metric.clone().unwrap_or_else(|| inferred_metric(sweep, focus, &outcomes).to_owned());
+        let has_prices = outcomes.iter().flatten().any(|outcome| outcome.cost.is_some());
+        let candidates = outcomes.iter().zip(&sweep.rows).map(|(outcome, row)| {
+            let mut outcome = (*outcome)?;
+            match metric.as_str() {
+                "response_s" => outcome.time = *row.metric(&metric)?,
+                "all_right" => outcome.quality = *row.metric(&metric)?,
+                _ => {}
+            }
+            Some(outcome.candidate(has_prices))
+        });
+        let candidates = candidates.collect();
+        let mut advice = SweepAdvice { metric, outcomes, choices, conditions, groups: Vec::new(), candidates };
+        for rows in group_rows(sweep, &advice.conditions) {
+            let choice = advice.choose(&rows);
+            advice.groups.push((rows, choice));
+        }
+        advice
+    }
+
+    /// Applies the rule to some rows. The indices of the result are those of the sweep's rows.
+    pub(crate) fn choose(&self, rows: &[usize]) -> Option<Choice> {
+        let (rows, teams): (Vec<usize>, Vec<Candidate>) =
+            rows.iter().filter_map(|&row| Some((row, self.candidates[row]?))).unzip();
+        Some(choose(&teams, &Goal::default())?.reindexed(&rows))
+    }
+}
+
+/// Groups the indices of the rows that agree on `axes`, in order of first appearance.
+pub(crate) fn group_rows(sweep: &SweepResult, axes: &[usize]) -> Vec<Vec<usize>> {
+    let mut groups: Vec<Vec<usize>> = Vec::new();
+    let mut known = BTreeMap::new();
+    for (index, row) in sweep.rows.iter().enumerate() {
+        let values: Vec<_> = axes.iter().map(|&axis| row.axes.get(axis)).collect();
+        let group = *known.entry(values).or_insert(groups.len());
+        if group == groups.len() {
+            groups.push(Vec::new());
+        }
+        groups[group].push(index);
+    }
+    groups
+}
+
+fn is_choice(path: &str, scaled: bool) -> bool {
+    // Where the work grows with the team, each size does a different job.
+    (is_agents(path) && !scaled)
+        || CHOICES.contains(&path)
+        || path.split('.').next().is_some_and(|section| CHOSEN_SECTIONS.contains(&section))
+}
+
+fn inferred_metric(sweep: &SweepResult, focus: &Focus, outcomes: &[Option<TeamOutcome>]) -> &'static str {
+    let qualities = || outcomes.iter().flatten().map(|outcome| outcome.quality.interval());
+    let best = qualities().map(|quality| quality.low()).fold(0.0, f64::max);
+    if qualities().any(|quality| quality.high() < best - QUALITY_SPREAD) {
+        "quality"
+    } else if focus.has_arrivals {
+        "response_s"
+    } else if sweep.scaled {
+        "speedup"
+    } else {
+        "makespan_s"
+    }
+}

@@ -1,0 +1,66 @@
+//! The figures of one team as every headline, main chart and short table shows them.
+
+use crate::engine::math;
+use crate::experiment::PointResult;
+use crate::experiment::advice::focus::{Correction, Focus};
+use crate::experiment::advice::rule::{Candidate, is_reliable};
+use crate::scaling::Summary;
+
+/// Time, cost and quality of a team over its completed runs.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TeamOutcome {
+    pub(crate) agents: u32,
+    /// Time in seconds, after the correction.
+    pub(crate) time: Summary,
+    /// None without prices.
+    pub(crate) cost: Option<Summary>,
+    pub(crate) tokens: f64,
+    pub(crate) quality: Summary,
+    /// Corrected time over simulated time, if recorded teams correct it.
+    pub(crate) correction: Option<f64>,
+    pub(crate) is_eligible: bool,
+}
+
+impl TeamOutcome {
+    /// Returns the outcome of a point; none if no run completed.
+    pub(crate) fn from_point(row: &PointResult, focus: &Focus) -> Option<TeamOutcome> {
+        let outcome = TeamOutcome {
+            agents: row.agents,
+            time: *row.metric("makespan_s")?,
+            cost: row.metric("cost").copied().filter(|cost| cost.mean > 0.0),
+            tokens: row.metric("input_tokens")?.mean + row.metric("output_tokens")?.mean,
+            quality: *row.metric("quality")?,
+            correction: None,
+            is_eligible: is_reliable(row),
+        };
+        let speedup = row.speedup.filter(|_| row.agents > 1 && row.over_one_agent);
+        Some(outcome.corrected(speedup.and_then(|speedup| focus.correction(&row.architecture, speedup.estimate))))
+    }
+
+    /// Scales the time, and widens the range of single runs by the error of the correction.
+    pub(crate) fn corrected(mut self, correction: Option<Correction>) -> TeamOutcome {
+        let Some(Correction { factor, spread }) = correction.filter(|_| self.time.p10 > 0.0) else { return self };
+        let time = &mut self.time;
+        let widened = |ratio: f64| {
+            let own = math::ln(ratio);
+            math::exp((own * own + spread * spread).sqrt())
+        };
+        (time.p10, time.p90) = (time.p50 / widened(time.p50 / time.p10), time.p50 * widened(time.p90 / time.p50));
+        let Summary { mean, sd, half_width, min, p10, p50, p90, max, .. } = time;
+        for value in [mean, sd, half_width, min, p10, p50, p90, max] {
+            *value *= factor;
+        }
+        TeamOutcome { correction: Some(factor), ..self }
+    }
+
+    /// Returns the input of the rule. `has_prices` says whether any of the compared teams costs money.
+    pub(crate) fn candidate(&self, has_prices: bool) -> Candidate {
+        let cost = if has_prices { self.cost.map_or(0.0, |cost| cost.mean) } else { self.tokens };
+        Candidate {
+            quality: self.quality.mean,
+            quality_margin: if self.quality.half_width.is_finite() { self.quality.half_width } else { 0.0 },
+            is_eligible: self.is_eligible,
+            ..Candidate::new(self.agents, self.time.mean, self.time.p90, cost)
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! A team's time, cost and quality as phrases and table cells, the same for every command.
+
+use crate::experiment::advice::TeamOutcome;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table, Tint};
+
+/// Fewest runs that give a range from the 10th to the 90th percentile.
+const RUNS_FOR_RANGE: usize = 10;
+
+/// Returns `5m 42s and $0.63`, with the quality if it is below 100 %.
+pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
+    let quality = number::percent(team.quality.mean);
+    let quality = if quality == number::percent(1.0) { String::new() } else { format!(", quality {quality}") };
+    format!("{} and {}{quality}", number::seconds(team.time.mean), cost(team))
+}
+
+fn cost(team: &TeamOutcome) -> String {
+    team.cost.map_or_else(|| format!("{} tokens", number::tokens(team.tokens)), |cost| number::money(cost.mean))
+}
+
+/// Returns a sentence on how far single runs vary.
+pub(in crate::report) fn range(team: &TeamOutcome) -> String {
+    let time = &team.time;
+    if time.n == 1 {
+        return "These figures are from a single run; --reps 100 shows how much runs vary.".to_owned();
+    }
+    if time.n < RUNS_FOR_RANGE {
+        return format!("The {} runs took {}.", time.n, between(time.min, time.max, number::seconds));
+    }
+    let cost =
+        team.cost.map_or(String::new(), |cost| format!(" and cost {}", between(cost.p10, cost.p90, number::money)));
+    format!("8 in 10 runs take {}{cost}.", between(time.p10, time.p90, number::seconds))
+}
+
+/// Formats a range, or one value if both ends read the same.
+pub(in crate::report) fn between(low: f64, high: f64, show: fn(f64) -> String) -> String {
+    let (low, high) = (show(low), show(high));
+    if low == high { low } else { format!("{low} to {high}") }
+}
+
+/// Says that recorded teams correct the times, if they do.
+pub(in crate::report) fn correction_note<'a>(mut teams: impl Iterator<Item = &'a TeamOutcome>) -> Option<String> {
+    let note = "The advice uses times corrected by the profile's recorded teams; detailed tables show simulated times.";
+    teams.any(|team| team.correction.is_some()).then(|| note.to_owned())
+}
+
+/// Returns the columns of [`cells`].
+pub(in crate::report) fn columns() -> Vec<Column> {
+    vec![
+        Column::text("team", "  team"),
+        Column::number("time", "mean time"),
+        Column::number("range", "8 in 10 runs"),
+        Column::number("simulated", "simulated"),
+        Column::number("cost", "cost"),
+        Column::number("tokens", "tokens"),
+        Column::number("quality", "quality"),
+    ]
+}
+
+/// Returns a team's row. The advised team is marked with `>`.
+pub(in crate::report) fn cells(name: &str, team: Option<&TeamOutcome>, is_advised: bool) -> Vec<Cell> {
+    let name =
+        if is_advised { Cell::text(format!("> {name}")).tinted(Tint::Good) } else { Cell::text(format!("  {name}")) };
+    let spread = team.map(|team| team.time).filter(|time| time.n >= RUNS_FOR_RANGE);
+    vec![
+        name,
+        Cell::shown(team.map(|team| team.time.mean), number::seconds),
+        Cell::optional(spread, |time| Cell::text(between(time.p10, time.p90, number::seconds))),
+        Cell::shown(team.and_then(|team| Some(team.time.mean / team.correction?)), number::seconds),
+        Cell::shown(team.and_then(|team| Some(team.cost?.mean)), number::money),
+        Cell::shown(team.filter(|team| team.cost.is_none()).map(|team| team.tokens), number::tokens),
+        Cell::shown(team.map(|team| team.quality.mean), number::percent),
+    ]
+}
+
+/// Drops empty columns, and shares that are 100 % in every row.
+pub(in crate::report) fn drop_uninformative(table: &mut Table) {
+    table.retain(|column, cells| {
+        let is_share = matches!(column.key.as_str(), "quality" | "completed");
+        !cells.iter().all(|cell| cell.raw.is_empty() || is_share && cell.raw == "1")
+    });
+}

@@ -1,0 +1,79 @@
+//! Horizontal bars with their names and intervals.
+
+use crate::report::render::chart::axis::{AxisRange, AxisScale, ChartAxis, MOST_STEPS};
+use crate::report::render::chart::style::{Look, STYLE};
+use crate::report::render::chart::svg::{Svg, cut, width};
+use crate::scaling::Interval;
+
+const PLOT_WIDTH: f64 = 440.0;
+/// Room for the value beside the longest bar.
+const VALUE_WIDTH: f64 = 150.0;
+const TOP: f64 = 50.0;
+const PITCH: f64 = 26.0;
+/// Columns of the longest name.
+const LONGEST: usize = 64;
+
+pub(crate) struct BarChart {
+    pub(crate) title: String,
+    pub(crate) subtitle: String,
+    pub(crate) axis: ChartAxis,
+    pub(crate) bars: Vec<ValueBar>,
+}
+
+pub(crate) struct ValueBar {
+    pub(crate) name: String,
+    pub(crate) style: usize,
+    pub(crate) value: Interval,
+    pub(crate) is_advised: bool,
+    pub(crate) is_pale: bool,
+}
+
+impl ValueBar {
+    fn ends(&self) -> (f64, f64) {
+        let value = self.value;
+        if value.half_width.is_finite() { (value.low(), value.high()) } else { (value.estimate, value.estimate) }
+    }
+}
+
+impl BarChart {
+    /// Draws the chart, with its own style sheet if it is a file; none without bars.
+    pub(crate) fn to_svg(&self, is_file: bool) -> Option<String> {
+        let left = 20.0 + self.bars.iter().map(|bar| width(&cut(&bar.name, LONGEST))).reduce(f64::max)?;
+        let low = self.bars.iter().map(|bar| bar.ends().0).fold(0.0, f64::min);
+        let high = self.bars.iter().map(|bar| bar.ends().1).fold(0.0, f64::max);
+        let range = AxisRange { low, high: if high > low { high } else { 1.0 }, is_log: false };
+        let x = AxisScale { range, from: left, to: left + PLOT_WIDTH };
+        let bottom = TOP + PITCH * self.bars.len() as f64;
+        let described: Vec<String> =
+            self.bars.iter().map(|bar| format!("{}: {}", bar.name, self.signed(bar.value.estimate))).collect();
+        let mut svg =
+            Svg::new(x.to + VALUE_WIDTH, bottom + 28.0, &self.title, &described.join("; "), is_file.then_some(STYLE));
+        svg.text("small", left, 20.0, &self.title);
+        svg.text("faint", left, 38.0, &self.subtitle);
+        for tick in self.axis.steps(range.low, range.high, MOST_STEPS) {
+            svg.path(if tick == 0.0 { "axis" } else { "rule" }, &format!("M{:.1} {TOP}V{bottom}", x.at(tick)));
+            svg.text("mid faint", x.at(tick), bottom + 16.0, &self.signed(tick));
+        }
+        for (index, bar) in self.bars.iter().enumerate() {
+            self.draw(&mut svg, bar, &x, TOP + PITCH * (index as f64 + 0.5));
+        }
+        Some(svg.finish())
+    }
+
+    fn draw(&self, svg: &mut Svg, bar: &ValueBar, x: &AxisScale, y: f64) {
+        let (zero, end) = (x.at(0.0), x.at(bar.value.estimate));
+        let (low, high) = (x.at(bar.ends().0), x.at(bar.ends().1));
+        svg.text("end", x.from - 8.0, y + 4.0, &cut(&bar.name, LONGEST));
+        let class = format!("bar {}{}", Look::Style(bar.style).group(), if bar.is_pale { " pale" } else { "" });
+        svg.path(&class, &format!("M{zero:.1} {:.1}H{end:.1}v16H{zero:.1}z", y - 8.0));
+        if high - low >= 1.0 {
+            svg.path("ink", &format!("M{low:.1} {y:.1}H{high:.1}"));
+        }
+        let (class, note) = if bar.is_advised { ("small", " (advised)") } else { ("", "") };
+        svg.text(class, high.max(zero) + 6.0, y + 4.0, &(self.signed(bar.value.estimate) + note));
+    }
+
+    fn signed(&self, value: f64) -> String {
+        format!("{}{}", if value < 0.0 { "-" } else { "" }, self.axis.label(value.abs()))
+    }
+}

@@ -1,0 +1,56 @@
+//! Teams in plain words.
+
+use crate::problem::{one_line, plural};
+
+/// What follows "4 agents" for each architecture.
+const PHRASES: &[(&str, &str)] = &[
+    ("preassigned", "with tasks assigned up front"),
+    ("preassigned_lead", "with tasks assigned up front and a supervising lead"),
+    ("lead_assigned", "with a lead that assigns all tasks at the start"),
+    ("lead_dynamic", "with a lead that hands out tasks"),
+    ("self_claim", "that claim tasks from a shared board"),
+    ("work_stealing", "that take over each other's tasks"),
+    ("hybrid", "with a lead and work stealing"),
+    ("hierarchical", "in a tree of leads"),
+    ("contract_net", "that bid for tasks"),
+    ("debate", "that debate before they work"),
+    ("pipeline", "with one stage each"),
+    ("single_writer", "of which one writes the shared files"),
+    ("dispatcher", "that are given tasks on arrival"),
+    ("consensus", "that agree on a plan first"),
+    ("adaptive_graph", "that adapt the task graph"),
+    ("independent", "that work independently"),
+    ("merge_queue", "that merge through a queue"),
+    ("peer_review", "that review each other's work"),
+    ("planner_worker_judge", "with a planner and a judge"),
+];
+
+/// Returns an architecture's name without its parameters.
+pub(in crate::report) fn base_name(label: &str) -> &str {
+    label.split(" (").next().unwrap_or(label)
+}
+
+/// Drops the parameters of `label` unless another of `all` has the same name.
+pub(in crate::report) fn short_name<'a>(label: &'a str, all: &[&str]) -> &'a str {
+    let name = base_name(label);
+    let is_ambiguous = all.iter().any(|other| *other != label && base_name(other) == name);
+    if is_ambiguous || name.contains('=') { label } else { name }
+}
+
+/// Describes a team: `4 agents that bid for tasks (contract_net)`. An empty architecture is left out.
+pub(in crate::report) fn in_words(agents: u32, architecture: &str) -> String {
+    let (size, architecture) = (plural(agents, "agent"), one_line(architecture));
+    match PHRASES.iter().find(|(name, _)| agents > 1 && *name == base_name(&architecture)) {
+        Some((_, phrase)) => {
+            format!("{size} {phrase} ({})", architecture.replacen(" (", ", ", 1).trim_end_matches(')'))
+        }
+        None if architecture.is_empty() => size,
+        None => format!("{size} with {architecture}"),
+    }
+}
+
+/// Names a team in a table or a chart: `4 agents, contract_net`.
+pub(in crate::report) fn in_short(agents: u32, architecture: &str) -> String {
+    let size = plural(agents, "agent");
+    if architecture.is_empty() { size } else { format!("{size}, {}", one_line(architecture)) }
+}
