@@ -38,6 +38,11 @@ impl Progress {
         Progress::with_unit(console, states, "states")
     }
 
+    /// Progress towards reading `files`.
+    pub(super) fn by_files(console: &Console, files: u64) -> Progress {
+        Progress::with_unit(console, files, "files")
+    }
+
     /// Reports the number that is done.
     pub(super) fn reach(&self, done: u64) {
         self.add(done.saturating_sub(self.bar.position()));

@@ -1,5 +1,8 @@
 //! JSON of other programs: lines of JSON, documents one after another, values by path, numbers also in text form.
 
+use std::borrow::Cow;
+
+use memchr::{memchr_iter, memmem};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
@@ -8,27 +11,81 @@ use crate::table::source::{ImportContext, SourceFile};
 /// Longest line, bytes.
 pub const MAX_LINE: usize = 64 << 20;
 
-/// Calls `each` for every line of a JSON lines file with the number of the line. Reports invalid lines and skips them.
+/// Calls `each` for every line of a JSON lines file with the number of the line. Reports invalid lines and skips them. A
+/// half-written last line and broken characters only give a note.
 pub fn lines(file: &SourceFile, reading: &mut ImportContext, mut each: impl FnMut(usize, Value, &mut ImportContext)) {
-    for (index, line) in file.bytes.split(|&byte| byte == b'\n').enumerate() {
-        let line = line.trim_ascii();
-        if line.is_empty() {
-            continue;
-        }
+    let text = text_of(file, reading);
+    parse_lines(&file.path, &text, reading, &mut |number, line, reading| {
+        value_of(line.as_bytes()).map(|value| each(number, value, reading)).is_ok()
+    });
+}
+
+/// Calls `parse` for every line that is not blank, and reports those for which it returns false.
+pub(crate) fn parse_lines<'a>(
+    path: &str,
+    text: &'a str,
+    reading: &mut ImportContext,
+    parse: &mut dyn FnMut(usize, &'a str, &mut ImportContext) -> bool,
+) {
+    let is_terminated = text.ends_with('\n');
+    // A crash can leave zeros at the end of a file.
+    let text = text.trim_end_matches(|c: char| c == '\0' || c.is_ascii_whitespace());
+    let mut start = 0;
+    for (number, end) in (1..).zip(memchr_iter(b'\n', text.as_bytes()).chain([text.len()])) {
+        let line = text[start..end].trim_ascii();
+        start = end + 1;
         if line.len() > MAX_LINE {
-            reading.bad(&file.path, index + 1, "", "the line exceeds 64 MiB", "lines of at most 64 MiB");
-            continue;
-        }
-        match value_of(line) {
-            Ok(value) => each(index + 1, value, reading),
-            Err(error) => reading.bad(&file.path, index + 1, "", message_of(&error), "a JSON object a line"),
+            reading.bad(path, number, "", "the line exceeds 64 MiB", "lines of at most 64 MiB");
+        } else if !line.is_empty() && !parse(number, line, reading) {
+            let may_be_torn = end == text.len() && line.starts_with('{') && (number > 1 || !is_terminated);
+            match value_of(line.as_bytes()).err() {
+                Some(error) if may_be_torn && error.is_eof() => note_torn(path, number, reading),
+                error => {
+                    let message = error.as_ref().map_or_else(|| "not JSON".to_owned(), message_of);
+                    reading.bad(path, number, "", message, "a JSON object a line");
+                }
+            }
         }
     }
 }
 
+fn note_torn(path: &str, line: usize, reading: &mut ImportContext) {
+    reading.note(format!(
+        "{path}:{line}: skipped the incomplete last line; the log was cut off or is still being written"
+    ));
+}
+
+/// Returns the text of a file, with a note if it had broken characters.
+pub(crate) fn text_of<'a>(file: &'a SourceFile, reading: &mut ImportContext) -> Cow<'a, str> {
+    let text = repair(&file.bytes);
+    if matches!(text, Cow::Owned(_)) {
+        reading.note(format!("{}: replaced broken characters, such as half an emoji", file.path));
+    }
+    text
+}
+
+/// Replaces invalid UTF-8 and unpaired surrogate escapes with U+FFFD. Programs write them when they truncate text.
+pub(crate) fn repair(bytes: &[u8]) -> Cow<'_, str> {
+    let mut text = std::str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed);
+    let unit = |at: usize| u16::from_str_radix(text.get(at..at + 6)?.strip_prefix("\\u")?, 16).ok();
+    let (mut unpaired, mut pair_end) = (Vec::new(), 0);
+    for at in memmem::find_iter(text.as_bytes(), b"\\u") {
+        let is_escaped = text[..at].bytes().rev().take_while(|byte| *byte == b'\\').count() % 2 == 1;
+        match unit(at).filter(|_| !is_escaped && at >= pair_end) {
+            Some(0xd800..=0xdbff) if matches!(unit(at + 6), Some(0xdc00..=0xdfff)) => pair_end = at + 12,
+            Some(0xd800..=0xdfff) => unpaired.push(at),
+            _ => {}
+        }
+    }
+    for at in unpaired {
+        text.to_mut().replace_range(at..at + 6, "\\ufffd");
+    }
+    text
+}
+
 /// Parses the file as one JSON document; reports a problem if it is invalid.
 pub fn document(file: &SourceFile, reading: &mut ImportContext) -> Option<Value> {
-    match value_of(&file.bytes) {
+    match value_of(text_of(file, reading).as_bytes()) {
         Ok(value) => Some(value),
         Err(error) => {
             reading.bad(&file.path, error.line(), "", message_of(&error), "one JSON document");
@@ -45,7 +102,8 @@ pub fn documents(
     mut each: impl FnMut(usize, Value, &mut ImportContext),
 ) {
     let plain;
-    let mut bytes = file.bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&file.bytes);
+    let text = text_of(file, reading);
+    let mut bytes = text.trim_start_matches('\u{feff}').as_bytes();
     if let Some(text) = without_nan(bytes) {
         plain = text;
         bytes = &plain;
@@ -61,6 +119,7 @@ pub fn documents(
                 let blank = bytes.get(from..to).map_or(0, |text| lines_in(text) - lines_in(text.trim_ascii_start()));
                 each(if is_only { 0 } else { line + blank }, value, reading);
             }
+            Err(error) if error.is_eof() && !is_first => return note_torn(&file.path, error.line(), reading),
             Err(error) => {
                 let expected = if is_first { "one JSON document" } else { "JSON documents one after another" };
                 return reading.bad(&file.path, error.line(), "", message_of(&error), expected);
@@ -157,4 +216,9 @@ pub fn tokens(value: &Value, path: &str) -> Option<u32> {
 /// Returns a number as a count of tokens; none if it is negative or too large.
 pub fn as_tokens(number: f64) -> Option<u32> {
     (number >= 0.0 && number <= f64::from(u32::MAX)).then_some(number.round() as u32)
+}
+
+/// Returns the elements of the array at a path; empty if there is none.
+pub(crate) fn list<'a>(value: &'a Value, path: &str) -> &'a [Value] {
+    at(value, path).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }

@@ -114,16 +114,7 @@ impl Builder {
         let mut trace = self.trace;
         let first = trace.steps.iter().map(|step| step.start).min().unwrap_or(Time::ZERO);
         let origin = self.origin.unwrap_or(first).min(first);
-        for step in &mut trace.steps {
-            step.start = step.start - origin;
-            step.end = step.end - origin;
-            if !step.more().tests.is_empty() {
-                for test in &mut step.more_mut().tests {
-                    test.start = test.start - origin;
-                    test.end = test.end - origin;
-                }
-            }
-        }
+        trace.shift_back(origin);
         trace.sort();
         if is_clock && !trace.steps.is_empty() {
             trace.header.origin = crate::table::timestamp::rfc3339(origin);
@@ -137,6 +128,16 @@ impl Builder {
 }
 
 impl Trace {
+    /// Makes all steps earlier by the same amount.
+    pub(super) fn shift_back(&mut self, by: Time) {
+        for step in &mut self.steps {
+            (step.start, step.end) = (step.start - by, step.end - by);
+            for test in step.more.iter_mut().flat_map(|more| &mut more.tests) {
+                (test.start, test.end) = (test.start - by, test.end - by);
+            }
+        }
+    }
+
     /// Sorts the steps by (start, end, landing order, id), the order of native files.
     pub fn sort(&mut self) {
         let key = |step: &TraceStep| (step.start, step.end, step.landing_order(), step.id.clone());

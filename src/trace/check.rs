@@ -202,7 +202,7 @@ fn wrong_totals(trace: &Trace) -> Vec<(&'static str, String)> {
 pub fn overlapping_calls(trace: &Trace) -> Vec<(&str, usize)> {
     let mut busy_until = vec![Time::ZERO; trace.header.agents.len()];
     let mut overlaps = vec![0_usize; trace.header.agents.len()];
-    for step in trace.steps.iter().filter(|step| step.is_call()) {
+    for step in trace.steps.iter().filter(|step| step.is_call() && !step.is_side_call()) {
         let agent = step.agent.index();
         if let (Some(until), Some(count)) = (busy_until.get_mut(agent), overlaps.get_mut(agent)) {
             *count += usize::from(step.start < *until);

@@ -87,7 +87,7 @@ fn a_session_of_gemini_cli() {
     let head = json!({"sessionId": "s", "projectHash": "h", "startTime": iso(0)});
     let mut document = head.clone();
     document["messages"] = json!(messages);
-    is_usual(&read("gemini-cli", "s.json", &document.to_string()).0, 300, 30);
+    is_usual(&read("gemini-cli", "s.json", &document.to_string()).0, 300, 45);
     // In lines a message stands again when its tools have ended.
     let mut log = vec![head, user(0), answer("a", 10, &json!([]))];
     log.extend(messages);

@@ -1,22 +1,28 @@
 //! Recorded runs from files and folders, of any format.
 
 mod discover;
+mod file_ends;
+mod notes;
 mod read;
 
 use std::collections::BTreeSet;
 
+use rayon::prelude::*;
+
 use crate::cli::args::TraceArgs;
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::progress::Progress;
 use crate::engine::Time;
 use crate::problem::{Problem, Problems};
 use crate::table::ImportContext;
-use crate::trace::import::{ImportUnit, Importer};
+use crate::trace::import::ImportUnit;
+use crate::trace::import::copies::History;
 use crate::trace::{Trace, check, native};
 
 use discover::{TraceInput, discover};
 
-/// Maximum notes that are printed; further ones are counted.
-const MAX_NOTES: usize = 8;
+/// Bytes of logs that are imported in parallel before their traces are passed on. This bounds the memory in use.
+const BATCH_BYTES: u64 = 128 << 20;
 
 /// Report of the files that were read.
 #[derive(Default)]
@@ -39,18 +45,43 @@ pub(super) struct Intake {
 pub(super) fn each(
     console: &Console,
     args: &TraceArgs,
-    take: impl FnMut(Trace) -> CommandResult,
+    mut take: impl FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    read_all(console, args, args.output.is_some(), &mut take)
+}
+
+/// Like [`each`]. Traces that will be written out need the checksums of their source files.
+pub(super) fn read_all(
+    console: &Console,
+    args: &TraceArgs,
+    with_checksums: bool,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
 ) -> Result<Intake, Failure> {
     let columns = args.columns.as_deref().map(columns).transpose()?.unwrap_or_default();
-    let inputs = discover(args)?;
-    let intake = Intake { formats: inputs.formats, ..Intake::default() };
-    let mut reader = Reader { args, columns, intake, seen: BTreeSet::new(), count: 0, take };
-    for input in inputs.files {
-        match input {
-            TraceInput::Native(path) => reader.read_native(&path)?,
-            TraceInput::Foreign(importer, unit) => reader.import(importer, &unit)?,
+    let inputs = discover(args, console.verbose)?;
+    let progress = Progress::by_files(console, inputs.files.iter().map(|input| input.paths().len() as u64).sum());
+    let intake = Intake { formats: inputs.formats, notes: inputs.notes, ..Intake::default() };
+    let mut reader = Reader { args, intake, history: History::default(), seen: BTreeSet::new(), count: 0, take };
+    let import = |input: &TraceInput| {
+        let TraceInput::Foreign(importer, unit) = input else { return Ok(None) };
+        let decimal = args.decimal.map(Into::into);
+        let mut context = ImportContext { columns: columns.clone(), decimal, ..ImportContext::default() };
+        let traces = read::import(importer, unit, with_checksums, &mut context)?;
+        progress.add(unit.paths.len() as u64);
+        Ok(Some(Imported { traces: traces.into_iter().map(|trace| checked(trace, unit)).collect(), context }))
+    };
+    for batch in batches(&inputs.files) {
+        let imported: Vec<Result<Option<Imported>, Failure>> = batch.par_iter().with_max_len(1).map(import).collect();
+        for (input, imported) in batch.iter().zip(imported) {
+            if let Some(imported) = imported? {
+                reader.add_imported(imported)?;
+            } else if let TraceInput::Native(path) = input {
+                reader.read_native(path)?;
+                progress.add(1);
+            }
         }
     }
+    progress.finish();
     let (intake, count) = (reader.intake, reader.count);
     if !intake.skipped.is_empty() && !args.skip_bad {
         return Err(Failure::Problems(intake.skipped));
@@ -64,27 +95,42 @@ pub(super) fn each(
         text.extend(intake.notes.iter().map(|note| format!("\n  {note}")));
         return Err(Failure::Usage(text));
     }
-    for note in intake.notes.iter().take(MAX_NOTES) {
-        console.note(note);
-    }
-    if intake.notes.len() > MAX_NOTES {
-        console.note(&format!("and {} more notes", intake.notes.len() - MAX_NOTES));
-    }
+    notes::print(console, &intake.notes);
     Ok(intake)
 }
 
+/// Splits the inputs into batches of at most [`BATCH_BYTES`], or of one larger input.
+fn batches(mut inputs: &[TraceInput]) -> impl Iterator<Item = &[TraceInput]> {
+    std::iter::from_fn(move || {
+        let mut bytes = 0;
+        let fits = |input: &&TraceInput| {
+            bytes += input.paths().iter().map(|path| discover::size(path)).sum::<u64>();
+            bytes <= BATCH_BYTES
+        };
+        let (batch, rest) = inputs.split_at_checked(inputs.iter().take_while(fits).count().max(1))?;
+        inputs = rest;
+        Some(batch)
+    })
+}
+
+/// The checked traces of a unit of files, with its problems and notes.
+struct Imported {
+    traces: Vec<Result<Trace, Problems>>,
+    context: ImportContext,
+}
+
 /// Reader of traces: collects problems and notes, and passes valid traces on.
-struct Reader<'a, F> {
+struct Reader<'a> {
     args: &'a TraceArgs,
-    columns: Vec<(String, String)>,
+    history: History,
     intake: Intake,
     /// Name, steps and end of every trace, to find duplicates.
     seen: BTreeSet<(String, usize, Time)>,
     count: usize,
-    take: F,
+    take: &'a mut dyn FnMut(Trace) -> CommandResult,
 }
 
-impl<F: FnMut(Trace) -> CommandResult> Reader<'_, F> {
+impl Reader<'_> {
     fn read_native(&mut self, path: &str) -> CommandResult {
         for trace in native::read(path, read::stream(path)?) {
             self.add(trace)?;
@@ -92,28 +138,21 @@ impl<F: FnMut(Trace) -> CommandResult> Reader<'_, F> {
         Ok(())
     }
 
-    fn import(&mut self, importer: &Importer, unit: &ImportUnit) -> CommandResult {
-        let mut context = ImportContext {
-            columns: self.columns.clone(),
-            decimal: self.args.decimal.map(Into::into),
-            ..ImportContext::default()
-        };
-        let traces = read::import(importer, unit, &mut context)?;
+    fn add_imported(&mut self, Imported { traces, context }: Imported) -> CommandResult {
         let has_problems = !context.problems.is_empty();
         if has_problems {
             self.intake.bad += context.problems.list().len() + context.problems.more();
             self.intake.skipped.append(context.problems);
         }
-        for note in context.notes {
-            if !self.intake.notes.contains(&note) {
-                self.intake.notes.push(note);
-            }
-        }
+        self.intake.notes.extend(context.notes);
         if has_problems && !self.args.skip_bad {
             return Ok(());
         }
         for trace in traces {
-            self.add(checked(trace, unit))?;
+            if let Some(trace) = trace.map(|trace| self.history.admit(trace, false, &mut self.intake.notes)).transpose()
+            {
+                self.add(trace)?;
+            }
         }
         Ok(())
     }

@@ -40,10 +40,11 @@ pub(super) fn stream(path: impl AsRef<Path>) -> Result<Box<dyn BufRead>, Failure
     Ok(text)
 }
 
-/// Imports the traces of files that belong together.
+/// Imports the traces of files that belong together. Checksums take longer than the import, so they are optional.
 pub(super) fn import(
     importer: &Importer,
     unit: &ImportUnit,
+    with_checksums: bool,
     context: &mut ImportContext,
 ) -> Result<Vec<Trace>, Failure> {
     let mut files = Vec::new();
@@ -51,17 +52,15 @@ pub(super) fn import(
     let mut room = MAX_BYTES;
     for path in &unit.paths {
         let fail = |error| io(Path::new(path), error);
-        let mut bytes = Vec::new();
-        regular_file::open(Path::new(path))
-            .map_err(fail)?
-            .take(room as u64 + 1)
-            .read_to_end(&mut bytes)
-            .map_err(fail)?;
+        let file = regular_file::open(Path::new(path)).map_err(fail)?;
+        let length = file.metadata().map_err(fail)?.len().min(room as u64);
+        let mut bytes = Vec::with_capacity(length as usize + 1);
+        file.take(room as u64 + 1).read_to_end(&mut bytes).map_err(fail)?;
         if bytes.len() > room {
             context.bad(path, 0, "", "too large", "at most 1 GiB for all files of a run");
             return Ok(Vec::new());
         }
-        sums.push((path.clone(), hex(&Sha256::digest(&bytes))));
+        sums.extend(with_checksums.then(|| (path.clone(), hex(&Sha256::digest(&bytes)))));
         match decompress::decompress(path, bytes, room) {
             Ok(bytes) => {
                 room -= bytes.len().min(room);

@@ -10,6 +10,7 @@ use crate::table::json::{at, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
 use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
+use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
@@ -99,10 +100,16 @@ fn person(run: &mut ChatRun, now: Time, words: &str) {
 fn usage(event: &Value) -> Usage {
     let Some(about) = either(event, "usage_metadata", "usageMetadata") else { return Usage::default() };
     let count = |snake: &str, camel: &str| tokens(about, snake).or_else(|| tokens(about, camel));
-    Usage {
-        input: count("prompt_token_count", "promptTokenCount"),
+    let usage = Usage {
+        input: sum(
+            count("prompt_token_count", "promptTokenCount"),
+            count("tool_use_prompt_token_count", "toolUsePromptTokenCount"),
+        ),
         output: count("candidates_token_count", "candidatesTokenCount"),
         cache_read: count("cached_content_token_count", "cachedContentTokenCount"),
         cache_write: None,
-    }
+    };
+    let (reasoning, total) =
+        (count("thoughts_token_count", "thoughtsTokenCount"), count("total_token_count", "totalTokenCount"));
+    ReportedUsage { usage, reasoning, total, excludes_cache: false, excludes_reasoning: true }.normalize()
 }

@@ -56,8 +56,8 @@ static KEYS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
         .collect()
 });
 
-fn keep(_: &str, key: &str) -> bool {
-    KEYS.contains(key)
+fn keep(parent: &str, key: &str) -> bool {
+    KEYS.contains(key) || matches!((parent, key), ("metrics", "extra") | ("extra", "cache_creation_input_tokens"))
 }
 
 /// Groups the files `trajectory.SUFFIX.json` with `trajectory.json`, which refers to them.
@@ -318,7 +318,7 @@ impl TrajectoryRun<'_> {
                 input: tokens(step, "metrics.prompt_tokens"),
                 output: tokens(step, "metrics.completion_tokens"),
                 cache_read: tokens(step, "metrics.cached_tokens"),
-                cache_write: None,
+                cache_write: tokens(step, "metrics.extra.cache_creation_input_tokens"),
             };
             for (tokens, field) in
                 [(usage.input, "gen_ai.usage.input_tokens"), (usage.output, "gen_ai.usage.output_tokens")]

@@ -6,10 +6,12 @@ use compact_str::CompactString;
 use serde_json::Value;
 
 use crate::engine::Time;
+use crate::problem::plural;
 use crate::table::json::{number, text};
 use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
+use crate::trace::import::drift::Drift;
 use crate::trace::import::session::{self, Ids, failed_call, path};
 use crate::trace::import::{naming, order};
 use crate::trace::model::{Class, FileUse, Operation, Quality, Trace, TraceStep, Usage};
@@ -17,7 +19,10 @@ use crate::trace::model::{Class, FileUse, Operation, Quality, Trace, TraceStep, 
 /// A trace under construction.
 pub(super) struct ChatRun {
     pub(super) builder: Builder,
+    pub(super) drift: Drift,
     ids: Ids,
+    /// The tool call that started each subagent.
+    spawns: BTreeMap<AgentId, CompactString>,
     /// End of the latest step of each agent, or its latest prompt.
     until: BTreeMap<AgentId, Time>,
     /// Fingerprints of the prompts of a person.
@@ -38,6 +43,9 @@ pub(super) struct ChatCall<'a> {
     pub(super) start: Option<Time>,
     /// True if the answer came to nothing.
     pub(super) is_lost: bool,
+    /// True if the answer has neither text nor tool calls. Without output tokens, such a call is not work.
+    pub(super) is_empty: bool,
+    pub(super) cache_write_1h: u32,
 }
 
 /// Facts about a tool call.
@@ -58,7 +66,9 @@ impl ChatRun {
         let name = session.map_or_else(|| naming::stem(&file.path), naming::name);
         ChatRun {
             builder: Builder::new(&name, format, producer.trim()),
+            drift: Drift::default(),
             ids: Ids::default(),
+            spawns: BTreeMap::new(),
             until: BTreeMap::new(),
             prompts: Vec::new(),
             models: BTreeSet::new(),
@@ -114,6 +124,10 @@ impl ChatRun {
             step.class = Some(Class::Wait);
             step.more_mut().error = Some(self.builder.name("api_error"));
         }
+        if call.is_empty && call.usage.output.unwrap_or(0) == 0 {
+            session::lose_empty(&mut self.builder, &mut step);
+        }
+        step.set_cache_write_1h(call.cache_write_1h);
         if let Some(finish) = call.finish {
             step.more_mut().finish_reasons.push(self.builder.name(&naming::error_type(finish)));
         }
@@ -144,6 +158,36 @@ impl ChatRun {
         self.goes_on(agent, until);
     }
 
+    /// Records that the latest step started a subagent, unless an earlier one did.
+    pub(super) fn spawned(&mut self, subagent: AgentId) {
+        if let Some(tool) = self.builder.steps().last().filter(|tool| tool.agent != subagent) {
+            self.spawns.entry(subagent).or_insert_with(|| tool.id.clone());
+        }
+    }
+
+    /// Adds a context compaction.
+    pub(super) fn compacted(&mut self, agent: AgentId, (start, end): (Time, Time)) {
+        let step = session::compaction(&mut self.builder, &mut self.ids, agent, (start, end));
+        self.builder.push(step);
+        let total = self.builder.header().totals.entry("x.compactions").or_insert(Value::Null);
+        *total = (total.as_u64().unwrap_or(0) + 1).into();
+        self.goes_on(agent, self.until(agent).map_or(end, |until| until.max(end)));
+    }
+
+    /// Puts the steps of each subagent inside the tool call that started it.
+    fn nest_subagents(&mut self) {
+        for (agent, tool) in &self.spawns {
+            if let Some(agent) = self.builder.header().agents.get_mut(agent.index()) {
+                (agent.role, agent.spawned_by) = (Some("subagent".to_owned()), Some(tool.to_string()));
+            }
+        }
+        for step in self.builder.steps() {
+            if let Some(tool) = self.spawns.get(&step.agent) {
+                step.more_mut().parent = Some(tool.clone());
+            }
+        }
+    }
+
     /// Adds a failed attempt to call a model, which ends at a time.
     pub(super) fn failed(&mut self, agent: AgentId, end: Time, kind: &str) {
         let start = self.until(agent).unwrap_or(end).min(end);
@@ -155,6 +199,8 @@ impl ChatRun {
 
     /// Returns the trace; none without a model call. `times` is the quality of the ends of steps.
     pub(super) fn finish(mut self, file: &SourceFile, times: Quality, reading: &mut ImportContext) -> Option<Trace> {
+        self.drift.report(&file.path, reading);
+        self.nest_subagents();
         if self.calls == 0 {
             reading.nothing_in(&file.path);
             return None;
@@ -204,4 +250,12 @@ pub(super) fn no_time(file: &SourceFile, line: usize, path: &str, reading: &mut 
         "the time is missing or unreadable",
         "an RFC 3339 time, or a number since 1970",
     );
+}
+
+/// Notes that a run started subagents whose logs were not found.
+pub(super) fn note_missing(run: &mut ChatRun, subagents: usize, reading: &mut ImportContext) {
+    if subagents > 0 {
+        let (name, subagents) = (&run.builder.header().trace, plural(subagents, "subagent"));
+        reading.note(format!("{name}: the session of {subagents} is missing, and its calls are not counted"));
+    }
 }

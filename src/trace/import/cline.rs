@@ -8,7 +8,9 @@ use crate::table::json::{text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
+use crate::trace::import::copies::count_once;
+use crate::trace::import::importer::{Importer, each_alone, first_number, mark, no_companions};
+use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
@@ -16,7 +18,7 @@ use crate::trace::model::{Quality, Trace, Usage};
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
     name: "cline",
-    about: "tasks of Cline: ui_messages.json",
+    about: "tasks of Cline and Roo Code: ui_messages.json",
     obtain: "Cline writes tasks/ID/ui_messages.json into its folder of the editor's global storage.",
     exact: "Tokens of every call with their cached parts, models, tools with their files.",
     inferred: "A call starts with the input that it answers and ends with its first tool or question, else with the last part of its answer. A tool lasts until the \
@@ -25,7 +27,7 @@ pub(super) static ROW: Importer = Importer {
     sniff,
     companions: no_companions,
     units: each_alone,
-    marks: no_marks,
+    marks,
     read,
 };
 
@@ -35,8 +37,18 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
         .then_some("messages that say or ask, as in Cline")
 }
 
+/// Kinds of messages that say nothing about calls, tools or waits.
+const IRRELEVANT: &str = "task_progress command_output checkpoint_created checkpoint_saved resume_task \
+    resume_completed_task api_req_finished mcp_server_request_started mcp_server_response browser_action_launch \
+    browser_action_result error diff_error info user_feedback_diff shell_integration_warning mistake_limit_reached";
+
+/// Returns the time of the first message, which every copy of a task has.
+fn marks(head: &Head<'_>) -> Vec<u64> {
+    first_number(head.start, "ts").map(|ts| mark("task", ts)).into_iter().collect()
+}
+
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
-    files.iter().filter_map(|file| task(file, reading)).collect()
+    count_once(files.iter().filter_map(|file| Some((task(file, reading)?, None))).collect(), reading)
 }
 
 /// A request whose answer is in progress.
@@ -60,7 +72,8 @@ fn task(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
             continue;
         };
         let kind = text(message, "say").or_else(|| text(message, "ask")).unwrap_or_default();
-        match kind {
+        // Roo Code writes the task as plain text.
+        match if index == 0 && kind == "text" { "task" } else { kind } {
             "task" | "user_feedback" => {
                 close(&mut run, agent, request.take().as_ref());
                 run.prompt(agent, now, text(message, "text").unwrap_or_default());
@@ -89,7 +102,11 @@ fn task(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
                 Some(failed) => lost(&mut run, agent, &failed, now),
                 None => run.failed(agent, now, "api_error"),
             },
-            _ => {}
+            "condense_context" => {
+                close(&mut run, agent, request.take().as_ref());
+                run.compacted(agent, (now, now));
+            }
+            _ => run.drift.skip(kind, &facts(message).0, IRRELEVANT),
         }
     }
     close(&mut run, agent, request.as_ref());
@@ -100,8 +117,15 @@ fn task(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
 fn facts(message: &Value) -> (Value, Usage) {
     let about: Value = text(message, "text").and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();
     let count = |key: &str| tokens(&about, key);
-    let usage = Usage::beside_cache(count("tokensIn"), count("cacheReads"), count("cacheWrites"), count("tokensOut"));
-    (about, usage)
+    let usage = Usage {
+        input: count("tokensIn"),
+        output: count("tokensOut"),
+        cache_read: count("cacheReads"),
+        cache_write: count("cacheWrites"),
+    };
+    // Only Roo Code names the protocol, and its `tokensIn` is the whole prompt.
+    let excludes_cache = about.get("apiProtocol").is_none();
+    (about, ReportedUsage { usage, excludes_cache, ..ReportedUsage::default() }.normalize())
 }
 
 /// Adds the call of a request. One without tokens has failed or was stopped.
@@ -112,7 +136,8 @@ fn close(run: &mut ChatRun, agent: AgentId, request: Option<&Request<'_>>) {
         return run.failed(agent, end, text(&about, "cancelReason").unwrap_or("api_error"));
     }
     let model = text(message, "modelInfo.modelId");
-    run.call(agent, end, &ChatCall { model, usage, ..ChatCall::default() });
+    let is_empty = time(message, "ts") == Some(end);
+    run.call(agent, end, &ChatCall { model, usage, is_empty, ..ChatCall::default() });
 }
 
 /// Adds a request that failed. If it has tokens, it is a call without effect.

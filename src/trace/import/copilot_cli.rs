@@ -6,11 +6,13 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::table::json::{at, lines, number, text, tokens};
+use crate::table::json::{at, lines, list, number, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
+use crate::trace::import::copies::count_once;
+use crate::trace::import::importer::{Importer, each_alone, mark, no_companions, values};
+use crate::trace::import::session::Ids;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::{Quality, Trace, Usage};
 
@@ -27,7 +29,7 @@ pub(super) static ROW: Importer = Importer {
     sniff,
     companions: no_companions,
     units: each_alone,
-    marks: no_marks,
+    marks,
     read,
 };
 
@@ -40,8 +42,18 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     (is_event && is_named).then_some("events of a session, as in Copilot CLI")
 }
 
+/// Events that repeat others or say nothing about calls, tools or waits.
+const IRRELEVANT: &str = "abort assistant.reasoning assistant.turn_end hook.start hook.end session.info session.warning \
+    session.auto_mode_resolved session.context_changed session.mode_changed session.plan_changed session.task_complete \
+    session.truncation session.usage_checkpoint skill.invoked subagent.completed subagent.failed subagent.selected \
+    system.message system.notification permission.requested permission.completed";
+
+fn marks(head: &Head<'_>) -> Vec<u64> {
+    values(head.start, "sessionId").take(1).map(|id| mark("session", id)).collect()
+}
+
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
-    files.iter().filter_map(|file| session(file, reading)).collect()
+    count_once(files.iter().filter_map(|file| Some((session(file, reading)?, None))).collect(), reading)
 }
 
 /// State of a session.
@@ -50,14 +62,23 @@ struct CopilotSession {
     model: Option<String>,
     /// Tools in progress: agent, name, start, file.
     tools: BTreeMap<String, (AgentId, String, Time, Option<String>)>,
-    /// Names of subagents by the tool that started them.
-    subagents: BTreeMap<String, String>,
+    /// Subagents by their own id and by the tool call that started them.
+    subagents: BTreeMap<String, AgentId>,
+    names: Ids,
+    compacting_since: Option<Time>,
 }
 
 fn session(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
     let run = ChatRun::new(ROW.name, "Copilot CLI", None, file);
-    let mut session = CopilotSession { run, model: None, tools: BTreeMap::new(), subagents: BTreeMap::new() };
-    session.run.agent("main");
+    let mut session = CopilotSession {
+        run,
+        model: None,
+        tools: BTreeMap::new(),
+        subagents: BTreeMap::new(),
+        names: Ids::default(),
+        compacting_since: None,
+    };
+    session.run.agent(&session.names.unique("main"));
     lines(file, reading, |line, event, reading| {
         let Some(now) = time(&event, "timestamp") else { return no_time(file, line, "timestamp", reading) };
         session.take(now, &event, file, reading);
@@ -68,8 +89,15 @@ fn session(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
 impl CopilotSession {
     fn take(&mut self, now: Time, event: &Value, file: &SourceFile, reading: &mut ImportContext) {
         let about = |key: &str| text(event, &format!("data.{key}"));
-        let agent = self.agent(about("parentToolCallId"));
-        match text(event, "type").unwrap_or_default() {
+        let kind = text(event, "type").unwrap_or_default();
+        if let Some(tool) = about("toolCallId").filter(|_| kind == "subagent.started") {
+            let agent = self.subagent(tool, about("agentName").unwrap_or(tool));
+            self.subagents.extend(text(event, "agentId").map(|id| (id.to_owned(), agent)));
+            return self.run.goes_on(agent, now);
+        }
+        let subagent = about("parentToolCallId").or_else(|| text(event, "agentId"));
+        let agent = subagent.map_or(AgentId::at(0), |id| self.subagent(id, id));
+        match kind {
             "session.start" | "session.resume" => {
                 if let Some(id) = about("sessionId") {
                     self.run.builder.header().trace = crate::trace::import::naming::name(id);
@@ -80,11 +108,11 @@ impl CopilotSession {
                 }
             }
             "session.model_change" => self.model = about("newModel").map(str::to_owned),
-            "subagent.started" => {
-                if let (Some(tool), Some(name)) = (about("toolCallId"), about("agentName")) {
-                    self.subagents.insert(tool.to_owned(), name.to_owned());
-                }
+            "session.compaction_start" => self.compacting_since = Some(now),
+            "session.compaction_complete" => {
+                self.run.compacted(agent, (self.compacting_since.take().unwrap_or(now), now))
             }
+            "user.message" if subagent.is_some() => self.run.goes_on(agent, now),
             "user.message" => self.run.prompt(agent, now, about("content").unwrap_or_default()),
             "assistant.turn_start" => self.run.goes_on(agent, now),
             "assistant.message" => {
@@ -94,7 +122,12 @@ impl CopilotSession {
                     ..Usage::default()
                 };
                 let model = about("model").or(self.model.as_deref());
-                self.run.call(agent, now, &ChatCall { id: about("messageId"), model, usage, ..ChatCall::default() });
+                let is_empty = about("content") == Some("") && list(event, "data.toolRequests").is_empty();
+                self.run.call(
+                    agent,
+                    now,
+                    &ChatCall { id: about("messageId"), model, usage, is_empty, ..ChatCall::default() },
+                );
             }
             "session.error" | "assistant.error" => {
                 self.run.failed(agent, now, about("errorType").unwrap_or("api_error"));
@@ -106,15 +139,13 @@ impl CopilotSession {
             }
             "tool.execution_complete" => self.tool_ends(now, event),
             "session.shutdown" => total_note(event, file, reading),
-            _ => {}
+            _ => self.run.drift.skip(kind, event, IRRELEVANT),
         }
     }
 
-    /// Returns the agent that a tool started, else the main one.
-    fn agent(&mut self, tool: Option<&str>) -> AgentId {
-        let Some(tool) = tool else { return self.run.agent("main") };
-        let name = self.subagents.get(tool).cloned().unwrap_or_else(|| tool.to_owned());
-        self.run.agent(&name)
+    /// Returns the subagent with an id. A new one gets a name that no other has.
+    fn subagent(&mut self, id: &str, name: &str) -> AgentId {
+        *self.subagents.entry(id.to_owned()).or_insert_with(|| self.run.agent(&self.names.unique(name)))
     }
 
     fn tool_ends(&mut self, now: Time, event: &Value) {
@@ -130,6 +161,9 @@ impl CopilotSession {
             is_question: name == "ask_user",
         };
         self.run.tool(agent, (start, now), &facts);
+        if let Some(&subagent) = self.subagents.get(id) {
+            self.run.spawned(subagent);
+        }
     }
 }
 

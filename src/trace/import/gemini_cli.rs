@@ -1,15 +1,19 @@
 //! Sessions of Gemini CLI: one JSON document, or since version 0.30 JSON lines. A message of the model has the tokens of its
 //! call and the tools that it requested, each with its end.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::table::json::{at, text, tokens};
+use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
-use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
+use crate::team::AgentId;
+use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, note_missing, time};
+use crate::trace::import::copies::counted_once;
+use crate::trace::import::importer::{self, Importer, each_alone, families, mark, no_companions};
+use crate::trace::import::reported_usage::{ReportedUsage, sum};
+use crate::trace::import::session::folder;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
 use crate::trace::model::{Quality, Trace, Usage};
@@ -18,17 +22,18 @@ use crate::trace::model::{Quality, Trace, Usage};
 pub(super) static ROW: Importer = Importer {
     name: "gemini-cli",
     about: "sessions of Gemini CLI, .json or .jsonl",
-    obtain: "Gemini CLI writes ~/.gemini/tmp/PROJECT/chats/session-TIME-ID.json or .jsonl.",
+    obtain: "Gemini CLI writes ~/.gemini/tmp/PROJECT/chats/session-TIME-ID.json or .jsonl, and subagents to \
+             chats/SESSION/ID.jsonl.",
     exact: "Tokens of every call with their cached parts, models, tools with their ends and errors, files read and \
             written.",
     inferred: "A call starts with the input that it answers and ends with the request of its first tool, as the id of the \
               tool has it, else with its message. Time from an answer to the next prompt counts as waiting for a person. \
-              Output tokens are without thoughts.",
+              Tool results are not prompts. Files with the same session id are one run.",
     keys: &["sessionId", "projectHash", "messages"],
     sniff,
     companions: no_companions,
     units: each_alone,
-    marks: no_marks,
+    marks,
     read,
 };
 
@@ -36,60 +41,161 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     KeyShape::new(head.start).has_all(&["sessionId", "projectHash"]).then_some("a session with a projectHash")
 }
 
-fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
-    files.iter().filter_map(|file| session(file, reading)).collect()
+/// Returns the session id, and for a subagent that of its parent.
+fn marks(head: &Head<'_>) -> Vec<u64> {
+    let is_subagent = importer::values(head.start, "kind").next() == Some("subagent");
+    let ids = importer::values(head.start, "sessionId").take(1).chain(is_subagent.then(|| parent_id(head.path)));
+    ids.map(|id| mark("session", id)).collect()
 }
 
-fn session(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
-    let (mut id, mut messages): (Option<String>, Vec<(usize, Value)>) = (None, Vec::new());
-    let mut places: BTreeMap<String, usize> = BTreeMap::new();
-    values(file, reading, |line, mut value, _| {
-        id = id.take().or_else(|| text(&value, "sessionId").map(str::to_owned));
-        let list = match value.get_mut("messages").map(Value::take) {
-            Some(Value::Array(list)) => list,
-            _ => vec![value],
-        };
-        for message in list.into_iter().filter(|message| text(message, "type").is_some()) {
-            // A message is written again when its tools have ended.
-            let place = text(&message, "id").map(|id| *places.entry(id.to_owned()).or_insert(messages.len()));
-            match place.and_then(|place| messages.get_mut(place)) {
-                Some(known) => *known = (line, message),
-                None => messages.push((line, message)),
+/// Returns the session that a subagent's file belongs to, which is the name of its folder.
+fn parent_id(path: &str) -> &str {
+    folder(path).rsplit(['/', '\\']).next().unwrap_or_default()
+}
+
+/// Returns the folder that holds the subagents of a session.
+pub(super) fn subagent_folder(head: &Head<'_>) -> Option<String> {
+    let is_plain = |id: &&str| id.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    let id = importer::values(head.start, "sessionId").next().filter(is_plain)?;
+    Some(format!("{}{id}", head.path.trim_end_matches(|c| c != '/' && c != '\\')))
+}
+
+/// The messages of a session, from all files with its id.
+struct Session<'a> {
+    file: &'a SourceFile,
+    id: Option<String>,
+    /// Messages with their line numbers.
+    messages: Vec<(usize, Value)>,
+    index_of: BTreeMap<String, usize>,
+}
+
+impl<'a> Session<'a> {
+    fn read(file: &'a SourceFile, reading: &mut ImportContext) -> Session<'a> {
+        let mut session = Session { file, id: None, messages: Vec::new(), index_of: BTreeMap::new() };
+        values(file, reading, |line, mut value, _| {
+            session.id = session.id.take().or_else(|| text(&value, "sessionId").map(str::to_owned));
+            let is_checkpoint = value.get("$set").is_some();
+            let pointer = if is_checkpoint { "/$set/messages" } else { "/messages" };
+            if let Some(Value::Array(messages)) = value.pointer_mut(pointer).map(Value::take) {
+                // A checkpoint also holds summaries that nobody typed and no call produced.
+                for message in messages.into_iter().filter(|message| !is_checkpoint || at(message, "tokens").is_some())
+                {
+                    session.add(line, message);
+                }
+            } else if value.get("type").is_some()
+                || ["sessionId", "$set", "$rewindTo"].iter().all(|key| value.get(key).is_none())
+            {
+                session.add(line, value);
             }
+        });
+        session
+    }
+
+    /// Adds a message, and returns true if it was known. A message is written again when its tokens or tools are complete.
+    fn add(&mut self, line: usize, message: Value) -> bool {
+        let index = text(&message, "id").map(|id| *self.index_of.entry(id.to_owned()).or_insert(self.messages.len()));
+        let Some(known) = index.and_then(|index| self.messages.get_mut(index)) else {
+            self.messages.push((line, message));
+            return false;
+        };
+        let completeness = |message: &Value| (at(message, "tokens").is_some(), list(message, "toolCalls").len());
+        if completeness(&message) >= completeness(&known.1) {
+            *known = (line, message);
         }
-    });
-    let mut run = ChatRun::new(ROW.name, "Gemini CLI", id.as_deref(), file);
-    let agent = run.agent("main");
-    for (line, message) in &messages {
-        let kind = text(message, "type").unwrap_or_default();
-        if !matches!(kind, "user" | "gemini" | "error") {
-            continue;
-        }
-        let Some(end) = time(message, "timestamp") else {
-            no_time(file, *line, "timestamp", reading);
+        true
+    }
+
+    fn subagents(&self) -> impl Iterator<Item = &str> {
+        self.messages
+            .iter()
+            .flat_map(|(_, message)| list(message, "toolCalls"))
+            .filter_map(|tool| text(tool, "agentId"))
+    }
+}
+
+fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
+    let mut sessions: Vec<Session<'_>> = Vec::new();
+    for file in files {
+        let session = Session::read(file, reading);
+        let Some(known) = sessions.iter_mut().find(|known| known.id.is_some() && known.id == session.id) else {
+            sessions.push(session);
             continue;
         };
-        match kind {
-            "user" => run.prompt(agent, end, &message.get("content").map(Value::to_string).unwrap_or_default()),
-            "error" => run.failed(agent, end, "api_error"),
-            _ => answer(&mut run, message, end),
+        let repeated = session.messages.into_iter().map(|(line, message)| usize::from(known.add(line, message))).sum();
+        known.messages.sort_by_cached_key(|(_, message)| time(message, "timestamp"));
+        if repeated > 0 {
+            reading.note(counted_once(&file.path, repeated, "message"));
         }
     }
-    run.finish(file, Quality::Recorded, reading)
+    let parent = |child: &Session<'_>| {
+        let id = parent_id(&child.file.path);
+        sessions.iter().position(|other| other.id != child.id && other.id.as_deref() == Some(id))
+    };
+    let parents: Vec<Option<usize>> = sessions.iter().map(parent).collect();
+    let family = |indices: Vec<usize>| indices.into_iter().map(|index| &sessions[index]).collect::<Vec<_>>();
+    families(&parents).into_iter().filter_map(|indices| trace(&family(indices), reading)).collect()
+}
+
+/// Returns the trace of a session and its subagents.
+fn trace(family: &[&Session<'_>], reading: &mut ImportContext) -> Option<Trace> {
+    let (main, children) = family.split_first()?;
+    let mut run = ChatRun::new(ROW.name, "Gemini CLI", main.id.as_deref(), main.file);
+    let mut agents = vec![run.agent("main")];
+    let names = children.iter().map(|child| child.id.as_deref().unwrap_or("subagent"));
+    agents.extend(names.clone().map(|name| run.agent(name)));
+    let subagents: BTreeMap<&str, AgentId> = names.zip(agents[1..].iter().copied()).collect();
+    for (session, &agent) in family.iter().zip(&agents) {
+        let has_models = session.messages.iter().any(|(_, message)| at(message, "model").is_some());
+        for (line, message) in &session.messages {
+            let kind = text(message, "type").unwrap_or_default();
+            if !matches!(kind, "user" | "gemini" | "error") {
+                run.drift.skip(kind, message, "info warning");
+                continue;
+            }
+            let Some(end) = time(message, "timestamp") else {
+                no_time(session.file, *line, "timestamp", reading);
+                continue;
+            };
+            let is_tool_result = list(message, "content").iter().any(|part| at(part, "functionResponse").is_some())
+                || at(message, "content.functionResponse").is_some();
+            match kind {
+                "user" if is_tool_result || agent != agents[0] => {
+                    run.goes_on(agent, end.max(run.until(agent).unwrap_or(end)))
+                }
+                "user" => run.prompt(agent, end, &message.get("content").map(Value::to_string).unwrap_or_default()),
+                "error" => run.failed(agent, end, "api_error"),
+                // The program writes some messages in the name of the model.
+                _ if has_models && ["model", "tokens", "toolCalls"].iter().all(|key| at(message, key).is_none()) => {}
+                _ => answer(&mut run, agent, message, end, &subagents),
+            }
+        }
+    }
+    let started: BTreeSet<&str> = family.iter().flat_map(|session| session.subagents()).collect();
+    note_missing(&mut run, started.iter().filter(|id| !subagents.contains_key(*id)).count(), reading);
+    run.finish(main.file, Quality::Recorded, reading)
+}
+
+fn usage(message: &Value) -> Usage {
+    let count = |key: &str| tokens(message, &format!("tokens.{key}"));
+    let input = sum(count("input"), count("tool"));
+    let usage = Usage { input, output: count("output"), cache_read: count("cached"), cache_write: None };
+    let (reasoning, total) = (count("thoughts"), count("total"));
+    ReportedUsage { usage, reasoning, total, excludes_cache: false, excludes_reasoning: true }.normalize()
 }
 
 /// Adds a call and its tools.
-fn answer(run: &mut ChatRun, message: &Value, end: Time) {
-    let agent = run.agent("main");
-    let tools = at(message, "toolCalls").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+fn answer(run: &mut ChatRun, agent: AgentId, message: &Value, end: Time, subagents: &BTreeMap<&str, AgentId>) {
+    let tools = list(message, "toolCalls");
     let since = run.until(agent).unwrap_or(Time::ZERO);
     let requests = tools.iter().filter_map(|tool| requested(text(tool, "id")?));
     let requested = requests.filter(|at| (since..=end).contains(at)).min().unwrap_or(end);
-    let count = |key: &str| tokens(message, &format!("tokens.{key}"));
-    let usage =
-        Usage { input: count("input"), output: count("output"), cache_read: count("cached"), cache_write: None };
+    let is_empty = tools.is_empty() && text(message, "content") == Some("") && list(message, "thoughts").is_empty();
     let model = text(message, "model");
-    run.call(agent, requested, &ChatCall { id: text(message, "id"), model, usage, ..ChatCall::default() });
+    run.call(
+        agent,
+        requested,
+        &ChatCall { id: text(message, "id"), model, usage: usage(message), is_empty, ..ChatCall::default() },
+    );
     for tool in tools {
         let name = text(tool, "name").unwrap_or("unknown");
         let file = text(tool, "args.file_path").or_else(|| text(tool, "args.absolute_path"));
@@ -108,6 +214,9 @@ fn answer(run: &mut ChatRun, message: &Value, end: Time) {
             is_question: name == "ask_user" || error == Some("user_rejected"),
         };
         run.tool(agent, (requested, ended), &facts);
+        if let Some(&subagent) = text(tool, "agentId").and_then(|id| subagents.get(id)) {
+            run.spawned(subagent);
+        }
     }
 }
 

@@ -109,11 +109,9 @@ pub(super) fn mark(kind: &str, fact: &str) -> u64 {
 
 /// Returns the texts of a key in JSON that can be cut off at both ends.
 pub(super) fn values<'a>(bytes: &'a [u8], key: &'a str) -> impl Iterator<Item = &'a str> {
-    let quoted = |at: usize| bytes.get(at..at + key.len() + 2).filter(|text| text.ends_with(b"\""));
-    let starts = bytes.iter().enumerate().filter(|(_, byte)| **byte == b'"').map(|(at, _)| at);
-    starts.filter_map(move |at| {
-        quoted(at).filter(|text| text.get(1..=key.len()) == Some(key.as_bytes()))?;
-        let rest = bytes.get(at + key.len() + 2..)?.trim_ascii_start().strip_prefix(b":")?;
+    memchr::memmem::find_iter(bytes, key).filter_map(move |at| {
+        bytes.get(..at)?.strip_suffix(b"\"")?;
+        let rest = bytes.get(at + key.len()..)?.strip_prefix(b"\"")?.trim_ascii_start().strip_prefix(b":")?;
         let rest = rest.trim_ascii_start().strip_prefix(b"\"")?;
         let end = rest.iter().take(200).position(|&byte| byte == b'"')?;
         identifier(std::str::from_utf8(rest.get(..end)?).ok()?)
@@ -133,4 +131,12 @@ pub(super) fn no_companions(_path: &str) -> Vec<String> {
 /// Returns a unit for each path, for formats of one file.
 pub(super) fn each_alone(paths: &[String]) -> Vec<ImportUnit> {
     paths.iter().map(|path| ImportUnit { paths: vec![path.clone()] }).collect()
+}
+
+/// Returns the digits of the first number with a key in JSON that can be cut off at both ends.
+pub(super) fn first_number<'a>(bytes: &'a [u8], key: &str) -> Option<&'a str> {
+    let at = memchr::memmem::find(bytes, format!("\"{key}\"").as_bytes())?;
+    let rest = bytes.get(at + key.len() + 2..)?.trim_ascii_start().strip_prefix(b":")?.trim_ascii_start();
+    let digits = rest.split(|byte| !byte.is_ascii_digit()).next().filter(|digits| !digits.is_empty())?;
+    std::str::from_utf8(digits).ok()
 }

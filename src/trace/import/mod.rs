@@ -6,8 +6,10 @@ mod chat;
 mod claude_code;
 mod cline;
 mod codex;
+pub(crate) mod copies;
 mod copilot_cli;
 pub mod decompress;
+pub(crate) mod drift;
 mod gemini_cli;
 mod importer;
 #[cfg(feature = "recordings")]
@@ -20,10 +22,13 @@ mod order;
 mod otlp;
 mod pi;
 mod prune;
+mod reported_usage;
 mod session;
 mod spans;
 mod swe_agent;
 mod table;
+
+use crate::table::Head;
 
 pub use importer::{ImportUnit, Importer, connected};
 
@@ -50,4 +55,13 @@ pub static IMPORTERS: &[&Importer] = &[
 /// Returns the importer with a name.
 pub fn find(name: &str) -> Option<&'static Importer> {
     IMPORTERS.iter().copied().find(|importer| importer.name == name)
+}
+
+/// Returns the files and folders to read along with a file, including those that only its content names.
+pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
+    let mut paths = (importer.companions)(head.path);
+    if importer.name == gemini_cli::ROW.name {
+        paths.extend(gemini_cli::subagent_folder(head));
+    }
+    paths
 }

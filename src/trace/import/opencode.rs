@@ -1,17 +1,18 @@
 //! Sessions of opencode: a document with messages, each with its parts. A message of the model is a call with the tools that
-//! it requested.
+//! it requested. Version 1 has the fields of a message under `info`; version 2 has them at the top, partly renamed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use compact_str::CompactString;
 use serde_json::Value;
 
-use crate::problem::plural;
-use crate::table::json::{at, number, text, tokens};
+use crate::engine::Time;
+use crate::table::json::{at, list, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::team::AgentId;
-use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
-use crate::trace::import::importer::{Importer, each_alone, families, mark, no_companions, values};
+use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, note_missing, time};
+use crate::trace::import::copies::{count_once, counted_once};
+use crate::trace::import::importer::{Importer, each_alone, families, first_number, mark, no_companions, values};
+use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::import::session::Ids;
 use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position as positions;
@@ -21,7 +22,7 @@ use crate::trace::model::{Quality, Trace, Usage};
 pub(super) static ROW: Importer = Importer {
     name: "opencode",
     about: "exported sessions of opencode",
-    obtain: "opencode export SESSION > session.json",
+    obtain: "opencode export SESSION > session.json; in opencode 2: opencode session export SESSION > session.json",
     exact: "Start, tokens and model of every call, tools with start, end and errors, files read and written.",
     inferred: "A call ends with the start of its last tool, else with its message. All modes, such as plan and build, are \
               one agent. Time from an answer to the next prompt counts as waiting for a person. A subagent is a session \
@@ -40,136 +41,169 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     is_session.then_some("a session with its project, as exported by opencode")
 }
 
-/// Returns the ids of the session and of the one that started it. Messages have parents of their own.
+/// Returns the ids of the session and of the one that started it, and the time of the first message, which a fork keeps.
 fn marks(head: &Head<'_>) -> Vec<u64> {
     const MESSAGES: &[u8] = b"\"messages\"";
     let end = head.start.windows(MESSAGES.len()).position(|window| window == MESSAGES);
     let info = head.start.get(..end.unwrap_or(head.start.len())).unwrap_or_default();
-    ["id", "parentID"].into_iter().filter_map(|key| values(info, key).next()).map(|id| mark("session", id)).collect()
+    let ids = ["id", "parentID"].into_iter().filter_map(|key| values(info, key).next());
+    ids.chain(first_number(&head.start[info.len()..], "created")).map(|id| mark("session", id)).collect()
 }
 
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
-    let document = |file| {
-        let mut document = Value::Null;
-        positions::values(file, reading, |_, value, _| document = value);
-        (file, document)
-    };
-    let sessions: Vec<(&SourceFile, Value)> = files.iter().map(document).collect();
+    let mut sessions: Vec<(&SourceFile, Value)> = Vec::new();
+    for file in files {
+        let mut session = Value::Null;
+        positions::values(file, reading, |_, value, _| session = value);
+        let id = text(&session, "info.id");
+        let Some(known) = sessions.iter_mut().find(|(_, known)| id.is_some() && text(known, "info.id") == id) else {
+            sessions.push((file, session));
+            continue;
+        };
+        // An export holds the whole session, so a later one replaces an earlier one.
+        let [old, new] =
+            [&known.1, &session].map(|export| (list(export, "messages").len(), time(export, "info.time.updated")));
+        reading.note(counted_once(&file.path, old.0.min(new.0), "message"));
+        if new > old {
+            *known = (file, session);
+        }
+    }
     let ids = sessions.iter().enumerate().filter_map(|(index, (_, session))| Some((text(session, "info.id")?, index)));
     let index_of: BTreeMap<&str, usize> = ids.collect();
     let parent = |(_, session): &(_, Value)| index_of.get(text(session, "info.parentID")?).copied();
     let parents: Vec<Option<usize>> = sessions.iter().map(parent).collect();
-    let family = |family: Vec<usize>| family.into_iter().filter_map(|index| sessions.get(index)).collect::<Vec<_>>();
-    families(&parents).into_iter().filter_map(|indices| trace(&family(indices), reading)).collect()
+    let runs = families(&parents).into_iter().filter_map(|indices| {
+        let family: Vec<_> = indices.into_iter().map(|index| &sessions[index]).collect();
+        Some((trace(&family, reading)?, forked_at(&family.first()?.1)))
+    });
+    count_once(runs.collect(), reading)
+}
+
+/// Returns the creation time of a fork: a session that is younger than its first message.
+fn forked_at(session: &Value) -> Option<Time> {
+    let first = time(info(list(session, "messages").first()?), "time.created")?;
+    time(session, "info.time.created").filter(|created| *created > first)
 }
 
 /// Returns the trace of a session and its subagents, of which each is a session of its own.
 fn trace(family: &[&(&SourceFile, Value)], reading: &mut ImportContext) -> Option<Trace> {
     let (file, main) = family.first()?;
-    let producer = format!("opencode {}", text(main, "info.version").unwrap_or_default());
-    let mut run = ChatRun::new(ROW.name, &producer, text(main, "info.id"), file);
+    let version = text(main, "info.version").unwrap_or_default();
+    let mut run = ChatRun::new(ROW.name, &format!("opencode {version}"), text(main, "info.id"), file);
     let mut names = Ids::default();
-    let mut members: BTreeMap<&str, AgentId> = BTreeMap::new();
-    // The tools that started sessions.
-    let mut started: BTreeMap<&str, CompactString> = BTreeMap::new();
-    for (index, (file, session)) in family.iter().enumerate() {
-        let kind = at(session, "messages").and_then(Value::as_array).into_iter().flatten();
-        let kind = kind.filter(|message| text(message, "info.role") != Some("user")).find_map(mode);
-        let name = if index == 0 { "main" } else { kind.unwrap_or("subagent") };
-        let agent = run.agent(&names.unique(name));
-        members.insert(text(session, "info.id").unwrap_or_default(), agent);
-        started.extend(messages(&mut run, agent, (file, session), index == 0, reading));
+    let mut members: Vec<(&str, AgentId)> = Vec::new();
+    for (_, session) in family {
+        let mut answers = list(session, "messages").iter().filter(|message| role(message) == "assistant");
+        let mode = answers.find_map(|message| either(info(message), "agent", "mode"));
+        let name = if members.is_empty() { "main" } else { mode.unwrap_or("subagent") };
+        members.push((text(session, "info.id").unwrap_or_default(), run.agent(&names.unique(name))));
     }
-    let missing = started.keys().filter(|id| !members.contains_key(*id)).count();
-    if missing > 0 {
-        let name = &run.builder.header().trace;
-        reading.note(format!(
-            "{name}: the session of {} is missing, and its calls are not counted",
-            plural(missing, "subagent")
-        ));
-    }
-    for (id, tool) in &started {
-        let Some(&agent) = members.get(id) else { continue };
-        if let Some(header) = run.builder.header().agents.get_mut(agent.index()) {
-            header.role = Some("subagent".to_owned());
-            header.spawned_by = Some(tool.to_string());
-        }
-        for step in run.builder.steps().iter_mut().filter(|step| step.agent == agent) {
-            step.more_mut().parent = Some(tool.clone());
-        }
-    }
-    run.finish(file, Quality::Recorded, reading)
-}
-
-/// Returns the kind of agent that wrote a message.
-fn mode(message: &Value) -> Option<&str> {
-    text(message, "info.agent").or_else(|| text(message, "info.mode"))
-}
-
-/// Adds the messages of a session. Returns the sessions that it started, with the steps of the tools.
-fn messages<'a>(
-    run: &mut ChatRun,
-    agent: AgentId,
-    (file, session): (&SourceFile, &'a Value),
-    is_main: bool,
-    reading: &mut ImportContext,
-) -> Vec<(&'a str, CompactString)> {
-    let mut started = Vec::new();
-    let messages = at(session, "messages").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-    for (index, message) in messages.iter().enumerate() {
-        let Some(start) = time(message, "info.time.created") else {
-            no_time(file, 0, &format!("messages[{index}].info.time.created"), reading);
-            continue;
-        };
-        let parts = at(message, "parts").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-        if text(message, "info.role") == Some("user") {
-            let words: String = parts.iter().filter_map(|part| text(part, "text")).collect();
-            // The prompts of a subagent come from another agent.
-            if is_main {
-                run.prompt(agent, start, &words);
+    let version: Vec<u32> = version.split('.').map_while(|part| part.parse().ok()).collect();
+    let mut team = Team { run, subagents: members[1..].iter().copied().collect(), missing: BTreeSet::new(), version };
+    for ((file, session), &(_, agent)) in family.iter().zip(&members) {
+        for (index, message) in list(session, "messages").iter().enumerate() {
+            if let Some(start) = time(info(message), "time.created") {
+                team.add(agent, start, message);
             } else {
-                run.goes_on(agent, start);
+                let prefix = if message.get("info").is_some() { "info." } else { "" };
+                no_time(file, 0, &format!("messages[{index}].{prefix}time.created"), reading);
             }
-            continue;
-        }
-        let tools: Vec<&Value> = parts.iter().filter(|part| text(part, "type") == Some("tool")).collect();
-        let requested = tools.iter().filter_map(|tool| time(tool, "state.time.start")).max();
-        let end = requested.or_else(|| time(message, "info.time.completed")).unwrap_or(start).max(start);
-        let usage = usage(message);
-        if let Some(error) = at(message, "info.error").filter(|_| usage.output.is_none_or(|tokens| tokens == 0)) {
-            run.failed(agent, end, text(error, "name").unwrap_or("api_error"));
-            continue;
-        }
-        let (id, model) = (text(message, "info.id"), text(message, "info.modelID"));
-        let finish = text(message, "info.finish");
-        run.call(agent, end, &ChatCall { id, model, usage, finish, start: Some(start), ..ChatCall::default() });
-        for tool in tools {
-            let begun = time(tool, "state.time.start").unwrap_or(end);
-            let ended = time(tool, "state.time.end").unwrap_or(begun).max(begun);
-            run.tool(agent, (begun, ended), &facts(tool));
-            let step = run.builder.steps().last().map(|step| step.id.clone());
-            started.extend(text(tool, "state.metadata.sessionId").zip(step));
         }
     }
-    started
+    note_missing(&mut team.run, team.missing.len(), reading);
+    team.run.finish(file, Quality::Recorded, reading)
 }
 
-/// Returns the tokens of a call. Cached tokens are beside the input, and the total shows if thoughts are beside the output.
-fn usage(message: &Value) -> Usage {
-    let count = |key: &str| tokens(message, &format!("info.tokens.{key}"));
+fn info(message: &Value) -> &Value {
+    message.get("info").unwrap_or(message)
+}
+
+fn role(message: &Value) -> &str {
+    either(info(message), "role", "type").unwrap_or_default()
+}
+
+fn either<'a>(value: &'a Value, one: &str, other: &str) -> Option<&'a str> {
+    text(value, one).or_else(|| text(value, other))
+}
+
+/// A session and its subagents under construction.
+struct Team<'a> {
+    run: ChatRun,
+    /// Subagents by session id.
+    subagents: BTreeMap<&'a str, AgentId>,
+    /// Sessions that were started but not exported.
+    missing: BTreeSet<&'a str>,
+    version: Vec<u32>,
+}
+
+impl<'a> Team<'a> {
+    fn add(&mut self, agent: AgentId, start: Time, message: &'a Value) {
+        let parts = list(message, if message.get("info").is_some() { "parts" } else { "content" });
+        let is_synthetic = !parts.is_empty() && parts.iter().all(|part| part["synthetic"] == true);
+        match role(message) {
+            "assistant" => self.answer(agent, start, message, parts),
+            kind if kind == "compaction" || parts.iter().any(|part| part["type"] == "compaction") => {
+                self.run.compacted(agent, (start, start));
+                if at(message, "tokens").is_some() {
+                    self.answer(agent, start, message, &[]);
+                }
+            }
+            // The prompts of a subagent come from another agent.
+            "user" if agent.index() > 0 || is_synthetic => self.run.goes_on(agent, start),
+            "user" => {
+                let words: String = parts.iter().chain([message]).filter_map(|part| text(part, "text")).collect();
+                self.run.prompt(agent, start, &words);
+            }
+            kind => {
+                let irrelevant = "agent-switched model-switched location-switched synthetic system skill shell";
+                self.run.drift.skip(kind, message, irrelevant);
+            }
+        }
+    }
+
+    /// Adds a call and its tools.
+    fn answer(&mut self, agent: AgentId, start: Time, message: &Value, parts: &'a [Value]) {
+        let about = info(message);
+        let tools = parts.iter().filter(|part| part["type"] == "tool");
+        let began = |tool| ["state.time.start", "time.ran", "time.created"].into_iter().find_map(|key| time(tool, key));
+        let end = time(about, "time.streamed").or_else(|| tools.clone().filter_map(began).max());
+        let end = end.or_else(|| time(about, "time.completed")).unwrap_or(start).max(start);
+        let usage = usage(about, message.get("info").is_none() || self.version[..] >= [1, 4][..]);
+        if let Some(error) = at(about, "error").filter(|_| usage.output.is_none_or(|tokens| tokens == 0)) {
+            return self.run.failed(agent, end, either(error, "name", "type").unwrap_or("api_error"));
+        }
+        let is_empty = parts.iter().all(|part| part["type"] != "tool" && text(part, "text").is_none_or(str::is_empty));
+        let (id, model, finish) = (text(about, "id"), either(about, "modelID", "model.id"), text(about, "finish"));
+        self.run.call(
+            agent,
+            end,
+            &ChatCall { id, model, usage, finish, start: Some(start), is_empty, ..ChatCall::default() },
+        );
+        for tool in tools {
+            let begun = began(tool).unwrap_or(end);
+            let ended = time(tool, "state.time.end").or_else(|| time(tool, "time.completed")).unwrap_or(begun);
+            self.run.tool(agent, (begun, ended.max(begun)), &facts(tool));
+            let Some(session) = either(tool, "state.metadata.sessionId", "state.metadata.sessionID") else { continue };
+            match self.subagents.get(session) {
+                Some(&subagent) => self.run.spawned(subagent),
+                None => _ = self.missing.insert(session),
+            }
+        }
+    }
+}
+
+fn usage(about: &Value, excludes_reasoning: bool) -> Usage {
+    let count = |key: &str| tokens(about, &format!("tokens.{key}"));
     let usage = Usage::beside_cache(count("input"), count("cache.read"), count("cache.write"), count("output"));
-    let thoughts = count("reasoning").unwrap_or(0);
-    let all = f64::from(usage.input.unwrap_or(0)) + f64::from(usage.output.unwrap_or(0)) + f64::from(thoughts);
-    let is_beside = thoughts > 0 && number(message, "info.tokens.total").is_some_and(|total| (total - all).abs() < 0.5);
-    let output = usage.output.map(|output| if is_beside { output.saturating_add(thoughts) } else { output });
-    Usage { output, ..usage }
+    let (reasoning, total) = (count("reasoning"), count("total"));
+    ReportedUsage { usage, reasoning, total, excludes_cache: false, excludes_reasoning }.normalize()
 }
 
 fn facts(tool: &Value) -> ChatTool<'_> {
-    let name = text(tool, "tool").unwrap_or("unknown");
-    let file = text(tool, "state.input.filePath");
+    let name = either(tool, "tool", "name").unwrap_or("unknown");
+    let file = either(tool, "state.input.filePath", "state.input.path");
     ChatTool {
-        id: text(tool, "callID"),
+        id: either(tool, "callID", "id"),
         name,
         error: (text(tool, "state.status") == Some("error")).then_some("tool_error"),
         reads: file.filter(|_| name == "read"),

@@ -9,7 +9,8 @@ use crate::engine::Time;
 use crate::table::json::{at, lines, number, text, tokens};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, no_time, time};
-use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
+use crate::trace::import::copies::count_once;
+use crate::trace::import::importer::{Importer, each_alone, mark, no_companions, values};
 use crate::trace::import::spans::KeyShape;
 use crate::trace::model::{Quality, Trace, Usage};
 
@@ -25,7 +26,7 @@ pub(super) static ROW: Importer = Importer {
     sniff,
     companions: no_companions,
     units: each_alone,
-    marks: no_marks,
+    marks,
     read,
 };
 
@@ -36,23 +37,40 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     (is_header || is_message).then_some("entries with id and parentId, as in pi")
 }
 
-fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
-    files.iter().filter_map(|file| session(file, reading)).collect()
+/// Types of entries and roles of messages that say nothing about calls, tools or waits.
+const IRRELEVANT: &str = "session session_info model_change thinking_level_change label branch_summary custom \
+    custom_message system bashExecution";
+
+/// Returns the time of the first entry after the header, which forks and copies keep.
+fn marks(head: &Head<'_>) -> Vec<u64> {
+    values(head.start, "timestamp").nth(1).map(|at| mark("entry", at)).into_iter().collect()
 }
 
-fn session(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
+fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
+    count_once(files.iter().filter_map(|file| session(file, reading)).collect(), reading)
+}
+
+/// Returns the trace of a session, and its creation time if it is a fork.
+fn session(file: &SourceFile, reading: &mut ImportContext) -> Option<(Trace, Option<Time>)> {
     let mut run = ChatRun::new(ROW.name, "pi", None, file);
     let agent = run.agent("main");
     // Files of the tools that calls requested, by the id of the tool.
     let mut files: BTreeMap<String, String> = BTreeMap::new();
-    let mut called = None;
+    let (mut called, mut forked_at) = (None, None);
     lines(file, reading, |line, entry, reading| {
         if text(&entry, "type") == Some("session")
             && let Some(id) = text(&entry, "id")
         {
             run.builder.header().trace = crate::trace::import::naming::name(id);
+            forked_at =
+                at(&entry, "parentSession").or_else(|| at(&entry, "branchedFrom")).and(time(&entry, "timestamp"));
         }
-        let Some(message) = at(&entry, "message").filter(|_| text(&entry, "type") == Some("message")) else { return };
+        let Some(message) = at(&entry, "message").filter(|_| text(&entry, "type") == Some("message")) else {
+            return match (text(&entry, "type").unwrap_or_default(), time(&entry, "timestamp")) {
+                ("compaction", Some(now)) => run.compacted(agent, (now, now)),
+                (kind, _) => run.drift.skip(kind, &entry, IRRELEVANT),
+            };
+        };
         let Some(now) = time(&entry, "timestamp").or_else(|| time(message, "timestamp")) else {
             return no_time(file, line, "timestamp", reading);
         };
@@ -76,6 +94,8 @@ fn session(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
                     first_chunk: millis("ttft"),
                     start: start.or_else(|| Some(now - millis("duration")?)),
                     is_lost: false,
+                    is_empty: message["content"].as_array().is_some_and(Vec::is_empty),
+                    cache_write_1h: tokens(message, "usage.cacheWrite1h").unwrap_or(0),
                 };
                 run.call(agent, now, &call);
             }
@@ -92,10 +112,10 @@ fn session(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
                 };
                 run.tool(agent, (called.unwrap_or(now), now), &facts);
             }
-            _ => {}
+            role => run.drift.skip(role.unwrap_or_default(), message, IRRELEVANT),
         }
     });
-    run.finish(file, Quality::Recorded, reading)
+    Some((run.finish(file, Quality::Recorded, reading)?, forked_at))
 }
 
 /// Remembers the files of the tools that a message requests.

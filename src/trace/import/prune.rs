@@ -17,6 +17,8 @@ pub(crate) type Keep = fn(parent: &str, key: &str) -> bool;
 
 /// Parses a document and keeps the selected keys. Long texts become fingerprints; `NaN` and `Infinity` become null.
 pub(crate) fn document(bytes: &[u8], keep: Keep) -> Result<Value, serde_json::Error> {
+    let text = json::repair(bytes);
+    let bytes = text.as_bytes();
     strict(bytes, keep).or_else(|error| json::without_nan(bytes).map_or(Err(error), |bytes| strict(&bytes, keep)))
 }
 

@@ -5,15 +5,19 @@ use std::collections::BTreeMap;
 
 use crate::engine::{Digest, Time};
 use crate::team::AgentId;
+use crate::trace::activity::COMPACTION;
 use crate::trace::builder::Builder;
-use crate::trace::model::{Class, Header, Operation, Quality, TaskNote, TaskNoteKind, TraceStep};
+use crate::trace::model::{Class, Header, Operation, Quality, TaskNote, TaskNoteKind, TraceStep, Usage};
 use crate::trace::summary::API_ERROR;
 
 /// Returns trimmed text that can be the name of a tool, a model, an agent or an error; none for prose.
 pub(super) fn identifier(text: &str) -> Option<&str> {
     let text = text.trim();
     let is_name = |c: char| !c.is_whitespace() && !c.is_control();
-    (!text.is_empty() && text.len() <= 200 && text.chars().all(is_name)).then_some(text)
+    (!text.is_empty()
+        && text.len() <= 200
+        && (text.bytes().all(|byte| byte.is_ascii_graphic()) || text.chars().all(is_name)))
+    .then_some(text)
 }
 
 /// Returns text that can be the path of a file.
@@ -162,6 +166,27 @@ pub(super) fn lose_unanswered(builder: &mut Builder, step: &mut TraceStep) -> bo
     step.class = Some(Class::Wait);
     step.more_mut().est.push(builder.name("class"));
     true
+}
+
+/// Marks a call that returned nothing, so that its time is not work. It remains a call if its input was billed.
+pub(super) fn lose_empty(builder: &mut Builder, step: &mut TraceStep) {
+    step.class = Some(Class::Wait);
+    step.more_mut().error.get_or_insert_with(|| builder.name("no_response"));
+    if step.usage.input.unwrap_or(0) == 0 {
+        step.usage = Usage::default();
+        lose_unanswered(builder, step);
+    }
+}
+
+/// Returns the step of a context compaction.
+pub(super) fn compaction(
+    builder: &mut Builder,
+    ids: &mut Ids,
+    agent: AgentId,
+    (start, end): (Time, Time),
+) -> TraceStep {
+    let (id, operation) = (ids.numbered("compaction"), Operation::Other(builder.name(COMPACTION)));
+    TraceStep { id, operation, agent, start: start.min(end), end, ..TraceStep::default() }
 }
 
 /// Lets the calls after a wait for other agents depend on the last steps of those that ended meanwhile.

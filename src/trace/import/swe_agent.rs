@@ -108,7 +108,12 @@ fn answers(run: &mut ChatRun, messages: &[Value]) -> bool {
             continue;
         }
         let count = |key: &str| tokens(message, &format!("extra.response.usage.{key}"));
-        let usage = Usage { input: count("prompt_tokens"), output: count("completion_tokens"), ..Usage::default() };
+        let usage = Usage {
+            input: count("prompt_tokens"),
+            output: count("completion_tokens"),
+            cache_read: count("prompt_tokens_details.cached_tokens").or_else(|| count("cache_read_input_tokens")),
+            cache_write: count("cache_creation_input_tokens"),
+        };
         let model = text(message, "extra.response.model");
         let end = now.or(run.until(agent)).unwrap_or(Time::ZERO);
         run.call(agent, end, &ChatCall { model, usage, ..ChatCall::default() });

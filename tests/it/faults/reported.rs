@@ -112,7 +112,7 @@ fn public_recordings_have_the_counts_of_independent_readers() {
     // Calls, agents, input tokens with the cache, output tokens.
     type Counts = (u64, u64, Option<u64>, Option<u64>);
     let expected: &[(&str, Counts)] = &[
-        ("gemini-cli/session-a.json", (31, 1, Some(1_053_589), Some(21_861))),
+        ("gemini-cli/session-a.json", (31, 1, Some(1_053_589), Some(21_861 + 7_489))),
         ("opencode/session-a.json", (21, 1, Some(2_059_786), Some(71_366))),
         ("copilot-cli/events-a.jsonl", (6, 1, None, Some(2848))),
         ("cline/ui_messages-a.json", (53, 1, Some(6_696_517), Some(51_905))),

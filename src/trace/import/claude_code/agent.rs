@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::engine::Time;
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
-use crate::trace::import::claude_code::line::{Event, EventKind, PromptSource, Reply, ToolResult, ToolUse};
-use crate::trace::import::session::{Ids, failed_call, length};
+use crate::trace::import::claude_code::line::{Event, EventKind, Iteration, PromptSource, Reply, ToolResult, ToolUse};
+use crate::trace::import::reported_usage::sum;
+use crate::trace::import::session::{Ids, compaction, failed_call, length, lose_empty};
 use crate::trace::model::{Extra, FileUse, Operation, TraceStep, TraceTest, Usage};
 
 /// Builder of the steps of an agent, with its current state.
@@ -189,12 +190,28 @@ impl<'a> StepBuilder<'a> {
         if !self.calls.contains_key(&reply.message) {
             self.begin_call(at, &reply);
         }
-        let Reply { message, model, usage, stop, text, thinking, arguments, server_tools, tools } = reply;
+        let Reply {
+            message,
+            model,
+            usage,
+            cache_write_1h,
+            iterations,
+            stop,
+            text,
+            thinking,
+            arguments,
+            server_tools,
+            tools,
+        } = reply;
         let Some(call) = self.calls.get_mut(&message) else { return };
         let known = &mut call.reply;
         known.model = model.or(known.model.take());
         known.stop = stop.or(known.stop.take());
         known.usage = merge_usage(known.usage, usage);
+        known.cache_write_1h = known.cache_write_1h.max(cache_write_1h);
+        if iterations.len() >= known.iterations.len() {
+            known.iterations = iterations;
+        }
         known.text += text;
         known.thinking += thinking;
         known.arguments += arguments;
@@ -321,26 +338,60 @@ impl<'a> StepBuilder<'a> {
     fn compacted(&mut self, at: Time, took: Time) {
         self.facts.compactions += 1;
         let start = self.input.max(self.called_until).unwrap_or(at).max(at - took);
+        let mut step = compaction(self.builder, self.ids, self.agent, (start, at));
         if start < at {
-            let id = self.ids.numbered("compaction");
-            let operation = Operation::Other(self.builder.name("x.compaction"));
-            let mut step = self.step(id.clone(), operation, start, at);
             step.after = self.follow();
-            self.steps.push(step);
-            self.pending.push(id);
+            self.pending.push(step.id.clone());
         }
+        self.steps.push(step);
         self.input = Some(at);
+    }
+
+    /// Gives each further iteration of a response its own step, since each has its own model and context size.
+    fn add_side_calls(&mut self, call: &mut Call) {
+        let reply = &mut call.reply;
+        let (mut side, mut own): (Vec<Iteration>, Vec<Iteration>) =
+            std::mem::take(&mut reply.iterations).into_iter().partition(|iteration| iteration.is_additional);
+        let input = own.iter().fold(None, |total, iteration| sum(total, iteration.usage.input));
+        let output = own.iter().fold(None, |total, iteration| sum(total, iteration.usage.output));
+        if own.len() > 1 && (input, output) == (reply.usage.input, reply.usage.output) {
+            let first = own.remove(0);
+            (reply.usage, reply.cache_write_1h) = (first.usage, first.cache_write_1h);
+            side.append(&mut own);
+        }
+        for (index, iteration) in side.into_iter().enumerate() {
+            let Some(main) = self.steps.get(call.step) else { return };
+            let id = self.ids.unique(&format!("{}.{}", main.id, index + 1));
+            let mut step = self.step(id, Operation::Chat, main.end, main.end);
+            let model = iteration.model.or_else(|| reply.model.clone());
+            step.model = model.as_deref().map(|model| self.builder.name(model));
+            step.usage = iteration.usage;
+            step.set_cache_write_1h(iteration.cache_write_1h);
+            step.set_side_call();
+            self.facts.models.extend(model);
+            self.facts.recorded_output += u64::from(step.usage.output.unwrap_or(0));
+            self.steps.push(step);
+        }
     }
 
     /// Fills in the values of calls that depend on all their lines.
     fn finish_calls(&mut self) {
-        for call in std::mem::take(&mut self.calls).into_values() {
+        for mut call in std::mem::take(&mut self.calls).into_values() {
+            self.add_side_calls(&mut call);
             let Some(step) = self.steps.get_mut(call.step) else { continue };
             let recorded = call.reply.usage.output;
             self.facts.models.extend(call.reply.model.clone());
             self.facts.recorded_output += u64::from(recorded.unwrap_or(0));
             step.usage = call.reply.usage;
             step.model = call.reply.model.as_deref().map(|model| self.builder.name(model));
+            step.set_cache_write_1h(call.reply.cache_write_1h);
+            if recorded == Some(0)
+                && call.tools + call.reply.text + call.reply.thinking == 0
+                && call.reply.stop.is_none()
+            {
+                lose_empty(self.builder, step);
+                continue;
+            }
             if let (Some(stop), Some(_)) = (&call.reply.stop, recorded) {
                 step.more_mut().finish_reasons = vec![self.builder.name(stop)];
                 continue;

@@ -3,8 +3,9 @@
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::table::json::{at, number, text, tokens};
-use crate::trace::import::session::{chars, fingerprint, identifier, path, runs_tests};
+use crate::trace::import::claude_code::lazy_json::Json;
+use crate::trace::import::reported_usage::sum;
+use crate::trace::import::session::{fingerprint, identifier, path, runs_tests};
 use crate::trace::model::Usage;
 
 /// An event of an agent.
@@ -44,6 +45,9 @@ pub(super) struct Reply {
     pub(super) message: String,
     pub(super) model: Option<String>,
     pub(super) usage: Usage,
+    pub(super) cache_write_1h: u32,
+    /// Model calls that the provider made within this response, if there were several.
+    pub(super) iterations: Vec<Iteration>,
     pub(super) stop: Option<String>,
     pub(super) text: u64,
     pub(super) thinking: u64,
@@ -51,6 +55,15 @@ pub(super) struct Reply {
     /// Number of tools that run at the provider, within the call.
     pub(super) server_tools: u64,
     pub(super) tools: Vec<ToolUse>,
+}
+
+/// An entry of `usage.iterations`.
+pub(super) struct Iteration {
+    pub(super) model: Option<String>,
+    pub(super) usage: Usage,
+    pub(super) cache_write_1h: u32,
+    /// True for advisors and compactions, which the usage of the response leaves out.
+    pub(super) is_additional: bool,
 }
 
 /// A tool use that an answer requests.
@@ -98,43 +111,47 @@ pub(super) struct AgentTotals {
 }
 
 /// Parses a line of an assistant: blocks of an answer, or a failed call; none for synthetic messages.
-pub(super) fn assistant(line: &Value, number: usize) -> Option<EventKind> {
-    let message = at(line, "message")?;
-    let model = text(message, "model");
-    if line.get("isApiErrorMessage").and_then(Value::as_bool) == Some(true) {
+pub(super) fn assistant(line: Json<'_>, number: usize) -> Option<EventKind> {
+    let message = line.at("message")?;
+    let model = message.text("model");
+    if line.flag("isApiErrorMessage") == Some(true) {
         return Some(EventKind::Failure { kind: error_kind(line), retry: None });
     }
     if model == Some("<synthetic>") {
         return None;
     }
-    let uuid = text(line, "uuid").and_then(identifier);
-    let id = text(message, "id").and_then(identifier).or(uuid);
+    let uuid = line.text("uuid").and_then(identifier);
+    let id = message.text("id").and_then(identifier).or(uuid);
     let mut reply = Reply {
         message: id.map_or_else(|| format!("call-{number}"), str::to_owned),
         model: model.and_then(identifier).map(str::to_owned),
-        usage: usage(message),
-        stop: text(message, "stop_reason").and_then(identifier).map(str::to_owned),
+        stop: message.text("stop_reason").and_then(identifier).map(str::to_owned),
         ..Reply::default()
     };
     let line_id = uuid.map_or_else(|| format!("line-{number}"), str::to_owned);
-    match at(message, "content") {
-        Some(Value::String(text)) => reply.text = chars(text),
-        Some(Value::Array(blocks)) => blocks.iter().for_each(|block| add_block(&mut reply, block, &line_id)),
-        _ => {}
+    if let Some(counts) = message.at("usage") {
+        (reply.usage, reply.cache_write_1h) = usage(counts);
+        if counts.list("iterations").nth(1).is_some() || counts.list("iterations").any(is_additional) {
+            reply.iterations = counts.list("iterations").map(iteration).collect();
+        }
+    }
+    reply.text = message.chars("content").unwrap_or(0);
+    for block in message.list("content") {
+        add_block(&mut reply, block, &line_id);
     }
     Some(EventKind::Reply(Box::new(reply)))
 }
 
-fn add_block(reply: &mut Reply, block: &Value, line_id: &str) {
-    match text(block, "type") {
-        Some("text") => reply.text += text(block, "text").map_or(0, chars),
-        Some("thinking") => reply.thinking += text(block, "thinking").map_or(0, chars),
+fn add_block(reply: &mut Reply, block: Json<'_>, line_id: &str) {
+    match block.text("type") {
+        Some("text") => reply.text += block.chars("text").unwrap_or(0),
+        Some("thinking") => reply.thinking += block.chars("thinking").unwrap_or(0),
         Some("server_tool_use") => {
             reply.server_tools += 1;
-            reply.arguments += block.get("input").map_or(0, length);
+            reply.arguments += block.at("input").map_or(0, Json::compact_length);
         }
         Some("tool_use") => {
-            reply.arguments += block.get("input").map_or(0, length);
+            reply.arguments += block.at("input").map_or(0, Json::compact_length);
             let number = reply.tools.len();
             reply.tools.push(tool_use(block, &format!("{line_id}.{number}")));
         }
@@ -142,14 +159,14 @@ fn add_block(reply: &mut Reply, block: &Value, line_id: &str) {
     }
 }
 
-fn tool_use(block: &Value, default_id: &str) -> ToolUse {
-    let id = text(block, "id").and_then(identifier).unwrap_or(default_id).to_owned();
-    let name = text(block, "name").and_then(identifier).unwrap_or("unknown").to_owned();
-    let file = |key: &str| text(block, key).and_then(path).map(str::to_owned);
-    let length = |key: &str| text(block, key).map(chars);
+fn tool_use(block: Json<'_>, default_id: &str) -> ToolUse {
+    let id = block.text("id").and_then(identifier).unwrap_or(default_id).to_owned();
+    let name = block.text("name").and_then(identifier).unwrap_or("unknown").to_owned();
+    let file = |key: &str| block.text(key).and_then(path).map(str::to_owned);
+    let length = |key: &str| block.chars(key);
     let in_edits = || {
-        let edits = at(block, "input.edits").and_then(Value::as_array)?;
-        Some(edits.iter().filter_map(|edit| text(edit, "new_string")).map(chars).sum())
+        block.at("input.edits")?;
+        Some(block.list("input.edits").filter_map(|edit| edit.chars("new_string")).sum())
     };
     let one = |file: Option<String>, chars: Option<u64>| file.map(|file| (file, chars)).into_iter().collect();
     let (reads, writes) = match name.as_str() {
@@ -160,53 +177,46 @@ fn tool_use(block: &Value, default_id: &str) -> ToolUse {
         "NotebookEdit" => (vec![], one(file("input.notebook_path"), length("input.new_source"))),
         _ => (vec![], vec![]),
     };
-    let in_background = at(block, "input.run_in_background").and_then(Value::as_bool) == Some(true);
-    let runs_tests = name == "Bash" && !in_background && text(block, "input.command").is_some_and(runs_tests);
+    let in_background = block.flag("input.run_in_background") == Some(true);
+    let runs_tests = name == "Bash" && !in_background && block.text("input.command").is_some_and(runs_tests);
     let starts =
-        matches!(name.as_str(), "Task" | "Agent").then(|| fingerprint(text(block, "input.prompt").unwrap_or_default()));
-    let awaited = || text(block, "input.task_id").and_then(identifier).map(str::to_owned);
+        matches!(name.as_str(), "Task" | "Agent").then(|| fingerprint(block.text("input.prompt").unwrap_or_default()));
+    let awaited = || block.text("input.task_id").and_then(identifier).map(str::to_owned);
     let awaits = if name == "TaskOutput" { awaited() } else { None };
     let sent_to = (name == "SendMessage").then(|| recipients(block));
     let listed = if name == "TaskUpdate" { listed_task(block) } else { None };
     ToolUse { id, name, reads, writes, runs_tests, starts, awaits, sent_to, listed }
 }
 
-fn listed_task(block: &Value) -> Option<SharedTask> {
-    let word = |key: &str| text(block, key).and_then(identifier).map(str::to_owned);
+fn listed_task(block: Json<'_>) -> Option<SharedTask> {
+    let word = |key: &str| block.text(key).and_then(identifier).map(str::to_owned);
     Some(SharedTask { id: word("input.taskId")?, status: word("input.status"), owner: word("input.owner") })
 }
 
 /// Returns the recipients of a message between agents.
-fn recipients(block: &Value) -> Value {
-    let is_broadcast = text(block, "input.type") == Some("broadcast");
-    let to = text(block, "input.to").or_else(|| text(block, "input.recipient")).and_then(identifier);
+fn recipients(block: Json<'_>) -> Value {
+    let is_broadcast = block.text("input.type") == Some("broadcast");
+    let to = block.text("input.to").or_else(|| block.text("input.recipient")).and_then(identifier);
     let to = to.filter(|to| !is_broadcast && *to != "*");
     Value::from(vec![to.map_or(Value::Null, Value::from)])
 }
 
-/// Returns the length of a value as JSON, in characters.
-fn length(value: &Value) -> u64 {
-    chars(&value.to_string())
-}
-
 /// Parses a line of a user: results of tools, or a prompt.
-pub(super) fn user(line: &Value) -> EventKind {
-    let content = at(line, "message.content");
-    let blocks = content.and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-    let is_result = |block: &&Value| text(block, "type") == Some("tool_result");
-    let results: Vec<ToolResult> = blocks.iter().filter(is_result).map(|block| tool_result(line, block)).collect();
+pub(super) fn user(line: Json<'_>) -> EventKind {
+    let results = line.list("message.content").filter(|block| block.text("type") == Some("tool_result"));
+    let results: Vec<ToolResult> = results.map(|block| tool_result(line, block)).collect();
     if !results.is_empty() {
         return EventKind::Results(results);
     }
-    let in_blocks = || blocks.iter().find_map(|block| text(block, "text"));
-    let words = content.and_then(Value::as_str).or_else(in_blocks);
+    let in_blocks = || line.list("message.content").find_map(|block| block.text("text"));
+    let words = line.text("message.content").or_else(in_blocks);
     EventKind::Prompt {
         by: prompt_source(line, words.unwrap_or_default()),
         fingerprint: fingerprint(words.unwrap_or_default()),
     }
 }
 
-fn prompt_source(line: &Value, words: &str) -> PromptSource {
+fn prompt_source(line: Json<'_>, words: &str) -> PromptSource {
     /// Prefixes of messages that the program writes in the name of the user.
     const PROGRAM: &[&str] = &[
         "<local-command-",
@@ -217,9 +227,9 @@ fn prompt_source(line: &Value, words: &str) -> PromptSource {
         "<teammate-message",
         "<user-memory-input",
     ];
-    let is = |key: &str| line.get(key).and_then(Value::as_bool) == Some(true);
-    let is_sdk = text(line, "entrypoint").is_some_and(|entry| entry.starts_with("sdk"));
-    let is_foreign = text(line, "origin.kind").is_some_and(|kind| !matches!(kind, "human" | "user" | "cli"));
+    let is = |key: &str| line.flag(key) == Some(true);
+    let is_sdk = line.text("entrypoint").is_some_and(|entry| entry.starts_with("sdk"));
+    let is_foreign = line.text("origin.kind").is_some_and(|kind| !matches!(kind, "human" | "user" | "cli"));
     if words.starts_with("[Request interrupted by user") {
         PromptSource::Interrupt
     } else if is("isMeta")
@@ -234,34 +244,33 @@ fn prompt_source(line: &Value, words: &str) -> PromptSource {
     }
 }
 
-fn tool_result(line: &Value, block: &Value) -> ToolResult {
-    let content = at(block, "content");
-    let in_blocks = || content.and_then(Value::as_array)?.iter().find_map(|part| text(part, "text"));
-    let words = content.and_then(Value::as_str).or_else(in_blocks).unwrap_or_default();
-    let exit = words.strip_prefix("Exit code ").map(|rest| rest.split_whitespace().next().unwrap_or_default());
-    let of_line = |key: &str| text(line, key).and_then(identifier);
+fn tool_result(line: Json<'_>, block: Json<'_>) -> ToolResult {
+    let in_blocks = || block.list("content").find_map(|part| part.raw_text("text"));
+    let words = block.raw_text("content").or_else(in_blocks).unwrap_or_default();
+    let exit = words.strip_prefix("Exit code ").and_then(|rest| rest.split([' ', '\\']).next());
+    let of_line = |key: &str| line.text(key).and_then(identifier);
     // A line without the id of the tool may name the line that requested it.
     let source = || of_line("sourceToolAssistantUUID").map(|uuid| format!("{uuid}.0"));
-    let is_denied = text(line, "toolDenialKind") == Some("user-rejected")
-        || text(line, "toolUseResult").is_some_and(|result| result.starts_with("User rejected tool use"))
+    let is_denied = line.text("toolDenialKind") == Some("user-rejected")
+        || line.raw_text("toolUseResult").is_some_and(|result| result.starts_with("User rejected tool use"))
         || words.starts_with("The user doesn't want to proceed with this tool use");
     ToolResult {
-        id: text(block, "tool_use_id").and_then(identifier).map(str::to_owned).or_else(source),
-        is_error: at(block, "is_error").and_then(Value::as_bool),
+        id: block.text("tool_use_id").and_then(identifier).map(str::to_owned).or_else(source),
+        is_error: block.flag("is_error"),
         exit: exit.and_then(|exit| exit.parse().ok()),
         is_rejected: is_denied,
         agent: of_line("toolUseResult.agentId").map(str::to_owned),
         totals: AgentTotals {
-            tokens: number(line, "toolUseResult.totalTokens"),
-            tools: number(line, "toolUseResult.totalToolUseCount"),
+            tokens: line.number("toolUseResult.totalTokens"),
+            tools: line.number("toolUseResult.totalToolUseCount"),
         },
     }
 }
 
 /// Parses a line of the system: a failed call or a compaction; none for all others.
-pub(super) fn system(line: &Value) -> Option<EventKind> {
-    let millis = |path: &str| number(line, path).map_or(Time::ZERO, |millis| Time::from_us_f64(millis * 1000.0));
-    match text(line, "subtype")? {
+pub(super) fn system(line: Json<'_>) -> Option<EventKind> {
+    let millis = |path: &str| line.number(path).map_or(Time::ZERO, |millis| Time::from_us_f64(millis * 1000.0));
+    match line.text("subtype")? {
         "api_error" => Some(EventKind::Failure { kind: error_kind(line), retry: Some(millis("retryInMs")) }),
         "compact_boundary" => Some(EventKind::Compacted { took: millis("compactMetadata.durationMs") }),
         _ => None,
@@ -269,16 +278,30 @@ pub(super) fn system(line: &Value) -> Option<EventKind> {
 }
 
 /// Returns the kind of an API error: its type, else its status code.
-fn error_kind(line: &Value) -> String {
+fn error_kind(line: Json<'_>) -> String {
     let types =
         ["error.error.error.type", "error.error.type", "error.type", "error.cause.code", "error", "errorDetails.code"];
-    let kind = types.iter().find_map(|path| text(line, path).and_then(identifier));
-    let status = || ["error.status", "apiErrorStatus"].iter().find_map(|path| tokens(line, path));
+    let kind = types.iter().find_map(|path| line.text(path).and_then(identifier));
+    let status = || ["error.status", "apiErrorStatus"].iter().find_map(|path| line.tokens(path));
     kind.map(str::to_owned).or_else(|| Some(status()?.to_string())).unwrap_or_else(|| "api_error".to_owned())
 }
 
-fn usage(message: &Value) -> Usage {
-    let count = |key: &str| tokens(message, &format!("usage.{key}"));
-    let (cache_read, cache_write) = (count("cache_read_input_tokens"), count("cache_creation_input_tokens"));
-    Usage::beside_cache(count("input_tokens"), cache_read, cache_write, count("output_tokens"))
+/// Returns the tokens of a usage object, and the part of its cache write that lasts an hour.
+fn usage(counts: Json<'_>) -> (Usage, u32) {
+    let hour = counts.tokens("cache_creation.ephemeral_1h_input_tokens");
+    let by_lifetime = || sum(counts.tokens("cache_creation.ephemeral_5m_input_tokens"), hour);
+    let written = counts.tokens("cache_creation_input_tokens").or_else(by_lifetime);
+    let [input, read, output] =
+        ["input_tokens", "cache_read_input_tokens", "output_tokens"].map(|key| counts.tokens(key));
+    (Usage::beside_cache(input, read, written, output), hour.unwrap_or(0))
+}
+
+fn iteration(counts: Json<'_>) -> Iteration {
+    let (usage, cache_write_1h) = usage(counts);
+    let model = counts.text("model").and_then(identifier).map(str::to_owned);
+    Iteration { model, usage, cache_write_1h, is_additional: is_additional(counts) }
+}
+
+fn is_additional(iteration: Json<'_>) -> bool {
+    matches!(iteration.text("type"), Some("advisor_message" | "compaction"))
 }

@@ -7,13 +7,15 @@ use serde_json::{Value, json};
 
 use crate::engine::Time;
 use crate::problem::plural;
-use crate::table::json::{at, text};
+use crate::table::json::{text, value_of};
 use crate::table::timestamp;
 use crate::table::{ImportContext, SourceFile};
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
 use crate::trace::import::claude_code::agent::{SessionFacts, StepBuilder};
+use crate::trace::import::claude_code::lazy_json::Json;
 use crate::trace::import::claude_code::line::{self, AgentTotals, Event, EventKind, PromptSource, SharedTask};
+use crate::trace::import::drift::{Drift, is_listed};
 use crate::trace::import::session::{self, Ids, Member, identifier};
 use crate::trace::model::{Quality, Trace, TraceStep};
 
@@ -24,12 +26,18 @@ const LEAD: &str = "team-lead";
 /// Name of the agent of a forked session, before its number.
 const BRANCH: &str = "branch-";
 
+/// Types of lines, and subtypes of system lines, that say nothing about calls, tools or waits.
+const IRRELEVANT: &str = "progress attachment file-history-snapshot queue-operation last-prompt summary mode \
+    permission-mode agent-name agent-color agent-setting ai-title custom-title tag pr-link frame-link bridge-session \
+    worktree-state relocated started result atis-latch attribution-snapshot content-replacement system turn_duration \
+    stop_hook_summary local_command informational away_summary bridge_status microcompact_boundary session_start";
+
 /// Lines of a session, reduced to events of agents.
 #[derive(Default)]
 pub(super) struct Session {
     agents: BTreeMap<String, AgentLog>,
-    /// Ids of lines read so far: several files can contain the same line.
-    uuids: BTreeSet<String>,
+    /// Fingerprints of the ids of lines read so far: several files can contain the same line.
+    uuids: BTreeSet<u64>,
     /// Agent of each message. An agent that inherits the context of another repeats its messages.
     messages: BTreeMap<String, String>,
     /// Agent of each line without an agent id.
@@ -51,6 +59,7 @@ pub(super) struct Session {
     versions: BTreeSet<String>,
     has_calls: bool,
     lacks_zone: bool,
+    pub(super) drift: Drift,
 }
 
 /// Events of an agent.
@@ -87,35 +96,42 @@ impl Session {
         file: &SourceFile,
         own: Option<&str>,
         number: usize,
-        line: &Value,
+        line: Json<'_>,
         reading: &mut ImportContext,
     ) {
-        let version = text(line, "version").and_then(identifier);
-        if let Some(version) = version.filter(|version| version.starts_with(|c: char| c.is_ascii_digit())) {
+        let version = line.text("version").and_then(identifier);
+        if let Some(version) = version.filter(|version| version.starts_with(|c: char| c.is_ascii_digit()))
+            && !self.versions.contains(version)
+        {
             self.versions.insert(version.to_owned());
         }
-        let (inner, in_progress) = match text(line, "type") {
-            Some("progress") if text(line, "data.type") == Some("agent_progress") => {
-                let Some(inner) = at(line, "data.message") else { return };
+        let (inner, in_progress) = match line.text("type") {
+            Some("progress") if line.text("data.type") == Some("agent_progress") => {
+                let Some(inner) = line.at("data.message") else { return };
                 (inner, Some(self.agent_of_progress(line)))
             }
             Some("user" | "assistant" | "system") => (line, None),
-            _ => return,
+            kind => return self.skip(kind.unwrap_or_default(), line),
         };
-        let kind = match text(inner, "type") {
+        let kind = match inner.text("type") {
             Some("assistant") => line::assistant(inner, number),
             Some("user") => Some(line::user(inner)),
-            Some("system") => line::system(inner),
+            Some("system") => line::system(inner).or_else(|| {
+                self.skip(inner.text("subtype").unwrap_or("system"), inner);
+                None
+            }),
             _ => None,
         };
         let Some(kind) = kind else { return };
-        let Some(when) = text(inner, "timestamp").or_else(|| text(line, "timestamp")).and_then(timestamp::parse) else {
+        let Some(when) = inner.text("timestamp").or_else(|| line.text("timestamp")).and_then(timestamp::parse) else {
             reading.bad(&file.path, number, "timestamp", "the time is missing or unreadable", "an RFC 3339 time");
             return;
         };
         // A branch of a session names the lines that it repeats.
-        let uuid = text(inner, "forkedFrom.messageUuid").or_else(|| text(inner, "uuid"));
-        if uuid.is_some_and(|uuid| !self.uuids.insert(uuid.to_owned())) {
+        let ids = ["forkedFrom.messageUuid", "uuid"].map(|key| inner.text(key).map(session::fingerprint));
+        let is_repeated = ids.iter().flatten().any(|id| self.uuids.contains(id));
+        self.uuids.extend(ids.into_iter().flatten());
+        if is_repeated {
             self.repeated += usize::from(own.is_none() && in_progress.is_none());
             return;
         }
@@ -124,7 +140,14 @@ impl Session {
         self.add(agent, inner, Event { at: when.at, kind });
     }
 
-    fn add(&mut self, agent: String, line: &Value, event: Event) {
+    fn skip(&mut self, kind: &str, line: Json<'_>) {
+        // Irrelevant lines are frequent and can be long, so only unknown ones are decoded.
+        if !is_listed(IRRELEVANT, kind) {
+            self.drift.skip(kind, &value_of(line.source().as_bytes()).unwrap_or_default(), "");
+        }
+    }
+
+    fn add(&mut self, agent: String, line: Json<'_>, event: Event) {
         match &event.kind {
             EventKind::Reply(reply) => {
                 let owner = self.messages.entry(reply.message.clone()).or_insert_with(|| agent.clone());
@@ -153,14 +176,14 @@ impl Session {
         let log = self.agents.entry(agent).or_default();
         log.is_member |= is_member;
         if log.kind.is_none() {
-            log.kind = text(line, "attributionAgent").and_then(identifier).map(str::to_owned);
+            log.kind = line.text("attributionAgent").and_then(identifier).map(str::to_owned);
         }
         log.events.push(event);
     }
 
-    fn agent_of_progress(&mut self, line: &Value) -> String {
-        let tool = text(line, "parentToolUseID").and_then(identifier);
-        let name = text(line, "data.agentId").and_then(identifier).or(tool).unwrap_or("subagent").to_owned();
+    fn agent_of_progress(&mut self, line: Json<'_>) -> String {
+        let tool = line.text("parentToolUseID").and_then(identifier);
+        let name = line.text("data.agentId").and_then(identifier).or(tool).unwrap_or("subagent").to_owned();
         let log = self.agents.entry(name.clone()).or_default();
         log.started_by = log.started_by.take().or_else(|| tool.map(str::to_owned));
         name
@@ -168,19 +191,19 @@ impl Session {
 
     /// Returns the agent of a line: the one it names, else that of the file, else that of its sidechain, which is a chain
     /// of lines beside the main ones.
-    fn agent_of(&mut self, line: &Value, own: Option<&str>, at: Time) -> String {
-        if let Some(name) = text(line, "agentId").and_then(identifier).or(own) {
+    fn agent_of(&mut self, line: Json<'_>, own: Option<&str>, at: Time) -> String {
+        if let Some(name) = line.text("agentId").and_then(identifier).or(own) {
             return name.to_owned();
         }
-        if line.get("isSidechain").and_then(Value::as_bool) != Some(true) {
+        if line.flag("isSidechain") != Some(true) {
             return self.main_agent(line, at);
         }
-        let name = text(line, "parentUuid").and_then(|parent| self.chains.get(parent)).cloned();
+        let name = line.text("parentUuid").and_then(|parent| self.chains.get(parent)).cloned();
         let name = name.unwrap_or_else(|| {
             self.unnamed += 1;
             format!("sidechain-{}", self.unnamed)
         });
-        if let Some(uuid) = text(line, "uuid") {
+        if let Some(uuid) = line.text("uuid") {
             self.chains.insert(uuid.to_owned(), name.clone());
         }
         name
@@ -188,10 +211,10 @@ impl Session {
 
     /// Returns the agent of a main line: a member of a team, else the main agent. A session that goes on from the middle of
     /// another one, while that is in progress, has an agent of its own.
-    fn main_agent(&mut self, line: &Value, at: Time) -> String {
-        if let Some(team) = text(line, "teamName").and_then(identifier) {
+    fn main_agent(&mut self, line: Json<'_>, at: Time) -> String {
+        if let Some(team) = line.text("teamName").and_then(identifier) {
             self.team = Some(team.to_owned());
-            let member = text(line, "agentName").and_then(identifier).unwrap_or(LEAD);
+            let member = line.text("agentName").and_then(identifier).unwrap_or(LEAD);
             self.current = Some(if member == LEAD { MAIN } else { member }.to_owned());
         }
         if self.current.is_none() && at < self.main_until {
@@ -300,7 +323,8 @@ impl Session {
         }
         let names = if self.unnamed > 0 { Quality::Inferred } else { Quality::Recorded };
         let ends = if self.lacks_zone { Quality::Inferred } else { Quality::Recorded };
-        let is_estimate = |step: &TraceStep| step.is_call() && step.more().finish_reasons.is_empty();
+        let is_estimate =
+            |step: &TraceStep| step.is_call() && !step.is_side_call() && step.more().finish_reasons.is_empty();
         let outputs = if builder.steps().iter().any(is_estimate) { Quality::Estimated } else { Quality::Recorded };
         let lacks_input = builder.steps().iter().any(|step| step.is_call() && step.usage.input.is_none());
         let inputs = if lacks_input { Quality::Absent } else { Quality::Recorded };

@@ -5,15 +5,15 @@
 //! its block was complete. A call therefore starts with the input it answers and ends with its last block.
 
 mod agent;
+mod lazy_json;
 mod line;
 mod log;
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
-
-use crate::table::json::{MAX_LINE, lines, text};
+use crate::table::json::{parse_lines, text_of};
 use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::import::claude_code::lazy_json::Index;
 use crate::trace::import::claude_code::log::Session;
 use crate::trace::import::importer::{ImportUnit, Importer, connected, mark, values};
 use crate::trace::import::session::{folder, identifier, stem};
@@ -26,7 +26,8 @@ pub(super) static ROW: Importer = Importer {
     about: "sessions of Claude Code, with their subagents",
     obtain: "Claude Code writes ~/.claude/projects/PROJECT/SESSION.jsonl, with subagents in the same folder or in \
              SESSION/subagents/. Pass a file or a whole project folder.",
-    exact: "Agent, model and tool of every call; input tokens with their cached parts; the end of every call and tool; \
+    exact: "Agent, model and tool of every call; input tokens with their cached parts by lifetime; advisor calls; the \
+            end of every call and tool; \
             the tool that started each subagent; files read and written; errors.",
     inferred: "A call starts with the input it answers. Output tokens are estimated from the length of the answer if only \
               a count from the middle of the stream is recorded. Time from the end of a turn to the next typed prompt \
@@ -70,8 +71,9 @@ fn marks(head: &Head<'_>) -> Vec<u64> {
         return Vec::new();
     }
     // A continuation begins with lines of the end, the beginning, or both.
-    let ids = [values(head.start, "uuid").take(1).collect::<Vec<_>>(), values(head.end, "uuid").collect()];
-    let mut marks: Vec<u64> = ids.into_iter().flatten().map(|id| mark("", id)).collect();
+    let ids = |key| values(head.start, key).take(1).chain(values(head.end, key));
+    // A fork gives its lines new ids, and has the original ones in `forkedFrom.messageUuid`.
+    let mut marks: Vec<u64> = ids("uuid").chain(ids("messageUuid")).map(|id| mark("", id)).collect();
     let team = values(head.start, "teamName").next().or_else(|| values(head.end, "teamName").next());
     marks.extend(team.map(|team| mark(folder(head.path), team)));
     marks.sort_unstable();
@@ -171,9 +173,14 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
 /// Joins the sessions that repeat lines of each other, and those of a team.
 fn together(groups: Vec<(String, Vec<&SourceFile>)>) -> Vec<(String, Vec<&SourceFile>)> {
     const MOST: usize = 64 << 10;
+    if groups.len() < 2 {
+        return groups;
+    }
     let marks_of = |file: &&SourceFile| {
         let bytes = &file.bytes;
-        let (start, end) = (bytes.get(..MOST).unwrap_or(bytes), bytes.get(bytes.len().saturating_sub(MOST)..));
+        let first_id = memchr::memmem::find(bytes, b"\"uuid\"").unwrap_or(0);
+        let (start, end) =
+            (bytes.get(..first_id + MOST).unwrap_or(bytes), bytes.get(bytes.len().saturating_sub(MOST)..));
         marks(&Head { path: &file.path, start, end: end.unwrap_or_default() })
     };
     let all: Vec<Vec<u64>> = groups.iter().map(|(_, files)| files.iter().flat_map(marks_of).collect()).collect();
@@ -190,13 +197,11 @@ fn together(groups: Vec<(String, Vec<&SourceFile>)>) -> Vec<(String, Vec<&Source
 
 /// Returns the session id of the first line that has one.
 fn session_id(file: &SourceFile) -> Option<String> {
-    let lines =
-        file.bytes.split(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty() && line.len() <= MAX_LINE);
-    let mut ids = lines.take(100).filter_map(|line| {
-        let value: Value = serde_json::from_slice(line.trim_ascii()).ok()?;
-        Some(text(&value, "sessionId").and_then(identifier)?.to_owned())
-    });
-    ids.next()
+    let mut lines = file.bytes.split(|&byte| byte == b'\n').take(100);
+    lines.find_map(|line| {
+        let line = String::from_utf8_lossy(line);
+        Index::default().parse(&line)?.text("sessionId").and_then(identifier).map(str::to_owned)
+    })
 }
 
 fn session(id: &str, files: &[&SourceFile], about: &[&SourceFile], reading: &mut ImportContext) -> Option<Trace> {
@@ -204,7 +209,12 @@ fn session(id: &str, files: &[&SourceFile], about: &[&SourceFile], reading: &mut
     for file in files {
         let own = (kind(&file.path) != FileKind::Main).then(|| agent_in(&file.path)).flatten();
         session.begin_file();
-        lines(file, reading, |line, value, reading| session.take(file, own, line, &value, reading));
+        let text = text_of(file, reading);
+        let mut index = Index::default();
+        parse_lines(&file.path, &text, reading, &mut |number, line, reading| {
+            index.parse(line).map(|line| session.take(file, own, number, line, reading)).is_some()
+        });
+        std::mem::take(&mut session.drift).report(&file.path, reading);
     }
     for file in about {
         if let (Some(agent), Ok(value)) = (agent_in(&file.path), serde_json::from_slice(&file.bytes)) {

@@ -6,9 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::engine::Time;
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
-use crate::trace::import::codex::record::{Counted, RecordKind};
+use crate::trace::import::codex::record::{Counted, RecordKind, ToolEnd};
 use crate::trace::import::codex::tool::{ToolArguments, ToolOutput};
-use crate::trace::import::session::{Ids, failed_call, length};
+use crate::trace::import::session::{Ids, compaction, failed_call, length, lose_empty};
 use crate::trace::model::{Extra, FileUse, Operation, TraceStep, TraceTest, Usage};
 
 /// Builder of the steps of a thread, with its current state.
@@ -100,7 +100,7 @@ impl<'a> StepBuilder<'a> {
         self.is_done = match kind {
             RecordKind::Part | RecordKind::Call(_) => true,
             RecordKind::TurnEnds { is_aborted, .. } => self.is_done && !is_aborted,
-            RecordKind::ToolEnd { .. } | RecordKind::Subagent { .. } => self.is_done,
+            RecordKind::ToolEnd(_) | RecordKind::Subagent { .. } => self.is_done,
             _ => false,
         };
         match kind {
@@ -117,7 +117,7 @@ impl<'a> StepBuilder<'a> {
             RecordKind::Call(counted) => self.call(at, counted),
             RecordKind::ToolCall { id, name, arguments } => self.tool_call(at, id, &name, *arguments),
             RecordKind::ToolOutput { id, output } => self.tool_output(at, &id, *output),
-            RecordKind::ToolEnd { id, exit, took, reads, writes } => self.tool_end(&id, exit, took, &reads, &writes),
+            RecordKind::ToolEnd(end) => self.tool_end(at, &end),
             RecordKind::Subagent { id, thread } => self.subagent(&id, thread),
             RecordKind::TurnBegins => {
                 self.is_running = Some(true);
@@ -128,6 +128,8 @@ impl<'a> StepBuilder<'a> {
             RecordKind::Failed(error) => self.failed(at, &error),
             RecordKind::Compacted => {
                 self.compactions += 1;
+                let start = if self.is_running == Some(true) { self.seen } else { at };
+                self.steps.push(compaction(self.builder, self.ids, self.agent, (start, at)));
                 self.input_received(at);
             }
         }
@@ -222,6 +224,9 @@ impl<'a> StepBuilder<'a> {
         }
         step.model = self.model.as_deref().map(|model| self.builder.name(model));
         self.models.extend(self.model.clone());
+        if output == 0 && self.answered.is_none() {
+            lose_empty(self.builder, &mut step);
+        }
         self.steps.push(step);
         self.previous = Some(id);
         self.last = Some(counted);
@@ -276,22 +281,48 @@ impl<'a> StepBuilder<'a> {
         self.spawns.extend(output.thread.map(|thread| (thread, step_id)));
     }
 
-    fn tool_end(&mut self, id: &str, exit: Option<i64>, took: Option<Time>, reads: &[String], writes: &[String]) {
-        let Some(tool) = self.tools.get_mut(id) else { return };
-        tool.exit = exit.or(tool.exit);
-        tool.took = took.or(tool.took);
+    fn tool_end(&mut self, at: Time, end: &ToolEnd) {
+        let Some(tool) = self.tools.get_mut(&end.id) else { return self.nested_tool_end(at, end) };
+        tool.exit = end.exit.or(tool.exit);
+        tool.took = end.took.or(tool.took);
         let Some(step) = self.steps.get_mut(tool.step) else { return };
-        for path in reads {
+        for path in &end.reads {
             step.more_mut().reads.push(FileUse::new(self.builder.name(path)));
         }
         // Known headers of the patch contain the same files.
         if step.writes.is_empty() {
-            step.writes = writes.iter().map(|path| FileUse::new(self.builder.name(path))).collect();
+            step.writes = end.writes.iter().map(|path| FileUse::new(self.builder.name(path))).collect();
         }
     }
 
+    /// Adds the files and tests of a tool without a call of its own: a script of the `exec` tool ran it.
+    fn nested_tool_end(&mut self, at: Time, end: &ToolEnd) {
+        let index = self.latest_tool().unwrap_or_else(|| {
+            let id = self.ids.unique(&end.id);
+            self.steps.push(self.step(id, Operation::ExecuteTool, at, at));
+            self.steps.len() - 1
+        });
+        let step = &mut self.steps[index];
+        let ok = end.exit.map(|exit| exit == 0);
+        let mut file = |path: &String| FileUse { ok, ..FileUse::new(self.builder.name(path)) };
+        step.more_mut().reads.extend(end.reads.iter().map(&mut file));
+        // Files with a length come from a patch in the script itself, and may be the same under relative paths.
+        if step.writes.iter().all(|known| known.chars.is_none()) {
+            step.writes.extend(end.writes.iter().map(file));
+        }
+        if let Some(returncode) = end.exit.filter(|_| end.runs_tests) {
+            let start = end.took.map_or(step.start, |took| (at - took).max(step.start));
+            step.more_mut().tests.push(TraceTest { returncode, start, end: at, extra: Extra::default() });
+        }
+    }
+
+    fn latest_tool(&self) -> Option<usize> {
+        self.steps.iter().rposition(|step| step.operation == Operation::ExecuteTool)
+    }
+
     fn subagent(&mut self, id: &str, thread: String) {
-        let step = self.tools.get(id).and_then(|tool| self.steps.get(tool.step));
+        let index = self.tools.get(id).map(|tool| tool.step).or_else(|| self.latest_tool());
+        let step = index.and_then(|index| self.steps.get(index));
         self.spawns.extend(step.map(|step| (thread, step.id.clone())));
     }
 

@@ -16,6 +16,7 @@ use serde_json::json;
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::builder::Builder;
 use crate::trace::import::codex::thread::{Thread, ThreadResult};
+use crate::trace::import::copies::counted_once;
 use crate::trace::import::importer::{Importer, each_alone, mark, no_companions, roots, values};
 use crate::trace::import::session::{self, Ids, Member};
 use crate::trace::model::{Quality, Trace};
@@ -56,7 +57,19 @@ fn marks(head: &Head<'_>) -> Vec<u64> {
 }
 
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
-    let mut threads: Vec<Thread> = files.iter().map(|file| Thread::read(file, reading)).collect();
+    let mut threads: Vec<Thread> = Vec::new();
+    for file in files {
+        let thread = Thread::read(file, reading);
+        let Some(known) = threads.iter_mut().find(|known| known.id == thread.id) else {
+            threads.push(thread);
+            continue;
+        };
+        let repeated = known.merge(thread);
+        if repeated > 0 {
+            reading.note(counted_once(&known.id, repeated, "record"));
+        }
+    }
+    let paths: Vec<String> = threads.iter().map(|thread| thread.path.clone()).collect();
     let index_of: BTreeMap<String, usize> =
         threads.iter().enumerate().rev().map(|(index, thread)| (thread.id.clone(), index)).collect();
     let parents: Vec<Option<usize>> =
@@ -83,11 +96,11 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
     for (thread, root) in threads.into_iter().zip(roots) {
         families.entry(root).or_default().push(thread);
     }
-    families.into_iter().filter_map(|(root, family)| trace(files.get(root)?, family, reading)).collect()
+    families.into_iter().filter_map(|(root, family)| trace(paths.get(root)?, family, reading)).collect()
 }
 
-fn trace(file: &SourceFile, family: Vec<Thread>, reading: &mut ImportContext) -> Option<Trace> {
-    let root = family.iter().position(|thread| thread.path == file.path).unwrap_or(0);
+fn trace(path: &str, family: Vec<Thread>, reading: &mut ImportContext) -> Option<Trace> {
+    let root = family.iter().position(|thread| thread.path == path).unwrap_or(0);
     let (id, version) = family.get(root).map(|thread| (thread.id.clone(), thread.version.clone()))?;
     let lacks_zone = family.iter().any(|thread| thread.lacks_zone);
     let mut builder = Builder::new(&id, "codex", format!("Codex {version}").trim());
@@ -104,7 +117,7 @@ fn trace(file: &SourceFile, family: Vec<Thread>, reading: &mut ImportContext) ->
         team.push((thread, result));
     }
     if !team.iter().any(|(_, result)| result.steps.iter().any(crate::trace::model::TraceStep::is_call)) {
-        reading.nothing_in(&file.path);
+        reading.nothing_in(path);
         return None;
     }
     let spawns: BTreeMap<String, CompactString> = team.iter().flat_map(|(_, result)| result.spawns.clone()).collect();

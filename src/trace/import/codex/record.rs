@@ -3,9 +3,18 @@
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::table::json::{at, number, text, tokens};
+use crate::table::json::{at, list, number, text, tokens};
 use crate::trace::import::codex::tool::{self, ToolArguments, ToolOutput};
-use crate::trace::import::session::{fingerprint, identifier, path};
+use crate::trace::import::drift::Drift;
+use crate::trace::import::session::{fingerprint, identifier, path, runs_tests};
+
+/// Response items, events and completed items that repeat other records or say nothing about calls, tools or waits.
+const IRRELEVANT: &str = "ghost_snapshot compaction compaction_summary context_compaction context_compacted \
+    agent_reasoning_raw_content collab_agent_interaction_end collab_close_end collab_resume_end collab_waiting_end \
+    dynamic_tool_call_request dynamic_tool_call_response entered_review_mode exited_review_mode guardian_assessment \
+    image_generation_end item_started exec_command_begin patch_apply_begin thread_goal_updated thread_name_updated \
+    thread_rolled_back thread_settings_applied undo_completed view_image_tool_call web_search_end HookPrompt Plan \
+    CollabAgentToolCall WebSearch ImageView ImageGeneration Extension EnteredReviewMode ExitedReviewMode ContextCompaction";
 
 /// Kind of a record.
 pub(super) enum RecordKind {
@@ -27,13 +36,7 @@ pub(super) enum RecordKind {
         output: Box<ToolOutput>,
     },
     /// The end of a tool, from an event.
-    ToolEnd {
-        id: String,
-        exit: Option<i64>,
-        took: Option<Time>,
-        reads: Vec<String>,
-        writes: Vec<String>,
-    },
+    ToolEnd(Box<ToolEnd>),
     Subagent {
         id: String,
         thread: String,
@@ -45,6 +48,16 @@ pub(super) enum RecordKind {
     },
     Failed(String),
     Compacted,
+}
+
+/// The outcome of a command, a patch or an MCP call.
+pub(super) struct ToolEnd {
+    pub(super) id: String,
+    pub(super) exit: Option<i64>,
+    pub(super) took: Option<Time>,
+    pub(super) reads: Vec<String>,
+    pub(super) writes: Vec<String>,
+    pub(super) runs_tests: bool,
 }
 
 /// Tokens of a call and of the thread so far: input, cache reads, cache writes, output, reasoning.
@@ -76,11 +89,13 @@ fn call_id(payload: &Value) -> Option<String> {
 }
 
 /// Parses an item of the conversation.
-pub(super) fn item(payload: &Value, number: usize) -> Option<RecordKind> {
+pub(super) fn item(payload: &Value, number: usize, drift: &mut Drift) -> Option<RecordKind> {
     let kind = text(payload, "type")?;
     match kind {
         "message" if text(payload, "role") != Some("assistant") => Some(RecordKind::Input),
-        "message" | "reasoning" | "web_search_call" => Some(RecordKind::Part),
+        // A message from another agent.
+        "agent_message" => Some(RecordKind::Input),
+        "message" | "reasoning" | "web_search_call" | "image_generation_call" => Some(RecordKind::Part),
         "function_call" | "custom_tool_call" | "local_shell_call" | "tool_search_call" => {
             let name = text(payload, "name").and_then(identifier).unwrap_or(kind.trim_end_matches("_call")).to_owned();
             let id = call_id(payload).unwrap_or_else(|| format!("line-{number}"));
@@ -89,18 +104,15 @@ pub(super) fn item(payload: &Value, number: usize) -> Option<RecordKind> {
         "function_call_output" | "custom_tool_call_output" | "local_shell_call_output" | "tool_search_output" => {
             Some(RecordKind::ToolOutput { id: call_id(payload)?, output: Box::new(tool::output(payload)) })
         }
-        _ => None,
+        _ => skip(kind, payload, drift),
     }
 }
 
 /// Parses an event.
-pub(super) fn event(payload: &Value) -> Option<RecordKind> {
-    let ended = |exit: Option<i64>, writes: Vec<String>| {
-        let (took, reads) = (tool::duration(payload), tool::read_by(payload));
-        Some(RecordKind::ToolEnd { id: call_id(payload)?, exit, took, reads, writes })
-    };
+pub(super) fn event(payload: &Value, drift: &mut Drift) -> Option<RecordKind> {
     match text(payload, "type")? {
-        "token_count" => counted(payload).map(RecordKind::Call),
+        "token_count" => counted(payload, "info.last_token_usage", "info.total_token_usage").map(RecordKind::Call),
+        "item_completed" => completed(at(payload, "item")?, drift),
         "user_message" => Some(RecordKind::Prompt(fingerprint(text(payload, "message").unwrap_or_default()))),
         "agent_reasoning" | "agent_message" => Some(RecordKind::Part),
         "task_started" | "turn_started" => Some(RecordKind::TurnBegins),
@@ -118,31 +130,67 @@ pub(super) fn event(payload: &Value) -> Option<RecordKind> {
             let kind = info.and_then(Value::as_str).or_else(key).and_then(identifier);
             Some(RecordKind::Failed(kind.unwrap_or("api_error").to_owned()))
         }
-        "exec_command_end" => ended(number(payload, "exit_code").map(|code| code as i64), Vec::new()),
-        "mcp_tool_call_end" => ended(None, Vec::new()),
-        "patch_apply_end" => {
-            let is_fine = at(payload, "success").and_then(Value::as_bool);
-            let files = at(payload, "changes").and_then(Value::as_object);
-            let files = files.map(|map| map.keys().filter_map(|file| path(file)));
-            let files = files.map(|files| files.map(str::to_owned).collect());
-            ended(is_fine.map(|is_fine| i64::from(!is_fine)), files.unwrap_or_default())
-        }
+        "exec_command_end" | "mcp_tool_call_end" | "patch_apply_end" => Some(tool_end(call_id(payload)?, payload)),
+        "sub_agent_activity" => subagent_started(text(payload, "event_id")?, payload),
         "collab_agent_spawn_end" => {
             let thread = text(payload, "new_thread_id").and_then(identifier)?.to_owned();
             Some(RecordKind::Subagent { id: call_id(payload)?, thread })
         }
-        _ => None,
+        kind => skip(kind, payload, drift),
     }
 }
 
+/// Parses the item of an `item_completed` event, which replaces the separate events since Codex 0.148.
+fn completed(item: &Value, drift: &mut Drift) -> Option<RecordKind> {
+    let id = text(item, "id").and_then(identifier).unwrap_or("item");
+    match text(item, "type").unwrap_or_default() {
+        "UserMessage" => {
+            let words: String = list(item, "content").iter().filter_map(|part| text(part, "text")).collect();
+            Some(RecordKind::Prompt(fingerprint(&words)))
+        }
+        "AgentMessage" | "Reasoning" => Some(RecordKind::Part),
+        "CommandExecution" | "FileChange" | "McpToolCall" | "DynamicToolCall" => Some(tool_end(id.to_owned(), item)),
+        "CollabAgentToolCall" if text(item, "tool") == Some("spawn_agent") => {
+            let thread = list(item, "receiver_thread_ids").first()?.as_str()?.to_owned();
+            Some(RecordKind::Subagent { id: id.to_owned(), thread })
+        }
+        "SubAgentActivity" => subagent_started(id, item),
+        kind => skip(kind, item, drift),
+    }
+}
+
+fn skip(kind: &str, record: &Value, drift: &mut Drift) -> Option<RecordKind> {
+    drift.skip(kind, record, IRRELEVANT);
+    None
+}
+
+fn subagent_started(id: &str, activity: &Value) -> Option<RecordKind> {
+    let thread = text(activity, "agent_thread_id").filter(|_| text(activity, "kind") == Some("started"))?;
+    Some(RecordKind::Subagent { id: id.to_owned(), thread: thread.to_owned() })
+}
+
+fn tool_end(id: String, record: &Value) -> RecordKind {
+    let by_status = || text(record, "status").map(|status| !matches!(status, "failed" | "declined"));
+    let succeeded = at(record, "success").and_then(Value::as_bool).or_else(by_status);
+    let changes = at(record, "changes").and_then(Value::as_object).into_iter().flatten();
+    RecordKind::ToolEnd(Box::new(ToolEnd {
+        id,
+        exit: number(record, "exit_code").map(|code| code as i64).or(succeeded.map(|succeeded| i64::from(!succeeded))),
+        took: tool::duration(record),
+        reads: tool::read_by(record),
+        writes: changes.filter_map(|(file, _)| path(file)).map(str::to_owned).collect(),
+        runs_tests: tool::command(record).is_some_and(|command| runs_tests(&command)),
+    }))
+}
+
 /// Returns the tokens of a call; none for a record of limits or of a compacted context.
-fn counted(payload: &Value) -> Option<Counted> {
+pub(super) fn counted(payload: &Value, last: &str, total: &str) -> Option<Counted> {
     let counts = |which: &str| {
-        let key = |key: &str| tokens(payload, &format!("info.{which}.{key}")).unwrap_or(0);
+        let key = |key: &str| tokens(payload, &format!("{which}.{key}")).unwrap_or(0);
         let write = key("cache_write_input_tokens");
         [key("input_tokens"), key("cached_input_tokens"), write, key("output_tokens"), key("reasoning_output_tokens")]
     };
-    let counted = Counted { last: counts("last_token_usage"), total: counts("total_token_usage") };
+    let counted = Counted { last: counts(last), total: counts(total) };
     let [input, _, _, output, _] = counted.last;
     (input > 0 || output > 0).then_some(counted)
 }

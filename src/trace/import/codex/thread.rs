@@ -1,6 +1,7 @@
 //! Threads: the records of one rollout, and the steps made from them.
 
 use compact_str::CompactString;
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use serde_json::Value;
@@ -13,11 +14,15 @@ use crate::team::AgentId;
 use crate::trace::builder::Builder;
 use crate::trace::import::codex::agent::StepBuilder;
 use crate::trace::import::codex::record::{self, Mark, RecordKind};
+use crate::trace::import::drift::Drift;
 use crate::trace::import::session::{Ids, identifier, stem};
 use crate::trace::model::TraceStep;
 
 /// Longest time that it takes to write the history of another thread.
 const WRITTEN_AT_ONCE: Time = Time::from_us(1_000_000);
+
+/// Types of lines that say nothing about calls, tools or waits.
+const IRRELEVANT: &str = "world_state inter_agent_communication inter_agent_communication_metadata";
 
 /// A thread: the lifetime of an agent, in one file.
 #[derive(Default)]
@@ -35,6 +40,9 @@ pub(super) struct Thread {
     /// True if the rollout begins with the records of another thread.
     pub(super) has_history: bool,
     records: Vec<ThreadRecord>,
+    /// Calls from `token_usage_record` lines, most of which a `token_count` repeats.
+    ledger: Vec<ThreadRecord>,
+    drift: Drift,
 }
 
 struct ThreadRecord {
@@ -61,13 +69,20 @@ impl Thread {
         let id = stem(&file.path).to_owned();
         let mut thread = Thread { path: file.path.clone(), id, ..Thread::default() };
         lines(file, reading, |number, line, reading| thread.take(file, number, &line, reading));
+        thread.drift.report(&file.path, reading);
+        let usage = |record: &ThreadRecord| match &record.kind {
+            RecordKind::Call(counted) => Some(counted.last),
+            _ => None,
+        };
+        let counted: BTreeSet<_> = thread.records.iter().map(usage).collect();
+        thread.records.extend(thread.ledger.drain(..).filter(|record| !counted.contains(&usage(record))));
         thread.records.sort_by_key(|record| record.at);
         thread
     }
 
     fn take(&mut self, file: &SourceFile, number: usize, line: &Value, reading: &mut ImportContext) {
-        let Some(payload) = at(line, "payload") else { return };
         let kind = text(line, "type").unwrap_or_default();
+        let Some(payload) = at(line, "payload") else { return self.drift.skip(kind, line, IRRELEVANT) };
         if kind == "session_meta" {
             self.meta(payload);
             return;
@@ -76,16 +91,18 @@ impl Thread {
             "turn_context" => {
                 text(payload, "model").and_then(identifier).map(|model| RecordKind::Model(model.to_owned()))
             }
-            "response_item" => record::item(payload, number),
-            "event_msg" => record::event(payload),
+            "response_item" => record::item(payload, number, &mut self.drift),
+            "event_msg" => record::event(payload, &mut self.drift),
             "compacted" => Some(RecordKind::Compacted),
-            _ => None,
+            "token_usage_record" => record::counted(payload, "usage", "thread_token_usage").map(RecordKind::Call),
+            _ => return self.drift.skip(kind, line, IRRELEVANT),
         };
+        let records = if kind == "token_usage_record" { &mut self.ledger } else { &mut self.records };
         let Some(kind) = record else { return };
         match text(line, "timestamp").and_then(timestamp::parse) {
             Some(when) => {
                 self.lacks_zone |= !when.has_zone;
-                self.records.push(ThreadRecord { at: when.at, kind });
+                records.push(ThreadRecord { at: when.at, kind });
             }
             None => {
                 reading.bad(&file.path, number, "timestamp", "the time is missing or unreadable", "an RFC 3339 time");
@@ -134,6 +151,20 @@ impl Thread {
         if let Some(last) = self.records.iter().rposition(is_known) {
             self.records.drain(..=last);
         }
+    }
+
+    /// Merges another file of the same thread, such as an archived copy. Returns the number of repeated records.
+    pub(super) fn merge(&mut self, mut other: Thread) -> usize {
+        let order = |thread: &Thread| (thread.records.first().map(|first| first.at), Reverse(thread.records.len()));
+        if order(&other) < order(self) {
+            std::mem::swap(self, &mut other);
+        }
+        let (before, end) = (other.records.len(), self.records.last().map(|last| last.at));
+        other.drop_repeated(&self.marks());
+        other.records.retain(|record| Some(record.at) > end);
+        let repeated = before - other.records.len();
+        self.records.append(&mut other.records);
+        repeated
     }
 
     /// Makes the steps of the thread.

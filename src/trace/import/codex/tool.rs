@@ -61,7 +61,7 @@ pub(super) fn arguments(payload: &Value) -> ToolArguments {
 }
 
 /// Returns the shell command: text, or a list of words, such as `bash -lc TEXT`.
-fn command(arguments: &Value) -> Option<String> {
+pub(super) fn command(arguments: &Value) -> Option<String> {
     let command = at(arguments, "command").or_else(|| at(arguments, "cmd"))?;
     if let Some(command) = command.as_str() {
         return Some(command.to_owned());

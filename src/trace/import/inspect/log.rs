@@ -27,7 +27,7 @@ pub(super) struct EvalLog {
 static KEYS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
     "agent agent_span_id cache choices completed epoch error eval event events failed function id \
      input_tokens input_tokens_cache_read input_tokens_cache_write inspect_ai metrics model model_usage \
-     name output output_tokens packages parent_id pending results retries samples scores span_id stats \
+     name output output_tokens packages parent_id pending reasoning_tokens results retries samples scores span_id stats \
      status stop_reason task time timestamp total_samples total_tokens type usage uuid value working_time"
         .split(' ')
         .collect()

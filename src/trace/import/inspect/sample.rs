@@ -11,6 +11,7 @@ use crate::table::json::{at, number, text, tokens};
 use crate::table::timestamp;
 use crate::team::AgentId;
 use crate::trace::Builder;
+use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::import::{naming, session};
 use crate::trace::model::{Class, Operation, Quality, TaskNote, TaskNoteKind, TraceStep, Usage};
 use crate::workload::TaskId;
@@ -335,9 +336,7 @@ pub(super) fn usage(usage: &Value) -> Option<Usage> {
     let output = tokens(usage, "output_tokens");
     let cache_read = tokens(usage, "input_tokens_cache_read");
     let cache_write = tokens(usage, "input_tokens_cache_write");
-    let cached = cache_read.unwrap_or(0).saturating_add(cache_write.unwrap_or(0));
-    let apart = u64::from(input) + u64::from(output.unwrap_or(0)) + u64::from(cached);
-    let is_apart = cached > 0 && tokens(usage, "total_tokens").is_some_and(|total| u64::from(total) == apart);
-    let input = if is_apart { input.saturating_add(cached) } else { input };
-    Some(Usage { input: Some(input), output, cache_read, cache_write })
+    let (reasoning, total) = (tokens(usage, "reasoning_tokens"), tokens(usage, "total_tokens"));
+    let usage = Usage { input: Some(input), output, cache_read, cache_write };
+    Some(ReportedUsage { usage, reasoning, total, ..ReportedUsage::default() }.normalize())
 }

@@ -35,6 +35,12 @@ pub(in crate::trace) enum SpanField {
     Total,
     CacheRead,
     CacheWrite,
+    CacheWriteHour,
+    Reasoning,
+    /// Input in categories without a field, such as audio.
+    OtherInput,
+    /// Any value means that input and output leave out the other counts.
+    Disjoint,
     FirstChunk,
     FirstChunkMillis,
     FirstChunkAt,
@@ -145,6 +151,10 @@ pub(in crate::trace) const ATTRIBUTES: KeyList = &[
     ("mlflow.chat.tokenUsage.cache_creation_input_tokens", SpanField::CacheWrite),
     ("langfuse.observation.usage_details.cache_creation_input_tokens", SpanField::CacheWrite),
     ("langfuse.observation.usage_details.input_cache_creation", SpanField::CacheWrite),
+    ("gen_ai.usage.reasoning.output_tokens", SpanField::Reasoning),
+    ("gen_ai.usage.reasoning_tokens", SpanField::Reasoning),
+    ("llm.token_count.completion_details.reasoning", SpanField::Reasoning),
+    ("ai.usage.reasoningTokens", SpanField::Reasoning),
     ("gen_ai.response.time_to_first_chunk", SpanField::FirstChunk),
     ("gen_ai.server.time_to_first_token", SpanField::FirstChunk),
     ("ai.response.msToFirstChunk", SpanField::FirstChunkMillis),
@@ -161,6 +171,14 @@ pub(in crate::trace) const ATTRIBUTES: KeyList = &[
     ("langfuse.observation.level", SpanField::Status),
     ("error", SpanField::Failed),
     ("service.name", SpanField::Service),
+    // Claude Code.
+    ("tool_name", SpanField::Tool),
+    ("input_tokens", SpanField::Input),
+    ("output_tokens", SpanField::Output),
+    ("cache_read_tokens", SpanField::CacheRead),
+    ("cache_creation_tokens", SpanField::CacheWrite),
+    ("ttft_ms", SpanField::FirstChunkMillis),
+    ("error_class", SpanField::ErrorType),
 ];
 
 /// Columns of tables of spans: Langfuse, Phoenix, `LangSmith`, Weave, `MLflow`.
@@ -314,6 +332,36 @@ impl SpanAttributes {
         // The path of an entered object is a prefix of a known key, which bounds the depth.
         if table.has_below(key) {
             inside(value, |inner, value| self.offer(table, &format!("{key}.{inner}"), value));
+            if matches!(key, "usageDetails" | "usage_details" | "langfuse.observation.usage_details") {
+                self.offer_buckets(value);
+            }
+        }
+    }
+
+    /// Takes the usage details of Langfuse: disjoint buckets, whose names contain `input` or `output`.
+    fn offer_buckets(&mut self, details: &Value) {
+        /// Behind the keys of the tables.
+        const RANK: u32 = 4000;
+        let mut sums: BTreeMap<SpanField, f64> = BTreeMap::new();
+        inside(details, |name, count| {
+            let has = |part: &str| name.contains(part);
+            let fields: &[SpanField] = match name {
+                "input" | "input_tokens" | "output" | "output_tokens" => &[],
+                _ if has("total") => &[],
+                _ if has("1h") => &[SpanField::CacheWrite, SpanField::CacheWriteHour],
+                _ if has("5m") || has("cache") && (has("creation") || has("write")) => &[SpanField::CacheWrite],
+                _ if has("cache") => &[SpanField::CacheRead],
+                _ if has("output") || has("reasoning") || has("thought") => &[SpanField::Reasoning],
+                _ if has("input") => &[SpanField::OtherInput],
+                _ => &[],
+            };
+            for &field in fields {
+                *sums.entry(field).or_default() += json::as_number(count).unwrap_or(0.0);
+            }
+        });
+        for (field, sum) in sums.into_iter().filter(|(_, sum)| *sum > 0.0) {
+            self.put(field, RANK, &sum.into());
+            self.put(SpanField::Disjoint, RANK, &Value::Bool(true));
         }
     }
 
@@ -416,8 +464,16 @@ impl SpanAttributes {
 
     /// Copies missing fields from another span of the same call.
     pub(in crate::trace) fn borrow(&mut self, other: &SpanAttributes) {
-        let usage =
-            [SpanField::Input, SpanField::Output, SpanField::Total, SpanField::CacheRead, SpanField::CacheWrite];
+        let usage = [
+            SpanField::Input,
+            SpanField::Output,
+            SpanField::Total,
+            SpanField::CacheRead,
+            SpanField::CacheWrite,
+            SpanField::CacheWriteHour,
+            SpanField::Reasoning,
+            SpanField::OtherInput,
+        ];
         let mut lend = |fields: &[SpanField]| {
             if fields.iter().all(|field| !self.0.contains_key(field)) {
                 let lent = fields.iter().filter_map(|field| Some((*field, other.0.get(field)?.clone())));

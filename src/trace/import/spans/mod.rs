@@ -15,6 +15,7 @@
 mod agents;
 mod attribution;
 mod calls;
+mod claude_code;
 mod dependencies;
 mod event_spans;
 pub(super) mod facts;

@@ -9,7 +9,7 @@ use super::kind::SpanKind;
 use super::moment::Moment;
 use super::span::{Span, SpanCounts};
 use super::tree::Tree;
-use super::{agents, calls, dependencies, event_spans, usage};
+use super::{agents, calls, claude_code, dependencies, event_spans, usage};
 use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, timestamp};
@@ -42,6 +42,7 @@ pub(super) fn trace(
 ) -> Option<Trace> {
     count.spans += spans.len();
     let mut spans = without_copies(spans, count);
+    claude_code::translate(&mut spans);
     for span in &mut spans {
         span.kind = if span.facts.get(SpanField::BrooksMade).is_some() { SpanKind::Other } else { span.infer_kind() };
         if span.is_own() && span.kind == SpanKind::Other {
@@ -114,7 +115,14 @@ fn sort_containers(spans: &mut [Span], tree: &Tree, count: &mut SpanCounts) {
     if !spans.iter().any(is_work) {
         return;
     }
+    // Tokens keep an agent whose calls were not exported, unless another span of it has the calls.
+    let name = |span: &Span| span.facts.name(SpanField::Agent).or_else(|| span.agent()).map(str::to_owned);
+    let working: BTreeSet<_> =
+        spans.iter().zip(&works).filter(|(_, works)| **works).map(|(span, _)| name(span)).collect();
     let mut is_busy = works;
+    for (span, is_busy) in spans.iter().zip(&mut is_busy).filter(|(span, _)| span.kind == SpanKind::Agent) {
+        *is_busy |= usage::tokens(&span.facts).input.is_some() && !working.contains(&name(span));
+    }
     for &at in tree.order.iter().rev() {
         if is_busy[at]
             && let Some(parent) = tree.parent[at]
@@ -239,7 +247,7 @@ impl Converter<'_> {
     fn tokens_of_agents(&self, builder: &mut Builder, reading: &mut ImportContext) {
         let is_known = |usage: &Usage| usage.input.is_some() || usage.output.is_some();
         if builder.steps().iter().any(|step| is_known(&step.usage)) {
-            return;
+            return self.add_remainders(builder, reading);
         }
         let of_agents = self.spans.iter().enumerate().filter(|(_, span)| span.kind == SpanKind::Agent);
         let of_agents: BTreeMap<usize, [u64; 2]> = of_agents
@@ -268,6 +276,25 @@ impl Converter<'_> {
         reading.note(format!("{file}: tokens are recorded for {agents} as a whole, not for single calls"));
     }
 
+    /// Adds a side call for the tokens of an agent span that the calls inside it do not account for.
+    fn add_remainders(&self, builder: &mut Builder, reading: &mut ImportContext) {
+        for (at, usage) in usage::remainders(self.spans, self.tree) {
+            let (span, end) = (&self.spans[at], self.ends[at].at);
+            let (id, agent) = (format!("{}.remainder", span.id).into(), builder.agent(&self.attribution.agents[at]));
+            let model = span.facts.name(SpanField::Model).map(|model| builder.name(model));
+            let model =
+                model.or_else(|| builder.steps().iter().filter(|step| step.agent == agent).find_map(|step| step.model));
+            let mut step = TraceStep { id, agent, start: end, end, model, usage, ..TraceStep::default() };
+            step.more_mut().parent = Some(span.step_id().into());
+            step.set_side_call();
+            builder.push(step);
+            let file = self.source.file(span);
+            reading.note(format!(
+                "{file}: an agent span has more tokens than its calls; the rest counts as one more call"
+            ));
+        }
+    }
+
     /// Adds the steps and their agents; returns the linked steps of each step.
     fn add_steps(&self, builder: &mut Builder, reading: &mut ImportContext) -> BTreeMap<&str, Vec<&str>> {
         let (spans, ends, agents) = (self.spans, self.ends, &self.attribution.agents);
@@ -289,7 +316,8 @@ impl Converter<'_> {
             step.agent = agent;
             if let Some(parent) = above[at].filter(|_| span.facts.get(SpanField::BrooksRoot).is_none()) {
                 step.more_mut().parent = Some(spans[parent].step_id().into());
-                let is_new = span.kind == SpanKind::Agent && agents[parent] != agents[at];
+                let is_new = (span.kind == SpanKind::Agent || spans[parent].kind == SpanKind::Tool && !span.is_own())
+                    && agents[parent] != agents[at];
                 if let Some(agent) = builder.header().agents.get_mut(agent.index()).filter(|_| is_new)
                     && agent.spawned_by.is_none()
                     && spans[parent].kind != SpanKind::Workflow
@@ -354,6 +382,7 @@ fn step(span: &Span, end: Moment, builder: &mut Builder) -> TraceStep {
     }
     if step.is_call() || span.is_own() {
         step.usage = usage::tokens(facts);
+        step.set_cache_write_1h(facts.tokens(SpanField::CacheWriteHour).unwrap_or(0));
         step.model = facts.name(SpanField::Model).map(|model| builder.name(model));
         let millis = || facts.number(SpanField::FirstChunkMillis).map(|millis| millis / 1e3);
         let recorded = facts.number(SpanField::FirstChunk).or_else(millis).map(Time::from_secs);

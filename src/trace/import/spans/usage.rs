@@ -2,6 +2,10 @@
 //! which convention applies.
 
 use super::facts::{SpanAttributes, SpanField};
+use super::kind::SpanKind;
+use super::span::Span;
+use super::tree::Tree;
+use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::model::Usage;
 
 /// Returns the tokens of a span, cached ones within the input.
@@ -22,13 +26,39 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
         usage.output = usage.output.filter(|&tokens| tokens > 0);
         return usage;
     }
-    let input = usage.input.unwrap_or(0);
-    let all = input.saturating_add(cached);
-    let is_beside = match (facts.tokens(SpanField::Total), usage.output) {
-        (Some(total), Some(output)) if total == input.saturating_add(output) => false,
-        (Some(total), Some(output)) if total == all.saturating_add(output) => true,
-        _ => cached > input,
-    };
-    usage.input = Some(if is_beside { all } else { input });
-    usage
+    let is_disjoint = facts.get(SpanField::Disjoint).is_some();
+    let (reasoning, total) = (facts.tokens(SpanField::Reasoning), facts.tokens(SpanField::Total));
+    if total != sum(usage.input, usage.output) {
+        usage.input = sum(usage.input, facts.tokens(SpanField::OtherInput));
+    }
+    ReportedUsage { usage, reasoning, total, excludes_cache: is_disjoint, excludes_reasoning: is_disjoint }.normalize()
+}
+
+/// Returns the agent spans that report more tokens than the spans inside them, each with the difference.
+pub(super) fn remainders(spans: &[Span], tree: &Tree) -> Vec<(usize, Usage)> {
+    let mut inside = vec![[0_u32; 4]; spans.len()];
+    let mut remainders = Vec::new();
+    let add = |a: [u32; 4], b: [u32; 4]| std::array::from_fn(|index| a[index].saturating_add(b[index]));
+    for &at in tree.order.iter().rev() {
+        let usage = tokens(&spans[at].facts);
+        let own = [usage.input, usage.output, usage.cache_read, usage.cache_write].map(Option::unwrap_or_default);
+        if spans[at].kind.is_call() {
+            inside[at] = add(inside[at], own);
+        } else if spans[at].kind == SpanKind::Agent {
+            let rest: [u32; 4] = std::array::from_fn(|index| own[index].saturating_sub(inside[at][index]));
+            let [input, output, read, written] = rest;
+            // A call that was not exported has a prompt. Surplus output alone is no evidence of one.
+            if input > 0 {
+                let read = read.min(input);
+                let [cache_read, cache_write] =
+                    [read, written.min(input - read)].map(|count| (count > 0).then_some(count));
+                remainders.push((at, Usage { input: Some(input), output: Some(output), cache_read, cache_write }));
+                inside[at] = add(inside[at], rest);
+            }
+        }
+        if let Some(parent) = tree.parent[at] {
+            inside[parent] = add(inside[parent], inside[at]);
+        }
+    }
+    remainders
 }

@@ -1,0 +1,131 @@
+//! Format detection from the first and last bytes of a file.
+
+use std::io::{BufRead, Read, Seek, SeekFrom};
+use std::path::Path;
+
+use crate::cli::console::Failure;
+use crate::cli::regular_file;
+use crate::cli::traces::read::{io, stream};
+use crate::table::Head;
+use crate::table::encoding::ByteOrder;
+use crate::table::json::MAX_LINE;
+use crate::trace::import::{IMPORTERS, Importer};
+
+/// Bytes at both ends of a file from which its format is inferred.
+const HEAD: usize = 64 << 10;
+/// Bytes for a second attempt on JSON that no importer recognizes.
+const LONG_HEAD: usize = 4 << 20;
+/// Bytes of a JSON string that matter for detection.
+const MAX_STRING: usize = 1024;
+
+/// First and last bytes of a file, in UTF-8; the first ones decompressed.
+pub(super) struct FileEnds {
+    start: Vec<u8>,
+    end: Vec<u8>,
+}
+
+impl FileEnds {
+    pub(super) fn read(path: &Path) -> Result<FileEnds, Failure> {
+        let fail = |error| io(path, error);
+        let mut start = Vec::with_capacity(HEAD);
+        // The importer reports a damaged file.
+        let _ = stream(path)?.take(HEAD as u64).read_to_end(&mut start);
+        let mut file = regular_file::open(path).map_err(fail)?;
+        let mut mark = Vec::new();
+        file.by_ref().take(2).read_to_end(&mut mark).map_err(fail)?;
+        let length = file.metadata().map_err(fail)?.len();
+        // Whole units of UTF-16 from an even position on.
+        file.seek(SeekFrom::Start(length.saturating_sub(HEAD as u64).next_multiple_of(2))).map_err(fail)?;
+        let mut end = Vec::with_capacity(HEAD);
+        file.take(HEAD as u64).read_to_end(&mut end).map_err(fail)?;
+        if let Some(order) = ByteOrder::marked(&mark) {
+            end = order.to_utf8(&end);
+        }
+        let mut ends = FileEnds { start, end };
+        if ends.start.len() == HEAD && matches!(ends.start.trim_ascii_start().first(), Some(b'{' | b'[')) {
+            // A long prompt or a long first record can hide the keys that identify the format and the session.
+            if memchr::memchr_iter(b'\n', &ends.start).nth(3).is_none() {
+                ends.start = shorten_strings(stream(path)?, HEAD);
+            }
+            if !ends.is_native() && ends.detect(&path.to_string_lossy(), &mut Vec::new()).is_none() {
+                ends.start = shorten_strings(stream(path)?, LONG_HEAD);
+            }
+        }
+        Ok(ends)
+    }
+
+    pub(super) fn head<'a>(&'a self, path: &'a str) -> Head<'a> {
+        Head { path, start: &self.start, end: &self.end }
+    }
+
+    /// Returns instructions for a database of opencode, which brooks reads only through its exports.
+    pub(super) fn export_hint(&self, name: &str) -> Option<String> {
+        let is_database = self.start.starts_with(b"SQLite format 3") && name.contains("opencode");
+        (is_database || name.ends_with("opencode.db")).then(|| {
+            format!(
+                "{name}: cannot read opencode's database; find the session with `opencode session list`, then run \
+                 `opencode export SESSION > session.json` (opencode 2: `opencode session export SESSION`)"
+            )
+        })
+    }
+
+    pub(super) fn is_native(&self) -> bool {
+        let line = self.start.split(|&byte| byte == b'\n').find(|line| !line.trim_ascii().is_empty());
+        line.is_some_and(|line| {
+            let text = String::from_utf8_lossy(line);
+            // Only as a value: the OpenTelemetry export has a key of that name.
+            let value = |rest: &str| rest.trim_start().strip_prefix(':').map(|rest| rest.trim_start().to_owned());
+            let is_schema = |rest: &str| value(rest).is_some_and(|value| value.starts_with("\"brooks.trace\""));
+            text.split("\"schema\"").skip(1).any(is_schema) || text.trim_start().starts_with("{\"record\":")
+        })
+    }
+
+    /// Describes the format with which the file has most keys in common; none without any.
+    pub(super) fn nearest(&self) -> Option<String> {
+        let line = self.start.split(|&byte| byte == b'\n').next().unwrap_or_default();
+        let is_json =
+            self.start.trim_ascii_start().starts_with(b"{") || self.start.trim_ascii_start().starts_with(b"[");
+        if !is_json && line.iter().any(|byte| b",;\t".contains(byte)) {
+            let needed = "no column has a usual name of a start with an end or a duration";
+            return Some(format!("the nearest is table, but {needed}: --columns start=NAME,end=NAME; "));
+        }
+        let has = |key: &&&str| {
+            let quoted = format!("\"{key}\"");
+            self.start.windows(quoted.len()).any(|window| window == quoted.as_bytes())
+        };
+        let shared =
+            |importer: &&&Importer| importer.keys.iter().filter(has).count() * 100 / importer.keys.len().max(1);
+        // `max_by_key` returns the last of equal counts, and the first importer has the most users.
+        let best = IMPORTERS.iter().rev().max_by_key(shared).filter(|best| shared(best) > 0)?;
+        let (there, missing): (Vec<&&str>, Vec<&&str>) = best.keys.iter().partition(|key| has(key));
+        let list = |keys: Vec<&&str>| keys.into_iter().copied().collect::<Vec<_>>().join(", ");
+        let missing =
+            if missing.is_empty() { "its values differ".to_owned() } else { format!("it lacks {}", list(missing)) };
+        Some(format!("the nearest is {}: the file has {}, but {missing}; ", best.name, list(there)))
+    }
+
+    /// Returns the index of the importer that recognizes the file, and adds its evidence to `formats`.
+    pub(super) fn detect(&self, name: &str, formats: &mut Vec<String>) -> Option<usize> {
+        let head = self.head(name);
+        let detect =
+            |(index, importer): (usize, &&'static Importer)| Some((index, *importer, (importer.sniff)(&head)?));
+        let (index, importer, why) = IMPORTERS.iter().enumerate().find_map(detect)?;
+        formats.push(format!("{name} is read as {}: {why}", importer.name));
+        Some(index)
+    }
+}
+
+/// Returns the first `limit` bytes of JSON after cutting its long strings short.
+fn shorten_strings(json: Box<dyn BufRead>, limit: usize) -> Vec<u8> {
+    let (mut in_string, mut is_escaped, mut length) = (false, false, 0);
+    let keep = |&byte: &u8| {
+        if byte == b'"' && !is_escaped || byte == b'\n' {
+            (in_string, length) = (byte == b'"' && !in_string, 0);
+        }
+        // Neither an escape nor a character is cut in two.
+        length += usize::from(in_string && !is_escaped && byte & 0xc0 != 0x80);
+        is_escaped = byte == b'\\' && !is_escaped;
+        length <= MAX_STRING
+    };
+    json.take(2 * MAX_LINE as u64).bytes().map_while(Result::ok).filter(keep).take(limit).collect()
+}

@@ -1,0 +1,136 @@
+//! The rule for copied history: a model call counts once, in the first run that contains it.
+//!
+//! Equal times and token counts alone do not make a copy. The two calls must also have a common source: the same session,
+//! the same globally unique id, or a run that is known to be a fork.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use compact_str::CompactString;
+
+use crate::engine::{Digest, Time};
+use crate::problem::plural;
+use crate::table::{ImportContext, timestamp};
+use crate::trace::model::{Trace, TraceStep};
+
+/// Ids of this length are taken to be random.
+const UNIQUE_ID_LENGTH: usize = 20;
+
+/// Fingerprints of the calls of the runs read so far.
+#[derive(Default)]
+pub(crate) struct History {
+    /// Time and usage of each call, with its source.
+    calls: BTreeSet<(u64, u64)>,
+}
+
+impl History {
+    /// Removes the calls that earlier runs contain, with their tools and waits. Returns `None` if no call is left.
+    pub(crate) fn admit(&mut self, mut trace: Trace, is_fork: bool, notes: &mut Vec<String>) -> Option<Trace> {
+        let origin = timestamp::parse(&trace.header.origin).map(|instant| instant.at);
+        let keys = fingerprints(&trace, origin);
+        let is_known = |&(content, source): &(u64, u64)| {
+            let (low, high) = if is_fork { (0, u64::MAX) } else { (source, source) };
+            self.calls.range((content, low)..=(content, high)).next().is_some()
+        };
+        let is_copy: Vec<bool> = keys.iter().map(is_known).collect();
+        self.calls.extend(keys);
+        let copies = is_copy.iter().filter(|is_copy| **is_copy).count();
+        if copies == 0 {
+            return Some(trace);
+        }
+        notes.push(counted_once(&trace.header.trace, copies, "call"));
+        if copies == is_copy.len() {
+            return None;
+        }
+        remove_calls(&mut trace, &is_copy);
+        restart_clock(&mut trace, origin.unwrap_or_default());
+        Some(trace)
+    }
+}
+
+/// Returns the note for copied history.
+pub(super) fn counted_once(run: &str, count: usize, noun: &str) -> String {
+    format!(
+        "{run}: found {} in more than one log (a fork, a resumed session or a copy); each counts once",
+        plural(count, noun)
+    )
+}
+
+/// Applies the rule to related runs, each with the time at which it was forked. Originals keep shared calls, and of several
+/// copies the most complete one.
+pub(super) fn count_once(mut runs: Vec<(Trace, Option<Time>)>, reading: &mut ImportContext) -> Vec<Trace> {
+    runs.sort_by_key(|(trace, forked_at)| (*forked_at, Reverse(trace.steps.len())));
+    let mut history = History::default();
+    let admit =
+        |(trace, forked_at): (Trace, Option<Time>)| history.admit(trace, forked_at.is_some(), &mut reading.notes);
+    runs.into_iter().filter_map(admit).collect()
+}
+
+/// Returns the content and the source of each call; nothing for a run with neither times nor tokens.
+fn fingerprints(trace: &Trace, origin: Option<Time>) -> Vec<(u64, u64)> {
+    let content = |step: &TraceStep| {
+        let mut digest = Digest::default();
+        digest.add((origin.unwrap_or_default() + step.end).as_us());
+        for tokens in [step.usage.input, step.usage.cache_read, step.usage.output] {
+            digest.add(u64::from(tokens.unwrap_or(0)));
+        }
+        digest.add_text(trace.model_of(step).unwrap_or_default());
+        digest.value()
+    };
+    let mut session = Digest::default();
+    session.add_text(&trace.header.source.format);
+    session.add_text(&trace.header.trace);
+    // Without a clock or a session id, single calls can agree by chance, so only a whole run can be a copy.
+    let is_all_or_nothing = origin.is_none() || trace.header.source.format == "table";
+    if is_all_or_nothing {
+        if trace.steps.iter().all(|step| step.end == Time::ZERO && step.tokens().is_none()) {
+            return Vec::new();
+        }
+        for step in &trace.steps {
+            session.add(content(step));
+        }
+    }
+    let key = |step: &TraceStep| {
+        let is_unique = !is_all_or_nothing && (step.id.len() >= UNIQUE_ID_LENGTH || step.id.starts_with("msg_"));
+        let mut source = if is_unique { Digest::default() } else { session };
+        source.add_text(&step.id);
+        (content(step), source.value())
+    };
+    trace.steps.iter().filter(|step| step.is_call()).map(key).collect()
+}
+
+/// Removes the marked calls, the steps between them and their agents' next calls, and all references to either.
+fn remove_calls(trace: &mut Trace, is_copy: &[bool]) {
+    let mut in_copy = BTreeMap::new();
+    for (call, &is_copy) in trace.steps.iter().filter(|step| step.is_call()).zip(is_copy) {
+        in_copy.entry(call.agent).or_insert(is_copy);
+    }
+    let mut is_copy = is_copy.iter();
+    let mut removed: BTreeSet<CompactString> = BTreeSet::new();
+    for step in &trace.steps {
+        if step.is_call() {
+            in_copy.insert(step.agent, is_copy.next() == Some(&true));
+        }
+        if in_copy.get(&step.agent) == Some(&true) {
+            removed.insert(step.id.clone());
+        }
+    }
+    trace.steps.retain(|step| !removed.contains(&step.id));
+    for step in &mut trace.steps {
+        step.after.retain(|id| !removed.contains(id));
+        if let Some(more) = &mut step.more {
+            more.parent.take_if(|id| removed.contains(id));
+        }
+    }
+    for agent in &mut trace.header.agents {
+        agent.spawned_by.take_if(|id| removed.contains(id.as_str()));
+    }
+}
+
+/// Moves time zero to the first remaining step, and recomputes the totals.
+fn restart_clock(trace: &mut Trace, origin: Time) {
+    let first = trace.steps.first().map_or(Time::ZERO, |step| step.start);
+    trace.shift_back(first);
+    trace.header.origin = timestamp::rfc3339(origin + first);
+    trace.header.totals = trace.counted().into_iter().collect();
+}
