@@ -107,6 +107,7 @@ class Table:
         """Converts to a `pandas.DataFrame`; missing values are NaN."""
     def __arrow_c_stream__(self, requested_schema: object | None = None) -> object: ...
 
+def run_command(arguments: list[str]) -> int: ...
 def fit(
     name: str,
     rows: bytes | None,

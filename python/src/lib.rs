@@ -3,6 +3,7 @@
 //! The public API is in `brooks/__init__.py`; this module has no defaults. Long calls release the GIL, and Ctrl-C ends
 //! a sweep between two blocks.
 
+mod command;
 mod errors;
 mod fit;
 mod scenario;
@@ -16,6 +17,8 @@ use pyo3::prelude::*;
 /// Native module of the package `brooks`.
 #[pymodule]
 mod _brooks {
+    #[pymodule_export]
+    use crate::command::run_command;
     #[pymodule_export]
     use crate::fit::fit;
     #[pymodule_export]
