@@ -1,5 +1,5 @@
-//! W3 (benches/bare/mod.rs) by one engine, as a program that does nothing else: for `benches/compare/run`, which times
-//! it beside engines of others, and for `.ci/instructions`, which counts what it executes.
+//! W3 (benches/bare/mod.rs) by one engine, as a program that does nothing else: for profiling the kernel against
+//! a minimal loop.
 //!
 //! `w3 ENGINE async|rounds AGENTS RUNS` prints a line of JSON: runs, and mean and standard deviation of the makespan (s)
 //! and of the attempts (without rounds) or conflicts (in rounds) where the engine knows them. Engines: `bare` is the

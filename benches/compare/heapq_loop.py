@@ -1,9 +1,10 @@
-"""W3 as a plain loop over heapq: what one writes by hand in Python. `heapq_loop.py async|rounds AGENTS RUNS`."""
+"""W3 as a plain loop over heapq: what one writes by hand in Python. `heapq_loop.py async|rounds|edits AGENTS RUNS`."""
 
 import heapq
 import random
 import sys
 
+import edits
 import w3
 
 
@@ -59,4 +60,4 @@ def run_rounds(agents):
 
 
 if __name__ == "__main__":
-    w3.measure({"async": run_async, "rounds": run_rounds}, sys.argv[1:])
+    w3.measure({"async": run_async, "rounds": run_rounds, "edits": edits.run_heapq}, sys.argv[1:])

@@ -1,10 +1,11 @@
-"""W3 as processes in SimPy. `simpy_model.py async|rounds AGENTS RUNS`."""
+"""W3 as processes in SimPy. `simpy_model.py async|rounds|edits AGENTS RUNS`."""
 
 import random
 import sys
 
 import simpy
 
+import edits
 import w3
 
 
@@ -84,4 +85,4 @@ def run_rounds(agents):
 
 
 if __name__ == "__main__":
-    w3.measure({"async": run_async, "rounds": run_rounds}, sys.argv[1:])
+    w3.measure({"async": run_async, "rounds": run_rounds, "edits": edits.run_simpy}, sys.argv[1:])

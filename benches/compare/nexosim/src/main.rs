@@ -1,4 +1,4 @@
-//! W3 as models in NeXosim: a pool of tasks and agents that it calls. `w3-nexosim async|rounds AGENTS RUNS`.
+//! W3 as models in NeXosim: a pool of tasks and agents that it calls. `w3-nexosim async|rounds|edits AGENTS RUNS`.
 //!
 //! One simulation makes all runs, one after another, so that setting it up costs nothing; on one thread, which is the
 //! faster way for so little work at a time.
@@ -17,6 +17,9 @@ use serde::{Deserialize, Serialize};
 
 const TASKS: usize = 20;
 const ROOTS: usize = 5;
+const FILES: usize = 4;
+const SYSTEM_TOKENS: u32 = 2000;
+const OUTPUT_TOKENS: u32 = 100;
 const ERROR_RATE: f64 = 0.15;
 
 fn needs(task: usize) -> impl Iterator<Item = usize> {
@@ -69,6 +72,11 @@ struct Pool {
     result: Output<(f64, u32)>,
     rng: Xoshiro256PlusPlus,
     has_rounds: bool,
+    /// True for the workload of edits.yaml, whose count is the input tokens.
+    has_edits: bool,
+    versions: [u32; FILES],
+    /// For each agent, the file version that its attempt started from, and the tokens of its history.
+    contexts: Vec<(u32, u32)>,
     runs: u64,
     run: u64,
     start: MonotonicTime,
@@ -88,9 +96,10 @@ impl Pool {
         self.start = cx.time();
         self.open = (0..TASKS).map(|task| needs(task).count()).collect();
         self.ready = (0..ROOTS).collect();
-        self.free = (0..self.agents.len()).collect();
+        self.free = (0..self.agents.len()).rev().collect();
         self.done = 0;
         self.count = 0;
+        self.contexts.fill((0, 0));
         self.hand_out().await;
     }
 
@@ -107,6 +116,7 @@ impl Pool {
         while !self.free.is_empty() && !self.ready.is_empty() {
             let task = self.ready.swap_remove(self.rng.random_range(0..self.ready.len()));
             if let Some(agent) = self.free.pop() {
+                self.contexts[agent].0 = self.versions[task % FILES];
                 self.agents[agent].send(Call { run: self.run, agent, task }).await;
             }
         }
@@ -116,7 +126,13 @@ impl Pool {
         if call.run != self.run {
             return;
         }
-        if self.has_rounds { self.reply_in_round(call.task) } else { self.reply_async(call) }
+        if self.has_rounds {
+            self.reply_in_round(call.task);
+        } else if self.has_edits {
+            self.reply_with_edit(call);
+        } else {
+            self.reply_async(call);
+        }
         if self.has_rounds && self.missing > 0 {
             return;
         }
@@ -137,6 +153,20 @@ impl Pool {
         if self.rng.random_bool(ERROR_RATE) {
             self.ready.push(call.task);
         } else {
+            self.complete(call.task);
+        }
+    }
+
+    fn reply_with_edit(&mut self, call: Call) {
+        // The free agent with the lowest number goes first.
+        self.free.insert(self.free.partition_point(|&agent| agent > call.agent), call.agent);
+        let (version, history) = &mut self.contexts[call.agent];
+        self.count += SYSTEM_TOKENS + *history;
+        *history += OUTPUT_TOKENS;
+        if *version != self.versions[call.task % FILES] || self.rng.random_bool(ERROR_RATE) {
+            self.ready.push(call.task);
+        } else {
+            self.versions[call.task % FILES] += 1;
             self.complete(call.task);
         }
     }
@@ -168,7 +198,7 @@ impl Pool {
 
 fn main() -> Result<(), SimulationError> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [pacing, agents, runs] = &arguments[..] else { panic!("w3-nexosim async|rounds AGENTS RUNS") };
+    let [pacing, agents, runs] = &arguments[..] else { panic!("w3-nexosim async|rounds|edits AGENTS RUNS") };
     let (agents, runs): (usize, u64) = (agents.parse().expect("a number"), runs.parse().expect("a number"));
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(42);
     let mut pool = Pool {
@@ -176,6 +206,9 @@ fn main() -> Result<(), SimulationError> {
         result: Output::default(),
         rng: Xoshiro256PlusPlus::from_rng(&mut rng),
         has_rounds: pacing == "rounds",
+        has_edits: pacing == "edits",
+        versions: [0; FILES],
+        contexts: vec![(0, 0); agents],
         runs,
         run: 0,
         start: MonotonicTime::EPOCH,
