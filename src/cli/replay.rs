@@ -76,10 +76,7 @@ fn what_if(console: &Console, args: &ReplayArgs) -> CommandResult {
         let message = "--timeline and --trace-out show the recorded team; expected neither --agents nor --architecture";
         return Err(Failure::Usage(message.to_owned()));
     }
-    if args.prices.prices.is_some() {
-        let message = "--prices is for recorded teams; expected neither --agents nor --architecture";
-        return Err(Failure::Usage(message.to_owned()));
-    }
+    let mut billing = prices::Billing::new(&args.prices)?;
     let mut traces = Vec::new();
     traces::each(console, &args.traces, |trace| {
         traces.push(trace);
@@ -102,6 +99,9 @@ fn what_if(console: &Console, args: &ReplayArgs) -> CommandResult {
                 continue;
             }
         };
+        if let Some(bill) = billing.bill(trace) {
+            what_if.set_prices(trace, &bill)?;
+        }
         let file = &mut what_if.file;
         if let Some(architecture) = &args.architecture {
             *file =
@@ -123,6 +123,7 @@ fn what_if(console: &Console, args: &ReplayArgs) -> CommandResult {
             Format::Json => documents.push(report.to_json(&command)),
         }
     }
+    billing.print_notes(console);
     match documents.len() {
         0 => {}
         1 => console.print_json(&documents[0]),

@@ -10,7 +10,7 @@ use crate::engine::Time;
 use crate::experiment::sweep::law_fits::Fits;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
-    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIf, WhatIfAnswer,
+    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, TEAMWORK_LOG_SD, WhatIf, WhatIfAnswer,
 };
 use crate::problem::{one_line, plural};
 use crate::record::METRICS;
@@ -28,6 +28,11 @@ const PIECES: [&str; 2] = [
     "every agent needs the recorded time of a task, with random variation, in one step, counted as a call; assigning \
      and monitoring take no time",
     "agents make no errors of their own; all losses are those of the protocol (a profile with error rates has both)",
+];
+/// Assumptions of tool loops.
+const LOOPS: [&str; 2] = [
+    "each segment takes its recorded time and calls, with random variation",
+    "teams pay the overheads of a forecast: starting, joining, talk, integration and conflicts (docs/coding-agents.md)",
 ];
 /// Assumptions of recorded calls.
 const HABITS: [&str; 2] = [
@@ -77,10 +82,14 @@ impl WhatIfReport<'_> {
         let completed: usize = result.rows.iter().map(|row| row.completed).sum();
         let (of, runs) = (number::count(completed as u64), number::count(runs as u64));
         let counted = if of == runs { format!("{runs} runs") } else { format!("{of} of {runs} runs completed") };
+        let ranges = if self.what_if.has_tool_loops() {
+            "the spread between sessions".to_owned()
+        } else {
+            format!("{RESAMPLES} resampled sessions, each learned and simulated")
+        };
         let _ = writeln!(
             text,
-            "{counted}; speedup over {}; ranges are 95 %: {RESAMPLES} resampled sessions, each learned and simulated, \
-             with the error of such predictions",
+            "{counted}; speedup over {}; ranges are 95 %: {ranges}, with the error of such predictions",
             result.baseline
         );
         let lines = self.assumptions().into_iter().map(|assumption| format!("  - {assumption}\n"));
@@ -160,6 +169,9 @@ impl WhatIfReport<'_> {
         let known = recorded.is_some_and(|name| architecture::find(name).is_some());
         let why = match names.as_slice() {
             [name] if recorded == Some(*name) => ", as recorded",
+            ["self_claim"] if self.what_if.has_tool_loops() => {
+                ", in separate worktrees (-a peers,subagents for others)"
+            }
             ["self_claim"] if !known => " from a board that grants each task once",
             _ => "",
         };
@@ -188,6 +200,9 @@ impl WhatIfReport<'_> {
             return format!("{label}no run completed");
         };
         let mut text = format!("{label}fastest with {}: {}", plural(row.agents, "agent"), seconds(mean, range));
+        if let Some(cost) = row.metric("cost").filter(|cost| cost.mean > 0.0) {
+            let _ = write!(text, " for {}", number::money(cost.mean));
+        }
         let index = self.index_of(row);
         if row.agents > 1
             && let (Some(speedup), Some(range)) = (row.speedup, self.answer.speedups[index])
@@ -263,7 +278,7 @@ impl WhatIfReport<'_> {
         let mut all = Vec::new();
         if let Basis::WorkSegments(..) = self.what_if.basis {
             all.extend(self.what_if.work.assumptions.clone());
-            all.extend(PIECES.map(str::to_owned));
+            all.extend(if self.what_if.has_tool_loops() { LOOPS } else { PIECES }.map(str::to_owned));
         } else {
             all.extend(HABITS.map(str::to_owned));
         }
@@ -271,11 +286,11 @@ impl WhatIfReport<'_> {
             "the spread between sessions is unknown from one session: a log standard deviation of {BETWEEN_RUNS} is assumed, as \
              of single agents in the recorded runs of arXiv 2603.12229; it widens times, not speedups"
         ));
-        all.push(format!(
+        all.push(if self.what_if.has_tool_loops() { format!("the error for a team has a log standard deviation of {TEAMWORK_LOG_SD}, as on recorded pairs") } else { format!(
             "the error of such predictions has a log standard deviation of {} for teams that claim tasks and {} for teams with \
              assigned tasks, as on the recorded teams there; it is common to all team sizes, so sizes compare better",
             PREDICTION_LOG_SD[0], PREDICTION_LOG_SD[1]
-        ));
+        )});
         let lost = METRICS.iter().position(|metric| metric.name == "lost_claims");
         let loses =
             |row: &PointResult| lost.and_then(|index| row.metrics.get(index)?.as_ref()).is_some_and(|s| s.mean > 0.0);
@@ -343,7 +358,8 @@ impl WhatIfReport<'_> {
         document["learned"] = json!({
             "from": basis, "why_not_habits": why, "runs": 1, "agents": data.agents, "calls": data.calls,
             "steps": data.steps, "tasks": data.tasks, "portions": data.portions, "sessions_drawn_again": RESAMPLES,
-            "sigma_between_runs": BETWEEN_RUNS, "sigma_off": PREDICTION_LOG_SD,
+            "sigma_between_runs": BETWEEN_RUNS,
+            "sigma_off": if self.what_if.has_tool_loops() { [TEAMWORK_LOG_SD; 2] } else { PREDICTION_LOG_SD },
         });
         document["assumptions"] = self.assumptions().into();
         document
@@ -359,6 +375,9 @@ fn saturation(curve: &Curve<'_>, fastest: &PointResult, enough: u32) -> String {
         "no larger team was tried".to_owned()
     } else if larger().next().is_some() && larger().all(|row| row.completed == 0) {
         "no run of a larger team completed, so what they buy is not known".to_owned()
+    } else if larger().next().is_some() && larger().all(|row| row.speedup.is_some_and(|speedup| speedup.estimate < 0.9))
+    {
+        "larger teams are slower than one agent".to_owned()
     } else {
         "more agents buy nothing".to_owned()
     }

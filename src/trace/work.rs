@@ -130,7 +130,7 @@ impl WorkBuilder<'_> {
     fn by_file(&mut self) {
         let mut open: Vec<Option<usize>> = vec![None; self.trace.header.agents.len()];
         let mut writer: BTreeMap<Name, usize> = BTreeMap::new();
-        let mut turn_start = 0;
+        let (mut turn_start, mut last) = (0, BTreeSet::new());
         let (mut turns, mut lost) = (1, Time::ZERO);
         // Segments with the results of each step: its own, and those of the agents that worked inside it.
         let mut segments_of: BTreeMap<&str, BTreeSet<(usize, AgentId)>> = BTreeMap::new();
@@ -139,6 +139,7 @@ impl WorkBuilder<'_> {
                 // The next request of a person follows from everything before it.
                 open.fill(None);
                 if self.segments.len() > turn_start {
+                    self.close_turn(&mut last, turn_start);
                     turn_start = self.segments.len();
                     turns += 1;
                 }
@@ -169,8 +170,8 @@ impl WorkBuilder<'_> {
             let without_effect = spent(step, self.own[index]).lost;
             lost += without_effect;
             self.segments[segment].take((index, step), self.own[index] - without_effect, 1.0);
-            if turn_start > 0 && segment >= turn_start {
-                self.after_turn(segment, turn_start);
+            if self.segments[segment].depends_on.is_empty() {
+                self.segments[segment].depends_on.clone_from(&last);
             }
         }
         self.assume_segments(turns);
@@ -210,12 +211,11 @@ impl WorkBuilder<'_> {
         );
     }
 
-    /// Makes a segment of a later turn depend on the last segments of the turn before.
-    fn after_turn(&mut self, segment: usize, turn_start: usize) {
-        if self.segments[segment].depends_on.is_empty() {
-            let needed: BTreeSet<usize> =
-                self.segments[..turn_start].iter().flat_map(|p| p.depends_on.iter().copied()).collect();
-            self.segments[segment].depends_on.extend((0..turn_start).filter(|index| !needed.contains(index)));
+    /// Adds the segments from `turn_start` on to those that nothing depends on yet, which the next turn follows.
+    fn close_turn(&self, last: &mut BTreeSet<usize>, turn_start: usize) {
+        last.extend(turn_start..self.segments.len());
+        for needed in self.segments[turn_start..].iter().flat_map(|segment| &segment.depends_on) {
+            last.remove(needed);
         }
     }
 

@@ -18,6 +18,7 @@ mod plan;
 mod prediction;
 mod simulated;
 mod team_groups;
+pub(crate) mod team_logs;
 
 #[cfg(test)]
 mod tests;

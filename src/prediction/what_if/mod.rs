@@ -2,24 +2,27 @@
 //!
 //! The agents are simulated with what the recording shows of them:
 //! - If it records the outcome of its tasks, a policy is learned from it: recorded calls, by what the agent observed.
-//! - If not, its steps are cut into segments of work that take their recorded time.
+//! - If not, its steps are cut into segments of work that take their recorded time. The segments of a coding agent
+//!   are tool loops, and teams pay the overheads of `teamwork`.
 //!
 //! One run is a small sample. Prediction intervals therefore come from a bootstrap (`uncertainty.rs`): the run is
 //! resampled in blocks, learned from and simulated again. Rule and coverage: docs/MODEL.md, section 9.
 
 mod bootstrap;
+mod coding_session;
 mod learned_policy;
 mod recorded_scenario;
 mod uncertainty;
 mod work_segments;
 
 pub use recorded_scenario::scenario;
+pub(crate) use uncertainty::TEAMWORK_LOG_SD;
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
 
 use crate::prediction::calibration::Demonstration;
 use crate::problem::Problems;
 use crate::scenario::ScenarioFile;
-use crate::trace::{RecordedWork, Trace, TraceSummary, work_of};
+use crate::trace::{Bill, RecordedWork, Trace, TraceSummary, work_of};
 
 /// A recorded run, ready for other teams.
 pub struct WhatIf {
@@ -68,7 +71,14 @@ impl WhatIf {
             Ok((demonstration, file)) => (Basis::LearnedPolicy(Box::new(demonstration)), file),
             Err(why) => {
                 let segments = work_segments::WorkSegments::new(trace, &work);
-                let file = recorded_scenario::of_segments(trace, segments.attempt_log_sd(), seed)?;
+                let spread = segments.attempt_log_sd();
+                let file = match coding_session::CodingSession::of(trace) {
+                    Some(session) => {
+                        let (workload, profile) = (session.workload(&work, spread), session.profile());
+                        recorded_scenario::with_file(trace, &workload, &profile, None, seed, ("", Vec::new()))?
+                    }
+                    None => recorded_scenario::of_segments(trace, spread, seed)?,
+                };
                 (Basis::WorkSegments(segments, why), file)
             }
         };
@@ -81,5 +91,31 @@ impl WhatIf {
         let calls = TraceSummary::of(trace).llm_calls;
         let data = SampleSizes { agents: trace.header.agents.len(), calls, steps: trace.steps.len(), tasks, portions };
         Ok(WhatIf { file, basis, data, work })
+    }
+
+    /// Returns true if the agents are simulated as tool loops, with the overheads of a team.
+    pub(crate) fn has_tool_loops(&self) -> bool {
+        self.file.root().get("team.profile.tool_loop").is_some()
+    }
+
+    /// Bills the simulated teams at the mean prices of the recording, if its `bill` is complete.
+    ///
+    /// # Errors
+    ///
+    /// If a price is out of the range that scenarios accept.
+    pub fn set_prices(&mut self, trace: &Trace, bill: &Bill) -> Result<(), Problems> {
+        let Some(total) = bill.total() else { return Ok(()) };
+        let used = coding_session::total_tokens(trace);
+        let counts = [used.fresh_input, used.cache_write + used.cache_write_1h, used.cache_read, used.output];
+        let price = |cost: f64, tokens: u64| 1e6 * cost / tokens.max(1) as f64;
+        let mut prices: [f64; 4] = std::array::from_fn(|kind| price(bill.parts[kind], counts[kind]));
+        if !self.has_tool_loops() {
+            // The other models do not reproduce the recorded use of the cache.
+            prices[..3].fill(price(total - bill.parts[3], used.input()));
+        }
+        let keys = ["input", "cache_write", "cached_input", "output"];
+        let settings = keys.iter().zip(prices).map(|(key, price)| (format!("prices.{key}"), format!("{price:.6}")));
+        self.file = self.file.with(&settings.collect::<Vec<_>>())?;
+        Ok(())
     }
 }

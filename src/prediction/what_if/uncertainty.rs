@@ -43,6 +43,11 @@ pub const BETWEEN_RUNS: f64 = 0.42;
 /// (docs/MODEL.md, section 9).
 pub const PREDICTION_LOG_SD: [f64; 2] = [0.38, 0.50];
 
+/// Log standard deviation of the error of a team of tool loops, from the pairs in docs/accuracy.md.
+pub(crate) const TEAMWORK_LOG_SD: f64 = 0.3;
+/// Resampled sessions whose scenarios are in memory at once.
+const SESSIONS_AT_ONCE: u64 = 20;
+
 /// Index of the makespan among the metrics.
 const MAKESPAN: usize = 0;
 
@@ -101,7 +106,7 @@ impl WhatIf {
         let result =
             SweepResult { rows: grid.points.iter().map(row).collect(), ..sweep::Sweep::new(&self.file, RUNS).head() };
         let recorded: Vec<Means> = runs.iter().map(|runs| means(runs, RUNS_RESAMPLED as usize)).collect();
-        let resampled = self.resampled_sessions(&grid.scenarios, done);
+        let resampled = self.resampled_sessions(&grid.scenarios, &recorded, done);
         let plan = WorkBounds::expected(&self.file.at(&[])?);
         Ok(self.answer(&grid, result, plan, &recorded, &resampled))
     }
@@ -170,7 +175,12 @@ impl WhatIf {
     }
 
     /// Simulates every scenario for each resampled session.
-    fn resampled_sessions(&self, scenarios: &[Scenario], done: &(dyn Fn(u64) + Sync)) -> Vec<ResampledSession> {
+    fn resampled_sessions(
+        &self,
+        scenarios: &[Scenario],
+        recorded: &[Means],
+        done: &(dyn Fn(u64) + Sync),
+    ) -> Vec<ResampledSession> {
         let residuals = match &self.basis {
             Basis::LearnedPolicy(demonstration) => bootstrap::residuals(demonstration),
             Basis::WorkSegments(..) => LogResiduals::default(),
@@ -179,12 +189,20 @@ impl WhatIf {
         for session in 0..RESAMPLES {
             let mut stream = Keys::new(self.file.seed(), session).stream(Purpose::RandomEffect, SESSION);
             let run_effect = math::exp(BETWEEN_RUNS * stream.normal());
-            sessions.push(ResampledSession { means: Vec::new(), run_effect, error: stream.normal() });
+            sessions.push(ResampledSession { means: recorded.to_vec(), run_effect, error: stream.normal() });
+            if self.has_tool_loops() {
+                // Their runs already vary each task, and the two drawn errors are far larger than what remains.
+                continue;
+            }
             resampled.extend(self.resample(scenarios, &residuals, stream));
-        }
-        let runs = runner::run(&resampled.iter().collect::<Vec<_>>(), RUNS_RESAMPLED, done);
-        for (session, runs) in sessions.iter_mut().zip(runs.chunks(scenarios.len().max(1))) {
-            session.means = runs.iter().map(|runs| means(runs, RUNS_RESAMPLED as usize)).collect();
+            if (session + 1) % SESSIONS_AT_ONCE != 0 && session + 1 < RESAMPLES {
+                continue;
+            }
+            let runs = runner::run(&resampled.iter().collect::<Vec<_>>(), RUNS_RESAMPLED, done);
+            for (session, runs) in sessions.iter_mut().rev().zip(runs.rchunks(scenarios.len().max(1))) {
+                session.means = runs.iter().map(|runs| means(runs, RUNS_RESAMPLED as usize)).collect();
+            }
+            resampled.clear();
         }
         sessions
     }
@@ -261,14 +279,21 @@ struct Uncertainty<'a> {
     sessions: &'a [ResampledSession],
     index: usize,
     error_log_sd: f64,
+    /// In a tool loop, calls, tokens and cost vary with the time.
+    loops: bool,
 }
 
 impl<'a> Uncertainty<'a> {
     fn new(recorded: &'a [Means], sessions: &'a [ResampledSession], index: usize, of: &Scenario) -> Uncertainty<'a> {
         let terms = of.architecture.spec();
-        let log_sd = PREDICTION_LOG_SD[usize::from(terms.assigned.is_some() || terms.has_lead)];
+        let loops = of.extensions().tool_loops.is_some();
+        let log_sd = if loops {
+            TEAMWORK_LOG_SD
+        } else {
+            PREDICTION_LOG_SD[usize::from(terms.assigned.is_some() || terms.has_lead)]
+        };
         let error_log_sd = if of.team.len() > 1 { log_sd } else { 0.0 };
-        Uncertainty { recorded: &recorded[index], sessions, index, error_log_sd }
+        Uncertainty { recorded: &recorded[index], sessions, index, error_log_sd, loops }
     }
 
     /// Factor of the prediction error in a session.
@@ -288,10 +313,13 @@ impl<'a> Uncertainty<'a> {
     fn interval(&self, metric: usize, row: &PointResult) -> Option<PredictionInterval> {
         let estimate = row.metrics.get(metric).copied().flatten()?.mean;
         let recorded = self.recorded[metric]?;
+        let name = METRICS[metric].name;
+        let is_usage = matches!(name, "cost" | "llm_calls") || name.ends_with("tokens");
+        let varies = METRICS[metric].unit == "s" || self.loops && is_usage;
         let values = self.sessions.iter().filter_map(|session| {
             let resampled = session.means[self.index][metric]?;
             let value = if recorded > 0.0 { estimate * resampled / recorded } else { estimate + resampled - recorded };
-            Some(if METRICS[metric].unit == "s" { value * session.run_effect * self.error(session) } else { value })
+            Some(if varies { value * session.run_effect * self.error(session) } else { value })
         });
         interval(values.collect())
     }

@@ -1,6 +1,9 @@
 //! `brooks validate`: prediction error of a profile, or of profiles learned without a part of the recordings.
 
+mod team_logs;
+
 use std::path::Path;
+use std::sync::Arc;
 
 use crate::cli::args::{Format, TraceArgs, ValidateArgs};
 use crate::cli::calibrate;
@@ -19,7 +22,7 @@ use crate::report;
 use crate::report::validate::ValidateReport;
 use crate::report::validate_page;
 use crate::scenario::learned_profile::{LearnedProfile, title};
-use crate::scenario::library::{self, PROFILES};
+use crate::scenario::library::{self, Files, PROFILES};
 
 /// Maximum bytes of a profile.
 const MAX_PROFILE: u64 = 64 << 20;
@@ -30,6 +33,20 @@ pub(super) fn validate(console: &Console, args: &ValidateArgs) -> CommandResult 
     let holdout = args.holdout.as_deref().map(Holdout::parse);
     let (profile, traces) = split(args, holdout.is_some())?;
     let bytes = profile.map(|path| Ok::<_, Failure>((path, read(path)?))).transpose()?;
+    if args.reps == 0 {
+        return Err(Failure::Usage("--reps 0: expected at least 1".to_owned()));
+    }
+    if let Some((path, bytes)) = &bytes {
+        let name = path.to_string_lossy();
+        let files: Files = Arc::new(|name| read_file(Path::new(name)).map_err(|error| error.to_string()));
+        // The reader of learned policies reports the errors of any other file.
+        let is_meant = String::from_utf8_lossy(bytes).contains("tool_loop");
+        if team_logs::has_tool_loop(&name, &files).or_else(|error| if is_meant { Err(error) } else { Ok(false) })? {
+            let sizes = args.agents.as_deref().map(|text| sizes("--agents", text)).transpose()?;
+            let seed = console.seed.unwrap_or(SEED);
+            return team_logs::validate(console, args, (&name, &files), &traces, sizes.as_deref(), seed);
+        }
+    }
     let profile = match &bytes {
         Some((path, bytes)) => Some((*path, parse(path, bytes)?)),
         None => None,
@@ -163,7 +180,8 @@ fn split(args: &ValidateArgs, is_holdout: bool) -> Result<(Option<&Path>, TraceA
         inputs = rest;
     }
     if inputs.is_empty() {
-        let message = "expected PROFILE.yaml and recorded runs, or --holdout PART and recorded runs";
+        let message = "expected PROFILE.yaml and recorded runs, or --holdout PART and recorded runs; for logs of coding \
+                       agents: brooks validate coding-agent LOGS";
         return Err(Failure::Usage(message.to_owned()));
     }
     let traces = TraceArgs {
@@ -181,22 +199,22 @@ fn parse(path: &Path, bytes: &[u8]) -> Result<LearnedProfile, Failure> {
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, Failure> {
-    use std::io::Read as _;
     if let Some(built_in) = path.to_str().and_then(|name| library::find(PROFILES, name)) {
         return Ok(built_in.text.as_bytes().to_vec());
     }
-    let fail = |error| Failure::Io { path: path.to_owned(), error };
+    read_file(path).map_err(|error| Failure::Io { path: path.to_owned(), error })
+}
+
+fn read_file(path: &Path) -> std::io::Result<Vec<u8>> {
+    use std::io::Read as _;
     let mut bytes = Vec::new();
-    regular_file::open(path).map_err(fail)?.take(MAX_PROFILE).read_to_end(&mut bytes).map_err(fail)?;
+    regular_file::open(path)?.take(MAX_PROFILE).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
 fn plan(console: &Console, args: &ValidateArgs, cases: &[Case]) -> Result<ValidationPlan, Failure> {
     for label in &args.by {
         check_label("--by", label, cases)?;
-    }
-    if args.reps == 0 {
-        return Err(Failure::Usage("--reps 0: expected at least 1".to_owned()));
     }
     Ok(ValidationPlan {
         by: if args.by.is_empty() { conditions(cases) } else { args.by.clone() },

@@ -1,0 +1,122 @@
+//! `brooks validate` with a tool-loop profile, on logs of coding agents.
+
+use serde_json::json;
+
+use crate::cli::args::{TraceArgs, ValidateArgs};
+use crate::cli::command_output::CommandOutput;
+use crate::cli::console::{CommandResult, Console, Failure, repeat};
+use crate::cli::threads::on_threads;
+use crate::cli::traces;
+use crate::prediction::validation::team_logs::{self, AgentLog, COMPARED, Predicted, RecordedTeam, TeamScore};
+use crate::problem::plural;
+use crate::report;
+use crate::report::render::number::{percent, significant};
+use crate::report::render::table::{Cell, Column, Table};
+use crate::scenario::ScenarioFile;
+use crate::scenario::library::Files;
+
+/// Returns true if the profile has a tool loop, of its own or from its base.
+pub(super) fn has_tool_loop(profile: &str, files: &Files) -> Result<bool, Failure> {
+    let text = json!({ "workload": { "chain": { "tasks": 1 } }, "team": { "profile": profile } }).to_string();
+    Ok(ScenarioFile::parse(profile, text.as_bytes(), files)?.scenario()?.extensions().tool_loops.is_some())
+}
+
+pub(super) fn validate(
+    console: &Console,
+    args: &ValidateArgs,
+    profile: (&str, &Files),
+    inputs: &TraceArgs,
+    sizes: Option<&[u32]>,
+    seed: u64,
+) -> CommandResult {
+    let unused = [
+        ("--holdout", args.holdout.is_some()),
+        ("--by", !args.by.is_empty()),
+        ("--update-profile", args.update_profile.is_some()),
+    ];
+    if let Some((flag, _)) = unused.iter().find(|(_, is_given)| *is_given) {
+        return Err(Failure::Usage(format!("{flag} needs a profile with a learned policy; this one has a tool loop")));
+    }
+    let mut logs = Vec::new();
+    traces::each(console, inputs, |trace| {
+        logs.push(AgentLog::of(&trace));
+        Ok(())
+    })?;
+    let mut teams = team_logs::recorded_teams(&logs);
+    teams.retain(|team| sizes.is_none_or(|sizes| sizes.contains(&(team.agents as u32))));
+    let predicted = on_threads(args.threads, || team_logs::predict(&teams, profile, args.reps, seed))??;
+    let scores = team_logs::scores(&teams, &predicted);
+    if scores.is_empty() {
+        return Err(Failure::Usage(
+            "no run to score; expected logs with model calls, of a size in --agents".to_owned(),
+        ));
+    }
+    let (table, full) = (summary(&scores), runs(&teams, &predicted));
+    let method = method(&teams);
+    let json = json!({ "runs": logs.len(), "figures": table.to_json(), "teams": full.to_json(), "notes": method });
+    let verdict = scores.chunk_by(|a, b| a.setup == b.setup).map(|scores| verdict(&scores[0])).collect();
+    let output = CommandOutput { verdict, method, table: Some(table), full, json };
+    let (title, footer) = (format!("Accuracy of {}", profile.0), report::footer(seed, &repeat(seed)));
+    output.write_page(console, args.page.html.as_deref(), &title, Vec::new(), &footer)?;
+    output.print_as(console, profile.0, Some(seed), &repeat(seed));
+    Ok(())
+}
+
+fn verdict(score: &TeamScore) -> String {
+    let (error, covered, runs) = (percent(score.error), percent(score.covered), plural(score.runs, "run"));
+    let TeamScore { setup, figure, .. } = score;
+    format!("{setup}: the median error of the {figure} is {error}; the 80 % range covers {covered} of {runs}.")
+}
+
+fn method(teams: &[RecordedTeam]) -> Vec<String> {
+    let has = |setup, is_sized| teams.iter().any(|team| team.setup == setup && team.alone.is_some() == is_sized);
+    let lines = [
+        (has("peers", true), "Peers: sized by the job's solo logs, in equal parts that write the same files."),
+        (has("peers", false), "Peers without a JOB-RUN-solo log: one task of the profile, in parts on the same files."),
+        (has("subagents", true), "Subagents: each fan-out is sized by the total time of its parts, on separate files."),
+        (has("solo", false), "Solo: each log is one task of unknown size, so judge it by bias and range, not error."),
+        (
+            teams.iter().all(|team| team.agents == 1),
+            "No team was found. Name the logs of peers JOB-RUN-agent1, JOB-RUN-agent2 and so on.",
+        ),
+        (true, "Logs that the profile was calibrated on are not left out. --format csv lists every run."),
+    ];
+    lines.into_iter().filter(|(applies, _)| *applies).map(|(_, line)| line.to_owned()).collect()
+}
+
+fn summary(scores: &[TeamScore]) -> Table {
+    let mut table = Table::new(vec![
+        Column::text("setup", "setup"),
+        Column::text("figure", "figure"),
+        Column::number("runs", "runs"),
+        Column::number("error", "median error"),
+        Column::number("bias", "bias"),
+        Column::number("no_change", "no change"),
+        Column::number("covered", "in the 80 % range"),
+    ]);
+    for score in scores {
+        let mut row = vec![Cell::text(score.setup), Cell::text(score.figure), Cell::count(score.runs as u64)];
+        let shares = [Some(score.error), Some(score.bias), score.no_change, Some(score.covered)];
+        row.extend(shares.map(|share| Cell::shown(share, percent)));
+        table.push(row);
+    }
+    table
+}
+
+fn runs(teams: &[RecordedTeam], predicted: &[Predicted]) -> Table {
+    let mut columns = vec![Column::text("run", "run"), Column::text("setup", "setup"), Column::number("agents", "n")];
+    for (metric, _) in COMPARED {
+        let keys = ["recorded", "p10", "p50", "p90"].map(|part| format!("{metric}.{part}"));
+        columns.extend(keys.iter().map(|key| Column::number(key, key)));
+    }
+    let mut table = Table::new(columns);
+    for (team, ranges) in teams.iter().zip(predicted) {
+        let mut row = vec![Cell::text(&team.name), Cell::text(team.setup), Cell::count(team.agents as u64)];
+        for (recorded, [low, middle, high]) in team.recorded.into_iter().zip(*ranges) {
+            let values = [recorded, low, middle, high];
+            row.extend(values.map(|value| Cell::shown((recorded > 0.0).then_some(value), significant)));
+        }
+        table.push(row);
+    }
+    table
+}
