@@ -32,6 +32,7 @@ impl Simulator<'_> {
         let audit = self.team.board.all_done().then(|| self.audit(observer));
         self.is_draining = audit == Some(Audit::Waits);
         audit == Some(Audit::Passed)
+            && self.loops.as_ref().is_none_or(|l| l.is_settled())
             && self.replicas.unsettled.is_none()
             && (!self.features.uses(Feature::Quality) || self.is_verified(observer))
     }

@@ -165,6 +165,9 @@ impl Simulator<'_> {
             }
             if outcome == AttemptOutcome::Done {
                 completed += 1;
+                if let Some(l) = &mut self.loops {
+                    l.completed(agent, planned.task);
+                }
                 if self.features.has::<GENERAL>(Feature::Messages) {
                     self.report(agent, planned.task, observer);
                 }
@@ -273,6 +276,15 @@ impl Simulator<'_> {
         let works = step.kind == StepKind::Work;
         let tasks = if GENERAL { self.worked_on(agent) } else { 1 };
         self.spent.tokens += u64::from(step.input_tokens) + u64::from(step.output_tokens);
+        if let Some(l) = &mut self.loops {
+            l.ended(agent, works.then_some(step.first.task), self.team.now);
+            observer.calls(self.loop_calls[agent.index()].0);
+            for a in AgentId::all(self.agents.len()) {
+                if l.has_duty(a) {
+                    self.wait_sets.ask_again(a);
+                }
+            }
+        }
         self.calls += 1;
         observer.step(&Step {
             agent,

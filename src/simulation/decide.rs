@@ -109,6 +109,10 @@ impl Simulator<'_> {
         if GENERAL && self.panels.are_used() && self.join_panel(agent, observer) {
             return;
         }
+        if self.loops.as_ref().is_some_and(|l| l.has_duty(agent)) {
+            self.start_call::<GENERAL, O>(agent, StepKind::Merge, observer);
+            return;
+        }
         let mut action = self.ask::<GENERAL, A>(architecture, agent);
         if GENERAL && self.features.uses(Feature::Failure) {
             action = self.decide_on_failures(agent, action, observer);

@@ -71,6 +71,8 @@ mod simulator;
 mod start;
 mod state;
 mod timers;
+#[path = "mechanisms/tool_loop/mod.rs"]
+mod tool_loop;
 mod waiting;
 
 pub use scenario::{DependencyCheck, GraphSource, Limits, Pacing, Scenario};

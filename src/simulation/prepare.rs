@@ -96,6 +96,8 @@ impl<'s> Simulator<'s> {
             learned: features.when(Feature::Learned, || LearnedState::new(agents_len, graph, common_files(team))),
             transit: Transit::new(&scenario.mechanisms.network, agents_len, scenario.seed, samplers),
             known,
+            loops: super::tool_loop::ToolLoops::new(scenario),
+            loop_calls: vec![(1, true); scenario.team.len()],
             failure: features.when(Feature::Failure, || FailureState::new(agents_len)),
             protocol: features.when(Feature::Handlers, || ProtocolState::new(agents_len + 1)),
             agents,
@@ -118,6 +120,9 @@ impl<'s> Simulator<'s> {
     /// Sets all state back to the start, with the draws of `replication`.
     pub(super) fn begin(&mut self, replication: u64) {
         self.keys = self.key_source.keys(replication);
+        if let Some(l) = &mut self.loops {
+            l.reset(self.keys, &self.team.graph);
+        }
         self.team.now = Time::ZERO;
         self.round = 0;
         self.calls = 0;
@@ -296,7 +301,7 @@ fn features_of(scenario: &Scenario, spec: ProtocolSpec, team: &[Agent], profiles
     for (feature, is_used) in general {
         features.set(feature, is_used);
     }
-    features.set(Feature::General, is_general);
+    features.set(Feature::General, is_general || scenario.extensions().tool_loops.is_some());
     features.set(Feature::Stages, features.uses_any(&STAGES));
     features.set(Feature::RandomEffects, any(|profile| profile.effects.any));
     features.set(Feature::ClaimsAtDecision, at_decision);

@@ -78,6 +78,21 @@ impl Simulator<'_> {
     /// A step has come to its next stage.
     #[inline(always)]
     pub(super) fn advance<const GENERAL: bool, O: Observer>(&mut self, agent: AgentId, observer: &mut O) {
+        if let Some(l) = &mut self.loops
+            && std::mem::take(&mut self.loop_calls[agent.index()].1)
+            && let Some(c) = l.extend(agent, self.team.now)
+        {
+            let f = &mut self.agents[agent].flight;
+            f.step.latency += c.time;
+            f.step.repaired += c.time;
+            f.step.input_tokens += c.input;
+            f.step.cached_tokens += c.cached;
+            f.step.output_tokens += c.output;
+            f.parts.cache_write += c.written;
+            self.loop_calls[agent.index()].0 += c.calls;
+            self.queue.push_tied(self.team.now + c.time, 0, 0, agent.get());
+            return;
+        }
         if self.features.has::<GENERAL>(Feature::Stages) && !self.passes_stages(agent, observer) {
             return;
         }

@@ -84,6 +84,8 @@ pub struct Simulator<'s> {
     pub(super) known: KnownBoards,
     pub(super) protocol: ProtocolState,
     pub(super) failure: FailureState,
+    pub(super) loops: Option<super::tool_loop::ToolLoops>,
+    pub(super) loop_calls: Vec<(u32, bool)>,
 }
 
 /// Classes of timers, in the order in which they fire at one time.

@@ -223,6 +223,16 @@ impl Simulator<'_> {
         if self.features.uses(Feature::RandomEffects) {
             call_us *= self.effect(agent, draw.noise);
         }
+        if let Some(l) = &mut self.loops {
+            let f = &mut self.agents[agent].flight;
+            let w = step.kind == StepKind::Work;
+            let c = l.start(agent, step.kind, w.then_some(step.first.task), f.assignments.len(), 1.0, self.team.now);
+            call_us = c.time.as_us() as f64;
+            (step.input_tokens, step.cached_tokens, step.output_tokens) = (c.input, c.cached, c.output);
+            f.parts = Default::default();
+            f.parts.cache_write = c.written;
+            self.loop_calls[agent.index()] = (c.calls, w);
+        }
         let mut latency_us = call_us + draw.tool_us;
         if self.features.has::<GENERAL>(Feature::StepFaults) {
             let draws = self.agent_stream(Purpose::Mishap, agent);

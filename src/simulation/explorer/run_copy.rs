@@ -50,6 +50,8 @@ impl Simulator<'_> {
             known: _,
             protocol: _,
             failure: _,
+            loops: _,
+            loop_calls: _,
             queues: _,
             provider: _,
             discoveries: _,
