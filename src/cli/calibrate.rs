@@ -1,4 +1,6 @@
-//! `brooks calibrate`: a profile learned from recordings of small teams, to predict large ones.
+//! `brooks calibrate`: a profile learned from the logs of coding agents, or from recordings of small teams.
+
+pub(super) mod sessions;
 
 use std::path::Path;
 
@@ -8,9 +10,11 @@ use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::threads::on_threads;
 use crate::cli::traces;
 use crate::engine::Time;
+use crate::prediction::calibration::tool_loop::Session;
 use crate::prediction::calibration::{Options, calibrate_demonstrations};
 use crate::prediction::cross_validation;
 use crate::prediction::validation::Case;
+use crate::problem::{plural, quantity};
 use crate::report;
 use crate::report::calibrate::CalibrateReport;
 use crate::scenario::MAX_BYTES;
@@ -30,19 +34,42 @@ pub(super) fn calibrate(console: &Console, args: &CalibrateArgs) -> CommandResul
         model: args.model.clone(),
         is_corrected: !args.no_correction,
     };
-    let mut cases: Vec<Case> = Vec::new();
-    traces::each(console, &args.traces, |trace| {
-        cases.push(Case::from_trace(&trace));
-        Ok(())
-    })?;
-    let demonstrations = cases.iter().map(|case| case.demonstration.as_ref().map_err(|&unusable| unusable));
-    let mut calibration = calibrate_demonstrations(demonstrations, &options)?;
-    calibration.date = calibration.date.or_else(date_of_build);
     let command = command();
     let name = args.output.file_stem().map_or("calibrated".into(), |name| name.to_string_lossy());
     let sources: Vec<String> = args.traces.traces.iter().map(|path| path.display().to_string()).collect();
     let source = args.source.clone().unwrap_or_else(|| format!("recorded runs in {}", sources.join(", ")));
     let origin = format!("{source}; by brooks {}: {command}", report::VERSION);
+    let has_method = args.method != CalibrateMethod::Resampled;
+    let (mut cases, mut logs) = (Vec::new(), sessions::Logs::default());
+    let mut is_unsuitable = false;
+    traces::each(console, &args.traces, |trace| {
+        let is_tool_loop = Session::is_tool_loop(&trace);
+        if is_tool_loop && !has_method {
+            logs.add(&trace, args.model.as_deref());
+        } else {
+            is_unsuitable |= is_tool_loop;
+            cases.push(Case::from_trace(&trace));
+        }
+        Ok(())
+    })?;
+    if is_unsuitable {
+        console.note("--method ignores tool time and the prompt cache; leave it out for the logs of coding agents");
+    }
+    // A profile has one agent model, so the more frequent kind of recording decides.
+    if logs.count() > 0 && logs.count() >= cases.iter().filter(|case| case.demonstration.is_ok()).count() {
+        if options.agents != Some(1..=1) || args.no_correction {
+            console.note("--agents and --no-correction do not apply to the logs of coding agents");
+        }
+        logs.leave_out("not of a coding agent", cases.len());
+        return sessions::write(console, args, &logs, &name, &origin);
+    }
+    if logs.count() > 0 {
+        console
+            .note(&format!("left out: {} of coding agents; calibrate on them separately", plural(logs.count(), "log")));
+    }
+    let demonstrations = cases.iter().map(|case| case.demonstration.as_ref().map_err(|&unusable| unusable));
+    let mut calibration = calibrate_demonstrations(demonstrations, &options)?;
+    calibration.date = calibration.date.or_else(date_of_build);
     // A profile that is too large already needs no cross-validation.
     fits(&args.output, &calibration.to_yaml(&name, &origin))?;
     on_threads(None, || cross_validation::assess(cases, &options, &mut calibration))?;
@@ -88,8 +115,8 @@ pub(super) fn fits(path: &Path, text: &str) -> CommandResult {
 /// Parses team sizes: 1 or 1..4.
 fn sizes(text: &str) -> Result<std::ops::RangeInclusive<u32>, Failure> {
     let number = |text: &str| text.trim().parse::<u32>().ok().filter(|size| *size > 0);
-    let range = match text.split_once("..") {
-        Some((first, last)) => number(first).zip(number(last.trim_start_matches('='))),
+    let range = match quantity::range_ends(text) {
+        Some((first, last)) => number(first).zip(number(last)),
         None => number(text).map(|size| (size, size)),
     };
     match range {

@@ -1,5 +1,7 @@
 //! Report of `brooks calibrate`: the learned models, their fit to the recordings, and their limits.
 
+pub(crate) mod tool_loop;
+
 use std::fmt::Write as _;
 
 use serde_json::{Value, json};

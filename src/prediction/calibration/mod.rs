@@ -16,6 +16,7 @@ mod residual_correlation;
 mod run_metadata;
 mod run_spread;
 mod task_files;
+pub mod tool_loop;
 mod work_styles;
 
 use std::collections::BTreeMap;

@@ -1,0 +1,185 @@
+//! Estimates the parameters of a tool loop by matching the means of the logs.
+//!
+//! Real contexts grow fastest at the start, and subagents start new ones, so the mean difference between calls predicts
+//! input poorly. Growth and cache misses are solved for instead, to give the recorded input and cache reads per call.
+
+use crate::engine::{Dist, math};
+use crate::prediction::calibration::tool_loop::session::{InputMeans, Session, TaskMeans, total};
+use crate::scaling::stats::quantile;
+use crate::team::tool_loop::{Context, ToolLoop, Usage, lognormal_factor};
+use crate::trace::Tokens;
+
+/// Number of logs that need no pooling.
+pub(super) const ENOUGH_LOGS: usize = 5;
+/// Assumed share of the variance of log task size that the tasks of one job have in common. Logs do not name their job.
+const JOB_SHARE: f64 = 1.0 / 3.0;
+
+/// Fits an agent to at least one session. What the logs do not show comes from `prior`.
+pub(super) fn fit(sessions: &[Session], recorded: &TaskMeans, prior: &ToolLoop) -> ToolLoop {
+    let sigma = lognormal_sigma(&sessions.iter().map(|session| (f64::from(session.calls), 1.0)).collect::<Vec<_>>());
+    let pace = |session: &Session| (session.time.total() / f64::from(session.calls), f64::from(session.calls));
+    let mut agent = ToolLoop {
+        calls: lognormal(recorded.calls, sigma * (1.0 - JOB_SHARE).sqrt()),
+        job_spread: sigma * JOB_SHARE.sqrt(),
+        pace_spread: lognormal_sigma(&sessions.iter().map(pace).collect::<Vec<_>>()),
+        ..prior.clone()
+    };
+    let sizes = TaskSizes::new(recorded.calls, sigma);
+    if let Some(input) = recorded.input {
+        fit_first_call(&mut agent, sessions, input.all / recorded.calls);
+        fit_compaction(&mut agent, sessions, input.all / recorded.calls);
+        fit_input(&mut agent, &sizes, input, recorded.calls);
+    }
+    // Simulated compactions add time and output, so the calls get the rest.
+    let idle = ToolLoop { call_time: 0.0, tool_time: 0.0, output: 0.0, ..agent.clone() };
+    if let Some(output) = recorded.output {
+        agent.output = (output / recorded.calls - sizes.per_call(&idle, |usage| usage.output)).max(1.0);
+    }
+    let seconds = recorded.seconds / recorded.calls;
+    fit_times(&mut agent, sessions, (seconds - sizes.per_call(&idle, |usage| usage.seconds)).max(seconds / 2.0));
+    agent
+}
+
+/// Blends an agent that was fitted to too few logs with `prior`. A log is one observation of task size, so `prior` stands in
+/// for the missing logs. A log has many calls, so for the figures of a call `prior` counts as one log.
+pub(super) fn pooled(own: &ToolLoop, logs: usize, prior: &ToolLoop) -> ToolLoop {
+    let mix = |weight: f64, figure: fn(&ToolLoop) -> f64| weight * figure(own) + (1.0 - weight) * figure(prior);
+    let of_task = |figure| mix(logs as f64 / ENOUGH_LOGS as f64, figure);
+    // A single log says nothing about spread.
+    let spread = |figure| mix((logs - 1) as f64 / ENOUGH_LOGS as f64, figure);
+    let of_call = |figure| mix(logs as f64 / (logs + 1) as f64, figure);
+    let output = of_call(|agent| agent.output);
+    let context = of_call(|agent| agent.context);
+    ToolLoop {
+        calls: lognormal(of_task(|agent| agent.calls.mean()), spread(task_spread)),
+        job_spread: spread(|agent| agent.job_spread),
+        pace_spread: spread(|agent| agent.pace_spread),
+        call_time: of_call(|agent| agent.call_time),
+        tokens_per_second: output / of_call(|agent| agent.output / agent.tokens_per_second),
+        tool_time: of_call(|agent| agent.tool_time),
+        growth: of_call(|agent| agent.growth),
+        compact_at: own.compact_at.max(1.25 * context),
+        output,
+        context,
+        // Caching and compaction depend on the provider and the harness, not on the sample.
+        ..own.clone()
+    }
+}
+
+/// Returns the sigma of the calls of a task within one job.
+pub(super) fn task_spread(agent: &ToolLoop) -> f64 {
+    if let Dist::Lognormal { sigma, .. } = agent.calls { sigma } else { 0.0 }
+}
+
+fn fit_first_call(agent: &mut ToolLoop, sessions: &[Session], mean_context: f64) {
+    let firsts: Vec<Tokens> = sessions.iter().filter_map(|session| session.first).collect();
+    if !firsts.is_empty() {
+        let input = firsts.iter().map(|call| call.input()).sum::<u64>() as f64;
+        agent.context = input / firsts.len() as f64;
+        agent.first_cached = firsts.iter().map(|call| call.cache_read).sum::<u64>() as f64 / input;
+    }
+    agent.context = agent.context.min(mean_context);
+}
+
+fn fit_compaction(agent: &mut ToolLoop, sessions: &[Session], mean_context: f64) {
+    let quantile_of = |mut values: Vec<f64>, share: f64| {
+        values.sort_by(f64::total_cmp);
+        quantile(&values, share)
+    };
+    let peaks = sessions.iter().map(|session| session.largest_context as f64).collect();
+    let (before, after): (Vec<f64>, Vec<f64>) =
+        sessions.iter().flat_map(|session| &session.compactions).map(|&(from, to)| (from as f64, to as f64)).unzip();
+    if before.is_empty() {
+        agent.compact_at = agent.compact_at.max(1.1 * quantile_of(peaks, 1.0));
+    } else {
+        let count = before.len() as f64;
+        // A person may compact early, but the harness's threshold is no lower than the contexts that were reached.
+        agent.compact_at = quantile_of(before, 0.5).max(quantile_of(peaks, 0.9));
+        agent.compact_to = quantile_of(after, 0.5);
+        agent.compact_time = total(sessions, |session| session.time.compaction) / count;
+        agent.compact_output = total(sessions, |session| session.compaction_output as f64) / count;
+    }
+    agent.compact_at = agent.compact_at.max(1.25 * mean_context.max(agent.compact_to));
+}
+
+fn fit_input(agent: &mut ToolLoop, sizes: &TaskSizes, recorded: InputMeans, calls: f64) {
+    // Faster growth would compact every few calls, which no longer describes an agent at work.
+    let fastest = (agent.compact_at - agent.compact_to) / 4.0;
+    let input = |growth| sizes.per_call(&ToolLoop { growth, ..agent.clone() }, |usage| usage.input);
+    agent.growth = solve(&input, recorded.all / calls, fastest);
+    let missed =
+        |cache_miss| sizes.per_call(&ToolLoop { cache_miss, ..agent.clone() }, |usage| usage.input - usage.cached);
+    let unread = recorded.all - recorded.cached;
+    agent.cache_miss = solve(&missed, unread / calls, 1.0);
+    agent.uncached = if unread > 0.0 { (1.0 - recorded.written / unread).clamp(0.0, 1.0) } else { 0.0 };
+}
+
+/// Splits the mean `seconds` of a call into tools, generation, and the rest of the model's time.
+fn fit_times(agent: &mut ToolLoop, sessions: &[Session], seconds: f64) {
+    let (model, tools) = (total(sessions, |session| session.time.model), total(sessions, |session| session.time.tools));
+    agent.tool_time = seconds * tools / (model + tools);
+    let latency = seconds - agent.tool_time;
+    let points: Vec<(f64, f64)> = sessions.iter().flat_map(|session| &session.latencies).copied().collect();
+    let per_token = slope(&points).unwrap_or(1.0 / agent.tokens_per_second).min(latency / agent.output);
+    agent.tokens_per_second = 1.0 / per_token;
+    agent.call_time = (latency - per_token * agent.output).max(0.0);
+}
+
+/// Returns the least-squares slope, if it is positive.
+fn slope(points: &[(f64, f64)]) -> Option<f64> {
+    let mean = points.iter().map(|(x, _)| x).sum::<f64>() / points.len() as f64;
+    let (xy, xx) =
+        points.iter().fold((0.0, 0.0), |(xy, xx), (x, y)| (xy + (x - mean) * y, xx + (x - mean) * (x - mean)));
+    (xx >= 1.0 && xy / xx > 1e-6).then(|| xy / xx)
+}
+
+/// Returns the smallest argument up to `high` at which a mostly increasing function reaches `target`.
+fn solve(function: &dyn Fn(f64) -> f64, target: f64, high: f64) -> f64 {
+    let reaches = |x: f64| function(x) >= target * (1.0 - 1e-9);
+    if reaches(0.0) {
+        return 0.0;
+    }
+    // Compaction makes input a sawtooth in growth, so bracket the first crossing before bisecting.
+    let (mut low, mut above) = (0.0, high / 1024.0);
+    while above < high && !reaches(above) {
+        (low, above) = (above, (above * 1.1).min(high));
+    }
+    for _ in 0..20 {
+        let middle = f64::midpoint(low, above);
+        if reaches(middle) { above = middle } else { low = middle }
+    }
+    above
+}
+
+fn lognormal(mean: f64, sigma: f64) -> Dist {
+    Dist::lognormal_median_sigma(mean * lognormal_factor(sigma, 0.0), sigma)
+}
+
+/// Returns the sigma of the lognormal with the mean and variance of weighted values.
+fn lognormal_sigma(weighted: &[(f64, f64)]) -> f64 {
+    let weight: f64 = weighted.iter().map(|(_, weight)| weight).sum();
+    let mean = weighted.iter().map(|(value, weight)| value * weight).sum::<f64>() / weight;
+    let squares: f64 = weighted.iter().map(|(value, weight)| (value - mean) * (value - mean) * weight).sum();
+    math::ln_1p(squares / weight / (mean * mean)).sqrt()
+}
+
+/// A lognormal number of calls as weighted points, for expectations without random draws.
+struct TaskSizes(Vec<(u32, f64)>);
+
+impl TaskSizes {
+    fn new(mean: f64, sigma: f64) -> TaskSizes {
+        let points = (-40..=45).flat_map(|step| {
+            let normal = f64::from(step) / 10.0;
+            let (calls, weight) =
+                ((mean * lognormal_factor(sigma, normal)).clamp(1.0, 1e5), math::exp(-normal * normal / 2.0));
+            [(calls as u32, weight * (1.0 - calls.fract())), (calls as u32 + 1, weight * calls.fract())]
+        });
+        TaskSizes(points.collect())
+    }
+
+    /// Returns the expected figure of a task, divided by its expected calls.
+    fn per_call(&self, agent: &ToolLoop, figure: fn(&Usage) -> f64) -> f64 {
+        let figures = self.0.iter().map(|&(calls, weight)| weight * figure(&agent.run(calls, &mut Context::default())));
+        figures.sum::<f64>() / self.0.iter().map(|&(calls, weight)| weight * f64::from(calls)).sum::<f64>()
+    }
+}

@@ -1,0 +1,158 @@
+//! What calibration needs of one log. A log counts as one task, and its subagents' work as part of that task.
+
+use std::collections::BTreeMap;
+
+use crate::prediction::calibration::tool_loop::active_time::ActiveTime;
+use crate::trace::{Activity, Operation, Quality, Tokens, Trace, TraceStep};
+
+/// Formats of coding agents.
+const CODING_AGENTS: [&str; 9] =
+    ["claude-code", "codex", "gemini-cli", "copilot-cli", "opencode", "cline", "pi", "swe-agent", "atif"];
+/// A context of at least this many tokens that halves was compacted, even if the log does not say so.
+const LARGE_CONTEXT: u64 = 80_000;
+
+/// Summary of one log of a coding agent. It holds counts, times and model names, and no content.
+#[derive(Clone, Debug, Default)]
+pub struct Session {
+    /// Model calls of all agents.
+    pub(super) calls: u32,
+    pub(super) subagent_calls: u32,
+    pub(super) time: ActiveTime,
+    /// Output tokens and seconds of each call that has both.
+    pub(super) latencies: Vec<(f64, f64)>,
+    /// Usage of each billed step, by model.
+    pub(super) billed: BTreeMap<String, Vec<Tokens>>,
+    pub(super) tokens: Tokens,
+    /// Usage of the first call; `None` if calls record no input.
+    pub(super) first: Option<Tokens>,
+    pub(super) largest_context: u64,
+    /// Context before and after each compaction.
+    pub(super) compactions: Vec<(u64, u64)>,
+    pub(super) compaction_output: u64,
+    pub(super) has_estimated_output: bool,
+}
+
+/// An agent's conversation up to the current step.
+#[derive(Clone, Copy, Default)]
+struct Conversation<'a> {
+    context: u64,
+    model: &'a str,
+    was_compacted: bool,
+}
+
+impl Session {
+    /// Returns true for a log of a coding agent, and for any other recording of calls and tools without a task list.
+    pub fn is_tool_loop(trace: &Trace) -> bool {
+        let uses_tools = || trace.steps.iter().any(|step| step.operation == Operation::ExecuteTool);
+        CODING_AGENTS.iter().any(|name| trace.header.source.format.starts_with(name))
+            || trace.header.tasks.is_empty() && uses_tools()
+    }
+
+    /// Summarises a log; `None` if it has no timed model call.
+    pub fn of(trace: &Trace) -> Option<Session> {
+        let has_estimated_output = trace.quality("gen_ai.usage.output_tokens") == Some(Quality::Estimated);
+        let mut session = Session { time: ActiveTime::of(trace), has_estimated_output, ..Session::default() };
+        let mut conversations = vec![Conversation::default(); trace.header.agents.len()];
+        for step in &trace.steps {
+            let (tokens, model) = (step.tokens().unwrap_or_default(), trace.model_of(step).unwrap_or_default());
+            if tokens != Tokens::default() {
+                session.tokens += tokens;
+                session.billed.entry(model.to_owned()).or_default().push(tokens);
+            }
+            let Some(conversation) = conversations.get_mut(step.agent.index()) else { continue };
+            match step.activity(&trace.names) {
+                Activity::Compaction => {
+                    conversation.was_compacted = true;
+                    session.compaction_output += tokens.output;
+                }
+                Activity::Model if !step.is_side_call() => {
+                    session.add_call(trace, step, tokens);
+                    session.follow_context(conversation, model, tokens);
+                }
+                _ => {}
+            }
+        }
+        (session.calls > 0 && session.time.model > 0.0).then_some(session)
+    }
+
+    /// Returns the model that processed the most tokens.
+    pub fn model(&self) -> Option<&str> {
+        main_model(std::slice::from_ref(self))
+    }
+
+    fn add_call(&mut self, trace: &Trace, step: &TraceStep, tokens: Tokens) {
+        self.calls += 1;
+        self.subagent_calls += u32::from(trace.header.agents[step.agent.index()].spawned_by.is_some());
+        if tokens.output > 0 && step.end > step.start {
+            self.latencies.push((tokens.output as f64, (step.end - step.start).as_secs()));
+        }
+    }
+
+    fn follow_context<'a>(&mut self, conversation: &mut Conversation<'a>, model: &'a str, tokens: Tokens) {
+        let (before, context) = (conversation.context, tokens.input());
+        if context == 0 {
+            return;
+        }
+        self.first.get_or_insert(tokens);
+        self.largest_context = self.largest_context.max(context);
+        let has_halved = model == conversation.model && before >= LARGE_CONTEXT && context < before / 2;
+        if has_halved || conversation.was_compacted && context < before {
+            self.compactions.push((before, context));
+        }
+        *conversation = Conversation { context, model, was_compacted: false };
+    }
+}
+
+/// Returns the model that processed the most tokens in all sessions.
+pub(super) fn main_model(sessions: &[Session]) -> Option<&str> {
+    let mut totals: BTreeMap<&str, u64> = BTreeMap::new();
+    for (model, calls) in sessions.iter().flat_map(|session| &session.billed).filter(|(model, _)| !model.is_empty()) {
+        *totals.entry(model).or_default() += calls.iter().map(|call| call.input() + call.output).sum::<u64>();
+    }
+    totals.into_iter().max_by_key(|(_, tokens)| *tokens).map(|(model, _)| model)
+}
+
+/// Returns the sum of a figure over the sessions.
+pub(super) fn total(sessions: &[Session], figure: fn(&Session) -> f64) -> f64 {
+    sessions.iter().map(figure).sum()
+}
+
+/// Means of one task. Token counts are `None` if no log records them.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TaskMeans {
+    pub(super) calls: f64,
+    pub(super) seconds: f64,
+    pub(super) input: Option<InputMeans>,
+    pub(super) output: Option<f64>,
+}
+
+/// Input tokens of one task.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct InputMeans {
+    pub(super) all: f64,
+    pub(super) cached: f64,
+    pub(super) written: f64,
+}
+
+impl TaskMeans {
+    /// Averages at least one session. Those without token counts are assumed to use as many per call as the others.
+    pub(super) fn of(sessions: &[Session]) -> TaskMeans {
+        let count = sessions.len() as f64;
+        let calls = total(sessions, |session| f64::from(session.calls)) / count;
+        let among = |has: fn(&&Session) -> bool| {
+            let (mut tokens, mut their_calls) = (Tokens::default(), 0.0);
+            for session in sessions.iter().filter(has) {
+                tokens += session.tokens;
+                their_calls += f64::from(session.calls);
+            }
+            (their_calls > 0.0).then(|| (tokens, calls / their_calls))
+        };
+        let input = among(|session| session.tokens.input() > 0).map(|(tokens, scale)| InputMeans {
+            all: tokens.input() as f64 * scale,
+            cached: tokens.cache_read as f64 * scale,
+            written: (tokens.cache_write + tokens.cache_write_1h) as f64 * scale,
+        });
+        let output = among(|session| session.tokens.output > 0).map(|(tokens, scale)| tokens.output as f64 * scale);
+        TaskMeans { calls, seconds: total(sessions, |session| session.time.total()) / count, input, output }
+    }
+}
