@@ -75,6 +75,15 @@ impl Architecture for Consensus {
         }
     }
 
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        match self.algorithm {
+            AgreementProtocol::Paxos => paxos::describe(message),
+            AgreementProtocol::TwoPhaseCommit => two_phase_commit::describe(message),
+            AgreementProtocol::Byzantine | AgreementProtocol::MajorityVote => oral_messages::describe(message),
+            AgreementProtocol::Election | AgreementProtocol::SelfAppointed => election::describe(message),
+        }
+    }
+
     fn spec(&self) -> ProtocolSpec {
         ProtocolSpec { claims: Claims::AtDecision, handlers: Some(self.run_by), ..ProtocolSpec::default() }
     }
@@ -96,5 +105,26 @@ impl Consensus {
             TIME_OUT_OF_AGENTS * attempts.fold(0.0, f64::max)
         };
         Time::from_secs(TIME_OUT_OF_CODE + if self.run_by == RunBy::Agents { of_agents() } else { 0.0 })
+    }
+}
+
+/// Paxos with a classic bug, for teaching: a proposer ignores the values that others have already accepted.
+pub(super) struct ForgetfulPaxos(pub(super) Consensus);
+
+impl Architecture for ForgetfulPaxos {
+    fn decide(&self, view: &View<'_>, rng: &mut Stream) -> Action {
+        self.0.decide(view, rng)
+    }
+
+    fn on(&self, view: &View<'_>, local: &mut LocalState, event: &ProtocolEvent, out: &mut Outbox) {
+        self.0.on(view, local, &paxos::without_accepted_value(*event), out);
+    }
+
+    fn spec(&self) -> ProtocolSpec {
+        self.0.spec()
+    }
+
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        self.0.describe(message)
     }
 }

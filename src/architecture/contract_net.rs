@@ -106,6 +106,15 @@ impl Architecture for ContractNet {
         }
     }
 
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        match message.topic {
+            Topic::Bid if message.value == NO_BID => Some("no bid".to_owned()),
+            Topic::Bid => Some(format!("bid, {}", Time::from_us(message.value.saturating_mul(1_000)))),
+            Topic::Reminder if message.task.is_some() => Some("bidding closes".to_owned()),
+            _ => None,
+        }
+    }
+
     fn spec(&self) -> ProtocolSpec {
         let led = LeadAssigned { deal: AssignmentRule::OneToFree }.spec();
         ProtocolSpec { informs: true, keeps_owners: false, handlers: Some(self.run_by), ..led }

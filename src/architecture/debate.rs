@@ -49,6 +49,10 @@ impl Architecture for Debate {
         }
     }
 
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        (message.topic == Topic::Proposal).then(|| format!("proposal, round {}", message.number))
+    }
+
     fn spec(&self) -> ProtocolSpec {
         let handlers = Some(self.run_by);
         ProtocolSpec { claims: Claims::AtDecision, handlers, reads_together: true, ..ProtocolSpec::default() }

@@ -1,11 +1,13 @@
 //! L3: how agents coordinate: one protocol a file, each a pure function from what an agent sees to what it does.
 //!
-//! To add one, write a file like its neighbours and a row in [`ARCHITECTURES`]; CONTRIBUTING.md has the ten steps.
+//! A built-in one is a file and a row in [`ARCHITECTURES`]. Another crate implements [`Architecture`], or [`Protocol`]
+//! for its own state and messages, and adds it to a [`Registry`].
 
 pub mod agreement;
 pub mod assignment;
 mod consensus;
 mod contract_net;
+mod custom;
 mod debate;
 pub mod dispatcher;
 pub mod heft;
@@ -13,6 +15,7 @@ mod hierarchical;
 mod hybrid;
 mod lead_assigned;
 mod lead_dynamic;
+mod open_registry;
 mod organisations;
 mod pipeline;
 mod preassigned;
@@ -21,17 +24,20 @@ mod registry;
 mod self_claim;
 mod single_writer;
 mod solo;
+mod teaching;
 mod waves;
 mod work_stealing;
 
 pub use consensus::{AgreementProtocol, Consensus};
 pub use contract_net::ContractNet;
+pub use custom::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult};
 pub use debate::Debate;
 pub use dispatcher::Dispatcher;
 pub use hierarchical::Hierarchical;
 pub use hybrid::Hybrid;
 pub use lead_assigned::LeadAssigned;
 pub use lead_dynamic::LeadDynamic;
+pub use open_registry::Registry;
 pub use organisations::{ORGANISATIONS, Organisation, names, organisation, protocol};
 pub use pipeline::Pipeline;
 pub use preassigned::Preassigned;

@@ -1,5 +1,6 @@
 //! The table of architectures: the command line, the docs, the scenario parser and the tests read it.
 
+use crate::architecture::consensus::ForgetfulPaxos;
 use crate::architecture::{
     AgreementProtocol, Architecture, Consensus, ContractNet, Debate, Dispatcher, Hierarchical, Hybrid, LeadAssigned,
     LeadDynamic, Pick, Pipeline, Preassigned, PreassignedLead, ProtocolSpec, SelfClaim, SingleWriter, Solo,
@@ -247,8 +248,16 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
         parameters: &[
             Parameter {
                 name: "algorithm",
-                about: "protocol of the agreement",
-                values: &["paxos", "byzantine", "two_phase_commit", "majority_vote", "election", "self_appointed"],
+                about: "protocol of the agreement; self_appointed and paxos_forgetful are unsafe on purpose",
+                values: &[
+                    "paxos",
+                    "byzantine",
+                    "two_phase_commit",
+                    "majority_vote",
+                    "election",
+                    "self_appointed",
+                    "paxos_forgetful",
+                ],
             },
             RUN_BY,
         ],
@@ -266,7 +275,12 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
             } else {
                 AgreementProtocol::Paxos
             };
-            Box::new(Consensus { algorithm, run_by: choices.run_by() })
+            let consensus = Consensus { algorithm, run_by: choices.run_by() };
+            if choices.is("algorithm", "paxos_forgetful") {
+                Box::new(ForgetfulPaxos(consensus))
+            } else {
+                Box::new(consensus)
+            }
         },
     },
 ];

@@ -2,14 +2,19 @@
 
 use std::sync::Arc;
 
-use crate::architecture::{self, Architecture, Choices};
+use serde_json::{Map, Value};
+
+use crate::architecture::{self, Architecture, Choices, ProtocolResult, Registry};
 use crate::scenario::node::{Node, NodeKind};
 
 /// Architecture and its name in the registry.
-pub(super) type Named = (Arc<dyn Architecture>, &'static str);
+pub(super) type Named = (Arc<dyn Architecture>, String);
 
 /// Returns the architecture that a value names; `None` if a name or parameter is invalid.
-pub(super) fn known(node: &Node) -> Option<Named> {
+pub(super) fn known(node: &Node, registry: &Registry) -> Option<Named> {
+    if let Some(made) = registered(node, registry) {
+        return made.ok();
+    }
     let (name, given) = match &node.kind {
         NodeKind::Text(name) => (name, &[][..]),
         NodeKind::Map(entries) if entries.len() == 1 => (&entries[0].0.name, entries[0].1.entries()),
@@ -23,7 +28,10 @@ pub(super) fn known(node: &Node) -> Option<Named> {
     }
     let chosen: Vec<&str> = chosen.iter().map(String::as_str).collect();
     let made = (row.make)(&Choices::new(row, &chosen)?);
-    Some((Arc::from(made), architecture::organisation(name).map_or(row.name, |organisation| organisation.name)))
+    Some((
+        Arc::from(made),
+        architecture::organisation(name).map_or(row.name, |organisation| organisation.name).to_owned(),
+    ))
 }
 
 /// Returns the canonical text of an architecture, with the values of all parameters.
@@ -32,7 +40,7 @@ pub(super) fn canonical(node: &Node) -> String {
         NodeKind::Map(entries) if entries.len() == 1 => (entries[0].0.name.clone(), entries[0].1.entries()),
         _ => (node.to_string(), &[][..]),
     };
-    let Some(row) = architecture::protocol(&name) else { return name };
+    let Some(row) = architecture::protocol(&name) else { return node.to_string() };
     let value = |name: &str| given.iter().find(|(key, _)| key.name == name).map(|(_, value)| value.to_string());
     let chosen = row.parameters.iter().map(|parameter| {
         let value = value(parameter.name).unwrap_or_else(|| parameter.values[0].to_owned());
@@ -40,4 +48,27 @@ pub(super) fn canonical(node: &Node) -> String {
     });
     let chosen = chosen.collect::<Vec<_>>().join(", ");
     if chosen.is_empty() { name } else { format!("{name}({chosen})") }
+}
+
+/// Builds the architecture that a value names, if it was added to the registry.
+pub(super) fn registered(node: &Node, registry: &Registry) -> Option<ProtocolResult<Named>> {
+    let (name, given) = match (node.text(), node.entries()) {
+        (Some(name), _) => (name, Value::Object(Map::new())),
+        (_, [(key, given)]) => (key.name.as_str(), to_json(given)),
+        _ => return None,
+    };
+    Some(registry.make(name, given)?.map(|made| (made, name.to_owned())))
+}
+
+fn to_json(node: &Node) -> Value {
+    match &node.kind {
+        NodeKind::Null => Value::Null,
+        NodeKind::Bool(value) => (*value).into(),
+        NodeKind::Int(value) => serde_json::to_value(value).unwrap_or_else(|_| (*value as f64).into()),
+        NodeKind::Float(value) if value.is_finite() => (*value).into(),
+        NodeKind::Float(value) => value.to_string().into(),
+        NodeKind::Text(text) => text.as_str().into(),
+        NodeKind::List(items) => items.iter().map(to_json).collect(),
+        NodeKind::Map(entries) => entries.iter().map(|(key, value)| (key.name.clone(), to_json(value))).collect(),
+    }
 }

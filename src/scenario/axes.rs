@@ -1,5 +1,6 @@
 //! Axes of a sweep: expanded ranges and lists.
 
+use crate::architecture::Registry;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axis_values::values;
 use crate::scenario::keys::SCENARIO;
@@ -26,7 +27,7 @@ pub struct Axis {
 }
 
 /// Expands the axes of a document that has passed [`check`](super::check).
-pub(super) fn axes(file: &str, root: &Node) -> Result<Vec<Axis>, Problems> {
+pub(super) fn axes(file: &str, root: &Node, registry: &Registry) -> Result<Vec<Axis>, Problems> {
     let mut problems = Problems::default();
     let mut axes: Vec<Axis> = Vec::new();
     let given = root.key("sweep").map_or(&[][..], Node::entries);
@@ -60,7 +61,7 @@ pub(super) fn axes(file: &str, root: &Node) -> Result<Vec<Axis>, Problems> {
             match put(&mut point, &path, value.clone()) {
                 // The rest is checked with the point: an organisation may bring what is missing there.
                 Ok(()) => {
-                    let found = check::check(file, &point, &SCENARIO);
+                    let found = check::check_with(file, &point, &SCENARIO, registry);
                     let of_value = found.list().iter().filter(|problem| is_on_way(&problem.path, &path));
                     of_value.for_each(|problem| value_problems.push(problem.clone()));
                 }

@@ -1,9 +1,10 @@
 //! Validation of a document against the table of keys; reports all errors.
 
-use crate::architecture;
+use crate::architecture::{self, Registry};
 use crate::problem::quantity;
 use crate::problem::suggest::{nearest, suggestion};
 use crate::problem::{Problem, Problems};
+use crate::scenario::architecture::registered;
 use crate::scenario::axis_values;
 use crate::scenario::backoff;
 use crate::scenario::distribution;
@@ -12,13 +13,19 @@ use crate::scenario::node::{Node, NodeKey, NodeKind, PathStep, quoted, shown};
 
 /// Returns all violations of `section` in `node`.
 pub(super) fn check(file: &str, node: &Node, section: &'static Section) -> Problems {
-    let mut checker = Checker { file, path: Vec::new(), problems: Problems::default() };
+    check_with(file, node, section, &Registry::default())
+}
+
+/// Like [`check`], for a document that may name the architectures of `registry`.
+pub(super) fn check_with(file: &str, node: &Node, section: &'static Section, registry: &Registry) -> Problems {
+    let mut checker = Checker { file, registry, path: Vec::new(), problems: Problems::default() };
     checker.section(node, section);
     checker.problems.sorted()
 }
 
 struct Checker<'a> {
     file: &'a str,
+    registry: &'a Registry,
     path: Vec<PathStep<'a>>,
     problems: Problems,
 }
@@ -37,6 +44,15 @@ impl<'a> Checker<'a> {
     }
 
     fn value(&mut self, node: &'a Node, expects: &'static Expects) {
+        if matches!(expects, Expects::Architecture)
+            && let Some(made) = registered(node, self.registry)
+        {
+            node.entries().iter().for_each(|(_, parameters)| self.repeated(parameters.entries()));
+            if let Err(error) = made {
+                self.report(node.line, "combination", error.to_string(), String::new());
+            }
+            return;
+        }
         match (expects, &node.kind) {
             (Expects::Section(section), _) => self.section(node, section),
             (Expects::ListOf(item), NodeKind::List(items)) => {

@@ -1,5 +1,6 @@
 //! Validated scenario file, and the scenarios of its points.
 
+use crate::architecture::Registry;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axes::{self, Axis};
@@ -29,6 +30,7 @@ pub struct ScenarioFile {
     file: String,
     root: Node,
     files: Files,
+    registry: Registry,
     parts: Parts,
     axes: Vec<Axis>,
 }
@@ -40,8 +42,18 @@ impl ScenarioFile {
     ///
     /// Neither exists, or as for [`ScenarioFile::parse`].
     pub fn open(name: &str, files: &Files) -> Result<ScenarioFile, Problems> {
+        ScenarioFile::open_with(name, files, Registry::default())
+    }
+
+    /// Opens a scenario whose text, settings and axes may name the architectures of `registry`.
+    ///
+    /// # Errors
+    ///
+    /// As for [`ScenarioFile::open`].
+    pub fn open_with(name: &str, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
+        let parse = |file, bytes: &[u8]| ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry);
         if let Some(built_in) = library::find_scenario(name) {
-            return ScenarioFile::parse(built_in.path, built_in.text.as_bytes(), files);
+            return parse(built_in.path, built_in.text.as_bytes());
         }
         let bytes = files(name).map_err(|why| {
             let near = suggestion(name, SCENARIOS.iter().chain(PUBLISHED).map(|built_in| built_in.name));
@@ -57,7 +69,7 @@ impl ScenarioFile {
                 expected,
             })
         })?;
-        ScenarioFile::parse(name, &bytes, files)
+        parse(name, &bytes)
     }
 
     /// Parses a scenario. `file` is its name in messages; `files` reads the files that it refers to.
@@ -66,7 +78,7 @@ impl ScenarioFile {
     ///
     /// All errors of the scenario.
     pub fn parse(file: &str, bytes: &[u8], files: &Files) -> Result<ScenarioFile, Problems> {
-        ScenarioFile::from_tree(file, read::read(file, bytes)?, files)
+        ScenarioFile::from_tree(file, read::read(file, bytes)?, files, Registry::default())
     }
 
     /// Returns a copy with other values: paths and values as in `--set`, such as `team.agents` and `8`.
@@ -91,7 +103,7 @@ impl ScenarioFile {
             }
         }
         problems.or(())?;
-        ScenarioFile::from_tree(&self.file, root, &self.files)
+        ScenarioFile::from_tree(&self.file, root, &self.files, self.registry.clone())
     }
 
     /// Parses a setting of the command line: its full path and its value.
@@ -139,18 +151,18 @@ impl ScenarioFile {
                 None => axes.push((NodeKey { name: path.to_owned(), line: 0, column: 0 }, axis)),
             }
         }
-        ScenarioFile::from_tree(&self.file, root, &self.files)
+        ScenarioFile::from_tree(&self.file, root, &self.files, self.registry.clone())
     }
 
-    fn from_tree(file: &str, root: Node, files: &Files) -> Result<ScenarioFile, Problems> {
+    fn from_tree(file: &str, root: Node, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
         let organised = organisation::organised(file, &root)?;
-        check::check(file, &organised, &SCENARIO).or(())?;
+        check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
         let source = Document { file, root: &organised, files };
-        match (resolve::parts(source, None), axes::axes(file, &root)) {
+        match (resolve::parts(source, None, &registry), axes::axes(file, &root, &registry)) {
             (Ok(parts), Ok(axes)) => {
                 // The file itself is a point. Building it finds errors of combinations of values.
                 parts.scenario(source, None, None)?;
-                Ok(ScenarioFile { file: file.to_owned(), root, files: files.clone(), parts, axes })
+                Ok(ScenarioFile { file: file.to_owned(), root, files: files.clone(), registry, parts, axes })
             }
             (parts, axes) => {
                 let mut problems = parts.err().unwrap_or_default();
@@ -271,13 +283,15 @@ impl ScenarioFile {
         // An organisation has settings of its own, which another architecture does not have.
         let has_own_settings = self.root.key(ARCHITECTURE).and_then(organisation::of).is_some();
         let is_protocol = |value: &Node| {
-            !has_own_settings && organisation::of(value).is_none() && architecture::known(value).is_some()
+            !has_own_settings
+                && organisation::of(value).is_none()
+                && architecture::known(value, &self.registry).is_some()
         };
         for &(path, value) in point {
             let path = canonical(path);
             match path.as_str() {
                 TEAM_SIZE if team::size_of(value).is_some() => agents = team::size_of(value),
-                ARCHITECTURE if is_protocol(value) => architecture = architecture::known(value),
+                ARCHITECTURE if is_protocol(value) => architecture = architecture::known(value, &self.registry),
                 _ => others.push((path, value)),
             }
         }
@@ -299,9 +313,9 @@ impl ScenarioFile {
             }
         }
         let root = organisation::organised(&self.file, &root)?;
-        check::check(&self.file, &root, &SCENARIO).or(())?;
+        check::check_with(&self.file, &root, &SCENARIO, &self.registry).or(())?;
         let keep = Keep { parts: &self.parts, graph: same_graph, team: !touches("team") };
-        let parts = resolve::parts(self.source(&root), Some(keep))?;
+        let parts = resolve::parts(self.source(&root), Some(keep), &self.registry)?;
         let whole = if same_graph { &self.root } else { &*root };
         parts.scenario(self.source(whole), agents, architecture)
     }

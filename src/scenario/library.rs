@@ -70,6 +70,16 @@ pub static PUBLISHED: &[BuiltIn] = &[
     built_in!("scenarios", "published/work-stealing"),
 ];
 
+/// Small worlds of the lessons on distributed systems.
+pub static LESSON_SCENARIOS: &[BuiltIn] = &[
+    built_in!("scenarios", "lessons/network"),
+    built_in!("scenarios", "lessons/chat"),
+    built_in!("scenarios", "lessons/store"),
+    built_in!("scenarios", "lessons/paxos"),
+    built_in!("scenarios", "lessons/election"),
+    built_in!("scenarios", "lessons/liars"),
+];
+
 /// Profiles.
 pub static PROFILES: &[BuiltIn] = &[
     built_in!("scenarios/profiles", "plain"),
@@ -91,7 +101,7 @@ pub fn find(table: &'static [BuiltIn], name: &str) -> Option<&'static BuiltIn> {
 
 /// Returns the scenario of this name, a preset of a published figure included.
 pub fn find_scenario(name: &str) -> Option<&'static BuiltIn> {
-    find(SCENARIOS, name).or_else(|| find(PUBLISHED, name))
+    find(SCENARIOS, name).or_else(|| find(PUBLISHED, name)).or_else(|| find(LESSON_SCENARIOS, name))
 }
 
 /// Returns a reader that refuses all files.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::architecture::Architecture;
+use crate::architecture::{Architecture, Registry};
 use crate::engine::Time;
 use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
@@ -67,11 +67,11 @@ pub(super) struct Keep<'a> {
 }
 
 /// Resolves the parts of a document.
-pub(super) fn parts(source: Document<'_>, keep: Option<Keep<'_>>) -> Result<Parts, Problems> {
+pub(super) fn parts(source: Document<'_>, keep: Option<Keep<'_>>, registry: &Registry) -> Result<Parts, Problems> {
     let Document { file, root, files } = source;
     let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
     let mut resolver = Resolver { file, root, files, problems, of_a_lead, tool_loop: None };
-    let parts = resolver.parts(keep);
+    let parts = resolver.parts(keep, registry);
     let problems = resolver.problems.sorted();
     match parts {
         Some(parts) => problems.or(parts),
@@ -80,7 +80,7 @@ pub(super) fn parts(source: Document<'_>, keep: Option<Keep<'_>>) -> Result<Part
 }
 
 impl Resolver<'_> {
-    fn parts(&mut self, keep: Option<Keep<'_>>) -> Option<Parts> {
+    fn parts(&mut self, keep: Option<Keep<'_>>, registry: &Registry) -> Option<Parts> {
         let root = self.root;
         let word = |key: &str| root.key(key).and_then(Node::text);
         let name = word("name").map_or_else(|| stem(&self.file).to_owned(), ToOwned::to_owned);
@@ -106,7 +106,7 @@ impl Resolver<'_> {
             seed,
             team,
             workload: workload?,
-            architecture: architecture::known(root.key("architecture").unwrap_or(&default))?,
+            architecture: architecture::known(root.key("architecture").unwrap_or(&default), registry)?,
             pacing: pacing(root),
             consistency,
             dependency_check: match word("dependency_check") {
@@ -199,8 +199,8 @@ impl Parts {
         let Work { graph, graphs, parallel_fraction } = self.work_for(size, source)?;
         let team = self.team.agents(size);
         let (architecture, name): (Arc<dyn Architecture>, _) =
-            architecture.unwrap_or_else(|| (Arc::clone(&self.architecture.0), self.architecture.1));
-        let protocol = (&*architecture, name);
+            architecture.unwrap_or_else(|| self.architecture.clone());
+        let protocol = (&*architecture, name.as_str());
         let whole = self.workload.whole.as_ref().unwrap_or(&graph);
         if !whole.skills().is_empty() {
             team_checks::skills(whole, &team, protocol, source)?;
@@ -221,7 +221,7 @@ impl Parts {
             name: self.name.clone(),
             team,
             architecture,
-            architecture_name: name.to_owned(),
+            architecture_name: name,
             pacing: self.pacing,
             consistency: self.consistency,
             dependency_check: self.dependency_check,

@@ -112,3 +112,16 @@ fn look_again(member: Participant, local: &LocalState, out: &mut Outbox) {
         Participant { time_out: Time::from_us(member.time_out.as_us().saturating_mul(1 << doublings)), ..member };
     out.renew(patient.random_time_out(local.term), ProtocolMessage::new(LOOK).numbered(local.term));
 }
+
+pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<String> {
+    let name = match message.topic {
+        LOOK => return Some("election timeout".to_owned()),
+        BEAT => return Some("next heartbeat".to_owned()),
+        REQUEST_VOTE => "request vote",
+        VOTE => "vote",
+        // The failure detector's heartbeats have no term.
+        HEARTBEAT if message.number > 0 => "heartbeat",
+        _ => return None,
+    };
+    Some(format!("{name}, term {}", message.number))
+}

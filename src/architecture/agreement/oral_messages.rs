@@ -59,3 +59,12 @@ pub fn on(
         decide(vote.value, local, out);
     }
 }
+
+pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<String> {
+    match message.topic {
+        TIME_OUT => Some("collect votes if undecided".to_owned()),
+        VOTE => Some(format!("vote, value {}", message.value)),
+        QUESTION => Some("repeat your vote".to_owned()),
+        _ => None,
+    }
+}

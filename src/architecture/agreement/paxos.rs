@@ -108,3 +108,25 @@ fn tell_all(member: Participant, message: ProtocolMessage, local: &mut LocalStat
     out.broadcast(message);
     tell(member, member.me, message, local, out);
 }
+
+/// Returns the event as a proposer sees it that ignores the accepted values in promises.
+pub(in crate::architecture) fn without_accepted_value(event: ProtocolEvent) -> ProtocolEvent {
+    match event {
+        ProtocolEvent::Received(message) if message.topic == PROMISE => ProtocolEvent::Received(message.with(0)),
+        other => other,
+    }
+}
+
+pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<String> {
+    let ProtocolMessage { number: ballot, value, .. } = *message;
+    Some(match message.topic {
+        TIME_OUT => "propose if undecided".to_owned(),
+        PREPARE => format!("prepare, ballot {ballot}"),
+        PROMISE if value >> 32 == 0 => format!("promise, ballot {ballot}"),
+        PROMISE => format!("promise, ballot {ballot}, has value {}", value as u32),
+        ACCEPT => format!("accept, ballot {ballot}, value {value}"),
+        ACCEPTED => format!("accepted, ballot {ballot}"),
+        CHOSEN => format!("chosen, value {value}"),
+        _ => return None,
+    })
+}

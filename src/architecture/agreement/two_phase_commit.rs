@@ -101,3 +101,17 @@ fn take_part(member: Participant, is_able: bool, message: &ProtocolMessage, loca
         _ => {}
     }
 }
+
+pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<String> {
+    let ProtocolMessage { number, value, .. } = *message;
+    Some(match message.topic {
+        TIME_OUT => "retry if undecided".to_owned(),
+        PREPARE => format!("prepare, transaction {number}"),
+        YES => format!("yes, transaction {number}"),
+        NO => format!("no, transaction {number}"),
+        OUTCOME if value == ABORTED => "abort".to_owned(),
+        OUTCOME => format!("commit, value {value}"),
+        INQUIRY => "what is the outcome?".to_owned(),
+        _ => return None,
+    })
+}

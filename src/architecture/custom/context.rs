@@ -1,0 +1,66 @@
+//! What a handler can see and do.
+
+use crate::engine::Time;
+use crate::team::{AgentId, View};
+use crate::workload::{TaskGraph, TaskId};
+
+/// A request of a handler, carried out when the handler returns.
+pub(super) enum Effect<M> {
+    Send(Option<AgentId>, M),
+    Timer(Time, M),
+    Work(TaskId),
+    Lead(u32),
+}
+
+/// An agent's access to the world. It has no clock and no board: agents learn about each other from messages.
+pub struct Context<'a, M> {
+    pub(super) view: View<'a>,
+    pub(super) effects: Vec<Effect<M>>,
+}
+
+impl<'a, M> Context<'a, M> {
+    /// Returns the agent that handles the event.
+    pub fn me(&self) -> AgentId {
+        self.view.me()
+    }
+
+    /// Returns the size of the team.
+    pub fn agents(&self) -> u32 {
+        self.view.agents()
+    }
+
+    /// Returns all tasks, each after its dependencies.
+    pub fn tasks(&self) -> &'a [TaskId] {
+        self.graph().topological()
+    }
+
+    /// Returns the tasks with their sizes and dependencies.
+    pub fn graph(&self) -> &'a TaskGraph {
+        self.view.graph()
+    }
+
+    /// Sends a message over the scenario's network.
+    pub fn send(&mut self, to: AgentId, message: M) {
+        self.effects.push(Effect::Send(Some(to), message));
+    }
+
+    /// Sends a message to every other agent.
+    pub fn broadcast(&mut self, message: M) {
+        self.effects.push(Effect::Send(None, message));
+    }
+
+    /// Sets a timer. It cannot be cancelled; put a term or a token in `payload` to recognise a stale one.
+    pub fn set_timer(&mut self, after: Time, payload: M) {
+        self.effects.push(Effect::Timer(after, payload));
+    }
+
+    /// Queues a task. The agent starts it once it is free and the dependencies are done, and retries failed attempts.
+    pub fn work(&mut self, task: TaskId) {
+        self.effects.push(Effect::Work(task));
+    }
+
+    /// Declares this agent the leader of a term. The explorer checks that no term has two.
+    pub fn lead(&mut self, term: u32) {
+        self.effects.push(Effect::Lead(term));
+    }
+}

@@ -1,0 +1,12 @@
+//! Protocols with their own state, messages and invariants.
+
+mod context;
+mod hosted;
+mod parameters;
+mod protocol;
+mod tables;
+
+pub use context::Context;
+pub use hosted::Hosted;
+pub use parameters::Parameters;
+pub use protocol::{Event, Protocol, ProtocolResult};

@@ -1,0 +1,75 @@
+//! The interface of a message-passing protocol.
+
+use std::error::Error;
+use std::fmt::Debug;
+use std::hash::Hash;
+
+use crate::architecture::custom::context::Context;
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+/// Result of a protocol's own code. `Err("text".into())` is enough for an error.
+pub type ProtocolResult<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
+
+/// Something that happens to an agent.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Event<M> {
+    /// A message from this agent arrived.
+    Message(AgentId, M),
+    /// A timer set with [`Context::set_timer`] fired.
+    Timer(M),
+    /// A task passed to [`Context::work`] is done, by this agent or by a faster one.
+    Done(TaskId),
+}
+
+/// A state machine that every agent runs. Wrap it in [`Hosted`](super::Hosted) to simulate or explore it.
+///
+/// Handlers must be deterministic and keep everything that changes in `State`, because the explorer returns to earlier
+/// states. An error or an unwinding panic ends the run and is reported with the event that caused it.
+pub trait Protocol: Send + Sync + 'static {
+    /// The memory of one agent. It survives a crash.
+    type State: Clone + Eq + Hash + Send + Sync;
+    /// The payload of messages and timers. Narration and diagrams show its `Debug` form.
+    type Message: Clone + Eq + Debug + Send + Sync;
+
+    /// Returns an agent's first state.
+    ///
+    /// # Errors
+    ///
+    /// Any error ends the run.
+    fn start(&self, cx: &mut Context<'_, Self::Message>) -> ProtocolResult<Self::State>;
+
+    /// Handles an event, in no simulated time.
+    ///
+    /// # Errors
+    ///
+    /// Any error ends the run.
+    fn on(
+        &self,
+        state: &mut Self::State,
+        event: Event<Self::Message>,
+        cx: &mut Context<'_, Self::Message>,
+    ) -> ProtocolResult;
+
+    /// Checks the states of all agents after every event.
+    ///
+    /// # Errors
+    ///
+    /// Describes the invariant that is broken.
+    fn invariant(&self, _states: &[&Self::State]) -> ProtocolResult {
+        Ok(())
+    }
+
+    /// Returns what an equivocating sender says instead of `message`.
+    ///
+    /// # Errors
+    ///
+    /// By default, because a scenario with `equivocation` would otherwise pass without a single lie.
+    fn falsify(&self, _message: &Self::Message) -> ProtocolResult<Self::Message> {
+        Err("the sender equivocates, but the protocol does not define falsify".into())
+    }
+
+    /// Receives the description of an error or a broken invariant. A sweep only counts such runs as incomplete.
+    fn report(&self, _violation: &str) {}
+}

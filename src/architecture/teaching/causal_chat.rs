@@ -1,0 +1,90 @@
+//! Causal broadcast: the first agent posts a plan, the second posts a fix to it, and nobody may read the fix first.
+
+use std::fmt;
+
+use crate::architecture::Architecture;
+use crate::architecture::custom::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult};
+
+/// With `vector_clocks: false` an agent reads each post as it arrives.
+pub(in crate::architecture) fn causal_chat(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
+    Ok(Hosted::new(CausalChat { vector_clocks: parameters.take("vector_clocks", true)? }))
+}
+
+struct CausalChat {
+    vector_clocks: bool,
+}
+
+const PLANNER: usize = 0;
+const FIXER: usize = 1;
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Post {
+    author: usize,
+    /// The posts of the planner and the fixer that the author had read, this one included.
+    clock: [u32; 2],
+}
+
+impl fmt::Debug for Post {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if self.author == PLANNER { "plan" } else { "fix" })
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Reader {
+    clock: [u32; 2],
+    held: Vec<Post>,
+}
+
+impl Reader {
+    fn post(&mut self, cx: &mut Context<'_, Post>) {
+        let author = cx.me().index();
+        self.clock[author] += 1;
+        cx.broadcast(Post { author, clock: self.clock });
+    }
+
+    fn has_read_causes_of(&self, post: &Post) -> bool {
+        (0..self.clock.len()).all(|agent| post.clock[agent] <= self.clock[agent] + u32::from(agent == post.author))
+    }
+}
+
+impl Protocol for CausalChat {
+    type State = Reader;
+    type Message = Post;
+
+    fn start(&self, cx: &mut Context<'_, Post>) -> ProtocolResult<Reader> {
+        let mut reader = Reader { clock: [0; 2], held: Vec::new() };
+        if cx.agents() == 1 {
+            cx.tasks().iter().for_each(|&task| cx.work(task));
+        } else if cx.me().index() == PLANNER {
+            reader.post(cx);
+        }
+        Ok(reader)
+    }
+
+    fn on(&self, reader: &mut Reader, event: Event<Post>, cx: &mut Context<'_, Post>) -> ProtocolResult {
+        let Event::Message(_, post) = event else { return Ok(()) };
+        reader.held.push(post);
+        while let Some(next) =
+            reader.held.iter().position(|post| !self.vector_clocks || reader.has_read_causes_of(post))
+        {
+            let Post { author, clock } = reader.held.remove(next);
+            reader.clock[author] = clock[author];
+        }
+        if cx.me().index() == FIXER && reader.clock[FIXER] == 0 {
+            reader.post(cx);
+        }
+        // The last agent carries out the fixed plan.
+        if cx.me().get() + 1 == cx.agents() && reader.clock == [1, 1] {
+            cx.tasks().iter().for_each(|&task| cx.work(task));
+        }
+        Ok(())
+    }
+
+    fn invariant(&self, readers: &[&Reader]) -> ProtocolResult {
+        match readers.iter().position(|reader| reader.clock[FIXER] > reader.clock[PLANNER]) {
+            Some(index) => Err(format!("agent {} read the fix before the plan", index + 1).into()),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! One round of voting between two plans, with a quorum that may be too small for a liar.
+//!
+//! Agents vote for plan A and plan B alternately. An agent decides on a plan with a
+//! quorum of votes. The work starts once the first agent has heard everybody, with or without a decision.
+
+use std::fmt;
+
+use crate::architecture::Architecture;
+use crate::architecture::custom::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult};
+
+/// `quorum` is the number of equal votes that decide; by default more than two thirds of the team.
+pub(in crate::architecture) fn split_vote(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
+    Ok(Hosted::new(SplitVote { quorum: parameters.take("quorum", None)? }))
+}
+
+struct SplitVote {
+    quorum: Option<usize>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Vote(char);
+
+impl fmt::Debug for Vote {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "vote {}", self.0)
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Voter {
+    votes: Vec<Option<Vote>>,
+    decision: Option<char>,
+}
+
+impl Protocol for SplitVote {
+    type State = Voter;
+    type Message = Vote;
+
+    fn start(&self, cx: &mut Context<'_, Vote>) -> ProtocolResult<Voter> {
+        let vote = Vote(if cx.me().get().is_multiple_of(2) { 'A' } else { 'B' });
+        let mut voter = Voter { votes: vec![None; cx.agents() as usize], decision: None };
+        cx.broadcast(vote);
+        self.on(&mut voter, Event::Message(cx.me(), vote), cx)?;
+        Ok(voter)
+    }
+
+    fn on(&self, voter: &mut Voter, event: Event<Vote>, cx: &mut Context<'_, Vote>) -> ProtocolResult {
+        let Event::Message(from, vote) = event else { return Ok(()) };
+        voter.votes[from.index()].get_or_insert(vote);
+        let quorum = self.quorum.unwrap_or(2 * voter.votes.len() / 3 + 1);
+        if voter.votes.iter().filter(|&&other| other == Some(vote)).count() >= quorum {
+            voter.decision.get_or_insert(vote.0);
+        }
+        if cx.me().get() == 0 && !voter.votes.contains(&None) {
+            cx.tasks().iter().for_each(|&task| cx.work(task));
+        }
+        Ok(())
+    }
+
+    fn invariant(&self, voters: &[&Voter]) -> ProtocolResult {
+        let first = |plan| voters.iter().position(|voter| voter.decision == Some(plan));
+        match first('A').zip(first('B')) {
+            Some((a, b)) => Err(format!("agent {} decided A and agent {} decided B", a + 1, b + 1).into()),
+            None => Ok(()),
+        }
+    }
+
+    fn falsify(&self, vote: &Vote) -> ProtocolResult<Vote> {
+        Ok(Vote(if vote.0 == 'A' { 'B' } else { 'A' }))
+    }
+}
