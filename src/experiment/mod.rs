@@ -21,6 +21,7 @@ pub mod baseline;
 pub mod compare;
 pub mod crossover;
 pub mod incident_sums;
+mod logged_run;
 pub mod measured_curves;
 pub mod mixed_teams;
 pub mod named_architecture;
@@ -36,6 +37,7 @@ pub mod time_shares;
 pub mod variant;
 pub mod work_bounds;
 
+pub use logged_run::LoggedRun;
 pub use replication::Replications;
 pub use result::{Curve, Laws, PointResult, SweepResult};
 pub use spend::Spend;

@@ -1,13 +1,16 @@
 //! Keeps every entry of a run.
 
+use std::collections::BTreeMap;
+
 use crate::engine::Time;
+use crate::problem::one_line;
 use crate::record::entry::{
     Ending, Entry, InputParts, Message, Round, Service, Start, Step, TaskEvent, TestRun, Wait, Write,
 };
-use crate::record::incident::Incident;
+use crate::record::incident::{Incident, IncidentKind};
 use crate::record::observer::Observer;
-use crate::record::transmission::Transmission;
-use crate::team::AgentId;
+use crate::record::transmission::{Stage, Transmission};
+use crate::team::{AgentId, ProtocolMessage};
 
 /// All entries of one run, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -17,6 +20,8 @@ pub struct Log {
     shape: (usize, usize, usize),
     transmissions: Vec<(usize, Transmission)>,
     violation: Option<String>,
+    descriptions: BTreeMap<ProtocolMessage, Option<String>>,
+    is_untimed: bool,
     /// Calls of the steps that are tool loops, by the index of their entry.
     loops: Vec<(usize, u32)>,
 }
@@ -106,6 +111,41 @@ impl Log {
         self.violation.as_deref()
     }
 
+    /// Keeps the protocol's description of every message so far.
+    pub(crate) fn describe_messages(&mut self, describe: &dyn Fn(&ProtocolMessage) -> Option<String>) {
+        for (_, Transmission { message, .. }) in &self.transmissions {
+            self.descriptions.entry(*message).or_insert_with(|| Some(one_line(&describe(message)?).into_owned()));
+        }
+    }
+
+    pub(crate) fn description(&self, message: &ProtocolMessage) -> Option<&str> {
+        self.descriptions.get(message)?.as_deref()
+    }
+
+    /// Returns true for a sent or lost message that the transmissions show in more detail.
+    pub(crate) fn has_details_of(&self, entry: &Entry) -> bool {
+        let at = |time| {
+            let first = self.transmissions.partition_point(|(_, it)| it.at < time);
+            self.transmissions[first..].iter().map(|(_, it)| it).take_while(move |it| it.at == time)
+        };
+        match entry {
+            Entry::Message(sent) => at(sent.at).any(|it| it.stage == Stage::Sent && it.message.from == sent.from),
+            Entry::Incident(lost) if lost.kind == IncidentKind::MessageLost => {
+                at(lost.at).any(|it| it.stage == Stage::Lost && it.to == lost.agent)
+            }
+            _ => false,
+        }
+    }
+
+    /// Marks a counterexample, whose microseconds only count events.
+    pub(crate) fn mark_untimed(&mut self) {
+        self.is_untimed = true;
+    }
+
+    pub(crate) fn is_untimed(&self) -> bool {
+        self.is_untimed
+    }
+
     /// Number of agents the team had.
     pub fn agents(&self) -> usize {
         self.shape.0
@@ -116,7 +156,8 @@ impl Observer for Log {
     fn begin(&mut self, agents: usize, tasks: usize, artifacts: usize) {
         self.entries.clear();
         self.transmissions.clear();
-        self.violation = None;
+        self.descriptions.clear();
+        (self.violation, self.is_untimed) = (None, false);
         self.loops.clear();
         self.shape = (agents, tasks, artifacts);
     }
@@ -139,7 +180,7 @@ impl Observer for Log {
         self.transmissions.push((self.entries.len(), *transmission));
     }
     fn violation(&mut self, description: &str) {
-        self.violation.get_or_insert_with(|| description.to_owned());
+        self.violation.get_or_insert_with(|| one_line(description).into_owned());
     }
     fn incident(&mut self, incident: &Incident) {
         self.entries.push(Entry::Incident(*incident));

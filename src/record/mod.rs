@@ -5,6 +5,7 @@ pub mod entry;
 pub mod facts;
 #[cfg(test)]
 pub(crate) mod fixture;
+mod flight;
 pub mod incident;
 pub mod log;
 pub mod metrics;
@@ -19,6 +20,8 @@ pub use entry::{
     TimeSplit, Wait, WaitCause, Write,
 };
 pub use facts::{AgentFacts, Facts, TaskFacts};
+pub use flight::Flight;
+pub(crate) use flight::message_label;
 pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
 pub use metrics::{METRICS, Metric, Metrics};

@@ -34,6 +34,7 @@ pub mod incidents;
 pub mod infer_p;
 #[cfg(feature = "cli")]
 pub mod junit;
+mod message_lines;
 pub mod narrate;
 pub mod optimal;
 pub mod optimal_table;
@@ -51,6 +52,7 @@ pub mod run;
 pub mod run_page;
 mod run_verdict;
 pub mod sensitivity;
+mod space_time;
 pub mod steps;
 pub mod sweep;
 pub mod sweep_answer;
@@ -65,6 +67,8 @@ pub mod validate;
 pub mod validate_page;
 pub mod what_if;
 pub mod witness;
+
+pub use space_time::SpaceTime;
 
 use serde_json::json;
 

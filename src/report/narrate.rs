@@ -16,6 +16,7 @@ use crate::record::{
     TaskEventKind, Wait, WaitCause, Write,
 };
 use crate::report::incidents;
+use crate::report::message_lines::{MessageLine, message_lines};
 use crate::report::phrases::{activity, cause_of_wait};
 use crate::report::render::number;
 use crate::team::AgentId;
@@ -23,11 +24,37 @@ use crate::workload::TaskId;
 
 /// Narrates a run. The same log gives the same text.
 pub fn narrate(facts: &Facts, log: &Log) -> String {
-    by_entry(facts, log).into_iter().map(|(_, text)| text).collect()
+    lines(facts, log).into_iter().map(|line| line.text).collect()
 }
 
 /// Narrates a run in parts: the lines of each entry that has any, with the index of the entry.
 pub fn by_entry(facts: &Facts, log: &Log) -> Vec<(usize, String)> {
+    let mut parts: Vec<(usize, String)> = Vec::new();
+    for line in lines(facts, log) {
+        // A line about a message goes with the entry before it.
+        let index = line.entries.saturating_sub(1);
+        match parts.last_mut() {
+            Some((last, text)) if *last == index => text.push_str(&line.text),
+            _ => parts.push((index, line.text)),
+        }
+    }
+    parts
+}
+
+/// The text for one entry or one stage of a message.
+pub(super) struct Line {
+    /// Index of its entry; `None` for a message.
+    pub(super) entry: Option<usize>,
+    /// Numbers of entries and transmissions up to and including it.
+    pub(super) entries: usize,
+    pub(super) transmissions: usize,
+    pub(super) at: Time,
+    pub(super) text: String,
+    /// Who does what, if the line is about an agent.
+    pub(super) action: Option<(AgentId, String)>,
+}
+
+pub(super) fn lines(facts: &Facts, log: &Log) -> Vec<Line> {
     narrate_entries(facts, log, false)
 }
 
@@ -35,10 +62,10 @@ pub fn by_entry(facts: &Facts, log: &Log) -> Vec<(usize, String)> {
 pub fn excerpt(facts: &Facts, entries: &[Entry]) -> String {
     let mut log = Log::default();
     log.entries.extend_from_slice(entries);
-    narrate_entries(facts, &log, true).into_iter().map(|(_, text)| text).collect()
+    narrate_entries(facts, &log, true).into_iter().map(|line| line.text).collect()
 }
 
-fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<(usize, String)> {
+fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<Line> {
     let mut narrator = Narrator {
         facts,
         log,
@@ -50,17 +77,21 @@ fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<(usize, St
         has_line: vec![false; facts.agents.len()],
         last: Time::ZERO,
         is_excerpt,
+        action: None,
+        lines: Vec::new(),
     };
     narrator.heading(0);
-    let (mut parts, mut told) = (Vec::new(), 0);
+    let mut messages = message_lines(facts, log).into_iter().peekable();
     for (index, entry) in log.entries.iter().enumerate() {
-        narrator.narrate(index, entry);
-        if narrator.text.len() > told {
-            parts.push((index, narrator.text[told..].to_owned()));
-            told = narrator.text.len();
+        while let Some(message) = messages.next_if(|message| message.entries <= index) {
+            narrator.transmission(&message);
         }
+        narrator.narrate(index, entry);
+        let transmissions = log.transmissions().partition_point(|(entries, _)| *entries <= index);
+        narrator.finish_line(Some(index), index + 1, transmissions);
     }
-    parts
+    messages.for_each(|message| narrator.transmission(&message));
+    narrator.lines
 }
 
 /// Width of the column of names. The harness has a name too, if it appears.
@@ -93,11 +124,30 @@ struct Narrator<'a> {
     last: Time,
     /// True if the entries are a choice, of which each has a line.
     is_excerpt: bool,
+    /// Subject and predicate of the text so far.
+    action: Option<(AgentId, String)>,
+    lines: Vec<Line>,
 }
 
 impl Narrator<'_> {
+    fn finish_line(&mut self, entry: Option<usize>, entries: usize, transmissions: usize) {
+        if !self.text.is_empty() {
+            let at = entry.and_then(|index| self.log.entries[index].time()).unwrap_or(Time::ZERO).max(self.last);
+            let (text, action) = (std::mem::take(&mut self.text), self.action.take());
+            self.lines.push(Line { entry, entries, transmissions, at, text, action });
+        }
+    }
+
+    fn transmission(&mut self, line: &MessageLine) {
+        self.add(line.at, line.agent, &line.text);
+        self.finish_line(None, line.entries, line.transmissions);
+    }
+
     fn narrate(&mut self, index: usize, entry: &Entry) {
         match entry {
+            _ if self.log.has_details_of(entry) => {}
+            // Durations mean nothing in a counterexample.
+            Entry::Wait(wait) if self.log.is_untimed() && !matches!(wait.cause, WaitCause::Down | WaitCause::Lock) => {}
             Entry::Start(start) => self.start(index, start),
             Entry::Task(event) => self.event(index, event),
             Entry::Write(write) => self.write(write),
@@ -115,7 +165,7 @@ impl Narrator<'_> {
                     Ending::Stalled => "nobody can act any more: stalled",
                     Ending::OutOfTime => "a limit is reached",
                 };
-                self.text.push_str(line(*at, end).as_str());
+                self.text.push_str(&line(*at, self.log.protocol_violation().unwrap_or(end)));
             }
         }
     }
@@ -128,7 +178,7 @@ impl Narrator<'_> {
         let Some(Round { number, start, end }) = round else { return };
         let steps = following.iter().filter_map(|entry| if let Entry::Step(step) = entry { Some(step) } else { None });
         let last = steps.take_while(|step| step.round == number).last();
-        let gap = if self.text.is_empty() { "" } else { "\n" };
+        let gap = if self.lines.is_empty() { "" } else { "\n" };
         let _ = write!(self.text, "{gap}round {number}, {start} to {end}");
         if let Some(step) = last.filter(|_| self.facts.agents.len() > 1) {
             let _ = write!(self.text, ": {} ends it", self.facts.agent(step.agent));
@@ -144,6 +194,7 @@ impl Narrator<'_> {
     fn add(&mut self, at: Time, agent: AgentId, what: &str) {
         let at = at.max(self.last);
         self.last = at;
+        self.action = Some((agent, what.to_owned()));
         let name = self.facts.agent(agent);
         let blank = " ".repeat(self.names.saturating_sub(name.width()));
         self.text.push_str(&line(at, &format!("{name}{blank}  {what}")));

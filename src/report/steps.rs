@@ -6,9 +6,9 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::engine::Time;
 use crate::problem::plural;
-use crate::record::{Facts, Log, Snapshot, TaskStage};
+use crate::record::{Facts, Flight, Log, Snapshot, TaskStage};
 use crate::report::agent_activity::{activity_at, explain_wait};
-use crate::report::narrate;
+use crate::report::narrate::{self, Line};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 use crate::team::{AgentId, TeamPrices};
@@ -18,6 +18,8 @@ use crate::workload::TaskId;
 const NAMES_WIDTH: usize = 70;
 /// Most agents in the table of a step.
 const MOST_AGENTS: usize = 16;
+/// Most messages listed in a step.
+const MOST_FLIGHTS: usize = 8;
 
 /// Groups of the board, in the order in which they are shown.
 const GROUPS: [&str; 9] =
@@ -30,23 +32,23 @@ pub struct Steps<'a> {
     prices: TeamPrices,
     /// True if a call holds the locks of all that its task writes.
     has_locks: bool,
-    /// Lines of each step, and the number of entries up to its end.
-    parts: Vec<(usize, String)>,
+    /// The text of each step, and the number of entries up to its end.
+    parts: Vec<Line>,
+    flights: Vec<Flight>,
 }
 
 impl<'a> Steps<'a> {
     /// Divides a run into steps.
     pub fn new(facts: &'a Facts, log: &'a Log, prices: TeamPrices, has_locks: bool) -> Steps<'a> {
-        let lines = narrate::by_entry(facts, log);
-        let mut next = lines.iter().skip(1).map(|(index, _)| *index).collect::<Vec<_>>().into_iter();
-        let parts = lines.into_iter().map(|(index, text)| {
+        let mut parts = narrate::lines(facts, log);
+        for index in 0..parts.len() {
             // Entries of the same time without a line belong to the one before them.
-            let last = next.next().unwrap_or(log.entries.len());
-            let time = log.entries[index].time();
-            let silent = log.entries[index + 1..last].iter().take_while(|entry| entry.time() <= time).count();
-            (index + 1 + silent, text)
-        });
-        Steps { facts, log, prices, has_locks, parts: parts.collect() }
+            let last = parts.get(index + 1).map_or(log.entries.len(), |next| next.entry.unwrap_or(next.entries));
+            let part = &mut parts[index];
+            let silent = log.entries[part.entries..last].iter().take_while(|entry| entry.time() <= Some(part.at));
+            part.entries += silent.count();
+        }
+        Steps { facts, log, prices, has_locks, parts, flights: Flight::all(facts, log) }
     }
 
     /// Returns the number of steps.
@@ -56,19 +58,44 @@ impl<'a> Steps<'a> {
 
     /// Returns the number of the last step that is not later than a time, at least 1.
     pub fn at(&self, time: Time) -> usize {
-        let is_later = |(end, _): &(usize, String)| self.log.entries[end - 1].time().is_some_and(|at| at > time);
-        self.parts.iter().position(is_later).unwrap_or(self.count()).max(1)
+        self.parts.iter().position(|part| part.at > time).unwrap_or(self.count()).max(1)
+    }
+
+    fn part(&self, number: usize) -> Option<&Line> {
+        self.parts.get(number.checked_sub(1)?)
     }
 
     fn state(&self, number: usize) -> Snapshot {
-        let end = number.checked_sub(1).and_then(|index| self.parts.get(index)).map_or(0, |(end, _)| *end);
-        Snapshot::after(self.log, end, self.prices.clone())
+        let (end, at) = self.part(number).map_or((0, Time::ZERO), |part| (part.entries, part.at));
+        let mut state = Snapshot::after(self.log, end, self.prices.clone());
+        state.at = state.at.max(at);
+        state
+    }
+
+    /// Lists the messages that are under way after a step.
+    fn in_flight(&self, part: &Line) -> String {
+        let is_under_way = |flight: &&Flight| {
+            let (first, last) = flight.stages;
+            let is_open = first < part.transmissions && last.is_none_or(|last| last >= part.transmissions);
+            is_open && flight.arrived != Some(flight.sent)
+        };
+        let flights: Vec<&Flight> = self.flights.iter().filter(is_under_way).collect();
+        let mut text = String::new();
+        for flight in flights.iter().take(MOST_FLIGHTS) {
+            let (from, to) = (self.facts.agent(flight.from), self.facts.agent(flight.to));
+            let fate = flight.arrived.map_or("never arrives".to_owned(), |at| format!("arrives at {at}"));
+            let _ = writeln!(text, "  in flight: \"{}\", {from} to {to}, {fate}", flight.label);
+        }
+        if flights.len() > MOST_FLIGHTS {
+            let _ = writeln!(text, "  and {}", plural(flights.len() - MOST_FLIGHTS, "more message"));
+        }
+        text
     }
 
     /// Returns a step in full. The first one is number 1.
     pub fn show(&self, number: usize) -> String {
         let state = self.state(number);
-        let lines = number.checked_sub(1).and_then(|index| self.parts.get(index)).map_or("", |(_, lines)| lines);
+        let lines = self.part(number).map_or("", |part| &part.text);
         let mut text = format!("step {number} of {}\n{}\n", self.count(), lines.trim_start_matches('\n'));
         text.push_str(&self.board(&state).to_text(false));
         text.push('\n');
@@ -77,6 +104,7 @@ impl<'a> Steps<'a> {
             let _ = writeln!(text, "  and {}", plural(more, "more agent"));
         }
         text.push('\n');
+        text.extend(self.part(number).map(|part| self.in_flight(part)));
         text.push_str(&self.locks(&state));
         text.push_str(&figures(&state));
         text
@@ -94,7 +122,7 @@ impl<'a> Steps<'a> {
         let mut table = Table::new(columns.into_iter().chain([Column::text("story", "story")]).collect());
         let mut state = self.state(0);
         let mut told = 0;
-        for (number, (end, lines)) in self.parts.iter().enumerate() {
+        for (number, Line { entries: end, text: lines, .. }) in self.parts.iter().enumerate() {
             self.log.entries[told..*end].iter().for_each(|entry| entry.replay(&mut state));
             told = *end;
             let mut lines: Vec<&str> = lines.lines().filter(|line| !line.is_empty()).collect();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Incident, Log, Message};
+use crate::record::{Entry, Facts, Flight, Incident, Log, Message};
 use crate::report::incidents;
 use crate::report::render::chart::svg::Svg;
 use crate::report::render::xml::escaped;
@@ -47,7 +47,7 @@ fn all_messages(log: &Log) -> impl Iterator<Item = &Message> {
 /// Returns the number of messages of a run, and true if each has a line.
 pub(super) fn messages_of(log: &Log) -> (usize, bool) {
     let count = all_messages(log).count();
-    (count, count <= MOST_MESSAGES)
+    (count, count <= MOST_MESSAGES && log.transmissions().len() <= 20 * MOST_MESSAGES)
 }
 
 /// Returns true if a run has incidents.
@@ -55,12 +55,22 @@ pub(super) fn has_incidents(log: &Log) -> bool {
     log.entries.iter().any(|entry| matches!(entry, Entry::Incident(_)))
 }
 
-/// Draws a line from the sender of each message to its recipients, at the time at which it leaves.
+/// Draws a line from the sender of each message to its recipients: slanted if its flight is known, else upright.
 pub(super) fn messages(svg: &mut Svg, facts: &Facts, log: &Log, rows: &Rows<'_>) {
     if !messages_of(log).1 {
         return;
     }
-    for message in all_messages(log) {
+    for flight in Flight::all(facts, log) {
+        let Some(arrived) = flight.arrived else { continue };
+        let point = |at, member| format!("{:.1} {:.0}", (rows.x)(at), rows.middle_of(member));
+        let (from, to) = (facts.agent(flight.from), facts.agent(flight.to));
+        let title = escaped(&format!("{} to {arrived}: {from} tells {to}: {}", flight.sent, flight.label));
+        svg.push(&format!("<g><title>{title}</title>"));
+        svg.path("message", &format!("M{}L{}", point(flight.sent, flight.from), point(arrived, flight.to)));
+        svg.path("message heard", &format!("M{}h0", point(arrived, flight.to)));
+        svg.push("</g>\n");
+    }
+    for message in all_messages(log).filter(|message| !log.has_details_of(&Entry::Message(**message))) {
         let (x, from) = ((rows.x)(message.at), rows.middle_of(message.from));
         let others = AgentId::all(rows.agents).filter(|other| *other != message.from);
         let to: Vec<f64> = match message.to {

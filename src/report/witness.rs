@@ -44,6 +44,11 @@ pub enum State {
     Done,
 }
 
+/// Explains an incomplete run by the protocol's own violation, or else by the tasks that block the rest.
+pub fn cause(facts: &Facts, log: &Log, ending: Ending) -> String {
+    log.protocol_violation().map_or_else(|| Witness::from_log(facts, log).describe(facts, ending), str::to_owned)
+}
+
 impl Witness {
     /// Returns the blocking tasks from the log of a run.
     pub fn from_log(facts: &Facts, log: &Log) -> Witness {

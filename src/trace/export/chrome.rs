@@ -43,10 +43,12 @@ pub fn write(trace: &RunFacts, log: &Log) -> String {
             Entry::Wait(wait) => events.push(wait_bar(trace, wait)),
             Entry::Service(service) => events.extend(service_bars(trace, service, events.len())),
             Entry::Incident(incident) => events.push(happened.incident(incident)),
+            Entry::Message(_) if log.has_details_of(entry) && happened.draws_arrows() => {}
             Entry::Message(message) => events.extend(happened.message(message)),
             Entry::Write(_) | Entry::Test(_) | Entry::Input(..) => {}
         }
     }
+    events.extend(happened.flights(log));
     let mut text = String::from("{\"displayTimeUnit\":\"ms\",\"otherData\":");
     let mut about = Map::new();
     about.insert("producer".to_owned(), concat!("brooks ", env!("CARGO_PKG_VERSION")).into());

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::record::{Entry, Incident, Log, Message};
+use crate::record::{Entry, Flight, Incident, Log, Message};
 use crate::team::AgentId;
 use crate::trace::RunFacts;
 
@@ -36,6 +36,7 @@ impl<'a> ChromeEvents<'a> {
                 _ => {}
             }
         }
+        has_harness |= log.transmissions().iter().any(|(_, it)| it.to.max(it.message.from).index() >= log.agents());
         ChromeEvents { trace, agents: log.agents(), has_harness, deliveries, arrows: 0 }
     }
 
@@ -91,7 +92,7 @@ impl<'a> ChromeEvents<'a> {
             "name": "message", "cat": "message", "ph": "X", "ts": at, "dur": 0, "pid": TEAM, "tid": from,
             "args": {"to": to, "deliveries": message.deliveries}
         })];
-        if self.deliveries > MOST_ARROWS {
+        if !self.draws_arrows() {
             return events;
         }
         let recipients: Vec<AgentId> = match message.to {
@@ -108,6 +109,40 @@ impl<'a> ChromeEvents<'a> {
                 events.push(json!({
                     "name": "message", "cat": "message", "ph": phase, "id": self.arrows, "ts": at, "pid": TEAM,
                     "tid": thread
+                }));
+            }
+        }
+        events
+    }
+
+    pub(super) fn draws_arrows(&self) -> bool {
+        self.deliveries <= MOST_ARROWS
+    }
+
+    /// Returns a mark where each message leaves, one where it arrives, and an arrow between them.
+    pub(super) fn flights(&mut self, log: &Log) -> Vec<Value> {
+        let mut events = Vec::new();
+        if !self.draws_arrows() {
+            return events;
+        }
+        for Flight { from, to, label, sent, arrived, lost, .. } in Flight::all(&self.trace.facts, log) {
+            self.arrows += 1;
+            let args = json!({
+                "to": self.name_of(to), "deliveries": 1, "from": self.name_of(from), "lost": lost.is_some(),
+                "flight_us": arrived.map(|at| at.since(sent).as_us())
+            });
+            for (phase, member, at) in [("s", from, Some(sent)), ("f", to, arrived)] {
+                let (Some(at), thread) = (at, self.thread_of(member)) else { continue };
+                events.push(json!({
+                    "name": label, "cat": "message", "ph": "X", "ts": at.as_us(), "dur": 0, "pid": TEAM, "tid": thread,
+                    "args": args
+                }));
+                // "bp" binds the arrow to this mark instead of the next bar.
+                events.extend(arrived.map(|_| {
+                    json!({
+                        "name": label, "cat": "message", "ph": phase, "bp": "e", "id": self.arrows, "ts": at.as_us(),
+                        "pid": TEAM, "tid": thread
+                    })
                 }));
             }
         }

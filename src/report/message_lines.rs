@@ -1,0 +1,56 @@
+//! The lines of a narrative about messages and timers.
+
+use crate::engine::Time;
+use crate::record::{Facts, Log, Stage, Transmission, message_label};
+use crate::team::AgentId;
+
+/// Most recipients named in one line.
+const MAX_NAMED: usize = 3;
+
+/// A line about one stage of a message, or about a whole broadcast.
+pub(super) struct MessageLine {
+    /// Number of entries before it.
+    pub(super) entries: usize,
+    /// Number of transmissions up to its end.
+    pub(super) transmissions: usize,
+    pub(super) at: Time,
+    pub(super) agent: AgentId,
+    pub(super) text: String,
+}
+
+/// Returns the lines in order. An instant delivery and an instant timer have none.
+pub(super) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageLine> {
+    let is_instant = |it: &Transmission| matches!(it.stage, Stage::Delivered | Stage::Timer) && it.at == it.sent;
+    let shown: Vec<_> = log.transmissions().iter().enumerate().filter(|(_, (_, it))| !is_instant(it)).collect();
+    let groups = shown.chunk_by(|(_, (_, a)), (_, (_, b))| {
+        a.stage == Stage::Sent && a.to < b.to && Transmission { to: b.to, ..*a } == *b
+    });
+    let lines = groups.map(|group| {
+        let (position, &(entries, Transmission { stage, message, to, sent, at })) = group[group.len() - 1];
+        let (label, sender) = (message_label(facts, log, &message), facts.agent(message.from));
+        let text = match stage {
+            Stage::Sent => {
+                let to: Vec<AgentId> = group.iter().map(|(_, (_, it))| it.to).collect();
+                format!("sends \"{label}\" to {}", recipients(facts, message.from, &to))
+            }
+            Stage::Delivered if log.is_untimed() => format!("gets \"{label}\" from {sender}"),
+            Stage::Delivered => format!("gets \"{label}\" from {sender} after {}", at.since(sent)),
+            Stage::Lost => format!("never gets \"{label}\" from {sender}: it is lost"),
+            Stage::Timer => format!("timer fires: {label}"),
+        };
+        let agent = if stage == Stage::Sent { message.from } else { to };
+        MessageLine { entries, transmissions: position + 1, at, agent, text }
+    });
+    lines.collect()
+}
+
+fn recipients(facts: &Facts, from: AgentId, to: &[AgentId]) -> String {
+    let others = AgentId::all(facts.agents.len()).filter(|&agent| agent != from);
+    if to.len() > 1 && others.eq(to.iter().copied()) {
+        "all".to_owned()
+    } else if to.len() > MAX_NAMED {
+        format!("{} agents", to.len())
+    } else {
+        to.iter().map(|&agent| facts.agent(agent)).collect::<Vec<_>>().join(", ")
+    }
+}
