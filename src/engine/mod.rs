@@ -3,6 +3,7 @@
 pub mod digest;
 pub mod dist;
 pub mod id;
+mod id_vec;
 pub mod idset;
 pub mod inline_vec;
 pub mod math;
@@ -15,6 +16,7 @@ pub use digest::Digest;
 pub use dist::Dist;
 pub use id::Id;
 pub(crate) use id::id;
+pub(crate) use id_vec::IdVec;
 pub use idset::{BitMatrix, IdSet};
 pub use inline_vec::InlineVec;
 pub use queue::EventQueue;

@@ -125,8 +125,13 @@ impl EventQueue {
     /// Returns the time of the next event.
     #[inline]
     pub fn next_time(&self) -> Option<Time> {
-        let next = if self.len > 0 { self.sorted.get(self.len - 1) } else { self.heap.first() };
-        next.map(|event| event.time())
+        self.peek().map(Event::time)
+    }
+
+    /// Returns the next event.
+    #[inline]
+    pub(crate) fn peek(&self) -> Option<Event> {
+        if self.len > 0 { self.sorted.get(self.len - 1) } else { self.heap.first() }.copied()
     }
 
     /// Removes and returns the next event.

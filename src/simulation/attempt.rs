@@ -1,230 +1,358 @@
-//! Attempts on tasks: accepted or rejected.
+//! Attempts: everything that an agent does between one decision and its commit.
 //!
-//! Only an accepted attempt changes the artifacts and the board. A rejected one leaves the version of its task as it was,
-//! so that another attempt in flight on the task is not discarded for it.
+//! ```text
+//! Free -> Running -> Free
+//!            |-> Detached -> Free     the agent moves on while its reply is merged or reviewed
+//!            `-> Crashed  -> Free     billed, but holding its claims and locks until the agent returns
+//! ```
 
-#![expect(clippy::inline_always, reason = "see simulator.rs")]
+use std::ops::{ControlFlow, Index, IndexMut};
 
-use crate::engine::{Purpose, Stream, Time};
-use crate::record::{Observer, TaskEvent, TaskEventKind, TestRun};
-use crate::simulation::faults::{DETECTION, ERROR, PREMATURE};
-use crate::simulation::features::Feature;
-use crate::simulation::simulator::Simulator;
-use crate::simulation::state::agreement::VoteOutcome;
-use crate::simulation::state::step::{AttemptOutcome, Conflict, InFlightStep, PlannedTask, step_entity};
-use crate::team::{AgentId, Status};
+use crate::engine::{IdVec, Time};
+use crate::record::{InputParts, Service, StepKind, Wait, WaitCause};
+use crate::simulation::event::{Activity, Agenda, AttemptId, Event, Handle, Timer};
+use crate::team::AgentId;
 use crate::workload::TaskId;
 
-/// Entity of the draws of replies that have lost their claim.
-const LOST: u32 = u32::MAX;
+/// The relation between an attempt and its agent; see the diagram above.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum AttemptState {
+    Free,
+    Running,
+    Detached,
+    Crashed,
+}
 
-impl Simulator<'_> {
-    /// Settles an attempt on a task that the agent holds.
-    #[inline(always)]
-    pub(super) fn attempt<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        planned: &PlannedTask,
-        part: Time,
-        observer: &mut O,
-    ) -> AttemptOutcome {
-        let task = planned.task;
-        if GENERAL
-            && self.features.uses_any(&[Feature::ChecksCompletions, Feature::Discovery])
-            && self.is_blocked(task, agent, observer)
-        {
-            return AttemptOutcome::Lost;
-        }
-        let state = &mut self.tasks[task];
-        state.attempts += 1;
-        let draws = state.attempt;
-        let profile = if GENERAL { self.agents[agent].profile } else { 0 };
-        if GENERAL && self.is_forgotten(task, agent, profile, draws) {
-            return self.forget(task, agent, observer);
-        }
-        if GENERAL && self.faults.premature > 0 && self.detects_premature_dependency(task, profile, draws, observer) {
-            return self.reject::<GENERAL, O>(task, agent, TaskEventKind::Rejected, observer);
-        }
-        let conflict = if GENERAL { planned.effects.conflict } else { None };
-        if conflict == Some(Conflict::Stale) {
-            return self.reject::<GENERAL, O>(task, agent, TaskEventKind::Conflicted, observer);
-        }
-        let faults = &self.profiles[profile].attempt_faults;
-        let mut right = conflict.is_none() && !self.has_error::<GENERAL>(task, profile, draws);
-        if !right && faults.detection.sample_at(draws, DETECTION)
-            || self.features.has::<GENERAL>(Feature::Quality) && self.is_sent_back(task, right)
-            || self.features.has::<GENERAL>(Feature::Agreement) && self.vote_outcomes.of[task] == VoteOutcome::Undecided
-        {
-            let kind = if conflict.is_some() { TaskEventKind::Conflicted } else { TaskEventKind::Rejected };
-            return self.reject::<GENERAL, O>(task, agent, kind, observer);
-        }
-        if GENERAL {
-            if conflict.is_some() {
-                self.emit(task, agent, TaskEventKind::ConflictMissed, observer);
-            }
-            if faults.premature.sample_at(draws, PREMATURE) {
-                self.tasks[task].is_premature = true;
-                self.faults.premature += 1;
-                right = false;
-            }
-            right &= self.is_in_order(task);
-            if self.features.uses(Feature::Quality) {
-                right &= !self.is_misled(task, agent, right);
-            }
-        }
-        self.accept::<GENERAL, O>(agent, planned, (part, right), observer);
-        AttemptOutcome::Done
+/// How far an attempt has come.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Stage {
+    /// The provider has not accepted the call yet.
+    Sending,
+    /// The model is working.
+    Calling,
+    /// The reply is on its way through tests, reviews and merges.
+    Landing,
+}
+
+/// How an attempt ends.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Outcome {
+    /// The reply is committed, and each of its tasks gets a [`Verdict`].
+    Replied,
+    /// The reply changes nothing.
+    NoProgress,
+    /// The provider never answered.
+    Unanswered,
+    Crashed,
+    /// The reply is no longer wanted.
+    Cancelled,
+    /// The run ended first.
+    CutOff,
+}
+
+/// What a commit makes of one task.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Verdict {
+    Accepted,
+    /// Wrong or in conflict; the task has to be done again.
+    Rejected,
+    /// The claim was lost, blocked or forgotten.
+    Lost,
+}
+
+/// A mechanism's answer to an attempt that wants to move on.
+pub(crate) type Gate<T = ()> = ControlFlow<Hold, T>;
+
+/// Why an attempt cannot move on.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Hold {
+    /// It tries again at this time.
+    Until(Time),
+    /// It waits until the mechanism resumes it.
+    Blocked,
+    /// It ends here.
+    Finish(Outcome),
+}
+
+/// What an attempt means to do to one task.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct PlannedTask {
+    pub(crate) task: TaskId,
+    /// The version of the task at the decision.
+    pub(crate) seen: u32,
+    pub(crate) intent: Intent,
+    /// Set by the commit.
+    pub(crate) conflict: Option<Conflict>,
+}
+
+/// An ordinary attempt writes, claims and completes; a learned policy may spread these over several calls.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Intent {
+    pub(crate) writes: bool,
+    pub(crate) claims: bool,
+    pub(crate) completes: bool,
+}
+
+impl Intent {
+    /// Returns true if the attempt works on the task rather than only claiming it.
+    pub(crate) fn acts(self) -> bool {
+        self.writes || self.completes
+    }
+}
+
+impl Default for Intent {
+    fn default() -> Intent {
+        Intent { writes: true, claims: true, completes: true }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Conflict {
+    /// The work is based on outdated contents. It is always rejected.
+    Stale,
+    /// The work contradicts accepted work. It is rejected if someone notices.
+    Semantic,
+}
+
+/// The time and tokens of an attempt.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Bill {
+    /// The call, the agent's own tools, a stall, and repairs.
+    pub(crate) latency: Time,
+    /// The part of `latency` that the provider spends.
+    pub(crate) call: Time,
+    /// The part of `latency` that is a stall, at the end of the call.
+    pub(crate) stalled: Time,
+    /// The part of `latency` spent adapting to the changes of others.
+    pub(crate) repaired: Time,
+    /// Time in requests that failed, in addition to `latency`.
+    pub(crate) failed: Time,
+    /// The number of calls of a tool loop; 0 for a single call.
+    pub(crate) calls: u32,
+    /// Includes `cached_tokens`.
+    pub(crate) input_tokens: u32,
+    pub(crate) cached_tokens: u32,
+    pub(crate) output_tokens: u32,
+    pub(crate) parts: InputParts,
+}
+
+/// One attempt. A mechanism keeps its own data on attempts in an `IdVec<AttemptId, _>`.
+#[derive(Clone, Debug)]
+pub(crate) struct Attempt {
+    pub(crate) agent: AgentId,
+    pub(crate) kind: StepKind,
+    pub(crate) state: AttemptState,
+    pub(crate) stage: Stage,
+    /// The outcome if nothing interrupts the attempt.
+    pub(crate) fate: Outcome,
+    /// The first task that it works on, answers or reviews.
+    pub(crate) task: TaskId,
+    /// The number of earlier starts on `task`. Keys the draws that belong to the task.
+    pub(crate) ordinal: u32,
+    /// The agent and the number of its earlier attempts. Keys the draws that belong to the agent.
+    pub(crate) entity: u64,
+    /// The agent whose work this attempt reviews or answers as well.
+    pub(crate) client: Option<AgentId>,
+    pub(crate) start: Time,
+    /// When it last read its artifacts.
+    pub(crate) read: Time,
+    /// When it was detached, or `Time::MAX`.
+    pub(crate) left: Time,
+    pub(crate) bill: Bill,
+    pub(crate) tasks: Vec<PlannedTask>,
+    pub(crate) assignments: Vec<(TaskId, AgentId)>,
+    /// Waits and services may end in the future. The bill counts only what has elapsed.
+    pub(crate) waits: Vec<Wait>,
+    pub(crate) services: Vec<Service>,
+    /// One bit for each pending timer.
+    armed: u8,
+    timers: [Handle; Timer::COUNT],
+}
+
+impl Attempt {
+    /// Returns the first task if the attempt works on tasks.
+    pub(crate) fn work(&self) -> Option<TaskId> {
+        (self.kind == StepKind::Work).then_some(self.task)
     }
 
-    /// Returns true if a dependency of a task is not done, or is found only now; the task then goes back.
-    fn is_blocked<O: Observer>(&mut self, task: TaskId, agent: AgentId, observer: &mut O) -> bool {
-        let is_early = self.features.uses(Feature::ChecksCompletions) && !self.team.board.is_startable(task);
-        let is_found =
-            !is_early && self.features.uses(Feature::Discovery) && self.lacks_a_dependency(task, agent, observer);
-        if is_early || is_found {
-            self.emit(task, agent, TaskEventKind::BlockedClaim, observer);
-            self.put_back(task, agent);
-        }
-        if is_found && self.spec.returns_rejected {
-            self.team.board.disown(task, agent);
-        }
-        is_early || is_found
+    /// Returns the tasks that it writes or completes.
+    pub(crate) fn acted_on(&self) -> impl Iterator<Item = TaskId> + Clone {
+        self.tasks.iter().filter(|planned| planned.intent.acts()).map(|planned| planned.task)
     }
 
-    /// Returns true if an attempt has an error of its own: by the vote on its answers, if there was one, or by chance.
-    #[inline(always)]
-    fn has_error<const GENERAL: bool>(&self, task: TaskId, profile: usize, draws: Stream) -> bool {
-        let outcome = if GENERAL { self.vote_outcomes.of[task] } else { VoteOutcome::None };
-        match outcome {
-            VoteOutcome::None => self.profiles[profile].attempt_faults.error.sample_at(draws, ERROR),
-            outcome => outcome != VoteOutcome::Right,
-        }
+    pub(crate) fn includes(&self, task: TaskId) -> bool {
+        self.tasks.iter().any(|planned| planned.task == task)
     }
 
-    /// Accepts an attempt: the task is completed, and the artifacts contain its update.
-    #[inline(always)]
-    fn accept<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        planned: &PlannedTask,
-        (spent, right): (Time, bool),
-        observer: &mut O,
-    ) {
-        let task = planned.task;
-        if self.features.has::<GENERAL>(Feature::Failure) {
-            self.take_over(agent, task);
-        }
-        self.wait_sets.ready_signalled |= self.team.board.complete(task, agent);
-        self.emit(task, agent, TaskEventKind::Completed { right }, observer);
-        if GENERAL {
-            self.count_in_queue(task, false);
-            let state = &mut self.tasks[task];
-            state.spent = spent + state.kept;
-            state.is_right = right;
-            state.missing = 0;
-            (state.saved, state.kept) = (0.0, Time::ZERO);
-            if self.features.uses(Feature::Failure) {
-                self.cancel_others(agent, task, observer);
-                self.count_failure(agent, false, observer);
-            }
-            // The next attempt, if the task reopens.
-            self.open_attempt(task);
-            if self.features.uses(Feature::Discovery) {
-                self.discover(task, agent, observer);
-            }
-            if self.features.uses(Feature::SemanticConflicts) {
-                self.faults.accept(task, &self.team.graph[task].writes);
-            }
-            if self.features.uses(Feature::SharedFiles) {
-                self.update_artifacts(agent, planned, observer);
-            }
-            if self.features.uses(Feature::Reading) {
-                self.reading.copies.change(agent, &self.team.graph[task].writes);
-            }
+    /// Identifies the attempt independently of its slot.
+    pub(crate) fn name(&self) -> u64 {
+        let task = if self.is_live() { u64::from(self.task) } else { 0 };
+        u64::from(self.agent) << 40 | (self.state as u64) << 32 | task
+    }
+
+    /// Returns true until the attempt is finished.
+    pub(crate) fn is_live(&self) -> bool {
+        matches!(self.state, AttemptState::Running | AttemptState::Detached)
+    }
+
+    /// Returns true if the attempt depends on a mechanism to resume it.
+    pub(crate) fn is_blocked(&self) -> bool {
+        self.is_live() && !self.has_timer(Timer::Stage) && !self.has_timer(Timer::DetachedStage)
+    }
+
+    pub(crate) fn has_timer(&self, timer: Timer) -> bool {
+        self.armed >> timer as u8 & 1 == 1
+    }
+
+    /// Records that the agent waits within the attempt. Pass `Time::MAX` if the end is unknown, and call
+    /// [`Attempt::end_waits`] later.
+    pub(crate) fn wait(&mut self, cause: WaitCause, start: Time, end: Time) {
+        if start < end && self.state == AttemptState::Running {
+            self.waits.push(Wait { agent: self.agent, cause, start, end });
         }
     }
 
-    /// Rejects an attempt: a test or a reviewer has found it wrong or in conflict, and it has to be made again.
-    #[inline(always)]
-    fn reject<const GENERAL: bool, O: Observer>(
-        &mut self,
-        task: TaskId,
-        agent: AgentId,
-        found: TaskEventKind,
-        observer: &mut O,
-    ) -> AttemptOutcome {
-        self.open_attempt(task);
-        self.emit(task, agent, found, observer);
-        observer.test(&TestRun { agent, start: self.team.now, end: self.team.now, has_failed: true });
-        // A second attempt leaves the task with the agent that holds it.
-        if !GENERAL || self.team.board.status(task) == Status::Claimed(agent) {
-            self.team.board.reject(task, agent);
-        }
-        if GENERAL {
-            (self.tasks[task].saved, self.tasks[task].kept) = (0.0, Time::ZERO);
-            self.count_failure(agent, true, observer);
-            self.agents[agent].is_rejected = true;
-            if self.spec.returns_rejected {
-                self.team.board.disown(task, agent);
-            }
-            if self.features.uses(Feature::Knowledge) {
-                // Those who only read messages hear of a failure, too, and that the task is free again.
-                self.report(agent, task, observer);
-            }
-        }
-        self.wait_sets.ready_signalled = true;
-        self.wait_sets.ask_last(agent);
-        AttemptOutcome::Retry
+    /// Drops the part of the waits that lies after `now`.
+    pub(crate) fn end_waits(&mut self, now: Time) {
+        self.waits.retain_mut(|wait| {
+            wait.end = wait.end.min(now);
+            wait.start < wait.end
+        });
     }
 
-    /// Tests a reply that has lost its claim: it has passed a resource such as a test runner, and fails there if it is
-    /// wrong and that is noticed. Nothing else comes of it.
-    pub(super) fn test_lost<O: Observer>(
-        &mut self,
-        agent: AgentId,
-        planned: &PlannedTask,
-        step: &InFlightStep,
-        observer: &mut O,
-    ) {
-        let state = &self.agents[agent];
-        if state.flight.services.is_empty() {
-            return;
-        }
-        let faults = &self.profiles[state.profile].attempt_faults;
-        let key = self.tasks[planned.task].key ^ step_entity(agent, LOST);
-        let draws = self.keys.stream_nth(Purpose::Fault, key, u64::from(step.ordinal));
-        if faults.error.sample_at(draws, ERROR) && faults.detection.sample_at(draws, DETECTION) {
-            observer.test(&TestRun { agent, start: self.team.now, end: self.team.now, has_failed: true });
-        }
-    }
-
-    /// Opens the draws of the next attempt on a task.
+    /// Returns how long the agent has waited within the attempt, and how long it has been served.
     #[inline]
-    pub(super) fn open_attempt(&mut self, task: TaskId) {
-        self.tasks[task].attempt = self.attempt_stream(task, self.tasks[task].attempts + 1);
+    pub(crate) fn held_up(&self, now: Time) -> (Time, Time) {
+        let end = self.left.min(now);
+        let held = self.services.iter().filter(|service| service.is_held);
+        (self.waits.iter().map(|it| it.end.min(end) - it.start).sum(), held.map(|it| it.end.min(end) - it.start).sum())
     }
 
+    /// Stops the call at `now`. The input stays on the bill, and the output as far as it was written.
+    pub(crate) fn interrupt(&mut self, now: Time) {
+        self.end_waits(now);
+        let (waited, served) = self.held_up(now);
+        let busy = self.left.min(now) - self.start - waited - served;
+        let written = busy.as_secs() / self.bill.latency.as_secs().max(1e-6);
+        self.bill.output_tokens = (f64::from(self.bill.output_tokens) * written.min(1.0)) as u32;
+        (self.bill.latency, self.bill.failed) = (busy, Time::ZERO);
+    }
+}
+
+impl Default for Attempt {
+    fn default() -> Attempt {
+        Attempt {
+            agent: AgentId::default(),
+            kind: StepKind::Idle,
+            state: AttemptState::Free,
+            stage: Stage::Sending,
+            fate: Outcome::Replied,
+            task: TaskId::default(),
+            ordinal: 0,
+            entity: 0,
+            client: None,
+            start: Time::ZERO,
+            read: Time::ZERO,
+            left: Time::MAX,
+            bill: Bill::default(),
+            tasks: Vec::new(),
+            assignments: Vec::new(),
+            waits: Vec::new(),
+            services: Vec::new(),
+            armed: 0,
+            timers: [Handle::default(); Timer::COUNT],
+        }
+    }
+}
+
+/// The arena of attempts. A free slot keeps its buffers, so a warm run does not allocate.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Attempts {
+    slots: IdVec<AttemptId, Attempt>,
+    /// The number of slots that this run has used.
+    used: usize,
+    free: Vec<AttemptId>,
+}
+
+impl Attempts {
+    pub(crate) fn clear(&mut self) {
+        self.used = 0;
+        self.free.clear();
+    }
+
+    /// Returns a blank running attempt.
     #[inline]
-    pub(super) fn attempt_stream(&self, task: TaskId, attempt: u32) -> Stream {
-        self.keys.stream_nth(Purpose::Fault, self.tasks[task].key, u64::from(attempt))
+    pub(crate) fn open(&mut self, agent: AgentId, kind: StepKind, entity: u64, now: Time) -> AttemptId {
+        let id = self.free.pop().unwrap_or_else(|| {
+            self.used += 1;
+            AttemptId::at(self.used - 1)
+        });
+        let it = self.slots.entry(id);
+        (it.agent, it.kind, it.entity, it.client) = (agent, kind, entity, None);
+        (it.state, it.stage, it.fate) = (AttemptState::Running, Stage::Sending, Outcome::Replied);
+        (it.task, it.ordinal, it.armed) = (TaskId::default(), 0, 0);
+        (it.start, it.read, it.left, it.bill) = (now, now, Time::MAX, Bill::default());
+        it.tasks.clear();
+        it.assignments.clear();
+        it.waits.clear();
+        it.services.clear();
+        id
     }
 
-    /// Returns false if the task was done before its dependencies, which nobody checks.
-    fn is_in_order(&self, task: TaskId) -> bool {
-        let checks = self.features.uses(Feature::ChecksClaims) || self.features.uses(Feature::ChecksCompletions);
-        let done = |&on: &TaskId| self.team.board.status(on) == Status::Done;
-        checks || self.team.graph[task].depends_on.iter().all(done)
-    }
-
-    /// Releases a task that is not completed: to its owner, or to the pool.
+    /// Frees the slot of an attempt and cancels its timers.
     #[inline]
-    pub(super) fn put_back(&mut self, task: TaskId, agent: AgentId) {
-        self.team.board.release(task, agent);
-        self.wait_sets.ready_signalled = true;
+    pub(crate) fn close(&mut self, id: AttemptId, agenda: &mut Agenda) {
+        let attempt = &mut self.slots[id];
+        attempt.state = AttemptState::Free;
+        while attempt.armed != 0 {
+            agenda.cancel(attempt.timers[attempt.armed.trailing_zeros() as usize]);
+            attempt.armed &= attempt.armed - 1;
+        }
+        self.free.push(id);
     }
 
+    /// Sets a timer, replacing a pending one of the same kind.
     #[inline]
-    pub(super) fn emit<O: Observer>(&self, task: TaskId, agent: AgentId, kind: TaskEventKind, observer: &mut O) {
-        observer.task(&TaskEvent { task, agent, at: self.team.now, kind });
+    pub(crate) fn set_timer(&mut self, id: AttemptId, timer: Timer, at: Time, tie: u64, agenda: &mut Agenda) {
+        self.cancel_timer(id, timer, agenda);
+        let activity = if timer == Timer::Stage { Activity::Call } else { Activity::Timer };
+        let attempt = &mut self.slots[id];
+        attempt.armed |= 1 << timer as u8;
+        attempt.timers[timer as usize] = agenda.push(at, Event::Attempt(id, timer), activity, tie);
+    }
+
+    /// Cancels a timer if it is set. A timer that fires must be cancelled before anything else is scheduled.
+    #[inline]
+    pub(crate) fn cancel_timer(&mut self, id: AttemptId, timer: Timer, agenda: &mut Agenda) {
+        let attempt = &mut self.slots[id];
+        if attempt.has_timer(timer) {
+            attempt.armed &= !(1 << timer as u8);
+            agenda.cancel(attempt.timers[timer as usize]);
+        }
+    }
+
+    /// Returns the ids of all slots in use or used earlier in this run.
+    pub(crate) fn ids(&self) -> impl Iterator<Item = AttemptId> + use<> {
+        AttemptId::all(self.used)
+    }
+
+    /// Returns the running, detached and crashed attempts.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (AttemptId, &Attempt)> {
+        self.ids().zip(self.slots.iter()).filter(|(_, attempt)| attempt.state != AttemptState::Free)
+    }
+}
+
+impl Index<AttemptId> for Attempts {
+    type Output = Attempt;
+    #[inline]
+    fn index(&self, id: AttemptId) -> &Attempt {
+        &self.slots[id]
+    }
+}
+
+impl IndexMut<AttemptId> for Attempts {
+    #[inline]
+    fn index_mut(&mut self, id: AttemptId) -> &mut Attempt {
+        &mut self.slots[id]
     }
 }

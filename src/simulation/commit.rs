@@ -1,319 +1,195 @@
-//! Commit: the reply of a step arrives, and what changed since its decision surfaces.
+//! The commit of a reply, where everything that changed since the decision comes to light.
 //!
-//! Effects are committed in this order: writes, claims, completions, assignments, messages. An attempt is accepted or
-//! rejected. Only an accepted attempt changes versions, artifacts and the board; a rejected one costs its time and tokens.
-
-#![expect(clippy::inline_always, reason = "see simulator.rs")]
+//! All writes come first, then all claims, then all completions. Only an accepted task changes versions and artifacts;
+//! a rejected one just costs its time and tokens.
 
 use crate::engine::Time;
-use crate::record::{InputParts, Observer, Step, StepKind, TaskEventKind, TimeSplit, Write};
-use crate::simulation::features::{Feature, bounded_id};
-use crate::simulation::simulator::Simulator;
-use crate::simulation::state::step::{AttemptOutcome, Conflict, InFlightStep, PlannedTask, StepFault};
-use crate::team::{AgentId, BilledTokens, ClaimOutcome, ProtocolEvent, Status};
+use crate::record::{IncidentKind, StepKind, TaskEventKind, TimeSplit};
+use crate::simulation::attempt::{Conflict, PlannedTask, Verdict};
+use crate::simulation::context::{Context, draw};
+use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::{Mechanisms, faults};
+use crate::simulation::scenario::DependencyCheck;
+use crate::team::{AgentId, ClaimOutcome, Consistency, Status};
 use crate::workload::TaskId;
 
-impl Simulator<'_> {
-    /// The reply of the agent's step arrives.
-    #[inline(always)]
-    pub(super) fn commit<const GENERAL: bool, O: Observer>(&mut self, agent: AgentId, observer: &mut O) {
-        let state = &mut self.agents[agent];
-        (state.is_busy, state.free_since) = (false, self.team.now);
-        self.commit_flight::<GENERAL, O>(agent, observer);
-        if self.features.has::<GENERAL>(Feature::Knowledge) {
-            self.learn_outcome(agent);
-        }
-        if self.features.has::<GENERAL>(Feature::Locks) {
-            self.serve_lock_queue();
-        }
-        let state = &mut self.agents[agent];
-        state.replied_in = self.round;
-        if GENERAL && state.is_down {
-            self.note_wait(agent, observer);
-        } else {
-            self.wait_sets.free(agent);
-        }
-        self.wait_sets.change_signalled = true;
+/// Commits a reply and returns what became of its `busy` time.
+#[inline]
+pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> TimeSplit {
+    let (kind, repaired) = (cx.world.attempts[id].kind, cx.world.attempts[id].bill.repaired);
+    if m.is_recorded(cx, id) {
+        m.learned.iter_mut().for_each(|learned| learned.before_commit(cx, id));
+        let (spent, accepted) = tasks(cx, m, id, busy);
+        return m.learned.as_mut().map_or(spent, |learned| learned.after_commit(cx, id, accepted, busy));
     }
+    if kind == StepKind::Work {
+        let (spent, _) = tasks(cx, m, id, busy - repaired);
+        return TimeSplit { rework: spent.rework + repaired, ..spent };
+    }
+    if matches!(kind, StepKind::Assign | StepKind::Discuss) {
+        m.coordination.commit(cx, id);
+    }
+    TimeSplit { coordination: busy, ..TimeSplit::default() }
+}
 
-    /// Commits the step in flight of an agent.
-    #[inline(always)]
-    pub(super) fn commit_flight<const GENERAL: bool, O: Observer>(&mut self, agent: AgentId, observer: &mut O) {
-        let mut step = self.agents[agent].flight.step;
-        step.first.task = bounded_id::<GENERAL, _>(step.first.task);
-        let is_work = step.kind == StepKind::Work;
-        if !is_work || GENERAL && (step.fault != StepFault::None || self.has_learned_policy(agent)) {
-            self.commit_other(agent, observer);
-        } else {
-            let busy = self.busy::<GENERAL>(&step);
-            let spent = self.commit_work::<GENERAL, O>(agent, &step, busy, observer);
-            self.end_step::<GENERAL, O>(agent, &step, spent, observer);
+/// Commits the tasks of a reply. Returns the split of its time and the number of accepted tasks.
+fn tasks(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> (TimeSplit, u32) {
+    let (agent, count, graph) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks.len(), cx.graph());
+    let mut size = 0.0;
+    for index in 0..count {
+        let conflict = m.conflict(cx, id, index);
+        let planned = &mut cx.world.attempts[id].tasks[index];
+        let task = &graph[planned.task];
+        (planned.conflict, size) = (conflict, size + task.size);
+        if planned.intent.writes && conflict != Some(Conflict::Stale) {
+            task.writes.iter().for_each(|&artifact| cx.emit_write(id, artifact));
         }
     }
-
-    /// Time of the agent in a step that has ended: without queues, locks, service and failed attempts of its call.
-    #[inline(always)]
-    pub(super) fn busy<const GENERAL: bool>(&self, step: &InFlightStep) -> Time {
-        if GENERAL {
-            step.left.unwrap_or(self.team.now) - step.start - step.waited - step.service - step.failed
-        } else {
-            self.team.now - step.start
+    for index in 0..count {
+        let planned = cx.world.attempts[id].tasks[index];
+        if planned.intent.claims && !claim(cx, m, agent, planned) {
+            cx.world.attempts[id].tasks[index].intent.completes = false;
         }
     }
-
-    /// Commits a step that is not an ordinary reply on tasks.
-    #[inline(never)]
-    fn commit_other<O: Observer>(&mut self, agent: AgentId, observer: &mut O) {
-        let mut step = self.agents[agent].flight.step;
-        let busy = self.busy::<true>(&step);
-        let spent = match (step.kind, step.fault) {
-            (_, StepFault::Crash) => self.crash(agent, &step, busy, observer),
-            (_, StepFault::Unanswered) => self.end_unanswered(agent, busy),
-            _ if self.has_learned_policy(agent) => self.commit_recorded_call(agent, &mut step, busy, observer),
-            (StepKind::Work, _) => {
-                self.count_failure(agent, true, observer);
-                self.give_up(agent, busy)
-            }
-            (StepKind::Assign, StepFault::None) => self.commit_assignments(agent, busy, observer),
-            (StepKind::Discuss, StepFault::None) => {
-                self.finish_discussion(agent, observer);
-                TimeSplit { coordination: busy, ..TimeSplit::default() }
-            }
-            _ => {
-                self.forget_discussion(agent);
-                TimeSplit { coordination: busy, ..TimeSplit::default() }
-            }
+    let (mut spent, mut left, mut accepted) = (TimeSplit::default(), busy, 0);
+    for index in 0..count {
+        let planned = cx.world.attempts[id].tasks[index];
+        // Time is shared by size, and the last task takes what rounding leaves.
+        let share = || Time::from_us_f64(busy.as_us() as f64 * graph[planned.task].size / size);
+        let part = if index + 1 == count { left } else { left.min(share()) };
+        left = left - part;
+        let verdict = if planned.intent.completes {
+            judge(cx, m, id, index, part)
+        } else {
+            faults::test_lost_claim(cx, id, planned);
+            Verdict::Lost
         };
-        self.end_step::<true, O>(agent, &step, spent, observer);
-        self.leave_panel(agent, &step, observer);
+        match verdict {
+            Verdict::Accepted => (spent.work, accepted) = (spent.work + part, accepted + 1),
+            Verdict::Rejected => spent.rework += part,
+            Verdict::Lost => spent.lost += part,
+        }
+        m.on_verdict(cx, agent, planned.task, verdict);
     }
+    (spent, accepted)
+}
 
-    /// Commits an ordinary reply on tasks: a single task is a batch of one.
-    #[inline(always)]
-    fn commit_work<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        step: &InFlightStep,
-        busy: Time,
-        observer: &mut O,
-    ) -> TimeSplit {
-        if !GENERAL {
-            let single = PlannedTask { task: step.first.task, seen: step.first.seen, ..PlannedTask::default() };
-            return self.commit_tasks::<GENERAL, O>(agent, step, &mut [single], busy, observer).0;
-        }
-        let mut tasks = std::mem::take(&mut self.agents[agent].flight.tasks);
-        let (mut spent, _) = self.commit_tasks::<GENERAL, O>(agent, step, &mut tasks, busy - step.repaired, observer);
-        spent.rework += step.repaired;
-        self.agents[agent].flight.tasks = tasks;
-        if self.features.uses(Feature::Locks) {
-            self.finish_locks(agent);
-        }
-        spent
+/// Claims a task at the version seen at the decision. Returns true if the agent may complete it.
+#[inline]
+fn claim(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId, planned: PlannedTask) -> bool {
+    let (board, PlannedTask { task, seen, .. }) = (&mut cx.world.team.board, planned);
+    let is_held = board.status(task) == Status::Claimed(agent) && board.version(task) == seen;
+    if is_held || m.hedging.as_ref().is_some_and(|hedging| hedging.needs_no_claim(board, agent, planned)) {
+        return true;
     }
+    let kind = match board.claim(task, agent, seen, cx.model.checks_claims()) {
+        ClaimOutcome::Granted => TaskEventKind::Claimed,
+        ClaimOutcome::Lost => TaskEventKind::LostClaim,
+        ClaimOutcome::Blocked => TaskEventKind::BlockedClaim,
+    };
+    cx.emit(task, agent, kind);
+    kind == TaskEventKind::Claimed
+}
 
-    /// Commits the planned effects on tasks: all writes, then all claims, then all completions. Returns the division of
-    /// the time, and the number of tasks that were completed.
-    #[inline(always)]
-    pub(super) fn commit_tasks<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        step: &InFlightStep,
-        tasks: &mut [PlannedTask],
-        busy: Time,
-        observer: &mut O,
-    ) -> (TimeSplit, u32) {
-        for planned in tasks.iter_mut() {
-            if !GENERAL || planned.effects.writes || planned.effects.completes {
-                self.write::<GENERAL, O>(agent, planned, step, observer);
-            }
-        }
-        for planned in tasks.iter_mut() {
-            if !GENERAL || planned.effects.claims {
-                let outcome = self.claim::<GENERAL, O>(planned.task, agent, planned.seen, observer);
-                planned.effects.completes &= outcome == ClaimOutcome::Granted;
-            }
-        }
-        if GENERAL {
-            self.contents.begin_commit();
-        }
-        let mut spent = TimeSplit::default();
-        let mut left = busy;
-        let mut completed = 0;
-        let size = if tasks.len() > 1 { self.total_size(tasks) } else { 0.0 };
-        for (index, planned) in tasks.iter().enumerate() {
-            // The last task takes what rounding has left, so that the parts make up the whole.
-            let is_last = index + 1 == tasks.len();
-            let part = if is_last { left } else { left.min(self.part_of(busy, planned.task, size)) };
-            left = left - part;
-            let outcome = if planned.effects.completes {
-                self.attempt::<GENERAL, O>(agent, planned, part, observer)
-            } else {
-                if GENERAL && planned.effects.claims && self.team.board.status(planned.task) != Status::Claimed(agent) {
-                    self.test_lost(agent, planned, step, observer);
-                }
-                AttemptOutcome::Lost
-            };
-            if GENERAL && self.features.uses(Feature::Handlers) {
-                let event =
-                    ProtocolEvent::Committed { task: planned.task, is_accepted: outcome == AttemptOutcome::Done };
-                self.protocol.events.push_back((agent, event));
-            }
-            match outcome {
-                AttemptOutcome::Done => spent.work += part,
-                AttemptOutcome::Retry => spent.rework += part,
-                AttemptOutcome::Lost => spent.lost += part,
-            }
-            if outcome == AttemptOutcome::Done {
-                completed += 1;
-                if let Some(l) = &mut self.loops {
-                    l.completed(agent, planned.task);
-                }
-                if self.features.has::<GENERAL>(Feature::Messages) {
-                    self.report(agent, planned.task, observer);
-                }
-            }
-        }
-        (spent, completed)
+/// Accepts or rejects one task whose claim was granted.
+#[inline]
+fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, spent: Time) -> Verdict {
+    let (agent, PlannedTask { task, conflict, .. }) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index]);
+    let check = cx.model.scenario().dependency_check;
+    let is_early = check == DependencyCheck::Complete && !cx.world.team.board.is_startable(task);
+    if is_early || m.finds_dependency(cx, task, agent) {
+        cx.emit(task, agent, TaskEventKind::BlockedClaim);
+        give_back(cx, task, agent, !is_early);
+        return Verdict::Lost;
     }
-
-    fn total_size(&self, tasks: &[PlannedTask]) -> f64 {
-        tasks.iter().map(|planned| self.team.graph[planned.task].size).sum()
+    let (draws, odds) = (cx.commit_draws(task), cx.faults_of(agent));
+    cx.world.tasks[task].attempts += 1;
+    if odds.orphan.sample_at(draws, draw::ORPHAN) && faults::forget_claim(cx, task, agent) {
+        return Verdict::Lost;
     }
-
-    fn part_of(&self, busy: Time, task: TaskId, total: f64) -> Time {
-        Time::from_us_f64(busy.as_us() as f64 * self.team.graph[task].size / total)
+    let notices = |draw| odds.detection.sample_at(draws, draw);
+    if cx.world.totals.defects > 0 && notices(draw::PREMATURE_FOUND) && faults::reopen_premature_inputs(cx, task) {
+        return reject(cx, task, agent, TaskEventKind::Rejected);
     }
+    let voted_right = m.panels.as_ref().and_then(|panels| panels.voted_right(id, index));
+    let mut right = conflict.is_none() && voted_right.unwrap_or_else(|| !odds.error.sample_at(draws, draw::ERROR));
+    if !right && (conflict == Some(Conflict::Stale) || notices(draw::DETECTION))
+        || m.panels.as_ref().is_some_and(|panels| panels.sends_back(cx, id, index, right))
+    {
+        return reject(cx, task, agent, conflict.map_or(TaskEventKind::Rejected, |_| TaskEventKind::Conflicted));
+    }
+    if conflict.is_some() {
+        cx.emit(task, agent, TaskEventKind::ConflictMissed);
+    }
+    let is_premature = odds.premature.sample_at(draws, draw::PREMATURE);
+    let is_done = |&on: &TaskId| cx.world.team.board.status(on) == Status::Done;
+    right &= !is_premature && (check != DependencyCheck::None || cx.graph()[task].depends_on.iter().all(is_done));
+    right &= !m.panels.as_mut().is_some_and(|panels| panels.inherits_error(cx, task, agent, right));
+    let world = &mut *cx.world;
+    if world.team.board.status(task) != Status::Claimed(agent) {
+        // A second attempt has won, so the task changes hands.
+        world.team.board.revoke(task);
+        world.team.board.claim(task, agent, world.team.board.version(task), false);
+    }
+    world.wait_sets.ready_signalled |= world.team.board.complete(task, agent);
+    world.totals.defects += u32::from(is_premature);
+    let state = &mut world.tasks[task];
+    (state.spent, state.is_right, state.is_premature, state.missing) = (state.spent + spent, right, is_premature, 0);
+    cx.emit(task, agent, TaskEventKind::Completed { right });
+    m.on_accept(cx, id, index);
+    Verdict::Accepted
+}
 
-    /// Emits the raw writes of a planned task, and settles its conflict. Under `optimistic` a stale attempt writes nothing.
-    #[inline(always)]
-    fn write<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        planned: &mut PlannedTask,
-        step: &InFlightStep,
-        observer: &mut O,
-    ) {
-        let task = planned.task;
-        if GENERAL {
-            if self.features.uses(Feature::Stages) {
-                planned.effects.conflict = self.conflict_of(agent, planned, step);
+fn reject(cx: &mut Context<'_>, task: TaskId, agent: AgentId, reason: TaskEventKind) -> Verdict {
+    cx.emit(task, agent, reason);
+    cx.emit_failed_test(agent);
+    if cx.world.team.board.status(task) == Status::Claimed(agent) {
+        cx.world.team.board.reject(task, agent);
+    }
+    give_back(cx, task, agent, true);
+    cx.world.tasks[task].spent = Time::ZERO;
+    cx.world.agents[agent].is_rejected = true;
+    cx.world.wait_sets.ask_last(agent);
+    Verdict::Rejected
+}
+
+/// Releases a task that is not done, unless another agent holds it. `to_lead` returns it to a lead that wants it back.
+fn give_back(cx: &mut Context<'_>, task: TaskId, agent: AgentId, to_lead: bool) {
+    let board = &mut cx.world.team.board;
+    if board.status(task) == Status::Claimed(agent) {
+        board.release(task, agent);
+    }
+    if to_lead && cx.model.spec().returns_rejected {
+        board.disown(task, agent);
+    }
+    cx.world.wait_sets.ready_signalled = true;
+}
+
+/// Commits only the first `count` writes and claims of an attempt that crashes. The consistency policy applies to them.
+pub(super) fn leave_effects(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, mut count: usize) {
+    let (agent, tasks) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks.len().min(count));
+    let is_on_branch = matches!(cx.model.scenario().consistency, Consistency::Worktree { .. });
+    for index in 0..tasks {
+        cx.world.attempts[id].tasks[index].conflict = m.conflict(cx, id, index);
+    }
+    for index in 0..tasks {
+        let PlannedTask { task, conflict, .. } = cx.world.attempts[id].tasks[index];
+        for &artifact in cx.graph()[task].writes.iter().take(count) {
+            count -= 1;
+            let has_lock = m.locks.as_ref().is_none_or(|locks| locks.holder(artifact) == Some(id));
+            if has_lock && !is_on_branch && conflict != Some(Conflict::Stale) {
+                cx.emit_write(id, artifact);
+                cx.emit_incident(IncidentKind::OrphanedWrite, agent, Some(task));
+                m.on_partial_write(cx, id, index, artifact);
             }
-            if planned.effects.conflict == Some(Conflict::Stale) || !planned.effects.writes {
-                return;
-            }
-            for &artifact in &self.team.graph[task].writes {
-                let write = Write { artifact, agent, start: step.start, at: self.team.now, round: self.round };
-                observer.write(&write);
-            }
-        } else {
-            let artifact = bounded_id::<GENERAL, _>(self.tasks[task].first_write);
-            observer.write(&Write { artifact, agent, start: step.start, at: self.team.now, round: self.round });
         }
     }
-
-    /// Asks for a task, as it was seen at the decision.
-    #[inline(always)]
-    fn claim<const GENERAL: bool, O: Observer>(
-        &mut self,
-        task: TaskId,
-        agent: AgentId,
-        seen: u32,
-        observer: &mut O,
-    ) -> ClaimOutcome {
-        if self.features.has::<GENERAL>(Feature::Failure) && self.is_second_attempt(agent, task, seen) {
-            return ClaimOutcome::Granted;
+    for index in 0..tasks.min(count) {
+        let (task, board) = (cx.world.attempts[id].tasks[index].task, &mut cx.world.team.board);
+        if board.status(task) == Status::Pending
+            && board.claim(task, agent, board.version(task), cx.model.checks_claims()) == ClaimOutcome::Granted
+        {
+            cx.emit(task, agent, TaskEventKind::Claimed);
         }
-        // Granted at the decision, unless the agent ran ahead to the task.
-        let is_held = (GENERAL || self.features.uses(Feature::ClaimsAtDecision))
-            && self.team.board.status(task) == Status::Claimed(agent);
-        if is_held && (!GENERAL || self.team.board.version(task) == seen) {
-            return ClaimOutcome::Granted;
-        }
-        let checks = !GENERAL || self.features.uses(Feature::ChecksClaims);
-        let outcome = self.team.board.claim(task, agent, seen, checks);
-        let kind = match outcome {
-            ClaimOutcome::Granted => TaskEventKind::Claimed,
-            ClaimOutcome::Lost => TaskEventKind::LostClaim,
-            ClaimOutcome::Blocked => TaskEventKind::BlockedClaim,
-        };
-        self.emit(task, agent, kind, observer);
-        outcome
-    }
-
-    /// Number of tasks that the step of an agent works on.
-    fn worked_on(&self, agent: AgentId) -> u32 {
-        if !self.needs_general_path() {
-            return 1;
-        }
-        let works = |planned: &&PlannedTask| planned.effects.writes || planned.effects.completes;
-        self.agents[agent].flight.tasks.iter().filter(works).count() as u32
-    }
-
-    /// Books a step that has ended.
-    #[inline(always)]
-    pub(super) fn end_step<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        step: &InFlightStep,
-        mut spent: TimeSplit,
-        observer: &mut O,
-    ) {
-        let end = if GENERAL { step.left.unwrap_or(self.team.now) } else { self.team.now };
-        if GENERAL {
-            self.protocol.note_step(step.kind, self.team.now);
-            if self.features.uses(Feature::Stages) {
-                self.emit_waits(agent, end, observer);
-            }
-            spent.lost += step.failed;
-            let parts = self.agents[agent].flight.parts;
-            if !step.is_cut && parts != InputParts::default() {
-                observer.input(agent, &parts);
-            }
-        }
-        if GENERAL && self.scenario.limits.cost < f64::INFINITY {
-            self.add_cost(agent, step);
-        }
-        let works = step.kind == StepKind::Work;
-        let tasks = if GENERAL { self.worked_on(agent) } else { 1 };
-        self.spent.tokens += u64::from(step.input_tokens) + u64::from(step.output_tokens);
-        if let Some(l) = &mut self.loops {
-            l.ended(agent, works.then_some(step.first.task), self.team.now);
-            observer.calls(self.loop_calls[agent.index()].0);
-            for a in AgentId::all(self.agents.len()) {
-                if l.has_duty(a) {
-                    self.wait_sets.ask_again(a);
-                }
-            }
-        }
-        self.calls += 1;
-        observer.step(&Step {
-            agent,
-            kind: step.kind,
-            task: works.then_some(step.first.task),
-            tasks: if works { tasks } else { 0 },
-            round: self.round,
-            start: step.start,
-            read: if GENERAL { step.read_again.max(step.start) } else { step.start },
-            end,
-            latency: if GENERAL { step.latency + step.failed } else { step.latency },
-            waited: if GENERAL { step.waited } else { Time::ZERO },
-            service: if GENERAL { step.service } else { Time::ZERO },
-            spent,
-            input_tokens: step.input_tokens,
-            cached_tokens: step.cached_tokens,
-            output_tokens: step.output_tokens,
-            is_cut: GENERAL && step.is_cut,
-        });
-    }
-
-    /// Adds the cost of a call to that of the run.
-    fn add_cost(&mut self, agent: AgentId, step: &InFlightStep) {
-        let prices = self.scenario.team[agent.index()].profile.prices.unwrap_or(self.scenario.prices);
-        self.spent.cost += prices.cost(BilledTokens {
-            input: u64::from(step.input_tokens),
-            cache_write: u64::from(self.agents[agent].flight.parts.cache_write),
-            cached_input: u64::from(step.cached_tokens),
-            output: u64::from(step.output_tokens),
-        });
     }
 }

@@ -1,100 +1,43 @@
 //! Compiled profile: samplers in microseconds, probabilities as thresholds, token counts of each task.
 
-use std::ops::Index;
-
 use crate::engine::rng::Bernoulli;
-use crate::engine::{Dist, InlineVec, Sampler, Samplers, Time};
-use crate::simulation::learned::compiled_policy::CompiledPolicy;
+use crate::engine::{Dist, IdVec, Sampler, Samplers, Time};
+use crate::simulation::compiled_policy::CompiledPolicy;
 use crate::team::{BatchSize, Fallibility, Latency, Profile, SpreadOf, Tokens};
 use crate::workload::{Task, TaskGraph, TaskId};
 
 /// Compiled form of a profile.
 #[derive(Clone, Debug)]
-pub(super) struct CompiledProfile {
-    pub(super) latency: CallTime,
-    pub(super) is_drawn_per_attempt: bool,
-    pub(super) tool: Option<Sampler>,
+pub(crate) struct CompiledProfile {
+    pub(crate) latency: CallTime,
+    pub(crate) is_drawn_per_attempt: bool,
+    pub(crate) tool: Option<Sampler>,
     /// Microseconds of reading a token.
-    pub(super) us_per_input_token: f64,
-    pub(super) us_per_cached_token: f64,
-    pub(super) effects: LatencyEffects,
-    pub(super) tokens: Tokens,
+    pub(crate) us_per_input_token: f64,
+    pub(crate) us_per_cached_token: f64,
+    pub(crate) effects: LatencyEffects,
+    pub(crate) tokens: Tokens,
     /// Input tokens of the prompt and the board.
-    pub(super) fixed_input: u32,
+    pub(crate) fixed_input: u32,
     /// Cached input in 1/65536 of the input.
-    pub(super) cached_65536: u64,
+    pub(crate) cached_65536: u64,
     /// Output tokens of a call on each task, the overhead of the call included.
-    pub(super) task_tokens: InlineVec<TaskId, u32>,
+    pub(crate) task_tokens: IdVec<TaskId, u32>,
     /// Input tokens of a call on each task, if those were recorded; else empty.
-    pub(super) task_input: Vec<u32>,
-    pub(super) batch: Batch,
-    pub(super) batch_unowned: Batch,
-    pub(super) ahead: Bernoulli,
-    pub(super) step_faults: StepFaults,
-    pub(super) attempt_faults: AttemptFaults,
-    pub(super) message_faults: MessageFaults,
+    pub(crate) task_input: Vec<u32>,
+    pub(crate) batch: Batch,
+    pub(crate) batch_unowned: Batch,
+    pub(crate) ahead: Bernoulli,
+    pub(crate) step_faults: StepFaults,
+    pub(crate) attempt_faults: AttemptFaults,
+    pub(crate) message_faults: MessageFaults,
     /// Learned policy, in place of all of the above.
-    pub(super) policy: Option<CompiledPolicy>,
-}
-
-/// Compiled profiles of a team, by number; at least one, and nearly always one.
-#[derive(Clone, Debug)]
-pub(super) struct CompiledProfiles {
-    first: CompiledProfile,
-    others: Vec<CompiledProfile>,
-}
-
-impl CompiledProfiles {
-    pub(super) fn new(first: CompiledProfile) -> CompiledProfiles {
-        CompiledProfiles { first, others: Vec::new() }
-    }
-
-    /// One more; returns its number.
-    pub(super) fn push(&mut self, mind: CompiledProfile) -> usize {
-        self.others.push(mind);
-        self.others.len()
-    }
-
-    pub(super) fn len(&self) -> usize {
-        1 + self.others.len()
-    }
-
-    /// Returns true if reading an artifact costs tokens.
-    pub(super) fn read_artifacts(&self) -> bool {
-        self.iter().any(|profile| profile.tokens.per_artifact > 0)
-    }
-
-    /// Returns true if a crash can leave the first writes of a step.
-    pub(super) fn leave_partial_updates(&self) -> bool {
-        self.iter().any(|profile| profile.step_faults.half_crash.is_possible())
-    }
-
-    pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = &mut CompiledProfile> {
-        std::iter::once(&mut self.first).chain(&mut self.others)
-    }
-
-    pub(super) fn iter(&self) -> impl Iterator<Item = &CompiledProfile> {
-        std::iter::once(&self.first).chain(&self.others)
-    }
-
-    /// Faults of attempts of a profile, for an exploration to change.
-    pub(super) fn faults_mut(&mut self, number: usize) -> &mut AttemptFaults {
-        let profile = if number == 0 { &mut self.first } else { &mut self.others[number - 1] };
-        &mut profile.attempt_faults
-    }
-}
-
-impl Index<usize> for CompiledProfiles {
-    type Output = CompiledProfile;
-    #[inline]
-    fn index(&self, number: usize) -> &CompiledProfile {
-        if number == 0 { &self.first } else { &self.others[number - 1] }
-    }
+    pub(crate) policy: Option<CompiledPolicy>,
 }
 
 /// Microseconds of a call.
 #[derive(Clone, Debug)]
-pub(super) enum CallTime {
+pub(crate) enum CallTime {
     PerTask { task: Sampler, idle: Sampler },
     Tokens { ttft_us: f64, us_per_token: f64 },
     Recorded { task_us: Vec<f64> },
@@ -102,16 +45,16 @@ pub(super) enum CallTime {
 
 /// Lognormal factors of mean 1; none where the standard deviation is 0.
 #[derive(Clone, Debug)]
-pub(super) struct LatencyEffects {
-    pub(super) run: Option<Sampler>,
-    pub(super) agent: Option<Sampler>,
-    pub(super) round: Option<Sampler>,
-    pub(super) call: Option<Sampler>,
-    pub(super) any: bool,
+pub(crate) struct LatencyEffects {
+    pub(crate) run: Option<Sampler>,
+    pub(crate) agent: Option<Sampler>,
+    pub(crate) round: Option<Sampler>,
+    pub(crate) call: Option<Sampler>,
+    pub(crate) any: bool,
 }
 
 #[derive(Clone, Debug)]
-pub(super) enum Batch {
+pub(crate) enum Batch {
     One,
     Fixed(u32),
     Guided,
@@ -120,36 +63,36 @@ pub(super) enum Batch {
 
 /// Faults of a step, whatever it works on.
 #[derive(Clone, Debug)]
-pub(super) struct StepFaults {
-    pub(super) any: bool,
-    pub(super) no_progress: Bernoulli,
-    pub(super) crash: Bernoulli,
-    pub(super) recovery: Sampler,
+pub(crate) struct StepFaults {
+    pub(crate) any: bool,
+    pub(crate) no_progress: Bernoulli,
+    pub(crate) crash: Bernoulli,
+    pub(crate) recovery: Sampler,
     /// Probability that the first effects of a crashed step stay.
-    pub(super) half_crash: Bernoulli,
+    pub(crate) half_crash: Bernoulli,
     /// Probability that an agent is started twice.
-    pub(super) duplicate: Bernoulli,
-    pub(super) stall: Bernoulli,
-    pub(super) stall_time: Sampler,
+    pub(crate) duplicate: Bernoulli,
+    pub(crate) stall: Bernoulli,
+    pub(crate) stall_time: Sampler,
 }
 
 /// Faults of an attempt on a task.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct AttemptFaults {
-    pub(super) error: Bernoulli,
-    pub(super) detection: Bernoulli,
-    pub(super) premature: Bernoulli,
-    pub(super) orphan: Bernoulli,
-    pub(super) lease: Option<Time>,
+pub(crate) struct AttemptFaults {
+    pub(crate) error: Bernoulli,
+    pub(crate) detection: Bernoulli,
+    pub(crate) premature: Bernoulli,
+    pub(crate) orphan: Bernoulli,
+    pub(crate) lease: Option<Time>,
     /// Probability that two overlapping steps on related artifacts do not conflict.
-    pub(super) no_conflict_probability: f64,
+    pub(crate) no_conflict_probability: f64,
 }
 
 /// Faults of a message.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct MessageFaults {
-    pub(super) omission: Bernoulli,
-    pub(super) equivocation: Bernoulli,
+pub(crate) struct MessageFaults {
+    pub(crate) omission: Bernoulli,
+    pub(crate) equivocation: Bernoulli,
 }
 
 impl MessageFaults {
@@ -160,7 +103,7 @@ impl MessageFaults {
         }
     }
 
-    pub(super) fn are_possible(self) -> bool {
+    pub(crate) fn are_possible(self) -> bool {
         self.omission.is_possible() || self.equivocation.is_possible()
     }
 }
@@ -209,13 +152,19 @@ impl AttemptFaults {
 }
 
 impl CompiledProfile {
+    /// Returns the fixed share of `input` that is read from the cache.
+    #[inline]
+    pub(crate) fn cached(&self, input: u32) -> u32 {
+        ((u64::from(input) * self.cached_65536) >> 16) as u32
+    }
+
     /// Returns true if a call may work on more than one task.
-    pub(super) fn takes_batches(&self) -> bool {
+    pub(crate) fn takes_batches(&self) -> bool {
         !matches!((&self.batch, &self.batch_unowned), (Batch::One, Batch::One))
     }
 
     /// Returns true if a call reads more than the prompt, the board and messages, or if reading takes time.
-    pub(super) fn reads(&self) -> bool {
+    pub(crate) fn reads(&self) -> bool {
         let tokens = &self.tokens;
         tokens.reads_dependencies
             || tokens.per_artifact > 0
@@ -225,7 +174,7 @@ impl CompiledProfile {
             || self.us_per_input_token > 0.0
     }
 
-    pub(super) fn new(
+    pub(crate) fn new(
         profile: &Profile,
         graph: &TaskGraph,
         has_assignment: bool,
@@ -287,7 +236,7 @@ impl CompiledProfile {
     }
 
     /// Takes the sizes and recorded costs of a graph that is otherwise the same.
-    pub(super) fn resize(&mut self, graph: &TaskGraph) {
+    pub(crate) fn resize(&mut self, graph: &TaskGraph) {
         if let CallTime::Recorded { task_us } = &mut self.latency {
             let costs = || graph.tasks().iter().map(|task| task.recorded.unwrap_or_default());
             task_us.iter_mut().zip(costs()).for_each(|(us, cost)| *us = cost.time.as_us() as f64);

@@ -1,318 +1,179 @@
-//! Start of a step: what it takes on, how long its call takes, how many tokens it moves.
+//! From a decision to a running attempt.
 
-#![expect(clippy::inline_always, reason = "see simulator.rs")]
-
-use crate::engine::{Purpose, Sampler, Time};
-use crate::record::{Observer, Start, StepKind, TaskEventKind};
-use crate::simulation::compiled_profile::CallTime;
-use crate::simulation::faults::step_fault;
-use crate::simulation::features::Feature;
-use crate::simulation::simulator::{STEP, Simulator};
-use crate::simulation::state::step::{InFlightStep, PlannedTask, step_entity};
-use crate::team::{AgentId, AssignmentRule, ClaimOutcome, ProtocolEvent};
+use crate::engine::Purpose;
+use crate::record::{Incident, IncidentKind, Start, StepKind, TaskEventKind};
+use crate::simulation::attempt::PlannedTask;
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::Mechanisms;
+use crate::simulation::world::step_entity;
+use crate::simulation::{lifecycle, waits};
+use crate::team::{Action, AgentId, AssignmentRule, ClaimOutcome, Status, WaitFor};
 use crate::workload::TaskId;
 
-/// The draws of a call's latency, by number.
-const LATENCY: u64 = 0;
-const TOOL: u64 = 1;
-const CALL_EFFECT: u64 = 2;
-
-/// Time of a call before reading and random effects, in microseconds.
-#[derive(Clone, Copy)]
-pub(super) struct CallDraw {
-    /// The call.
-    pub(super) call_us: f64,
-    /// The agent's own tools after it.
-    pub(super) tool_us: f64,
-    /// Random bits of the call's own effect.
-    pub(super) noise: u64,
+/// Lets an idle agent decide. Returns true if it starts an attempt; otherwise it waits.
+pub(super) fn offer(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
+    if cx.world.agents[agent].is_down() {
+        return false;
+    }
+    let mut until = WaitFor::Change;
+    let has_started = if m.is_learned(cx, agent) {
+        recorded_call(cx, m, agent)
+    } else if let Some(messages) = m.coordination.begin_discussion(cx, agent) {
+        call(cx, m, agent, StepKind::Discuss, messages)
+    } else if join_panel(cx, m, agent) {
+        true
+    } else if m.loops.as_ref().is_some_and(|loops| loops.has_duty(agent)) {
+        call(cx, m, agent, StepKind::Merge, 0)
+    } else {
+        match m.coordination.decide(cx, agent) {
+            Action::Work(task) => work(cx, m, agent, task),
+            Action::Take(task) => steal(cx, m, agent, task) && work(cx, m, agent, task),
+            Action::Assign(rule) => assign(cx, m, agent, rule),
+            // Monitoring alone does not open a round.
+            Action::Monitor => !cx.model.has_rounds() && call(cx, m, agent, StepKind::Monitor, 0),
+            Action::Wait(wanted) => {
+                until = wanted;
+                m.hedging.as_ref().and_then(|it| it.late_task(cx, agent)).is_some_and(|task| hedge(cx, m, agent, task))
+            }
+        }
+    };
+    if !has_started {
+        cx.world.wait_sets.wait(agent, until);
+    }
+    has_started
 }
 
-impl Simulator<'_> {
-    /// Starts a step on `first` and what goes with it; returns false if it is not admitted.
-    #[inline(always)]
-    pub(super) fn start_work<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        first: TaskId,
-        observer: &mut O,
-    ) -> bool {
-        if GENERAL {
-            self.gather_tasks(agent, first);
-            if self.features.has::<GENERAL>(Feature::Locks) && !self.take_locks(agent) {
-                return false;
+/// Starts an attempt on `task` and the rest of its batch. Returns false if it is not admitted.
+fn work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
+    let Some(id) = plan_work(cx, m, agent, task) else { return false };
+    launch(cx, m, id, 0)
+}
+
+fn hedge(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
+    let Some(id) = plan_work(cx, m, agent, task) else { return false };
+    m.hedging.iter_mut().for_each(|hedging| hedging.note_second(cx, id));
+    launch(cx, m, id, 0)
+}
+
+#[inline]
+fn plan_work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> Option<AttemptId> {
+    let id = open(cx, agent, StepKind::Work);
+    let seen = m.coordination.view(cx.world, agent).version(task);
+    let attempt = &mut cx.world.attempts[id];
+    attempt.task = task;
+    attempt.tasks.push(PlannedTask { task, seen, ..PlannedTask::default() });
+    m.extend_batch(cx, id);
+    if !admit(cx, m, id) {
+        return None;
+    }
+    let (version, ordinal) = cx.world.team.board.start(task);
+    cx.world.attempts[id].ordinal = ordinal;
+    if cx.model.claims_at_decision() {
+        for index in 0..cx.world.attempts[id].tasks.len() {
+            let planned = &mut cx.world.attempts[id].tasks[index];
+            // The board answers the first claim with the current version, however old the agent's copy is.
+            let (task, seen) = (planned.task, if index == 0 { version } else { planned.seen });
+            if cx.world.team.board.claim(task, agent, seen, true) == ClaimOutcome::Granted {
+                planned.seen = seen;
+                cx.emit(task, agent, TaskEventKind::Claimed);
             }
         }
-        let (seen, ordinal) = if self.features.uses(Feature::ClaimsAtDecision) {
-            self.claim_at_decision::<GENERAL, O>(agent, first, observer)
-        } else {
-            self.team.board.start(first)
-        };
-        let seen = if GENERAL { self.seen_version(agent, first, seen) } else { seen };
-        if GENERAL {
-            if self.features.uses_any(&[Feature::SharedFiles, Feature::Locks]) {
-                self.read_contents(agent);
-                self.note_missing_updates(agent, observer);
-            }
-        } else {
-            self.note_taken();
-        }
-        let (mut draw, mut output_tokens) = self.work_latency::<GENERAL>(agent, first, ordinal);
-        if self.features.has::<GENERAL>(Feature::Quality) {
-            (draw, output_tokens) = self.with_own_check(draw, output_tokens);
-        }
-        let first = PlannedTask { task: first, seen, ..PlannedTask::default() };
-        let step = InFlightStep { kind: StepKind::Work, first, ordinal, output_tokens, ..InFlightStep::default() };
-        self.launch::<GENERAL, O>(agent, step, draw, observer);
-        if self.features.has::<GENERAL>(Feature::Agreement) {
-            self.call_for_answers(agent, first.task);
-        }
-        true
     }
+    Some(id)
+}
 
-    /// Starts handing out tasks; returns false if there is nothing to hand out.
-    pub(super) fn start_assigning<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        rule: AssignmentRule,
-        observer: &mut O,
-    ) -> bool {
-        let mut assigner = std::mem::take(&mut self.assigner);
-        let assignments = assigner.assign(rule, &self.view(agent));
-        let planned = &mut self.agents[agent].flight.assignments;
-        planned.clear();
-        planned.extend_from_slice(assignments);
-        let any = !assignments.is_empty();
-        self.assigner = assigner;
-        any && self.start_call::<GENERAL, O>(agent, StepKind::Assign, observer)
+/// Takes a task from an owner that has not started it. Returns false if it is too late for that.
+fn steal(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
+    let Status::Assigned(owner) = cx.world.team.board.status(task) else { return false };
+    if cx.world.is_under_way(owner, task) || !cx.world.team.board.is_startable(task) {
+        return false;
     }
+    cx.world.team.board.revoke(task);
+    cx.world.team.board.assign(task, agent);
+    let theft = Incident::new(IncidentKind::Theft, agent, cx.now());
+    cx.observer.incident(&Incident { task: Some(task), other: Some(owner), ..theft });
+    m.coordination.on_theft(cx, agent, task);
+    true
+}
 
-    /// Starts a call that works on no task.
-    pub(super) fn start_call<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        kind: StepKind,
-        observer: &mut O,
-    ) -> bool {
-        self.agents[agent].flight.tasks.clear();
-        let profile = &self.profiles[self.agents[agent].profile];
-        let draws = self.agent_stream(Purpose::Idle, agent);
-        let messages = match kind {
-            StepKind::Assign => self.assignment_tokens(agent),
-            StepKind::Discuss => self.tokens_of(agent, &self.protocol.replies[agent.index()].commands),
-            _ => 0,
-        };
-        let output_tokens = profile.tokens.overhead.saturating_add(messages);
-        let call_us = match &profile.latency {
-            CallTime::PerTask { idle, .. } => idle.at(draws.nth(LATENCY)),
-            CallTime::Tokens { ttft_us, us_per_token } => ttft_us + f64::from(output_tokens) * us_per_token,
-            CallTime::Recorded { .. } => 0.0,
-        };
-        let draw = CallDraw { call_us, tool_us: 0.0, noise: draws.nth(CALL_EFFECT) };
-        self.launch::<GENERAL, O>(
-            agent,
-            InFlightStep { kind, output_tokens, ..InFlightStep::default() },
-            draw,
-            observer,
-        );
-        true
+/// Starts a call that hands out tasks. Returns false if there are none.
+fn assign(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, rule: AssignmentRule) -> bool {
+    let (assignments, recipients) = m.dispatch.plan(rule, &m.coordination.view(cx.world, agent));
+    if assignments.is_empty() {
+        return false;
     }
+    let id = open(cx, agent, StepKind::Assign);
+    cx.world.attempts[id].assignments.extend_from_slice(assignments);
+    launch(cx, m, id, recipients)
+}
 
-    /// Random bits of the own effect of a call that works on no task.
-    pub(super) fn idle_noise(&self, agent: AgentId) -> u64 {
-        self.agent_stream(Purpose::Idle, agent).nth(CALL_EFFECT)
-    }
+/// Starts a call that works on no task and writes some messages.
+pub(super) fn call(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kind: StepKind, messages: u32) -> bool {
+    let id = open(cx, agent, kind);
+    launch(cx, m, id, messages)
+}
 
-    /// Draws the time of a working call and of the tools after it, and counts the tokens that it writes.
-    ///
-    /// Difficulty belongs to the task: all attempts on it share one draw. The noise of a call is keyed by the start. With
-    /// `per: attempt` every start draws anew.
-    #[inline(always)]
-    pub(super) fn work_latency<const GENERAL: bool>(
-        &self,
-        agent: AgentId,
-        first: TaskId,
-        ordinal: u32,
-    ) -> (CallDraw, u32) {
-        let profile = if GENERAL { &self.profiles[self.agents[agent].profile] } else { &self.profiles[0] };
-        let task = &self.tasks[first];
-        let is_drawn_anew = profile.is_drawn_per_attempt && ordinal > 0;
-        let draws = if is_drawn_anew {
-            self.keys.stream_nth(Purpose::Latency, task.key, u64::from(ordinal))
-        } else {
-            task.difficulty
-        };
-        let mut output = profile.task_tokens[first];
-        if self.features.has::<GENERAL>(Feature::Batches) {
-            output = self.with_further_tokens(agent, output);
-        }
-        // Part that no checkpoint holds.
-        let left = if GENERAL { 1.0 - task.saved } else { 1.0 };
-        if GENERAL && task.saved > 0.0 {
-            output = (f64::from(output) * left).round() as u32;
-        }
-        if self.features.has::<GENERAL>(Feature::Messages) {
-            output = output.saturating_add(self.report_tokens(agent));
-        }
-        let call_us = match &profile.latency {
-            CallTime::PerTask { task: time, .. } => {
-                let alone = time.at(draws.nth(LATENCY)) * task.relative_size;
-                let all = if self.features.has::<GENERAL>(Feature::Batches) {
-                    self.with_further_times(agent, time, alone, profile.is_drawn_per_attempt)
-                } else {
-                    alone
-                };
-                all * left
-            }
-            CallTime::Tokens { ttft_us, us_per_token } => ttft_us + f64::from(output) * us_per_token,
-            CallTime::Recorded { task_us } => self.recorded_time(agent, first, task_us) * left,
-        };
-        let tool_us = profile.tool.as_ref().map_or(0.0, |tool| tool.at(draws.nth(TOOL)));
-        let noise = if self.features.uses(Feature::RandomEffects) { self.call_noise(first, ordinal) } else { 0 };
-        (CallDraw { call_us, tool_us, noise }, output)
-    }
+fn recorded_call(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
+    let id = open(cx, agent, StepKind::Monitor);
+    m.learned.iter_mut().for_each(|learned| learned.plan(cx, id));
+    admit(cx, m, id) && launch(cx, m, id, 0)
+}
 
-    fn call_noise(&self, task: TaskId, ordinal: u32) -> u64 {
-        self.keys.stream_nth(Purpose::Latency, self.tasks[task].key, u64::from(ordinal)).nth(CALL_EFFECT)
-    }
+/// Starts a review or an answer for the oldest panel that wants the agent, if there is one.
+#[inline]
+fn join_panel(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
+    let Some(panels) = &mut m.panels else { return false };
+    let Some(panel) = panels.seat_for(cx.world, agent) else { return false };
+    let id = open(cx, agent, StepKind::Review);
+    panels.join(cx, panel, id);
+    launch(cx, m, id, 0)
+}
 
-    /// Tokens of all tasks of a call, given those of its first: the call's overhead is written once.
-    fn with_further_tokens(&self, agent: AgentId, first: u32) -> u32 {
-        let state = &self.agents[agent];
-        let profile = &self.profiles[state.profile];
-        let more = state.flight.tasks.get(1..).unwrap_or_default().iter();
-        more.fold(first, |sum, planned| sum.saturating_add(profile.task_tokens[planned.task] - profile.tokens.overhead))
-    }
-
-    /// Time of all tasks of a call, given that of its first.
-    fn with_further_times(&self, agent: AgentId, time: &Sampler, first: f64, per_attempt: bool) -> f64 {
-        let more = self.agents[agent].flight.tasks.get(1..).unwrap_or_default().iter();
-        more.fold(first, |sum, planned| {
-            let task = &self.tasks[planned.task];
-            let ordinal = if per_attempt { u64::from(task.attempts) } else { 0 };
-            let draws = self.keys.stream_nth(Purpose::Latency, task.key, ordinal);
-            sum + time.at(draws.nth(LATENCY)) * task.relative_size
-        })
-    }
-
-    /// Recorded time of all tasks of a call.
-    #[cold]
-    fn recorded_time(&self, agent: AgentId, first: TaskId, task_us: &[f64]) -> f64 {
-        let more = self.agents[agent].flight.tasks.get(1..).unwrap_or_default().iter();
-        more.fold(task_us[first.index()], |sum, planned| sum + task_us[planned.task.index()])
-    }
-
-    /// Settles the time, the tokens and the fault of a step, and schedules its arrival.
-    #[inline(always)]
-    pub(super) fn launch<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        mut step: InFlightStep,
-        draw: CallDraw,
-        observer: &mut O,
-    ) {
-        step.start = self.team.now;
-        let mut call_us = draw.call_us;
-        if GENERAL {
-            step.seen_accepted = self.faults.accepted.len() as u32;
-            call_us += self.read_input(agent, &mut step);
-        } else {
-            step.input_tokens = self.profiles[0].fixed_input;
-            step.cached_tokens = self.profiles[0].cached(step.input_tokens);
-        }
-        if self.features.uses(Feature::RandomEffects) {
-            call_us *= self.effect(agent, draw.noise);
-        }
-        if let Some(l) = &mut self.loops {
-            let f = &mut self.agents[agent].flight;
-            let w = step.kind == StepKind::Work;
-            let c = l.start(agent, step.kind, w.then_some(step.first.task), f.assignments.len(), 1.0, self.team.now);
-            call_us = c.time.as_us() as f64;
-            (step.input_tokens, step.cached_tokens, step.output_tokens) = (c.input, c.cached, c.output);
-            f.parts = Default::default();
-            f.parts.cache_write = c.written;
-            self.loop_calls[agent.index()] = (c.calls, w);
-        }
-        let mut latency_us = call_us + draw.tool_us;
-        if self.features.has::<GENERAL>(Feature::StepFaults) {
-            let draws = self.agent_stream(Purpose::Mishap, agent);
-            let state = &mut self.agents[agent];
-            let faults = &self.profiles[state.profile].step_faults;
-            let without_stall_us = latency_us;
-            (step.fault, latency_us) = step_fault(faults, draws, latency_us, &mut state.flight.recovery);
-            step.stalled = Time::from_us_f64(latency_us - without_stall_us);
-            self.spawn_twice(agent, &mut step, observer);
-        }
-        step.latency = Time::from_us_f64(latency_us);
-        if GENERAL {
-            step.call = Time::from_us_f64(call_us).min(step.latency);
-        }
-        self.begin_step::<GENERAL, O>(agent, step, observer);
-    }
-
-    /// Books a step as begun and schedules its arrival.
-    #[inline(always)]
-    pub(super) fn begin_step<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        step: InFlightStep,
-        observer: &mut O,
-    ) {
-        self.end_wait::<GENERAL, O>(agent, observer);
-        let state = &mut self.agents[agent];
-        state.steps += 1;
-        state.choice = self.keys.stream(Purpose::Choice, step_entity(agent, state.steps));
-        state.is_busy = true;
-        if GENERAL {
-            state.flight.step = step;
-        } else {
-            state.flight.step.begin_plain(&step);
-        }
-        let tie = state.choice.tag();
-        let task = (step.kind == StepKind::Work).then_some(step.first.task);
-        let about = if GENERAL && self.panels.are_used() { self.panels.task_of(agent) } else { None };
-        observer.start(&Start { agent, kind: step.kind, task, about, at: self.team.now });
-        if GENERAL {
-            self.protocol.note_step(step.kind, self.team.now);
-        }
-        if GENERAL && self.features.uses(Feature::Handlers) {
-            self.protocol.events.extend(task.map(|task| (agent, ProtocolEvent::Started(task))));
-        }
-        if GENERAL {
-            if self.features.uses(Feature::Failure) {
-                self.plan_hedge(agent);
-            }
-            self.spread_news(Some(agent));
-        }
-        let arrival = if GENERAL { self.call_arrival(agent, step.latency) } else { self.team.now + step.latency };
-        self.queue.push_tied(arrival, STEP, tie, agent.get());
-    }
-
-    /// Claims at the decision, on an atomic board; returns what [`crate::team::Board::start`] does.
-    #[inline(always)]
-    fn claim_at_decision<const GENERAL: bool, O: Observer>(
-        &mut self,
-        agent: AgentId,
-        first: TaskId,
-        observer: &mut O,
-    ) -> (u32, u32) {
-        let (started, outcome) = self.team.board.start_claiming(first, agent);
-        if outcome == ClaimOutcome::Granted {
-            self.emit(first, agent, TaskEventKind::Claimed, observer);
-            if GENERAL {
-                // The board has answered with the present version; the copy of the agent may be older.
-                self.agents[agent].flight.tasks[0].seen = started.0;
+/// Offers the open seats of panels to all idle agents.
+#[inline]
+pub(super) fn fill_panels(cx: &mut Context<'_>, m: &mut Mechanisms) {
+    if m.panels.as_ref().is_some_and(|panels| panels.has_vacancy()) {
+        for agent in cx.agents() {
+            if cx.world.agents[agent].is_available() {
+                join_panel(cx, m, agent);
             }
         }
-        if self.features.has::<GENERAL>(Feature::Batches) {
-            for index in 1..self.agents[agent].flight.tasks.len() {
-                let PlannedTask { task, seen, .. } = self.agents[agent].flight.tasks[index];
-                // A task that the agent runs ahead to is not granted yet; that surfaces at the commit.
-                if self.team.board.claim(task, agent, seen, true) == ClaimOutcome::Granted {
-                    self.emit(task, agent, TaskEventKind::Claimed, observer);
-                }
-            }
-        }
-        started
+        m.preempt_for_panels(cx);
     }
+}
+
+#[inline]
+fn open(cx: &mut Context<'_>, agent: AgentId, kind: StepKind) -> AttemptId {
+    cx.world.attempts.open(agent, kind, step_entity(agent, cx.world.agents[agent].steps), cx.world.team.now)
+}
+
+/// Returns true if a planned attempt may start, and discards it otherwise.
+#[inline]
+fn admit(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> bool {
+    let is_admitted = m.locks.as_mut().is_none_or(|locks| locks.admit(cx, id));
+    if !is_admitted {
+        cx.world.attempts.close(id, &mut cx.world.agenda);
+    }
+    is_admitted
+}
+
+/// Sizes a planned attempt, makes its agent busy and sends the call. Always returns true.
+fn launch(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, messages: u32) -> bool {
+    m.size(cx, id, messages);
+    let attempt = &cx.world.attempts[id];
+    let (agent, about) = (attempt.agent, attempt.client.map(|_| attempt.task));
+    let start = Start { agent, kind: attempt.kind, task: attempt.work(), about, at: attempt.start };
+    waits::close(cx, agent);
+    let world = &mut *cx.world;
+    let state = &mut world.agents[agent];
+    (state.running, state.steps) = (Some(id), state.steps + 1);
+    state.choice = world.keys.stream(Purpose::Choice, step_entity(agent, state.steps));
+    world.totals.running += 1;
+    world.wait_sets.remove(agent);
+    world.progress.note_step(start.kind, start.at);
+    cx.observer.start(&start);
+    m.on_start(cx, id);
+    lifecycle::advance(cx, m, id);
+    true
 }

@@ -269,6 +269,16 @@ impl Board {
         self.tasks[task].waits_for == 0
     }
 
+    /// Returns the number of things that a task still waits for.
+    pub(crate) fn waits_for(&self, task: TaskId) -> u32 {
+        self.tasks[task].waits_for
+    }
+
+    /// Returns the tasks that are hidden for now.
+    pub(crate) fn barred(&self) -> &IdSet<TaskId> {
+        &self.barred
+    }
+
     /// Tasks that nobody has and that wait for nothing.
     #[inline]
     pub fn ready(&self) -> &IdSet<TaskId> {

@@ -1,3 +1,6 @@
 //! Adapters between the kernel and the frozen types of released versions.
 
+mod borrowed;
 mod extended;
+
+pub(super) use borrowed::Borrowed;

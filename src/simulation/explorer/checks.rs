@@ -1,12 +1,11 @@
 //! Checks of one event and of the state after it: faults, and situations.
 
-use crate::engine::Time;
-use crate::record::{StepKind, TaskEventKind, WaitCause};
+use crate::record::TaskEventKind;
+use crate::simulation::attempt::AttemptState;
 use crate::simulation::explorer::choice::{Choice, ReplyContent};
 use crate::simulation::explorer::property::{Property, Situation};
 use crate::simulation::explorer::world::{Transition, World};
-use crate::simulation::features::Feature;
-use crate::simulation::state::agreement::VoteOutcome;
+use crate::simulation::world::AgentState;
 use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
 
@@ -43,7 +42,7 @@ pub(super) fn faults_of_event(world: &World<'_>, choice: Choice, transition: &Tr
             _ => {}
         }
     }
-    let board = &world.simulator.team.board;
+    let board = &world.state().world.team.board;
     for task in TaskId::all(board.len()) {
         match (done >> task.get() & 1 == 1, board.status(task) == Status::Done) {
             (true, false) => faults.push((Property::DoneTwice, task)),
@@ -56,8 +55,7 @@ pub(super) fn faults_of_event(world: &World<'_>, choice: Choice, transition: &Tr
 
 /// Returns true if the vote on a task was not for the right answer.
 fn is_outvoted(world: &World<'_>, task: TaskId) -> bool {
-    let simulator = &world.simulator;
-    simulator.features.uses(Feature::Agreement) && simulator.vote_outcomes.of[task] != VoteOutcome::Right
+    world.state().mechanisms.panels.as_ref().is_some_and(|panels| panels.is_outvoted(task))
 }
 
 /// Returns true if a task was open to an agent at its commit: nobody has settled it, and no other agent has it.
@@ -72,61 +70,39 @@ fn is_open_to(transition: &Transition, task: TaskId, agent: AgentId) -> bool {
 
 /// Returns the faults of a state, with the tasks that they concern.
 pub(super) fn faults_of_state(world: &World<'_>) -> Vec<(Property, Option<TaskId>)> {
-    let simulator = &world.simulator;
-    let mut faults = Vec::new();
-    if !world.is_completed && world.is_stuck() {
-        faults.push((Property::Deadlock, None));
-    }
-    faults.extend(world.declarations.faults(simulator.agents.len()).map(|property| (property, None)));
-    if !simulator.features.uses(Feature::SharedFiles) {
-        return faults;
-    }
-    for task in TaskId::all(simulator.tasks.len()) {
-        if simulator.team.board.status(task) != Status::Done {
-            continue;
-        }
-        let lacking = lacking_artifacts(world, task);
+    let (state, graph) = (world.state(), world.model().graph());
+    let broken = state.mechanisms.coordination.is_violated().then_some(Property::InvalidDecision);
+    let of_protocol = broken.into_iter().chain(world.declarations.faults(world.model().agents()));
+    let mut faults: Vec<_> = of_protocol.map(|property| (property, None)).collect();
+    let Some(contents) = &state.mechanisms.contents else { return faults };
+    for task in TaskId::all(graph.len()).filter(|&task| state.world.team.board.status(task) == Status::Done) {
+        let lacking = graph[task].writes.iter().filter(|&&artifact| !contents.contains(artifact, task)).count() as u32;
         if world.is_completed && lacking > 0 {
             faults.push((Property::LostUpdate, Some(task)));
         }
-        if lacking != simulator.tasks[task].missing {
+        if lacking != state.world.tasks[task].missing {
             faults.push((Property::MiscountedLoss, Some(task)));
         }
     }
     faults
 }
 
-/// Number of artifacts that lack the update of a task.
-fn lacking_artifacts(world: &World<'_>, task: TaskId) -> u32 {
-    let simulator = &world.simulator;
-    let writes = &simulator.scenario.graph[task].writes;
-    let lacks = |artifact| {
-        let (word, bit) = simulator.contents.position(artifact, task);
-        simulator.contents.of(artifact)[word] & bit == 0
-    };
-    writes.iter().filter(|&&artifact| lacks(artifact)).count() as u32
-}
-
 /// Returns the situations that an event or the state after it shows, a bit each.
 pub(super) fn situations(world: &World<'_>, transition: &Transition) -> u32 {
-    let simulator = &world.simulator;
-    let (mut planned, mut is_shared, mut is_anyone_busy) = (0_u64, false, false);
-    for agent in simulator.agents.iter().filter(|agent| agent.is_busy) {
-        is_anyone_busy = true;
-        if agent.flight.step.kind == StepKind::Work {
-            let own = agent.flight.tasks.iter().fold(0, |tasks, planned| tasks | 1 << planned.task.get());
-            is_shared |= planned & own != 0;
-            planned |= own;
-        }
+    let (state, run) = (world.state(), &world.state().world);
+    let (mut planned, mut is_shared) = (0_u64, false);
+    for (_, attempt) in run.attempts.iter().filter(|(_, it)| it.state == AttemptState::Running && it.work().is_some()) {
+        let own = attempt.tasks.iter().fold(0, |tasks, planned| tasks | 1 << planned.task.get());
+        is_shared |= planned & own != 0;
+        planned |= own;
     }
-    let is_for_lock = |wait: &Option<(WaitCause, Time)>| matches!(wait, Some((WaitCause::Lock, _)));
-    let waits_for_lock = !simulator.locks.queue.is_empty() || simulator.waits.open.iter().any(is_for_lock);
+    let waits_for_lock = matches!(&state.mechanisms.locks, Some(locks) if locks.has_waiters());
     let seen = [
         (Situation::SharedTask, is_shared),
-        (Situation::Draining, simulator.is_draining),
+        (Situation::Draining, run.team.board.all_done() && run.totals.defects > 0 && !world.is_completed),
         (Situation::LockWait, waits_for_lock),
-        (Situation::MessageUnderWay, planned != 0 && world.letters.has_message()),
-        (Situation::Outage, is_anyone_busy && simulator.agents.iter().any(|agent| agent.is_down)),
+        (Situation::MessageUnderWay, planned != 0 && world.pending.has_message()),
+        (Situation::Outage, run.totals.running > 0 && run.agents.iter().any(AgentState::is_down)),
     ];
     let shown = seen.into_iter().filter(|(_, is_seen)| *is_seen);
     let of_state = shown.fold(transition.situations, |all, (situation, _)| all | situation.bit());

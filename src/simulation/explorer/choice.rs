@@ -1,11 +1,11 @@
 //! Choices of the adversary: the event that happens next, and its faults.
 
 use crate::simulation::Scenario;
-use crate::team::{AgentId, Delivery, ProtocolMessage};
+use crate::team::{AgentId, Delivery, ProtocolMessage, Topic};
 use crate::workload::TaskId;
 
 /// Choice of the adversary: the event that happens next.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Choice {
     /// The step in flight of an agent comes to its next stage, and commits after the last.
     Commit {
@@ -14,7 +14,7 @@ pub enum Choice {
         /// Content of the reply.
         reply: ReplyContent,
     },
-    /// The step in flight of an agent crashes: its effects are lost, and the agent is offline until it recovers.
+    /// An agent crashes: the effects of its step, if it has one, are lost, and it is offline until it recovers.
     Crash {
         /// The agent.
         agent: AgentId,
@@ -79,6 +79,8 @@ pub enum Choice {
         message: ProtocolMessage,
     },
     /// A reminder of a member to itself comes.
+    ///
+    /// This variant also encodes the events that have none of their own; see [`Choice::disturbance`].
     TimeOut {
         /// The message of the member to itself.
         message: ProtocolMessage,
@@ -88,7 +90,7 @@ pub enum Choice {
 }
 
 /// Content of a reply.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum ReplyContent {
     /// All attempts are right.
     #[default]
@@ -99,7 +101,55 @@ pub enum ReplyContent {
     Forgotten,
 }
 
+/// An event that has no variant of its own in [`Choice`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Disturbance {
+    /// The next partition or cut of the scenario begins or ends.
+    NetworkChange,
+    /// The next scripted fault of the scenario strikes.
+    ScriptedFault,
+    /// A copy of a message arrives, and the message stays in flight.
+    Duplicate {
+        /// The recipient.
+        to: AgentId,
+    },
+    /// A message of an agent that equivocates arrives with another value.
+    Lie {
+        /// The recipient.
+        to: AgentId,
+    },
+}
+
+impl Disturbance {
+    /// Encodes the event as a reminder from nobody. `number` tells events of one kind apart.
+    pub(super) fn choice(self, number: u32) -> Choice {
+        let (code, value) = match self {
+            Disturbance::NetworkChange => (0, 0),
+            Disturbance::ScriptedFault => (1, 0),
+            Disturbance::Duplicate { to } => (2, to.into()),
+            Disturbance::Lie { to } => (3, to.into()),
+        };
+        let message = ProtocolMessage { from: AgentId::MAX, topic: Topic::Custom(code), task: None, number, value };
+        Choice::TimeOut { message, is_early: false }
+    }
+}
+
 impl Choice {
+    /// Returns the event that this choice encodes, if it is not what its variant says.
+    pub fn disturbance(self) -> Option<Disturbance> {
+        let Choice::TimeOut { message, .. } = self else { return None };
+        let to = AgentId::new(message.value as u32);
+        match message.topic {
+            _ if message.from != AgentId::MAX => None,
+            Topic::Custom(0) => Some(Disturbance::NetworkChange),
+            Topic::Custom(1) => Some(Disturbance::ScriptedFault),
+            Topic::Custom(2) => Some(Disturbance::Duplicate { to }),
+            Topic::Custom(3) => Some(Disturbance::Lie { to }),
+            _ => None,
+        }
+    }
+
     /// Returns the commit of a right reply.
     pub fn commit(agent: AgentId) -> Choice {
         Choice::Commit { agent, reply: ReplyContent::Right }
@@ -118,16 +168,6 @@ impl Choice {
         match self {
             Choice::Commit { reply, .. } | Choice::Merge { reply, .. } => Some(reply),
             _ => None,
-        }
-    }
-
-    /// Returns true if a time-out runs out before it has to.
-    pub(super) fn is_early(self) -> bool {
-        match self {
-            Choice::TimeOut { is_early, .. } | Choice::Suspect { is_early, .. } | Choice::Unlock { is_early, .. } => {
-                is_early
-            }
-            _ => false,
         }
     }
 }
@@ -163,35 +203,73 @@ impl FaultBudget {
             early_time_outs: 0,
         }
     }
+}
 
-    /// Returns the faults that these choices need.
-    pub(super) fn needed(choices: &[Choice]) -> FaultBudget {
-        let count = |is_kind: fn(&Choice) -> bool| choices.iter().filter(|choice| is_kind(choice)).count() as u32;
-        FaultBudget {
-            wrong_replies: count(|choice| choice.reply() == Some(ReplyContent::Wrong)),
-            crashes: count(|choice| matches!(choice, Choice::Crash { .. })),
-            forgotten_claims: count(|choice| choice.reply() == Some(ReplyContent::Forgotten)),
-            lost_messages: count(|choice| matches!(choice, Choice::Lose { .. })),
-            early_time_outs: count(|choice| choice.is_early()),
-        }
+/// How many messages the adversary may duplicate or falsify in a run, in addition to its [`FaultBudget`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct MessageFaults {
+    /// Messages that arrive a second time.
+    pub duplicates: u32,
+    /// Messages that arrive with another value. Only agents whose profile has `equivocation` lie.
+    pub lies: u32,
+}
+
+impl MessageFaults {
+    /// Returns one fault of each kind that can happen in a run of the scenario.
+    pub fn of(scenario: &Scenario) -> MessageFaults {
+        let network = &scenario.mechanisms.network;
+        let repeats = match network.delivery {
+            Delivery::AtMostOnce => network.duplicate > 0.0,
+            Delivery::AtLeastOnce => network.duplicate > 0.0 || network.loss > 0.0,
+            Delivery::ExactlyOnce => false,
+        };
+        let has_liar = scenario.team.iter().any(|agent| agent.profile.fallibility.equivocation > 0.0);
+        MessageFaults { duplicates: repeats.into(), lies: has_liar.into() }
     }
 
-    /// Takes the fault of a choice off the budget.
-    pub(super) fn spend(&mut self, choice: Choice) {
-        match (choice, choice.reply()) {
-            (_, Some(ReplyContent::Wrong)) => self.wrong_replies -= 1,
-            (_, Some(ReplyContent::Forgotten)) => self.forgotten_claims -= 1,
-            (Choice::Crash { .. }, _) => self.crashes -= 1,
-            (Choice::Lose { .. }, _) => self.lost_messages -= 1,
-            _ if choice.is_early() => self.early_time_outs -= 1,
-            _ => {}
-        }
+    /// Sets the number of duplicated messages.
+    #[must_use]
+    pub fn with_duplicates(self, duplicates: u32) -> MessageFaults {
+        MessageFaults { duplicates, ..self }
     }
 
-    /// Returns the contents that a reply may have.
-    pub(super) fn replies(self) -> impl Iterator<Item = ReplyContent> {
-        let wrong = (self.wrong_replies > 0).then_some(ReplyContent::Wrong);
-        let forgotten = (self.forgotten_claims > 0).then_some(ReplyContent::Forgotten);
-        [Some(ReplyContent::Right), wrong, forgotten].into_iter().flatten()
+    /// Sets the number of falsified messages.
+    #[must_use]
+    pub fn with_lies(self, lies: u32) -> MessageFaults {
+        MessageFaults { lies, ..self }
+    }
+}
+
+/// A kind of fault that a move costs the adversary.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Fault {
+    WrongReply,
+    Crash,
+    ForgottenClaim,
+    LostMessage,
+    EarlyTimeOut,
+    Duplicate,
+    Lie,
+}
+
+/// The faults that the adversary has left, in the order of [`Fault`].
+#[derive(Clone, Copy, Hash, Debug, Default)]
+pub(super) struct Allowance([u32; 7]);
+
+impl Allowance {
+    pub(super) const UNLIMITED: Allowance = Allowance([u32::MAX; 7]);
+
+    pub(super) fn new(faults: FaultBudget, MessageFaults { duplicates, lies }: MessageFaults) -> Allowance {
+        let FaultBudget { wrong_replies, crashes, forgotten_claims, lost_messages, early_time_outs } = faults;
+        Allowance([wrong_replies, crashes, forgotten_claims, lost_messages, early_time_outs, duplicates, lies])
+    }
+
+    pub(super) fn has(&self, fault: Fault) -> bool {
+        self.0[fault as usize] > 0
+    }
+
+    pub(super) fn spend(&mut self, fault: Fault) {
+        self.0[fault as usize] -= 1;
     }
 }

@@ -11,11 +11,9 @@
 //! | file | content |
 //! |---|---|
 //! | `choice` | choices of the adversary, and its budget of faults |
-//! | `letters` | messages on their way, and reminders |
-//! | `clocks` | releases, leases, merges, suspicions: events of the clock, without one |
+//! | `pending`, `moves` | the pending events of a run, and those that may happen next |
 //! | `declarations` | decisions and leads, as the members declare them |
-//! | `world` | one run under orders of the adversary |
-//! | `run_copy` | a run goes back to a state |
+//! | `world` | one run, which takes the simulator's own steps in the adversary's order |
 //! | `state_key`, `state_set` | keys of states, and the set of the known ones |
 //! | `property`, `checks` | faults, and situations that show that the faults were looked for |
 //! | `search` | the search |
@@ -25,13 +23,12 @@
 
 mod checks;
 mod choice;
-mod clocks;
 mod declarations;
-mod letters;
-pub(super) mod property;
+mod moves;
+mod pending;
+mod property;
 mod refusal;
 mod result;
-mod run_copy;
 mod search;
 mod state_graph;
 mod state_key;
@@ -43,11 +40,12 @@ mod tests;
 
 use crate::record::Observer;
 use crate::simulation::Scenario;
+use crate::simulation::explorer::choice::Allowance;
 use crate::simulation::explorer::search::StateSearch;
 use crate::simulation::explorer::world::{Transition, World};
 
-pub use choice::{Choice, FaultBudget, ReplyContent};
-pub use letters::{has_letters, loses_messages};
+pub use choice::{Choice, Disturbance, FaultBudget, MessageFaults, ReplyContent};
+pub use pending::{has_letters, loses_messages};
 pub use property::{Property, Situation};
 pub use refusal::{UncoveredKey, refusals};
 pub use result::{Bound, Exploration, ExplorationBounds, Unexplorable, Violation};
@@ -62,21 +60,36 @@ pub fn explore(
     bounds: &ExplorationBounds,
     progress: &mut dyn FnMut(usize),
 ) -> Result<Exploration, Unexplorable> {
+    explore_with(scenario, bounds, MessageFaults::of(scenario), progress)
+}
+
+/// Like [`explore`], with other bounds on duplicated and falsified messages than the scenario implies.
+///
+/// # Errors
+///
+/// The same as those of [`explore`].
+pub fn explore_with(
+    scenario: &Scenario,
+    bounds: &ExplorationBounds,
+    messages: MessageFaults,
+    progress: &mut dyn FnMut(usize),
+) -> Result<Exploration, Unexplorable> {
     let refused = refusals(scenario);
     if !refused.is_empty() {
         return Err(Unexplorable::Refused(refused));
     }
-    StateSearch::new(World::new(scenario), bounds).run(progress)
+    StateSearch::new(World::new(scenario), bounds).run(Allowance::new(bounds.faults, messages), progress)
 }
 
 /// Runs a scenario under an order of events. An observer gets the entries of an ordinary run, with a microsecond for each
-/// event; the last entry is an end only if the run is completed or stalled.
+/// event; the last entry is an end only if the run is completed or stalled. The run stops at a choice that is not possible.
 pub fn replay<O: Observer>(scenario: &Scenario, choices: &[Choice], observer: &mut O) {
     let mut world = World::new(scenario);
     let mut transition = Transition::default();
-    world.begin(FaultBudget::needed(choices), observer);
+    world.begin(Allowance::UNLIMITED, observer);
     for &choice in choices {
-        world.apply(choice, &mut transition, observer);
+        let Some(chosen) = world.find(choice) else { break };
+        world.apply(&chosen, &mut transition, observer);
     }
     world.end(observer);
 }

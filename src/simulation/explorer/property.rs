@@ -2,7 +2,7 @@
 
 use crate::record::IncidentKind;
 use crate::simulation::Scenario;
-use crate::simulation::explorer::letters::has_letters;
+use crate::simulation::explorer::pending::has_letters;
 use crate::team::{Consistency, MergeConflict};
 
 /// Fault of coordination that the explorer looks for.
@@ -275,11 +275,22 @@ impl Situation {
     }
 }
 
-/// Properties that a consistency policy adds to those of every world.
-#[derive(Clone, Copy, Debug)]
-pub(in crate::simulation) struct PolicyProperties {
-    /// Faults that it excludes.
-    pub(in crate::simulation) never: &'static [Property],
-    /// Situations that some order reaches, if tasks share artifacts.
-    pub(in crate::simulation) sometimes: &'static [Situation],
+/// Returns the faults that a consistency policy excludes, beyond [`Property::ALWAYS`].
+pub(super) fn excluded_by(policy: Consistency) -> &'static [Property] {
+    match policy {
+        Consistency::LastWriterWins => &[],
+        Consistency::Optimistic => &[Property::Overwrite, Property::StaleAcceptance],
+        _ => &[Property::Overwrite],
+    }
+}
+
+/// Returns the situation that puts a consistency policy to the test, if tasks share artifacts.
+pub(super) fn test_of(policy: Consistency) -> Option<Situation> {
+    match policy {
+        Consistency::LastWriterWins => Some(Situation::Overwrite),
+        Consistency::Lock(_) | Consistency::Lease { .. } => Some(Situation::LockWait),
+        Consistency::Optimistic | Consistency::Advisory { .. } => Some(Situation::Conflict),
+        Consistency::Worktree { resolve: MergeConflict::Rebase(_), .. } => Some(Situation::Repair),
+        Consistency::Crdt | Consistency::Worktree { .. } | Consistency::Eventual { .. } => None,
+    }
 }

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use crate::simulation::Scenario;
-use crate::simulation::consistency;
+
 use crate::simulation::explorer::choice::{Choice, FaultBudget};
-use crate::simulation::explorer::property::{Property, Situation};
+use crate::simulation::explorer::property::{Property, Situation, excluded_by};
 use crate::simulation::explorer::refusal::UncoveredKey;
 use crate::workload::TaskId;
 
@@ -27,7 +27,7 @@ impl ExplorationBounds {
     /// Bounds for the faults that the policy of a scenario excludes, with an adversary that may cause one fault of each kind
     /// that has a rate.
     pub fn of(scenario: &Scenario) -> ExplorationBounds {
-        let of_policy = consistency::properties(scenario.consistency).never;
+        let of_policy = excluded_by(scenario.consistency);
         ExplorationBounds {
             faults: FaultBudget::of(scenario),
             states: 10_000_000,

@@ -3,15 +3,15 @@
 //! States are kept as hashes. A state is made again from the last world on the way to it that is kept: the next state of a
 //! breadth-first search shares most of its way, so that hardly more than one event is repeated.
 
-use crate::simulation::consistency;
 use crate::simulation::explorer::checks::{faults_of_event, faults_of_state, situations};
-use crate::simulation::explorer::choice::Choice;
-use crate::simulation::explorer::property::{Property, Situation};
+use crate::simulation::explorer::choice::{Allowance, Choice};
+use crate::simulation::explorer::moves::Move;
+use crate::simulation::explorer::property::{Property, Situation, test_of};
 use crate::simulation::explorer::result::{Bound, Exploration, ExplorationBounds, Unexplorable, Violation};
 use crate::simulation::explorer::state_graph::{EventTo, StateGraph};
 use crate::simulation::explorer::state_key::write_key;
 use crate::simulation::explorer::state_set::{StateSet, hash_of};
-use crate::simulation::explorer::world::{Transition, World};
+use crate::simulation::explorer::world::{Outlook, Transition, World};
 use crate::workload::TaskId;
 
 /// Number of expanded states between two reports of the progress.
@@ -29,7 +29,7 @@ pub(super) struct StateSearch<'s> {
     way: Way<'s>,
     // Working memory.
     transition: Transition,
-    choices: Vec<Choice>,
+    moves: Vec<Move>,
     key: Vec<u64>,
 }
 
@@ -70,14 +70,18 @@ impl<'s> StateSearch<'s> {
             bound: None,
             way: Way::default(),
             transition: Transition::default(),
-            choices: Vec::new(),
+            moves: Vec::new(),
             key: Vec::new(),
         }
     }
 
     /// Searches all states, or until a violation or a bound. `progress` gets the number of states so far.
-    pub(super) fn run(mut self, progress: &mut dyn FnMut(usize)) -> Result<Exploration, Unexplorable> {
-        self.world.begin(self.bounds.faults, &mut ());
+    pub(super) fn run(
+        mut self,
+        faults: Allowance,
+        progress: &mut dyn FnMut(usize),
+    ) -> Result<Exploration, Unexplorable> {
+        self.world.begin(faults, &mut ());
         let mut violation = self.settle(None)?;
         self.way.push(0, &self.world);
         let mut state = 0;
@@ -98,12 +102,12 @@ impl<'s> StateSearch<'s> {
     fn expand(&mut self, state: u32) -> Result<Option<Violation>, Unexplorable> {
         self.go_to(state);
         self.graph.expand(state);
-        let mut choices = std::mem::take(&mut self.choices);
-        self.way.last().list_choices(&mut choices);
+        let mut moves = std::mem::take(&mut self.moves);
+        self.way.last().list_moves(&mut moves);
         let mut violation = None;
-        for (number, &choice) in (0..).zip(&choices) {
-            self.world.copy_from(self.way.last());
-            self.world.apply(choice, &mut self.transition, &mut ());
+        for (number, chosen @ &Move { choice, .. }) in (0..).zip(&moves) {
+            self.world.rewind_to(self.way.last());
+            self.world.apply(chosen, &mut self.transition, &mut ());
             if !self.transition.shows(choice) {
                 continue;
             }
@@ -112,7 +116,7 @@ impl<'s> StateSearch<'s> {
                 break;
             }
         }
-        self.choices = choices;
+        self.moves = moves;
         Ok(violation)
     }
 
@@ -141,10 +145,10 @@ impl<'s> StateSearch<'s> {
 
     /// Makes the choice of this number in the present state of the world.
     fn choose(&mut self, number: u16) -> Choice {
-        self.world.list_choices(&mut self.choices);
-        let choice = self.choices[usize::from(number)];
-        self.world.apply(choice, &mut self.transition, &mut ());
-        choice
+        self.world.list_moves(&mut self.moves);
+        let chosen = &self.moves[usize::from(number)];
+        self.world.apply(chosen, &mut self.transition, &mut ());
+        chosen.choice
     }
 
     /// Adds the present state of the world, if it is new, and the event that led to it; returns a violation of either.
@@ -169,7 +173,9 @@ impl<'s> StateSearch<'s> {
             }
             self.known.add(hash);
             let from = from.map_or((0, 0), |(state, number, _)| (state, number));
-            self.graph.add_state(from, self.world.is_completed, self.world.is_cut());
+            let outlook = self.world.outlook();
+            self.graph.add_state(from, self.world.is_completed, outlook == Outlook::Cut);
+            faults.extend((outlook == Outlook::Stuck).then_some((Property::Deadlock, None)));
             faults.extend(faults_of_state(&self.world));
         }
         if let Some((_, choice, _)) = from {
@@ -220,7 +226,7 @@ impl<'s> StateSearch<'s> {
         let violation = violation.or_else(|| self.violation_of_graph(longest.is_none()));
         let longest = longest.filter(|_| violation.is_none() && self.bound.is_none());
         let has_reached = |situation: &Situation| self.reached & situation.bit() != 0;
-        let expected = consistency::properties(self.world.simulator.scenario.consistency).sometimes;
+        let expected = test_of(self.world.model().scenario().consistency);
         Exploration {
             states: self.graph.len(),
             events: self.graph.events(),
@@ -228,7 +234,7 @@ impl<'s> StateSearch<'s> {
             cut: self.graph.cut(),
             depth: self.graph.depth(self.graph.len() as u32 - 1),
             reached: Situation::ALL.into_iter().filter(has_reached).collect(),
-            missed: expected.iter().copied().filter(|situation| !has_reached(situation)).collect(),
+            missed: expected.into_iter().filter(|situation| !has_reached(situation)).collect(),
             most_events: longest.map(|(events, _)| events),
             most_accepted: longest.map(|(_, accepted)| accepted),
             violation,

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::MessageFaults;
+use super::choice::Allowance;
 use super::search::StateSearch;
 use super::state_key::write_key;
 use super::world::{PlantedFault, Transition, World};
@@ -58,7 +60,9 @@ fn explore(scenario: &Scenario, faults: FaultBudget, planted: Option<PlantedFaul
     let bounds = ExplorationBounds { faults, ..ExplorationBounds::of(scenario) };
     let mut world = World::new(scenario);
     world.planted = planted;
-    StateSearch::new(world, &bounds).run(&mut |_| {}).expect("a small world")
+    StateSearch::new(world, &bounds)
+        .run(Allowance::new(faults, MessageFaults::default()), &mut |_| {})
+        .expect("a small world")
 }
 
 fn found(scenario: &Scenario, faults: FaultBudget, planted: PlantedFault) -> Violation {
@@ -97,22 +101,22 @@ fn planted_faults_are_found() {
 /// Choices at the end of a path, each with the key of the state after it.
 fn successors(world: &mut World<'_>, faults: FaultBudget, path: &[Choice]) -> Vec<(Choice, Vec<u64>)> {
     let mut transition = Transition::default();
-    world.begin(faults, &mut ());
+    world.begin(Allowance::new(faults, MessageFaults::default()), &mut ());
     for &choice in path {
-        world.apply(choice, &mut transition, &mut ());
+        world.apply(&world.find(choice).expect("a possible choice"), &mut transition, &mut ());
     }
     if world.is_completed {
         return Vec::new();
     }
     let here = world.clone();
     let mut choices = Vec::new();
-    here.list_choices(&mut choices);
-    let after = choices.into_iter().map(|choice| {
+    here.list_moves(&mut choices);
+    let after = choices.into_iter().map(|chosen| {
         world.copy_from(&here);
-        world.apply(choice, &mut transition, &mut ());
+        world.apply(&chosen, &mut transition, &mut ());
         let mut key = Vec::new();
         write_key(world, &mut key);
-        (choice, key)
+        (chosen.choice, key)
     });
     after.collect()
 }

@@ -6,20 +6,23 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::idset::ones;
-use crate::engine::rng::Bernoulli;
-use crate::engine::{EventQueue, Stream, Time};
-use crate::record::{Ending, Incident, IncidentKind, Observer, Start, StepKind, TaskEvent, TaskEventKind};
-use crate::simulation::Scenario;
-use crate::simulation::compiled_profile::AttemptFaults;
-use crate::simulation::explorer::choice::{Choice, FaultBudget, ReplyContent};
+use crate::engine::{Stream, Time};
+use crate::record::{Ending, Incident, IncidentKind, Observer, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
+use crate::simulation::event::{AttemptId, Event, Timer};
+use crate::simulation::explorer::choice::{Allowance, Choice, ReplyContent};
 use crate::simulation::explorer::declarations::Declarations;
-use crate::simulation::explorer::letters::{PendingLetters, has_letters};
+use crate::simulation::explorer::moves::{Move, Moves};
+use crate::simulation::explorer::pending::{Pending, has_letters};
 use crate::simulation::explorer::property::Situation;
-use crate::simulation::features::Feature;
-use crate::simulation::simulator::{LEASE, RECOVERY, RELEASE, STEP, Simulator};
-use crate::simulation::state::step::StepFault;
-use crate::team::{Action, AgentId, LocalState, Outbox, ProtocolEvent, Status, View};
+use crate::simulation::model::Model;
+use crate::simulation::run::{Simulator, State};
+use crate::simulation::scenario::Scenario;
+use crate::simulation::world::Dictated;
+use crate::team::{Action, Agreement, LocalState, Outbox, ProtocolEvent, Status, View};
 use crate::workload::TaskId;
+
+/// After this many reminders in one instant, the next one is an event of its own.
+const MAX_INSTANT_REMINDERS: u32 = 1_000;
 
 /// Entries of one event, with the facts before it that properties compare them with. Sets of agents and tasks are bits.
 #[derive(Clone, Debug, Default)]
@@ -71,6 +74,12 @@ impl Observer for Transition {
     fn task(&mut self, event: &TaskEvent) {
         self.events.push(*event);
     }
+    fn wait(&mut self, wait: &Wait) {
+        if wait.cause == WaitCause::Lock {
+            self.situations |= Situation::LockWait.bit();
+        }
+    }
+
     fn incident(&mut self, incident: &Incident) {
         if incident.kind == IncidentKind::Theft {
             self.taken |= incident.task.map_or(0, |task| 1 << task.get());
@@ -103,21 +112,34 @@ impl Architecture for Watched<'_> {
         self.inner.on(view, local, event, out);
     }
 
+    fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
+        self.inner.violation(view, locals)
+    }
+
     fn spec(&self) -> ProtocolSpec {
         self.inner.spec()
     }
 }
 
+/// Whether a run can go on without a fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Outlook {
+    /// It can, or it has ended.
+    Open,
+    /// Only reminders that renew themselves are left, and the budget allows none of them.
+    Cut,
+    Stuck,
+}
+
 /// A run under orders of the adversary. Between two events all decisions have been made.
 #[derive(Clone)]
 pub(super) struct World<'s> {
-    pub(super) simulator: Simulator<'s>,
+    simulator: Simulator<'s>,
     architecture: Watched<'s>,
-    /// Letters that have not arrived.
-    pub(super) letters: PendingLetters,
+    pub(super) pending: Pending,
     pub(super) declarations: Declarations,
     /// Faults that the adversary may still cause.
-    pub(super) left: FaultBudget,
+    pub(super) left: Allowance,
     pub(super) is_completed: bool,
     /// By agent, a bit for each task that another event has settled since the agent's decision: an attempt on it was
     /// accepted, it reopened, or it was assigned or taken away. Independent of the versions on the board.
@@ -143,44 +165,44 @@ pub(super) enum PlantedFault {
 }
 
 impl<'s> World<'s> {
-    /// Makes a world. The random faults of its profiles are off: the adversary causes them.
     pub(super) fn new(scenario: &'s Scenario) -> World<'s> {
         let mut simulator = Simulator::new(scenario);
-        simulator.features.set(Feature::General, true);
-        let never = Bernoulli::new(0.0);
-        for profile in simulator.profiles.iter_mut() {
-            (profile.attempt_faults.error, profile.attempt_faults.orphan) = (never, never);
-            let faults = &mut profile.step_faults;
-            (faults.crash, faults.half_crash) = (never, never);
-            (faults.stall, faults.duplicate) = (never, never);
-        }
         if has_letters(scenario) {
-            simulator.features.set(Feature::Network, true);
-            simulator.transit.deliver_at_once();
+            simulator.state_mut().mechanisms.coordination.leave_to_explorer();
         }
         World {
-            settled: vec![0; simulator.agents.len()],
-            letters: PendingLetters::new(scenario),
+            settled: vec![0; simulator.model().agents()],
+            pending: Pending::default(),
             declarations: Declarations::default(),
             simulator,
             architecture: Watched { inner: &*scenario.architecture, has_drawn: Arc::default() },
-            left: FaultBudget::default(),
+            left: Allowance::default(),
             is_completed: false,
             #[cfg(test)]
             planted: None,
         }
     }
 
-    /// Takes over the state of another world of the same scenario.
-    pub(super) fn copy_from(&mut self, other: &World<'_>) {
-        self.simulator.copy_run(&other.simulator);
-        if self.simulator.features.uses(Feature::Network) {
-            self.letters.copy_from(&other.letters);
-            self.declarations.copy_from(&other.declarations);
-        }
-        self.left = other.left;
-        self.is_completed = other.is_completed;
+    pub(super) fn model(&self) -> &Model<'s> {
+        self.simulator.model()
+    }
+
+    pub(super) fn state(&self) -> &State {
+        self.simulator.state()
+    }
+
+    /// Takes over the state of another world of the same scenario. A move must follow, which renews `pending`.
+    pub(super) fn rewind_to(&mut self, other: &World<'_>) {
+        self.simulator.state_mut().clone_from(other.state());
+        self.declarations.copy_from(&other.declarations);
+        (self.left, self.is_completed) = (other.left, other.is_completed);
         self.settled.copy_from_slice(&other.settled);
+    }
+
+    /// Becomes equal to another world of the same scenario.
+    pub(super) fn copy_from(&mut self, other: &World<'_>) {
+        self.rewind_to(other);
+        self.pending.clone_from(&other.pending);
     }
 
     /// Returns true if the architecture has drawn random numbers: then one order of events has several outcomes.
@@ -189,235 +211,153 @@ impl<'s> World<'s> {
     }
 
     /// Goes back to the start, where all agents make their first decisions.
-    pub(super) fn begin<O: Observer>(&mut self, faults: FaultBudget, observer: &mut O) {
-        let simulator = &mut self.simulator;
-        simulator.begin(0);
-        observer.begin(simulator.agents.len(), simulator.tasks.len(), simulator.artifacts);
+    pub(super) fn begin(&mut self, faults: Allowance, observer: &mut dyn Observer) {
         self.left = faults;
-        self.is_completed = false;
         self.settled.fill(0);
-        self.letters.clear();
         self.declarations.clear();
-        let mut transition = Transition::default();
-        self.decide(&mut (&mut transition, observer));
-        transition.declared.iter().for_each(|incident| self.declarations.note(incident));
+        self.simulator.state_mut().world.dictated = Some(Dictated::Right);
+        self.simulator.begin(&self.architecture, 0, observer);
+        self.step(Event::Begin, &mut Transition::default(), observer);
     }
 
-    /// Lets the members handle what has happened, and the free agents decide.
-    fn decide<O: Observer>(&mut self, observer: &mut O) {
-        loop {
-            let World { simulator, architecture, letters, .. } = self;
-            simulator.handle_events(architecture, observer);
-            simulator.start_steps::<true, _, O>(architecture, observer);
-            let has_letters = simulator.features.uses(Feature::Network);
-            if !has_letters || !simulator.handle_events(architecture, observer) && !letters.collect(simulator, observer)
-            {
-                self.drop_clocks();
-                return;
-            }
-        }
-    }
-
-    /// Returns true if nothing can happen any more.
-    pub(super) fn is_stuck(&self) -> bool {
-        self.is_at_rest() && self.letters.all().is_empty()
-    }
-
-    /// Returns true if nothing is left but reminders that renew themselves, and the budget allows none of them.
-    pub(super) fn is_cut(&self) -> bool {
-        !self.is_completed && self.left.early_time_outs == 0 && self.is_at_rest() && !self.letters.all().is_empty()
-    }
-
-    fn is_at_rest(&self) -> bool {
-        self.simulator.queue.is_empty()
-            && self.simulator.timers.is_empty()
-            && self.letters.only_renew()
-            && !self.has_due_event()
-    }
-
-    /// Lists the choices of the adversary, always in the same order.
-    pub(super) fn list_choices(&self, choices: &mut Vec<Choice>) {
-        choices.clear();
-        let in_flight = slots(&self.simulator.queue, STEP);
-        for agent in ones(std::iter::once(in_flight)).map(AgentId::new) {
-            let is_possible = |reply: &ReplyContent| match (self.simulator.agents[agent].flight.step.kind, reply) {
-                (_, ReplyContent::Right) | (StepKind::Work, _) => true,
-                (kind, ReplyContent::Wrong) => matches!(kind, StepKind::Review | StepKind::Answer),
-                (_, ReplyContent::Forgotten) => false,
+    /// Takes a step of the simulator. A reminder for the same instant is no choice, and follows at once.
+    fn step(&mut self, mut event: Event, transition: &mut Transition, observer: &mut dyn Observer) {
+        for left in (0..MAX_INSTANT_REMINDERS).rev() {
+            let ending = self.simulator.step(event, &self.architecture, &mut (&mut *transition, &mut *observer));
+            self.is_completed = ending == Some(Ending::Completed);
+            #[cfg(test)]
+            self.plant(transition);
+            self.pending.collect(self.simulator.model(), self.simulator.state());
+            let Some((handle, due)) = self.pending.due_reminder().filter(|_| left > 0 && !self.has_ended()) else {
+                break;
             };
-            choices.extend(self.left.replies().filter(is_possible).map(|reply| Choice::Commit { agent, reply }));
-            if self.left.crashes > 0 {
-                choices.extend((0..=self.effects_that_stay(agent)).map(|stay| Choice::Crash { agent, stay }));
-            }
-        }
-        self.list_timed(choices);
-        self.letters.list_choices(self.left, choices);
-    }
-
-    /// Lets the chosen event happen; then the free agents decide.
-    pub(super) fn apply<O: Observer>(&mut self, choice: Choice, transition: &mut Transition, observer: &mut O) {
-        self.note_before(choice, transition);
-        let both = &mut (&mut *transition, observer);
-        self.simulator.team.now += Time::from_us(1);
-        self.left.spend(choice);
-        match choice {
-            Choice::Commit { agent, reply } => self.commit(agent, reply, both),
-            Choice::Crash { agent, stay } => self.crash(agent, stay, both),
-            Choice::Recover { agent } => self.fire(RECOVERY, agent.get(), both),
-            Choice::Expire { task } => self.fire(LEASE, task.get(), both),
-            Choice::Release { task } => self.fire(RELEASE, task.get(), both),
-            Choice::Merge { agent, task, reply } => self.merge(agent, task, reply, both),
-            Choice::Suspect { agent, .. } => self.look(agent, true, both),
-            Choice::Trust { agent } => self.look(agent, false, both),
-            Choice::Unlock { agent, .. } => self.unlock(agent, both),
-            Choice::Deliver { to, message } => self.letters.deliver((to, message), &mut self.simulator, both),
-            Choice::Lose { to, message } => self.letters.lose((to, message), &mut self.simulator, both),
-            Choice::TimeOut { message, .. } => self.letters.remind(message, &mut self.simulator, both),
-        }
-        #[cfg(test)]
-        self.plant(both);
-        self.is_completed = self.simulator.is_complete(both);
-        if !self.is_completed {
-            self.decide(both);
+            self.simulator.state_mut().world.agenda.cancel(handle);
+            event = due;
         }
         self.note_settled(transition);
         transition.declared.iter().for_each(|incident| self.declarations.note(incident));
     }
 
-    /// Ends a run that is completed or stalled.
-    pub(super) fn end<O: Observer>(&mut self, observer: &mut O) {
-        let ending = if self.is_completed { Ending::Completed } else { Ending::Stalled };
-        if self.is_completed || self.is_at_rest() {
-            self.simulator.cut_off::<true, _>(observer);
-            observer.end(ending, self.simulator.team.now);
+    fn has_ended(&self) -> bool {
+        self.is_completed || self.state().mechanisms.coordination.is_violated()
+    }
+
+    pub(super) fn outlook(&self) -> Outlook {
+        if self.has_ended() || !self.pending.calls.is_empty() {
+            return Outlook::Open;
+        }
+        let mut moves = Vec::new();
+        self.list_moves(&mut moves);
+        if moves.iter().any(|it| it.fault.is_none() || matches!(it.choice, Choice::TimeOut { .. })) {
+            Outlook::Open
+        } else if self.pending.has_renewal(self.state()) {
+            Outlook::Cut
+        } else {
+            Outlook::Stuck
         }
     }
 
-    fn note_before(&self, choice: Choice, transition: &mut Transition) {
-        let simulator = &self.simulator;
+    /// Lists the moves of the adversary, always in the same order.
+    pub(super) fn list_moves(&self, list: &mut Vec<Move>) {
+        list.clear();
+        if !self.has_ended() {
+            Moves { model: self.model(), state: self.state(), left: self.left, list }.add_all(&self.pending);
+        }
+    }
+
+    /// Returns the move of a choice, if it is possible now.
+    pub(super) fn find(&self, choice: Choice) -> Option<Move> {
+        let mut moves = Vec::new();
+        self.list_moves(&mut moves);
+        moves.into_iter().find(|it| it.choice == choice)
+    }
+
+    /// Lets the chosen event happen.
+    pub(super) fn apply(&mut self, chosen: &Move, transition: &mut Transition, observer: &mut dyn Observer) {
+        self.note_before(chosen, transition);
+        chosen.fault.into_iter().for_each(|fault| self.left.spend(fault));
+        let world = &mut self.simulator.state_mut().world;
+        world.team.now += Time::from_us(1);
+        world.dictated = Some(match chosen.choice.reply().unwrap_or_default() {
+            ReplyContent::Right => Dictated::Right,
+            ReplyContent::Wrong => Dictated::Wrong,
+            ReplyContent::Forgotten => Dictated::Forgotten,
+        });
+        if let Some(handle) = chosen.consumes {
+            world.agenda.cancel(handle);
+        }
+        self.step(chosen.event, transition, observer);
+    }
+
+    /// Ends a run that is completed or stalled.
+    pub(super) fn end(&mut self, observer: &mut dyn Observer) {
+        self.left = Allowance::default();
+        if self.has_ended() || self.outlook() != Outlook::Open {
+            let ending = if self.is_completed { Ending::Completed } else { Ending::Stalled };
+            self.simulator.end(ending, &self.architecture, observer);
+        }
+    }
+
+    fn note_before(&self, chosen: &Move, transition: &mut Transition) {
+        let board = &self.state().world.team.board;
         transition.events.clear();
         transition.declared.clear();
         (transition.started, transition.taken) = (0, 0);
         transition.before.clear();
-        transition.before.extend(TaskId::all(simulator.tasks.len()).map(|task| simulator.team.board.status(task)));
-        transition.stale = choice.agent().map_or(0, |agent| self.stale_tasks(agent));
-        transition.situations = match choice {
+        transition.before.extend(TaskId::all(board.len()).map(|task| board.status(task)));
+        transition.stale = if let Event::Attempt(id, Timer::Stage) = chosen.event { self.stale_tasks(id) } else { 0 };
+        transition.situations = match chosen.choice {
             Choice::Lose { .. } => Situation::LostMessage.bit(),
             Choice::TimeOut { is_early: true, .. } => Situation::EarlyTimeOut.bit(),
             _ => 0,
         };
-        transition.has_votes = simulator.features.uses(Feature::Agreement);
-        transition.settled = choice.agent().map_or(0, |agent| self.settled[agent.index()]);
+        transition.has_votes = self.model().scenario().mechanisms.agreement != Agreement::default();
+        transition.settled = chosen.choice.agent().map_or(0, |agent| self.settled[agent.index()]);
     }
 
-    /// Returns the agent whose output a step of an agent decides on: the author, if it is a review.
-    fn author(&self, agent: AgentId) -> AgentId {
-        let panels = &self.simulator.panels;
-        let joined = panels.joined.get(agent.index()).copied().flatten();
-        joined.map_or(agent, |number| panels.get(number).author)
-    }
-
-    fn stale_tasks(&self, agent: AgentId) -> u64 {
-        let simulator = &self.simulator;
-        let joined = simulator.panels.joined.get(agent.index()).copied().flatten();
-        let reply = joined.and_then(|number| simulator.panels.get(number).reply);
-        // An answer or a review reads nothing that can be accepted: what can is the author's reply.
-        let flight = reply.map_or(&simulator.agents[self.author(agent)].flight, |slot| &simulator.parked[slot].flight);
-        if simulator.has_expired(&flight.step) {
+    /// Returns the tasks whose artifacts have changed since an attempt read them.
+    fn stale_tasks(&self, id: AttemptId) -> u64 {
+        let State { world, mechanisms, .. } = self.state();
+        // What an answer or a review gets accepted is the author's reply.
+        let id = mechanisms.panels.as_ref().and_then(|panels| panels.subject(id)).unwrap_or(id);
+        if mechanisms.locks.as_ref().is_some_and(|locks| locks.has_expired(id)) {
             return u64::MAX;
         }
-        if simulator.contents.is_empty() {
-            return 0;
-        }
-        let mut stale = 0;
-        let mut read = flight.read.iter();
-        for planned in &flight.tasks {
-            let task = &simulator.scenario.graph[planned.task];
-            let artifacts = task.writes.iter().chain(&task.reads);
-            let now = artifacts.flat_map(|&artifact| simulator.contents.of(artifact));
-            if now.zip(&mut read).filter(|(now, then)| now != then).count() > 0 {
-                stale |= 1 << planned.task.get();
-            }
-        }
-        stale
-    }
-
-    fn commit<O: Observer>(&mut self, agent: AgentId, reply: ReplyContent, observer: &mut O) {
-        take(&mut self.simulator.queue, STEP, agent.get());
-        // A wrong output is one that the review finds wrong.
-        self.with_reply(self.author(agent), reply, |simulator| simulator.advance::<true, O>(agent, observer));
-    }
-
-    /// Lets something happen in which a reply of an agent commits, if its time has come.
-    pub(super) fn with_reply(&mut self, author: AgentId, reply: ReplyContent, happen: impl FnOnce(&mut Simulator<'s>)) {
-        self.simulator.vote_outcomes.given = Some(usize::from(reply == ReplyContent::Wrong));
-        let profile = self.simulator.agents[author].profile;
-        let usual = self.simulator.profiles[profile].attempt_faults;
-        let certain = Bernoulli::new(1.0);
-        *self.simulator.profiles.faults_mut(profile) = match reply {
-            ReplyContent::Right => usual,
-            ReplyContent::Wrong => AttemptFaults { error: certain, detection: certain, ..usual },
-            ReplyContent::Forgotten => AttemptFaults { orphan: certain, ..usual },
-        };
-        happen(&mut self.simulator);
-        *self.simulator.profiles.faults_mut(profile) = usual;
-    }
-
-    /// Most effects that can stay if the step of an agent crashes.
-    fn effects_that_stay(&self, agent: AgentId) -> u32 {
-        let simulator = &self.simulator;
-        let is_half = simulator.scenario.team[agent.index()].profile.fallibility.half_crash > 0.0;
-        let works = simulator.agents[agent].flight.step.kind == StepKind::Work;
-        if is_half && works { simulator.effects_of(agent) as u32 } else { 0 }
-    }
-
-    /// Ends a step with its first effects or none, at whatever stage it is, and takes its agent offline.
-    fn crash<O: Observer>(&mut self, agent: AgentId, stay: u32, observer: &mut O) {
-        self.simulator.leave_effects(agent, stay as usize, observer);
-        take(&mut self.simulator.queue, STEP, agent.get());
-        let recovery = &self.simulator.profiles[self.simulator.agents[agent].profile].step_faults.recovery;
-        let is_final = Time::from_us_f64(recovery.at(0)) == Time::MAX;
-        let flight = &mut self.simulator.agents[agent].flight;
-        (flight.step.fault, flight.recovery) = (StepFault::Crash, if is_final { Time::MAX } else { Time::ZERO });
-        self.simulator.commit::<true, O>(agent, observer);
-    }
-
-    /// Fires a timer, whatever its time.
-    pub(super) fn fire<O: Observer>(&mut self, class: u8, slot: u32, observer: &mut O) {
-        let timers = &mut self.simulator.timers;
-        take(timers, class, slot);
-        timers.push(Time::ZERO, class, slot);
-        self.simulator.fire_timer(observer);
+        let (Some(contents), Some(_)) = (&mechanisms.contents, world.attempts[id].work()) else { return 0 };
+        let stale =
+            world.attempts[id].tasks.iter().enumerate().filter(|&(index, _)| contents.is_stale(world, id, index));
+        stale.fold(0, |tasks, (_, planned)| tasks | 1 << planned.task.get())
     }
 
     /// Does what a planted fault does after an event.
     #[cfg(test)]
-    fn plant<O: Observer>(&mut self, (transition, observer): &mut (&mut Transition, &mut O)) {
-        let simulator = &mut self.simulator;
-        if self.planted == Some(PlantedFault::StaysDown) {
-            simulator.timers.clear();
+    fn plant(&mut self, transition: &mut Transition) {
+        let Some(planted) = self.planted else { return };
+        let rejected = transition.events.iter().find(|event| event.kind == TaskEventKind::Rejected).copied();
+        let mut nobody = ();
+        let observer: &mut dyn Observer =
+            if planted == PlantedFault::ReopensSilently { &mut nobody } else { transition };
+        let (mut cx, _) = self.simulator.context(&self.architecture, observer);
+        if planted == PlantedFault::StaysDown {
+            for handle in cx.world.agents.iter_mut().filter_map(|agent| agent.recovery.take()) {
+                cx.world.agenda.cancel(handle);
+            }
         }
-        for task in TaskId::all(simulator.tasks.len()) {
-            let is_rejected = |event: &&TaskEvent| event.task == task && event.kind == TaskEventKind::Rejected;
-            let rejected = transition.events.iter().find(is_rejected).copied();
-            let board = &mut simulator.team.board;
-            let is_done = board.status(task) == Status::Done;
-            match self.planted {
-                Some(PlantedFault::ReopensAtOnce) if simulator.tasks[task].is_loss_noticed => {
-                    simulator.reopen(task, &mut (&mut **transition, &mut **observer));
-                }
-                Some(PlantedFault::RejectionRaisesVersion) => {
-                    if let Some(event) = rejected {
-                        board.claim(task, event.agent, board.version(task), false);
-                        board.orphan(task, event.agent);
-                        board.reclaim(task, None);
-                    }
-                }
-                Some(PlantedFault::ForgetsLosses) => simulator.tasks[task].missing = 0,
-                Some(PlantedFault::ReopensSilently) if is_done => simulator.reopen(task, &mut ()),
+        if let (PlantedFault::RejectionRaisesVersion, Some(TaskEvent { task, agent, .. })) = (planted, rejected) {
+            let board = &mut cx.world.team.board;
+            board.claim(task, agent, board.version(task), false);
+            board.revoke(task);
+        }
+        for task in TaskId::all(cx.graph().len()) {
+            match planted {
+                PlantedFault::ReopensAtOnce if cx.world.tasks[task].is_loss_noticed => cx.reopen(task),
+                PlantedFault::ReopensSilently if cx.world.team.board.status(task) == Status::Done => cx.reopen(task),
+                PlantedFault::ForgetsLosses => cx.world.tasks[task].missing = 0,
                 _ => {}
             }
         }
+        // Lets the agents decide on what has changed.
+        self.simulator.step(Event::Begin, &self.architecture, observer);
     }
 
     fn note_settled(&mut self, transition: &Transition) {
@@ -435,24 +375,5 @@ impl<'s> World<'s> {
         for agent in ones(std::iter::once(transition.started)) {
             self.settled[agent as usize] = 0;
         }
-    }
-}
-
-/// Slots of the events of a class, a bit each.
-pub(super) fn slots(queue: &EventQueue, class: u8) -> u64 {
-    queue.events().filter(|event| event.class() == class).fold(0, |slots, event| slots | 1 << event.slot())
-}
-
-/// Removes an event from a queue. The others keep their order.
-pub(super) fn take(queue: &mut EventQueue, class: u8, slot: u32) {
-    keep(queue, |of, at| (of, at) != (class, slot));
-}
-
-/// Removes all events but some from a queue, chosen by class and slot. These keep their order.
-pub(super) fn keep(queue: &mut EventQueue, is_kept: impl Fn(u8, u32) -> bool) {
-    let all = queue.clone();
-    queue.clear();
-    for event in all.events().filter(|event| is_kept(event.class(), event.slot())) {
-        queue.push(event.time(), event.class(), event.slot());
     }
 }

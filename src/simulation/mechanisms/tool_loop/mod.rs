@@ -8,6 +8,7 @@
 //! | it is accepted | those who worked beside it, or the lead | talk, integration, synthesis |
 
 mod cost;
+pub(super) mod hooks;
 mod member;
 
 use std::mem::take;

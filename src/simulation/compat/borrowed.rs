@@ -1,0 +1,29 @@
+//! Turns the possibly unsized architecture of `Simulator::run` into a trait object, so the kernel is compiled once.
+
+use crate::architecture::{Architecture, ProtocolSpec};
+use crate::engine::Stream;
+use crate::team::{Action, LocalState, Outbox, ProtocolEvent, ProtocolMessage, View};
+
+pub(crate) struct Borrowed<'a, A: ?Sized>(pub(crate) &'a A);
+
+impl<A: Architecture + ?Sized> Architecture for Borrowed<'_, A> {
+    fn decide(&self, view: &View<'_>, rng: &mut Stream) -> Action {
+        self.0.decide(view, rng)
+    }
+
+    fn on(&self, view: &View<'_>, local: &mut LocalState, event: &ProtocolEvent, out: &mut Outbox) {
+        self.0.on(view, local, event, out);
+    }
+
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        self.0.describe(message)
+    }
+
+    fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
+        self.0.violation(view, locals)
+    }
+
+    fn spec(&self) -> ProtocolSpec {
+        self.0.spec()
+    }
+}

@@ -1,0 +1,198 @@
+//! All that a mechanism can reach: the model, the world and the observer, but no other mechanism and not the simulator.
+
+use crate::architecture::Architecture;
+use crate::engine::rng::Bernoulli;
+use crate::engine::{Purpose, Stream, Time};
+use crate::record::{Incident, IncidentKind, Observer, TaskEvent, TaskEventKind, TestRun, Write};
+use crate::simulation::attempt::AttemptState;
+use crate::simulation::compiled_profile::AttemptFaults;
+use crate::simulation::event::{Activity, AttemptId, Event, Handle, Timer};
+use crate::simulation::model::Model;
+use crate::simulation::world::{Dictated, Effect, World};
+use crate::team::AgentId;
+use crate::workload::{ArtifactId, TaskGraph, TaskId};
+
+/// Indices into the stream of [`Context::commit_draws`].
+pub(crate) mod draw {
+    pub(crate) const ORPHAN: u64 = 0;
+    pub(crate) const ERROR: u64 = 1;
+    pub(crate) const DETECTION: u64 = 2;
+    pub(crate) const PREMATURE: u64 = 3;
+    pub(crate) const PREMATURE_FOUND: u64 = 4;
+    pub(crate) const AUDIT: u64 = 5;
+    pub(crate) const SEMANTIC_CONFLICT: u64 = 6;
+    pub(crate) const LOSS: u64 = 7;
+    /// The first of several, one for each merge.
+    pub(crate) const MERGE_CONFLICT: u64 = 16;
+}
+
+pub(crate) struct Context<'a> {
+    pub(crate) model: &'a Model<'a>,
+    pub(crate) architecture: &'a dyn Architecture,
+    pub(crate) world: &'a mut World,
+    pub(crate) observer: &'a mut dyn Observer,
+}
+
+impl<'a> Context<'a> {
+    pub(crate) fn now(&self) -> Time {
+        self.world.team.now
+    }
+
+    pub(crate) fn graph(&self) -> &'a TaskGraph {
+        self.model.graph()
+    }
+
+    pub(crate) fn agents(&self) -> impl Iterator<Item = AgentId> + Clone + use<> {
+        AgentId::all(self.model.agents())
+    }
+
+    /// Queues an effect.
+    pub(crate) fn defer(&mut self, effect: Effect) {
+        self.world.effects.push_back(effect);
+    }
+
+    /// Schedules an event that the run waits for.
+    pub(crate) fn schedule(&mut self, at: Time, event: Event) -> Handle {
+        self.world.agenda.push(at, event, Activity::Timer, 0)
+    }
+
+    /// Schedules an event that does not by itself keep the run going.
+    pub(crate) fn schedule_background(&mut self, at: Time, event: Event) -> Handle {
+        self.world.agenda.push(at, event, Activity::Background, 0)
+    }
+
+    pub(crate) fn set_timer(&mut self, id: AttemptId, timer: Timer, at: Time) {
+        self.world.attempts.set_timer(id, timer, at, 0, &mut self.world.agenda);
+    }
+
+    #[inline]
+    pub(crate) fn cancel_timer(&mut self, id: AttemptId, timer: Timer) {
+        self.world.attempts.cancel_timer(id, timer, &mut self.world.agenda);
+    }
+
+    /// Lets an attempt move on at a given time. Simultaneous replies arrive in random order.
+    #[inline]
+    pub(crate) fn resume_at(&mut self, id: AttemptId, at: Time) {
+        let World { attempts, agents, agenda, .. } = self.world;
+        if attempts[id].state == AttemptState::Running {
+            attempts.set_timer(id, Timer::Stage, at, agents[attempts[id].agent].choice.tag(), agenda);
+        } else {
+            self.set_timer(id, Timer::DetachedStage, at);
+        }
+    }
+
+    /// Frees the agent of an attempt, which goes on without it. Its tasks are hidden so that nobody starts them again.
+    pub(crate) fn detach(&mut self, id: AttemptId) {
+        let world = &mut *self.world;
+        let attempt = &mut world.attempts[id];
+        if attempt.state != AttemptState::Running {
+            return;
+        }
+        (attempt.state, attempt.left) = (AttemptState::Detached, world.team.now);
+        for task in attempt.acted_on() {
+            world.team.board.bar(task);
+            world.tasks[task].handed_in += 1;
+        }
+        world.agents[attempt.agent].running = None;
+        world.totals.running -= 1;
+        world.totals.detached += 1;
+        world.wait_sets.free(attempt.agent);
+        (world.wait_sets.change_signalled, world.causes_changed) = (true, true);
+    }
+
+    /// Keeps an agent from starting anything for a while.
+    pub(crate) fn pause(&mut self, agent: AgentId, duration: Time) {
+        self.world.agents[agent].is_paused = true;
+        self.keep_away(agent, duration);
+    }
+
+    /// Schedules the return of a crashed or paused agent, unless it is already away for longer.
+    pub(crate) fn keep_away(&mut self, agent: AgentId, duration: Time) {
+        let at = self.world.agents[agent].back_at.max(self.now() + duration);
+        if let Some(earlier) = self.world.agents[agent].recovery {
+            self.world.agenda.cancel(earlier);
+        }
+        self.world.agents[agent].recovery = (at < Time::MAX).then(|| self.schedule(at, Event::Recover(agent)));
+        self.world.agents[agent].back_at = at;
+        self.world.causes_changed = true;
+    }
+
+    /// Returns a claimed task to its owner or to the pool.
+    pub(crate) fn put_back(&mut self, task: TaskId, agent: AgentId) {
+        self.world.team.board.release(task, agent);
+        self.world.wait_sets.ready_signalled = true;
+    }
+
+    /// Reopens a task that was reported done.
+    pub(crate) fn reopen(&mut self, task: TaskId) {
+        let owner = self.world.home_of(task);
+        let state = &mut self.world.tasks[task];
+        self.world.totals.defects -= u32::from(state.is_premature) + u32::from(state.is_loss_noticed);
+        // A lost output stopped counting as right when it was lost.
+        let event = TaskEventKind::Reopened { spent: state.spent, right: state.is_right && state.missing == 0 };
+        (state.is_premature, state.is_loss_noticed, state.is_right) = (false, false, false);
+        (state.spent, state.missing) = (Time::ZERO, 0);
+        self.world.team.board.reopen(task, owner);
+        self.world.team.board.close_found(task);
+        self.world.wait_sets.ready_signalled = true;
+        self.emit(task, owner.unwrap_or_default(), event);
+        self.defer(Effect::Reopened(task));
+    }
+
+    /// Returns draws that belong to a task. `salt` separates the uses of one purpose.
+    #[inline]
+    pub(crate) fn task_draws(&self, purpose: Purpose, task: TaskId, salt: u64, ordinal: u32) -> Stream {
+        self.world.keys.stream_nth(purpose, self.graph()[task].key ^ salt, u64::from(ordinal))
+    }
+
+    /// Returns the draws that decide the next commit on a task.
+    #[inline]
+    pub(crate) fn commit_draws(&self, task: TaskId) -> Stream {
+        self.task_draws(Purpose::Fault, task, 0, self.world.tasks[task].attempts + 1)
+    }
+
+    /// Returns draws that belong to an agent's attempt, whatever it works on.
+    pub(crate) fn attempt_draws(&self, purpose: Purpose, id: AttemptId) -> Stream {
+        self.world.keys.stream(purpose, self.world.attempts[id].entity)
+    }
+
+    /// Returns the probabilities of faults in an agent's replies.
+    #[inline]
+    pub(crate) fn faults_of(&self, agent: AgentId) -> AttemptFaults {
+        let usual = self.model.profile(agent).attempt_faults;
+        let (never, always) = (Bernoulli::new(0.0), Bernoulli::new(1.0));
+        match self.world.dictated {
+            None => usual,
+            Some(Dictated::Right) => AttemptFaults { error: never, orphan: never, ..usual },
+            Some(Dictated::Wrong) => AttemptFaults { error: always, detection: always, orphan: never, ..usual },
+            Some(Dictated::Forgotten) => AttemptFaults { error: never, orphan: always, ..usual },
+        }
+    }
+
+    /// Records an event of a task.
+    #[inline]
+    pub(crate) fn emit(&mut self, task: TaskId, agent: AgentId, kind: TaskEventKind) {
+        self.observer.task(&TaskEvent { task, agent, at: self.world.team.now, kind });
+    }
+
+    pub(crate) fn emit_incident(&mut self, kind: IncidentKind, agent: AgentId, task: Option<TaskId>) {
+        self.observer.incident(&Incident { task, ..Incident::new(kind, agent, self.world.team.now) });
+    }
+
+    pub(crate) fn emit_failed_test(&mut self, agent: AgentId) {
+        let now = self.now();
+        self.observer.test(&TestRun { agent, start: now, end: now, has_failed: true });
+    }
+
+    #[inline]
+    pub(crate) fn emit_write(&mut self, id: AttemptId, artifact: ArtifactId) {
+        let (attempt, at) = (&self.world.attempts[id], self.now());
+        self.observer.write(&Write {
+            artifact,
+            agent: attempt.agent,
+            start: attempt.start,
+            at,
+            round: self.world.round,
+        });
+    }
+}

@@ -1,0 +1,196 @@
+//! Everything that can happen at a point in time, and the one queue that orders it.
+
+use crate::engine::{EventQueue, Time, id};
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+id! {
+    /// Identity of an attempt. It is reused once the attempt is gone.
+    AttemptId
+}
+
+/// The input of one step of the simulator.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Event {
+    /// The run begins.
+    Begin,
+    /// A timer of an attempt expires.
+    Attempt(AttemptId, Timer),
+    /// A task arrives.
+    Release(TaskId),
+    /// The lease on a forgotten claim expires.
+    Reclaim(TaskId),
+    /// The scripted fault with this index strikes.
+    Fault(u32),
+    /// An agent crashes, whatever it is doing, and recovers as its profile says. The first `kept` writes and claims of
+    /// its attempt take effect.
+    Crash {
+        agent: AgentId,
+        kept: u16,
+    },
+    /// An agent returns after a crash or a pause.
+    Recover(AgentId),
+    Coordination(CoordinationEvent),
+}
+
+/// The timers of an attempt. Each is pending at most once, and none outlives the attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Timer {
+    /// The current stage ends, and the agent is waiting for that.
+    Stage,
+    /// The current stage of a detached attempt ends.
+    DetachedStage,
+    /// The attempt is late enough to be hedged.
+    Hedge,
+    /// The attempt has waited too long for a lock.
+    LockTimeout,
+    /// The lease on its locks expires.
+    Lease,
+    /// Its agent crashes.
+    Crash,
+}
+
+impl Timer {
+    pub(crate) const COUNT: usize = 6;
+}
+
+/// Events of the network and of everything that runs over it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum CoordinationEvent {
+    Delivery(u32),
+    Loss(u32),
+    Duplication(u32),
+    Lie(u32),
+    Judgement { agent: AgentId, is_silent: bool },
+    NetworkChange,
+    Renewal(AgentId),
+    Gossip,
+    Look(AgentId),
+    AntiEntropy,
+}
+
+impl CoordinationEvent {
+    fn rank(self) -> u8 {
+        match self {
+            CoordinationEvent::NetworkChange => 0,
+            CoordinationEvent::Delivery(_)
+            | CoordinationEvent::Loss(_)
+            | CoordinationEvent::Duplication(_)
+            | CoordinationEvent::Lie(_) => 4,
+            CoordinationEvent::Renewal(_) => 5,
+            CoordinationEvent::Gossip => 6,
+            CoordinationEvent::Look(_) | CoordinationEvent::Judgement { .. } => 7,
+            CoordinationEvent::AntiEntropy => 14,
+        }
+    }
+}
+
+impl Event {
+    /// Simultaneous events fire in ascending rank, which is below 16.
+    #[inline]
+    fn rank(self) -> u8 {
+        match self {
+            Event::Begin | Event::Release(_) => 0,
+            Event::Reclaim(_) => 1,
+            Event::Recover(_) => 2,
+            Event::Attempt(_, Timer::DetachedStage) => 3,
+            Event::Coordination(event) => event.rank(),
+            Event::Attempt(_, Timer::Hedge) => 8,
+            Event::Fault(_) | Event::Crash { .. } | Event::Attempt(_, Timer::Crash) => 11,
+            Event::Attempt(_, Timer::LockTimeout) => 12,
+            Event::Attempt(_, Timer::Lease) => 13,
+            Event::Attempt(_, Timer::Stage) => 15,
+        }
+    }
+}
+
+/// What a pending event says about the progress of a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Activity {
+    /// An agent is at work.
+    Call,
+    /// Something is still to come, such as a recovery or the end of a merge.
+    Timer,
+    /// Heartbeats, gossip and the like, which go on even in a run that is stuck.
+    Background,
+}
+
+/// Refers to a pending event. It must not be used once the event has fired.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Handle(u32);
+
+/// The pending events.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Agenda {
+    /// Orders the indices of `slots`.
+    queue: EventQueue,
+    /// A cancelled event leaves its slot empty until the queue reaches it.
+    slots: Vec<Option<(Event, Activity)>>,
+    free: Vec<u32>,
+    counts: [u32; 3],
+}
+
+impl Agenda {
+    pub(crate) fn clear(&mut self) {
+        self.queue.clear();
+        self.slots.clear();
+        self.free.clear();
+        self.counts = [0; 3];
+    }
+
+    /// Schedules an event. Events of equal time and rank fire in the order of the upper bits of `tie`, then first in,
+    /// first out.
+    #[inline]
+    pub(crate) fn push(&mut self, at: Time, event: Event, activity: Activity, tie: u64) -> Handle {
+        let slot = self.free.pop().unwrap_or_else(|| {
+            self.slots.push(None);
+            self.slots.len() as u32 - 1
+        });
+        self.slots[slot as usize] = Some((event, activity));
+        self.counts[activity as usize] += 1;
+        self.queue.push_tied(at, event.rank(), tie, slot);
+        Handle(slot)
+    }
+
+    /// Removes a pending event and returns it.
+    #[inline]
+    pub(crate) fn cancel(&mut self, handle: Handle) -> Option<Event> {
+        let (event, activity) = self.slots[handle.0 as usize].take()?;
+        self.counts[activity as usize] -= 1;
+        Some(event)
+    }
+
+    /// Removes the earliest event and returns it with its time.
+    #[inline]
+    pub(crate) fn pop(&mut self) -> Option<(Time, Event)> {
+        loop {
+            let next = self.queue.pop()?;
+            self.free.push(next.slot());
+            if let Some(event) = self.cancel(Handle(next.slot())) {
+                return Some((next.time(), event));
+            }
+        }
+    }
+
+    /// Returns the time of the earliest event.
+    pub(crate) fn next_time(&mut self) -> Option<Time> {
+        loop {
+            let next = self.queue.peek()?;
+            if self.slots[next.slot() as usize].is_some() {
+                return Some(next.time());
+            }
+            self.queue.pop();
+            self.free.push(next.slot());
+        }
+    }
+
+    /// Returns the number of pending events of one kind.
+    pub(crate) fn count(&self, activity: Activity) -> u32 {
+        self.counts[activity as usize]
+    }
+
+    /// Returns the pending events in no particular order.
+    pub(crate) fn pending(&self) -> impl Iterator<Item = (Handle, Time, Event)> {
+        self.queue.events().filter_map(|it| Some((Handle(it.slot()), it.time(), self.slots[it.slot() as usize]?.0)))
+    }
+}

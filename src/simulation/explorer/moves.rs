@@ -1,0 +1,173 @@
+//! The events that may happen next, and the fault that each one costs the adversary.
+//!
+//! | event | when |
+//! |---|---|
+//! | reply, recovery, lease of a forgotten claim, end of a rebase | at any time |
+//! | release, scripted fault, start or end of a partition | at any time, in the scenario's order |
+//! | merge | in the order of the merge queue |
+//! | message | at any time, unless its recipient is down or cut off |
+//! | timeout of a protocol | when nothing else can happen; otherwise it is an early timeout |
+//! | reminder that renews itself | only as an early timeout, or no run would end |
+//! | suspicion, lease of locks | at any time after a crash; otherwise it is an early timeout |
+
+use crate::record::StepKind;
+use crate::simulation::attempt::AttemptState;
+use crate::simulation::event::{CoordinationEvent, Event, Handle, Timer};
+use crate::simulation::explorer::choice::{Allowance, Choice, Disturbance, Fault, ReplyContent};
+use crate::simulation::explorer::pending::{InFlight, Pending, Reply, is_crashed};
+use crate::simulation::mechanisms::coordination::{LetterKind, holder};
+use crate::simulation::model::Model;
+use crate::simulation::run::State;
+use crate::team::{AgentId, Consistency, Delivery};
+use crate::workload::TaskId;
+
+const REPLIES: [(ReplyContent, Option<Fault>); 3] = [
+    (ReplyContent::Right, None),
+    (ReplyContent::Wrong, Some(Fault::WrongReply)),
+    (ReplyContent::Forgotten, Some(Fault::ForgottenClaim)),
+];
+
+/// A choice of the adversary, and the input of the simulator's step that it stands for.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Move {
+    pub(super) choice: Choice,
+    pub(super) event: Event,
+    /// The pending event that it uses up.
+    pub(super) consumes: Option<Handle>,
+    pub(super) fault: Option<Fault>,
+}
+
+/// Collects the moves of one state.
+pub(super) struct Moves<'a> {
+    pub(super) model: &'a Model<'a>,
+    pub(super) state: &'a State,
+    pub(super) left: Allowance,
+    pub(super) list: &'a mut Vec<Move>,
+}
+
+impl Moves<'_> {
+    pub(super) fn add_all(&mut self, pending: &Pending) {
+        for call in &pending.calls {
+            self.add_replies(call);
+            self.add_crashes(call.agent);
+        }
+        for (_, alarm) in pending.alarms.iter().enumerate().filter(|(rank, it)| *rank == 0 || it.scripted.is_none()) {
+            self.add(alarm.choice, alarm.event, Some(alarm.handle), None);
+        }
+        for (_, merge) in pending.merges.iter().enumerate().filter(|(rank, it)| *rank == 0 || it.queued.is_none()) {
+            for (reply, fault) in REPLIES {
+                let choice = Choice::Merge { agent: merge.agent, task: merge.task, reply };
+                self.add(choice, Event::Attempt(merge.id, Timer::DetachedStage), Some(merge.handle), fault);
+            }
+        }
+        for agent in AgentId::all(self.model.agents()) {
+            self.add_judgement(agent);
+            self.add_lease(agent);
+        }
+        self.add_letters(&pending.letters);
+    }
+
+    fn add(&mut self, choice: Choice, event: Event, consumes: Option<Handle>, fault: Option<Fault>) {
+        if fault.is_none_or(|fault| self.left.has(fault)) {
+            self.list.push(Move { choice, event, consumes, fault });
+        }
+    }
+
+    fn add_replies(&mut self, &Reply { id, handle, agent, .. }: &Reply) {
+        let possible = match self.state.world.attempts[id].kind {
+            StepKind::Work => 3,
+            StepKind::Review | StepKind::Answer => 2,
+            _ => 1,
+        };
+        for &(reply, fault) in &REPLIES[..possible] {
+            self.add(Choice::Commit { agent, reply }, Event::Attempt(id, Timer::Stage), Some(handle), fault);
+        }
+    }
+
+    /// Adds a crash for each number of writes and claims that it can leave behind.
+    fn add_crashes(&mut self, agent: AgentId) {
+        let (world, graph) = (&self.state.world, self.model.graph());
+        let is_half = self.model.team()[agent.index()].profile.fallibility.half_crash > 0.0;
+        let work =
+            world.agents[agent].running.map(|id| &world.attempts[id]).filter(|it| is_half && it.work().is_some());
+        let effects = work.map_or(0, |it| it.tasks.iter().map(|planned| graph[planned.task].writes.len() + 1).sum());
+        for kept in 0..=effects as u16 {
+            self.add(
+                Choice::Crash { agent, stay: kept.into() },
+                Event::Crash { agent, kept },
+                None,
+                Some(Fault::Crash),
+            );
+        }
+    }
+
+    fn add_judgement(&mut self, agent: AgentId) {
+        let (world, rules) = (&self.state.world, &self.model.scenario().mechanisms.failure);
+        if rules.detector.is_none() {
+            return;
+        }
+        let event = |is_silent| Event::Coordination(CoordinationEvent::Judgement { agent, is_silent });
+        let (board, is_suspected) = (&world.team.board, world.team.suspects.contains(agent));
+        let has_task = TaskId::all(board.len()).any(|task| holder(board.status(task)) == Some(agent));
+        let would_lose_task = has_task && rules.reassign && self.model.agents() > 1;
+        let is_silent = world.agents[agent].is_crashed;
+        if !is_suspected || is_silent && would_lose_task {
+            let fault = (!is_silent).then_some(Fault::EarlyTimeOut);
+            self.add(Choice::Suspect { agent, is_early: !is_silent }, event(true), None, fault);
+        } else if !is_silent {
+            self.add(Choice::Trust { agent }, event(false), None, None);
+        }
+    }
+
+    fn add_lease(&mut self, agent: AgentId) {
+        let State { world, mechanisms, .. } = self.state;
+        if let (Consistency::Lease { renew, .. }, Some(locks)) = (self.model.scenario().consistency, &mechanisms.locks)
+            && let Some(id) = world.agents[agent].running.or(world.agents[agent].crashed_in)
+        {
+            let is_early = world.attempts[id].state != AttemptState::Crashed;
+            if locks.holds_any(id) && !locks.has_expired(id) && !(is_early && renew) {
+                let fault = is_early.then_some(Fault::EarlyTimeOut);
+                self.add(Choice::Unlock { agent, is_early }, Event::Attempt(id, Timer::Lease), None, fault);
+            }
+        }
+    }
+
+    fn add_letters(&mut self, letters: &[InFlight]) {
+        let state = self.state;
+        let oldest = letters.chunk_by(|one, other| one.channel() == other.channel()).map(|channel| &channel[0]);
+        let next = oldest.filter(|letter| !is_crashed(state, letter.to));
+        for (number, letter) in (0..).zip(next.clone().filter(|letter| !letter.is_reminder())) {
+            self.add_message(letter, number);
+        }
+        let is_quiet = self.list.iter().all(|it| it.fault.is_some());
+        for letter in next.filter(|letter| letter.is_reminder()) {
+            let is_early = !is_quiet || letter.kind == LetterKind::Reminder { renews: true };
+            let choice = Choice::TimeOut { message: letter.message, is_early };
+            self.add(choice, letter.delivery(), Some(letter.handle), is_early.then_some(Fault::EarlyTimeOut));
+        }
+    }
+
+    fn add_message(&mut self, letter: &InFlight, number: u32) {
+        let InFlight { to, message, slot, handle, .. } = *letter;
+        let delivery = self.model.scenario().mechanisms.network.delivery;
+        let is_reachable = !self.state.mechanisms.coordination.transport().separates(message.from, to);
+        if is_reachable {
+            self.add(Choice::Deliver { to, message }, letter.delivery(), Some(handle), None);
+        }
+        if delivery == Delivery::AtMostOnce {
+            let (event, fault) = (CoordinationEvent::Loss(slot), is_reachable.then_some(Fault::LostMessage));
+            self.add(Choice::Lose { to, message }, Event::Coordination(event), Some(handle), fault);
+        }
+        if !is_reachable || letter.kind != LetterKind::Mail {
+            return;
+        }
+        if delivery != Delivery::ExactlyOnce && !self.model.spec().reads_together {
+            let event = Event::Coordination(CoordinationEvent::Duplication(slot));
+            self.add(Disturbance::Duplicate { to }.choice(number), event, None, Some(Fault::Duplicate));
+        }
+        if self.model.team().get(message.from.index()).is_some_and(|it| it.profile.fallibility.equivocation > 0.0) {
+            let event = Event::Coordination(CoordinationEvent::Lie(slot));
+            self.add(Disturbance::Lie { to }.choice(number), event, Some(handle), Some(Fault::Lie));
+        }
+    }
+}

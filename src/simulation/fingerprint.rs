@@ -1,0 +1,64 @@
+//! The key by which the explorer recognises a state. It leaves out times, counters, tokens and attempt ids, which no
+//! decision depends on. Versions are relative: what matters is whether an attempt has seen the current one.
+
+use crate::simulation::attempt::Attempt;
+use crate::simulation::mechanisms::Mechanisms;
+use crate::simulation::model::Model;
+use crate::simulation::world::World;
+use crate::team::{AgentId, Status};
+use crate::workload::TaskId;
+
+pub(super) fn write(model: &Model<'_>, world: &World, m: &Mechanisms, key: &mut Vec<u64>) {
+    let (team, board) = (&world.team, &world.team.board);
+    let number = |agent: Option<AgentId>| agent.map_or(0, |agent| u64::from(agent) + 1);
+    key.extend([board.ready().word(0), board.startable().word(0), team.suspects.word(0) << 8 | number(team.lead)]);
+    if !model.has_rounds() {
+        key.extend(world.wait_sets.key());
+        key.push(bits([world.wait_sets.ready_signalled, world.wait_sets.change_signalled]));
+    }
+    for (task, state) in TaskId::all(board.len()).zip(world.tasks.iter()) {
+        let status = match board.status(task) {
+            Status::Pending => 0,
+            Status::Assigned(agent) => u64::from(agent) << 3 | 1,
+            Status::Claimed(agent) => u64::from(agent) << 3 | 2,
+            Status::Orphaned(agent) => u64::from(agent) << 3 | 3,
+            Status::Done => 4,
+        };
+        let owner = number(AgentId::all(model.agents()).find(|&agent| board.is_owned(task, agent)));
+        let flags = bits([state.is_right, state.is_premature, state.is_loss_noticed]);
+        key.push(
+            u64::from(state.missing) << 40 | flags << 32 | number(board.rejected(task)) << 24 | owner << 16 | status,
+        );
+    }
+    for (agent, state) in AgentId::all(model.agents()).zip(world.agents.iter()) {
+        let decides_last = state.is_rejected && model.has_rounds() && model.claims_at_decision();
+        key.push(u64::from(team.mail.unread(agent)) << 8 | bits([state.is_crashed, state.is_paused, decides_last]));
+    }
+    let mut attempts: Vec<_> = world.attempts.iter().collect();
+    attempts.sort_by_key(|(_, attempt)| attempt.name());
+    key.push(attempts.len() as u64);
+    for (id, attempt) in attempts {
+        let Attempt { tasks, assignments, kind, stage, .. } = attempt;
+        key.push(attempt.name());
+        if !attempt.is_live() {
+            continue;
+        }
+        key.push((tasks.len() as u64) << 32 | (assignments.len() as u64) << 16 | (*kind as u64) << 8 | *stage as u64);
+        key.extend(assignments.iter().map(|&(task, to)| u64::from(task) << 32 | u64::from(to)));
+        for &planned in tasks {
+            let conflicts = m.history.as_ref().is_some_and(|history| history.merge_conflicts(world, id, planned));
+            key.push(u64::from(planned.task) << 2 | bits([conflicts, board.version(planned.task) == planned.seen]));
+        }
+        key.extend(m.contents.iter().flat_map(|contents| contents.read_by(id)));
+        key.extend(m.locks.as_ref().map(|locks| locks.progress_of(id)));
+        key.extend(m.panels.as_ref().map(|panels| panels.progress_of(id)));
+        key.extend(m.resources.as_ref().map(|resources| u64::from(resources.is_serving(id))));
+    }
+    key.extend(m.contents.iter().flat_map(|contents| contents.words()));
+    m.locks.iter().for_each(|locks| locks.fingerprint(world, key));
+    m.panels.iter().for_each(|panels| panels.fingerprint(world, key));
+}
+
+fn bits<const N: usize>(flags: [bool; N]) -> u64 {
+    flags.into_iter().fold(0, |word, flag| word << 1 | u64::from(flag))
+}

@@ -1,0 +1,288 @@
+//! The life of an attempt after its start. [`finish`] is the only way for it to end.
+
+use std::ops::ControlFlow::{Break, Continue};
+
+use crate::engine::Time;
+use crate::record::{InputParts, Service, Step, StepKind, TimeSplit};
+use crate::simulation::attempt::{AttemptState, Gate, Hold, Outcome, Stage};
+use crate::simulation::context::Context;
+use crate::simulation::event::{AttemptId, Event, Timer};
+use crate::simulation::mechanisms::{Mechanisms, faults};
+use crate::simulation::world::Effect;
+use crate::simulation::{commit, waits};
+use crate::team::{AgentId, BilledTokens, Status};
+
+/// Makes an event happen.
+#[inline]
+pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
+    match event {
+        Event::Begin | Event::Fault(_) => {}
+        Event::Attempt(id, timer) => {
+            cx.cancel_timer(id, timer);
+            match timer {
+                Timer::Stage | Timer::DetachedStage => advance(cx, m, id),
+                Timer::Hedge => m.hedging.iter_mut().for_each(|hedging| hedging.note_late(cx, id)),
+                Timer::LockTimeout => finish(cx, m, id, Outcome::Cancelled),
+                Timer::Lease => m.locks.iter_mut().for_each(|locks| locks.expire(cx, id)),
+                Timer::Crash => crash(cx, m, cx.world.attempts[id].agent, None, None),
+            }
+        }
+        Event::Release(task) => m.dispatch.release(cx, task),
+        Event::Reclaim(task) => faults::reclaim(cx, task),
+        Event::Crash { agent, kept } => crash(cx, m, agent, Some(kept.into()), None),
+        Event::Recover(agent) => recover(cx, m, agent),
+        Event::Coordination(event) => m.coordination.fire(cx, event),
+    }
+}
+
+/// Applies the queued effects, and those that they cause. Returns false if there were none.
+#[inline]
+pub(super) fn apply_effects(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
+    let any = !cx.world.effects.is_empty();
+    while let Some(effect) = cx.world.effects.pop_front() {
+        apply(cx, m, effect);
+    }
+    any
+}
+
+#[inline(never)]
+fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: Effect) {
+    match effect {
+        Effect::Cancel(id) | Effect::Resume(id) | Effect::CutShort(id) if !cx.world.attempts[id].is_live() => {}
+        Effect::Cancel(id) => finish(cx, m, id, Outcome::Cancelled),
+        Effect::Resume(id) => advance(cx, m, id),
+        Effect::CutShort(id) => {
+            interrupt(cx, m, id);
+            m.locks.iter_mut().for_each(|locks| locks.on_cut_short(cx, id));
+            let attempt = &mut cx.world.attempts[id];
+            (attempt.stage, attempt.fate) = (Stage::Calling, Outcome::Replied);
+            advance(cx, m, id);
+        }
+        Effect::Reread(id) => m.contents.iter_mut().for_each(|contents| contents.read(cx, id)),
+        Effect::BreakLocks(agent) => {
+            if let (Some(locks), Some(id)) = (&mut m.locks, cx.world.agents[agent].crashed_in) {
+                locks.release(cx, id);
+            }
+        }
+        Effect::Redeal => m.dispatch.redeal(cx),
+        Effect::Inform(agent, task) => m.coordination.inform(cx, agent, task),
+        Effect::TeamChanged => cx.world.causes_changed = true,
+        Effect::Closed(task, agent) => m.on_done(cx, task, agent),
+        Effect::Reopened(task) => m.dispatch.count(cx.world, task, true),
+        Effect::DependencyFound { task, on } => m.coordination.on_dependency_found(task, on),
+    }
+}
+
+/// Moves an attempt on until a mechanism holds it or it ends.
+#[inline]
+pub(super) fn advance(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
+    match pass_stages(cx, m, id) {
+        Break(Hold::Until(at)) => cx.resume_at(id, at),
+        Break(Hold::Blocked) => {}
+        Continue(Outcome::Crashed) => crash(cx, m, cx.world.attempts[id].agent, None, None),
+        Break(Hold::Finish(outcome)) | Continue(outcome) => finish(cx, m, id, outcome),
+    }
+}
+
+#[inline]
+fn pass_stages(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> Gate<Outcome> {
+    if cx.world.attempts[id].stage == Stage::Sending {
+        let reply_at = m.send(cx, id)?;
+        cx.world.attempts[id].stage = Stage::Calling;
+        return Break(Hold::Until(reply_at));
+    }
+    m.during_call(cx, id)?;
+    cx.world.attempts[id].stage = Stage::Landing;
+    m.before_commit(cx, id)?;
+    Continue(cx.world.attempts[id].fate)
+}
+
+/// Ends an attempt: frees its agent, commits or drops its work, bills it and releases what it holds.
+fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outcome) {
+    if matches!(outcome, Outcome::Cancelled | Outcome::CutOff) {
+        interrupt(cx, m, id);
+    }
+    let (attempt, now) = (&cx.world.attempts[id], cx.now());
+    let (waited, served) = attempt.held_up(now);
+    let busy = attempt.left.min(now) - attempt.start - waited - served - attempt.bill.failed;
+    let is_work = attempt.kind == StepKind::Work;
+    vacate(cx, id);
+    let spent = match outcome {
+        Outcome::Replied => commit::reply(cx, m, id, busy),
+        Outcome::NoProgress if !is_work && !m.is_recorded(cx, id) => {
+            TimeSplit { coordination: busy, ..TimeSplit::default() }
+        }
+        Outcome::Crashed => {
+            let kept = m.checkpoints.as_mut().map_or(Time::ZERO, |checkpoints| checkpoints.keep(cx, id, busy));
+            TimeSplit { work: kept, lost: busy - kept, ..TimeSplit::default() }
+        }
+        Outcome::CutOff => TimeSplit { lost: busy, ..TimeSplit::default() },
+        Outcome::NoProgress | Outcome::Unanswered | Outcome::Cancelled => {
+            release_claims(cx, m, id);
+            TimeSplit { lost: busy, ..TimeSplit::default() }
+        }
+    };
+    if outcome != Outcome::CutOff {
+        m.on_finish(cx, id, outcome);
+    }
+    bill(cx, id, spent, (waited, served), outcome == Outcome::CutOff);
+    if outcome == Outcome::Crashed {
+        // Nobody knows of the crash yet, so claims and locks stay.
+        cx.world.attempts[id].state = AttemptState::Crashed;
+        cx.world.agents[cx.world.attempts[id].agent].crashed_in = Some(id);
+    } else if outcome != Outcome::CutOff {
+        dispose(cx, m, id);
+    }
+}
+
+/// Stops an attempt in whatever stage it is.
+fn interrupt(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
+    cx.cancel_timer(id, Timer::Stage);
+    cx.cancel_timer(id, Timer::Crash);
+    cx.world.attempts[id].interrupt(cx.world.team.now);
+    m.on_interrupt(cx, id);
+}
+
+/// Frees the agent of a running attempt, or the tasks of a detached one.
+#[inline]
+fn vacate(cx: &mut Context<'_>, id: AttemptId) {
+    let world = &mut *cx.world;
+    let attempt = &world.attempts[id];
+    world.wait_sets.change_signalled = true;
+    if attempt.state == AttemptState::Running {
+        world.agents[attempt.agent].running = None;
+        world.totals.running -= 1;
+        world.wait_sets.free(attempt.agent);
+        return;
+    }
+    for task in attempt.acted_on() {
+        world.team.board.unbar(task);
+        world.tasks[task].handed_in -= 1;
+    }
+    world.totals.detached -= 1;
+    (world.wait_sets.ready_signalled, world.causes_changed) = (true, true);
+}
+
+/// Gives back the claims of an attempt that will not commit. A learned policy keeps its claims from call to call.
+fn release_claims(cx: &mut Context<'_>, m: &Mechanisms, id: AttemptId) {
+    let agent = cx.world.attempts[id].agent;
+    for index in 0..cx.world.attempts[id].tasks.len() {
+        let planned = cx.world.attempts[id].tasks[index];
+        let is_held = planned.intent.claims && cx.world.team.board.status(planned.task) == Status::Claimed(agent);
+        if is_held && !m.is_recorded(cx, id) && !cx.world.is_under_way(agent, planned.task) {
+            cx.put_back(planned.task, agent);
+        }
+    }
+}
+
+#[inline]
+fn dispose(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
+    m.on_dispose(cx, id);
+    cx.world.attempts.close(id, &mut cx.world.agenda);
+}
+
+/// Records an attempt that has ended, and counts it toward the limits.
+#[inline]
+fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, service): (Time, Time), is_cut: bool) {
+    if is_cut {
+        let bill = &mut cx.world.attempts[id].bill;
+        (bill.input_tokens, bill.cached_tokens, bill.output_tokens, bill.parts) = Default::default();
+    }
+    let (world, scenario) = (&mut *cx.world, cx.model.scenario());
+    let (attempt, now) = (&world.attempts[id], world.team.now);
+    let (agent, bill) = (attempt.agent, &attempt.bill);
+    attempt.waits.iter().for_each(|wait| cx.observer.wait(wait));
+    for service in attempt.services.iter().filter(|service| service.start < now) {
+        cx.observer.service(&Service { end: service.end.min(now), ..*service });
+    }
+    if bill.parts != InputParts::default() {
+        cx.observer.input(agent, &bill.parts);
+    }
+    world.progress.note_step(attempt.kind, now);
+    world.totals.calls += 1;
+    world.totals.tokens += u64::from(bill.input_tokens) + u64::from(bill.output_tokens);
+    if scenario.limits.cost < f64::INFINITY {
+        world.totals.cost +=
+            scenario.team[agent.index()].profile.prices.unwrap_or(scenario.prices).cost(BilledTokens {
+                input: bill.input_tokens.into(),
+                cache_write: bill.parts.cache_write.into(),
+                cached_input: bill.cached_tokens.into(),
+                output: bill.output_tokens.into(),
+            });
+    }
+    if bill.calls > 1 {
+        cx.observer.calls(bill.calls);
+    }
+    spent.lost += bill.failed;
+    cx.observer.step(&Step {
+        agent,
+        kind: attempt.kind,
+        task: attempt.work(),
+        tasks: attempt.acted_on().count() as u32,
+        round: world.round,
+        start: attempt.start,
+        read: attempt.read,
+        end: attempt.left.min(now),
+        latency: bill.latency + bill.failed,
+        waited,
+        service,
+        spent,
+        input_tokens: bill.input_tokens,
+        cached_tokens: bill.cached_tokens,
+        output_tokens: bill.output_tokens,
+        is_cut,
+    });
+}
+
+/// Takes an agent offline. The number of its effects that are `kept` and its `downtime` are drawn unless given.
+fn crash(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kept: Option<usize>, downtime: Option<Time>) {
+    cx.keep_away(agent, downtime.unwrap_or_else(|| faults::downtime(cx, agent)));
+    if std::mem::replace(&mut cx.world.agents[agent].is_crashed, true) {
+        return;
+    }
+    let is_noticed = m.breaker.as_mut().is_some_and(|breaker| breaker.count_failure(cx, agent));
+    if let Some(id) = cx.world.agents[agent].running {
+        if cx.world.dictated.is_some() {
+            interrupt(cx, m, id);
+        }
+        commit::leave_effects(cx, m, id, kept.unwrap_or_else(|| faults::effects_kept(cx, id)));
+        finish(cx, m, id, Outcome::Crashed);
+        if is_noticed {
+            release_claims(cx, m, id);
+        }
+    }
+    cx.world.wait_sets.ask_again(agent);
+    m.on_crash(cx, agent);
+}
+
+/// Brings an agent back. It gives up whatever it held when it crashed.
+fn recover(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) {
+    let state = &mut cx.world.agents[agent];
+    (state.is_crashed, state.is_paused, state.recovery) = (false, false, None);
+    if state.running.is_none() {
+        cx.world.wait_sets.remove(agent);
+        cx.world.wait_sets.free(agent);
+    }
+    if let Some(id) = state.crashed_in.take() {
+        release_claims(cx, m, id);
+        dispose(cx, m, id);
+    }
+    cx.world.wait_sets.change_signalled = true;
+    m.coordination.on_recover(cx, agent);
+}
+
+/// Ends all waits and attempts at the end of a run.
+pub(super) fn cut_off(cx: &mut Context<'_>, m: &mut Mechanisms) {
+    cx.agents().for_each(|agent| waits::close(cx, agent));
+    for id in cx.world.attempts.ids() {
+        if cx.world.attempts[id].state == AttemptState::Detached {
+            finish(cx, m, id, Outcome::CutOff);
+        }
+    }
+    for agent in cx.agents() {
+        if let Some(id) = cx.world.agents[agent].running {
+            finish(cx, m, id, Outcome::CutOff);
+        }
+    }
+    m.on_end(cx);
+}

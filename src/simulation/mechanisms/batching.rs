@@ -1,0 +1,65 @@
+//! Batching: one call works on several tasks.
+
+use crate::engine::{IdSet, Purpose, Samplers};
+use crate::simulation::attempt::PlannedTask;
+use crate::simulation::compiled_profile::{Batch, CompiledProfile};
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::model::Model;
+use crate::team::{Status, View};
+use crate::workload::TaskId;
+
+const BATCH_SIZE: u64 = 5;
+const AHEAD: u64 = 6;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Batching {
+    chosen: IdSet<TaskId>,
+    more: Vec<PlannedTask>,
+}
+
+impl Batching {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let is_used = model.profiles().iter().any(CompiledProfile::takes_batches);
+        is_used.then(|| Batching { chosen: IdSet::empty(model.graph().len()), more: Vec::new() })
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.chosen.clear();
+    }
+
+    /// Returns the tasks that join the first one: the agent's own after an own one, unowned ones after an unowned one.
+    pub(crate) fn gather(&mut self, cx: &Context<'_>, id: AttemptId, view: &View<'_>) -> &[PlannedTask] {
+        let (agent, first, board) = (view.me(), cx.world.attempts[id].task, view.board);
+        let (profile, draws) = (cx.model.profile(agent), cx.attempt_draws(Purpose::Mishap, id));
+        let owns = cx.world.team.board.is_owned(first, agent);
+        let most = match if owns { &profile.batch } else { &profile.batch_unowned } {
+            Batch::One => return &[],
+            Batch::Fixed(tasks) => *tasks,
+            // Guided self-scheduling (Polychronopoulos and Kuck 1987).
+            Batch::Guided => view.ready().len().div_ceil(view.agents() - u32::from(view.has_lead())),
+            Batch::Drawn(sampler) => sampler.at(draws.nth(BATCH_SIZE)).round() as u32,
+        };
+        let looks_ahead = owns || profile.ahead.happens(draws.nth(AHEAD));
+        self.more.clear();
+        self.chosen.insert(first);
+        for &task in cx.graph().topological() {
+            if self.more.len() as u32 + 1 >= most {
+                break;
+            }
+            let is_open =
+                if owns { board.is_owned(task, agent) } else { view.is_unowned(task) && view.is_able(agent, task) };
+            if task == first || !is_open || !board.is_visible(task) || board.is_barred(task) {
+                continue;
+            }
+            let is_covered = |&on: &TaskId| board.status(on) == Status::Done || self.chosen.contains(on);
+            if board.is_startable(task) || looks_ahead && cx.graph()[task].depends_on.iter().all(is_covered) {
+                self.chosen.insert(task);
+                self.more.push(PlannedTask { task, seen: board.version(task), ..PlannedTask::default() });
+            }
+        }
+        self.chosen.remove(first);
+        self.more.iter().for_each(|planned| self.chosen.remove(planned.task));
+        &self.more
+    }
+}

@@ -1,0 +1,146 @@
+//! Conflicts that grow more likely with the work accepted since an attempt began:
+//!
+//! ```text
+//! P(conflict) = 1 - (1 - q)^m
+//! ```
+//!
+//! For a semantic conflict, m counts related tasks. For the merge of a worktree it counts artifacts that both wrote.
+
+use crate::engine::rng::unit;
+use crate::engine::{IdVec, Purpose, Samplers, Time};
+use crate::record::IncidentKind;
+use crate::simulation::attempt::{AttemptState, Conflict, Outcome, PlannedTask};
+use crate::simulation::context::{Context, draw};
+use crate::simulation::event::AttemptId;
+use crate::simulation::model::Model;
+use crate::simulation::world::World;
+use crate::team::{Consistency, MergeConflict};
+use crate::workload::{ArtifactId, Task, TaskId};
+
+#[derive(Clone, Debug)]
+pub(crate) struct History {
+    policy: Consistency,
+    /// Tasks in the order of their acceptance.
+    accepted: Vec<TaskId>,
+    /// For each artifact, the length of `accepted` after its last write.
+    last_write: IdVec<ArtifactId, usize>,
+    /// Whether a task says what it reads and writes. One that does not is related to all others.
+    declares: IdVec<TaskId, bool>,
+    branches: IdVec<AttemptId, Branch>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Branch {
+    /// The length of the history that the attempt builds on.
+    base: usize,
+    rebases: u64,
+}
+
+impl History {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let (graph, policy) = (model.graph(), model.scenario().consistency);
+        let can_contradict =
+            model.profiles().iter().any(|profile| profile.attempt_faults.no_conflict_probability < 1.0);
+        let declares =
+            |it: &Task| !it.reads.is_empty() || it.writes.len() > 1 || graph.artifacts()[it.writes[0].index()] != it.id;
+        (can_contradict || matches!(policy, Consistency::Worktree { .. })).then(|| History {
+            policy,
+            accepted: Vec::with_capacity(2 * graph.len()),
+            last_write: IdVec::new(graph.artifacts().len()),
+            declares: graph.tasks().iter().map(declares).collect(),
+            branches: IdVec::default(),
+        })
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.accepted.clear();
+        self.last_write.fill(0);
+    }
+
+    pub(crate) fn on_start(&mut self, id: AttemptId) {
+        *self.branches.entry(id) = Branch { base: self.accepted.len(), rebases: 0 };
+    }
+
+    /// Notes that an attempt has adapted to all accepted work.
+    pub(crate) fn catch_up(&mut self, id: AttemptId) {
+        self.branches[id].base = self.accepted.len();
+    }
+
+    pub(crate) fn on_accept(&mut self, cx: &Context<'_>, task: TaskId) {
+        self.accepted.push(task);
+        cx.graph()[task].writes.iter().for_each(|&artifact| self.last_write[artifact] = self.accepted.len());
+    }
+
+    /// Draws the conflict of a planned task. With replicas, `has_seen` says whether the attempt read a task's update.
+    pub(crate) fn conflict(
+        &self,
+        cx: &Context<'_>,
+        id: AttemptId,
+        index: usize,
+        has_seen: impl Fn(TaskId) -> Option<bool>,
+    ) -> Option<Conflict> {
+        let planned = cx.world.attempts[id].tasks[index];
+        let is_redone = matches!(self.policy, Consistency::Worktree { resolve: MergeConflict::Redo, .. });
+        if is_redone && self.merge_conflicts(cx.world, id, planned) {
+            return Some(Conflict::Stale);
+        }
+        let (task, agree) = (planned.task, cx.faults_of(cx.world.attempts[id].agent).no_conflict_probability);
+        if agree >= 1.0 || !planned.intent.completes {
+            return None;
+        }
+        let meet = |a: &[ArtifactId], b: &[ArtifactId]| a.iter().any(|artifact| b.binary_search(artifact).is_ok());
+        let is_related = |other: TaskId| {
+            let (a, b, are_declared) =
+                (&cx.graph()[task], &cx.graph()[other], self.declares[task] && self.declares[other]);
+            !are_declared || meet(&a.writes, &b.writes) || meet(&a.writes, &b.reads) || meet(&a.reads, &b.writes)
+        };
+        let since = &self.accepted[has_seen(task).map_or(self.branches[id].base, |_| 0)..];
+        let unseen = since.iter().filter(|&&other| other != task && has_seen(other) != Some(true) && is_related(other));
+        any_fails(unseen, agree, cx.commit_draws(task).nth(draw::SEMANTIC_CONFLICT)).then_some(Conflict::Semantic)
+    }
+
+    /// Returns true if the merge of a task conflicts with one since its branch began.
+    pub(crate) fn merge_conflicts(&self, world: &World, id: AttemptId, planned: PlannedTask) -> bool {
+        let Consistency::Worktree { conflict, .. } = self.policy else { return false };
+        let (graph, task, Branch { base, rebases }) = (&world.team.graph, planned.task, self.branches[id]);
+        let writes = &graph[task].writes;
+        if !planned.intent.acts() || writes.iter().all(|&artifact| self.last_write[artifact] <= base) {
+            return false;
+        }
+        let since = self.accepted[base..].iter().filter(|&&other| other != task);
+        let shared = since.flat_map(|&other| &graph[other].writes).filter(|&it| writes.binary_search(it).is_ok());
+        let draws = world.keys.stream_nth(Purpose::Fault, graph[task].key, u64::from(world.tasks[task].attempts) + 1);
+        any_fails(shared, 1.0 - conflict, draws.nth(draw::MERGE_CONFLICT + rebases))
+    }
+
+    /// Starts to rebase a reply whose merge conflicts, and returns when that ends. The harness does it, without tokens.
+    pub(crate) fn rebase(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
+        let Consistency::Worktree { resolve: MergeConflict::Rebase(share), .. } = self.policy else { return None };
+        let (attempt, now) = (&cx.world.attempts[id], cx.now());
+        let mut open = attempt.tasks.iter().filter(|planned| cx.world.team.board.version(planned.task) == planned.seen);
+        if attempt.fate != Outcome::Replied || !open.any(|&planned| self.merge_conflicts(cx.world, id, planned)) {
+            return None;
+        }
+        cx.emit_incident(IncidentKind::Repaired, attempt.agent, Some(attempt.task));
+        self.catch_up(id);
+        self.branches[id].rebases += 1;
+        let attempt = &mut cx.world.attempts[id];
+        let time = Time::from_us_f64((attempt.bill.latency - attempt.bill.repaired).as_us() as f64 * share);
+        attempt.read = now;
+        if attempt.state == AttemptState::Running {
+            attempt.bill.latency += time;
+            attempt.bill.repaired += time;
+        }
+        Some(now + time)
+    }
+}
+
+/// Decides with one draw whether any of some trials fails, if each succeeds with probability `success`.
+fn any_fails(mut trials: impl Iterator, success: f64, bits: u64) -> bool {
+    let mut all_succeed = 1.0;
+    success < 1.0
+        && trials.any(|_| {
+            all_succeed *= success;
+            unit(bits) >= all_succeed
+        })
+}

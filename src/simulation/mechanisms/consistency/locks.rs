@@ -1,0 +1,324 @@
+//! Locks on the artifacts that an attempt writes. They belong to the attempt, and are held until it is gone.
+//!
+//! | held | taken | while they are busy |
+//! |---|---|---|
+//! | for the call | all at the decision | the agent takes other work, or stands in line |
+//! | for the write | all before the last part of the call | the attempt queues |
+//! | incrementally | one before each of k equal parts | it queues with the locks it has, which can deadlock |
+//!
+//! A lease is a lock for the call that expires (Gray and Cheriton 1989). The late holder's write is then rejected.
+
+use std::collections::VecDeque;
+use std::ops::ControlFlow::{Break, Continue};
+use std::sync::Arc;
+
+use crate::engine::{IdVec, Purpose, Samplers, Time, key_of};
+use crate::record::{Incident, IncidentKind, StepKind, WaitCause};
+use crate::simulation::attempt::{AttemptState, Gate, Hold, Stage};
+use crate::simulation::context::Context;
+use crate::simulation::event::{AttemptId, Event, Timer};
+use crate::simulation::model::Model;
+use crate::simulation::wait_sets::Signals;
+use crate::simulation::world::{Effect, World};
+use crate::team::{AgentId, Consistency, LockHeld, LockOrder, Locking, WhenLocked};
+use crate::workload::{ArtifactId, TaskId};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Locks {
+    held: LockHeld,
+    /// The length of a lease, and whether it is renewed while its holder works.
+    lease: Option<(Time, bool)>,
+    /// The writers of each artifact, if tasks are hidden while one of their artifacts is locked.
+    hides: Option<Arc<[Vec<TaskId>]>>,
+    holders: IdVec<ArtifactId, Option<AttemptId>>,
+    users: IdVec<AttemptId, User>,
+    /// Blocked attempts, oldest first.
+    queue: Vec<AttemptId>,
+    /// Agents that were not admitted, oldest first. They are asked before all others.
+    line: VecDeque<AgentId>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct User {
+    locked: Vec<ArtifactId>,
+    /// Locks still to take one by one, the next one last.
+    wanted: Vec<ArtifactId>,
+    /// The part of the call that needs locks it does not have yet.
+    rest: Option<Time>,
+    is_queued: bool,
+    has_expired: bool,
+}
+
+impl Locks {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let (rules, lease) = match model.scenario().consistency {
+            Consistency::Lock(rules) => (rules, None),
+            Consistency::Lease { length, renew } => (Locking::default(), Some((length, renew))),
+            _ => return None,
+        };
+        let hides = (rules.held == LockHeld::Call && rules.when_locked == WhenLocked::OtherWork)
+            .then(|| model.writers().into());
+        let (users, queue, line) = Default::default();
+        Some(Locks {
+            held: rules.held,
+            lease,
+            hides,
+            holders: IdVec::new(model.graph().artifacts().len()),
+            users,
+            queue,
+            line,
+        })
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.holders.fill(None);
+        self.users.iter_mut().for_each(|user| user.locked.clear());
+        self.queue.clear();
+        self.line.clear();
+    }
+
+    /// Takes the locks that are held for the whole call. Returns false if one is busy.
+    pub(crate) fn admit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> bool {
+        self.on_start(id);
+        let (is_admitted, agent) = (self.held != LockHeld::Call || self.try_lock(cx, id), cx.world.attempts[id].agent);
+        if !is_admitted && self.hides.is_none() && !self.line.contains(&agent) {
+            self.line.push_back(agent);
+        }
+        is_admitted
+    }
+
+    pub(crate) fn line_len(&self) -> usize {
+        self.line.len()
+    }
+
+    /// Takes the first agent out of the line. If `signals` give it no reason to try again, it goes to the back instead.
+    pub(crate) fn next_in_line(&mut self, world: &mut World, signals: Option<Signals>) -> Option<AgentId> {
+        let agent = self.line.pop_front().filter(|&agent| world.agents[agent].running.is_none())?;
+        if signals.is_none_or(|signals| world.wait_sets.take_due(agent, signals)) {
+            return Some(agent);
+        }
+        self.line.push_back(agent);
+        None
+    }
+
+    pub(crate) fn on_start(&mut self, id: AttemptId) {
+        let user = self.users.entry(id);
+        user.wanted.clear();
+        (user.rest, user.is_queued, user.has_expired) = (None, false, false);
+    }
+
+    /// Starts the lease of a call that begins at `begin`, and returns the part of the call that has to wait for locks.
+    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId, begin: Time) -> Time {
+        let (attempt, user) = (&cx.world.attempts[id], &mut self.users[id]);
+        let (latency, stalled) = (attempt.bill.latency, attempt.bill.stalled);
+        match self.held {
+            _ if attempt.kind != StepKind::Work => return Time::ZERO,
+            LockHeld::Call => {}
+            LockHeld::Write(share) => user.rest = Some(Time::from_us_f64(latency.as_us() as f64 * share)),
+            LockHeld::Incremental { order, .. } => {
+                for &artifact in attempt.acted_on().flat_map(|task| cx.graph()[task].writes_as_listed()) {
+                    if !user.wanted.contains(&artifact) {
+                        user.wanted.push(artifact);
+                    }
+                }
+                let draws = cx.task_draws(Purpose::Choice, attempt.task, key_of("order of locks"), attempt.ordinal);
+                match order {
+                    LockOrder::Global => user.wanted.sort_unstable(),
+                    LockOrder::Listed => {}
+                    LockOrder::Random => user.wanted.sort_by_key(|&artifact| draws.nth(u64::from(artifact))),
+                }
+                user.wanted.reverse();
+                user.rest = Some(latency);
+            }
+        }
+        match self.lease {
+            Some((length, false)) => cx.set_timer(id, Timer::Lease, cx.now() + length),
+            // Renewals stop during a stall.
+            Some((length, true)) if stalled > length => {
+                cx.set_timer(id, Timer::Lease, begin + (latency - stalled) + length)
+            }
+            _ => {}
+        }
+        user.rest.unwrap_or_default()
+    }
+
+    /// A call that is stopped early still has to write under its locks.
+    pub(crate) fn on_cut_short(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        if cx.world.attempts[id].stage == Stage::Sending {
+            self.plan(cx, id, cx.now());
+        }
+        cx.world.attempts[id].bill.latency += self.users[id].rest.unwrap_or_default();
+    }
+
+    pub(crate) fn take_next(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        if self.users[id].wanted.is_empty() { Continue(()) } else { self.take_for_write(cx, id) }
+    }
+
+    pub(crate) fn take_for_write(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        if self.users[id].rest.is_none() {
+            return Continue(());
+        }
+        if self.try_lock(cx, id) {
+            return Break(Hold::Until(self.begin_part(cx, id)));
+        }
+        self.queue.push(id);
+        self.users[id].is_queued = true;
+        cx.world.attempts[id].wait(WaitCause::Lock, cx.world.team.now, Time::MAX);
+        self.report_deadlock(cx, id);
+        if let LockHeld::Incremental { release_after: Some(after), .. } = self.held
+            && self.holds_any(id)
+        {
+            cx.set_timer(id, Timer::LockTimeout, cx.now() + after);
+        }
+        Break(Hold::Blocked)
+    }
+
+    /// Takes the next wanted lock, or else the locks of all that an attempt writes. Takes none unless all are free.
+    fn try_lock(&mut self, cx: &mut Context<'_>, id: AttemptId) -> bool {
+        let (graph, attempt, user) = (cx.graph(), &cx.world.attempts[id], &mut self.users[id]);
+        let had = user.locked.len();
+        match user.wanted.last() {
+            Some(&next) => user.locked.push(next),
+            None => user.locked.extend(attempt.acted_on().flat_map(|task| &graph[task].writes)),
+        }
+        if user.locked[had..].iter().any(|&artifact| self.holders[artifact].is_some()) {
+            user.locked.truncate(had);
+            return false;
+        }
+        user.wanted.pop();
+        for &artifact in &user.locked[had..] {
+            self.holders[artifact] = Some(id);
+            for &task in self.hides.iter().flat_map(|writers| &writers[artifact.index()]) {
+                // An assigned task in progress stays visible, or a lead would think its owner is free.
+                if !(cx.world.team.board.is_owned(task, attempt.agent) && attempt.includes(task)) {
+                    cx.world.team.board.bar(task);
+                }
+            }
+        }
+        cx.world.causes_changed = true;
+        true
+    }
+
+    /// Starts the part of a call that has just got its locks, on the current contents. Returns its end.
+    fn begin_part(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Time {
+        let (user, now) = (&mut self.users[id], cx.now());
+        let rest = user.rest.unwrap_or_default();
+        let part = Time::from_us(rest.as_us() / (user.wanted.len() as u64 + 1));
+        user.rest = (!user.wanted.is_empty()).then(|| rest - part);
+        cx.world.attempts[id].read = now;
+        cx.defer(Effect::Reread(id));
+        now + part
+    }
+
+    pub(crate) fn leave_queue(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        if std::mem::take(&mut self.users[id].is_queued) {
+            self.queue.retain(|&other| other != id);
+            cx.world.attempts[id].end_waits(cx.world.team.now);
+            cx.cancel_timer(id, Timer::LockTimeout);
+        }
+    }
+
+    /// Releases the locks of an attempt and passes them on, oldest request first.
+    pub(crate) fn release(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        if !self.holds_any(id) {
+            return;
+        }
+        while let Some(artifact) = self.users[id].locked.pop() {
+            self.holders[artifact] = None;
+            for &task in self.hides.iter().flat_map(|writers| &writers[artifact.index()]) {
+                if cx.graph()[task].writes.iter().all(|&other| self.holders[other].is_none()) {
+                    cx.world.team.board.unbar(task);
+                }
+            }
+        }
+        cx.world.causes_changed = true;
+        cx.world.wait_sets.signal_all();
+        let mut index = 0;
+        while let Some(&next) = self.queue.get(index) {
+            if self.try_lock(cx, next) {
+                self.leave_queue(cx, next);
+                let end = self.begin_part(cx, next);
+                cx.resume_at(next, end);
+            } else {
+                index += 1;
+            }
+        }
+    }
+
+    /// Nobody renews the lease of a crashed agent.
+    pub(crate) fn on_crash(&self, cx: &mut Context<'_>, agent: AgentId) {
+        if let (Some((length, _)), Some(id)) = (self.lease, cx.world.agents[agent].crashed_in)
+            && self.holds_any(id)
+        {
+            let is_lease = |event| event == Event::Attempt(id, Timer::Lease);
+            if !cx.world.agenda.pending().any(|(_, at, event)| is_lease(event) && at <= cx.now() + length) {
+                cx.set_timer(id, Timer::Lease, cx.now() + length);
+            }
+        }
+    }
+
+    pub(crate) fn expire(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        self.users[id].has_expired = true;
+        if self.holds_any(id) {
+            cx.emit_incident(IncidentKind::LeaseExpired, cx.world.attempts[id].agent, Some(cx.world.attempts[id].task));
+            self.release(cx, id);
+        }
+    }
+
+    /// Follows the wait-for graph: the holder of the lock that an attempt waits for, the one that it waits for, and so on.
+    pub(crate) fn blockers(&self, id: AttemptId) -> impl Iterator<Item = AttemptId> {
+        let next =
+            |&id: &AttemptId| self.holders[*self.users[id].wanted.last().filter(|_| self.users[id].is_queued)?];
+        std::iter::successors(next(&id), next).take(self.queue.len())
+    }
+
+    fn report_deadlock(&self, cx: &mut Context<'_>, id: AttemptId) {
+        let Some(length) = self.blockers(id).position(|holder| holder == id) else { return };
+        for (member, holder) in std::iter::once(id).chain(self.blockers(id)).zip(self.blockers(id)).take(length + 1) {
+            let (attempt, other) = (&cx.world.attempts[member], Some(cx.world.attempts[holder].agent));
+            let number = self.users[member].wanted.last().map_or(0, |artifact| artifact.get());
+            let incident = Incident::new(IncidentKind::Deadlocked, attempt.agent, cx.now());
+            cx.observer.incident(&Incident { task: Some(attempt.task), other, number, ..incident });
+        }
+    }
+
+    pub(crate) fn holder(&self, artifact: ArtifactId) -> Option<AttemptId> {
+        self.holders[artifact]
+    }
+
+    pub(crate) fn holds_any(&self, id: AttemptId) -> bool {
+        !self.users[id].locked.is_empty()
+    }
+
+    pub(crate) fn has_expired(&self, id: AttemptId) -> bool {
+        self.users[id].has_expired
+    }
+
+    pub(crate) fn has_waiters(&self) -> bool {
+        !self.queue.is_empty()
+    }
+
+    /// Panics if a lock has no owner, or if attempts wait in a cycle although they lock in one global order.
+    pub(crate) fn check(&self, world: &World) {
+        for &id in self.holders.iter().flatten() {
+            assert!(world.attempts[id].state != AttemptState::Free && self.holds_any(id), "a lock has outlived {id}");
+        }
+        let is_ordered = matches!(self.held, LockHeld::Incremental { order: LockOrder::Global, .. });
+        for &id in &self.queue {
+            assert!(world.attempts[id].is_blocked(), "attempt {id} is queued for a lock but not blocked");
+            assert!(!is_ordered || self.blockers(id).all(|holder| holder != id), "ordered locks have deadlocked");
+        }
+    }
+
+    pub(crate) fn progress_of(&self, id: AttemptId) -> u64 {
+        let user = &self.users[id];
+        (user.wanted.len() as u64) << 2 | u64::from(user.rest.is_some()) << 1 | u64::from(user.has_expired)
+    }
+
+    pub(crate) fn fingerprint(&self, world: &World, key: &mut Vec<u64>) {
+        key.extend(self.holders.iter().map(|holder| holder.map_or(0, |id| world.attempts[id].name())));
+        key.push((self.queue.len() as u64) << 32 | self.line.len() as u64);
+        key.extend(self.queue.iter().map(|&id| world.attempts[id].name()));
+        key.extend(self.line.iter().map(|&agent| u64::from(agent)));
+    }
+}

@@ -1,0 +1,198 @@
+//! The failure detector: an agent is suspected if nothing was heard from it for the timeout.
+//!
+//! ```text
+//! detection of a crash = last heartbeat before it + timeout - time of the crash
+//! ```
+//!
+//! Heartbeats are not events. At each look the detector works out when it last heard the agent, and looks again one
+//! timeout later. The heartbeats of an agent's process go on during a call. Those of the agent itself do not, so a long
+//! call raises a false suspicion.
+
+use crate::engine::{IdVec, Purpose, Time, key_of};
+use crate::record::{Incident, IncidentKind, TaskEventKind};
+use crate::simulation::context::Context;
+use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::mechanisms::coordination::routes::Routes;
+use crate::simulation::model::Model;
+use crate::simulation::world::Effect;
+use crate::team::failure::FailureDetector;
+use crate::team::{AgentId, Delivery, RunBy, Status};
+use crate::workload::TaskId;
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Liveness {
+    /// The start and end of the agent's latest crash.
+    offline: (Time, Time),
+    heard: Time,
+    /// Looks before this time have been superseded.
+    next_look: Time,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Detector {
+    rules: FailureDetector,
+    agents: IdVec<AgentId, Liveness>,
+    /// The number of leads that were replaced.
+    term: u32,
+    /// Set until a new lead has read the board.
+    has_handover: bool,
+}
+
+impl Detector {
+    pub(super) fn new(model: &Model<'_>) -> Option<Detector> {
+        let rules = model.scenario().mechanisms.failure.detector?;
+        Some(Detector { rules, agents: IdVec::new(model.agents()), term: 0, has_handover: false })
+    }
+
+    pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
+        self.agents.fill(Liveness::default());
+        (self.term, self.has_handover) = (0, false);
+        cx.world.progress.note_period(self.rules.timeout);
+        cx.agents().for_each(|agent| self.look_again(cx, agent, self.rules.timeout));
+    }
+
+    pub(super) fn has_handover(&self) -> bool {
+        self.has_handover
+    }
+
+    pub(super) fn take_handover(&mut self) -> bool {
+        std::mem::take(&mut self.has_handover)
+    }
+
+    pub(super) fn on_crash(&mut self, cx: &Context<'_>, agent: AgentId) {
+        let life = &mut self.agents[agent];
+        if life.offline.1 != Time::MAX {
+            life.offline = (cx.now(), Time::MAX);
+        }
+    }
+
+    /// Looks at a suspected agent that is back when its next heartbeat is due.
+    pub(super) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+        let end = &mut self.agents[agent].offline.1;
+        *end = cx.now().min(*end);
+        if cx.world.team.suspects.contains(agent) {
+            let every = self.rules.heartbeat.as_us();
+            self.look_again(cx, agent, Time::from_us((cx.now().as_us() / every + 1) * every));
+        }
+    }
+
+    fn look_again(&mut self, cx: &mut Context<'_>, agent: AgentId, at: Time) {
+        // The explorer chooses suspicions itself.
+        if cx.world.dictated.is_none() {
+            let at = at.max(cx.now() + Time::from_us(1));
+            self.agents[agent].next_look = at;
+            cx.schedule_background(at, Event::Coordination(CoordinationEvent::Look(agent)));
+        }
+    }
+
+    /// Returns whether an agent has been silent for too long, or `None` if this look has been superseded.
+    pub(super) fn look(&mut self, cx: &mut Context<'_>, routes: &Routes, agent: AgentId) -> Option<bool> {
+        let (now, timeout) = (cx.now(), self.rules.timeout);
+        if now < self.agents[agent].next_look {
+            return None;
+        }
+        let heard = self.last_heard(cx, routes, agent);
+        self.agents[agent].heard = heard;
+        let is_silent = now >= heard + timeout;
+        self.look_again(cx, agent, if is_silent { now } else { heard } + timeout);
+        Some(is_silent)
+    }
+
+    fn last_heard(&self, cx: &Context<'_>, routes: &Routes, agent: AgentId) -> Time {
+        let (life, state) = (&self.agents[agent], &cx.world.agents[agent]);
+        if self.rules.run_by == RunBy::Agents {
+            let in_call = state.running.or(state.crashed_in).map(|id| cx.world.attempts[id].start);
+            return in_call.or(state.is_crashed.then_some(life.offline.0)).unwrap_or(cx.now()).max(life.heard);
+        }
+        let may_be_lost = cx.model.scenario().mechanisms.network.delivery == Delivery::AtMostOnce;
+        let draws = |beat| cx.world.keys.stream_nth(Purpose::Service, key_of("heartbeat") ^ u64::from(agent), beat);
+        let every = self.rules.heartbeat.as_us();
+        let mut beat = cx.now().as_us() / every;
+        while beat * every > life.heard.as_us() {
+            let sent = Time::from_us(beat * every);
+            if (life.offline.0..life.offline.1).contains(&sent) {
+                beat = (life.offline.0.as_us() / every).min(beat - 1);
+            } else if may_be_lost && routes.loses(draws(beat)) {
+                beat -= 1;
+            } else {
+                return sent;
+            }
+        }
+        life.heard
+    }
+
+    /// Suspects a silent agent or trusts another one again, and reacts as the scenario says. Returns the new lead, if
+    /// one takes over.
+    pub(super) fn judge(&mut self, cx: &mut Context<'_>, agent: AgentId, is_silent: bool) -> Option<AgentId> {
+        let was_suspected = cx.world.team.suspects.contains(agent);
+        if !is_silent && !was_suspected {
+            return None;
+        }
+        if is_silent != was_suspected {
+            let kind = if is_silent {
+                cx.world.team.suspects.insert(agent);
+                if cx.world.agents[agent].is_crashed { IncidentKind::Suspicion } else { IncidentKind::FalseSuspicion }
+            } else {
+                cx.world.team.suspects.remove(agent);
+                IncidentKind::Rehabilitation
+            };
+            let incident = Incident::new(kind, cx.model.harness(), cx.now());
+            cx.observer.incident(&Incident { other: Some(agent), ..incident });
+            cx.defer(Effect::TeamChanged);
+        }
+        // This happens at every look, because a task may have come back to a crashed agent.
+        let rules = cx.model.scenario().mechanisms.failure;
+        let lacks_lead = is_silent && rules.failover && cx.world.team.lead == Some(agent);
+        let successor = if lacks_lead { self.replace_lead(cx, agent) } else { None };
+        if rules.reassign && cx.model.agents() > 1 {
+            if is_silent {
+                take_tasks_of(cx, agent);
+                cx.defer(Effect::BreakLocks(agent));
+            }
+            cx.defer(Effect::Redeal);
+        }
+        (cx.world.wait_sets.ready_signalled, cx.world.wait_sets.change_signalled) = (true, true);
+        successor
+    }
+
+    /// Makes the first agent that is up and not suspected the lead.
+    fn replace_lead(&mut self, cx: &mut Context<'_>, old: AgentId) -> Option<AgentId> {
+        let new = cx.agents().find(|&it| !cx.world.team.suspects.contains(it) && !cx.world.agents[it].is_down())?;
+        (self.term, self.has_handover) = (self.term + 1, true);
+        cx.world.team.lead = Some(new);
+        let incident = Incident::new(IncidentKind::Failover, new, cx.now());
+        cx.observer.incident(&Incident { other: Some(old), number: self.term, ..incident });
+        take_tasks_of(cx, new);
+        cx.world.wait_sets.ask_again(new);
+        cx.world.wait_sets.ask_again(old);
+        cx.defer(Effect::TeamChanged);
+        Some(new)
+    }
+}
+
+fn take_tasks_of(cx: &mut Context<'_>, agent: AgentId) {
+    for task in TaskId::all(cx.graph().len()) {
+        if holder(cx.world.team.board.status(task)) == Some(agent) {
+            let incident = Incident::new(IncidentKind::Reassignment, cx.model.harness(), cx.now());
+            cx.observer.incident(&Incident { task: Some(task), other: Some(agent), ..incident });
+            revoke(cx, task);
+        }
+    }
+}
+
+/// Takes a task from its holder. Its version rises, so a reply that is still under way loses its claim.
+pub(super) fn revoke(cx: &mut Context<'_>, task: TaskId) {
+    if let Some(agent) = holder(cx.world.team.board.status(task)) {
+        cx.world.team.board.revoke(task);
+        (cx.world.wait_sets.ready_signalled, cx.world.wait_sets.change_signalled) = (true, true);
+        cx.emit(task, agent, TaskEventKind::Reclaimed);
+    }
+}
+
+/// Returns the agent that has a task.
+pub(in crate::simulation) fn holder(status: Status) -> Option<AgentId> {
+    match status {
+        Status::Assigned(agent) | Status::Claimed(agent) | Status::Orphaned(agent) => Some(agent),
+        Status::Pending | Status::Done => None,
+    }
+}

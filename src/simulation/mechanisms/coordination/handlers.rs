@@ -1,0 +1,184 @@
+//! The members of a protocol that handles messages: their local states, their inboxes and their pending events.
+//!
+//! A protocol reads the same whoever runs it. The harness handles a message when it arrives, in no time and without
+//! tokens. An agent reads it in its next call; the answers leave when that call commits, and reflect what the agent knew
+//! when it began.
+
+use std::collections::VecDeque;
+use std::hash::{Hash, Hasher};
+
+use crate::simulation::context::Context;
+use crate::simulation::event::Activity;
+use crate::simulation::model::Model;
+use crate::team::{AgentId, Board, LocalState, Outbox, ProtocolCommand, ProtocolEvent, ProtocolMessage, RunBy, View};
+
+/// Events that may be handled without any call, and how many more per pair of agents. Beyond that they lead nowhere.
+const IDLE_EVENTS: (u64, u64) = (10_000, 100);
+
+/// The messages of an agent that runs the protocol itself.
+#[derive(Clone, Debug, Default, Hash)]
+struct Desk {
+    inbox: Vec<ProtocolMessage>,
+    /// What the current call reads, and what it answers.
+    reading: Vec<ProtocolMessage>,
+    answers: Vec<ProtocolCommand>,
+    /// The state before that call, which is restored if the call is lost.
+    before: Option<LocalState>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Handlers {
+    /// The agents, then the harness.
+    locals: Vec<LocalState>,
+    /// Empty if the harness runs the protocol.
+    desks: Vec<Desk>,
+    events: VecDeque<(AgentId, ProtocolEvent)>,
+    outbox: Outbox,
+    idle_events: u64,
+    is_violated: bool,
+}
+
+impl Handlers {
+    pub(super) fn new(model: &Model<'_>) -> Option<Handlers> {
+        let desks = if model.spec().handlers? == RunBy::Agents { model.agents() } else { 0 };
+        Some(Handlers {
+            locals: vec![LocalState::default(); model.agents() + 1],
+            desks: vec![Desk::default(); desks],
+            events: VecDeque::new(),
+            outbox: Outbox::default(),
+            idle_events: 0,
+            is_violated: false,
+        })
+    }
+
+    pub(super) fn reset(&mut self) {
+        self.locals.fill(LocalState::default());
+        for desk in &mut self.desks {
+            desk.inbox.clear();
+            desk.reading.clear();
+            desk.answers.clear();
+            desk.before = None;
+        }
+        self.events.clear();
+        self.events.extend(AgentId::all(self.locals.len()).map(|member| (member, ProtocolEvent::Begin)));
+        (self.idle_events, self.is_violated) = (0, false);
+    }
+
+    pub(super) fn local(&self, member: AgentId) -> &LocalState {
+        &self.locals[member.index()]
+    }
+
+    /// Returns true once the protocol has broken one of its own invariants.
+    pub(super) fn is_violated(&self) -> bool {
+        self.is_violated
+    }
+
+    /// Notes that an attempt starts or ends.
+    pub(super) fn note_step(&mut self) {
+        self.idle_events = 0;
+    }
+
+    pub(super) fn notify(&mut self, member: AgentId, event: ProtocolEvent) {
+        self.events.push_back((member, event));
+    }
+
+    pub(super) fn receive(&mut self, cx: &mut Context<'_>, to: AgentId, message: ProtocolMessage) {
+        if let Some(desk) = self.desks.get_mut(to.index()) {
+            desk.inbox.push(message);
+            cx.world.wait_sets.ask_again(to);
+        } else {
+            self.notify(to, ProtocolEvent::Received(message));
+        }
+    }
+
+    /// Returns the next event to handle.
+    pub(super) fn next_event(&mut self, cx: &Context<'_>) -> Option<(AgentId, ProtocolEvent)> {
+        let next = self.events.pop_front()?;
+        self.idle_events += u64::from(cx.world.agenda.count(Activity::Call) == 0);
+        if self.idle_events > IDLE_EVENTS.0 + IDLE_EVENTS.1 * (cx.model.agents() as u64).pow(2) {
+            self.events.clear();
+            return None;
+        }
+        Some(next)
+    }
+
+    /// Lets a member handle an event, looking at its copy of the board if it has one. Its commands collect until
+    /// [`Handlers::take_commands`].
+    pub(super) fn handle(&mut self, cx: &mut Context<'_>, me: AgentId, copy: Option<&Board>, event: &ProtocolEvent) {
+        if self.is_violated {
+            return;
+        }
+        let (before, team) = (self.locals[me.index()], &cx.world.team);
+        let view = View { me, team, board: copy.unwrap_or(&team.board), local: &before };
+        cx.architecture.on(&view, &mut self.locals[me.index()], event, &mut self.outbox);
+        if let Some(description) = cx.architecture.violation(&view, &self.locals[..cx.model.agents()]) {
+            cx.observer.violation(&description);
+            self.is_violated = true;
+        }
+        if self.local(me).term != before.term {
+            cx.world.progress.note_term(team.now);
+        }
+    }
+
+    pub(super) fn take_commands(&mut self, commands: &mut Vec<ProtocolCommand>) {
+        commands.append(&mut self.outbox.commands);
+    }
+
+    /// Lets a free agent read its inbox. Returns the number of messages that it answers with, or `None` if nothing
+    /// there is worth a call.
+    pub(super) fn begin_discussion(
+        &mut self,
+        cx: &mut Context<'_>,
+        agent: AgentId,
+        copy: Option<&Board>,
+    ) -> Option<u32> {
+        let desk = self.desks.get_mut(agent.index())?;
+        let is_reminder = |message: &ProtocolMessage| message.from == agent;
+        let round = desk.inbox.iter().map(|message| message.number).min()?;
+        let reads_rounds = cx.model.spec().reads_together;
+        // Others may be a round ahead. What they say there is read with the rest of that round.
+        let is_due = |message: &ProtocolMessage| !reads_rounds || message.number == round;
+        let lacks_some = reads_rounds && desk.inbox.iter().filter(|it| is_due(it)).count() < cx.model.agents() - 1;
+        if lacks_some && !desk.inbox.iter().any(is_reminder) {
+            return None;
+        }
+        let mut reading = std::mem::take(&mut desk.reading);
+        reading.extend(desk.inbox.extract_if(.., |message| is_due(message)));
+        let before = *self.local(agent);
+        for &message in &reading {
+            self.handle(cx, agent, copy, &ProtocolEvent::Received(message));
+        }
+        let has_effect = !self.outbox.commands.is_empty() || *self.local(agent) != before;
+        let desk = &mut self.desks[agent.index()];
+        desk.reading = reading;
+        if !has_effect && desk.reading.iter().all(is_reminder) {
+            desk.reading.clear();
+            return None;
+        }
+        desk.before = Some(before);
+        desk.answers.append(&mut self.outbox.commands);
+        Some(desk.answers.iter().filter(|command| matches!(command, ProtocolCommand::Send(..))).count() as u32)
+    }
+
+    /// Releases the answers of a discussion to [`Handlers::take_commands`].
+    pub(super) fn commit_discussion(&mut self, agent: AgentId) {
+        let desk = &mut self.desks[agent.index()];
+        self.outbox.commands.append(&mut desk.answers);
+        desk.reading.clear();
+        desk.before = None;
+    }
+
+    /// Undoes a discussion that did not commit. The agent will read its messages again.
+    pub(super) fn end_discussion(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+        let Some(desk) = self.desks.get_mut(agent.index()) else { return };
+        let Some(before) = desk.before.take() else { return };
+        self.locals[agent.index()] = before;
+        desk.answers.clear();
+        desk.reading.iter().filter(|message| message.from != agent).for_each(|_| cx.world.team.mail.send(agent));
+        desk.inbox.splice(0..0, desk.reading.drain(..));
+    }
+
+    pub(super) fn fingerprint(&self, key: &mut impl Hasher) {
+        (&self.locals, &self.desks, self.is_violated).hash(key);
+    }
+}

@@ -1,0 +1,243 @@
+//! Agents that decide on their own copies of the board.
+//!
+//! The true board settles every claim, and an agent learns the truth about the tasks of its own attempts. Other news
+//! reaches it by the rule of the scenario:
+//!
+//! | rule | news reaches an agent |
+//! |---|---|
+//! | `stale` | when its copy is refreshed, at most once per interval |
+//! | `round` | at the start of a round |
+//! | `messages_only` | with a message that names the task |
+//! | `gossip` | when a neighbour sends its copy |
+//!
+//! Refreshes and gossip look only at the tasks on which some copy is behind, so their cost does not grow with the board.
+
+use std::collections::BTreeMap;
+
+use crate::engine::{IdVec, Purpose, Time, key_of};
+use crate::simulation::context::Context;
+use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::mechanisms::coordination::letter::{Cargo, KnownCell};
+use crate::simulation::mechanisms::coordination::routes::Routes;
+use crate::simulation::model::Model;
+use crate::team::{AgentId, Board, Knowledge, ProtocolMessage, Topic, Topology};
+use crate::workload::TaskId;
+
+#[derive(Clone, Debug)]
+struct BoardCopy {
+    board: Board,
+    stamps: IdVec<TaskId, u32>,
+    refreshed: Time,
+    is_refresh_due: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Copies {
+    rule: Knowledge,
+    of_agents: IdVec<AgentId, BoardCopy>,
+    truth: Vec<KnownCell>,
+    /// The tasks on which some copies are behind, and how many.
+    behind: BTreeMap<TaskId, usize>,
+    is_gossip_due: bool,
+    gossip_rounds: u32,
+}
+
+impl Copies {
+    /// Returns `None` if everybody reads the true board.
+    pub(super) fn new(model: &Model<'_>, board: &Board) -> Option<Copies> {
+        let rule = model.scenario().mechanisms.knowledge;
+        let copy = |_| BoardCopy {
+            board: follower_of(board),
+            stamps: IdVec::new(board.len()),
+            refreshed: Time::ZERO,
+            is_refresh_due: false,
+        };
+        (rule != Knowledge::Shared).then(|| Copies {
+            rule,
+            of_agents: (0..model.agents()).map(copy).collect(),
+            truth: Vec::new(),
+            behind: BTreeMap::new(),
+            is_gossip_due: false,
+            gossip_rounds: 0,
+        })
+    }
+
+    /// Adopts the assignments that runs start with.
+    pub(super) fn on_deal(&mut self, board: &Board) {
+        self.of_agents.iter_mut().for_each(|copy| copy.board = follower_of(board));
+    }
+
+    pub(super) fn reset(&mut self, board: &Board) {
+        for copy in self.of_agents.iter_mut() {
+            copy.board.clear();
+            copy.stamps.fill(0);
+            (copy.refreshed, copy.is_refresh_due) = (Time::ZERO, false);
+        }
+        self.truth.clear();
+        self.truth.extend(TaskId::all(board.len()).map(|task| KnownCell { task, cell: board.cell(task), stamp: 0 }));
+        self.behind.clear();
+        (self.is_gossip_due, self.gossip_rounds) = (false, 0);
+    }
+
+    /// Returns a member's copy. The harness has none.
+    pub(super) fn board(&self, member: AgentId) -> Option<&Board> {
+        self.of_agents.get(member.index()).map(|copy| &copy.board)
+    }
+
+    /// Notes changes of the true board, made by an agent or else by the harness, and sends the news on its way.
+    pub(super) fn follow(&mut self, cx: &mut Context<'_>, changes: &[TaskId], by: Option<AgentId>) {
+        let tells_all = matches!(self.rule, Knowledge::MessagesOnly | Knowledge::Gossip { .. });
+        let mut has_news = false;
+        for &task in changes {
+            let board = &cx.world.team.board;
+            // Everybody sees what is locked or in review.
+            if self.of_agents[AgentId::new(0)].board.is_barred(task) != board.is_barred(task) {
+                self.of_agents.iter_mut().for_each(|copy| copy.board.follow_bar(board, task));
+            }
+            let known = &mut self.truth[task.index()];
+            if known.cell == board.cell(task) {
+                continue;
+            }
+            (known.cell, known.stamp, has_news) = (board.cell(task), known.stamp + 1, true);
+            self.behind.insert(task, self.of_agents.len());
+            match by {
+                Some(agent) => self.learn_truth(cx, agent, task),
+                None if tells_all => cx.agents().for_each(|agent| self.learn_truth(cx, agent, task)),
+                None => {}
+            }
+        }
+        if has_news {
+            self.schedule_refreshes(cx);
+            self.schedule_gossip(cx);
+        }
+    }
+
+    /// Tells everybody of a dependency that was found late. Without it they would retry the task for ever.
+    pub(super) fn find_dependency(&mut self, task: TaskId, on: TaskId) {
+        for copy in self.of_agents.iter_mut() {
+            copy.board.find_dependency(task, on);
+        }
+    }
+
+    /// Merges the state of a task into an agent's copy. If it is news, the agent decides again.
+    pub(super) fn learn(&mut self, cx: &mut Context<'_>, agent: AgentId, news: KnownCell) {
+        let KnownCell { task, cell, stamp } = news;
+        let Some(copy) = self.of_agents.get_mut(agent.index()).filter(|copy| copy.stamps[task] < stamp) else { return };
+        copy.stamps[task] = stamp;
+        copy.board.learn(task, &cell);
+        cx.world.wait_sets.ask_again(agent);
+        cx.world.causes_changed = true;
+        if stamp == self.truth[task.index()].stamp
+            && let Some(count) = self.behind.get_mut(&task)
+        {
+            *count -= 1;
+            if *count == 0 {
+                self.behind.remove(&task);
+            }
+        }
+    }
+
+    pub(super) fn learn_truth(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+        self.learn(cx, agent, self.truth[task.index()]);
+    }
+
+    /// Tells an agent the truth about a task and its dependencies.
+    pub(super) fn learn_about(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+        for &task in cx.graph()[task].depends_on.iter().chain([&task]) {
+            self.learn_truth(cx, agent, task);
+        }
+    }
+
+    fn schedule_refreshes(&mut self, cx: &mut Context<'_>) {
+        let Knowledge::Stale { refresh } = self.rule else { return };
+        for (agent, copy) in cx.agents().zip(self.of_agents.iter_mut()) {
+            if !std::mem::replace(&mut copy.is_refresh_due, true) {
+                let at = (copy.refreshed + refresh).max(cx.now());
+                cx.schedule(at, Event::Coordination(CoordinationEvent::Renewal(agent)));
+            }
+        }
+    }
+
+    /// Brings an agent's copy up to date.
+    pub(super) fn refresh(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+        let copy = &mut self.of_agents[agent];
+        (copy.refreshed, copy.is_refresh_due) = (cx.now(), false);
+        for task in self.behind.keys().copied().collect::<Vec<_>>() {
+            self.learn_truth(cx, agent, task);
+        }
+    }
+
+    pub(super) fn begin_round(&mut self, cx: &mut Context<'_>) {
+        if self.rule == Knowledge::Round {
+            cx.agents().for_each(|agent| self.refresh(cx, agent));
+        }
+    }
+
+    fn schedule_gossip(&mut self, cx: &mut Context<'_>) {
+        if let Knowledge::Gossip { every } = self.rule
+            && !std::mem::replace(&mut self.is_gossip_due, true)
+        {
+            cx.world.progress.note_period(every);
+            cx.schedule_background(cx.now() + every, Event::Coordination(CoordinationEvent::Gossip));
+        }
+    }
+
+    /// Returns the messages of a round of gossip: every agent's copy, for a random neighbour.
+    pub(super) fn gossip(&self, cx: &Context<'_>, routes: &Routes) -> Vec<(AgentId, ProtocolMessage, Cargo)> {
+        let round = self.gossip_rounds;
+        let is_mesh = cx.model.scenario().mechanisms.network.topology == Topology::Mesh;
+        let letter = |from: AgentId| {
+            let mut draws = cx.world.keys.stream_nth(Purpose::Choice, key_of("gossip") ^ u64::from(from), round.into());
+            let to = if is_mesh && cx.model.agents() > 1 {
+                let rank = draws.below(cx.model.agents() as u32 - 1);
+                AgentId::new(rank + u32::from(rank >= from.get()))
+            } else {
+                let neighbours = cx.agents().filter(|&other| routes.hops(from, other) == Some(1));
+                neighbours.clone().nth(draws.below(neighbours.count() as u32) as usize)?
+            };
+            let message = ProtocolMessage { from, ..ProtocolMessage::new(Topic::Board).numbered(round) };
+            Some((to, message, self.whole_copy(from, Some(to))))
+        };
+        cx.agents().filter_map(letter).collect()
+    }
+
+    /// Ends a round of gossip. There is another one while any copy is behind.
+    pub(super) fn end_gossip(&mut self, cx: &mut Context<'_>) {
+        (self.is_gossip_due, self.gossip_rounds) = (false, self.gossip_rounds + 1);
+        if !self.behind.is_empty() {
+            self.schedule_gossip(cx);
+        }
+    }
+
+    /// Returns a member's copy, leaving out what cannot be news to the recipient.
+    pub(super) fn whole_copy(&self, from: AgentId, to: Option<AgentId>) -> Cargo {
+        let is_news = |&&task: &&TaskId| to.is_none_or(|to| self.stamp(to, task) < self.stamp(from, task));
+        Cargo::Cells(self.behind.keys().filter(is_news).map(|&task| self.cell(from, task)).collect())
+    }
+
+    /// Returns what a member knows of some tasks, of their dependencies, and of the tasks that they revealed.
+    pub(super) fn excerpt(&self, cx: &Context<'_>, from: AgentId, tasks: &[TaskId]) -> Cargo {
+        let graph = cx.graph();
+        let related = tasks.iter().flat_map(|task| {
+            let revealed = graph[*task].dependents.iter().filter(|&&other| graph[other].discovered_by == Some(*task));
+            std::iter::once(task).chain(&graph[*task].depends_on).chain(revealed)
+        });
+        Cargo::Cells(related.map(|&task| self.cell(from, task)).collect())
+    }
+
+    fn stamp(&self, member: AgentId, task: TaskId) -> u32 {
+        self.of_agents.get(member.index()).map_or(self.truth[task.index()].stamp, |copy| copy.stamps[task])
+    }
+
+    fn cell(&self, member: AgentId, task: TaskId) -> KnownCell {
+        let cell = self.board(member).map_or(self.truth[task.index()].cell, |board| board.cell(task));
+        KnownCell { task, cell, stamp: self.stamp(member, task) }
+    }
+}
+
+/// Returns a copy of the true board.
+pub(super) fn follower_of(board: &Board) -> Board {
+    let mut copy = board.clone();
+    copy.keep_journal(false);
+    copy
+}

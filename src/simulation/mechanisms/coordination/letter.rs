@@ -1,0 +1,78 @@
+//! A message on its way to one recipient.
+
+use std::sync::Arc;
+
+use crate::engine::Time;
+use crate::record::{Incident, IncidentKind};
+use crate::record::{Stage, Transmission};
+use crate::simulation::context::Context;
+use crate::team::{AgentId, ProtocolMessage, TaskCell};
+use crate::workload::TaskId;
+
+/// The state of a task as somebody knows it. Of two states, the one with the higher stamp is newer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct KnownCell {
+    pub(super) task: TaskId,
+    pub(super) cell: TaskCell,
+    pub(super) stamp: u32,
+}
+
+/// What a message carries besides the fields that a protocol sees.
+#[derive(Clone, Debug, Default)]
+pub(super) enum Cargo {
+    #[default]
+    None,
+    /// Part of the sender's copy of the board.
+    Cells(Arc<[KnownCell]>),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(in crate::simulation) enum LetterKind {
+    /// A message that its recipient reads.
+    Mail,
+    /// A message that the sequencer will pass on to one agent, or to all.
+    ToSequencer(Option<AgentId>),
+    /// A timer of a protocol: a message of a member to itself.
+    Reminder { renews: bool },
+}
+
+#[derive(Clone, Debug)]
+pub(in crate::simulation) struct Letter {
+    pub(in crate::simulation) kind: LetterKind,
+    pub(in crate::simulation) to: AgentId,
+    pub(in crate::simulation) message: ProtocolMessage,
+    pub(in crate::simulation) sent: Time,
+    /// Counts the letters in flight in the order in which they were sent.
+    pub(in crate::simulation) serial: u64,
+    pub(super) cargo: Cargo,
+    /// For causal order: by recipient, the arrival of the last message that the sender knew of.
+    pub(super) past: Option<Arc<[Time]>>,
+}
+
+impl Letter {
+    pub(super) fn new(kind: LetterKind, to: AgentId, message: ProtocolMessage, sent: Time) -> Letter {
+        Letter { kind, to, message, sent, serial: 0, cargo: Cargo::None, past: None }
+    }
+
+    pub(super) fn record(&self, cx: &mut Context<'_>, stage: Stage) {
+        let at = cx.now();
+        cx.observer.transmission(&Transmission { stage, message: self.message, to: self.to, sent: self.sent, at });
+    }
+
+    pub(super) fn report(&self, cx: &mut Context<'_>, kind: IncidentKind, number: u32) {
+        let (task, other, at) = (self.message.task, Some(self.message.from), cx.now());
+        cx.observer.incident(&Incident { kind, agent: self.to, at, task, other, number });
+    }
+
+    pub(super) fn lose(&self, cx: &mut Context<'_>) {
+        self.record(cx, Stage::Lost);
+        self.report(cx, IncidentKind::MessageLost, 0);
+    }
+
+    /// Changes the value, as a sender that equivocates does.
+    pub(super) fn falsify(&mut self, cx: &mut Context<'_>) {
+        let incident = Incident::new(IncidentKind::MessageFalsified, self.message.from, cx.now());
+        cx.observer.incident(&Incident { other: Some(self.to), task: self.message.task, ..incident });
+        self.message.value ^= 1;
+    }
+}

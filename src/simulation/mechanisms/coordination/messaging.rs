@@ -1,0 +1,211 @@
+//! What is sent over the transport, and who gets it on arrival.
+
+use crate::record::Stage;
+use crate::record::{Incident, IncidentKind};
+use crate::record::{Message, TaskEventKind};
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::coordination::Coordination;
+use crate::simulation::mechanisms::coordination::detector::revoke;
+use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
+use crate::simulation::mechanisms::coordination::replicas::Replicas;
+use crate::simulation::world::Effect;
+use crate::team::{AgentId, ClaimOutcome, ProtocolCommand, ProtocolMessage, Reports, Topic};
+use crate::workload::TaskId;
+
+impl Coordination {
+    /// Sends a message to one member or to all other agents, with what its sender knows of `tasks`.
+    fn send(&mut self, cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMessage, tasks: &[TaskId]) {
+        let cargo = match &self.copies {
+            Some(copies) if message.topic == Topic::Board => copies.whole_copy(message.from, to),
+            Some(copies) if !tasks.is_empty() => copies.excerpt(cx, message.from, tasks),
+            _ => Cargo::None,
+        };
+        self.transport.post(cx, to, message, cargo);
+        self.deliver(cx);
+    }
+
+    /// Hands the letters that have arrived to their recipients.
+    pub(super) fn deliver(&mut self, cx: &mut Context<'_>) {
+        while let Some(Letter { kind, to, message, cargo, .. }) = self.transport.receive(cx) {
+            if let (Cargo::Cells(cells), Some(copies)) = (&cargo, &mut self.copies) {
+                cells.iter().for_each(|&cell| copies.learn(cx, to, cell));
+            }
+            // Copies of the board are merged without a call.
+            if message.topic == Topic::Board {
+                continue;
+            }
+            if kind == LetterKind::Mail && to != cx.model.harness() {
+                put_in_inbox(cx, to);
+            }
+            self.handlers.iter_mut().for_each(|handlers| handlers.receive(cx, to, message));
+        }
+    }
+
+    /// Sends a message about tasks that the sender has just changed on the board.
+    fn announce(
+        &mut self,
+        cx: &mut Context<'_>,
+        (from, to): (AgentId, Option<AgentId>),
+        topic: Topic,
+        tasks: &[TaskId],
+    ) {
+        let message = ProtocolMessage { from, ..ProtocolMessage::new(topic).about(tasks[0]) };
+        if self.is_trivial {
+            return hand_deliver(cx, to, message);
+        }
+        self.publish(cx, Some(from));
+        if let Some(copies) = &mut self.copies {
+            tasks.iter().for_each(|&task| copies.learn_truth(cx, from, task));
+        }
+        self.send(cx, to, message, tasks);
+    }
+
+    /// Commits a lead's assignments. Tasks that are still unowned change hands, and each new owner gets one message.
+    pub(super) fn assign(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let lead = cx.world.attempts[id].agent;
+        let mut assignments = std::mem::take(&mut cx.world.attempts[id].assignments);
+        assignments.retain(|&(task, to)| give(cx, task, to));
+        let mut granted = std::mem::take(&mut self.granted);
+        granted.resize(cx.model.agents(), Vec::new());
+        for &(task, to) in &assignments {
+            granted[to.index()].push(task);
+        }
+        for &(_, to) in &assignments {
+            let tasks = &mut granted[to.index()];
+            if !tasks.is_empty() {
+                self.announce(cx, (lead, Some(to)), Topic::Assignment, tasks);
+                tasks.clear();
+            }
+        }
+        (self.granted, cx.world.attempts[id].assignments) = (granted, assignments);
+    }
+
+    /// Reports the outcome of a task to whoever the protocol names.
+    pub(super) fn report(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+        let to = match (cx.model.spec().reports, cx.world.team.lead) {
+            (Reports::Lead, Some(lead)) if lead != agent => Some(lead),
+            (Reports::Team, _) if cx.model.agents() > 1 => None,
+            _ => return,
+        };
+        self.announce(cx, (agent, to), Topic::Report, &[task]);
+    }
+
+    pub(super) fn gossip(&mut self, cx: &mut Context<'_>) {
+        let Some(copies) = &self.copies else { return };
+        for (to, message, cargo) in copies.gossip(cx, self.transport.routes()) {
+            self.transport.post(cx, Some(to), message, cargo);
+        }
+        self.deliver(cx);
+        self.copies.iter_mut().for_each(|copies| copies.end_gossip(cx));
+    }
+
+    pub(super) fn exchange_replicas(&mut self, cx: &mut Context<'_>) {
+        let Some(replicas) = &mut self.replicas else { return };
+        for agent in cx.agents() {
+            let partner = Replicas::partner(cx, agent);
+            replicas.merge(cx, partner, &replicas.news(agent, partner));
+            replicas.merge(cx, agent, &replicas.news(partner, agent));
+        }
+        replicas.end_exchange(cx);
+    }
+
+    /// Lets the members of the protocol handle events until none is left. Returns true if there were any.
+    pub(super) fn handle_events(&mut self, cx: &mut Context<'_>) -> bool {
+        self.publish(cx, None);
+        let mut any = false;
+        while let Some(handlers) = &mut self.handlers
+            && let Some((member, event)) = handlers.next_event(cx)
+        {
+            handlers.handle(cx, member, self.copies.as_ref().and_then(|copies| copies.board(member)), &event);
+            self.carry_out(cx, member);
+            cx.world.wait_sets.ask_again(member);
+            any = true;
+        }
+        any
+    }
+
+    /// Carries out the commands of a member's handlers, in order.
+    pub(super) fn carry_out(&mut self, cx: &mut Context<'_>, from: AgentId) {
+        let mut commands = std::mem::take(&mut self.commands);
+        self.handlers.iter_mut().for_each(|handlers| handlers.take_commands(&mut commands));
+        let now = cx.now();
+        let declaration = |kind, number| Incident { number, ..Incident::new(kind, from, now) };
+        for command in commands.drain(..) {
+            match command {
+                ProtocolCommand::Send(to, message) => {
+                    self.send(cx, to, ProtocolMessage { from, ..message }, message.task.as_slice());
+                }
+                ProtocolCommand::Remind { after, message, renews } => {
+                    self.transport.remind(cx, after, ProtocolMessage { from, ..message }, renews);
+                }
+                ProtocolCommand::Assign(task, to) => self.hand_over(cx, from, task, to),
+                ProtocolCommand::Revoke(task, version) if cx.world.team.board.version(task) == version => {
+                    revoke(cx, task)
+                }
+                ProtocolCommand::Revoke(..) => {}
+                ProtocolCommand::Abort(agent) => {
+                    if let Some(id) = cx.world.agents.get(agent.index()).and_then(|state| state.running) {
+                        cx.defer(Effect::Cancel(id));
+                    }
+                }
+                ProtocolCommand::Close(task, is_right) => close(cx, from, task, is_right),
+                ProtocolCommand::Decide(value) => {
+                    cx.observer.incident(&declaration(IncidentKind::Decided, value as u32))
+                }
+                ProtocolCommand::Lead(term) => cx.observer.incident(&declaration(IncidentKind::Elected, term)),
+            }
+        }
+        self.commands = commands;
+    }
+
+    /// Gives a task to an agent on behalf of a protocol.
+    fn hand_over(&mut self, cx: &mut Context<'_>, from: AgentId, task: TaskId, to: AgentId) {
+        if to.index() < cx.model.agents() && cx.world.team.board.is_visible(task) && give(cx, task, to) {
+            cx.world.wait_sets.change_signalled = true;
+            self.publish(cx, Some(from));
+            self.inform(cx, to, task);
+        }
+    }
+}
+
+fn put_in_inbox(cx: &mut Context<'_>, agent: AgentId) {
+    cx.world.team.mail.send(agent);
+    cx.world.wait_sets.signal_message(agent);
+}
+
+/// Does what the transport does with a message that arrives at once and only needs to be counted.
+fn hand_deliver(cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMessage) {
+    let (from, at, agents) = (message.from, cx.now(), cx.model.agents() as u32);
+    cx.observer.message(&Message { from, to, deliveries: if to.is_some() { 1 } else { agents - 1 }, at });
+    let recipients = to.map_or(0..agents, |to| to.get()..to.get() + 1).map(AgentId::new);
+    for to in recipients.filter(|&other| to.is_some() || other != from) {
+        let letter = Letter::new(LetterKind::Mail, to, message, at);
+        letter.record(cx, Stage::Sent);
+        letter.record(cx, Stage::Delivered);
+        put_in_inbox(cx, to);
+    }
+}
+
+/// Assigns a task on the board. Returns false if somebody has it, or if the agent leads by now.
+fn give(cx: &mut Context<'_>, task: TaskId, to: AgentId) -> bool {
+    let is_given = cx.world.team.lead != Some(to) && cx.world.team.board.assign(task, to);
+    if is_given {
+        cx.world.wait_sets.ready_signalled = true;
+        cx.emit(task, to, TaskEventKind::Assigned);
+    }
+    is_given
+}
+
+/// Marks a task as done without an attempt.
+fn close(cx: &mut Context<'_>, by: AgentId, task: TaskId, is_right: bool) {
+    let board = &mut cx.world.team.board;
+    board.revoke(task);
+    if board.claim(task, by, board.version(task), false) == ClaimOutcome::Granted {
+        cx.world.wait_sets.ready_signalled |= board.complete(task, by);
+        cx.world.wait_sets.change_signalled = true;
+        (cx.world.tasks[task].is_right, cx.world.tasks[task].missing) = (is_right, 0);
+        cx.emit(task, by, TaskEventKind::Completed { right: is_right });
+        cx.defer(Effect::Closed(task, by));
+    }
+}

@@ -1,0 +1,352 @@
+//! How agents hear of each other: one transport, and everything that runs over it.
+//!
+//! | file | owns |
+//! |---|---|
+//! | `routes` | topology, delays, losses, partitions and cuts |
+//! | `transport`, `letter` | messages in flight |
+//! | `knowledge` | the agents' copies of the board |
+//! | `handlers` | the local states and inboxes of a protocol |
+//! | `detector` | heartbeats, suspicions and failover |
+//! | `replicas` | the artifacts under eventual consistency |
+//!
+//! This file has the hooks that the kernel calls. `messaging` connects the parts to the transport.
+
+mod detector;
+mod handlers;
+mod knowledge;
+mod letter;
+mod messaging;
+mod replicas;
+mod routes;
+mod transport;
+
+use std::hash::{Hash, Hasher};
+use std::ops::ControlFlow::Continue;
+
+use crate::engine::Samplers;
+use crate::record::StepKind;
+use crate::simulation::attempt::{Gate, Outcome, Verdict};
+use crate::simulation::context::Context;
+use crate::simulation::event::{AttemptId, CoordinationEvent};
+use crate::simulation::model::Model;
+use crate::simulation::world::World;
+use crate::team::{Action, AgentId, ProtocolCommand, ProtocolEvent, Reports, Status, View};
+use crate::workload::TaskId;
+use detector::Detector;
+pub(in crate::simulation) use detector::holder;
+use handlers::Handlers;
+use knowledge::Copies;
+pub(in crate::simulation) use letter::LetterKind;
+use replicas::Replicas;
+use transport::Transport;
+
+#[derive(Clone)]
+pub(in crate::simulation) struct Coordination {
+    transport: Transport,
+    copies: Option<Copies>,
+    handlers: Option<Handlers>,
+    detector: Option<Detector>,
+    replicas: Option<Replicas>,
+    /// Set if there is none of the optional parts and every message arrives at once.
+    is_trivial: bool,
+    // Buffers, which are empty between hooks.
+    changes: Vec<TaskId>,
+    commands: Vec<ProtocolCommand>,
+    granted: Vec<Vec<TaskId>>,
+}
+
+impl Coordination {
+    pub(in crate::simulation) fn new(model: &Model<'_>, world: &World, samplers: &Samplers) -> Coordination {
+        let (transport, copies) = (Transport::new(model, samplers), Copies::new(model, &world.team.board));
+        let (handlers, detector, replicas) = (Handlers::new(model), Detector::new(model), Replicas::new(model));
+        let has_parts = copies.is_some() || handlers.is_some() || detector.is_some() || replicas.is_some();
+        let has_faults = model.profiles().iter().any(|profile| profile.message_faults.are_possible());
+        Coordination {
+            is_trivial: transport.is_instant() && !has_parts && !has_faults,
+            transport,
+            copies,
+            handlers,
+            detector,
+            replicas,
+            changes: Vec::new(),
+            commands: Vec::new(),
+            granted: Vec::new(),
+        }
+    }
+
+    /// Adopts the assignments that runs start with.
+    pub(in crate::simulation) fn on_deal(&mut self, world: &World) {
+        self.copies.iter_mut().for_each(|copies| copies.on_deal(&world.team.board));
+    }
+
+    pub(in crate::simulation) fn reset(&mut self, cx: &mut Context<'_>) {
+        if self.is_trivial {
+            return;
+        }
+        cx.world.team.board.keep_journal(self.has_copies());
+        self.transport.reset(cx);
+        self.copies.iter_mut().for_each(|copies| copies.reset(&cx.world.team.board));
+        self.handlers.iter_mut().for_each(Handlers::reset);
+        self.detector.iter_mut().for_each(|detector| detector.reset(cx));
+        self.replicas.iter_mut().for_each(Replicas::reset);
+    }
+
+    pub(in crate::simulation) fn fire(&mut self, cx: &mut Context<'_>, event: CoordinationEvent) {
+        match event {
+            CoordinationEvent::Delivery(slot) => self.transport.arrive(slot),
+            CoordinationEvent::Loss(slot) => return self.transport.lose(cx, slot),
+            CoordinationEvent::Duplication(slot) => self.transport.duplicate(cx, slot),
+            CoordinationEvent::Lie(slot) => self.transport.arrive_falsified(cx, slot),
+            CoordinationEvent::NetworkChange => self.transport.enter_next_epoch(cx),
+            CoordinationEvent::Renewal(agent) => self.copies.iter_mut().for_each(|copies| copies.refresh(cx, agent)),
+            CoordinationEvent::Gossip => self.gossip(cx),
+            CoordinationEvent::AntiEntropy => self.exchange_replicas(cx),
+            CoordinationEvent::Look(agent) => {
+                if let Some(is_silent) =
+                    self.detector.as_mut().and_then(|it| it.look(cx, self.transport.routes(), agent))
+                {
+                    self.judge(cx, agent, is_silent);
+                }
+            }
+            CoordinationEvent::Judgement { agent, is_silent } => self.judge(cx, agent, is_silent),
+        }
+        self.deliver(cx);
+        cx.world.wait_sets.change_signalled = true;
+    }
+
+    fn judge(&mut self, cx: &mut Context<'_>, agent: AgentId, is_silent: bool) {
+        if let Some(lead) = self.detector.as_mut().and_then(|detector| detector.judge(cx, agent, is_silent)) {
+            // The new lead has the local state of a worker, and plans whatever nobody has.
+            self.notify(lead, ProtocolEvent::Begin);
+        }
+    }
+
+    /// Spreads the harness's changes and lets the protocol handle its events. Returns true if there were any events.
+    #[inline]
+    pub(in crate::simulation) fn settle(&mut self, cx: &mut Context<'_>) -> bool {
+        !self.is_trivial && self.handle_events(cx)
+    }
+
+    pub(in crate::simulation) fn begin_round(&mut self, cx: &mut Context<'_>) {
+        self.publish(cx, None);
+        self.copies.iter_mut().for_each(|copies| copies.begin_round(cx));
+    }
+
+    /// Returns the team as a member sees it.
+    #[inline]
+    pub(in crate::simulation) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
+        let mut view = View::of_all(member, &world.team);
+        if !self.is_trivial {
+            view.board = self.copies.as_ref().and_then(|copies| copies.board(member)).unwrap_or(view.board);
+            view.local = self.handlers.as_ref().map_or(view.local, |handlers| handlers.local(member));
+        }
+        view
+    }
+
+    /// Returns true if agents may see another board than the true one.
+    pub(in crate::simulation) fn has_copies(&self) -> bool {
+        self.copies.is_some()
+    }
+
+    /// Returns true if all replicas agree.
+    pub(in crate::simulation) fn is_converged(&self) -> bool {
+        self.replicas.as_ref().is_none_or(Replicas::is_converged)
+    }
+
+    /// Returns true once the protocol has broken one of its own invariants, which ends the run.
+    pub(in crate::simulation) fn is_violated(&self) -> bool {
+        self.handlers.as_ref().is_some_and(Handlers::is_violated)
+    }
+
+    /// Lets a free agent read the protocol's messages. If that takes a call, returns how many messages the call writes.
+    #[inline]
+    pub(in crate::simulation) fn begin_discussion(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<u32> {
+        self.handlers.as_mut()?.begin_discussion(cx, agent, self.copies.as_ref().and_then(|copies| copies.board(agent)))
+    }
+
+    /// Asks the protocol what a free agent does next.
+    #[inline]
+    pub(in crate::simulation) fn decide(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
+        if self.is_trivial { self.ask(cx, agent) } else { self.decide_remotely(cx, agent) }
+    }
+
+    #[inline]
+    fn ask(&self, cx: &Context<'_>, agent: AgentId) -> Action {
+        let mut draws = cx.world.agents[agent].choice;
+        cx.architecture.decide(&self.view(cx.world, agent), &mut draws)
+    }
+
+    fn decide_remotely(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
+        self.publish(cx, None);
+        // A new lead reads the board first. In rounds a lead does that anyway.
+        let leads = cx.world.team.lead == Some(agent) && !cx.model.has_rounds();
+        if leads && self.detector.as_mut().is_some_and(Detector::take_handover) {
+            return Action::Monitor;
+        }
+        let mut refused = None;
+        loop {
+            let action = self.ask(cx, agent);
+            let (Action::Work(task), Some(copies)) = (action, &mut self.copies) else { return action };
+            if !cx.model.claims_at_decision() || is_open_to(cx.world, task, agent) || refused == Some(task) {
+                return action;
+            }
+            // The board refuses the claim. The agent now knows better, and decides again.
+            copies.learn_about(cx, agent, task);
+            refused = Some(task);
+        }
+    }
+
+    #[inline]
+    pub(in crate::simulation) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        if self.is_trivial {
+            return;
+        }
+        let agent = cx.world.attempts[id].agent;
+        self.handlers.iter_mut().for_each(Handlers::note_step);
+        if let Some(task) = cx.world.attempts[id].work() {
+            self.notify(agent, ProtocolEvent::Started(task));
+        }
+        self.replicas.iter_mut().for_each(|replicas| replicas.read(cx, id));
+        self.publish(cx, Some(agent));
+    }
+
+    /// Returns whether an attempt has read the update of a task, or `None` if there are no replicas.
+    pub(in crate::simulation) fn has_seen(&self, id: AttemptId, task: TaskId) -> Option<bool> {
+        self.replicas.as_ref().map(|replicas| replicas.has_seen(id, task))
+    }
+
+    #[inline]
+    pub(in crate::simulation) fn on_write(
+        &mut self,
+        cx: &mut Context<'_>,
+        agent: AgentId,
+        task: TaskId,
+        is_partial: bool,
+    ) {
+        self.replicas.iter_mut().for_each(|replicas| replicas.write(cx, agent, task, is_partial));
+    }
+
+    pub(in crate::simulation) fn has_gates(&self) -> bool {
+        false
+    }
+
+    pub(in crate::simulation) fn before_call(&mut self, _cx: &mut Context<'_>, _id: AttemptId) -> Gate {
+        Continue(())
+    }
+
+    pub(in crate::simulation) fn before_commit(&mut self, _cx: &mut Context<'_>, _id: AttemptId) -> Gate {
+        Continue(())
+    }
+
+    /// Commits an attempt that assigns tasks or answers messages.
+    pub(in crate::simulation) fn commit(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let agent = cx.world.attempts[id].agent;
+        match (cx.world.attempts[id].kind, &mut self.handlers) {
+            (StepKind::Assign, _) => self.assign(cx, id),
+            (StepKind::Discuss, Some(handlers)) => {
+                handlers.commit_discussion(agent);
+                self.carry_out(cx, agent);
+            }
+            _ => {}
+        }
+    }
+
+    #[inline]
+    pub(in crate::simulation) fn on_verdict(
+        &mut self,
+        cx: &mut Context<'_>,
+        agent: AgentId,
+        task: TaskId,
+        verdict: Verdict,
+    ) {
+        // Agents with a copy of the board also need to hear that a task is free again.
+        if verdict == Verdict::Rejected && self.copies.is_some() {
+            self.report(cx, agent, task);
+        }
+        let is_accepted = verdict == Verdict::Accepted;
+        self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
+        if is_accepted && cx.model.spec().reports != Reports::Nobody {
+            self.report(cx, agent, task);
+        }
+    }
+
+    #[inline]
+    pub(in crate::simulation) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, _outcome: Outcome) {
+        if self.is_trivial {
+            return;
+        }
+        let agent = cx.world.attempts[id].agent;
+        if let Some(handlers) = &mut self.handlers {
+            handlers.note_step();
+            if cx.world.attempts[id].kind == StepKind::Discuss {
+                handlers.end_discussion(cx, agent);
+            }
+        }
+        self.publish(cx, Some(agent));
+        for index in 0..cx.world.attempts[id].tasks.len() {
+            self.inform(cx, agent, cx.world.attempts[id].tasks[index].task);
+        }
+    }
+
+    pub(in crate::simulation) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+        self.detector.iter_mut().for_each(|detector| detector.on_crash(cx, agent));
+    }
+
+    pub(in crate::simulation) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+        self.detector.iter_mut().for_each(|detector| detector.on_recover(cx, agent));
+    }
+
+    /// Tells an agent the truth about a task and its dependencies.
+    pub(in crate::simulation) fn inform(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+        self.publish(cx, None);
+        self.copies.iter_mut().for_each(|copies| copies.learn_about(cx, agent, task));
+    }
+
+    pub(in crate::simulation) fn on_theft(&mut self, cx: &mut Context<'_>, thief: AgentId, _task: TaskId) {
+        self.publish(cx, Some(thief));
+    }
+
+    pub(in crate::simulation) fn on_dependency_found(&mut self, task: TaskId, on: TaskId) {
+        self.copies.iter_mut().for_each(|copies| copies.find_dependency(task, on));
+    }
+
+    /// Passes the latest changes of the true board, made by an agent or else by the harness, to its copies.
+    fn publish(&mut self, cx: &mut Context<'_>, by: Option<AgentId>) {
+        cx.world.team.board.take_changes(&mut self.changes);
+        if !self.changes.is_empty() {
+            let by = by.filter(|&member| member != cx.model.harness());
+            self.copies.iter_mut().for_each(|copies| copies.follow(cx, &self.changes, by));
+            self.changes.clear();
+        }
+    }
+
+    #[inline]
+    fn notify(&mut self, member: AgentId, event: ProtocolEvent) {
+        self.handlers.iter_mut().for_each(|handlers| handlers.notify(member, event));
+    }
+
+    /// Makes every message an event for the explorer to order.
+    pub(in crate::simulation) fn leave_to_explorer(&mut self) {
+        self.transport.leave_to_explorer();
+        self.is_trivial = false;
+    }
+
+    pub(in crate::simulation) fn transport(&self) -> &Transport {
+        &self.transport
+    }
+
+    /// Writes what decides the future of an explored run, except for the letters in flight.
+    pub(in crate::simulation) fn fingerprint(&self, key: &mut impl Hasher) {
+        self.handlers.iter().for_each(|handlers| handlers.fingerprint(key));
+        self.detector.iter().for_each(|detector| detector.has_handover().hash(key));
+    }
+}
+
+/// Returns true if the true board would grant an agent's claim.
+fn is_open_to(world: &World, task: TaskId, agent: AgentId) -> bool {
+    match world.team.board.status(task) {
+        Status::Pending => world.team.board.is_startable(task),
+        Status::Assigned(owner) | Status::Claimed(owner) => owner == agent,
+        Status::Orphaned(_) | Status::Done => false,
+    }
+}

@@ -1,0 +1,165 @@
+//! The physical network: who reaches whom at what time, and how long a transmission takes. It has no state.
+//!
+//! ```text
+//! arrival = departure + delay of each link + time until a transmission succeeds
+//! ```
+
+use crate::engine::rng::Bernoulli;
+use crate::engine::{Dist, Sampler, Samplers, Stream, Time};
+use crate::simulation::model::Model;
+use crate::team::topology::Links;
+use crate::team::{AgentId, Delivery};
+
+/// Indices into the draws of a message. Those of the links come last.
+const DUPLICATE: u64 = 0;
+const REORDER: u64 = 1;
+const SECOND_DELAY: u64 = 2;
+const RECEIPT: u64 = 3;
+const LINKS: u64 = 8;
+/// A sender gives up after this many lost transmissions.
+const MAX_TRANSMISSIONS: u64 = 1_000;
+
+/// A partition or a cut link.
+#[derive(Debug)]
+struct Disruption {
+    from: Time,
+    to: Time,
+    damage: Damage,
+}
+
+#[derive(Debug)]
+enum Damage {
+    /// Only these links remain.
+    Partition(Links),
+    Cut([AgentId; 2]),
+}
+
+impl Disruption {
+    fn separates(&self, one: AgentId, other: AgentId) -> bool {
+        one != other
+            && match &self.damage {
+                Damage::Partition(links) => links.length(one, other) == 0,
+                Damage::Cut(ends) => ends.contains(&one) && ends.contains(&other),
+            }
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Routes {
+    links: Links,
+    relays: bool,
+    disruptions: Vec<Disruption>,
+    /// Microseconds over one link.
+    delay: Sampler,
+    loss: Bernoulli,
+    duplicate: Bernoulli,
+    reorder: Bernoulli,
+    resend: Time,
+    is_random: bool,
+}
+
+impl Routes {
+    pub(super) fn new(model: &Model<'_>, samplers: &Samplers) -> Routes {
+        let (scenario, agents) = (model.scenario(), model.agents());
+        let network = &scenario.mechanisms.network;
+        let partitions = network.partitions.iter().map(|partition| Disruption {
+            from: partition.from,
+            to: partition.to,
+            damage: Damage::Partition(Links::within(&network.topology, agents, scenario.seed, &partition.groups)),
+        });
+        let cuts = scenario.extensions().cuts.iter().filter(|_| agents > 1).map(|cut| Disruption {
+            from: cut.from,
+            to: cut.to,
+            damage: Damage::Cut(cut.between.map(AgentId::new)),
+        });
+        let has_faults = network.loss > 0.0 || network.duplicate > 0.0 || network.reorder > 0.0;
+        Routes {
+            links: Links::new(&network.topology, agents, scenario.seed),
+            relays: network.relays,
+            disruptions: partitions.chain(cuts).collect(),
+            delay: samplers.get(&network.delay.scaled(1e6)),
+            loss: Bernoulli::new(network.loss),
+            duplicate: Bernoulli::new(network.duplicate),
+            reorder: Bernoulli::new(network.reorder),
+            resend: network.resend,
+            is_random: has_faults || !matches!(network.delay, Dist::Constant(_)),
+        }
+    }
+
+    /// Returns true if the fate of a message depends on its draws.
+    pub(super) fn is_random(&self) -> bool {
+        self.is_random
+    }
+
+    /// Returns true if there is no partition and no cut at any time.
+    pub(super) fn is_intact(&self) -> bool {
+        self.disruptions.is_empty()
+    }
+
+    /// Returns the next time at which a partition or a cut begins or ends.
+    pub(super) fn next_change(&self, after: Time) -> Option<Time> {
+        self.disruptions.iter().flat_map(|it| [it.from, it.to]).filter(|&at| after < at && at < Time::MAX).min()
+    }
+
+    /// Returns the number of links between two members, or `None` if the topology has no route.
+    pub(super) fn hops(&self, from: AgentId, to: AgentId) -> Option<u32> {
+        let hops = if from == to { 0 } else { self.links.length(from, to) };
+        (from == to || hops == 1 || hops > 1 && self.relays).then_some(hops)
+    }
+
+    /// Returns the end of a disruption that separates two members at a given time.
+    pub(super) fn separated_until(&self, one: AgentId, other: AgentId, at: Time) -> Option<Time> {
+        self.disruptions.iter().find(|it| it.from <= at && at < it.to && it.separates(one, other)).map(|it| it.to)
+    }
+
+    /// Returns when a message arrives, or `None` if it never does.
+    pub(super) fn arrival(
+        &self,
+        (from, to): (AgentId, AgentId),
+        sent: Time,
+        delivery: Delivery,
+        draws: Stream,
+    ) -> Option<Time> {
+        let is_resent = delivery != Delivery::AtMostOnce;
+        let (mut travel, mut draw) = (Time::ZERO, LINKS);
+        for _ in 0..self.hops(from, to)? {
+            while self.loss.sample_at(draws, draw + 1) {
+                draw += 2;
+                if !is_resent || draw > 2 * MAX_TRANSMISSIONS {
+                    return None;
+                }
+                travel += self.resend;
+            }
+            travel += Time::from_us_f64(self.delay.at(draws.nth(draw)));
+            draw += 2;
+        }
+        if self.reorder.sample_at(draws, REORDER) {
+            travel += Time::from_us_f64(self.delay.at(draws.nth(SECOND_DELAY)));
+        }
+        // A message needs its route when it leaves and when it arrives.
+        let mut departure = sent;
+        let blocked_until = |at| self.separated_until(from, to, at);
+        while let Some(end) = blocked_until(departure).or_else(|| blocked_until(departure + travel)) {
+            if !is_resent || end == Time::MAX {
+                return None;
+            }
+            let pause = self.resend.as_us().max(1);
+            departure += Time::from_us((end - departure).as_us().div_ceil(pause).saturating_mul(pause));
+        }
+        Some(departure + travel)
+    }
+
+    /// Returns true if a message arrives twice: it is duplicated on the way, or sent again because its receipt is lost.
+    pub(super) fn repeats(&self, delivery: Delivery, draws: Stream) -> bool {
+        let is_duplicated = self.duplicate.sample_at(draws, DUPLICATE);
+        match delivery {
+            Delivery::AtMostOnce => is_duplicated,
+            Delivery::AtLeastOnce => is_duplicated || self.loss.sample_at(draws, RECEIPT),
+            Delivery::ExactlyOnce => false,
+        }
+    }
+
+    pub(super) fn loses(&self, draws: Stream) -> bool {
+        self.loss.sample_at(draws, 0)
+    }
+}

@@ -1,0 +1,314 @@
+//! The transport: messages in flight, their order, and senders that omit or falsify them.
+//!
+//! Draws are keyed by the content of a message, so that they do not depend on other messages. No message arrives before
+//! its horizon, the last arrival that has to come first: from the same sender (fifo), among all messages that the sender
+//! knows of (causal), or from the sequencer (total).
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use crate::engine::{Digest, Purpose, Samplers, Stream, Time, key_of};
+use crate::record::Stage;
+use crate::record::{IncidentKind, Message};
+use crate::simulation::context::Context;
+use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
+use crate::simulation::mechanisms::coordination::routes::Routes;
+use crate::simulation::model::Model;
+use crate::team::{AgentId, MessageOrder, ProtocolMessage};
+
+/// A fault of a sender. The value is the index of its draw.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fault {
+    Omission = 0,
+    Equivocation = 1,
+}
+
+/// What decides when a message arrives.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Timing {
+    Instant,
+    Routes,
+    Explorer,
+}
+
+#[derive(Clone, Debug)]
+pub(in crate::simulation) struct Transport {
+    routes: Arc<Routes>,
+    timing: Timing,
+    order: MessageOrder,
+    /// The scenario's time of the latest [`CoordinationEvent::NetworkChange`]. In an explored run it is not the clock's.
+    epoch: Time,
+    /// Indexed by the slot of a [`CoordinationEvent::Delivery`].
+    in_flight: Vec<Option<Letter>>,
+    free: Vec<u32>,
+    serial: u64,
+    /// Under causal order, the slots of the message that is being sent.
+    fresh: Vec<u32>,
+    /// Letters that have arrived and are not yet handed to their recipients.
+    arrived: VecDeque<Letter>,
+    /// How often equal messages were sent, so that each has its own draws.
+    repeats: BTreeMap<u64, u32>,
+    /// By sender and recipient; empty if no message can overtake another.
+    horizons: Vec<Time>,
+    members: usize,
+}
+
+impl Transport {
+    pub(super) fn new(model: &Model<'_>, samplers: &Samplers) -> Transport {
+        let (network, members) = (&model.scenario().mechanisms.network, model.agents() + 1);
+        let routes = Routes::new(model, samplers);
+        let is_intact = routes.is_intact();
+        let is_instant = network.is_perfect() && is_intact;
+        let needs_horizons = match network.order {
+            MessageOrder::None => false,
+            MessageOrder::Fifo => routes.is_random() || !is_intact,
+            MessageOrder::Causal | MessageOrder::Total => !is_instant,
+        };
+        Transport {
+            routes: Arc::new(routes),
+            timing: if is_instant { Timing::Instant } else { Timing::Routes },
+            order: network.order,
+            epoch: Time::ZERO,
+            in_flight: Vec::new(),
+            free: Vec::new(),
+            serial: 0,
+            fresh: Vec::new(),
+            arrived: VecDeque::new(),
+            repeats: BTreeMap::new(),
+            horizons: vec![Time::ZERO; if needs_horizons { members * members } else { 0 }],
+            members,
+        }
+    }
+
+    pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
+        self.in_flight.clear();
+        self.free.clear();
+        self.repeats.clear();
+        self.horizons.fill(Time::ZERO);
+        self.epoch = Time::ZERO;
+        if self.timing == Timing::Explorer {
+            self.schedule_change(cx);
+        }
+    }
+
+    fn schedule_change(&self, cx: &mut Context<'_>) {
+        if let Some(at) = self.routes.next_change(self.epoch) {
+            cx.schedule(at, Event::Coordination(CoordinationEvent::NetworkChange));
+        }
+    }
+
+    /// A partition or a cut begins or ends.
+    pub(super) fn enter_next_epoch(&mut self, cx: &mut Context<'_>) {
+        self.epoch = self.routes.next_change(self.epoch).unwrap_or(self.epoch);
+        self.schedule_change(cx);
+    }
+
+    /// Returns true if two members cannot reach each other since the latest change of the network.
+    pub(in crate::simulation) fn separates(&self, one: AgentId, other: AgentId) -> bool {
+        self.routes.separated_until(one, other, self.epoch).is_some()
+    }
+
+    /// Makes every message an event without a delay or a fault, for the explorer to order.
+    pub(super) fn leave_to_explorer(&mut self) {
+        (self.timing, self.horizons) = (Timing::Explorer, Vec::new());
+    }
+
+    pub(super) fn is_instant(&self) -> bool {
+        self.timing == Timing::Instant
+    }
+
+    pub(super) fn routes(&self) -> &Routes {
+        &self.routes
+    }
+
+    pub(in crate::simulation) fn letter(&self, slot: u32) -> Option<&Letter> {
+        self.in_flight[slot as usize].as_ref()
+    }
+
+    /// Sends a message to one member, or to all other agents.
+    pub(super) fn post(&mut self, cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMessage, cargo: Cargo) {
+        let (from, at) = (message.from, cx.now());
+        let is_reachable = |&to: &AgentId| to != from && self.routes.hops(from, to).is_some();
+        let deliveries = if to.is_some() { 1 } else { cx.agents().filter(is_reachable).count() as u32 };
+        if deliveries == 0 {
+            return;
+        }
+        if self.has_fault(cx, &message, Fault::Omission) {
+            return cx.emit_incident(IncidentKind::MessageOmitted, from, message.task);
+        }
+        cx.observer.message(&Message { from, to, deliveries, at });
+        if self.order == MessageOrder::Total {
+            let letter = Letter::new(LetterKind::ToSequencer(to), cx.model.harness(), message, at);
+            self.dispatch(cx, from, Letter { cargo, ..letter });
+        } else {
+            self.fan_out(cx, (from, to), message, &cargo);
+        }
+    }
+
+    /// Sends one letter to each recipient. `sender` is the author or the sequencer, which never equivocates.
+    fn fan_out(
+        &mut self,
+        cx: &mut Context<'_>,
+        (sender, to): (AgentId, Option<AgentId>),
+        message: ProtocolMessage,
+        cargo: &Cargo,
+    ) {
+        self.fresh.clear();
+        let equivocates = sender == message.from && self.has_fault(cx, &message, Fault::Equivocation);
+        let recipients = to.map_or(0..cx.model.agents() as u32, |to| to.get()..to.get() + 1);
+        for to in recipients.map(AgentId::new).filter(|&other| to.is_some() || other != message.from) {
+            let mut letter = Letter { cargo: cargo.clone(), ..Letter::new(LetterKind::Mail, to, message, cx.now()) };
+            if equivocates && is_lied_to(cx, to) {
+                letter.falsify(cx);
+            }
+            self.dispatch(cx, sender, letter);
+        }
+        if self.order == MessageOrder::Causal && !self.horizons.is_empty() {
+            let past: Arc<[Time]> = self.horizons[sender.index() * self.members..][..self.members].into();
+            for &slot in &self.fresh {
+                self.in_flight[slot as usize].iter_mut().for_each(|letter| letter.past = Some(past.clone()));
+            }
+        }
+    }
+
+    /// Puts a letter on the network, where it may be delayed, lost or duplicated.
+    fn dispatch(&mut self, cx: &mut Context<'_>, sender: AgentId, letter: Letter) {
+        letter.record(cx, Stage::Sent);
+        // The route is the author's: a sequencer is no way around a partition.
+        let (now, ends) = (cx.now(), (letter.message.from, letter.to));
+        match self.timing {
+            _ if letter.to.index() >= self.members => return letter.lose(cx),
+            Timing::Instant => return self.arrived.push_back(letter),
+            Timing::Explorer if self.routes.hops(ends.0, ends.1).is_some() => return self.schedule(cx, now, letter),
+            Timing::Explorer => return letter.lose(cx),
+            Timing::Routes => {}
+        }
+        let delivery = cx.model.scenario().mechanisms.network.delivery;
+        let draws =
+            if self.routes.is_random() { self.draws(cx, letter.to, &letter.message, 0) } else { Stream::default() };
+        let Some(mut arrival) = self.routes.arrival(ends, now, delivery, draws) else { return letter.lose(cx) };
+        if let Some(horizon) = self.horizons.get_mut(sender.index() * self.members + letter.to.index()) {
+            if *horizon > arrival {
+                letter.report(cx, IncidentKind::MessageHeld, ((*horizon - arrival).as_us() / 1_000) as u32);
+            }
+            arrival = arrival.max(*horizon);
+            *horizon = arrival;
+        }
+        cx.world.progress.note_period(arrival - now);
+        if self.routes.repeats(delivery, draws) {
+            letter.report(cx, IncidentKind::MessageRepeated, 0);
+            // A protocol that reads a whole round at once counts messages, and drops repeated ones.
+            if !cx.model.spec().reads_together {
+                self.schedule(cx, arrival, letter.clone());
+            }
+        }
+        self.schedule(cx, arrival, letter);
+    }
+
+    /// Delivers a message to its own sender after a while.
+    pub(super) fn remind(&mut self, cx: &mut Context<'_>, after: Time, message: ProtocolMessage, renews: bool) {
+        if renews {
+            cx.world.progress.note_endless();
+            cx.world.progress.note_period(after);
+        }
+        let now = cx.now();
+        self.schedule(cx, now + after, Letter::new(LetterKind::Reminder { renews }, message.from, message, now));
+    }
+
+    fn schedule(&mut self, cx: &mut Context<'_>, at: Time, letter: Letter) {
+        let slot = self.free.pop().unwrap_or_else(|| {
+            self.in_flight.push(None);
+            self.in_flight.len() as u32 - 1
+        });
+        let event = Event::Coordination(CoordinationEvent::Delivery(slot));
+        if letter.kind == (LetterKind::Reminder { renews: false }) {
+            cx.schedule(at, event);
+        } else {
+            cx.schedule_background(at, event);
+        }
+        if self.order == MessageOrder::Causal && letter.kind == LetterKind::Mail {
+            self.fresh.push(slot);
+        }
+        self.serial += 1;
+        self.in_flight[slot as usize] = Some(Letter { serial: self.serial, ..letter });
+    }
+
+    fn take(&mut self, slot: u32) -> Option<Letter> {
+        self.free.push(slot);
+        self.in_flight[slot as usize].take()
+    }
+
+    /// A letter reaches the end of its route.
+    pub(super) fn arrive(&mut self, slot: u32) {
+        let letter = self.take(slot);
+        self.arrived.extend(letter);
+    }
+
+    /// A copy of a letter arrives, while the letter itself stays in flight.
+    pub(super) fn duplicate(&mut self, cx: &mut Context<'_>, slot: u32) {
+        if let Some(letter) = self.letter(slot).cloned() {
+            letter.report(cx, IncidentKind::MessageRepeated, 0);
+            self.arrived.push_back(letter);
+        }
+    }
+
+    /// A letter arrives, and turns out to carry another value than its sender's protocol gave it.
+    pub(super) fn arrive_falsified(&mut self, cx: &mut Context<'_>, slot: u32) {
+        self.in_flight[slot as usize].iter_mut().for_each(|letter| letter.falsify(cx));
+        self.arrive(slot);
+    }
+
+    pub(super) fn lose(&mut self, cx: &mut Context<'_>, slot: u32) {
+        if let Some(letter) = self.take(slot) {
+            letter.lose(cx);
+        }
+    }
+
+    /// Returns the next letter that has reached its recipient.
+    pub(super) fn receive(&mut self, cx: &mut Context<'_>) -> Option<Letter> {
+        loop {
+            let letter = self.arrived.pop_front()?;
+            let is_timer = matches!(letter.kind, LetterKind::Reminder { .. });
+            letter.record(cx, if is_timer { Stage::Timer } else { Stage::Delivered });
+            if let Some(past) = &letter.past {
+                let known = &mut self.horizons[letter.to.index() * self.members..];
+                known.iter_mut().zip(past.iter()).for_each(|(known, &new)| *known = new.max(*known));
+            }
+            let LetterKind::ToSequencer(to) = letter.kind else { return Some(letter) };
+            self.fan_out(cx, (letter.to, to), letter.message, &letter.cargo);
+        }
+    }
+
+    /// Draws a fault once for all recipients of a message. The harness has no faults.
+    fn has_fault(&mut self, cx: &Context<'_>, message: &ProtocolMessage, fault: Fault) -> bool {
+        if message.from == cx.model.harness() || self.timing == Timing::Explorer {
+            return false;
+        }
+        let faults = cx.model.profile(message.from).message_faults;
+        let rate = if fault == Fault::Omission { faults.omission } else { faults.equivocation };
+        rate.is_possible()
+            && rate.sample_at(self.draws(cx, AgentId::MAX, message, key_of("message fault")), fault as u64)
+    }
+
+    /// Returns draws that are keyed by a message, its recipient, and the number of equal messages before it.
+    fn draws(&mut self, cx: &Context<'_>, to: AgentId, message: &ProtocolMessage, salt: u64) -> Stream {
+        let ProtocolMessage { from, topic, task, number, value } = *message;
+        let mut digest = Digest::default();
+        for word in
+            [from.into(), to.into(), topic.code().into(), task.map_or(u64::MAX, u64::from), number.into(), value]
+        {
+            digest.add(word);
+        }
+        let repeats = self.repeats.entry(digest.value()).or_default();
+        *repeats += 1;
+        digest.add((*repeats).into());
+        cx.world.keys.stream(Purpose::Service, digest.value() ^ salt)
+    }
+}
+
+/// Equivocators all lie to the second half of the honest agents, which is the worst case for a vote.
+fn is_lied_to(cx: &Context<'_>, to: AgentId) -> bool {
+    let honest = cx.agents().filter(|&agent| !cx.model.profile(agent).message_faults.equivocation.is_possible());
+    honest.clone().skip(honest.count() / 2).any(|agent| agent == to)
+}

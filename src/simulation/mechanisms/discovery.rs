@@ -1,0 +1,77 @@
+//! Work that unfolds: tasks revealed by the completion of others, and dependencies found when a task is first tried.
+//!
+//! The graph of a replication already contains all of it. The run only decides when the team finds out.
+
+use crate::engine::{IdSet, Samplers};
+use crate::record::{Incident, IncidentKind, TaskEventKind};
+use crate::simulation::context::Context;
+use crate::simulation::model::Model;
+use crate::simulation::scenario::DependencyCheck;
+use crate::simulation::world::Effect;
+use crate::team::{AgentId, Status};
+use crate::workload::{Task, TaskId};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Discovery {
+    /// Tasks that have been completed at least once.
+    explored: IdSet<TaskId>,
+}
+
+impl Discovery {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let tasks = model.graph().tasks();
+        tasks.iter().any(Task::unfolds).then(|| Discovery { explored: IdSet::empty(tasks.len()) })
+    }
+
+    pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
+        self.explored.clear();
+        cx.world.totals.hidden = cx.graph().tasks().iter().filter(|task| task.discovered_by.is_some()).count() as u32;
+    }
+
+    pub(crate) fn on_done(&mut self, cx: &mut Context<'_>, done: TaskId, by: AgentId) {
+        cx.world.wait_sets.ready_signalled |= cx.world.team.board.open_found(done);
+        if self.explored.contains(done) {
+            return;
+        }
+        self.explored.insert(done);
+        let graph = cx.graph();
+        for &task in graph[done].dependents.iter().filter(|&&task| graph[task].discovered_by == Some(done)) {
+            reveal(cx, task, by);
+        }
+        if graph[done].refused > 0 {
+            let incident = Incident::new(IncidentKind::TasksRefused, by, cx.now());
+            cx.observer.incident(&Incident { task: Some(done), number: graph[done].refused, ..incident });
+        }
+    }
+}
+
+/// Puts a task on the board. If the harness assigns tasks, it goes to the agent that found it.
+fn reveal(cx: &mut Context<'_>, task: TaskId, by: AgentId) {
+    cx.emit_incident(IncidentKind::TaskDiscovered, by, Some(task));
+    cx.world.totals.hidden -= 1;
+    cx.world.wait_sets.ready_signalled |= cx.world.team.board.publish(task);
+    let can_own = |&agent: &AgentId| cx.world.team.lead != Some(agent) && cx.world.team.able.contains(agent, task);
+    if let Some(owner) = cx.model.spec().assigned.and_then(|_| std::iter::once(by).chain(cx.agents()).find(can_own)) {
+        cx.world.team.board.assign(task, owner);
+        cx.world.tasks[task].home = Some(owner);
+        cx.emit(task, owner, TaskEventKind::Assigned);
+        cx.defer(Effect::Inform(owner, task));
+    }
+}
+
+/// Returns true if a task turns out to depend on one that is not done. It waits for that one from now on.
+pub(crate) fn finds_dependency(cx: &mut Context<'_>, task: TaskId, by: AgentId) -> bool {
+    let mut any = false;
+    for &on in &cx.graph()[task].found_late {
+        if cx.model.scenario().dependency_check != DependencyCheck::None
+            && cx.world.team.board.status(on) != Status::Done
+        {
+            any = true;
+            if cx.world.team.board.find_dependency(task, on) {
+                cx.emit_incident(IncidentKind::DependencyFound, by, Some(task));
+                cx.defer(Effect::DependencyFound { task, on });
+            }
+        }
+    }
+    any
+}

@@ -1,0 +1,154 @@
+//! Tasks that arrive during the run, and their assignment by the harness or a lead.
+
+use crate::architecture::assignment::Assigner;
+use crate::architecture::dispatcher::{self, AgentQueues};
+use crate::engine::{IdSet, IdVec, Purpose, Time, key_of};
+use crate::record::TaskEventKind;
+use crate::simulation::context::Context;
+use crate::simulation::event::Event;
+use crate::simulation::model::Model;
+use crate::simulation::world::{Effect, World};
+use crate::team::{AgentId, ArrivalRule, AssignmentRule, Status, View};
+use crate::workload::TaskId;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Dispatch {
+    late: Vec<TaskId>,
+    /// The number and expected time of each agent's open tasks. Empty unless tasks are assigned on arrival.
+    queues: IdVec<AgentId, (u32, Time)>,
+    queued_at: IdVec<TaskId, Option<AgentId>>,
+    last: Option<AgentId>,
+    assigner: Assigner,
+    candidates: Vec<AgentId>,
+    recipients: IdSet<AgentId>,
+}
+
+impl Dispatch {
+    pub(crate) fn new(model: &Model<'_>) -> Dispatch {
+        let graph = model.graph();
+        let late = TaskId::all(graph.len()).filter(|&task| graph[task].release > Time::ZERO).collect();
+        let mut dispatch = Dispatch { late, recipients: IdSet::empty(model.agents()), ..Dispatch::default() };
+        if let Some(AssignmentRule::OnArrival(_)) = model.spec().assigned {
+            (dispatch.queues, dispatch.queued_at) = (IdVec::new(model.agents()), IdVec::new(graph.len()));
+        }
+        dispatch
+    }
+
+    pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
+        if !self.queues.is_empty() {
+            self.queues.fill((0, Time::ZERO));
+            self.queued_at.fill(None);
+            self.last = None;
+            self.redeal(cx);
+        }
+        for &task in &self.late {
+            cx.schedule(cx.graph()[task].release, Event::Release(task));
+        }
+    }
+
+    /// Returns the assignments that a lead with this view makes, and the number of agents that get any.
+    pub(crate) fn plan(&mut self, rule: AssignmentRule, view: &View<'_>) -> (&[(TaskId, AgentId)], u32) {
+        let assignments = self.assigner.assign(rule, view);
+        self.recipients.clear();
+        for &(_, agent) in assignments {
+            self.recipients.insert(agent);
+        }
+        (assignments, self.recipients.len() as u32)
+    }
+
+    /// Puts an arriving task on the board.
+    pub(crate) fn release(&mut self, cx: &mut Context<'_>, task: TaskId) {
+        cx.world.wait_sets.ready_signalled |= cx.world.team.board.publish(task);
+        cx.world.wait_sets.change_signalled = true;
+        cx.emit(task, AgentId::default(), TaskEventKind::Released { arrival: cx.graph()[task].release });
+        match cx.model.spec().assigned {
+            Some(AssignmentRule::OnArrival(rule)) => self.route(cx, rule, task),
+            // Its owner lost it to a suspicion before it arrived.
+            Some(_) if cx.world.team.board.status(task) == Status::Pending => self.redeal(cx),
+            _ => {}
+        }
+    }
+
+    /// Assigns all unowned tasks, if that is the job of the harness.
+    pub(crate) fn redeal(&mut self, cx: &mut Context<'_>) {
+        match cx.model.spec().assigned {
+            Some(AssignmentRule::OnArrival(rule)) => {
+                for task in TaskId::all(cx.graph().len()) {
+                    if View::of_all(cx.model.harness(), &cx.world.team).is_unowned(task) {
+                        self.route(cx, rule, task);
+                    }
+                }
+            }
+            Some(rule) => {
+                for &(task, agent) in self.assigner.assign(rule, &View::of_all(cx.model.harness(), &cx.world.team)) {
+                    hand_over(cx, task, agent);
+                    cx.defer(Effect::Inform(agent, task));
+                }
+            }
+            None => {}
+        }
+    }
+
+    /// Puts a task into the queue of an agent.
+    fn route(&mut self, cx: &mut Context<'_>, rule: ArrivalRule, task: TaskId) {
+        self.count(cx.world, task, false);
+        let is_able = |agent: &AgentId| cx.world.team.able.contains(*agent, task);
+        self.candidates.clear();
+        self.candidates.extend(View::of_all(cx.model.harness(), &cx.world.team).workers().filter(is_able));
+        if self.candidates.is_empty() {
+            // All of them are suspected.
+            self.candidates.extend(cx.agents().filter(is_able));
+        }
+        let mut draws = cx.task_draws(Purpose::Choice, task, key_of("dispatcher"), 0);
+        let arrival = Arrival { dispatch: self, world: cx.world, task };
+        let Some(agent) = dispatcher::choose(rule, &self.candidates, &arrival, &mut draws) else { return };
+        (self.queued_at[task], self.last, cx.world.tasks[task].home) = (Some(agent), Some(agent), Some(agent));
+        self.count(cx.world, task, true);
+        hand_over(cx, task, agent);
+    }
+
+    /// Counts a task into its agent's queue when it opens, and out when it is done.
+    #[inline]
+    pub(crate) fn count(&mut self, world: &World, task: TaskId, is_open: bool) {
+        if let Some(&Some(agent)) = self.queued_at.get(task.index()) {
+            let ((tasks, time), more) = (self.queues[agent], expected(world, agent, task));
+            self.queues[agent] = if is_open { (tasks + 1, time + more) } else { (tasks - 1, time - more) };
+        }
+    }
+}
+
+fn hand_over(cx: &mut Context<'_>, task: TaskId, agent: AgentId) {
+    cx.world.team.board.assign(task, agent);
+    cx.world.wait_sets.signal_all();
+    cx.emit(task, agent, TaskEventKind::Assigned);
+}
+
+fn expected(world: &World, agent: AgentId, task: TaskId) -> Time {
+    Time::from_secs(world.team.expected.seconds(agent, task))
+}
+
+/// The queues as an arriving task finds them.
+struct Arrival<'a> {
+    dispatch: &'a Dispatch,
+    world: &'a World,
+    task: TaskId,
+}
+
+impl AgentQueues for Arrival<'_> {
+    fn length(&self, agent: AgentId) -> u32 {
+        self.dispatch.queues[agent].0
+    }
+
+    fn finish(&self, agent: AgentId) -> u64 {
+        let world = self.world;
+        let done = world.agents[agent].running.map_or(Time::ZERO, |id| {
+            let attempt = &world.attempts[id];
+            (world.team.now - attempt.start).min(attempt.tasks.iter().map(|it| expected(world, agent, it.task)).sum())
+        });
+        (self.dispatch.queues[agent].1 - done + expected(world, agent, self.task)).as_us()
+    }
+
+    fn last(&self) -> Option<AgentId> {
+        self.dispatch.last
+    }
+}

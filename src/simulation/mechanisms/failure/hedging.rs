@@ -1,0 +1,97 @@
+//! Hedging: an idle agent makes a second attempt on a task that takes too long. The first to be accepted wins and the
+//! other is cancelled (Dean and Barroso 2013). This helps against stalls and crashes, but not against a hard task.
+
+use crate::engine::{IdSet, Samplers, Time};
+use crate::record::IncidentKind;
+use crate::simulation::attempt::PlannedTask;
+use crate::simulation::context::Context;
+use crate::simulation::event::{AttemptId, Timer};
+use crate::simulation::model::Model;
+use crate::simulation::world::Effect;
+use crate::team::{AgentId, Board, Status};
+use crate::workload::TaskId;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Hedging {
+    /// An attempt is late after this multiple of its expected time.
+    multiple: f64,
+    late: Vec<AttemptId>,
+    hedged: IdSet<TaskId>,
+}
+
+impl Hedging {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let multiple = model.scenario().mechanisms.failure.hedge.filter(|_| !model.has_rounds())?;
+        Some(Hedging { multiple, late: Vec::new(), hedged: IdSet::empty(model.graph().len()) })
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.late.clear();
+        self.hedged.clear();
+    }
+
+    pub(crate) fn on_start(&self, cx: &mut Context<'_>, id: AttemptId) {
+        let attempt = &cx.world.attempts[id];
+        if let Some(task) = attempt.work().filter(|_| attempt.tasks.len() == 1) {
+            let expected = cx.world.team.expected.seconds(attempt.agent, task);
+            cx.set_timer(id, Timer::Hedge, cx.now() + Time::from_secs(self.multiple * expected));
+        }
+    }
+
+    pub(crate) fn note_late(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        if cx.world.attempts[id].left == Time::MAX {
+            self.late.push(id);
+            self.late.sort_by_key(|&id| cx.world.attempts[id].agent);
+            cx.agents().for_each(|agent| cx.world.wait_sets.ask_again(agent));
+        }
+    }
+
+    pub(crate) fn forget(&mut self, id: AttemptId) {
+        self.late.retain(|&late| late != id);
+    }
+
+    /// Returns a task on which an idle agent should make a second attempt.
+    pub(crate) fn late_task(&self, cx: &Context<'_>, idle: AgentId) -> Option<TaskId> {
+        let (world, team) = (&*cx.world, &cx.world.team);
+        self.late.iter().map(|&id| world.attempts[id].task).find(|&task| {
+            let mut running =
+                world.agents.iter().filter_map(|it| it.running).filter(|&id| world.attempts[id].includes(task));
+            team.lead != Some(idle)
+                && team.able.contains(idle, task)
+                && team.board.status(task) != Status::Done
+                && team.board.is_startable(task)
+                && world.tasks[task].handed_in == 0
+                && running.nth(1).is_none()
+        })
+    }
+
+    pub(crate) fn note_second(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let (agent, task) = (cx.world.attempts[id].agent, cx.world.attempts[id].task);
+        self.hedged.insert(task);
+        cx.emit_incident(IncidentKind::Hedge, agent, Some(task));
+    }
+
+    pub(crate) fn is_hedged(&self, task: TaskId) -> bool {
+        self.hedged.contains(task)
+    }
+
+    /// Returns true for a second attempt on a task that another agent holds.
+    pub(crate) fn needs_no_claim(&self, board: &Board, agent: AgentId, planned: PlannedTask) -> bool {
+        self.is_hedged(planned.task)
+            && board.version(planned.task) == planned.seen
+            && matches!(board.status(planned.task), Status::Claimed(other) | Status::Assigned(other) if other != agent)
+    }
+
+    /// Cancels the rivals of a hedged attempt. Agents that merely race for a task know nothing of each other.
+    pub(crate) fn on_accept(&mut self, cx: &mut Context<'_>, winner: AttemptId, task: TaskId) {
+        if self.is_hedged(task) {
+            self.hedged.remove(task);
+            for id in cx.world.agents.iter().filter_map(|agent| agent.running) {
+                let rival = &cx.world.attempts[id];
+                if id != winner && rival.work() == Some(task) && rival.tasks.len() == 1 {
+                    cx.world.effects.push_back(Effect::Cancel(id));
+                }
+            }
+        }
+    }
+}

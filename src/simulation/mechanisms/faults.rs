@@ -1,0 +1,136 @@
+//! Faults of agents: stalls, crashes, empty replies, forgotten claims and premature completions. They need no state of
+//! their own, because every draw is keyed by the attempt or the task.
+
+use crate::engine::{Purpose, Time};
+use crate::record::{IncidentKind, StepKind, TaskEventKind};
+use crate::simulation::attempt::{Outcome, PlannedTask};
+use crate::simulation::context::{Context, draw};
+use crate::simulation::event::{AttemptId, Event};
+use crate::simulation::world::step_entity;
+use crate::team::{AgentId, Status};
+use crate::workload::TaskId;
+
+const NO_PROGRESS: u64 = 0;
+const CRASH: u64 = 1;
+const STALL: u64 = 2;
+const STALL_TIME: u64 = 3;
+const RECOVERY_TIME: u64 = 4;
+const IS_HALF_CRASH: u64 = 10;
+const EFFECTS_KEPT: u64 = 11;
+const IS_DUPLICATE: u64 = 12;
+
+/// Bills the time of an attempt, and draws its faults.
+#[inline]
+pub(crate) fn settle_latency(cx: &mut Context<'_>, id: AttemptId, call_us: f64, tool_us: f64) {
+    let attempt = &mut cx.world.attempts[id];
+    attempt.bill.call = Time::from_us_f64(call_us);
+    attempt.bill.latency = if tool_us > 0.0 { Time::from_us_f64(call_us + tool_us) } else { attempt.bill.call };
+    if cx.model.profile(attempt.agent).step_faults.any && cx.world.dictated.is_none() {
+        draw_faults(cx, id, call_us + tool_us);
+    }
+}
+
+fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
+    let draws = cx.attempt_draws(Purpose::Mishap, id);
+    let attempt = &mut cx.world.attempts[id];
+    let (agent, task, bill) = (attempt.agent, attempt.work(), &mut attempt.bill);
+    let faults = &cx.model.profile(agent).step_faults;
+    if faults.stall.sample_at(draws, STALL) {
+        let stall_us = faults.stall_time.at(draws.nth(STALL_TIME));
+        (bill.latency, bill.stalled) = (Time::from_us_f64(latency_us + stall_us), Time::from_us_f64(stall_us));
+    }
+    if faults.no_progress.sample_at(draws, NO_PROGRESS) {
+        attempt.fate = Outcome::NoProgress;
+    }
+    if faults.crash.sample_at(draws, CRASH) {
+        attempt.fate = Outcome::Crashed;
+    }
+    if faults.duplicate.sample_at(draws, IS_DUPLICATE) {
+        // The agent was spawned twice. Both calls are billed, and the second reply changes nothing.
+        for tokens in [&mut bill.input_tokens, &mut bill.cached_tokens, &mut bill.output_tokens] {
+            *tokens = tokens.saturating_mul(2);
+        }
+        cx.emit_incident(IncidentKind::DuplicateSpawn, agent, task);
+    }
+}
+
+/// Draws how long an agent that crashes now stays offline.
+pub(crate) fn downtime(cx: &Context<'_>, agent: AgentId) -> Time {
+    let draws = cx.world.keys.stream(Purpose::Mishap, step_entity(agent, cx.world.agents[agent].steps.wrapping_sub(1)));
+    Time::from_us_f64(cx.model.profile(agent).step_faults.recovery.at(draws.nth(RECOVERY_TIME)))
+}
+
+/// Draws how many writes and claims of a crashing attempt take effect. Only a half-crash keeps any.
+pub(crate) fn effects_kept(cx: &Context<'_>, id: AttemptId) -> usize {
+    let (attempt, draws) = (&cx.world.attempts[id], cx.attempt_draws(Purpose::Mishap, id));
+    let is_half = cx.model.profile(attempt.agent).step_faults.half_crash.sample_at(draws, IS_HALF_CRASH);
+    let effects: u64 = attempt.tasks.iter().map(|planned| cx.graph()[planned.task].writes.len() as u64 + 1).sum();
+    if is_half && attempt.kind == StepKind::Work { (draws.nth(EFFECTS_KEPT) % (effects + 1)) as usize } else { 0 }
+}
+
+/// Forgets a claim, so the task looks taken until its lease expires. Returns false for an assigned task, which is safe.
+#[cold]
+pub(crate) fn forget_claim(cx: &mut Context<'_>, task: TaskId, agent: AgentId) -> bool {
+    let board = &mut cx.world.team.board;
+    if board.status(task) != Status::Claimed(agent) || board.is_owned(task, agent) {
+        return false;
+    }
+    board.orphan(task, agent);
+    if let Some(lease) = cx.faults_of(agent).lease {
+        cx.schedule(cx.now() + lease, Event::Reclaim(task));
+    }
+    cx.emit(task, agent, TaskEventKind::Orphaned);
+    true
+}
+
+/// Frees a task whose claim was forgotten.
+pub(crate) fn reclaim(cx: &mut Context<'_>, task: TaskId) {
+    let owner = cx.world.home_of(task);
+    if cx.world.team.board.reclaim(task, owner) {
+        cx.world.wait_sets.signal_all();
+        cx.emit(task, owner.unwrap_or_default(), TaskEventKind::Reclaimed);
+    }
+}
+
+/// Reopens the dependencies of a task that were completed prematurely. Returns false if there are none.
+pub(crate) fn reopen_premature_inputs(cx: &mut Context<'_>, task: TaskId) -> bool {
+    let defects = cx.world.totals.defects;
+    for &on in &cx.graph()[task].depends_on {
+        if cx.world.tasks[on].is_premature {
+            cx.reopen(on);
+        }
+    }
+    cx.world.totals.defects < defects
+}
+
+/// A reply that lost its claim has still been through the test runner, where it may have failed.
+pub(crate) fn test_lost_claim(cx: &mut Context<'_>, id: AttemptId, planned: PlannedTask) {
+    let (attempt, agent) = (&cx.world.attempts[id], cx.world.attempts[id].agent);
+    if !attempt.services.is_empty()
+        && planned.intent.claims
+        && cx.world.team.board.status(planned.task) != Status::Claimed(agent)
+    {
+        let draws = cx.task_draws(Purpose::Fault, planned.task, step_entity(agent, u32::MAX), attempt.ordinal);
+        let odds = cx.faults_of(agent);
+        if odds.error.sample_at(draws, draw::ERROR) && odds.detection.sample_at(draws, draw::DETECTION) {
+            cx.emit_failed_test(agent);
+        }
+    }
+}
+
+/// Reopens the tasks that are found to be premature or overwritten. Returns true if there are none.
+///
+/// Overwritten work reopens here rather than at once, or two agents could overwrite each other forever. No attempt is
+/// under way, so the next ones all start from the same contents and each audit reopens fewer tasks than the last.
+pub(crate) fn audit(cx: &mut Context<'_>) -> bool {
+    // In a mixed team the first agent audits.
+    let detection = cx.model.profiles()[0].attempt_faults.detection;
+    for task in TaskId::all(if cx.world.totals.defects > 0 { cx.graph().len() } else { 0 }) {
+        let state = &cx.world.tasks[task];
+        let is_found = || detection.sample_at(cx.task_draws(Purpose::Fault, task, 0, state.attempts), draw::AUDIT);
+        if state.is_loss_noticed || state.is_premature && is_found() {
+            cx.reopen(task);
+        }
+    }
+    cx.world.team.board.all_done()
+}

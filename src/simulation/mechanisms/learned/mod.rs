@@ -1,0 +1,305 @@
+//! Agents that follow a policy learned from recorded runs ([`LearnedPolicy`](crate::team::LearnedPolicy)). The policy
+//! plans and sizes a call. It is committed like any other, so claims, consistency, resources and faults all apply.
+
+mod memory;
+
+use std::ops::ControlFlow::{Break, Continue};
+
+use crate::engine::{IdSet, IdVec, Purpose, Samplers, Time, math, rng};
+use crate::record::{StepKind, TaskEventKind, TestRun, TimeSplit, WaitCause};
+use crate::simulation::attempt::{Conflict, Gate, Hold, Outcome, PlannedTask};
+use crate::simulation::compiled_policy::{PlannedCall, completes_truncated, sum};
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::model::Model;
+use crate::team::{AgentId, CallModel, Observation, RecordedCall, Status, TASK_CLASSES, TaskClass};
+use crate::workload::{ArtifactId, TaskId};
+use memory::Memory;
+
+/// Entities of [`Purpose::RandomEffect`]: an agent's trajectory, its team's, and what followers of one call share.
+const TRAJECTORY_ENTITY: u64 = 3 << 40;
+const TEAM_TRAJECTORY: u64 = 4 << 40;
+const CALL_ENTITY: u64 = 5 << 40;
+/// Draws of a call. Those from 16 on belong to the selection.
+const RESIDUAL: u64 = 0;
+const TESTS: u64 = 1;
+const OTHER_RESIDUAL: u64 = 2;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Learned {
+    memories: IdVec<AgentId, Memory>,
+    plans: IdVec<AttemptId, Plan>,
+    /// No reply is processed while tests run.
+    tests_until: Time,
+    written: IdSet<ArtifactId>,
+    /// The tasks of the latest observation.
+    by_class: [Vec<TaskId>; TASK_CLASSES],
+    done: Vec<TaskId>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Plan {
+    /// Identifies the attempt that was planned, as its slot may have been reused.
+    owner: Option<(u64, StepKind)>,
+    call: PlannedCall,
+    row: usize,
+    /// Set if the agent has nothing to do, unlike the recorded one.
+    is_idle: bool,
+    /// The number of its tasks that the agent held before the commit.
+    held: u32,
+}
+
+impl Learned {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let graph = model.graph();
+        model.profiles().iter().any(|profile| profile.policy.is_some()).then(|| Learned {
+            memories: (0..model.agents()).map(|_| Memory::new(graph.len())).collect(),
+            plans: IdVec::default(),
+            tests_until: Time::ZERO,
+            written: IdSet::empty(graph.artifacts().len()),
+            by_class: std::array::from_fn(|_| Vec::with_capacity(graph.len())),
+            done: Vec::with_capacity(graph.len()),
+        })
+    }
+
+    /// Selects the trajectory that each agent follows in this run.
+    pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
+        self.tests_until = Time::ZERO;
+        self.written.clear();
+        self.plans.fill(Plan::default());
+        let team = cx.world.keys.stream(Purpose::RandomEffect, TEAM_TRAJECTORY);
+        for agent in cx.agents() {
+            let Some(policy) = &cx.model.profile(agent).policy else { continue };
+            let own = cx.world.keys.stream(Purpose::RandomEffect, TRAJECTORY_ENTITY + u64::from(agent));
+            let (of_team, members) = policy.member(team.nth(0), agent.get());
+            // A recorded team is followed as a team. Of solo runs each agent follows one, in the style of the first.
+            let follows_team = agent.get() == 0 || members > 1 || rng::unit(own.nth(1)) < policy.shared;
+            let trajectory = if follows_team { of_team } else { policy.like(of_team, own.nth(0)) };
+            let is_taken = self.memories.iter().take(agent.index()).any(|mate| mate.trajectory == trajectory);
+            let memory = &mut self.memories[agent];
+            memory.clear(trajectory);
+            memory.is_copy = if members > 1 { agent.get() >= members } else { cx.model.assigns_tasks() || is_taken };
+            memory.team_effect = policy.run_effect(of_team);
+            memory.run_deviation = math::normal_quantile(rng::open_unit(team.nth(1)));
+        }
+    }
+
+    pub(crate) fn has_planned(&self, cx: &Context<'_>, id: AttemptId) -> bool {
+        let attempt = &cx.world.attempts[id];
+        self.plans.get(id.index()).is_some_and(|plan| plan.owner == Some((attempt.entity, attempt.kind)))
+    }
+
+    /// Sorts the tasks that an agent sees by class.
+    fn observe(&mut self, cx: &Context<'_>, agent: AgentId) -> Observation {
+        let (memory, board, mut total) = (&self.memories[agent], &cx.world.team.board, 0_u16);
+        self.by_class.iter_mut().for_each(Vec::clear);
+        self.done.clear();
+        for task in TaskId::all(board.len()) {
+            let is_shown = board.is_visible(task) && cx.world.team.able.contains(agent, task) && !board.is_barred(task);
+            if !is_shown || cx.model.assigns_tasks() && !board.is_owned(task, agent) && !memory.finished.contains(task)
+            {
+                continue;
+            }
+            total = total.saturating_add(1);
+            let is_begun = memory.begun.contains(task);
+            let is_held = match board.status(task) {
+                Status::Done if is_begun => {
+                    self.done.push(task);
+                    continue;
+                }
+                Status::Pending => false,
+                Status::Assigned(owner) if owner == agent => false,
+                Status::Claimed(owner) if owner == agent => true,
+                // An agent is not told who holds a task, so it assumes that its own request succeeded.
+                Status::Claimed(_) | Status::Orphaned(_) if memory.asked.contains(task) => true,
+                _ => continue,
+            };
+            self.by_class[TaskClass::of(is_held, board.is_startable(task), is_begun) as usize].push(task);
+        }
+        let count = |list: &Vec<TaskId>| u16::try_from(list.len()).unwrap_or(u16::MAX);
+        let (tasks, done_begun) = (self.by_class.each_ref().map(count), count(&self.done));
+        Observation {
+            tasks,
+            done_begun,
+            total,
+            is_first: memory.calls == 0,
+            idle: memory.idle,
+            finished: memory.has_finished,
+        }
+    }
+
+    /// Selects the recorded call that fits best, and maps it to the tasks at hand.
+    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let (agent, draws) = (cx.world.attempts[id].agent, cx.attempt_draws(Purpose::Choice, id));
+        let Some(policy) = &cx.model.profile(agent).policy else { return };
+        let observation = self.observe(cx, agent);
+        let memory = &self.memories[agent];
+        let row = policy.select(&observation, (memory.trajectory, memory.last), cx.model.assigns_tasks(), draws);
+        let recorded = &policy.rows[row].recorded_call;
+        let files_a_reply = policy.call_models[policy.rows[row].call_model as usize].files_a_reply;
+        let mut call = PlannedCall::new(recorded, completes_truncated(recorded, &observation, files_a_reply));
+        if cx.model.agents() > 1 && recorded.tests > 0 {
+            // The agent decides to test, but how long that takes differs between members.
+            let which = rng::unit(draws.nth(TESTS)) * policy.tests.len() as f64;
+            call.tests = Time::from_secs(policy.tests.get(which as usize).unwrap_or(&0.0) * f64::from(recorded.tests));
+        }
+        let is_idle = sum(&observation.tasks) == 0 && !recorded.is_idle();
+        if is_idle {
+            (call.tests, call.other_files, call.common_files) = (Time::ZERO, 0, 0);
+        }
+        let attempt = &mut cx.world.attempts[id];
+        call.plan_tasks(recorded, &self.by_class, &self.done, &mut attempt.tasks);
+        attempt.tasks.iter_mut().for_each(|planned| planned.seen = cx.world.team.board.version(planned.task));
+        let first = attempt.acted_on().next();
+        if let Some(task) = first {
+            (attempt.kind, attempt.task) = (StepKind::Work, task);
+        }
+        *self.plans.entry(id) = Plan { owner: Some((attempt.entity, attempt.kind)), call, row, is_idle, held: 0 };
+    }
+
+    /// Bills the tokens of a call that the policy has planned, and returns its latency in microseconds.
+    pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<f64> {
+        let (agent, draws, graph) = (cx.world.attempts[id].agent, cx.attempt_draws(Purpose::Choice, id), cx.graph());
+        let policy = cx.model.profile(agent).policy.as_ref().filter(|_| self.has_planned(cx, id))?;
+        let (attempt, plan, memory) = (&mut cx.world.attempts[id], &self.plans[id], &mut self.memories[agent]);
+        attempt.ordinal = attempt.work().map_or(0, |task| cx.world.team.board.start(task).1);
+        let (row, has_teammates) = (&policy.rows[plan.row], cx.model.agents() > 1);
+        let (recorded, call_model) = (&row.recorded_call, &policy.call_models[row.call_model as usize]);
+        let writes = attempt.tasks.iter().filter(|planned| planned.intent.writes);
+        let files: f64 = writes.map(|planned| graph[planned.task].size / graph.reference_size()).sum();
+        let ratio =
+            latency_ratio(recorded, call_model, files + f64::from(plan.call.other_files), plan.call.is_completed);
+        let noise = policy.noise(row, draws.nth(RESIDUAL));
+        let shared = cx.world.keys.stream(Purpose::RandomEffect, CALL_ENTITY + plan.row as u64).nth(0);
+        let log_residual = match (plan.call.is_completed, has_teammates && memory.is_copy) {
+            (true, _) => noise,
+            (false, false) => 0.0,
+            (false, true) => policy.log_residual(row, draws.nth(OTHER_RESIDUAL), noise, shared) - recorded.log_residual,
+        };
+        let run_effect =
+            memory.run_effect(call_model) + if has_teammates { memory.team_effect - row.run_effect } else { 0.0 };
+        let (expected_s, output) = if plan.is_idle {
+            (call_model.idle_s, call_model.idle_s * call_model.tokens_per_second)
+        } else {
+            (recorded.latency_s * ratio, recorded.output_tokens * ratio)
+        };
+        let bill = &mut attempt.bill;
+        (bill.input_tokens, bill.output_tokens) =
+            (memory.input_tokens(call_model).round() as u32, output.round() as u32);
+        bill.cached_tokens = cx.model.profile(agent).cached(bill.input_tokens);
+        memory.last = Some(plan.row as u32);
+        memory.remember(
+            call_model.board_tokens + output + f64::from(recorded.tests) * call_model.test_tokens,
+            2 + recorded.tests,
+        );
+        let latency_s = expected_s * math::exp(log_residual + run_effect);
+        // A latency that was recorded is always possible.
+        Some(call_model.possible_s(latency_s).max(latency_s.min(recorded.latency_s)) * 1e6)
+    }
+
+    /// Holds a reply while the tests of others run, and then for its own.
+    pub(crate) fn run_tests(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        if !self.has_planned(cx, id) || self.plans[id].call.taken_up.is_some() {
+            return Continue(());
+        }
+        let (call, now) = (&mut self.plans[id].call, cx.now());
+        let taken_up = self.tests_until.max(now);
+        (call.taken_up, self.tests_until) = (Some(taken_up), taken_up + call.tests);
+        cx.world.attempts[id].wait(WaitCause::Queue(u32::MAX), now, taken_up);
+        if self.tests_until > now { Break(Hold::Until(self.tests_until)) } else { Continue(()) }
+    }
+
+    /// Adapts the planned claims and completions to who holds each task now.
+    pub(crate) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let agent = cx.world.attempts[id].agent;
+        for index in 0..cx.world.attempts[id].tasks.len() {
+            let PlannedTask { task, ref mut intent, .. } = cx.world.attempts[id].tasks[index];
+            if intent.claims {
+                self.memories[agent].asked.insert(task);
+            }
+            match cx.world.team.board.status(task) {
+                Status::Claimed(owner) if owner == agent => intent.claims = false,
+                Status::Assigned(owner) if owner == agent => {
+                    let is_refused =
+                        intent.claims && cx.model.checks_claims() && !cx.world.team.board.is_startable(task);
+                    intent.claims = intent.completes || intent.claims && !is_refused;
+                    if is_refused {
+                        cx.emit(task, agent, TaskEventKind::BlockedClaim);
+                    }
+                }
+                _ => intent.completes &= intent.claims,
+            }
+        }
+        self.plans[id].held = held(cx, id);
+    }
+
+    /// Remembers what a call has achieved, and books its `busy` time accordingly.
+    pub(crate) fn after_commit(&mut self, cx: &mut Context<'_>, id: AttemptId, accepted: u32, busy: Time) -> TimeSplit {
+        let (agent, call, now) = (cx.world.attempts[id].agent, &self.plans[id].call, cx.now());
+        let is_granted = held(cx, id) + accepted > self.plans[id].held;
+        for file in (0..u16::BITS).filter(|file| call.common_files >> file & 1 == 1) {
+            cx.emit_write(id, ArtifactId::new(cx.graph().artifacts().len() as u32 + file));
+        }
+        if call.tests > Time::ZERO {
+            cx.observer.test(&TestRun {
+                agent,
+                start: call.taken_up.unwrap_or(now),
+                end: now,
+                has_failed: call.has_failed,
+            });
+        }
+        let (attempt, memory, mut creates) = (&cx.world.attempts[id], &mut self.memories[agent], false);
+        for planned in &attempt.tasks {
+            if planned.intent.writes && planned.conflict != Some(Conflict::Stale) {
+                memory.begun.insert(planned.task);
+                for &artifact in &cx.graph()[planned.task].writes {
+                    creates |= !self.written.contains(artifact);
+                    self.written.insert(artifact);
+                }
+            }
+            if planned.intent.completes && cx.world.team.board.status(planned.task) == Status::Done {
+                memory.finished.insert(planned.task);
+                memory.has_finished = memory.has_finished.saturating_add(1);
+            }
+        }
+        let writes = attempt.tasks.iter().any(|planned| planned.intent.writes);
+        let has_effect = writes || call.other_files > 0 || is_granted || accepted > 0;
+        memory.idle = if has_effect { 0 } else { memory.idle.saturating_add(1) };
+        if accepted > 0 || creates {
+            TimeSplit { work: busy, ..TimeSplit::default() }
+        } else if writes {
+            TimeSplit { rework: busy, ..TimeSplit::default() }
+        } else if is_granted && attempt.kind != StepKind::Work {
+            TimeSplit { coordination: busy, ..TimeSplit::default() }
+        } else {
+            TimeSplit { lost: busy, ..TimeSplit::default() }
+        }
+    }
+
+    pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
+        if matches!(outcome, Outcome::Replied | Outcome::NoProgress) && self.has_planned(cx, id) {
+            let attempt = &mut cx.world.attempts[id];
+            // Recordings measure latency until the reply is processed.
+            attempt.bill.latency = self.plans[id].call.taken_up.unwrap_or(cx.world.team.now) - attempt.start;
+            let idle = &mut self.memories[attempt.agent].idle;
+            *idle = idle.saturating_add(u16::from(outcome == Outcome::NoProgress));
+        }
+    }
+}
+
+/// Returns how many tasks of an attempt its agent holds.
+fn held(cx: &Context<'_>, id: AttemptId) -> u32 {
+    let attempt = &cx.world.attempts[id];
+    attempt.tasks.iter().filter(|it| cx.world.team.board.status(it.task) == Status::Claimed(attempt.agent)).count()
+        as u32
+}
+
+/// Ratio of the expected latency of a call on the planned files to that on the recorded files.
+fn latency_ratio(recorded: &RecordedCall, call_model: &CallModel, files: f64, is_completed: bool) -> f64 {
+    if is_completed {
+        return call_model.typical_s(files) / recorded.latency_s.max(1e-3);
+    }
+    let distinct = (sum(&recorded.writes) + recorded.rewrites + recorded.other_files).max(1);
+    let once = f64::from(recorded.files).max(1.0) / f64::from(distinct);
+    call_model.typical_s(files * once.max(1.0)) / call_model.typical_s(f64::from(recorded.files))
+}

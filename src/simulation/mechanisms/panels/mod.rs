@@ -1,0 +1,323 @@
+//! Panels: other agents review the work of one, or answer the same task and vote.
+//!
+//! A reply that waits for its panel is detached, so its author moves on. A vote ends as soon as the missing answers
+//! cannot change it, and calls still under way are stopped.
+
+mod quality;
+mod seats;
+mod tally;
+mod voting;
+
+use std::ops::ControlFlow::{Break, Continue};
+
+use crate::engine::{IdVec, Samplers};
+use crate::record::{IncidentKind, StepKind};
+use crate::simulation::attempt::{Gate, Hold, Intent, Outcome, PlannedTask, Stage};
+use crate::simulation::context::{Context, draw};
+use crate::simulation::event::AttemptId;
+use crate::simulation::model::Model;
+use crate::simulation::sizing::Size;
+use crate::simulation::world::{Effect, World};
+use crate::team::{AgentId, Agreement, QualityControl, Status, Verification, VerifiedAt, Verifier};
+use crate::workload::TaskId;
+use quality::Quality;
+use seats::{Duty, Eligible, PanelId, Request, Seats};
+use tally::Tally;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Panels {
+    seats: Seats,
+    roles: IdVec<AttemptId, Role>,
+    quality: Option<Quality>,
+    has_votes: bool,
+    votes: Vec<u32>,
+    /// The task of the last attempt that ended after a vote against the right answer.
+    outvoted: Option<TaskId>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Role {
+    /// The open panel that the attempt sits on, or is the subject of.
+    panel: Option<PanelId>,
+    is_handed_in: bool,
+    /// Set while the attempt is blocked on its panel.
+    is_held: bool,
+    vote: Option<Tally>,
+}
+
+impl Panels {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let rules = &model.scenario().mechanisms;
+        let quality = (rules.quality != QualityControl::default()).then(|| Quality::new(model.graph()));
+        let has_votes = rules.agreement != Agreement::default();
+        let (seats, roles, votes) = Default::default();
+        (has_votes || quality.is_some()).then_some(Panels { seats, roles, quality, has_votes, votes, outvoted: None })
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.seats.clear();
+        self.quality.iter_mut().for_each(Quality::reset);
+    }
+
+    pub(crate) fn has_vacancy(&self) -> bool {
+        self.seats.iter().rev().any(|panel| (panel.members.len() as u32) < panel.request.seats)
+    }
+
+    pub(crate) fn seat_for(&self, world: &World, agent: AgentId) -> Option<PanelId> {
+        self.seats.find(world, agent)
+    }
+
+    /// Turns a blank attempt into a call for a panel.
+    pub(crate) fn join(&mut self, cx: &mut Context<'_>, panel: PanelId, id: AttemptId) {
+        let (attempt, Request { duty, task, author, .. }) = (&mut cx.world.attempts[id], self.seats[panel].request);
+        self.seats[panel].members.push((attempt.agent, Some(id)));
+        *self.roles.entry(id) = Role { panel: Some(panel), ..Role::default() };
+        (attempt.task, attempt.client) = (task, Some(author));
+        if duty == Duty::Answer {
+            let (seen, ordinal) = cx.world.team.board.start(task);
+            let intent = Intent { writes: false, claims: false, completes: false };
+            (attempt.kind, attempt.ordinal) = (StepKind::Answer, ordinal);
+            attempt.tasks.push(PlannedTask { task, seen, intent, conflict: None });
+        }
+    }
+
+    /// Sizes a review, or adds the author's own check to its work.
+    pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, size: &mut Size, pace: impl Fn(AgentId) -> f64) {
+        let Some(rules) = &cx.model.scenario().mechanisms.quality.verification else { return };
+        let (attempt, share) = (&cx.world.attempts[id], |tokens: u32| (f64::from(tokens) * rules.cost) as u32);
+        if attempt.kind == StepKind::Work && rules.by == Verifier::Author && rules.at == VerifiedAt::Each {
+            size.call_us *= 1.0 + rules.cost;
+            size.output_tokens = size.output_tokens.saturating_add(share(size.output_tokens));
+        } else if let Some(panel) = attempt.client.and_then(|_| self.roles[id].panel)
+            && let Request { duty: Duty::Review, task, subject, author, .. } = self.seats[panel].request
+        {
+            let bill = subject.map(|id| cx.world.attempts[id].bill);
+            let time = cx.world.tasks[task].spent + bill.unwrap_or_default().latency;
+            size.call_us = time.as_us() as f64 / pace(author) * rules.cost;
+            size.output_tokens = share(bill.map_or(cx.model.profile(author).task_tokens[task], |it| it.output_tokens));
+        }
+    }
+
+    /// Opens the vote on work that starts. Its author takes the first seat.
+    pub(crate) fn on_start(&mut self, cx: &Context<'_>, id: AttemptId) {
+        let attempt = &cx.world.attempts[id];
+        if attempt.client.is_none() {
+            let panel = attempt.work().filter(|_| self.has_votes).map(|task| {
+                let (author, seats) = (attempt.agent, cx.model.scenario().mechanisms.agreement.of);
+                let panel = self.seats.open(Request {
+                    duty: Duty::Answer,
+                    task,
+                    author,
+                    subject: Some(id),
+                    eligible: Eligible::Able,
+                    seats,
+                });
+                self.seats[panel].members.push((author, None));
+                panel
+            });
+            *self.roles.entry(id) = Role { panel, ..Role::default() };
+        }
+    }
+
+    /// Submits a reply to its vote or review, and holds it until that is over.
+    pub(crate) fn hand_in(&mut self, cx: &mut Context<'_>, id: AttemptId, is_hedged: bool) -> Gate {
+        let attempt = &cx.world.attempts[id];
+        let is_reply = attempt.kind == StepKind::Work && attempt.fate == Outcome::Replied;
+        if !is_reply || std::mem::replace(&mut self.roles[id].is_handed_in, true) {
+            return Continue(());
+        }
+        if let Some(panel) = self.roles[id].panel {
+            self.hear(cx, panel, id);
+        } else if let Some(rules) =
+            verification(cx, VerifiedAt::Each).filter(|it| it.by != Verifier::Author && !self.has_votes)
+            && attempt.tasks.iter().any(|&planned| is_worth_a_review(cx, attempt.agent, planned, is_hedged))
+        {
+            self.roles[id].panel = Some(self.seats.open(review(cx, rules, attempt.task, attempt.agent, Some(id))));
+        }
+        if self.roles[id].panel.is_none() {
+            return Continue(());
+        }
+        self.roles[id].is_held = true;
+        cx.detach(id);
+        Break(Hold::Blocked)
+    }
+
+    pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
+        if let Some(is_right) = self.voted_right(id, 0) {
+            self.outvoted = (!is_right).then_some(cx.world.attempts[id].task);
+        }
+        let Some(panel) = std::mem::take(&mut self.roles[id]).panel else { return };
+        let members = &mut self.seats[panel].members;
+        match members.iter().position(|member| member.1 == Some(id)) {
+            // The work under discussion is gone.
+            None => self.dissolve(cx, panel),
+            Some(seat) if outcome == Outcome::Replied => {
+                members[seat].1 = None;
+                self.hear(cx, panel, id);
+            }
+            Some(seat) => _ = members.remove(seat),
+        }
+    }
+
+    /// Takes note of a member's reply, and lets the subject move on if that settles the matter.
+    fn hear(&mut self, cx: &mut Context<'_>, number: PanelId, id: AttemptId) {
+        let (panel, agent) = (&mut self.seats[number], cx.world.attempts[id].agent);
+        let Request { duty, task, subject, seats, .. } = panel.request;
+        let vote = match duty {
+            Duty::Review if panel.members.iter().filter(|member| member.1.is_none()).count() < seats as usize => return,
+            Duty::Review => None,
+            Duty::Answer => Some(voting::cast(cx, panel, id, &mut self.votes)),
+            Duty::Judge => Some(voting::judge(cx, panel, agent)),
+        };
+        match vote {
+            Some(Tally::Open) => return,
+            Some(Tally::ToJudge) => {
+                (panel.request.duty, panel.request.seats) = (Duty::Judge, seats + 1);
+                return;
+            }
+            Some(Tally::Undecided) => cx.emit_incident(IncidentKind::VoteUndecided, agent, Some(task)),
+            Some(Tally::Decided(_)) | None => {}
+        }
+        self.dissolve(cx, number);
+        let Some(subject) = subject else { return };
+        if std::mem::replace(&mut self.roles[subject], Role { is_handed_in: true, vote, ..Role::default() }).is_held {
+            cx.defer(Effect::Resume(subject));
+        } else if cx.world.attempts[subject].stage != Stage::Landing {
+            cx.defer(Effect::CutShort(subject));
+        }
+    }
+
+    /// Closes a panel and stops the calls for it.
+    fn dissolve(&mut self, cx: &mut Context<'_>, number: PanelId) {
+        self.seats.close(number);
+        let panel = &mut self.seats[number];
+        panel.members.sort_unstable();
+        for (agent, id) in panel.members.iter().filter_map(|&(agent, id)| Some((agent, id?))) {
+            self.roles[id].panel = None;
+            cx.emit_incident(IncidentKind::AnswerStopped, agent, Some(panel.request.task));
+            cx.defer(Effect::Cancel(id));
+        }
+    }
+
+    /// Returns whether a vote chose the right answer, if there was one. It covers the first task of an attempt.
+    pub(crate) fn voted_right(&self, id: AttemptId, index: usize) -> Option<bool> {
+        self.roles[id].vote.filter(|_| index == 0).map(|vote| vote == Tally::Decided(0))
+    }
+
+    pub(crate) fn is_outvoted(&self, task: TaskId) -> bool {
+        self.outvoted == Some(task)
+    }
+
+    /// Returns true if a vote or a review rejects a task whose output is `right` or not.
+    pub(crate) fn sends_back(&self, cx: &Context<'_>, id: AttemptId, index: usize, right: bool) -> bool {
+        let task = cx.world.attempts[id].tasks[index].task;
+        index == 0 && self.roles[id].vote == Some(Tally::Undecided)
+            || verification(cx, VerifiedAt::Each).is_some_and(|rules| quality::fails_review(cx, rules, task, right, 0))
+    }
+
+    /// Notes an accepted output. Returns true if one of its inputs makes it wrong.
+    pub(crate) fn inherits_error(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId, right: bool) -> bool {
+        self.quality.as_mut().is_some_and(|quality| quality.accept(cx, task, author, right))
+    }
+
+    /// Drives the verification at the end of a run. Returns true once every output has passed.
+    pub(crate) fn verify_all(&mut self, cx: &mut Context<'_>) -> bool {
+        let (Some(rules), Some(quality)) = (verification(cx, VerifiedAt::End), &mut self.quality) else { return true };
+        if self.seats.iter().len() > 0 {
+            return false;
+        }
+        quality.end_checks(cx, rules);
+        if !cx.world.team.board.all_done() {
+            return false;
+        }
+        for task in TaskId::all(cx.graph().len()) {
+            if let Some(author) = quality.begin_check(task) {
+                self.seats.open(review(cx, rules, task, author, None));
+            }
+        }
+        self.seats.iter().len() == 0
+    }
+
+    pub(crate) fn report_errors(&self, cx: &mut Context<'_>) {
+        self.quality.iter().for_each(|quality| quality.report(cx));
+    }
+
+    /// Returns true if an attempt is blocked on its panel.
+    pub(crate) fn holds(&self, id: AttemptId) -> bool {
+        self.roles[id].is_held
+    }
+
+    /// If every agent that some panel wants is in an attempt that `is_stuck`, returns the youngest of those attempts.
+    pub(crate) fn starved_by(&self, world: &World, is_stuck: impl Fn(AttemptId) -> bool) -> Option<AttemptId> {
+        // As long as one panel can finish, the locks of its subject may free the others.
+        let wanted = AgentId::all(world.agents.len()).filter(|&agent| self.seat_for(world, agent).is_some());
+        let running = wanted.map(|agent| world.agents[agent].running);
+        let is_sitting = self.seats.iter().any(|panel| panel.members.iter().any(|member| member.1.is_some()));
+        let is_starved = !is_sitting && running.clone().all(|id| id.is_some_and(&is_stuck));
+        is_starved.then(|| running.flatten().max_by_key(|&id| world.attempts[id].start))?
+    }
+
+    /// Returns the attempt whose fate a review or an answer helps to decide.
+    pub(crate) fn subject(&self, id: AttemptId) -> Option<AttemptId> {
+        self.seats[self.roles[id].panel?].request.subject
+    }
+
+    /// Panics if a panel refers to an attempt that is gone.
+    pub(crate) fn check(&self, world: &World) {
+        for panel in self.seats.iter() {
+            for id in panel.members.iter().filter_map(|member| member.1).chain(panel.request.subject) {
+                assert!(world.attempts[id].is_live() && self.roles[id].panel.is_some(), "{panel:?} has outlived {id}");
+            }
+        }
+    }
+
+    pub(crate) fn progress_of(&self, id: AttemptId) -> u64 {
+        let role = &self.roles[id];
+        let vote = role.vote.map_or(0, |vote| if let Tally::Decided(answer) = vote { 2 + answer as u64 } else { 1 });
+        vote << 1 | u64::from(role.is_handed_in)
+    }
+
+    pub(crate) fn fingerprint(&self, world: &World, key: &mut Vec<u64>) {
+        key.push(self.seats.iter().len() as u64);
+        for panel in self.seats.iter() {
+            let right = panel.answers.iter().filter(|answer| answer.1 == 0).count();
+            key.push(panel.request.subject.map_or(panel.request.task.into(), |id| world.attempts[id].name()));
+            key.push((right as u64) << 32 | (panel.answers.len() as u64) << 16 | panel.members.len() as u64);
+            key.extend(panel.members.iter().map(|&(agent, id)| u64::from(agent) << 1 | u64::from(id.is_some())));
+        }
+    }
+}
+
+fn verification<'a>(cx: &Context<'a>, at: VerifiedAt) -> Option<&'a Verification> {
+    cx.model.scenario().mechanisms.quality.verification.as_ref().filter(|rules| rules.at == at)
+}
+
+fn review(
+    cx: &Context<'_>,
+    rules: &Verification,
+    task: TaskId,
+    author: AgentId,
+    subject: Option<AttemptId>,
+) -> Request {
+    let lead = cx.world.team.lead;
+    let eligible = match rules.by {
+        Verifier::Lead if lead.is_some() => Eligible::Lead,
+        Verifier::Peer | Verifier::Panel(_) if cx.agents().any(|it| it != author && Some(it) != lead) => {
+            Eligible::Others
+        }
+        _ => Eligible::Author,
+    };
+    Request { duty: Duty::Review, task, author, subject, eligible, seats: rules.calls() }
+}
+
+/// Returns true if a planned task can still be completed, and the author's own tests find nothing.
+fn is_worth_a_review(cx: &Context<'_>, author: AgentId, planned: PlannedTask, is_hedged: bool) -> bool {
+    let (board, draws, odds) = (&cx.world.team.board, cx.commit_draws(planned.task), cx.faults_of(author));
+    let is_open = match board.status(planned.task) {
+        Status::Pending => true,
+        Status::Assigned(owner) | Status::Claimed(owner) => owner == author || is_hedged,
+        Status::Orphaned(_) | Status::Done => false,
+    };
+    let fails = odds.error.sample_at(draws, draw::ERROR) && odds.detection.sample_at(draws, draw::DETECTION);
+    is_open && board.version(planned.task) == planned.seen && !fails
+}

@@ -1,0 +1,118 @@
+//! Errors in accepted outputs: how they spread to dependent tasks, and whether a review finds them.
+//!
+//! A review finds an error only where it was made, because it compares an output with its inputs.
+
+use crate::engine::rng::Bernoulli;
+use crate::engine::{IdVec, Purpose, key_of};
+use crate::record::IncidentKind;
+use crate::simulation::context::Context;
+use crate::team::{AgentId, Status, Verification};
+use crate::workload::{TaskGraph, TaskId};
+
+#[derive(Clone, Debug)]
+pub(super) struct Quality {
+    outputs: IdVec<TaskId, Output>,
+    /// The length of the longest chain of tasks built on each one.
+    followers: IdVec<TaskId, u32>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Output {
+    author: AgentId,
+    has_own_error: bool,
+    is_misled: bool,
+    check: FinalCheck,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+enum FinalCheck {
+    #[default]
+    Due,
+    UnderWay,
+    Passed,
+    /// It was wrong and is being done again.
+    Withdrawn,
+}
+
+impl Quality {
+    pub(super) fn new(graph: &TaskGraph) -> Quality {
+        let mut followers = IdVec::new(graph.len());
+        for &task in graph.topological().iter().rev() {
+            followers[task] = graph[task].dependents.iter().map(|&next| followers[next] + 1).max().unwrap_or(0);
+        }
+        Quality { outputs: IdVec::new(graph.len()), followers }
+    }
+
+    pub(super) fn reset(&mut self) {
+        self.outputs.fill(Output::default());
+    }
+
+    /// Notes an accepted output. Returns true if one of its inputs makes it wrong.
+    pub(super) fn accept(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId, right: bool) -> bool {
+        let is_misled = cx.graph()[task].depends_on.iter().any(|&on| is_wrong(cx, on) && spreads(cx, on, task));
+        self.outputs[task] = Output { author, has_own_error: !right, is_misled, check: FinalCheck::Due };
+        is_misled
+    }
+
+    /// Starts the final check of an output and returns its author, unless it has already passed.
+    pub(super) fn begin_check(&mut self, task: TaskId) -> Option<AgentId> {
+        let output = &mut self.outputs[task];
+        (output.check != FinalCheck::Passed).then(|| {
+            output.check = FinalCheck::UnderWay;
+            output.author
+        })
+    }
+
+    /// Ends the final checks under way: reopens what is found wrong, and what was built on its error.
+    pub(super) fn end_checks(&mut self, cx: &mut Context<'_>, rules: &Verification) {
+        for &task in cx.graph().topological() {
+            let output = self.outputs[task];
+            let right = !output.has_own_error && cx.world.tasks[task].missing == 0;
+            let is_checked = output.check == FinalCheck::UnderWay;
+            let is_found = is_checked && fails_review(cx, rules, task, right, self.followers[task]);
+            if is_found {
+                cx.emit_failed_test(output.author);
+            }
+            let misled_it = |&on: &TaskId| self.outputs[on].check == FinalCheck::Withdrawn && spreads(cx, on, task);
+            if is_found || cx.graph()[task].depends_on.iter().any(misled_it) {
+                self.outputs[task].check = if is_wrong(cx, task) { FinalCheck::Withdrawn } else { FinalCheck::Due };
+                cx.reopen(task);
+            } else if is_checked {
+                self.outputs[task].check = FinalCheck::Passed;
+            } else if output.check == FinalCheck::Withdrawn {
+                // A protocol has closed it without an attempt.
+                self.outputs[task].check = FinalCheck::Due;
+            }
+        }
+    }
+
+    /// Records the wrong outputs by the origin of their errors.
+    pub(super) fn report(&self, cx: &mut Context<'_>) {
+        for (task, output) in TaskId::all(self.outputs.len()).zip(self.outputs.iter()) {
+            if is_wrong(cx, task) {
+                let is_inherited = output.is_misled && !output.has_own_error;
+                let kind = if is_inherited { IncidentKind::ErrorInherited } else { IncidentKind::ErrorMade };
+                cx.emit_incident(kind, output.author, Some(task));
+            }
+        }
+    }
+}
+
+/// Returns true if most reviewers reject an output, `distance` tasks after it was made.
+pub(super) fn fails_review(cx: &Context<'_>, rules: &Verification, task: TaskId, right: bool, distance: u32) -> bool {
+    let rate = Bernoulli::new(if right { rules.false_positives } else { rules.recall_at(distance) });
+    let draws = cx.task_draws(Purpose::Fault, task, key_of("verification"), cx.world.tasks[task].attempts);
+    (0..rules.calls()).filter(|&vote| rate.sample_at(draws, u64::from(vote))).count() as u32 * 2 > rules.calls()
+}
+
+fn is_wrong(cx: &Context<'_>, task: TaskId) -> bool {
+    let state = &cx.world.tasks[task];
+    (!state.is_right || state.missing > 0) && cx.world.team.board.status(task) == Status::Done
+}
+
+/// Returns true if an error in one output reaches the latest attempt on a dependent task.
+fn spreads(cx: &Context<'_>, from: TaskId, to: TaskId) -> bool {
+    let salt = cx.graph()[from].key.rotate_left(1) ^ key_of("propagation");
+    let draws = cx.task_draws(Purpose::Fault, to, salt, cx.world.tasks[to].attempts);
+    Bernoulli::new(cx.model.scenario().mechanisms.quality.propagation).sample_at(draws, 0)
+}

@@ -1,0 +1,77 @@
+//! The answers in a vote: right or wrong, and independent or correlated between agents of one profile.
+
+use crate::engine::rng::unit;
+use crate::engine::{Purpose, Stream, key_of};
+use crate::scaling::voting;
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::panels::seats::Panel;
+use crate::simulation::mechanisms::panels::tally::{Tally, tally};
+use crate::simulation::world::Dictated;
+use crate::team::{AgentId, CorrelatedBy, ErrorCorrelation};
+use crate::workload::TaskId;
+
+/// Draws of an answer.
+const RIGHT: u64 = 0;
+const OPTION: u64 = 1;
+const IS_COMMON: u64 = 2;
+/// Draws of a vote.
+const TIE: u64 = 0;
+const JUDGED: u64 = 1;
+
+/// Adds the answer of an attempt to a panel and counts the votes, using `votes` as a buffer.
+pub(super) fn cast(cx: &Context<'_>, panel: &mut Panel, id: AttemptId, votes: &mut Vec<u32>) -> Tally {
+    let rules = &cx.model.scenario().mechanisms.agreement;
+    panel.answers.push((cx.model.profile_index(cx.world.attempts[id].agent), draw_answer(cx, panel, id)));
+    votes.clear();
+    votes.resize(rules.options as usize + 1, 0);
+    panel.answers.iter().for_each(|&(_, answer)| votes[answer] += 1);
+    tally(rules.vote, votes, rules.of, vote_draws(cx, panel.request.task).nth(TIE))
+}
+
+/// The judge picks a right answer if there is one and it recognises it, and any answer otherwise.
+pub(super) fn judge(cx: &Context<'_>, panel: &Panel, judge: AgentId) -> Tally {
+    let (answers, draws) = (&panel.answers, vote_draws(cx, panel.request.task));
+    let recognises =
+        answers.iter().any(|it| it.1 == 0) && unit(draws.nth(JUDGED)) < accuracy(cx, panel.request.task, judge);
+    Tally::Decided(if recognises { 0 } else { answers[(draws.nth(TIE) % answers.len() as u64) as usize].1 })
+}
+
+fn vote_draws(cx: &Context<'_>, task: TaskId) -> Stream {
+    cx.task_draws(Purpose::Fault, task, key_of("vote"), cx.world.tasks[task].attempts)
+}
+
+fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
+    if let Some(dictated) = cx.world.dictated {
+        return usize::from(dictated == Dictated::Wrong);
+    }
+    let (rules, attempt, task) =
+        (&cx.model.scenario().mechanisms.agreement, &cx.world.attempts[id], panel.request.task);
+    let (p, profile) = (accuracy(cx, task, attempt.agent), cx.model.profile_index(attempt.agent));
+    let own = cx.task_draws(Purpose::Fault, task, key_of("answer"), attempt.ordinal);
+    let salt = key_of("common answer") ^ (profile as u64).rotate_left(32);
+    let common = cx.task_draws(Purpose::Fault, task, salt, cx.world.tasks[task].attempts);
+    let (draws, p) = match rules.correlation {
+        Some(ErrorCorrelation { rho, by: CorrelatedBy::CommonCause }) if unit(common.nth(IS_COMMON)) < rho => {
+            (common, p)
+        }
+        Some(ErrorCorrelation { rho, by: CorrelatedBy::Copying }) if unit(own.nth(IS_COMMON)) < rho.sqrt() => {
+            (common, p)
+        }
+        Some(ErrorCorrelation { rho, by: CorrelatedBy::Beta }) if rho > 0.0 => {
+            let same = panel.answers.iter().filter(|answer| answer.0 == profile);
+            (own, voting::urn(p, rho, same.clone().filter(|answer| answer.1 == 0).count() as f64, same.count() as f64))
+        }
+        _ => (own, p),
+    };
+    if unit(draws.nth(RIGHT)) < p { 0 } else { 1 + (draws.nth(OPTION) % u64::from(rules.options)) as usize }
+}
+
+/// Returns the probability that an agent answers a task correctly.
+fn accuracy(cx: &Context<'_>, task: TaskId, agent: AgentId) -> f64 {
+    match cx.model.scenario().mechanisms.agreement.difficulty {
+        Some(mix) if unit(cx.task_draws(Purpose::Fault, task, key_of("difficulty"), 0).nth(0)) < mix.easy => mix.p_easy,
+        Some(mix) => mix.p_hard,
+        None => 1.0 - cx.model.team()[agent.index()].profile.fallibility.error_rate,
+    }
+}

@@ -1,0 +1,58 @@
+//! Retry budget: each call adds a proportion of a retry, and each retry takes one. Retries never exceed that proportion of
+//! the calls (as in gRPC's retry throttling and Finagle's retry budgets).
+
+/// Most retries that are saved up, as in the example of gRPC's proposal A6: a quiet time must not pay for a storm.
+const MOST_SAVED: u64 = 10;
+/// Units of one retry.
+const RETRY: u64 = 1_000_000;
+
+/// Retry budget of a team.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct RetryBudget {
+    /// Units that a call adds; no limit from [`RETRY`] on.
+    a_call: u64,
+    saved: u64,
+}
+
+impl RetryBudget {
+    pub(super) fn new(proportion: f64) -> RetryBudget {
+        RetryBudget { a_call: (proportion * RETRY as f64).round() as u64, saved: 0 }
+    }
+
+    pub(super) fn clear(&mut self) {
+        self.saved = 0;
+    }
+
+    /// Adds the share of a new call.
+    pub(super) fn add_call(&mut self) {
+        self.saved = (self.saved + self.a_call).min(MOST_SAVED * RETRY);
+    }
+
+    /// Takes a retry; returns false if there is none.
+    pub(super) fn take_retry(&mut self) -> bool {
+        if self.a_call >= RETRY {
+            return true;
+        }
+        let is_saved = self.saved >= RETRY;
+        self.saved -= if is_saved { RETRY } else { 0 };
+        is_saved
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ten_calls_pay_for_one_retry() {
+        let mut budget = RetryBudget::new(0.1);
+        let retries = (0..1_000).filter(|_| {
+            budget.add_call();
+            budget.take_retry()
+        });
+        assert_eq!(retries.count(), 100);
+        (0..1_000).for_each(|_| budget.add_call());
+        assert_eq!((0..1_000).filter(|_| budget.take_retry()).count() as u64, MOST_SAVED);
+        assert!((0..1_000).all(|_| RetryBudget::new(1.0).take_retry()));
+    }
+}

@@ -1,0 +1,170 @@
+//! Shared resources that serve a reply before its commit, such as a test runner or a merge queue.
+//!
+//! Replies arrive in order of time, so each service can be booked on arrival and no queue has to be kept.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+use std::ops::ControlFlow::{Break, Continue};
+
+use crate::engine::rng::Bernoulli;
+use crate::engine::{IdSet, IdVec, Purpose, Sampler, Samplers, Time, key_of};
+use crate::record::{Service, StepKind, WaitCause};
+use crate::simulation::attempt::{AttemptState, Gate, Hold, Outcome};
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::model::Model;
+use crate::simulation::world::World;
+use crate::team::{Blocks, Resource, Status};
+use crate::workload::TaskId;
+
+const SERVICE: u64 = 0;
+const SHARE: u64 = 1;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Resources {
+    servers: Vec<Server>,
+    visits: IdVec<AttemptId, Visit>,
+    /// For each task, how many of its dependencies are in detached replies at a server; and the tasks that have any.
+    inputs_queued: IdVec<TaskId, u32>,
+    behind: IdSet<TaskId>,
+}
+
+#[derive(Clone, Debug)]
+struct Server {
+    /// The position of the resource in the scenario.
+    index: u32,
+    service: Sampler,
+    blocks: Blocks,
+    share: Bernoulli,
+    key: u64,
+    capacity: usize,
+    busy_until: BinaryHeap<Reverse<Time>>,
+    detached: u32,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Visit {
+    /// The number of servers that the attempt has reached.
+    reached: usize,
+    /// Set while it is at the last of them without its agent.
+    is_queued: bool,
+}
+
+impl Resources {
+    pub(crate) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<Self> {
+        let server = |(index, resource): (u32, &Resource)| {
+            Some(Server {
+                index,
+                service: samplers.get(&resource.service.as_ref()?.scaled(1e6)),
+                blocks: resource.blocks,
+                share: Bernoulli::new(resource.share),
+                key: key_of(&resource.name).rotate_left(index),
+                capacity: resource.capacity.max(1) as usize,
+                busy_until: BinaryHeap::new(),
+                detached: 0,
+            })
+        };
+        let servers: Vec<Server> = (0..).zip(&model.scenario().resources).filter_map(server).collect();
+        let (tasks, visits) = (model.graph().len(), IdVec::default());
+        (!servers.is_empty()).then(|| Resources {
+            servers,
+            visits,
+            inputs_queued: IdVec::new(tasks),
+            behind: IdSet::empty(tasks),
+        })
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        for server in &mut self.servers {
+            server.busy_until.clear();
+            server.detached = 0;
+        }
+        self.inputs_queued.fill(0);
+        self.behind.clear();
+    }
+
+    pub(crate) fn on_start(&mut self, id: AttemptId) {
+        *self.visits.entry(id) = Visit::default();
+    }
+
+    /// Takes a reply through the remaining servers.
+    pub(crate) fn serve(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        self.leave(cx, id);
+        while let Some(server) = self.servers.get_mut(self.visits[id].reached) {
+            self.visits[id].reached += 1;
+            if let Some(end) = server.book(cx, id) {
+                if cx.world.attempts[id].state == AttemptState::Detached {
+                    self.count(cx, id, 1);
+                }
+                return Break(Hold::Until(end));
+            }
+        }
+        Continue(())
+    }
+
+    pub(crate) fn leave(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        if self.visits[id].is_queued {
+            self.count(cx, id, -1);
+        }
+    }
+
+    /// Sends a rebased reply back into the merge queue, which is the last resource.
+    pub(crate) fn repeat_last(&mut self, id: AttemptId) {
+        self.visits[id].reached = self.servers.len() - 1;
+    }
+
+    /// Returns true if a detached reply is at a server.
+    pub(crate) fn is_serving(&self, id: AttemptId) -> bool {
+        self.visits[id].is_queued
+    }
+
+    fn count(&mut self, cx: &mut Context<'_>, id: AttemptId, change: i32) {
+        let (graph, server) = (cx.graph(), &mut self.servers[self.visits[id].reached - 1]);
+        (self.visits[id].is_queued, cx.world.causes_changed) = (change > 0, true);
+        server.detached = server.detached.wrapping_add_signed(change);
+        for &task in cx.world.attempts[id].tasks.iter().flat_map(|planned| &graph[planned.task].dependents) {
+            self.inputs_queued[task] = self.inputs_queued[task].wrapping_add_signed(change);
+            if self.inputs_queued[task] > 0 { self.behind.insert(task) } else { self.behind.remove(task) }
+        }
+    }
+
+    /// Returns the resource with the most detached replies, and whether some task waits for nothing but such replies.
+    pub(crate) fn bottleneck(&self, world: &World) -> Option<(u32, bool)> {
+        let server = self.servers.iter().filter(|server| server.detached > 0).max_by_key(|server| server.detached)?;
+        let board = &world.team.board;
+        let is_held_up =
+            |task| board.status(task) == Status::Pending && board.waits_for(task) == self.inputs_queued[task];
+        Some((server.index, self.behind.iter().any(is_held_up)))
+    }
+}
+
+impl Server {
+    /// Books the service of a reply. Returns its end, or `None` if the reply passes at once.
+    fn book(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
+        let (attempt, now) = (&cx.world.attempts[id], cx.now());
+        let draws = cx.task_draws(Purpose::Service, attempt.task, self.key, attempt.ordinal);
+        let is_used = attempt.kind == StepKind::Work && self.share.happens(draws.nth(SHARE));
+        // A resource that blocks everyone also holds up replies that do not use it. An empty reply is not handed in.
+        if !is_used && self.blocks != Blocks::Everyone
+            || self.blocks == Blocks::Nobody && attempt.fate != Outcome::Replied
+        {
+            return None;
+        }
+        while self.busy_until.peek().is_some_and(|&Reverse(end)| end <= now) {
+            self.busy_until.pop();
+        }
+        let start = if self.busy_until.len() < self.capacity { now } else { self.busy_until.pop()?.0 };
+        let end = if is_used { start + Time::from_us_f64(self.service.at(draws.nth(SERVICE))) } else { start };
+        self.busy_until.push(Reverse(end));
+        if self.blocks == Blocks::Nobody {
+            cx.detach(id);
+        }
+        let attempt = &mut cx.world.attempts[id];
+        let is_held = attempt.state == AttemptState::Running;
+        attempt.wait(WaitCause::Queue(self.index), now, start);
+        if is_used {
+            attempt.services.push(Service { agent: attempt.agent, resource: self.index, start, end, is_held });
+        }
+        (end > now || !is_held).then_some(end)
+    }
+}

@@ -1,0 +1,121 @@
+//! A scenario compiled for simulation. Nothing in it changes during a run.
+
+use std::sync::Arc;
+
+use crate::architecture::ProtocolSpec;
+use crate::engine::{IdVec, Samplers};
+use crate::simulation::compiled_profile::CompiledProfile;
+use crate::simulation::scenario::{DependencyCheck, Pacing, Scenario};
+use crate::team::{Agent, AgentId, AssignmentRule, Claims};
+use crate::workload::{TaskGraph, TaskId};
+
+/// The immutable part of a simulation.
+#[derive(Clone)]
+pub(crate) struct Model<'s> {
+    scenario: &'s Scenario,
+    graph: Arc<TaskGraph>,
+    spec: ProtocolSpec,
+    /// Each distinct profile once.
+    profiles: Vec<CompiledProfile>,
+    profile_of: IdVec<AgentId, usize>,
+}
+
+impl<'s> Model<'s> {
+    pub(crate) fn new(scenario: &'s Scenario, samplers: &Samplers) -> Model<'s> {
+        let mut spec = scenario.architecture.spec();
+        let team = &scenario.team[..if spec.alone { 1 } else { scenario.team.len() }];
+        if spec.owns_all_alone && team.len() == 1 {
+            spec.assigned = Some(AssignmentRule::RoundRobin);
+        }
+        spec.has_lead &= team.len() > 1;
+        let mut distinct: Vec<&Agent> = Vec::new();
+        let index_of = |agent: &'s Agent| {
+            let is_same =
+                |other: &&Agent| Arc::ptr_eq(&other.profile, &agent.profile) || other.profile == agent.profile;
+            distinct.iter().position(is_same).unwrap_or_else(|| {
+                distinct.push(agent);
+                distinct.len() - 1
+            })
+        };
+        let profile_of = team.iter().map(index_of).collect();
+        let assigns = spec.has_lead || spec.assigned.is_some();
+        let compile =
+            |agent: &Agent| CompiledProfile::new(&agent.profile, &scenario.graph, assigns, team.len(), samplers);
+        let profiles = distinct.into_iter().map(compile).collect();
+        Model { scenario, graph: scenario.graph.clone(), spec, profiles, profile_of }
+    }
+
+    /// Switches, between two runs, to a graph that differs only in sizes and recorded costs.
+    pub(crate) fn resize(&mut self, graph: &Arc<TaskGraph>) {
+        self.graph = graph.clone();
+        self.profiles.iter_mut().for_each(|profile| profile.resize(graph));
+    }
+
+    pub(crate) fn scenario(&self) -> &'s Scenario {
+        self.scenario
+    }
+
+    /// The work of this replication. Its sizes may differ from those of the scenario's graph.
+    pub(crate) fn graph(&self) -> &Arc<TaskGraph> {
+        &self.graph
+    }
+
+    /// Lists the tasks that write each artifact, ascending.
+    pub(crate) fn writers(&self) -> Vec<Vec<TaskId>> {
+        let mut writers = vec![Vec::new(); self.graph.artifacts().len()];
+        for task in TaskId::all(self.graph.len()) {
+            self.graph[task].writes.iter().for_each(|artifact| writers[artifact.index()].push(task));
+        }
+        writers
+    }
+
+    /// The protocol's rules for this team: a team of one has no lead.
+    pub(crate) fn spec(&self) -> &ProtocolSpec {
+        &self.spec
+    }
+
+    /// The agents that take part.
+    pub(crate) fn team(&self) -> &'s [Agent] {
+        &self.scenario.team[..self.agents()]
+    }
+
+    pub(crate) fn agents(&self) -> usize {
+        self.profile_of.len()
+    }
+
+    /// The id that stands for the harness: the one after the last agent.
+    pub(crate) fn harness(&self) -> AgentId {
+        AgentId::at(self.agents())
+    }
+
+    pub(crate) fn profiles(&self) -> &[CompiledProfile] {
+        &self.profiles
+    }
+
+    pub(crate) fn profile_index(&self, agent: AgentId) -> usize {
+        self.profile_of[agent]
+    }
+
+    #[inline]
+    pub(crate) fn profile(&self, agent: AgentId) -> &CompiledProfile {
+        &self.profiles[self.profile_of[agent]]
+    }
+
+    /// Returns true if a lead or the harness assigns tasks.
+    pub(crate) fn assigns_tasks(&self) -> bool {
+        self.spec.has_lead || self.spec.assigned.is_some()
+    }
+
+    pub(crate) fn claims_at_decision(&self) -> bool {
+        self.spec.claims == Claims::AtDecision
+    }
+
+    /// Returns true if a claim is refused while a dependency is open.
+    pub(crate) fn checks_claims(&self) -> bool {
+        self.scenario.dependency_check == DependencyCheck::Claim
+    }
+
+    pub(crate) fn has_rounds(&self) -> bool {
+        self.scenario.pacing != Pacing::Async
+    }
+}

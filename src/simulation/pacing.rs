@@ -1,0 +1,206 @@
+//! Pacing decides who may start an attempt, and when the run is over. It never decides which event fires.
+
+use crate::engine::{Id, Time};
+use crate::record::{Ending, Round, StepKind, WaitCause};
+use crate::simulation::context::Context;
+use crate::simulation::event::Activity;
+use crate::simulation::lifecycle::apply_effects;
+use crate::simulation::mechanisms::{Completion, Mechanisms};
+use crate::simulation::model::Model;
+use crate::simulation::scenario::Pacing;
+use crate::simulation::start;
+use crate::simulation::waits::{self, Phase};
+use crate::simulation::world::World;
+use crate::team::{AgentId, RunBy};
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Pacer {
+    /// The start of the round under way.
+    round_start: Option<Time>,
+    phase: Option<Phase>,
+}
+
+impl Pacer {
+    pub(super) fn is_in_round(&self) -> bool {
+        self.round_start.is_some()
+    }
+
+    /// Starts whatever may start after an event. Returns the ending if the run is over.
+    #[inline]
+    pub(super) fn proceed(&mut self, cx: &mut Context<'_>, m: &mut Mechanisms) -> Option<Ending> {
+        match cx.model.scenario().pacing {
+            Pacing::Async => self.proceed_freely(cx, m),
+            Pacing::Rounds { idle_calls } => self.proceed_in_rounds(cx, m, idle_calls),
+        }
+    }
+
+    fn proceed_freely(&mut self, cx: &mut Context<'_>, m: &mut Mechanisms) -> Option<Ending> {
+        loop {
+            let completion = m.completion(cx);
+            if completion == Completion::Complete {
+                return Some(Ending::Completed);
+            }
+            if let Some(ending) = limit_reached(cx) {
+                return Some(ending);
+            }
+            if settle(cx, m) {
+                continue;
+            }
+            if completion == Completion::Draining {
+                cx.world.causes_changed = true;
+            } else {
+                ask_due_agents(cx, m);
+            }
+            start::fill_panels(cx, m);
+            waits::update(cx, m, &mut self.phase);
+            if !settle(cx, m) {
+                return None;
+            }
+        }
+    }
+
+    fn proceed_in_rounds(&mut self, cx: &mut Context<'_>, m: &mut Mechanisms, idle_calls: bool) -> Option<Ending> {
+        loop {
+            while settle(cx, m) {}
+            if let Some(start) = self.round_start {
+                waits::note_barrier(cx, m);
+                if cx.world.totals.running > 0 {
+                    if cx.world.agenda.count(Activity::Call) == 0 {
+                        // Everyone left is blocked, perhaps by work that awaits a review. That cannot wait for the barrier.
+                        start::fill_panels(cx, m);
+                    }
+                    if settle(cx, m) {
+                        continue;
+                    }
+                    return None;
+                }
+                self.round_start = None;
+                close_round(cx, start);
+            }
+            if m.completion(cx) == Completion::Complete {
+                return Some(Ending::Completed);
+            }
+            if let Some(ending) = limit_reached(cx) {
+                return Some(ending);
+            }
+            if cx.world.dictated.is_none() && cx.world.agenda.next_time() == Some(cx.now()) {
+                // A round decides on everything that has happened by its start.
+                return None;
+            }
+            while settle(cx, m) {}
+            self.round_start = open_round(cx, m, idle_calls).then_some(cx.now());
+            if !settle(cx, m) {
+                return None;
+            }
+        }
+    }
+}
+
+/// Lets protocols handle what has happened, and applies all effects. Returns false if there was nothing to do.
+#[inline]
+fn settle(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
+    m.coordination.settle(cx) | apply_effects(cx, m)
+}
+
+/// Asks the idle agents that have a reason to act: first those in line for a lock, then the others in id order. An agent
+/// that was just rejected comes last, so its task is offered to the others first.
+fn ask_due_agents(cx: &mut Context<'_>, m: &mut Mechanisms) {
+    let (signals, last) = (cx.world.wait_sets.take_signals(), cx.world.wait_sets.take_last());
+    for _ in 0..m.locks.as_ref().map_or(0, |locks| locks.line_len()) {
+        if let Some(agent) = m.locks.as_mut().and_then(|locks| locks.next_in_line(cx.world, Some(signals))) {
+            ask(cx, m, agent);
+        }
+    }
+    let mut is_last_due = false;
+    for group in 0..cx.world.wait_sets.groups() {
+        let (mut due, want_task) = cx.world.wait_sets.due(group, signals);
+        if last.word() == group {
+            is_last_due = due >> last.bit() & 1 == 1;
+            due &= !(1 << last.bit());
+        }
+        while due != 0 {
+            if due & want_task != 0 && cx.world.team.board.ready().is_empty() && m.works_from_pool(cx.model) {
+                cx.world.wait_sets.wait_on(group, due & want_task);
+                due &= !want_task;
+                continue;
+            }
+            ask(cx, m, AgentId::new(group as u32 * 64 + due.trailing_zeros()));
+            due &= due - 1;
+        }
+    }
+    if is_last_due {
+        ask(cx, m, last);
+    }
+}
+
+#[inline]
+fn ask(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) {
+    if !start::offer(cx, m, agent) {
+        waits::note(cx, m, agent);
+    }
+}
+
+/// Asks all agents, in the same order as without rounds. Returns false if none has anything to do.
+fn open_round(cx: &mut Context<'_>, m: &mut Mechanisms, idle_calls: bool) -> bool {
+    cx.world.round += 1;
+    m.on_round(cx);
+    cx.world.wait_sets.clear();
+    for _ in 0..m.locks.as_ref().map_or(0, |locks| locks.line_len()) {
+        if let Some(agent) = m.locks.as_mut().and_then(|locks| locks.next_in_line(cx.world, None)) {
+            start::offer(cx, m, agent);
+        }
+    }
+    let order_matters = cx.model.claims_at_decision();
+    for agent in cx.agents() {
+        let state = &cx.world.agents[agent];
+        if state.running.is_none() && !(order_matters && state.is_rejected) {
+            start::offer(cx, m, agent);
+        }
+    }
+    for agent in cx.agents().filter(|_| order_matters) {
+        let state = &mut cx.world.agents[agent];
+        if state.running.is_none() && std::mem::take(&mut state.is_rejected) {
+            start::offer(cx, m, agent);
+        }
+    }
+    start::fill_panels(cx, m);
+    let has_begun = cx.world.totals.running > 0;
+    for agent in cx.agents().filter(|_| has_begun) {
+        let is_lead = cx.world.team.lead == Some(agent);
+        if cx.world.agents[agent].is_available() && (is_lead || idle_calls) {
+            start::call(cx, m, agent, if is_lead { StepKind::Monitor } else { StepKind::Idle }, 0);
+        }
+    }
+    waits::update(cx, m, &mut None);
+    cx.world.round -= u32::from(!has_begun);
+    has_begun
+}
+
+fn close_round(cx: &mut Context<'_>, start: Time) {
+    for agent in cx.agents() {
+        if matches!(cx.world.agents[agent].wait, Some((WaitCause::Barrier, _))) {
+            waits::close(cx, agent);
+        }
+    }
+    cx.observer.round(&Round { number: cx.world.round, start, end: cx.world.team.now });
+}
+
+#[inline]
+fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
+    let (limits, totals) = (&cx.model.scenario().limits, &cx.world.totals);
+    let is_over = totals.calls >= limits.calls
+        || totals.tokens > limits.tokens
+        || totals.cost > limits.cost
+        || cx.world.round >= limits.rounds.max(1);
+    (is_over && cx.world.dictated.is_none()).then_some(Ending::OutOfTime)
+}
+
+/// Returns true if only background activity is left, and it has led to nothing for a long time.
+#[inline]
+pub(super) fn is_at_rest(model: &Model<'_>, world: &World) -> bool {
+    let (agenda, progress) = (&world.agenda, &world.progress);
+    agenda.count(Activity::Background) > 0
+        && agenda.count(Activity::Timer) == 0
+        && !world.attempts.iter().any(|(_, it)| it.is_live() && !it.is_blocked() && progress.counts(it.kind))
+        && progress.is_quiet(world.team.now, model.agents(), model.spec().handlers == Some(RunBy::Agents))
+}

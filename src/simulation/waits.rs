@@ -1,0 +1,142 @@
+//! Attributes idle time: at every moment an idle agent waits for exactly one cause. This never changes a run.
+
+use std::cell::OnceCell;
+
+use crate::engine::Time;
+use crate::engine::idset::ones;
+use crate::record::{Wait, WaitCause};
+use crate::simulation::context::Context;
+use crate::simulation::mechanisms::Mechanisms;
+use crate::team::{AgentId, Status, View};
+use crate::workload::TaskId;
+
+/// The facts about the whole team that causes depend on. They are attributed anew when one changes.
+pub(super) type Phase = [bool; 5];
+
+/// Ends and records the wait of an agent, if it has one.
+#[inline]
+pub(super) fn close(cx: &mut Context<'_>, agent: AgentId) {
+    let (state, now) = (&mut cx.world.agents[agent], cx.world.team.now);
+    let Some((cause, start)) = state.wait.take() else { return };
+    let middle = (start + std::mem::take(&mut state.behind_lock)).min(now);
+    if start < middle {
+        cx.observer.wait(&Wait { agent, cause: WaitCause::Lock, start, end: middle });
+    }
+    if middle < now {
+        cx.observer.wait(&Wait { agent, cause, start: middle, end: now });
+    }
+}
+
+/// Attributes the wait of one idle agent from now on.
+pub(super) fn note(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId) {
+    set(cx, agent, cause(cx, m, agent, &OnceCell::new()));
+}
+
+/// Attributes the waits of all idle agents, if the situation differs from the `last` one.
+#[inline]
+pub(super) fn update(cx: &mut Context<'_>, m: &Mechanisms, last: &mut Option<Phase>) {
+    let (board, totals) = (&cx.world.team.board, &cx.world.totals);
+    if totals.running as usize == cx.model.agents() {
+        *last = None;
+        return;
+    }
+    let is_winding_down = totals.running == 0 || board.all_done();
+    let phase = [board.pending() == 0, board.ready().is_empty(), totals.hidden == 0, is_winding_down, board.all_done()];
+    if std::mem::take(&mut cx.world.causes_changed) | (last.replace(phase) != Some(phase)) {
+        let queue = OnceCell::new();
+        for agent in cx.agents() {
+            if cx.world.agents[agent].running.is_none() {
+                set(cx, agent, cause(cx, m, agent, &queue));
+            }
+        }
+    }
+}
+
+/// Puts the agents that have become idle during a round at the barrier.
+pub(super) fn note_barrier(cx: &mut Context<'_>, m: &Mechanisms) {
+    for group in 0..cx.world.wait_sets.groups() {
+        for bit in ones(std::iter::once(cx.world.wait_sets.take_fresh(group))) {
+            let agent = AgentId::new(group as u32 * 64 + bit);
+            let state = &cx.world.agents[agent];
+            if state.is_down() {
+                note(cx, m, agent);
+            } else if matches!(state.wait, None | Some((WaitCause::Down | WaitCause::Backoff, _))) {
+                set(cx, agent, WaitCause::Barrier);
+            }
+        }
+    }
+}
+
+#[inline]
+fn set(cx: &mut Context<'_>, agent: AgentId, cause: WaitCause) {
+    let (before, now) = (cx.world.agents[agent].wait, cx.now());
+    if before.is_some_and(|(before, _)| before == cause) {
+        return;
+    }
+    close(cx, agent);
+    let state = &mut cx.world.agents[agent];
+    state.wait = Some((cause, now));
+    // Another agent took the last task. Without the lock that task, and so this wait, would end that much earlier.
+    state.behind_lock = if let (Some((WaitCause::Lock, since)), WaitCause::Nothing) = (before, cause) {
+        now - since
+    } else {
+        Time::ZERO
+    };
+}
+
+/// Returns why an agent is idle. `queue` caches the bottleneck, which is the same for all agents.
+fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, queue: &OnceCell<Option<(u32, bool)>>) -> WaitCause {
+    let (world, board, spec) = (&*cx.world, &cx.world.team.board, cx.model.spec());
+    if world.agents[agent].is_down() {
+        return if world.agents[agent].is_paused { WaitCause::Backoff } else { WaitCause::Down };
+    }
+    if board.all_done() && !m.coordination.is_converged() {
+        return WaitCause::Messages;
+    }
+    if world.team.lead == Some(agent) || spec.handlers.is_some() && world.wait_sets.awaits_message(agent) {
+        return if board.all_done() { WaitCause::Nothing } else { WaitCause::Messages };
+    }
+    let own = m.coordination.view(world, agent).mine();
+    if m.locks.is_some() && own.iter().any(|task| board.is_startable(task)) {
+        return WaitCause::Lock;
+    }
+    let mut cause = if spec.assigned.is_none() { cause_in_pool(cx, m, agent) } else { WaitCause::Nothing };
+    if cause == WaitCause::Nothing && own.iter().any(|task| m.locks.is_some() || !board.is_barred(task)) {
+        cause = WaitCause::Dependencies;
+    }
+    if world.totals.detached > 0
+        && matches!(cause, WaitCause::Dependencies | WaitCause::Nothing)
+        && let Some((resource, blocks_a_task)) = *queue.get_or_init(|| m.resources.as_ref()?.bottleneck(world))
+        && (world.totals.running == 0 || cause == WaitCause::Dependencies && blocks_a_task)
+    {
+        return WaitCause::Queue(resource);
+    }
+    cause
+}
+
+/// Returns why an agent takes no unowned task.
+fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause {
+    let (team, board) = (&cx.world.team, &cx.world.team.board);
+    if board.pending() == 0 {
+        // Undiscovered work waits for the tasks that reveal it.
+        return if cx.world.totals.hidden > 0 { WaitCause::Dependencies } else { WaitCause::Nothing };
+    }
+    if !board.ready().is_empty() && !View::of_all(agent, team).ready().is_empty() {
+        return match team.lead {
+            _ if m.coordination.view(cx.world, agent).ready().is_empty() => WaitCause::Messages,
+            Some(_) => WaitCause::Lead,
+            None if m.locks.is_some() => WaitCause::Lock,
+            // The protocol leaves the task to another agent.
+            None => WaitCause::Nothing,
+        };
+    }
+    let can_do =
+        |task| board.status(task) == Status::Pending && board.is_visible(task) && team.able.contains(agent, task);
+    if m.locks.is_some() && board.barred().iter().any(|task| can_do(task) && board.is_startable(task)) {
+        WaitCause::Lock
+    } else if cx.graph().skills().is_empty() || TaskId::all(board.len()).any(can_do) {
+        WaitCause::Dependencies
+    } else {
+        WaitCause::Nothing
+    }
+}

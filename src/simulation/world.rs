@@ -1,0 +1,233 @@
+//! The state that every run has, whatever its mechanisms: clock, board, agents, attempts and pending events.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use crate::architecture::assignment::Assigner;
+use crate::engine::{BitMatrix, IdSet, IdVec, Keys, Purpose, Stream, Time};
+use crate::record::WaitCause;
+use crate::simulation::attempt::{AttemptState, Attempts};
+use crate::simulation::event::{Agenda, AttemptId, Handle};
+use crate::simulation::model::Model;
+use crate::simulation::progress::Progress;
+use crate::simulation::scenario::DependencyCheck;
+use crate::simulation::wait_sets::WaitSets;
+use crate::team::{AgentId, Board, ExpectedTimes, Mail, SharedState, View};
+use crate::workload::TaskId;
+
+/// Work that a mechanism leaves to the kernel, because it concerns other mechanisms. Effects are applied in order, once
+/// the current hook has returned and before any attempt starts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Effect {
+    /// Ends an attempt without a commit, unless it has already ended.
+    Cancel(AttemptId),
+    /// Lets a blocked attempt move on.
+    Resume(AttemptId),
+    /// Stops the call of an attempt and treats it as answered.
+    CutShort(AttemptId),
+    /// Has an attempt read its artifacts again.
+    Reread(AttemptId),
+    /// Releases the locks that a crashed agent still holds.
+    BreakLocks(AgentId),
+    /// Has the harness assign all unowned tasks again, if the protocol leaves assignment to it.
+    Redeal,
+    /// Tells an agent the true state of a task.
+    Inform(AgentId, TaskId),
+    /// The lead or the set of suspected agents has changed.
+    TeamChanged,
+    /// A protocol has closed a task without an attempt.
+    Closed(TaskId, AgentId),
+    /// A task is no longer done.
+    Reopened(TaskId),
+    /// A task turned out to depend on another.
+    DependencyFound { task: TaskId, on: TaskId },
+}
+
+/// The content of the replies that commit next, when the explorer chooses it instead of chance.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Dictated {
+    Right,
+    Wrong,
+    Forgotten,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct AgentState {
+    /// The attempt that keeps the agent busy.
+    pub(crate) running: Option<AttemptId>,
+    /// The attempt that it crashed in, until it returns.
+    pub(crate) crashed_in: Option<AttemptId>,
+    /// The number of attempts that it has started.
+    pub(crate) steps: u32,
+    /// The draws of its next decision.
+    pub(crate) choice: Stream,
+    pub(crate) is_crashed: bool,
+    /// Set while it backs off or its circuit breaker is open.
+    pub(crate) is_paused: bool,
+    /// Set after a rejection: it decides last in the next round.
+    pub(crate) is_rejected: bool,
+    /// Why it is idle, and since when.
+    pub(crate) wait: Option<(WaitCause, Time)>,
+    /// The first part of that wait that is blamed on a lock.
+    pub(crate) behind_lock: Time,
+    /// When it returns, and the event for that.
+    pub(crate) back_at: Time,
+    pub(crate) recovery: Option<Handle>,
+}
+
+impl AgentState {
+    pub(crate) fn is_down(&self) -> bool {
+        self.is_crashed || self.is_paused
+    }
+
+    pub(crate) fn is_available(&self) -> bool {
+        self.running.is_none() && !self.is_down()
+    }
+}
+
+/// The truth about a task, beyond what the board shows.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct TaskState {
+    /// Committed attempts that held the claim.
+    pub(crate) attempts: u32,
+    /// Detached attempts that work on it.
+    pub(crate) handed_in: u32,
+    /// The agent that the harness gave it to during the run.
+    pub(crate) home: Option<AgentId>,
+    /// The time booked as work on it: checkpoints, and the attempt that completed it.
+    pub(crate) spent: Time,
+    /// The number of artifacts that have lost its update.
+    pub(crate) missing: u32,
+    pub(crate) is_right: bool,
+    /// Set if it was reported done and is not.
+    pub(crate) is_premature: bool,
+    /// Set if its update was overwritten and someone noticed.
+    pub(crate) is_loss_noticed: bool,
+}
+
+/// Counts over the whole run.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Totals {
+    pub(crate) running: u32,
+    pub(crate) detached: u32,
+    /// Flags `is_premature` and `is_loss_noticed` that are set.
+    pub(crate) defects: u32,
+    /// Tasks that nobody has discovered yet.
+    pub(crate) hidden: u32,
+    pub(crate) calls: u64,
+    pub(crate) tokens: u64,
+    /// Only kept if the cost has a limit.
+    pub(crate) cost: f64,
+}
+
+#[derive(Clone)]
+pub(crate) struct World {
+    /// The clock, the board and all else that a protocol may see.
+    pub(crate) team: SharedState,
+    pub(crate) keys: Keys,
+    pub(crate) agents: IdVec<AgentId, AgentState>,
+    pub(crate) tasks: IdVec<TaskId, TaskState>,
+    pub(crate) attempts: Attempts,
+    pub(crate) agenda: Agenda,
+    pub(crate) effects: VecDeque<Effect>,
+    pub(crate) wait_sets: WaitSets,
+    /// Set when idle agents may be waiting for a different reason although the board looks the same.
+    pub(crate) causes_changed: bool,
+    /// From 1; always 0 without rounds.
+    pub(crate) round: u32,
+    pub(crate) totals: Totals,
+    pub(crate) progress: Progress,
+    /// While this is set, no fault is drawn at random.
+    pub(crate) dictated: Option<Dictated>,
+}
+
+impl World {
+    pub(crate) fn new(model: &Model<'_>) -> World {
+        let (graph, team) = (model.graph(), model.team());
+        // The harness is a member of a protocol with handlers.
+        let members = team.len() + usize::from(model.spec().handlers.is_some());
+        let mut able = BitMatrix::empty(members, graph.len());
+        for (agent, member) in AgentId::all(team.len()).zip(team) {
+            for (id, task) in TaskId::all(graph.len()).zip(graph.tasks()) {
+                if member.has_skill(task.skill.map(|skill| graph.skills()[skill as usize].as_str())) {
+                    able.insert(agent, id);
+                }
+            }
+        }
+        World {
+            team: SharedState {
+                now: Time::ZERO,
+                agents: team.len() as u32,
+                lead: model.spec().has_lead.then_some(AgentId::new(0)),
+                suspects: IdSet::empty(team.len()),
+                graph: graph.clone(),
+                board: Board::new(graph, members, model.scenario().dependency_check != DependencyCheck::None),
+                mail: Mail::new(team.len()),
+                able,
+                expected: Arc::new(ExpectedTimes::new(team, graph)),
+            },
+            keys: Keys::default(),
+            agents: IdVec::new(team.len()),
+            tasks: IdVec::new(graph.len()),
+            attempts: Attempts::default(),
+            agenda: Agenda::default(),
+            effects: VecDeque::new(),
+            wait_sets: WaitSets::new(team.len()),
+            causes_changed: true,
+            round: 0,
+            totals: Totals::default(),
+            progress: Progress::default(),
+            dictated: None,
+        }
+    }
+
+    /// Makes the assignment that every run starts with, if the protocol has one.
+    pub(crate) fn deal(&mut self, model: &Model<'_>, assigner: &mut Assigner) {
+        let Some(rule) = model.spec().assigned else { return };
+        self.reset(model, self.keys);
+        self.team.board.begin_deal();
+        let assignments = assigner.assign(rule, &View::of_all(AgentId::new(0), &self.team));
+        self.team.board.assign_before_start(assignments);
+    }
+
+    /// Returns to the start of a run, with new random keys.
+    pub(crate) fn reset(&mut self, model: &Model<'_>, keys: Keys) {
+        (self.keys, self.team.now, self.round, self.causes_changed) = (keys, Time::ZERO, 0, true);
+        (self.totals, self.progress) = Default::default();
+        self.team.lead = model.spec().has_lead.then_some(AgentId::new(0));
+        self.team.suspects.clear();
+        self.team.board.clear();
+        self.team.mail.clear();
+        for (agent, state) in AgentId::all(model.agents()).zip(self.agents.iter_mut()) {
+            *state =
+                AgentState { choice: keys.stream(Purpose::Choice, step_entity(agent, 0)), ..AgentState::default() };
+        }
+        self.tasks.fill(TaskState::default());
+        self.attempts.clear();
+        self.agenda.clear();
+        self.effects.clear();
+        self.wait_sets.begin();
+    }
+
+    /// Returns true if an agent works on a task, or has a detached attempt on it.
+    pub(crate) fn is_under_way(&self, agent: AgentId, task: TaskId) -> bool {
+        let mut detached = self.attempts.iter().filter(|(_, attempt)| attempt.state == AttemptState::Detached);
+        self.agents[agent].running.is_some_and(|id| self.attempts[id].includes(task))
+            || self.tasks[task].handed_in > 0 && detached.any(|(_, it)| it.agent == agent && it.includes(task))
+    }
+
+    /// Returns the agent that gets a task when it comes back, or `None` if it returns to the pool.
+    pub(crate) fn home_of(&self, task: TaskId) -> Option<AgentId> {
+        let home = self.team.board.assigned_before_start(task).or(self.tasks[task].home)?;
+        if self.team.lead != Some(home) {
+            return Some(home);
+        }
+        // The agent has since become the lead, which does no tasks.
+        View::of_all(home, &self.team).workers().find(|&worker| self.team.able.contains(worker, task))
+    }
+}
+
+/// Returns the key of the draws of an agent's attempt number `step`.
+pub(crate) fn step_entity(agent: AgentId, step: u32) -> u64 {
+    u64::from(agent) << 32 | u64::from(step)
+}
