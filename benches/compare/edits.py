@@ -20,6 +20,7 @@ class Job:
         self.ready = list(w3.ROOTS)
         self.free = list(range(agents))
         self.history = [0] * agents
+        self.known: list[set[int]] = [set() for _ in range(agents)]
         self.versions = [0] * FILES
         self.tokens = 0
 
@@ -31,12 +32,15 @@ class Job:
     def finish(self, attempt: Attempt) -> None:
         agent, task, version = attempt
         heapq.heappush(self.free, agent)
+        self.history[agent] += OUTPUT_TOKENS * sum(need not in self.known[agent] for need in w3.NEEDS[task])
+        self.known[agent].update(w3.NEEDS[task])
         self.tokens += SYSTEM_TOKENS + self.history[agent]
         self.history[agent] += OUTPUT_TOKENS
         if version != self.versions[task % FILES] or w3.fails():
             self.ready.append(task)
         else:
             self.versions[task % FILES] += 1
+            self.known[agent].add(task)
             w3.complete(task, self.open_needs, self.ready)
 
 

@@ -1,5 +1,6 @@
 # The lattice of the scenario `bench`, with token accounting and conflicting edits. Task j edits file j mod 4, and an
-# attempt is rejected if that file changed while it ran. Each call sends the agent's earlier output again.
+# attempt is rejected if that file changed while it ran. A call reads the outputs of its task's dependencies, and sends
+# everything that its agent has read or written again.
 name: edits
 workload:
   tasks:
@@ -29,7 +30,7 @@ team:
     latency: { task: "lognormal(mu=2.5, sigma=0.6)", per: attempt }
     tool: "lognormal(mu=0.5, sigma=0.9)"
     error_rate: 0.15
-    tokens: { system: 2000, history_limit: 100000, reads_dependencies: false }
+    tokens: { system: 2000, history_limit: 100000 }
 architecture: { self_claim: { claims: at_decision, pick: random } }
 consistency: optimistic
 prices: { input: 3, output: 15 }

@@ -75,8 +75,9 @@ struct Pool {
     /// True for the workload of edits.yaml, whose count is the input tokens.
     has_edits: bool,
     versions: [u32; FILES],
-    /// For each agent, the file version that its attempt started from, and the tokens of its history.
-    contexts: Vec<(u32, u32)>,
+    /// For each agent, the file version that its attempt started from, the tokens of its history, and a bit for each
+    /// task whose output it knows.
+    contexts: Vec<(u32, u32, u32)>,
     runs: u64,
     run: u64,
     start: MonotonicTime,
@@ -99,7 +100,7 @@ impl Pool {
         self.free = (0..self.agents.len()).rev().collect();
         self.done = 0;
         self.count = 0;
-        self.contexts.fill((0, 0));
+        self.contexts.fill((0, 0, 0));
         self.hand_out().await;
     }
 
@@ -160,12 +161,16 @@ impl Pool {
     fn reply_with_edit(&mut self, call: Call) {
         // The free agent with the lowest number goes first.
         self.free.insert(self.free.partition_point(|&agent| agent > call.agent), call.agent);
-        let (version, history) = &mut self.contexts[call.agent];
+        let (version, history, known) = &mut self.contexts[call.agent];
+        let needed: u32 = needs(call.task).map(|task| 1 << task).sum();
+        *history += OUTPUT_TOKENS * (needed & !*known).count_ones();
+        *known |= needed;
         self.count += SYSTEM_TOKENS + *history;
         *history += OUTPUT_TOKENS;
         if *version != self.versions[call.task % FILES] || self.rng.random_bool(ERROR_RATE) {
             self.ready.push(call.task);
         } else {
+            *known |= 1 << call.task;
             self.versions[call.task % FILES] += 1;
             self.complete(call.task);
         }
@@ -208,7 +213,7 @@ fn main() -> Result<(), SimulationError> {
         has_rounds: pacing == "rounds",
         has_edits: pacing == "edits",
         versions: [0; FILES],
-        contexts: vec![(0, 0); agents],
+        contexts: vec![(0, 0, 0); agents],
         runs,
         run: 0,
         start: MonotonicTime::EPOCH,
