@@ -1,6 +1,7 @@
 # Question: does a team finish if an agent forgets what it has claimed, or crashes?
 name: forgotten-claim
 question: does a team finish if an agent forgets what it has claimed, or crashes?
+metric: completed
 about: >
   Two agents claim three tasks from a shared board. A claim may be forgotten, and a call may crash. A lease gives forgotten
   tasks back to the team. `brooks explore forgotten-claim` tries every order of replies, one forgotten claim, one crash,

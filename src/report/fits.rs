@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use crate::experiment::sweep::law_fits::{CurveVerdict, Fits};
 use crate::problem::plural;
 use crate::report::render::number;
-use crate::scaling::trend::Trend;
+use crate::scaling::trend::{DECLINE, Trend};
 use crate::scaling::{Estimate, Fit, NoRegime, Verdict};
 
 /// Returns one line: the law of the curve with its parameters, or the reason why there is none.
@@ -34,11 +34,19 @@ pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bo
     };
     let warning = if verdict.overhead_grows { "; overhead grows, so it may fall later" } else { "" };
     match trend {
-        Trend::Rising => format!("speedup rises up to {largest} agents, the most tried; {law}{warning}"),
+        Trend::Rising { to } if to < f64::from(largest) => {
+            format!("speedup rises up to {to} agents; try more than {largest} to tell a plateau from a peak{warning}")
+        }
+        Trend::Rising { .. } => format!("speedup rises up to {largest} agents, the most tried; {law}{warning}"),
         Trend::Peak { at, slower } => {
             format!("peak at {}; {largest} take {} longer; {law}", plural(at, "agent"), number::percent(slower))
         }
-        Trend::Plateau { from, level } => {
+        Trend::Plateau { from, level, slower } if slower > DECLINE => format!(
+            "speedup reaches {level:.2} at {}; {largest} take {} longer, which more runs may confirm as a decline",
+            plural(from, "agent"),
+            number::percent(slower)
+        ),
+        Trend::Plateau { from, level, .. } => {
             let bound = verdict.reached_bound.map_or(String::new(), |bound| format!(" (work-span bound {bound:.2})"));
             format!("speedup saturates at {level:.2} from {}{bound}{warning}", plural(from, "agent"))
         }
@@ -50,7 +58,7 @@ pub(in crate::report) fn verdict_json(verdict: &CurveVerdict) -> Value {
     let mut document = to_json(&verdict.fits);
     let law = verdict.law.as_ref().map(|fit| fit.law.name);
     let (shape, agents, law) = match verdict.trend {
-        Some(Trend::Rising) => (Some("rising"), None, law),
+        Some(Trend::Rising { .. }) => (Some("rising"), None, law),
         Some(Trend::Plateau { from, .. }) => (Some("plateau"), Some(from as u64), Some("saturation")),
         Some(Trend::Peak { at, .. }) => (Some("peak"), Some(at as u64), law),
         None => (None, None, law),

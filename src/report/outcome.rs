@@ -29,6 +29,9 @@ pub(in crate::report) fn range(team: &TeamOutcome) -> String {
     }
     let cost =
         team.cost.map_or(String::new(), |cost| format!(" and cost {}", between(cost.p10, cost.p90, number::money)));
+    if time.sd == 0.0 && team.cost.is_none() {
+        return format!("All {} runs take the same time.", number::count(time.n as u64));
+    }
     format!("8 in 10 runs take {}{cost}.", between(time.p10, time.p90, number::seconds))
 }
 

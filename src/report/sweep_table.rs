@@ -192,7 +192,7 @@ pub(in crate::report) fn what_limits(row: &PointResult) -> Option<String> {
     let limit = limit(row)?;
     let advice = match limit.advice(&row.architecture, row.agents) {
         "" => String::new(),
-        advice => format!("; {advice}"),
+        advice => format!(". Remedy: {advice}"),
     };
     Some(format!("Bottleneck: {}, {} of the team's time{advice}.", limit.name, number::percent(limit.share)))
 }

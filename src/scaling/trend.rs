@@ -5,17 +5,17 @@ use crate::scaling::Interval;
 /// Relative difference within which a curve counts as level.
 const LEVEL: f64 = 0.02;
 /// Smallest relative fall that counts as a decline, however precise the measurements are.
-const DECLINE: f64 = 0.03;
+pub(crate) const DECLINE: f64 = 0.03;
 /// Least ratio of the largest to the smallest team size of a plateau. Shorter ones are often steps.
 const PLATEAU_SPAN: f64 = 1.3;
 
 /// The shape of a curve within the measured team sizes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Trend {
-    /// Neither a decline nor a plateau was measured.
-    Rising,
-    /// Teams larger than `from` are no faster.
-    Plateau { from: f64, level: f64 },
+    /// Neither a decline nor a plateau was measured. `to` is the size of the fastest team.
+    Rising { to: f64 },
+    /// Teams larger than `from` are no faster. The largest takes the fraction `slower` longer than the fastest.
+    Plateau { from: f64, level: f64, slower: f64 },
     /// The largest team is significantly slower than that of size `at`: it takes the fraction `slower` longer.
     Peak { at: f64, slower: f64 },
 }
@@ -23,15 +23,16 @@ pub(crate) enum Trend {
 /// Classifies throughputs with their 95 % intervals, given by ascending team size.
 pub(crate) fn trend(points: &[(f64, Interval)]) -> Trend {
     let highest = points.iter().reduce(|best, next| if next.1.estimate > best.1.estimate { next } else { best });
-    let Some((&(at, top), &(largest, last))) = highest.zip(points.last()) else { return Trend::Rising };
+    let Some((&(at, top), &(largest, last))) = highest.zip(points.last()) else { return Trend::Rising { to: 1.0 } };
     let noise = (top.half_width * top.half_width + last.half_width * last.half_width).sqrt();
+    let slower = top.estimate / last.estimate - 1.0;
     if top.estimate - last.estimate > noise.max(DECLINE * top.estimate) {
-        return Trend::Peak { at, slower: top.estimate / last.estimate - 1.0 };
+        return Trend::Peak { at, slower };
     }
     let from = points.iter().find(|(_, x)| x.estimate >= (1.0 - LEVEL) * top.estimate).map_or(at, |(n, _)| *n);
     if largest >= (PLATEAU_SPAN * from).max(from + 2.0) {
-        Trend::Plateau { from, level: top.estimate }
+        Trend::Plateau { from, level: top.estimate, slower }
     } else {
-        Trend::Rising
+        Trend::Rising { to: at }
     }
 }

@@ -6,6 +6,8 @@ use crate::report::render::number;
 use crate::report::sweep_answer::view::SweepView;
 use crate::report::{listed, outcome};
 
+/// Speedup below which the headline warns against every team.
+const CLEARLY_SLOWER: f64 = 0.95;
 /// Most conditions with a line of their own.
 const MOST_CONDITIONS: usize = 4;
 
@@ -33,12 +35,28 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Cho
     let mut lines = vec![format!("Use {summary}"), outcome::range(&team)];
     let other = |row: usize| format!("{}: {}", view.team(row), figures(view, row));
     lines.push(reason_with_rival(&Goal::default(), &choice, &other));
+    if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
+        lines.extend(highest_quality(view, rows, choice.team));
+    }
     let row = &view.sweep.rows[choice.team];
-    let is_slower = row.speedup.is_some_and(|speedup| speedup.high() / team.correction.unwrap_or(1.0) < 1.0);
-    if is_slower && row.over_one_agent && rows.iter().all(|&row| view.sweep.rows[row].agents > 1) {
-        lines[0] = format!("One agent is faster than the best team tried, {summary}");
+    let has_teams_only = rows.iter().all(|&row| view.sweep.rows[row].agents > 1);
+    let speedup = row.speedup.filter(|_| row.over_one_agent && has_teams_only);
+    match speedup.map(|speedup| speedup.high() / team.correction.unwrap_or(1.0)) {
+        Some(..CLEARLY_SLOWER) => lines[0] = format!("One agent is faster than the best team tried, {summary}"),
+        Some(..=1.0) => lines.push("One agent alone is as fast.".to_owned()),
+        _ => {}
     }
     lines
+}
+
+/// Names the reliable point with the highest quality, if that reads higher than the advised one's.
+fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Option<String> {
+    let reliable = rows.iter().filter(|&&row| view.advice.outcomes[row].is_some_and(|team| team.is_eligible));
+    let (row, best) =
+        reliable.filter_map(|&row| Some((row, view.value(row)?.estimate))).max_by(|a, b| a.1.total_cmp(&b.1))?;
+    let best = (view.show)(best);
+    (best != (view.show)(view.value(advised)?.estimate))
+        .then(|| format!("The highest {}, {best} with {}, is not clearly better.", view.title, view.team(row)))
 }
 
 /// Returns time and cost of a row, and the metric in question.

@@ -34,7 +34,11 @@ pub(super) fn table(view: &SweepView<'_>) -> Table {
             Cell::ratio(row.speedup.map(|speedup| speedup.estimate / correction)),
             Cell::shown(Some(row.completed as f64 / row.runs.max(1) as f64), number::percent_of),
         ]);
-        table.push(cells);
+        // One agent is the first point of every architecture's curve.
+        let is_twin = |known: &Vec<Cell>| known[0].raw[2..] == cells[0].raw[2..];
+        if advised.contains(&index) || !table.rows().iter().any(is_twin) {
+            table.push(cells);
+        }
     }
     outcome::drop_uninformative(&mut table);
     let metric = view.advice.metric.as_str();

@@ -115,8 +115,11 @@ impl<'a> SweepView<'a> {
 
     /// Describes the team of a row and its chosen settings, for a sentence.
     pub(super) fn team_in_words(&self, row: usize) -> String {
-        let team = team_names::in_words(self.sweep.rows[row].agents, self.architecture(row));
-        team + &self.settings(row, &self.advice.choices)
+        let (agents, settings) = (self.sweep.rows[row].agents, self.settings(row, &self.advice.choices));
+        match settings.strip_prefix(", ") {
+            Some(settings) if self.architectures.len() == 1 => format!("{} with {settings}", plural(agents, "agent")),
+            _ => team_names::in_words(agents, self.architecture(row)) + &settings,
+        }
     }
 
     /// Names the team of a row and its chosen settings, for a table.

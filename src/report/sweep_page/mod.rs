@@ -158,7 +158,7 @@ impl SweepReport<'_> {
         page.push_str("<section aria-label=\"Verdict\">\n");
         let _ = writeln!(page, "<p class=\"v\"><b>{}</b></p>\n<p>{}</p>", lines[0], lines[1..].join("<br/>"));
         page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
-        page.push_str(&html::table(&answer.table(), "Main results; > marks the advice"));
+        page.push_str(&html::table(&answer.table(), "Main results"));
         page.push_str(&list(&answer.notes()));
         for line in unjudged(self.sweep, layout).into_iter().chain([words::endings(self.sweep, layout)]) {
             let _ = writeln!(page, "<p>{}</p>", escaped(&line));

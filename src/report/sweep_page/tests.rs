@@ -60,12 +60,13 @@ fn the_verdict_comes_first_and_every_point_is_there() {
     let place = |what: &str| text.find(what).unwrap_or_else(|| panic!("{what} is missing"));
     let order = [
         "<h1>try &lt;it&gt;</h1>",
-        "use 2 agents with preassigned: 1m 07s [1m 05s, 1m 08s], speedup 1.80 of at most 2.00; more, up to 4, buy nothing",
-        "cheapest: 1 agent, preassigned, $0.50 a run in 2m 00s, where the advised team costs $1.00",
-        "what limits it: waiting at the barrier 20 % of the team's time; what would help: remove the rounds, or balance the tasks",
+        "Use 2 agents with tasks assigned up front (preassigned): about 1m 07s and $1.00.",
+        "mean time by agents",
+        "&gt; 2 agents, preassigned",
+        "Bottleneck: waiting at the barrier, 20 % of the team's time. Remedy: remove the rounds, or balance the tasks",
         "6 points, 300 runs: 250 completed, 50 stalled, 0 reached a limit",
         "fewest completed: 4 agents, self_claim (0 of 50)",
-        "<h2>Pictures</h2>",
+        "<h2>Details</h2>",
         "Makespan.",
         "Time against cost.",
         "<h2>Points</h2>",
@@ -110,7 +111,7 @@ fn nothing_completed_is_said_and_not_drawn() {
         row.speedup = None;
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("no run completed: 300 runs: 0 completed, 120 stalled, 180 reached a limit"), "{page}");
+    assert!(page.contains("no run completed: 120 stalled and 180 reached a limit"), "{page}");
     assert!(page.contains("nothing to draw") && !page.contains("role=\"img\""));
     assert_eq!(rows(&page), 6);
 }
@@ -124,16 +125,16 @@ fn a_team_that_rarely_completes_is_not_the_best() {
         makespan.mean = 10.0;
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("use 2 agents with preassigned"));
-    assert!(page.contains("2 agents, self_claim has 10.0 s, but only 10 of its 50 runs completed"));
+    assert!(page.contains("Use 2 agents with tasks assigned up front"));
+    assert!(page.contains("2 agents, self_claim (10 of 50)"));
     // Without a reliable team, the best of all is named with its completion.
     for row in &mut sweep.rows {
         (row.completed, row.stalled) = (row.completed.min(10), 40);
     }
     let report = report(&sweep).verdict();
     assert!(
-        report[0].starts_with("no team completes 99 % of its runs, so none is advised")
-            && report[0].ends_with("2 agents with self_claim, 10 s [8, 12], 10 of 50 runs"),
+        report[0].starts_with("No team completes 99 % of its runs, so none is advised")
+            && report[1].contains("only 20 % of the runs complete"),
         "{report:?}"
     );
 }
@@ -148,7 +149,7 @@ fn what_is_missing_is_said_first() {
     report.origin.brooks = "0.0.1".to_owned();
     let page = page(&report);
     let note = page.find("Incomplete: 6 of 24 points are there").expect("a note");
-    assert!(note < page.find("use 2 agents").expect("a verdict"));
+    assert!(note < page.find("Use 2 agents").expect("a verdict"));
     assert!(page.contains("Shards 3,7-9 of 12 are missing or unfinished."));
     assert!(
         page.contains("not kept in this folder")
@@ -191,8 +192,7 @@ fn other_axes_make_facets_and_many_of_them_one_picture() {
         let page = page(&report(&sweep));
         assert_eq!(rows(&page), 6 * copies);
         assert_eq!(page.matches("<h3>kind").count(), if copies <= pictures::MOST_FACETS { copies } else { 0 });
-        let judged = page.matches("class=\"v\"").count();
-        assert_eq!(judged, if copies <= MOST_JUDGED { copies } else { 0 });
+        assert_eq!(page.matches("(preassigned) for every kind tried.").count(), 1, "one headline covers all");
         assert_eq!(report(&sweep).table().rows().len(), copies);
     }
 }

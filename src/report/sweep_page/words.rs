@@ -103,7 +103,7 @@ impl Counts {
         let [runs, completed, stalled, timed_out] =
             [self.runs, self.completed, self.stalled, self.timed_out].map(number::count);
         if self.completed == self.runs {
-            return format!("{runs} runs, all completed");
+            return format!("{}, all completed", plural(runs, "run"));
         }
         let spent = unfinished(self.runs - self.completed, self.unfinished);
         format!("{runs} runs: {completed} completed, {stalled} stalled, {timed_out} reached a limit{spent}")
@@ -162,7 +162,11 @@ pub(super) fn assumed(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
     let runs = || sweep.rows.iter().map(|row| row.runs as u64);
     let (least, most) = (runs().min().unwrap_or(0), runs().max().unwrap_or(0));
     let [least, most] = [least, most].map(number::count);
-    let each = if least == most { format!("{most} runs a point") } else { format!("{least} to {most} runs a point") };
+    let each = if least == most {
+        format!("{} per point", plural(most, "run"))
+    } else {
+        format!("{least} to {most} runs per point")
+    };
     let noise = match origin.command.as_deref() {
         Some(command) if command.split(' ').any(|word| word == "--independent") => {
             "; every point has random numbers of its own"

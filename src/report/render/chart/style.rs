@@ -25,7 +25,7 @@ path.critical{fill:none;stroke:#e11d48;stroke-width:2}text.task{font-size:10px;f
 .c0{color:#0b7fc7}.c1{color:#d95f02}.c2{color:#0a9a6e}.c3{color:#c05a9c}.c4{color:#17a2b8}.c5{color:#b08400}\
 .c6{color:#7b61d1}.c7{color:#d6363c}.c8{color:#6f9a1e}.c9{color:#9c6b4f}.c10{color:#64819c}.c11{color:#e0709a}\
 .c12{color:#4a5fe0}.c13{color:#e08a3c}.c14{color:#3d8f8f}.c15{color:#a64fd1}.c16{color:#8a8a5c}.c17{color:#4fae4f}\
-.c18{color:#b5495b}.c19{color:#8c8c8c}.c20{color:#5aa0e0}.c21{color:#c9a227}\
+.c18{color:#b5495b}.c19{color:#8c8c8c}.c20{color:#5aa0e0}.c21{color:#c9a227}.c22{color:#2fb5a0}.c23{color:#d470d4}.c24{color:#cc7a66}\
 @media print{[class^=p]{print-color-adjust:exact}}";
 
 /// Number of shapes, dashes and colours.
@@ -36,9 +36,9 @@ pub(crate) const STYLES: usize = 2 * SHAPES;
 /// First of the styles that have an architecture's colour: [`STYLES`] of them for each colour.
 const NAMED: usize = 100_000 * STYLES;
 /// Number of the classes `c0`, `c1`, .. in the style sheet.
-const COLOURS: usize = 22;
+const COLOURS: usize = 25;
 /// Architectures with a colour of their own. Others share the remaining colours, by name.
-const COLOURED: [&str; 16] = [
+const COLOURED: [&str; 20] = [
     "self_claim",
     "preassigned",
     "lead_dynamic",
@@ -54,7 +54,11 @@ const COLOURED: [&str; 16] = [
     "single_writer",
     "preassigned_lead",
     "consensus",
+    "subagents",
     "merge_queue",
+    "worktrees",
+    "peers",
+    "teammates",
 ];
 
 /// Returns the style of an architecture, with or without parameters. It is the same in every picture.

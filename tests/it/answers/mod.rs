@@ -1,5 +1,10 @@
 //! Answers that people act on: the first line is the advice, and commands agree with each other.
 
+mod advice;
+mod degenerate;
+mod pictures;
+mod verdicts;
+
 use std::collections::BTreeMap;
 
 use serde_json::Value;
@@ -26,7 +31,7 @@ fn sweep_optimal_and_report_advise_the_same_team() {
         let text = brooks(&format!("sweep {scenario} -o {scenario}")).within(folder.path()).run().done();
         let report = brooks(&format!("report {scenario}")).within(folder.path()).run().done();
         assert_eq!(text.lines().next(), report.lines().next(), "{scenario}");
-        assert!(text.starts_with("use "), "{text}");
+        assert!(text.starts_with("Use "), "{text}");
     }
 }
 
@@ -114,7 +119,7 @@ fn advice_is_about_the_team_that_ran() {
 fn the_name_of_an_architecture_is_the_variant_of_the_scenario() {
     let variant = "self_claim (claims: at_commit, announce: everybody)";
     for command in ["run", "sweep", "compare"] {
-        let text = brooks(&format!("{command} paper -a self_claim -n 3")).run().done();
+        let text = brooks(&format!("{command} paper -a self_claim -n 3 -v")).run().done();
         assert!(text.contains(variant), "{command}: {text}");
     }
     let stated = brooks(&["run", "paper", "-n", "3", "-a", "{ self_claim: { claims: at_decision } }"]).run().done();
@@ -125,11 +130,11 @@ fn the_name_of_an_architecture_is_the_variant_of_the_scenario() {
 #[test]
 fn a_warning_stands_where_advice_would_mislead() {
     let slower = brooks("sweep lost-update -n 1,2 --set consistency=optimistic").run().done();
-    assert!(slower.starts_with("consistency optimistic: use 1 agent: "), "{slower}");
-    assert!(slower.contains("; every larger team is slower"), "{slower}");
+    assert!(slower.starts_with("Use 1 agent: "), "{slower}");
+    assert!(slower.contains("It is the fastest"), "{slower}");
     let rare = brooks("sweep paper -a self_claim --set workload.amdahl.parallel_fraction=0.9").run().done();
     assert!(
-        rare.contains("no team completes 99 % of its runs, so none is advised") && !rare.contains("cheapest"),
+        rare.contains("No team completes 99 % of its runs, so none is advised") && !rare.contains("cheapest"),
         "{rare}"
     );
 }
@@ -139,14 +144,14 @@ const READ: [&str; 16] = [
     "run hello",
     "run paper",
     "sweep hello",
-    "sweep conflicts",
+    "sweep conflicts -v",
     "sweep lost-update",
     "sweep retry-storm -r 3",
     "sweep discovery -r 20",
     "sweep gustafson",
     "compare paper",
     "compare lead-bottleneck -n 4,8",
-    "optimal hello",
+    "optimal hello -v",
     "optimal paper --deadline 5m --max-agents 4",
     "plan hello",
     "check hello --baselines baselines",
@@ -182,6 +187,9 @@ fn printed(text: &str) -> Vec<String> {
         let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
         let is_first = index > 0 && lines[index - 1].is_empty();
         let has_figures = cells.iter().all(|cell| cell.contains(|c: char| c.is_ascii_digit()));
+        if line.contains('│') {
+            continue;
+        }
         if is_first && !has_figures && cells.len() > 2 {
             has_causes = cells.last() == Some(&"what limits it");
             words.extend(cells.iter().map(|cell| (*cell).to_owned()));
@@ -311,5 +319,5 @@ fn the_comments_of_a_new_scenario_are_keys_that_work() {
 fn names_of_profiles_work_where_files_do() {
     let ran = brooks("validate sonnet-like no-such-runs").run();
     assert!(!ran.stderr.contains("sonnet-like: No such file"), "{}", ran.stderr);
-    assert!(brooks("optimal hello --max-agents 2 --budget 0.70usd").run().done().starts_with("use "));
+    assert!(brooks("optimal hello --max-agents 2 --budget 0.70usd").run().done().starts_with("Use "));
 }

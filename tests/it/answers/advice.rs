@@ -1,0 +1,162 @@
+//! The advice rule, and its agreement between commands.
+
+use brooks::experiment::advice::{Candidate, Goal, choose};
+use brooks::scaling::recalibration::TeamGroup;
+use brooks::scenario::learned_profile::LearnedProfile;
+use tempfile::TempDir;
+
+use crate::binary::brooks;
+
+/// Teams of 1 to 4 agents.
+fn teams() -> [Candidate; 4] {
+    [(1, 6_000.0, 20.0), (2, 4_000.0, 22.0), (3, 3_200.0, 24.0), (4, 3_000.0, 30.0)]
+        .map(|(agents, time, cost)| Candidate::new(agents, time, 1.5 * time, cost))
+}
+
+#[test]
+fn rule_weighs_time_against_cost() {
+    for (deadline, budget, value_of_hour, expected) in [
+        (None, None, None, (3, false, false)),
+        (Some(6_000.0), None, None, (2, false, false)),
+        (Some(60.0), None, None, (4, true, false)),
+        (None, Some(23.0), None, (2, false, false)),
+        (None, Some(1.0), None, (1, false, true)),
+        (Some(5_000.0), Some(23.0), None, (2, true, false)),
+        (None, None, Some(1.0), (1, false, false)),
+        // The fourth agent saves 200 s for $6, which is $108 an hour.
+        (None, None, Some(107.0), (3, false, false)),
+        (None, None, Some(109.0), (4, false, false)),
+    ] {
+        let mut goal = Goal::default();
+        (goal.deadline, goal.budget, goal.value_of_hour) = (deadline, budget, value_of_hour);
+        let choice = choose(&teams(), &goal).expect("eligible teams");
+        assert_eq!((choice.team + 1, choice.misses_deadline, choice.misses_budget), expected, "{goal:?}");
+    }
+}
+
+#[test]
+fn rule_skips_unreliable_teams_and_lower_quality() {
+    let mut teams = teams();
+    teams[3].is_eligible = false;
+    teams[2].quality = 0.9;
+    let choice = choose(&teams, &Goal::default()).expect("eligible teams");
+    assert_eq!((choice.team, choice.lower_quality), (1, Some(2)));
+    assert_eq!(choose(&teams[3..], &Goal::default()), None);
+}
+
+/// Asserts that all commands and their pages start alike, and returns the first line.
+fn common_headline(folder: &TempDir, arguments: &str) -> String {
+    let run = |line: String| brooks(&line).within(folder.path()).run().done();
+    let sweep = run(format!("sweep {arguments} -o out"));
+    let start: Vec<&str> = sweep.lines().take(2).collect();
+    for command in
+        [format!("optimal {arguments} --html"), format!("compare {arguments} --html"), "report out -o".into()]
+    {
+        assert_eq!(run(format!("{command} page.html")).lines().take(2).collect::<Vec<_>>(), start, "{command}");
+        let page = std::fs::read_to_string(folder.path().join("page.html")).expect("a page");
+        assert!(page.contains(start[0]), "{command}");
+    }
+    start[0].to_owned()
+}
+
+#[test]
+fn commands_share_one_headline() {
+    let headline = common_headline(&TempDir::new().expect("a folder"), "hello -n 1,4,6,8 -a self_claim,lead_dynamic");
+    assert!(headline.starts_with("Use 6 agents that claim tasks") && headline.contains('$'), "{headline}");
+}
+
+#[test]
+fn corrections_change_the_advice_of_every_command() {
+    let text = include_bytes!("../../../scenarios/profiles/gpt-5.2.yaml");
+    let mut profile = LearnedProfile::parse("p.yaml", text).unwrap_or_else(|problems| panic!("{problems}"));
+    for (recorded, expected) in [(0.5, "Use 1 agent"), (3.0, "Use 3 agents")] {
+        let group = |name: &str| TeamGroup {
+            architecture: "preassigned".into(),
+            name: name.into(),
+            speedups: vec![(recorded, 1.5)],
+        };
+        profile.teams = ["a", "b", "c", "d"].map(group).to_vec();
+        let folder = TempDir::new().expect("a folder");
+        std::fs::write(folder.path().join("p.yaml"), profile.to_yaml("p", "o")).expect("written");
+        let scenario = "workload: {amdahl: {tasks: 20, parallel_fraction: 0.9}}\nteam: {profile: p.yaml}\n\
+                        architecture: preassigned\npacing: rounds\nbaseline: self\n";
+        std::fs::write(folder.path().join("job.yaml"), scenario).expect("written");
+        let headline = common_headline(&folder, "job.yaml -n 1,3 -a preassigned");
+        assert!(headline.starts_with(expected), "{headline}");
+    }
+}
+
+#[test]
+fn headline_covers_all_groups() {
+    for (line, expected) in [
+        ("conflicts -r 10", "Use 4 agents with consistency lock: "),
+        ("lost-update", "Use 2 agents with consistency lock: "),
+        ("amdahl", "The best team depends on parallel_fraction.\n"),
+        ("published/error-propagation -r 30", "The quality ranges from "),
+        ("hello -n 2 -a lead_dynamic,contract_net -r 10", "One agent is faster than the best team tried"),
+    ] {
+        let text = brooks(&format!("sweep {line}")).run().done();
+        assert!(text.starts_with(expected), "{text}");
+    }
+}
+
+#[test]
+fn headline_range_contains_eight_in_ten_runs() {
+    let folder = TempDir::new().expect("a folder");
+    let line = "sweep hello -n 1,4 -a self_claim -o out --per-run jsonl --format json";
+    let answer = &brooks(line).within(folder.path()).run().json()["answer"];
+    let [low, high] = ["p10", "p90"].map(|end| answer["advised"][0]["time_s"][end].as_f64().expect("seconds"));
+    let shown = [low, high].map(brooks::report::render::number::seconds).join(" to ");
+    assert!(answer["headline"][1].as_str().is_some_and(|line| line.contains(&shown)), "{answer}");
+    let runs = std::fs::read_to_string(folder.path().join("out/runs.jsonl")).expect("runs");
+    let runs = runs.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).expect("a run"));
+    let times = runs.filter(|run| run["agents"] == 4).filter_map(|run| run["makespan_s"].as_f64());
+    assert_eq!(times.filter(|time| (low..=high).contains(time)).count(), 80);
+}
+
+#[test]
+fn sweep_fits_one_screen_and_labels_its_figures() {
+    let short = brooks("sweep hello -r 10").run().done();
+    assert!(short.lines().count() <= 30 && short.contains('★') && !short.contains('['), "{short}");
+    assert!(short.lines().all(|line| line.chars().count() <= 110), "{short}");
+    for (line, expected) in [
+        ("hello -n 2 -v", "brackets are 95 % confidence intervals of the mean"),
+        ("hello -n 2", "Only one team size was run"),
+        ("hello -n 2 --set baseline=self", "speedup vs own n=1"),
+        ("hello -n 4 --set workload.amdahl.free=beside -v", "the speedup exceeds Amdahl's law"),
+    ] {
+        let text = brooks(&format!("sweep {line} -r 10")).run().done();
+        assert!(text.contains(expected), "{text}");
+    }
+}
+
+#[test]
+fn help_starts_with_forecast() {
+    let help = brooks("--help").run().done();
+    assert!(
+        help.lines().find(|line| line.starts_with("  ")).is_some_and(|line| line.starts_with("  forecast")),
+        "{help}"
+    );
+}
+
+#[test]
+fn debate_takes_any_number_of_rounds() {
+    let run = |rounds: &str| {
+        brooks(&["run", "hello", "--format", "json", "-a", &format!("{{debate: {{rounds: {rounds}}}}}")]).run()
+    };
+    let deliveries = |rounds| run(rounds).json()["metrics"]["deliveries"].as_u64().expect("a count");
+    // Each of four agents hears three others in every round.
+    assert_eq!(deliveries("11") - deliveries("4"), 7 * 12);
+    for wrong in ["0", "2.5", "many", "1001"] {
+        run(wrong).fails(2, "1 to 1000");
+    }
+}
+
+#[test]
+fn members_keep_their_speedups_on_a_profile_axis() {
+    for axis in ["team.profile.error_rate=0,0.1", "team.members[0].name=a,b"] {
+        let sweep = brooks(&format!("sweep specialists -n 2,6 -r 3 --axis {axis} --format json")).run().json();
+        let rows = sweep["rows"].as_array().expect("rows");
+        assert_eq!(rows.iter().filter(|row| row["speedup.mean"].as_f64() > Some(1.0)).count(), 4, "{axis}");
+    }
+}

@@ -1,0 +1,51 @@
+//! Pictures show the metric in question, in stable colours.
+
+use tempfile::TempDir;
+
+use crate::binary::brooks;
+
+fn page(line: &str, stdin: &str) -> String {
+    let folder = TempDir::new().expect("a folder");
+    brooks(&format!("{line} --html page.html")).stdin(stdin.as_bytes()).within(folder.path()).run().done();
+    std::fs::read_to_string(folder.path().join("page.html")).expect("a page")
+}
+
+#[test]
+fn main_chart_shows_the_metric_in_question() {
+    for (line, title) in [
+        ("hello -n 1,2 -r 3", "mean time by agents"),
+        ("hello -n 1,2 -r 3 --set metric=cost", "cost by agents"),
+        ("hello -n 2 -r 3 --axis team.profile.latency=5s,2m", "mean time by latency"),
+        ("published/chen-votes -r 2", "quality by agreement.of"),
+        ("lost-update", "quality"),
+        ("load-balancing -r 2", "response time"),
+    ] {
+        let page = page(&format!("sweep {line}"), "");
+        let first = page.split("role=\"img\"><title>").nth(1).and_then(|rest| rest.split('<').next());
+        assert_eq!(first, Some(title), "{line}");
+        assert!(!page.contains('…'), "{line}: a label is cut");
+    }
+}
+
+#[test]
+fn architecture_keeps_its_colour() {
+    for line in
+        ["sweep hello -n 2,3 -a debate", "compare hello -a solo,debate", "optimal hello -n 2 -a hybrid,solo,debate"]
+    {
+        assert!(page(line, "").contains(" c6\""), "{line}");
+    }
+    let others = page("compare hello -r 3", "");
+    assert!(!others.contains(" c6\"") && others.contains("extra time over the fastest"));
+}
+
+#[test]
+fn timeline_names_tasks_and_outlines_the_critical_path() {
+    let scenario = "workload: {tasks: [{id: docs, size: 100}, {id: schema, size: 300}, {id: api, size: 100, depends_on: [docs, schema]}]}\n\
+                    team: {agents: 2, profile: {latency: {ttft: 0s, tokens_per_second: 10}}}";
+    let page = page("run -", scenario);
+    assert!(["docs", "schema", "api"].iter().all(|name| page.contains(&format!(">{name}</text>"))));
+    let path = page.rsplit("class=\"critical\" d=\"").next().and_then(|rest| rest.split('"').next()).expect("a path");
+    // schema and api take three quarters and one quarter of the 820 pixels.
+    let widths: Vec<&str> = path.split("h-").skip(1).filter_map(|rest| rest.split('z').next()).collect();
+    assert_eq!(widths, ["615.0", "205.0"]);
+}
