@@ -41,14 +41,11 @@ fn the_answer_does_not_depend_on_threads() {
 
 #[test]
 fn the_verdict_says_who_how_sure_and_where_to_stop() {
-    let text = ends("optimal paper --agents 1..4 -a preassigned", 0);
+    let text = ends("optimal paper --agents 1..4 -a preassigned -v", 0);
     let lines: Vec<&str> = text.lines().collect();
-    assert!(
-        lines[0].starts_with("use 4 agents with preassigned: ") && lines[0].ends_with("no larger team was tried"),
-        "{text}"
-    );
-    assert!(lines[1].contains("--max-agents 8"), "{text}");
-    assert!(lines[2].starts_with("under preassigned every further agent pays up to 4"), "{text}");
+    assert!(lines[0].starts_with("Use ") && lines[0].contains("(preassigned): about "), "{text}");
+    assert!(lines[3].contains("--max-agents 8"), "{text}");
+    assert!(lines[4].starts_with("under preassigned every further agent pays up to 4"), "{text}");
     for part in ["Kim and Nelson", "2 % of it", "common random numbers cut the variance", "parallel_fraction = 0.9"] {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -82,7 +79,7 @@ fn what_cannot_be_told_apart_is_named_and_the_cheapest_of_it() {
     assert_eq!(answer["best"]["agents"], 18, "of those that are the same the smallest");
     assert!(number(&answer["advised"]["agents"]) <= 18.0, "the smallest that is as good: {}", answer["advised"]);
     let text = ends("optimal hello --max-agents 20 -a preassigned", 0);
-    assert!(text.contains("; more, up to 20, buy nothing (95 %, within 2 %)"), "{text}");
+    assert!(text.contains("within 10 % of the fastest (18 agents") && !text.contains("larger teams may"), "{text}");
     // An agent that buys nothing does not pay, and before it there is one that buys less than 2 %.
     assert!(number(&answer["stops_paying"]["agents"]) < 18.0, "{}", answer["stops_paying"]);
     let steps = answer["steps"].as_array().expect("a list");
@@ -92,7 +89,7 @@ fn what_cannot_be_told_apart_is_named_and_the_cheapest_of_it() {
     // If an hour is worth nothing to speak of, what is faster and cheaper still pays; if it is worth a fortune, any
     // second does.
     for rate in ["$0.000001/h", "100000"] {
-        let text = ends(&format!("optimal hello --max-agents 8 -a preassigned --value-of-time {rate}"), 0);
+        let text = ends(&format!("optimal hello --max-agents 8 -a preassigned --value-of-time {rate} -v"), 0);
         assert!(text.contains("under preassigned"), "{text}");
     }
 }
@@ -110,9 +107,9 @@ fn a_value_of_time_is_part_of_the_choice() {
     };
     // With n agents a run costs about 5.4 + 1.5 n cents, and takes 12/n minutes at 1.67 cents each.
     let text = best("$1/h");
-    assert!(text.starts_with("use 4 agents with self_claim") && text.contains("an hour at $1.00"), "{text}");
+    assert!(text.starts_with("Use 4 agents that claim") && text.contains("an hour worth $1.00"), "{text}");
     // A minute for a dollar: the fastest.
-    assert!(best("$60/h").starts_with("use 12 agents"));
+    assert!(best("$60/h").starts_with("Use 12 agents"));
 }
 
 #[test]
@@ -174,7 +171,7 @@ fn refused_teams_are_left_out_and_named() {
     assert_eq!((count(1, "architectures"), count(1, "refused")), (Some(ARCHITECTURES.len()), Some(0)));
     // A size without any architecture stays in the list.
     let out = ends("compare specialists -n 2,4 --reps 20 -a lead_dynamic", 0);
-    assert!(out.starts_with("2 agents: every architecture is refused\n4 agents: lead_dynamic is fastest"), "{out}");
+    assert!(out.contains("2 agents: every architecture is refused\n4 agents: lead_dynamic is fastest"), "{out}");
     let precise = ends("compare specialists -n 2,4 --precision 5% -a lead_dynamic,solo", 0);
     assert!(precise.contains(&reason), "{precise}");
 
@@ -240,7 +237,7 @@ fn what_is_wrong_is_said() {
     }
     // Replications that run out promise nothing, and the exit code says so.
     let Ran { code, stdout: out, stderr: err, .. } =
-        brooks("optimal hello --agents 7,8 --max-reps 152 --indifference 0.01%").run();
+        brooks("optimal hello --agents 7,8 --max-reps 152 --indifference 0.01% -v").run();
     assert_eq!(code, 4, "{err}");
     assert!(out.contains("nothing is promised") && err.contains("too few replications"), "{out}{err}");
 }
@@ -263,7 +260,7 @@ fn replications_end_when_the_mean_is_known() {
     assert!(known(&format!("compare paper --reps {}", runs * 2 / 3)).1 > 0.03 / 1.03, "fewer would not do");
     let (runs, share, _) = known("compare paper --precision 0.1% --max-reps 50");
     assert!(runs == 50 && share > 0.001);
-    let text = ends("compare paper --reps 50", 0);
+    let text = ends("compare paper --reps 50 -v", 0);
     assert!(text.contains("common random numbers cut the variance of the differences by"), "{text}");
 }
 
@@ -329,7 +326,7 @@ fn mixes_of_two_profiles_are_searched() {
     assert_eq!(teams.iter().filter(is_mix).count(), 2);
     assert!(answer["best"]["profiles"].as_str().is_some_and(|mix| mix.ends_with("quick")), "{}", answer["best"]);
     let text = ends("optimal hello --max-agents 2 --mix strong,quick -a self_claim", 0);
-    assert!(text.starts_with("use 2 agents with self_claim: 2 quick: "), "{text}");
+    assert!(text.starts_with("Use 2 agents with self_claim: 2 quick: "), "{text}");
     assert!(brooks("optimal hello --mix strong").run().exits(2).stderr.contains("two profiles"));
 }
 
@@ -344,16 +341,18 @@ fn members_of_a_variant_belong_to_its_size() {
 
 /// A team that got a third of the work right was recommended for its time alone.
 #[test]
-fn a_poor_quality_is_in_the_first_line_and_in_the_table() {
+fn poor_quality_rules_a_team_out() {
     for line in ["optimal lost-update -a solo,preassigned --max-agents 4", "compare lost-update -r 20 -n 4"] {
         let text = ends(line, 0);
         let first = text.lines().next().unwrap_or_default();
-        assert!(first.contains(", quality 33 % instead of 100 %"), "{line}: {text}");
-        assert!(text.lines().any(|line| line.starts_with("  agents") && line.contains("  quality")), "{line}: {text}");
+        assert!(!first.contains("quality 33 %"), "{line}: {text}");
+        let rival = text.lines().find(|line| line.starts_with("Ruled out for lower quality"));
+        assert!(rival.is_some_and(|line| line.ends_with("quality 33 %.")), "{line}: {text}");
+        assert!(text.lines().any(|line| line.contains("mean time") && line.contains("  quality")), "{line}: {text}");
     }
     // No team is better.
     let text = ends("optimal hello -a self_claim --max-agents 2 --set team.profile.detection=0", 0);
-    assert!(text.lines().next().is_some_and(|first| first.contains(", quality 90 %;")), "{text}");
+    assert!(text.lines().next().is_some_and(|first| first.contains(", quality 90 %.")), "{text}");
     assert!(!ends("optimal hello -a self_claim --max-agents 2", 0).contains("quality"));
 }
 
@@ -366,7 +365,7 @@ fn too_few_runs_are_no_proof_against_a_team() {
     assert!(stdout.starts_with("too few runs to be sure that a team is inside the deadline; try --reps "), "{stdout}");
     assert!(stdout.contains(" of runs, 95 % interval 94.") && stdout.contains("no team for sure"), "{stdout}");
     let advised = stdout.split("--reps ").nth(1).and_then(|rest| rest.split_whitespace().next()).expect("a number");
-    assert!(ends(&format!("{line} --reps {advised}"), 0).starts_with("use "), "{advised}");
+    assert!(ends(&format!("{line} --reps {advised}"), 0).starts_with("Use "), "{advised}");
     // Larger teams than those tried may be in time.
     let text = ends("optimal hello -a self_claim --max-agents 4 --deadline 6m", 1);
     assert!(text.contains("larger teams may be inside the deadline: --max-agents 8 tries them"), "{text}");
@@ -375,9 +374,9 @@ fn too_few_runs_are_no_proof_against_a_team() {
 /// The step from 6 to 12 agents was called that of the last agent.
 #[test]
 fn a_step_of_several_agents_is_theirs() {
-    let text = ends("optimal amdahl -a preassigned --agents 1,6,12", 0);
+    let text = ends("optimal amdahl -a preassigned --agents 1,6,12 -v", 0);
     assert!(text.contains("the largest team tried: the last 6 buy "), "{text}");
-    let text = ends("optimal amdahl -a preassigned --agents 1,2", 0);
+    let text = ends("optimal amdahl -a preassigned --agents 1,2 -v", 0);
     assert!(text.contains("the largest team tried: the last buys "), "{text}");
 }
 
@@ -386,16 +385,16 @@ fn a_step_of_several_agents_is_theirs() {
 fn the_organisation_of_one_agent_is_named_if_it_matters() {
     let line = "hello -n 1 -a self_claim,peer_review --set team.profile.detection=0";
     let text = ends(&format!("optimal {line} --objective quality"), 0);
-    assert!(text.starts_with("use 1 agent with peer_review"), "{text}");
-    assert!(ends(&format!("sweep {line}"), 0).contains("1 agent with self_claim"));
+    assert!(text.starts_with("Use 1 agent with peer_review"), "{text}");
+    assert!(ends(&format!("sweep {line}"), 0).starts_with("Use 1 agent with peer_review"));
     let text = ends("optimal hello -n 1 -a solo,self_claim,preassigned", 0);
-    assert!(text.starts_with("use 1 agent: "), "{text}");
+    assert!(text.starts_with("Use 1 agent: "), "{text}");
 }
 
 #[test]
-fn only_a_cheaper_team_costs_least() {
-    let text = ends("optimal load-balancing -n 8 -a dispatcher,self_claim", 0);
-    assert!(text.contains("  alike") && !text.contains("costs least"), "{text}");
+fn equal_costs_are_no_reason_for_a_slower_team() {
+    let text = ends("optimal load-balancing -n 8 -a dispatcher,self_claim -v", 0);
+    assert!(text.contains("  alike") && text.contains("It is the fastest"), "{text}");
 }
 
 /// The setting under comparison was called fixed.

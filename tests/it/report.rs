@@ -69,7 +69,10 @@ fn what_it_prints_is_the_verdict_in_every_format() {
     let at = folder.path();
     done(at, "sweep paper -n 1,2 --reps 5 --no-progress -q -o out");
     let said = done(at, "report out");
-    assert!(said.starts_with("parallel_fraction 0.2: use "), "{said}");
+    assert!(
+        said.starts_with("The best team depends on parallel_fraction.\nWith parallel_fraction 0.2, use "),
+        "{said}"
+    );
     assert!(said.contains("best architecture") && said.contains("repeat: brooks report out"), "{said}");
     let json: Value = serde_json::from_str(&done(at, "report out --format json")).expect("a document");
     assert_eq!((&json["schema_version"], &json["points"], &json["of_points"]), (&1.into(), &12.into(), &12.into()));
