@@ -10,7 +10,7 @@ use crate::prediction::what_if::WhatIf;
 use crate::problem::{Problem, Problems};
 use crate::record::Log;
 use crate::report;
-use crate::report::replay::ReplayReport;
+use crate::report::replay::{ReplayReport, log_timeline};
 use crate::report::timeline;
 use crate::report::what_if::WhatIfReport;
 use crate::trace::replay::{self, replay as replay_trace};
@@ -25,12 +25,13 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
     let needs_log = args.timeline.is_some() || format.is_some();
     let mut report = ReplayReport::default();
     let mut drawn: Option<(Trace, Log)> = None;
-    traces::each(console, &args.traces, |trace| {
+    traces::read_all(console, &args.traces, format.is_some(), &mut |trace| {
         // The page shows the timeline of a single run.
         let is_single = drawn.is_none() && report.is_empty();
         if !(needs_log || args.page.html.is_some() && is_single) {
             drawn = None;
             report.add(&trace, replay_trace(&trace, &mut ()), billing.bill(&trace));
+            report.itemize(&trace, &billing.table);
             return Ok(());
         }
         if needs_log && !is_single {
@@ -40,13 +41,14 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
         }
         let mut log = Log::default();
         report.add(&trace, replay_trace(&trace, &mut log), billing.bill(&trace));
+        report.itemize(&trace, &billing.table);
         drawn = Some((trace, log));
         Ok(())
     })?;
     billing.print_notes(console);
     let picture = drawn.as_ref().map(|(trace, log)| {
         let title = title(&trace.header.trace, trace.header.architecture.as_deref());
-        timeline::to_svg(&title, &replay::facts(trace), log)
+        log_timeline(&title, trace).unwrap_or_else(|| timeline::to_svg(&title, &replay::facts(trace), log))
     });
     if let (Some(path), Some(picture)) = (&args.timeline, &picture) {
         console.write(path, picture.as_bytes())?;

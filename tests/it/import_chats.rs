@@ -91,7 +91,7 @@ fn a_session_of_gemini_cli() {
     // In lines a message stands again when its tools have ended.
     let mut log = vec![head, user(0), answer("a", 10, &json!([]))];
     log.extend(messages);
-    is_usual(&read("gemini-cli", "s.jsonl", &lines(&log)).0, 300, 30);
+    is_usual(&read("gemini-cli", "s.jsonl", &lines(&log)).0, 300, 45);
 }
 
 #[test]

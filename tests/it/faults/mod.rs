@@ -3,6 +3,7 @@
 #![expect(clippy::float_cmp, reason = "times and counts are small whole numbers")]
 
 mod coding_agents;
+mod current_logs;
 mod encodings;
 mod failed_calls;
 mod reported;

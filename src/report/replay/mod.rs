@@ -1,5 +1,8 @@
 //! Report of `brooks replay` on recorded runs that were replayed unchanged.
 
+mod pictures;
+mod spending;
+
 use std::fmt::Write as _;
 
 use serde_json::{Value, json};
@@ -12,11 +15,18 @@ use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::time_uses::limits_of_run;
 use crate::report::{footer_without_seed, json_seconds};
 use crate::scaling::stats::quantile;
+use crate::scenario::PriceFile;
 use crate::trace::replay::{AgentTime, Replay};
 use crate::trace::{Bill, Trace};
 
+pub(crate) use pictures::log_timeline;
+use spending::{ACTIVITIES, Spending, Times};
+
 /// Most runs of the printed table: those with the largest errors.
 const MAX_ROWS: usize = 12;
+
+const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
+    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.";
 
 /// Replayed runs.
 #[derive(Clone, Debug, Default)]
@@ -33,6 +43,8 @@ struct ReplayedRun {
     replay: Replay,
     /// Bill, if prices are known.
     bill: Option<Bill>,
+    /// For logs of real agents only.
+    spending: Option<Spending>,
 }
 
 impl ReplayReport {
@@ -47,7 +59,73 @@ impl ReplayReport {
         }
         let agents = trace.header.agents.iter().map(|agent| agent.name.clone()).collect();
         let queues = trace.resources();
-        self.runs.push(ReplayedRun { trace: trace.header.trace.clone(), agents, queues, replay, bill });
+        let spending = spending::is_log(trace).then(|| Spending::of(trace));
+        self.runs.push(ReplayedRun { trace: trace.header.trace.clone(), agents, queues, replay, bill, spending });
+    }
+
+    /// Breaks down the cost of the run that was added last by agent and by model.
+    pub(crate) fn itemize(&mut self, trace: &Trace, prices: &PriceFile) {
+        if let Some(spending) = self.runs.last_mut().and_then(|run| run.spending.as_mut()) {
+            spending.price(trace, prices);
+        }
+    }
+
+    /// Returns the spending of all runs if all are logs of real agents.
+    fn logs(&self) -> Option<Vec<&Spending>> {
+        self.runs.first()?;
+        self.runs.iter().map(|run| run.spending.as_ref()).collect()
+    }
+
+    /// Describes where time and money went.
+    fn headline(&self, logs: &[&Spending]) -> String {
+        let time = spending::time_line(&spending::elapsed(logs));
+        let cost = self
+            .total_bill()
+            .as_ref()
+            .map_or_else(|| "cost unknown; no call has a model and tokens".to_owned(), billed);
+        match logs.len() {
+            1 => format!("{time}\n{cost}\n"),
+            runs => format!("{} runs, total {time}\ntotal {cost}\n", number::count(runs as u64)),
+        }
+    }
+
+    /// Describes how well the replay reproduces the recordings.
+    fn agreement(&self) -> String {
+        if let [run] = self.runs.as_slice() {
+            return run.agreement();
+        }
+        let (errors, runs) = (self.errors(), number::count(self.runs.len() as u64));
+        let length = if errors.is_empty() {
+            "their lengths were not recorded".to_owned()
+        } else {
+            let [median, high, worst] = [0.5, 0.95, 1.0].map(|share| fine_percent(quantile(&errors, share)));
+            format!(
+                "the error of the length is {median} at the median, {high} at the 95th percentile, {worst} at worst"
+            )
+        };
+        let contradictions = contradicted(self.runs.iter().map(|run| run.replay.contradictions).sum());
+        let equal = number::count(self.equal() as u64);
+        format!("{runs} runs replayed: {length}\ncounts equal in {equal} of {runs} runs{contradictions}\n")
+    }
+
+    /// Builds a table of the most expensive logged runs; of those without a price, the longest.
+    fn log_table(&self, most: usize) -> Table {
+        let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
+        let cost = |run: &ReplayedRun| run.bill.as_ref().map_or(0.0, Bill::cost);
+        runs.sort_by(|a, b| cost(b).total_cmp(&cost(a)).then(b.replay.replayed.cmp(&a.replay.replayed)));
+        let mut columns = vec![Column::text("trace", "run")];
+        columns.extend(["agents", "calls", "time", "cost"].map(|title| Column::number(title, title)));
+        let mut table = Table::new(columns);
+        for run in runs.into_iter().take(most) {
+            table.push(vec![
+                Cell::text(run.trace.clone()),
+                Cell::count(run.agents.len() as u64),
+                Cell::count(u64::from(run.replay.metrics.llm_calls)),
+                Cell::number(run.replay.replayed.as_secs(), run.replay.replayed.to_string()),
+                Cell::shown(run.bill.as_ref().and_then(Bill::total), number::money),
+            ]);
+        }
+        table
     }
 
     /// Returns true if there is no run.
@@ -83,28 +161,24 @@ impl ReplayReport {
 
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool, command: &str) -> String {
-        let body = match self.runs.as_slice() {
-            [run] => run.to_text(color),
-            runs => {
-                let errors = self.errors();
-                let contradictions: usize = runs.iter().map(|run| run.replay.contradictions).sum();
-                let mut text = format!(
-                    "{} runs replayed: the error of the length is {} at the median, {} at the 95th percentile, {} at worst\n\
-                     counts equal in {} of {} runs{}\n{}\n",
-                    number::count(runs.len() as u64),
-                    fine_percent(quantile(&errors, 0.5)),
-                    fine_percent(quantile(&errors, 0.95)),
-                    fine_percent(quantile(&errors, 1.0)),
-                    number::count(self.equal() as u64),
-                    number::count(runs.len() as u64),
-                    contradicted(contradictions),
-                    self.total_bill().map_or_else(String::new, |bill| format!("total {}\n", billed(&bill))),
-                );
-                text.push_str(&self.table(MAX_ROWS).to_text(color));
-                if runs.len() > MAX_ROWS {
-                    let _ = writeln!(text, "  .. the {MAX_ROWS} with the largest errors; --format csv has all");
-                }
-                text
+        let more = |which: &str| {
+            let is_cut = self.runs.len() > MAX_ROWS;
+            if is_cut { format!("  .. the {MAX_ROWS} {which}; --format csv has all\n") } else { String::new() }
+        };
+        let body = match (self.runs.as_slice(), self.logs()) {
+            ([], _) => "no runs to replay\n".to_owned(),
+            ([run], None) => run.to_text(color),
+            (_, None) => {
+                let total = self.total_bill().map_or_else(String::new, |bill| format!("total {}\n", billed(&bill)));
+                let table = self.table(MAX_ROWS).to_text(color);
+                format!("{}{total}\n{table}{}", self.agreement(), more("with the largest errors"))
+            }
+            (runs, Some(logs)) => {
+                let details = match runs {
+                    [run] => format!("{}\n{}", run.figures(), run.agent_table().to_text(color)),
+                    _ => self.log_table(MAX_ROWS).to_text(color) + &more("most expensive"),
+                };
+                format!("{}\n{details}\n{}", self.headline(&logs), self.agreement())
             }
         };
         format!("{body}\n{}", footer_without_seed(command))
@@ -113,23 +187,33 @@ impl ReplayReport {
     /// Returns the page of the replayed runs, with the timeline of a single one.
     pub fn page(&self, timeline: Option<String>, command: &str) -> AnswerPage {
         let text = self.to_text(false, command);
-        let verdict = text.split("\n\n").next().unwrap_or_default().to_owned();
-        let (table, method) = match self.runs.as_slice() {
-            [run] => {
-                let mut method = vec![budget_lines(&run.replay.metrics, &run.queues), run.figures()];
-                method.extend(run.bill.as_ref().map(billed));
-                (run.agent_table(), method)
+        let mut verdict = vec![text.split("\n\n").next().unwrap_or_default().to_owned()];
+        let mut pictures: Vec<_> = timeline.map(|picture| ("Timeline".to_owned(), picture)).into_iter().collect();
+        let logs = self.logs();
+        let (heading, table, mut method) = match (self.runs.as_slice(), &logs) {
+            ([run], None) => {
+                verdict.extend(run.bill.as_ref().map(billed));
+                ("Figures", run.agent_table(), vec![budget_lines(&run.replay.metrics, &run.queues), run.figures()])
             }
-            _ => (self.full_table(), Vec::new()),
+            (_, None) => ("Figures", self.full_table(), Vec::new()),
+            ([run], Some(_)) => ("Agents", run.agent_table(), vec![run.figures()]),
+            (_, Some(_)) => ("Runs", self.log_table(usize::MAX), Vec::new()),
         };
+        let mut tables = vec![(heading.to_owned(), table)];
+        if let Some(logs) = logs {
+            let breakdown = pictures::breakdown(&spending::elapsed(&logs), self.total_bill().as_ref());
+            pictures.insert(0, ("Where time and money went".to_owned(), breakdown));
+            tables.insert(0, ("Models".to_owned(), spending::model_table(&logs)));
+            method.extend([LOG_METHOD.to_owned(), self.agreement()]);
+        }
         AnswerPage {
             title: match self.runs.as_slice() {
                 [run] => format!("{}: replayed", run.trace),
                 runs => format!("{} replayed runs", runs.len()),
             },
-            verdict: vec![verdict],
-            pictures: timeline.map(|picture| ("Timeline".to_owned(), picture)).into_iter().collect(),
-            tables: vec![("Figures".to_owned(), table)],
+            verdict,
+            pictures,
+            tables,
             method,
             footer: footer_without_seed(command),
         }
@@ -179,10 +263,11 @@ impl ReplayReport {
             let counted = replay.counted.iter().map(|counted| {
                 (counted.what.to_owned(), json!({ "recorded": counted.recorded, "replayed": counted.replayed }))
             });
-            let agents = run.agents.iter().zip(&replay.agents).map(|(name, time)| {
+            let agents = run.agents.iter().zip(&replay.agents).enumerate().map(|(index, (name, time))| {
                 json!({
                     "agent": name, "there_s": json_seconds(time.to - time.from), "for_person_s": json_seconds(time.for_person), "busy_s": json_seconds(time.busy), "waiting_s": json_seconds(time.waiting),
                     "blocked_on_tests_s": json_seconds(time.blocked_on_tests),
+                    "activities": run.spending.as_ref().and_then(|spending| spending.agents.get(index)).map(times_json),
                 })
             });
             let budget = replay.metrics.budget.parts().map(|(name, time)| (format!("{name}_s"), json_seconds(time)));
@@ -197,11 +282,12 @@ impl ReplayReport {
                 "ape_percent": replay.error_percent(), "counts_equal": replay.counts_equal(),
                 "counts": counted.collect::<serde_json::Map<_, _>>(), "contradictions": replay.contradictions,
                 "time_budget": budget.into_iter().collect::<serde_json::Map<_, _>>(),
-                "waiting_by_cause": waiting_json(&replay.metrics.budget.waiting_by_cause, &run.queues),
+                "waiting_by_cause": run.waiting_json(),
                 "cost": run.bill.as_ref().and_then(Bill::total),
                 "agents": agents.collect::<Vec<_>>(), "rounds": rounds.collect::<Vec<_>>(),
                 "priced_cost": run.bill.as_ref().and_then(priced_cost),
                 "unpriced_models": run.bill.as_ref().map(|bill| &bill.unknown),
+                "wall_clock": run.spending.as_ref().map(|spending| times_json(&spending.elapsed)),
             })
         });
         let errors = self.errors();
@@ -220,8 +306,24 @@ fn error(run: &ReplayedRun) -> f64 {
     run.replay.error_percent().unwrap_or(0.0)
 }
 
+fn times_json(times: &Times) -> Value {
+    ACTIVITIES.iter().zip(times).map(|(activity, time)| (activity.1, json_seconds(*time))).collect()
+}
+
 impl ReplayedRun {
-    fn to_text(&self, color: bool) -> String {
+    /// Returns the waiting by cause. The engine has no cause for a person, so that time moves out of `unknown_s`.
+    fn waiting_json(&self) -> Value {
+        let waiting = &self.replay.metrics.budget.waiting_by_cause;
+        let mut causes = waiting_json(waiting, &self.queues);
+        let person = self.replay.agents.iter().map(|agent| agent.for_person).sum::<Time>().min(waiting.unknown);
+        if person > Time::ZERO {
+            causes["unknown_s"] = json_seconds(waiting.unknown - person);
+            causes["person_s"] = json_seconds(person);
+        }
+        causes
+    }
+
+    fn agreement(&self) -> String {
         let replay = &self.replay;
         let mut text = match (replay.recorded, replay.error_percent()) {
             (Some(recorded), Some(error)) => {
@@ -245,7 +347,11 @@ impl ReplayedRun {
             let _ = write!(text, "; counts differ: {}", unequal.join(", "));
         }
         text.push_str(&contradicted(replay.contradictions));
-        text.push('\n');
+        text + "\n"
+    }
+
+    fn to_text(&self, color: bool) -> String {
+        let (replay, mut text) = (&self.replay, self.agreement());
         let team = if self.agents.len() == 1 { "agent" } else { "team" };
         let causes: Vec<String> = self
             .causes()
@@ -280,7 +386,7 @@ impl ReplayedRun {
         let mut causes = vec![
             ("waiting for a person", sum(|agent| agent.for_person)),
             (waiting, sum(|agent| agent.waiting)),
-            ("steps that came to nothing", budget.lost),
+            ("wasted calls", budget.lost),
             ("rework", budget.rework),
             ("coordination", budget.coordination),
         ];
@@ -314,11 +420,14 @@ impl ReplayedRun {
     }
 
     fn agent_table(&self) -> Table {
+        if let Some(spending) = &self.spending {
+            return spending.agent_table(&self.agents);
+        }
         let has_rounds = !self.replay.rounds.is_empty();
         let has_person = self.replay.agents.iter().any(|agent| agent.for_person > Time::ZERO);
         let mut columns = vec![
             Column::text("agent", "agent"),
-            Column::number("there_s", "there for"),
+            Column::number("there_s", "lifetime"),
             Column::number("busy_s", "busy"),
             Column::number("waiting_s", "waiting"),
         ];

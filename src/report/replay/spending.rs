@@ -1,0 +1,163 @@
+//! Where the time and the money of logged runs went.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::scenario::PriceFile;
+use crate::trace::{Activity, AgentTime, Bill, Tokens, Trace, TraceStep, time_split};
+
+/// Activities in display order, each with its JSON key, its label and its colour class.
+pub(super) const ACTIVITIES: [(Activity, &str, &str, &str); 7] = [
+    (Activity::Model, "model_s", "model", "p0"),
+    (Activity::Tool, "tools_s", "tools", "p1"),
+    (Activity::Compaction, "compaction_s", "compaction", "p14"),
+    (Activity::FailedCall, "failed_calls_s", "failed calls", "p13"),
+    (Activity::Person, "person_s", "waiting for a person", "p5"),
+    (Activity::Agent, "agents_s", "waiting for agents", "p4"),
+    (Activity::Other, "unrecorded_s", "not recorded", "p3"),
+];
+
+/// Time by activity, in the order of [`ACTIVITIES`].
+pub(super) type Times = [Time; ACTIVITIES.len()];
+
+/// Returns true for the log of real agents that come and go. Simulated runs and runs in rounds have a fixed team, and
+/// causes of waiting of their own.
+pub(super) fn is_log(trace: &Trace) -> bool {
+    !trace.header.barrier && trace.header.source.format != "simulation"
+}
+
+/// Time and cost of one logged run.
+#[derive(Clone, Debug)]
+pub(super) struct Spending {
+    /// Wall-clock time. An instant counts as waiting only if no agent works.
+    pub(super) elapsed: Times,
+    pub(super) agents: Vec<Times>,
+    /// Empty until [`Spending::price`] is called.
+    by_agent: BTreeMap<usize, Account>,
+    by_model: BTreeMap<String, Account>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Account {
+    calls: usize,
+    tokens: Tokens,
+    bill: Bill,
+}
+
+impl Spending {
+    pub(super) fn of(trace: &Trace) -> Spending {
+        let agents = time_split(trace);
+        let working = working_time(&agents);
+        let attended = overlay(&agents, |activity| activity != Activity::Agent);
+        let elapsed = ACTIVITIES.map(|(activity, ..)| match activity {
+            Activity::Person => working.total(Activity::Other) - attended.total(Activity::Other),
+            Activity::Other => attended.total(activity),
+            _ => working.total(activity),
+        });
+        let agents = agents.iter().map(|agent| ACTIVITIES.map(|(activity, ..)| agent.total(activity))).collect();
+        Spending { elapsed, agents, by_agent: BTreeMap::new(), by_model: BTreeMap::new() }
+    }
+
+    /// Adds the calls and their cost by agent and by model.
+    pub(super) fn price(&mut self, trace: &Trace, prices: &PriceFile) {
+        let mut groups: BTreeMap<(usize, &str), Vec<&TraceStep>> = BTreeMap::new();
+        for step in trace.steps.iter().filter(|step| step.is_call() || step.tokens().is_some()) {
+            groups.entry((step.agent.index(), trace.model_of(step).unwrap_or("(unknown)"))).or_default().push(step);
+        }
+        for ((agent, model), steps) in groups {
+            let bill = prices.bill_steps(trace, &mut steps.iter().copied());
+            let mut account = Account { bill, ..Account::default() };
+            for step in steps {
+                account.calls += usize::from(step.is_call());
+                account.tokens += step.tokens().unwrap_or_default();
+            }
+            self.by_agent.entry(agent).or_default().add(&account);
+            self.by_model.entry(model.to_owned()).or_default().add(&account);
+        }
+    }
+
+    /// Returns a row for each agent, with a column for each activity that occurs.
+    pub(super) fn agent_table(&self, names: &[String]) -> Table {
+        let occurs = |&index: &usize| self.agents.iter().any(|times| times[index] > Time::ZERO);
+        let shown: Vec<usize> = (0..ACTIVITIES.len()).filter(occurs).collect();
+        let has_cost = self.by_agent.values().any(|account| account.bill.total().is_some());
+        let mut columns = vec![Column::text("agent", "agent"), Column::number("lifetime_s", "lifetime")];
+        columns.extend(shown.iter().map(|&index| Column::number(ACTIVITIES[index].1, ACTIVITIES[index].2)));
+        columns.extend(has_cost.then(|| Column::number("cost", "cost")));
+        let mut table = Table::new(columns);
+        let cell = |time: Time| Cell::number(time.as_secs(), time.to_string());
+        for (agent, (name, times)) in names.iter().zip(&self.agents).enumerate() {
+            let mut row = vec![Cell::text(name.clone()), cell(times.iter().copied().sum())];
+            row.extend(shown.iter().map(|&index| cell(times[index])));
+            let cost = self.by_agent.get(&agent).and_then(|account| account.bill.total());
+            row.extend(has_cost.then(|| Cell::shown(cost, number::money)));
+            table.push(row);
+        }
+        table
+    }
+}
+
+impl Account {
+    fn add(&mut self, other: &Account) {
+        self.calls += other.calls;
+        self.tokens += other.tokens;
+        self.bill.add(&other.bill);
+    }
+}
+
+/// Lays the lifetimes of all agents over each other. Time in which none of them works is [`Activity::Other`].
+pub(super) fn working_time(agents: &[AgentTime]) -> AgentTime {
+    overlay(agents, |activity| !matches!(activity, Activity::Person | Activity::Agent))
+}
+
+fn overlay(agents: &[AgentTime], keep: fn(Activity) -> bool) -> AgentTime {
+    let spans = agents.iter().flat_map(|agent| &agent.spans);
+    let spans =
+        spans.map(|&(start, end, activity)| (start, end, if keep(activity) { activity } else { Activity::Other }));
+    AgentTime::from_intervals(&spans.chain([(Time::ZERO, Time::ZERO, Activity::Other)]).collect::<Vec<_>>())
+}
+
+/// Sums the wall-clock time of runs.
+pub(super) fn elapsed(runs: &[&Spending]) -> Times {
+    std::array::from_fn(|index| runs.iter().map(|run| run.elapsed[index]).sum())
+}
+
+/// Describes wall-clock time, the largest part first.
+pub(super) fn time_line(times: &Times) -> String {
+    let whole: Time = times.iter().copied().sum();
+    if whole == Time::ZERO {
+        return "time unknown; no durations are recorded".to_owned();
+    }
+    let mut parts: Vec<(Time, &str)> = times.iter().copied().zip(ACTIVITIES.map(|activity| activity.2)).collect();
+    parts.sort_by_key(|(time, _)| Reverse(*time));
+    let shares = parts.into_iter().map(|(time, label)| (time.as_secs() / whole.as_secs(), label));
+    let shares =
+        shares.filter(|(share, _)| *share >= 0.005).map(|(share, label)| format!("{label} {}", number::percent(share)));
+    format!("time {whole}: {}", shares.collect::<Vec<_>>().join(", "))
+}
+
+/// Returns calls, tokens and cost by model.
+pub(super) fn model_table(runs: &[&Spending]) -> Table {
+    let mut models: BTreeMap<&str, Account> = BTreeMap::new();
+    for (model, account) in runs.iter().flat_map(|run| &run.by_model) {
+        models.entry(model).or_default().add(account);
+    }
+    let mut columns = vec![Column::text("model", "model")];
+    columns.extend(
+        ["calls", "fresh input", "cache write", "cache read", "output", "cost"]
+            .map(|title| Column::number(title, title)),
+    );
+    let mut table = Table::new(columns);
+    for (model, Account { calls, tokens, bill }) in models {
+        let input = [tokens.fresh_input, tokens.cache_write + tokens.cache_write_1h, tokens.cache_read];
+        let mut row = vec![Cell::text(model), Cell::count(calls as u64)];
+        row.extend(input.map(|count| Cell::shown((tokens.input() > 0).then_some(count as f64), number::tokens)));
+        row.push(Cell::shown((tokens.output > 0).then_some(tokens.output as f64), number::tokens));
+        row.push(Cell::shown(bill.total(), number::money));
+        table.push(row);
+    }
+    table
+}
