@@ -7,7 +7,7 @@
 //! | L0 | [`engine`], [`problem`] | time, event queue, keyed random streams, distributions; what is wrong with a file |
 //! | L1 | [`scaling`], [`workload`] | what theory predicts; what must be done |
 //! | L2 | [`team`] | who does it and all they share |
-//! | L3 | [`architecture`], [`record`] | how they coordinate; what a run leaves behind |
+//! | L3 | [`architecture`], [`record`], [`plan`] | how they coordinate; what a run leaves behind; plan files |
 //! | L4 | [`simulation`] | one run |
 //! | L5 | [`trace`] | recorded runs in and out, replay |
 //! | L6 | [`scenario`], [`corpus`] | scenario files and profiles; many recorded runs |
@@ -29,6 +29,7 @@ pub mod cli;
 pub mod corpus;
 pub mod engine;
 pub mod experiment;
+pub mod plan;
 pub mod prediction;
 pub mod problem;
 pub mod record;

@@ -45,6 +45,7 @@ fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         return Err(Failure::Usage("baselines are found by scenario name; pass a file instead of stdin".to_owned()));
     }
     let scenario = open(&source, console.seed)?;
+    input::describe_plan(console, &scenario);
     let path = args.output.clone().unwrap_or_else(|| Path::new("baselines").join(file_name(scenario.name())));
     if !args.replace {
         keep_others(&path, &source.scenario)?;

@@ -8,6 +8,7 @@ use crate::cli::baseline::{
     default_record_command, file_name, listed, older_model, open, parse, pending, read, record_command,
 };
 use crate::cli::console::{CommandResult, Console, Failure, command, shell_word};
+use crate::cli::input;
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
 use crate::experiment::baseline::COMPLETED;
@@ -70,6 +71,9 @@ fn check_all(console: &Console, args: &CheckArgs) -> CommandResult {
         max_replications: args.max_reps,
     };
     let jobs = load(args, &settings)?;
+    for job in &jobs {
+        input::describe_plan(console, &job.file);
+    }
     let runs = |job: &Job| job.grid.points.len() as u64 * replications(job);
     let progress = Progress::new(console, jobs.iter().map(runs).sum());
     let checked: Vec<(CheckedScenario, &Job)> = on_threads(args.threads, || {

@@ -3,8 +3,11 @@
 
 use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use crate::cli::args::{Command, Global};
+use crate::cli::args::{Command, Global, PageArgs};
+use crate::cli::forecast::ForecastArgs;
 use crate::cli::help;
+use crate::cli::input::PlanFlags;
+use crate::plan::ReadOptions;
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]
@@ -18,15 +21,33 @@ pub(super) struct CommandLine {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum AnyCommand {
+    /// Forecast a plan: how many agents, organised how, and the time and cost to expect
+    Forecast(ForecastArgs),
     #[command(flatten)]
     Released(Command),
 }
 
 /// Returns the definition of all commands and options, for parsing, help, completions and man pages.
 pub(super) fn definition() -> clap::Command {
-    help::grouped(CommandLine::command()).mut_subcommands(|command| match command.get_name() {
-        _ => command,
+    help::grouped(CommandLine::command()).mut_subcommands(with_plan_flags).mut_subcommands(|command| {
+        match command.get_name() {
+            "plan" => extend::<PageArgs>(command),
+            _ => command,
+        }
     })
+}
+
+/// Released commands that take `--all` and `--reading` for a plan.
+const READ_PLANS: [&str; 5] = ["plan", "run", "sweep", "optimal", "compare"];
+
+fn with_plan_flags(command: clap::Command) -> clap::Command {
+    if READ_PLANS.contains(&command.get_name()) { extend::<PlanFlags>(command) } else { command }
+}
+
+/// Returns the values of `--all` and `--reading`, or the defaults for a command without them.
+pub(super) fn plan_options(matches: &ArgMatches) -> ReadOptions {
+    let has_flags = matches.subcommand_name().is_some_and(|name| READ_PLANS.contains(&name));
+    if has_flags { added::<PlanFlags>(matches).options() } else { ReadOptions::default() }
 }
 
 /// Adds options to a released command, as in `"plan" => extend::<PlanOptions>(command)`.

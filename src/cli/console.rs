@@ -11,6 +11,7 @@ use crate::cli::args::{Color, Format, Global};
 use crate::cli::arguments;
 use crate::cli::atomic_file::{self, WriteError};
 use crate::cli::safe_output;
+use crate::plan::ReadOptions;
 use crate::problem::{Problems, is_obeyed, one_line};
 pub(super) use crate::report::render::shell::{shell_os_word, shell_word};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
@@ -55,6 +56,8 @@ pub(super) type CommandResult = Result<(), Failure>;
 pub(super) struct Console {
     pub(super) format: Format,
     pub(super) seed: Option<u64>,
+    /// How to read a plan that stands in for a scenario.
+    pub(super) plan: ReadOptions,
     pub(super) color: bool,
     /// Greatest width of a table.
     pub(super) width: usize,
@@ -78,6 +81,7 @@ impl Console {
         Console {
             format: global.format,
             seed: global.seed,
+            plan: ReadOptions::default(),
             color,
             width: if global.wide { usize::MAX } else { TERMINAL_WIDTH },
             is_terminal: std::io::stdout().is_terminal(),

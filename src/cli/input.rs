@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, Once, OnceLock, PoisonError};
 
-use crate::architecture;
+use clap::Args;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+
+use crate::architecture::{self, Registry};
 use crate::cli::args::ScenarioArgs;
 use crate::cli::console::{Console, Failure};
 use crate::cli::regular_file;
@@ -13,15 +16,63 @@ use crate::experiment::result::is_agents;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::experiment::variant::{self, Variant};
 use crate::experiment::{compare, named_architecture};
+use crate::plan::{Plan, ReadOptions, Reading};
 use crate::scenario::library::{Files, find_scenario};
 use crate::scenario::{MAX_BYTES, ScenarioFile, given_by};
 
 /// Value of a dedicated argument: argument, path, value.
 pub(super) type Given<'a> = (&'a str, &'a str, &'a str);
 
+/// The most warnings about a plan without `--verbose`.
+const MAX_WARNINGS: usize = 5;
+
+#[derive(Debug, Args)]
+pub(super) struct PlanFlags {
+    /// Count the finished tasks of a plan too
+    #[arg(long)]
+    all: bool,
+    /// How to order a plan's tasks where it states no dependencies
+    #[arg(long, value_name = "RULE", value_parser = readings())]
+    reading: Option<Reading>,
+}
+
+fn readings() -> impl TypedValueParser<Value = Reading> {
+    let names = Reading::ALL.iter().map(|reading| PossibleValue::new(reading.name()));
+    PossibleValuesParser::new(names).try_map(|name| name.parse::<Reading>())
+}
+
+impl PlanFlags {
+    pub(super) fn options(&self) -> ReadOptions {
+        ReadOptions::new(self.all, self.reading.unwrap_or_default())
+    }
+}
+
+/// Prints what the reader of a plan could not use.
+pub(super) fn print_warnings(console: &Console, plan: &Plan) {
+    let shown = if console.verbose { usize::MAX } else { MAX_WARNINGS };
+    for warning in plan.warnings().iter().take(shown) {
+        console.status(&format!("warning: {warning}"));
+    }
+    if plan.warnings().len() > shown {
+        console.status(&format!("warning: and {} more; -v lists them", plan.warnings().len() - shown));
+    }
+}
+
+/// Says how the plan behind a scenario was read, if there is one.
+pub(super) fn describe_plan(console: &Console, file: &ScenarioFile) {
+    if let Some(plan) = file.plan() {
+        console.note(&format!("{}: {}", plan.path(), plan.summary()));
+        print_warnings(console, plan);
+    }
+}
+
 /// Opens the scenario with the settings of the command line.
 pub(super) fn scenario(console: &Console, args: &ScenarioArgs, more: &[Given<'_>]) -> Result<ScenarioFile, Failure> {
-    scenario_with_seed(args, more, console.seed)
+    // A command may open its scenario several times.
+    static DESCRIBED: Once = Once::new();
+    let file = with_settings(open(&args.scenario, console.plan)?, args, more, console.seed)?;
+    DESCRIBED.call_once(|| describe_plan(console, &file));
+    Ok(file)
 }
 
 /// Opens the scenario for one team, with the size and the architecture of the command line.
@@ -41,7 +92,15 @@ pub(super) fn scenario_with_seed(
     more: &[Given<'_>],
     seed: Option<u64>,
 ) -> Result<ScenarioFile, Failure> {
-    let file = open(&args.scenario)?;
+    with_settings(open(&args.scenario, ReadOptions::default())?, args, more, seed)
+}
+
+fn with_settings(
+    file: ScenarioFile,
+    args: &ScenarioArgs,
+    more: &[Given<'_>],
+    seed: Option<u64>,
+) -> Result<ScenarioFile, Failure> {
     let mut settings = Vec::new();
     for set in &args.set {
         let Some((path, value)) = set.split_once('=') else {
@@ -77,13 +136,14 @@ pub(super) fn variants(file: &ScenarioFile, names: &[String], between: Option<&s
     Ok(variants)
 }
 
-/// Returns true for `-`, a YAML file, and the name of a built-in scenario, unless there is a file of that name. Another
+/// Returns true for `-`, a YAML or Markdown file, and the name of a built-in scenario, unless there is a file of that name. Another
 /// plain word is taken for a misspelt scenario.
 pub(super) fn is_scenario(run: &Path) -> bool {
     let name = run.to_string_lossy();
-    let is_yaml = run.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
+    let is_document =
+        run.extension().is_some_and(|extension| ["yaml", "yml", "md"].iter().any(|own| extension == *own));
     let is_word = !name.contains(['/', '\\', '.']);
-    name == "-" || is_yaml || !run.exists() && (find_scenario(&name).is_some() || is_word)
+    name == "-" || is_document || !run.exists() && (find_scenario(&name).is_some() || is_word)
 }
 
 /// Checks the names of architectures in an argument.
@@ -132,17 +192,18 @@ pub(super) fn fixed_axes(file: &ScenarioFile, variants: &[Variant], along: &str)
     (!fixed.is_empty()).then(|| format!("other axes are fixed: {} (change with --set)", fixed.join(", ")))
 }
 
-fn open(name: &str) -> Result<ScenarioFile, Failure> {
+pub(super) fn open(name: &str, options: ReadOptions) -> Result<ScenarioFile, Failure> {
     if name == "-" {
         let bytes = stdin().map_err(|error| Failure::Io { path: PathBuf::from("stdin"), error })?;
-        return Ok(ScenarioFile::parse("stdin", bytes, &files(PathBuf::new(), ""))?);
+        return Ok(ScenarioFile::parse_as("stdin", bytes, &files(PathBuf::new(), ""), Registry::default(), options)?);
     }
-    let folder = Path::new(name).parent().unwrap_or(Path::new("")).to_owned();
-    Ok(ScenarioFile::open(name, &files(folder, name))?)
+    // The files of a plan folder are asked for by their whole paths.
+    let folder = Path::new(name).parent().filter(|_| !Path::new(name).is_dir()).unwrap_or(Path::new("")).to_owned();
+    Ok(ScenarioFile::open_as(name, &files(folder, name), Registry::default(), options)?)
 }
 
 /// Returns the scenario on stdin. It can be read only once, and a command may ask for it again.
-fn stdin() -> std::io::Result<&'static [u8]> {
+pub(super) fn stdin() -> std::io::Result<&'static [u8]> {
     static READ: OnceLock<Vec<u8>> = OnceLock::new();
     if let Some(bytes) = READ.get() {
         return Ok(bytes);
@@ -154,11 +215,14 @@ fn stdin() -> std::io::Result<&'static [u8]> {
 }
 
 /// Returns a reader of the scenario at its given path, and of the files that it names, relative to it.
-fn files(folder: PathBuf, scenario: &str) -> Files {
+pub(super) fn files(folder: PathBuf, scenario: &str) -> Files {
     let scenario = scenario.to_owned();
     Arc::new(move |name| {
         let path = if name == scenario { PathBuf::from(name) } else { folder.join(name) };
         let text = |error: std::io::Error| error.to_string();
+        if name.ends_with('/') {
+            return listing(&path).map_err(text);
+        }
         let file = regular_file::open(&path).map_err(text)?;
         if file.metadata().map_err(text)?.is_dir() {
             return Err("it is a folder".to_owned());
@@ -172,6 +236,17 @@ fn files(folder: PathBuf, scenario: &str) -> Files {
         }
         Ok(bytes)
     })
+}
+
+/// Lists a folder as [`crate::plan::ReadFile`] describes.
+fn listing(folder: &Path) -> std::io::Result<Vec<u8>> {
+    let mut names = String::new();
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        names.push_str(&entry.file_name().to_string_lossy());
+        names.push_str(if entry.path().is_dir() { "/\n" } else { "\n" });
+    }
+    Ok(names.into_bytes())
 }
 
 /// Files named by scenarios and read, with the SHA-256 of their contents.

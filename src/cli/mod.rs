@@ -18,6 +18,8 @@ mod exit_code;
 mod explain;
 mod explore;
 mod fit;
+mod forecast;
+mod git_history;
 mod help;
 mod idle_settings;
 mod import;
@@ -53,6 +55,8 @@ use crate::cli::args::Command;
 use crate::cli::command_line::{AnyCommand, CommandLine, added};
 use crate::cli::console::{CommandResult, Console};
 
+pub use forecast::forecast_with;
+
 /// Parses the command line, runs the command and returns the exit code.
 pub fn main() -> ExitCode {
     ExitCode::from(execute())
@@ -81,9 +85,11 @@ fn execute() -> u8 {
             };
         }
     };
-    let console = Console::new(&cli.global);
+    let mut console = Console::new(&cli.global);
+    console.plan = command_line::plan_options(&matches);
     let result = match &cli.command {
         None => tour::tour(&console),
+        Some(AnyCommand::Forecast(args)) => forecast::forecast(&console, args),
         Some(AnyCommand::Released(command)) => dispatch(&console, command, &matches),
     };
     match result.and_then(|()| console.check_stdout()) {
@@ -104,7 +110,7 @@ fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> Comma
         Command::Compare(args) => compare::compare(console, args),
         Command::Diff(args) => diff::diff(console, args),
         Command::Optimal(args) => optimal::optimal(console, args),
-        Command::Plan(args) => plan::plan(console, args),
+        Command::Plan(args) => plan::plan(console, args, &added(matches)),
         Command::Explore(args) => explore::explore(console, args),
         Command::Import(args) => import::import(console, args),
         Command::Replay(args) => replay::replay(console, args),

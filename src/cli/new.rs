@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::cli::console::{CommandResult, Console, Failure};
-use crate::scenario::Node;
+use crate::scenario::ScenarioFile;
 use crate::scenario::library::{self, SCENARIOS};
 
 /// Keys that a first scenario does not need, as comments at its end. A test reads them without their `#`.
@@ -21,28 +21,38 @@ const MORE: &str = r#"
 #   profile: { base: plain, error_rate: 0.1, crash_rate: 0.01, orphan_rate: 0.01 }
 "#;
 
+/// The default: a task list with dependencies.
+const TASKS: &str = include_str!("../../scenarios/plans/template.yaml");
+
 pub(super) fn new(console: &Console, path: &Path, from: &str) -> CommandResult {
-    let Some(built_in) = library::find_scenario(from) else {
+    let built_in = library::find_scenario(from).map(|built_in| (built_in.text, MORE));
+    let Some((text, more)) = built_in.or((from == "tasks").then_some((TASKS, ""))) else {
         let names: Vec<&str> = SCENARIOS.iter().map(|built_in| built_in.name).collect();
         return Err(Failure::Usage(format!("--from {from}: unknown scenario; expected one of {}", names.join(", "))));
     };
     if path == Path::new("-") {
-        console.print(built_in.text);
+        console.print(text);
         return Ok(());
     }
     if path.exists() {
         return Err(Failure::Usage(format!("{} already exists; nothing was written", path.display())));
     }
-    console.write(path, (named(built_in.text, path) + MORE).as_bytes())?;
-    console.status(&format!("next: brooks plan {0}, brooks run {0}, brooks sweep {0}", path.display()));
+    console.write(path, (named(text, path) + more).as_bytes())?;
+    console.status(&format!("next: brooks forecast {0}, brooks plan {0}, brooks sweep {0}", path.display()));
     console.status("help on a key: brooks explain KEY; schema for an editor: brooks schema > brooks.schema.json");
     Ok(())
+}
+
+/// Quotes a name that YAML would not read as that text, such as `2027` or `a: b`.
+fn quoted_if_needed(name: &str) -> String {
+    let is_plain = ScenarioFile::setting("name", name).is_ok_and(|(_, value)| value.text() == Some(name));
+    if is_plain { name.to_owned() } else { serde_json::Value::from(name).to_string() }
 }
 
 /// Returns the text of a scenario with the name of its file.
 fn named(text: &str, path: &Path) -> String {
     let stem = path.file_stem().map_or_else(String::new, |stem| stem.to_string_lossy().into_owned());
-    let name = format!("name: {}", Node::from(stem.as_str()));
+    let name = format!("name: {}", quoted_if_needed(&stem));
     let line = |line: &str| if line.starts_with("name:") { name.clone() } else { line.to_owned() } + "\n";
     text.lines().map(line).collect()
 }

@@ -4,16 +4,19 @@ use std::fmt::Write;
 
 use serde_json::json;
 
-use crate::cli::args::{Format, PlanArgs};
+use crate::cli::args::{Format, PageArgs, PlanArgs};
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::input;
 use crate::engine::Time;
 use crate::experiment::Laws;
 use crate::experiment::work_bounds::{PLANNED, TaskWeight, WorkBounds, planned};
+use crate::plan::Plan;
+use crate::prediction::forecast::TaskSchedule;
 use crate::problem::plural;
-use crate::report::footer;
+use crate::report::answer_page::AnswerPage;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::{footer, task_graph};
 use crate::simulation::Scenario;
 use crate::workload::contention::{ContestedArtifact, contested, in_progress};
 use crate::workload::measure::{Count, work_and_span};
@@ -28,7 +31,7 @@ const MAX_CONTESTED: usize = 10;
 /// Maximum named tasks of the critical path.
 const MAX_NAMED: usize = 8;
 
-pub(super) fn plan(console: &Console, args: &PlanArgs) -> CommandResult {
+pub(super) fn plan(console: &Console, args: &PlanArgs, page: &PageArgs) -> CommandResult {
     let file = input::scenario(console, &args.scenario, &[])?;
     let sizes: Vec<u32> = match &args.scenario.agents {
         Some(agents) => {
@@ -63,10 +66,16 @@ pub(super) fn plan(console: &Console, args: &PlanArgs) -> CommandResult {
             document["work"]["in_progress"] = work.in_progress.clone().into();
             document["contested"] = contested_table(&scenario, &work.contested, usize::MAX).to_json();
             document["lint"] = lint.clone().into();
+            if let Some(plan) = file.plan() {
+                document["warnings"] = plan.warnings().iter().map(ToString::to_string).collect();
+            }
             console.print_json(&document);
         }
         Format::Csv => console.print(&bounds(bounds_on_time, &sizes).to_csv()),
         Format::Markdown => console.print(&bounds(bounds_on_time, &sizes).to_markdown()),
+    }
+    if let Some(path) = &page.html {
+        console.write(path, html(&scenario, file.plan(), &work, &sizes).as_bytes())?;
     }
     if args.lint && !lint.is_empty() {
         return Err(Failure::Finding(format!("{} to mend:\n{}", measure.write_overlaps.value(), lint.join("\n"))));
@@ -124,6 +133,36 @@ impl WorkAtHand {
     }
 }
 
+fn drawn(scenario: &Scenario) -> &'static str {
+    if scenario.graphs.is_some() { " (in replication 0)" } else { "" }
+}
+
+fn verdict(scenario: &Scenario, work: &WorkAtHand) -> String {
+    work.arrivals(scenario)
+        .map_or_else(|| of_graph(scenario, work, drawn(scenario)), |last| of_arrivals(&work.bounds, last))
+}
+
+fn html(scenario: &Scenario, plan: Option<&Plan>, work: &WorkAtHand, sizes: &[u32]) -> String {
+    let mut method = vec!["The bounds ignore the cost of coordination; brooks forecast simulates it.".to_owned()];
+    method.extend(plan.map(Plan::summary));
+    method.extend(plan.into_iter().flat_map(Plan::warnings).map(ToString::to_string));
+    let page = AnswerPage {
+        title: format!("Plan: {}", scenario.name),
+        verdict: vec![verdict(scenario, work)],
+        pictures: vec![(
+            format!("Task graph{}", drawn(scenario)),
+            task_graph::to_html(&TaskSchedule::new(scenario, plan)),
+        )],
+        tables: vec![
+            ("Bounds on the speedup over one agent".to_owned(), bounds(&work.bounds, sizes)),
+            ("Files that parallel tasks write".to_owned(), contested_table(scenario, &work.contested, MAX_CONTESTED)),
+        ],
+        method,
+        footer: footer(scenario.seed, &repeat(scenario.seed)),
+    };
+    page.to_html()
+}
+
 fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], color: bool) -> String {
     let (measure, expected) = (&work.measure, &work.bounds);
     let mut text = String::new();
@@ -131,9 +170,9 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
         Count::Exact(width) => format!("{width}"),
         Count::AtLeast(width) => format!("at least {width}"),
     };
-    let drawn = if scenario.graphs.is_some() { " (in replication 0)" } else { "" };
+    let drawn = drawn(scenario);
     let arrivals = work.arrivals(scenario);
-    text.push_str(&arrivals.map_or_else(|| of_graph(scenario, work, drawn), |last| of_arrivals(expected, last)));
+    text.push_str(&verdict(scenario, work));
     let _ = writeln!(
         text,
         "  tasks {}    dependencies {}    longest chain {}    width {width}{}",
@@ -167,7 +206,7 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
     let from_start = if arrivals.is_some() { ", if all tasks were there from the start" } else { "" };
     let free = "greedy: what a team reaches at least if coordination is free";
     let _ = writeln!(text, "\nspeedups over one agent{from_start}; {free}");
-    text.push_str(&to_mend(scenario, work, lint, color));
+    text.push_str(&overlaps(scenario, work, lint, color));
     let _ = write!(text, "\n{}", footer(scenario.seed, &repeat(scenario.seed)));
     text
 }
@@ -213,7 +252,7 @@ fn busy(work: &WorkAtHand) -> String {
 }
 
 /// Describes what the tasks may overwrite; empty if nothing.
-fn to_mend(scenario: &Scenario, work: &WorkAtHand, lint: &[String], color: bool) -> String {
+fn overlaps(scenario: &Scenario, work: &WorkAtHand, lint: &[String], color: bool) -> String {
     if lint.is_empty() {
         return String::new();
     }

@@ -2,6 +2,7 @@
 //!
 //! | to | look in |
 //! |---|---|
+//! | forecast the team, time and cost of a plan | [`forecast`] |
 //! | learn a profile from recordings | [`calibration`] |
 //! | score a profile on recorded teams | [`validation`] |
 //! | score a profile on the runs that it was learned from | [`cross_validation`] |
@@ -9,5 +10,6 @@
 
 pub mod calibration;
 pub mod cross_validation;
+pub mod forecast;
 pub mod validation;
 pub mod what_if;

@@ -50,6 +50,10 @@ pub static ERRORS: &[ErrorCode] = &[
     error("missing-file", "A file that the scenario refers to can't be read."),
     error("task-graph", "The tasks are not a valid task graph: a cycle, an unknown dependency, or a duplicate id."),
     error("task-file", "A task file is not in the format of the paper's task files."),
+    error(
+        "plan-file",
+        "A plan has an invalid value, no open task, or an unknown format. docs/plans.md lists the formats.",
+    ),
     error("workload-limit", "The workload exceeds a size limit."),
     error("scaling", "This workload can't grow with the team: its parallel part can't be scaled separately."),
     error("team", "The members are inconsistent with the team: too many members, two leads, or a duplicate name."),

@@ -1,16 +1,22 @@
 //! Validated scenario file, and the scenarios of its points.
 
+use std::borrow::Cow;
+use std::sync::Arc;
+
 use crate::architecture::Registry;
+use crate::plan::{self, Plan, ReadOptions};
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axes::{self, Axis};
+use crate::scenario::from_plan::workload_file::NamedPlan;
+use crate::scenario::from_plan::{PlanScenario, PlanSettings};
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::library::{self, BuiltIn, Files, PUBLISHED, SCENARIOS};
 use crate::scenario::node::{Node, NodeKey, NodeKind};
 use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, put};
 use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::Document;
-use crate::scenario::{architecture, check, organisation, read, team};
+use crate::scenario::{architecture, axis_values, check, organisation, prices, read, team, typed_numbers};
 use crate::simulation::Scenario;
 
 /// Reference of the speedup.
@@ -33,10 +39,12 @@ pub struct ScenarioFile {
     registry: Registry,
     parts: Parts,
     axes: Vec<Axis>,
+    plan: Option<Arc<Plan>>,
+    plan_options: ReadOptions,
 }
 
 impl ScenarioFile {
-    /// Opens the built-in scenario of this name, or else the file at this path.
+    /// Opens the built-in scenario of this name, or else the scenario or plan at this path.
     ///
     /// # Errors
     ///
@@ -51,11 +59,24 @@ impl ScenarioFile {
     ///
     /// As for [`ScenarioFile::open`].
     pub fn open_with(name: &str, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
-        let parse = |file, bytes: &[u8]| ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry);
+        ScenarioFile::open_as(name, files, registry, ReadOptions::default())
+    }
+
+    pub(crate) fn open_as(
+        name: &str,
+        files: &Files,
+        registry: Registry,
+        options: ReadOptions,
+    ) -> Result<ScenarioFile, Problems> {
         if let Some(built_in) = library::find_scenario(name) {
-            return parse(built_in.path, built_in.text.as_bytes());
+            return ScenarioFile::parse_as(built_in.path, built_in.text.as_bytes(), files, registry, options);
         }
-        let bytes = files(name).map_err(|why| {
+        let path = name.trim_end_matches('/');
+        let bytes = files(path);
+        if bytes.is_err() && !name.is_empty() && files(&format!("{path}/")).is_ok() {
+            return ScenarioFile::with_defaults(&Plan::open(name, &**files, options)?, files, registry);
+        }
+        let bytes = bytes.map_err(|why| {
             let near = suggestion(name, SCENARIOS.iter().chain(PUBLISHED).map(|built_in| built_in.name));
             let message = format!("can't be read: {why}{near}");
             let expected = "the path of a file, or the name of a built-in scenario".to_owned();
@@ -69,16 +90,58 @@ impl ScenarioFile {
                 expected,
             })
         })?;
-        parse(name, &bytes)
+        ScenarioFile::parse_as(name, &bytes, files, registry, options)
     }
 
-    /// Parses a scenario. `file` is its name in messages; `files` reads the files that it refers to.
+    /// Parses a scenario or a plan. `file` is its name in messages; `files` reads the files that it refers to.
     ///
     /// # Errors
     ///
     /// All errors of the scenario.
     pub fn parse(file: &str, bytes: &[u8], files: &Files) -> Result<ScenarioFile, Problems> {
-        ScenarioFile::from_tree(file, read::read(file, bytes)?, files, Registry::default())
+        ScenarioFile::parse_as(file, bytes, files, Registry::default(), ReadOptions::default())
+    }
+
+    pub(crate) fn parse_as(
+        file: &str,
+        bytes: &[u8],
+        files: &Files,
+        registry: Registry,
+        options: ReadOptions,
+    ) -> Result<ScenarioFile, Problems> {
+        if plan::is_plan(file, bytes) {
+            return ScenarioFile::with_defaults(&Plan::parse(file, bytes, options)?, files, registry);
+        }
+        let scenario = ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry, options)?;
+        if scenario.plan.is_none() && options != ReadOptions::default() {
+            let (file, message) = (file.to_owned(), "--all and --reading apply only to plans".to_owned());
+            let (path, expected) = (String::new(), String::new());
+            return Err(Problems::one(Problem { code: "combination", file, line: 0, path, message, expected }));
+        }
+        Ok(scenario)
+    }
+
+    fn with_defaults(plan: &Plan, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
+        ScenarioFile::of_plan(plan, &PlanScenario::new(plan, &PlanSettings::default()).yaml, files, registry)
+    }
+
+    /// Parses the scenario that was written for a plan.
+    pub(crate) fn of_plan(
+        plan: &Plan,
+        yaml: &str,
+        files: &Files,
+        registry: Registry,
+    ) -> Result<ScenarioFile, Problems> {
+        // The user never sees this text, so its line numbers would mislead.
+        let mut root = read::read(plan.path(), yaml.as_bytes())?;
+        root.set_position(1, 1);
+        let file = ScenarioFile::from_tree(plan.path(), root, files, registry, ReadOptions::default())?;
+        Ok(ScenarioFile { plan: Some(Arc::new(plan.clone())), ..file })
+    }
+
+    /// Returns the plan that this scenario was made from, or that it names as `workload.file`.
+    pub fn plan(&self) -> Option<&Plan> {
+        self.plan.as_deref()
     }
 
     /// Returns a copy with other values: paths and values as in `--set`, such as `team.agents` and `8`.
@@ -103,7 +166,7 @@ impl ScenarioFile {
             }
         }
         problems.or(())?;
-        ScenarioFile::from_tree(&self.file, root, &self.files, self.registry.clone())
+        self.with_root(root)
     }
 
     /// Parses a setting of the command line: its full path and its value.
@@ -127,7 +190,7 @@ impl ScenarioFile {
     ///
     /// As for [`ScenarioFile::with`].
     pub fn with_axis(&self, path: &str, values: &str) -> Result<ScenarioFile, Problems> {
-        let is_range = values.contains("..") && !values.contains(',');
+        let is_range = axis_values::is_range(values);
         let axis = if is_range {
             Node::from(values)
         } else {
@@ -151,18 +214,49 @@ impl ScenarioFile {
                 None => axes.push((NodeKey { name: path.to_owned(), line: 0, column: 0 }, axis)),
             }
         }
-        ScenarioFile::from_tree(&self.file, root, &self.files, self.registry.clone())
+        self.with_root(root)
     }
 
-    fn from_tree(file: &str, root: Node, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
+    fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
+        let mut file =
+            ScenarioFile::from_tree(&self.file, root, &self.files, self.registry.clone(), self.plan_options)?;
+        if file.root.get("workload.tasks").is_some() {
+            file.plan.clone_from(&self.plan);
+        }
+        Ok(file)
+    }
+
+    fn from_tree(
+        file: &str,
+        root: Node,
+        files: &Files,
+        registry: Registry,
+        plan_options: ReadOptions,
+    ) -> Result<ScenarioFile, Problems> {
+        let mut root = typed_numbers::converted(root, &SCENARIO);
+        let named = NamedPlan::find(&root, files, plan_options)?;
+        if let Some(named) = &named {
+            named.add_default_team(&mut root);
+        }
         let organised = organisation::organised(file, &root)?;
         check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
-        let source = Document { file, root: &organised, files };
+        let listed = with_tasks_of(named.as_ref(), Document { file, root: &organised, files }, &registry)?;
+        let source = Document { file, root: &listed, files };
         match (resolve::parts(source, None, &registry), axes::axes(file, &root, &registry)) {
             (Ok(parts), Ok(axes)) => {
                 // The file itself is a point. Building it finds errors of combinations of values.
                 parts.scenario(source, None, None)?;
-                Ok(ScenarioFile { file: file.to_owned(), root, files: files.clone(), registry, parts, axes })
+                let plan = named.map(|named| Arc::new(named.plan));
+                Ok(ScenarioFile {
+                    file: file.to_owned(),
+                    root,
+                    files: files.clone(),
+                    registry,
+                    parts,
+                    axes,
+                    plan,
+                    plan_options,
+                })
             }
             (parts, axes) => {
                 let mut problems = parts.err().unwrap_or_default();
@@ -170,6 +264,11 @@ impl ScenarioFile {
                 Err(problems.sorted())
             }
         }
+    }
+
+    /// Returns a warning if the prices of a point are assumed, or matched only by a prefix.
+    pub fn price_note(&self, scenario: &Scenario) -> Option<String> {
+        prices::note(self.source(&self.root), scenario.prices)
     }
 
     /// Returns the name.
@@ -314,6 +413,8 @@ impl ScenarioFile {
         }
         let root = organisation::organised(&self.file, &root)?;
         check::check_with(&self.file, &root, &SCENARIO, &self.registry).or(())?;
+        let named = NamedPlan::find(&root, &self.files, self.plan_options)?;
+        let root = with_tasks_of(named.as_ref(), self.source(&root), &self.registry)?;
         let keep = Keep { parts: &self.parts, graph: same_graph, team: !touches("team") };
         let parts = resolve::parts(self.source(&root), Some(keep), &self.registry)?;
         let whole = if same_graph { &self.root } else { &*root };
@@ -323,6 +424,19 @@ impl ScenarioFile {
     fn source<'a>(&'a self, root: &'a Node) -> Document<'a> {
         Document { file: &self.file, root, files: &self.files }
     }
+}
+
+/// Returns the document with the tasks of the plan that it names, if any.
+fn with_tasks_of<'a>(
+    plan: Option<&NamedPlan>,
+    source: Document<'a>,
+    registry: &Registry,
+) -> Result<Cow<'a, Node>, Problems> {
+    let Some(plan) = plan else { return Ok(Cow::Borrowed(source.root)) };
+    let team_only = Document { root: &base_of_point(source.root, false), ..source };
+    let probe = resolve::parts(team_only, None, registry).and_then(|parts| parts.scenario(team_only, None, None));
+    let listed = plan.listed_in(source.root, probe.is_ok_and(|scenario| scenario.extensions().tool_loops.is_some()));
+    check::check_with(source.file, &listed, &SCENARIO, registry).or(Cow::Owned(listed))
 }
 
 /// Sets the argument that invalid values came from: those at `path`, or all. [`ScenarioFile::with`] and

@@ -92,8 +92,8 @@ pub enum Command {
     New {
         /// Scenario file to write; `-` for stdout
         path: PathBuf,
-        /// Built-in scenario to copy
-        #[arg(long, default_value = "hello")]
+        /// Built-in scenario to copy, or `tasks` for a task list for coding agents
+        #[arg(long, default_value = "tasks")]
         from: String,
     },
     /// Print shell completions

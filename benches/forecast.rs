@@ -1,0 +1,36 @@
+//! Time from the text of a plan to its advice, with default settings. The targets are 1 s for 50 tasks and 10 s for 500.
+
+use std::fmt::Write as _;
+use std::hint::black_box;
+
+use brooks::experiment::advice::Goal;
+use brooks::plan::{Plan, ReadOptions};
+use brooks::prediction::forecast::Forecast;
+use brooks::scenario::PlanSettings;
+use criterion::{Criterion, SamplingMode, criterion_group, criterion_main};
+
+/// A plan that is wide enough for every team size to be tried, and whose tasks share files.
+fn plan_text(tasks: usize) -> String {
+    let mut text = "id,depends_on,files\nt0,,\n".to_owned();
+    for task in 1..tasks {
+        let _ = writeln!(text, "t{task},t{} t{},own{task}.rs shared{}.rs", task / 2, task / 5, task % 11);
+    }
+    text
+}
+
+fn forecasts(criterion: &mut Criterion) {
+    let mut group = criterion.benchmark_group("forecast");
+    group.sample_size(10).sampling_mode(SamplingMode::Flat);
+    for tasks in [50, 500] {
+        let text = plan_text(tasks);
+        group.bench_function(format!("{tasks} tasks"), |bencher| {
+            bencher.iter(|| {
+                let plan = Plan::parse("plan.csv", black_box(text.as_bytes()), ReadOptions::default()).expect("a plan");
+                Forecast::new(&plan, &PlanSettings::default(), Goal::default()).expect("a forecast")
+            });
+        });
+    }
+}
+
+criterion_group!(benches, forecasts);
+criterion_main!(benches);

@@ -1,0 +1,94 @@
+"""Forecast of a plan: team size, time and cost."""
+
+from __future__ import annotations
+
+import json
+import os
+import warnings
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import timedelta
+from typing import Any
+
+from brooks._brooks import forecast as _native
+
+PathLike = str | os.PathLike[str]
+Duration = str | float | timedelta
+
+
+def forecast(
+    plan: PathLike | Sequence[Mapping[str, Any]] | Mapping[str, Any] | None = None,
+    *,
+    all: bool = False,
+    reading: str | None = None,
+    task_time: Duration | None = None,
+    sessions: PathLike | Iterable[PathLike] | None = None,
+    repo: PathLike | None = None,
+    model: str | None = None,
+    prices: PathLike | None = None,
+    rate_limit: str | Mapping[str, int | str] | None = None,
+    deadline: Duration | None = None,
+    budget: str | float | None = None,
+    value_of_time: str | float | None = None,
+    max_agents: int | None = None,
+    reps: int | None = None,
+    seed: int | None = None,
+    threads: int | None = None,
+    html: PathLike | None = None,
+    save: PathLike | None = None,
+) -> dict[str, Any]:
+    """Forecasts a plan. Returns the document of `brooks forecast --format json`, with the terminal output in `text`.
+
+    `plan` is a file or folder, the text of a plan (with a line break), or a list of dicts with `id` and optionally
+    `depends_on`, `time`, `calls` and `files`. The default is the plan in the current project.
+
+    The options are those of the command. Plain numbers are seconds, dollars, and dollars per hour. `rate_limit` may be
+    a dict such as `{"tokens": 2_000_000, "cached": True}`.
+
+    Raises `ScenarioError` for an invalid plan and `ValueError` for an invalid option. Unknown dependencies are warnings.
+    """
+    if isinstance(rate_limit, Mapping):
+        rate_limit = ",".join(
+            f"{key}={json.dumps(value) if isinstance(value, bool) else value}" for key, value in rate_limit.items()
+        )
+    values: dict[str, object] = {
+        "reading": reading,
+        "task-time": _with_unit(task_time, "s"),
+        "model": model,
+        "rate-limit": rate_limit,
+        "deadline": _with_unit(deadline, "s"),
+        "budget": budget,
+        "value-of-time": _with_unit(value_of_time, "usd/h"),
+        "max-agents": max_agents,
+        "reps": reps,
+        "seed": seed,
+        "threads": threads,
+    }
+    paths = [("repo", repo), ("prices", prices), ("html", html), ("save", save)]
+    if sessions is not None:
+        logs = [sessions] if isinstance(sessions, (str, os.PathLike)) else list(sessions)
+        if not logs:
+            raise ValueError("sessions is empty; expected at least one file or folder")
+        paths += [("sessions", log) for log in logs]
+    arguments = [f"--{name}={value}" for name, value in values.items() if value is not None]
+    arguments += [f"--{name}={os.path.expanduser(path)}" for name, path in paths if path is not None]
+    if all:
+        arguments.append("--all")
+
+    text = None
+    if isinstance(plan, str) and "\n" in plan:
+        text = plan
+    elif isinstance(plan, (str, os.PathLike)):
+        arguments += ["--", os.path.expanduser(plan)]
+    elif plan is not None:
+        text = json.dumps(plan, allow_nan=False)
+
+    document: dict[str, Any] = json.loads(_native(arguments, text))
+    for warning in document["warnings"]:
+        warnings.warn(warning, stacklevel=2)
+    return document
+
+
+def _with_unit(value: Duration | None, unit: str) -> str | None:
+    if isinstance(value, timedelta):
+        value = value.total_seconds()
+    return value if value is None or isinstance(value, str) else f"{value}{unit}"

@@ -1,0 +1,271 @@
+//! `brooks forecast`: a plan in; team size, time and cost out.
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Parser};
+use serde_json::Value;
+
+use crate::architecture::Registry;
+use crate::cli::args::{Format, Global, PageArgs};
+use crate::cli::calibrate::sessions;
+use crate::cli::console::{CommandResult, Console, Failure, repeat, shell_os_word};
+use crate::cli::input::{self, PlanFlags};
+use crate::cli::threads::on_threads;
+use crate::cli::{git_history, prices};
+use crate::experiment::advice::Goal;
+use crate::plan::{self, Plan};
+use crate::prediction::forecast::Forecast;
+use crate::problem::{Problem, Problems, plural, quantity};
+use crate::report::{self, forecast as render};
+use crate::scenario::library::find_scenario;
+use crate::scenario::{MinuteLimits, PlanSettings, PriceFile, ScenarioFile};
+
+#[derive(Debug, Args)]
+pub(super) struct ForecastArgs {
+    /// Plan file or folder (Markdown checklist, Beads, Task Master, CSV, JSON, ..), a scenario, or `-` for stdin
+    /// [default: the plan in the current project]
+    plan: Option<String>,
+    #[command(flatten)]
+    flags: PlanFlags,
+    /// One agent's mean time on a task that states no size: 10m [default: by the plan's format]
+    #[arg(long, value_name = "TIME", value_parser = positive_duration)]
+    task_time: Option<f64>,
+    /// Learn task size, speed and token use from these agent logs (files or folders)
+    #[arg(long, value_name = "PATH", num_args = 1..)]
+    sessions: Vec<PathBuf>,
+    /// Estimate merge conflicts from the history of this git repository
+    #[arg(long, value_name = "DIR")]
+    repo: Option<PathBuf>,
+    /// Model whose prices apply [default: the one in --sessions, or claude-sonnet-5]
+    #[arg(long, value_name = "NAME")]
+    model: Option<String>,
+    /// Price table in place of the built-in one: YAML, LiteLLM or models.dev
+    #[arg(long, value_name = "FILE")]
+    prices: Option<PathBuf>,
+    /// Limits per minute for the whole team: requests=50,input=450k,output=90k; or tokens=2M,cached if cache reads count
+    #[arg(long, value_name = "LIMITS")]
+    rate_limit: Option<MinuteLimits>,
+    /// Advise the cheapest team that finishes within this time in 9 of 10 jobs: 2h
+    #[arg(long, value_name = "TIME", value_parser = positive_duration)]
+    deadline: Option<f64>,
+    /// Advise only teams whose mean cost is within this amount: 40usd
+    #[arg(long, value_name = "MONEY", value_parser = quantity::money)]
+    budget: Option<f64>,
+    /// Advise the team with the least cost plus time at this rate: 60usd/h
+    #[arg(long, value_name = "RATE", value_parser = quantity::money_per_hour)]
+    value_of_time: Option<f64>,
+    /// Largest team to try, a lead included [default: 16]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    max_agents: Option<u32>,
+    /// Simulated jobs per team [default: 200; fewer above 200 tasks]
+    #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u64).range(10..=100_000))]
+    reps: Option<u64>,
+    /// Threads [default: one per core]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
+    threads: Option<u16>,
+    #[command(flatten)]
+    page: PageArgs,
+    /// Write the scenario behind the forecast, for the other commands
+    #[arg(long, value_name = "FILE.yaml", value_parser = yaml_path)]
+    save: Option<PathBuf>,
+}
+
+fn positive_duration(text: &str) -> Result<f64, String> {
+    Some(quantity::duration(text)?).filter(|&seconds| seconds > 0.0).ok_or_else(|| "expected a time above 0".to_owned())
+}
+
+fn is_yaml(path: &str) -> bool {
+    Path::new(path).extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
+}
+
+fn yaml_path(text: &str) -> Result<PathBuf, String> {
+    is_yaml(text).then(|| text.into()).ok_or_else(|| "expected a file name ending in .yaml".to_owned())
+}
+
+pub(super) fn forecast(console: &Console, args: &ForecastArgs) -> CommandResult {
+    let stdin = (args.plan.as_deref() == Some("-")).then(input::stdin).transpose();
+    let stdin = stdin.map_err(|error| Failure::Io { path: "stdin".into(), error })?;
+    let forecast = compute(console, args, stdin.map(|bytes| ("stdin", bytes)))?;
+    let seed = forecast.scenario().seed();
+    match console.format {
+        Format::Table => console.print(&render::to_text(&forecast, console.verbose, console.color)),
+        Format::Markdown => console.print(&render::to_markdown(&forecast, console.verbose)),
+        Format::Csv => console.print(&render::full_table(&forecast).to_csv()),
+        Format::Json => console.print_document(Some(seed), &repeat(seed), render::to_json(&forecast)),
+    }
+    console.verbose(report::footer(seed, &repeat(seed)).trim_end());
+    write_files(console, args, &forecast, &repeat(seed))
+}
+
+/// Runs `brooks forecast` with these arguments without printing, for language bindings. `text` is the content of a plan
+/// that is not in a file. Returns the JSON document, with the terminal output under `text`.
+///
+/// # Errors
+///
+/// Invalid arguments, with the code `usage`; unreadable or unwritable files, with `io`; or the problems of the plan.
+pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Value, Problems> {
+    #[derive(Parser)]
+    #[command(no_binary_name = true)]
+    struct Call {
+        #[command(flatten)]
+        global: Global,
+        #[command(flatten)]
+        args: ForecastArgs,
+    }
+    let problem = |code, file: &str, message: String| {
+        Problems::one(Problem {
+            code,
+            file: file.to_owned(),
+            line: 0,
+            path: String::new(),
+            message,
+            expected: String::new(),
+        })
+    };
+    let call = Call::try_parse_from(arguments).map_err(|error| {
+        let message = error.to_string();
+        problem(
+            "usage",
+            "forecast",
+            message.lines().next().unwrap_or_default().trim_start_matches("error: ").to_owned(),
+        )
+    })?;
+    let console = Console::new(&Global { quiet: true, ..call.global });
+    let words: Vec<String> = arguments.iter().map(|word| shell_os_word(word)).collect();
+    let command = format!("brooks forecast {}", words.join(" "));
+    let forecast = compute(&console, &call.args, text.map(|bytes| ("<text>", bytes)))
+        .and_then(|forecast| write_files(&console, &call.args, &forecast, &command).map(|()| forecast))
+        .map_err(|failure| match failure {
+            Failure::Problems(problems) => problems,
+            Failure::Io { path, error } => problem("io", &path.to_string_lossy(), error.to_string()),
+            Failure::Usage(message) | Failure::Finding(message) => problem("usage", "forecast", message),
+            other => problem("usage", "forecast", format!("{other:?}")),
+        })?;
+    let mut document = report::document(Some(forecast.scenario().seed()), &command);
+    for (key, value) in render::to_json(&forecast).as_object().into_iter().flatten() {
+        document[key] = value.clone();
+    }
+    document["text"] = render::to_text(&forecast, false, false).into();
+    Ok(document)
+}
+
+fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) -> Result<Forecast, Failure> {
+    let goal =
+        Goal { deadline: args.deadline, budget: args.budget, value_of_hour: args.value_of_time, ..Goal::default() };
+    let (options, threads) = (args.flags.options(), args.threads.map(usize::from));
+    let files = input::files(PathBuf::new(), "");
+    let plan = match (text, args.plan.as_deref()) {
+        (Some((name, bytes)), _) if plan::is_plan(name, bytes) => Plan::parse(name, bytes, options)?,
+        (Some((name, bytes)), _) => {
+            return of_scenario(
+                console,
+                args,
+                &ScenarioFile::parse_as(name, bytes, &files, Registry::default(), options)?,
+                goal,
+            );
+        }
+        (None, Some(name)) if is_yaml(name) || find_scenario(name).is_some() && !Path::new(name).exists() => {
+            return of_scenario(console, args, &input::open(name, options)?, goal);
+        }
+        (None, Some(path)) => Plan::open(path, &*files, options)?,
+        (None, None) => Plan::open(&project(&*files), &*files, options)?,
+    };
+    if text.is_none() && args.plan.as_deref() != Some(plan.path()) {
+        console.note(&format!("reading {}", plan.path()));
+    }
+    input::print_warnings(console, &plan);
+    let mut settings = PlanSettings {
+        task_seconds: args.task_time,
+        model: args.model.clone(),
+        prices: args
+            .prices
+            .as_deref()
+            .map(|path| prices::table(Some(path)))
+            .transpose()?
+            .map(std::borrow::Cow::into_owned),
+
+        history: args.repo.as_deref().map(git_history::read).transpose()?,
+        rate_limit: args.rate_limit.clone(),
+        max_agents: args.max_agents,
+        replications: args.reps,
+        seed: console.seed,
+        ..PlanSettings::default()
+    };
+    on_threads(threads, || {
+        let origin = (!args.sessions.is_empty()).then(|| learn(console, &args.sessions, &mut settings)).transpose()?;
+        let mut forecast = Forecast::new(&plan, &settings, goal)?;
+        if let Some(origin) = origin {
+            forecast.assume(origin);
+        }
+        Ok(forecast)
+    })?
+}
+
+/// Returns the nearest folder that has a plan, from the current one up to the root of its git repository.
+fn project(read: plan::ReadFile<'_>) -> String {
+    let here = std::env::current_dir().unwrap_or_default();
+    let depth = here.ancestors().position(|folder| folder.join(".git").exists()).unwrap_or(0);
+    let mut folders = (0..=depth).map(|up| if up == 0 { ".".to_owned() } else { vec![".."; up].join("/") });
+    folders.find(|folder| !plan::discover(folder, read).is_empty()).unwrap_or_else(|| ".".to_owned())
+}
+
+/// Calibrates the agent on the user's logs. Returns the assumption that describes the result.
+fn learn(console: &Console, paths: &[PathBuf], settings: &mut PlanSettings) -> Result<String, Failure> {
+    let learned = sessions::learn(console, paths, settings.prices.as_ref().unwrap_or_else(|| PriceFile::built_in()))?;
+    for note in learned.notes() {
+        console.note(note);
+    }
+    let logs = plural(learned.sessions(), "log");
+    if !learned.passes() {
+        let failures = learned.failures();
+        return Err(Failure::Finding(format!(
+            "the profile learned from {logs} does not reproduce them ({failures}); brooks calibrate shows the details, and --task-time works without logs"
+        )));
+    }
+    settings.profile = Some(learned.profile_yaml());
+    if settings.model.is_none() {
+        settings.model = learned.model().map(str::to_owned);
+        settings.recorded_prices = learned.prices();
+    }
+    let pooled = if learned.is_pooled() { ", pooled with the built-in agent" } else { "" };
+    Ok(format!("speed and token use as recorded in {logs}{pooled}"))
+}
+
+fn of_scenario(console: &Console, args: &ForecastArgs, file: &ScenarioFile, goal: Goal) -> Result<Forecast, Failure> {
+    let for_plans = [
+        ("--task-time", args.task_time.is_some()),
+        ("--sessions", !args.sessions.is_empty()),
+        ("--repo", args.repo.is_some()),
+        ("--model", args.model.is_some()),
+        ("--prices", args.prices.is_some()),
+        ("--rate-limit", args.rate_limit.is_some()),
+        ("--max-agents", args.max_agents.is_some()),
+        ("--save", args.save.is_some()),
+    ];
+    if let Some((option, _)) = for_plans.iter().find(|(_, is_given)| *is_given) {
+        return Err(Failure::Usage(format!(
+            "{option} applies to a plan; \"{}\" is a scenario, so edit its keys",
+            file.name()
+        )));
+    }
+    if let Some(plan) = file.plan() {
+        input::print_warnings(console, plan);
+    }
+    let given = [("seed", console.seed), ("replications", args.reps)];
+    let given: Vec<_> =
+        given.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?.to_string()))).collect();
+    let file = file.with(&given)?;
+    Ok(on_threads(args.threads.map(usize::from), || Forecast::of_scenario(file, goal))??)
+}
+
+fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, command: &str) -> CommandResult {
+    if let Some(path) = &args.page.html {
+        let footer = report::footer(forecast.scenario().seed(), command);
+        console.write(path, render::to_html(forecast, &footer).as_bytes())?;
+    }
+    if let Some((path, yaml)) = args.save.as_ref().zip(forecast.to_yaml()) {
+        console.write(path, yaml.as_bytes())?;
+    }
+    Ok(())
+}

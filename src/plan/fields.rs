@@ -1,0 +1,178 @@
+//! The fields that structured formats share, under their usual names.
+
+use crate::plan::draft::{Draft, EntryState, Link, PlanEntry, PlannedSize};
+use crate::plan::format::PlanFormat;
+use crate::plan::tree::{Tree, TreeField, key_of};
+use crate::problem::quantity;
+
+pub(super) const ID: &[&str] =
+    &["id", "taskid", "issuekey", "key", "identifier", "number", "#", "task", "name", "title"];
+const TITLE: &[&str] = &["title", "subject", "summary", "name", "task", "content", "description"];
+const DEPENDS_ON: &str = "dependson depends dependencies dependency dependencyids dependsonids dependenton deps dep after \
+    blockedby blockers requires needs prerequisites prerequisite prereqs predecessors predecessor waitsfor waitfor \
+    upstream parents inwardissuelinkblocks";
+const BLOCKS: &str = "blocks blocking before successors successor dependents downstream outwardissuelinkblocks";
+/// Parts of a key that suggest a dependency.
+const DEPENDENCY_HINTS: &str = "depen depn deps block prereq predec preced successor after before follow wait needs \
+    requires required upstream edges links";
+const FILES: &str = "files file filesmodified modifiedfiles writes paths touches";
+const FINISHED: &str = "done closed complete completed finished resolved merged cancelled canceled wontdo wontfix skipped \
+    duplicate archived deleted x true yes 1";
+const OPEN: &str = "open todo pending new ready backlog planned notstarted inprogress doing started active wip review \
+    inreview blocked deferred onhold pinned hooked draft false no 0";
+
+fn is_among(words: &str, word: &str) -> bool {
+    words.split(' ').any(|known| known == word)
+}
+
+/// Returns true for the ways to write "nothing" in a cell.
+pub(super) fn is_blank(text: &str) -> bool {
+    matches!(key_of(text).as_str(), "" | "none" | "null" | "na" | "nothing")
+}
+
+/// Returns true if a field has a value and its name suggests that it orders tasks.
+pub(super) fn looks_like_dependency(field: &TreeField) -> bool {
+    let key = field.key.as_str();
+    let is_hinted = DEPENDENCY_HINTS.split(' ').any(|hint| key.contains(hint)) && !key.ends_with("count");
+    let has_value = !field.value.is_empty() && !matches!(field.value.text(), "true" | "false");
+    has_value && (is_hinted || is_among(DEPENDS_ON, key))
+}
+
+/// Warns about a field that may order tasks but is not understood.
+pub(super) fn warn_if_dependency(draft: &mut Draft, file: &str, field: &TreeField) {
+    if looks_like_dependency(field) {
+        let name = &field.name;
+        let message =
+            format!("\"{name}\" looks like a dependency but is not used; list those in each task's depends_on");
+        draft.warn_once(file, field.line, message);
+    }
+}
+
+/// Reads a record. The id is empty if the record has none.
+pub(super) fn entry(draft: &mut Draft, file: &str, record: &Tree) -> PlanEntry {
+    let id_key = ID.iter().find(|key| record.get(key).is_some());
+    let mut entry = PlanEntry {
+        id: id_key.map_or("", |key| record.text_of(&[key])).to_owned(),
+        title: record.text_of(TITLE).to_owned(),
+        file: file.to_owned(),
+        line: record.line(),
+        ..PlanEntry::default()
+    };
+    for field in record.fields().iter().filter(|field| !field.value.is_empty()) {
+        let text = field.value.text();
+        match field.key.as_str() {
+            key if is_among(DEPENDS_ON, key) => entry.depends_on.extend(links(draft, file, field)),
+            key if is_among(BLOCKS, key) => entry.blocks.extend(links(draft, file, field)),
+            key if is_among(FILES, key) => entry.files.extend(files(&field.value)),
+            "parent" | "parentid" | "parenttaskid" => entry.parent = Some(text.to_owned()),
+            "status" | "state" | "done" | "completed" | "passes" => {
+                if is_finished(text) {
+                    entry.state = EntryState::Finished;
+                } else if !is_among(OPEN, &key_of(text)) && !is_blank(text) {
+                    draft.warn_once(file, field.line, format!("unknown status \"{text}\" counts as open"));
+                }
+            }
+            _ => match size(draft, file, field) {
+                Some(size) if entry.set_size(size) => {
+                    draft.warn_once(
+                        file,
+                        field.line,
+                        format!("\"{}\" replaces an earlier size of the task", field.name),
+                    );
+                }
+                Some(_) => {}
+                None => warn_if_dependency(draft, file, field),
+            },
+        }
+    }
+    entry
+}
+
+pub(super) fn is_finished(status: &str) -> bool {
+    is_among(FINISHED, &key_of(status)) || status.starts_with(['✅', '✓', '✔'])
+}
+
+fn one_or_many(value: &Tree) -> &[Tree] {
+    if let Tree::List(items) = value { items } else { std::slice::from_ref(value) }
+}
+
+/// Reads references. A cell such as `a, b` stays whole: `resolve` splits it unless it is an id.
+fn links(draft: &mut Draft, file: &str, field: &TreeField) -> Vec<Link> {
+    let mut links = Vec::new();
+    for item in one_or_many(&field.value).iter().filter(|item| !item.is_empty()) {
+        let id = match item {
+            Tree::Text(_) => item.text(),
+            _ => item.text_of(&["dependsonid", "id", "taskid", "task", "plan", "key", "number"]),
+        };
+        if id.is_empty() {
+            draft.warn(file, field.line, format!("a value of \"{}\" is not a task id and is not used", field.name));
+        } else if !is_blank(id) {
+            links.push(Link { id: id.to_owned(), line: field.line });
+        }
+    }
+    links
+}
+
+fn files(value: &Tree) -> Vec<String> {
+    let path = |item: &Tree| [item.text(), item.text_of(&["path", "file"])].concat();
+    let names: Vec<String> = match value {
+        Tree::Text(text) => split_list(text).flat_map(str::split_whitespace).map(str::to_owned).collect(),
+        Tree::List(items) => items.iter().map(path).collect(),
+        Tree::Map(groups) => groups.iter().flat_map(|group| files(&group.value)).collect(),
+    };
+    names.into_iter().filter(|name| !is_blank(name)).collect()
+}
+
+/// Splits a list that is written in one cell: `a, b`, `a;b`, `["a", "b"]`.
+pub(super) fn split_list(text: &str) -> impl Iterator<Item = &str> {
+    let parts = text.split([',', ';', '|', '\n']);
+    parts
+        .map(|part| part.trim_matches(|c: char| c.is_whitespace() || "[]\"'`".contains(c)))
+        .filter(|part| !is_blank(part))
+}
+
+/// Returns the unit in the name of a time field: `min` for `time (min)`, empty for `time`. None for other fields.
+pub(super) fn time_unit(key: &str) -> Option<&'static str> {
+    let stems = ["estimatedtime", "timeestimate", "estimated", "estimate", "duration", "effort", "time"];
+    let rest = stems.iter().find_map(|stem| key.strip_prefix(stem));
+    match (rest.is_some(), rest.unwrap_or(key).trim_start_matches("in")) {
+        (true, "") => Some(""),
+        (true, "s" | "sec" | "secs") | (_, "seconds") => Some("s"),
+        (true, "m" | "min" | "mins") | (_, "minutes") => Some("min"),
+        (true, "h" | "hrs") | (_, "hours") => Some("h"),
+        _ => None,
+    }
+}
+
+fn size(draft: &mut Draft, file: &str, field: &TreeField) -> Option<PlannedSize> {
+    let (name, text) = (&field.name, field.value.text());
+    let is_calls = field.key == "calls";
+    let unit = if is_calls { "" } else { time_unit(&field.key)? };
+    if is_blank(text) {
+        return None;
+    }
+    let is_estimate = field.key.starts_with('e');
+    if is_estimate && !matches!(draft.format, PlanFormat::Table | PlanFormat::Beads) {
+        draft.warn_once(file, field.line, format!("\"{name}\" is not used; call it \"time\" if it is an agent's time"));
+        return None;
+    }
+    let unit = if text.contains(|c: char| c.is_alphabetic() || c == ':') { "" } else { unit };
+    let text = with_decimal_point(text);
+    let value = if is_calls { quantity::number(&text) } else { quantity::duration(&format!("{text}{unit}")) };
+    match value {
+        Ok(value) if value > 0.0 => {
+            return Some(if is_calls { PlannedSize::Calls(value) } else { PlannedSize::Seconds(value) });
+        }
+        // Estimates are often story points or T-shirt sizes.
+        _ if is_estimate => draft.warn_once(file, field.line, format!("\"{name}\" is not a time and is not used")),
+        Ok(_) => draft.error(file, field.line, format!("{name} is {text}"), "a value above 0, or none for the default"),
+        Err(why) => draft.error(file, field.line, format!("{name}: {why}"), ""),
+    }
+    None
+}
+
+/// Rewrites `1,5 h` as `1.5 h`. A comma before three digits may group thousands, so it stays.
+fn with_decimal_point(text: &str) -> String {
+    let decimals = text.split_once(',').map(|(_, rest)| rest.bytes().take_while(u8::is_ascii_digit).count());
+    if matches!(decimals, Some(1 | 2)) { text.replacen(',', ".", 1) } else { text.to_owned() }
+}

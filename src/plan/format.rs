@@ -1,0 +1,151 @@
+//! Plan formats, their default task sizes, and the ways to read their order.
+
+use std::str::FromStr;
+
+/// The tool or convention that a plan follows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum PlanFormat {
+    /// `specs/NAME/tasks.md`.
+    SpecKit,
+    /// `.kiro/specs/NAME/tasks.md`, also written by cc-sdd.
+    Kiro,
+    /// `openspec/changes/NAME/tasks.md`.
+    OpenSpec,
+    /// Any other Markdown checklist.
+    Checklist,
+    /// `.beads/issues.jsonl`.
+    Beads,
+    /// `.taskmaster/tasks/tasks.json`.
+    TaskMaster,
+    /// `.planning/phases/NAME/*-PLAN.md`.
+    Gsd,
+    /// `backlog/tasks/*.md`.
+    Backlog,
+    /// `prd.json`.
+    Ralph,
+    /// `~/.claude/tasks/SESSION/*.json`.
+    ClaudeCode,
+    /// A table or JSON list with one task per row.
+    Table,
+}
+
+impl PlanFormat {
+    /// Returns the name of the format.
+    pub fn name(self) -> &'static str {
+        match self {
+            PlanFormat::SpecKit => "Spec Kit",
+            PlanFormat::Kiro => "Kiro",
+            PlanFormat::OpenSpec => "OpenSpec",
+            PlanFormat::Checklist => "Markdown",
+            PlanFormat::Beads => "Beads",
+            PlanFormat::TaskMaster => "Task Master",
+            PlanFormat::Gsd => "GSD",
+            PlanFormat::Backlog => "Backlog.md",
+            PlanFormat::Ralph => "Ralph",
+            PlanFormat::ClaudeCode => "Claude Code",
+            PlanFormat::Table => "table",
+        }
+    }
+
+    /// Returns the seconds that one agent needs for a typical task. docs/plans.md has the evidence.
+    pub fn task_seconds(self) -> f64 {
+        match self {
+            PlanFormat::SpecKit => 75.0,
+            PlanFormat::OpenSpec => 120.0,
+            PlanFormat::Kiro | PlanFormat::Checklist | PlanFormat::ClaudeCode => 180.0,
+            PlanFormat::Beads | PlanFormat::Ralph | PlanFormat::Table => 300.0,
+            PlanFormat::Gsd => 420.0,
+            PlanFormat::TaskMaster => 480.0,
+            PlanFormat::Backlog => 600.0,
+        }
+    }
+
+    /// Returns true if the default task size rests on the history of public repositories that use this format.
+    pub(crate) fn has_measured_size(self) -> bool {
+        !matches!(self, PlanFormat::Checklist | PlanFormat::ClaudeCode | PlanFormat::Ralph | PlanFormat::Table)
+    }
+}
+
+/// How to order tasks where the plan leaves room for interpretation. Stated dependencies always apply.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Reading {
+    /// The order in which the plan's own tool runs it.
+    #[default]
+    Default,
+    /// Spec Kit: user stories may overlap once the foundation is done.
+    Stories,
+    /// Markdown: the tasks of a section may overlap, and sections run in order.
+    Sections,
+    /// Task Master: subtasks are the tasks.
+    Subtasks,
+    /// One task at a time.
+    Sequential,
+    /// Only stated dependencies order the tasks.
+    Independent,
+}
+
+impl Reading {
+    /// All readings.
+    pub const ALL: &[Reading] = &[
+        Reading::Default,
+        Reading::Stories,
+        Reading::Sections,
+        Reading::Subtasks,
+        Reading::Sequential,
+        Reading::Independent,
+    ];
+
+    /// Returns the value of `--reading`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Reading::Default => "default",
+            Reading::Stories => "stories",
+            Reading::Sections => "sections",
+            Reading::Subtasks => "subtasks",
+            Reading::Sequential => "sequential",
+            Reading::Independent => "independent",
+        }
+    }
+
+    /// Returns the rule as a clause.
+    pub fn rule(self) -> &'static str {
+        match self {
+            Reading::Default => "dependencies as stated",
+            Reading::Stories => "user stories may overlap",
+            Reading::Sections => "the tasks of a section may overlap",
+            Reading::Subtasks => "subtasks are the tasks",
+            Reading::Sequential => "tasks must run one at a time",
+            Reading::Independent => "tasks may overlap unless a dependency is stated",
+        }
+    }
+}
+
+impl FromStr for Reading {
+    type Err = String;
+
+    fn from_str(name: &str) -> Result<Reading, String> {
+        Reading::ALL.iter().copied().find(|reading| reading.name() == name).ok_or_else(|| {
+            let names: Vec<&str> = Reading::ALL.iter().map(|reading| reading.name()).collect();
+            format!("expected one of {}", names.join(", "))
+        })
+    }
+}
+
+/// Which tasks of a plan count, and how they are ordered.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ReadOptions {
+    /// Count finished tasks too.
+    pub all: bool,
+    /// The rule for the order of tasks.
+    pub reading: Reading,
+}
+
+impl ReadOptions {
+    /// Returns the options of `--all` and `--reading`.
+    pub fn new(all: bool, reading: Reading) -> ReadOptions {
+        ReadOptions { all, reading }
+    }
+}

@@ -1,0 +1,97 @@
+//! The neutral plan that every reader produces.
+
+use crate::plan::format::{PlanFormat, ReadOptions, Reading};
+use crate::problem::{Problem, plural};
+
+/// A task that counts.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct PlanTask {
+    /// The id, unique in the plan.
+    pub id: String,
+    /// The title; may be empty.
+    pub title: String,
+    /// The indices of the tasks that must finish first, ascending.
+    pub depends_on: Vec<usize>,
+    /// The files that the plan names for this task.
+    pub files: Vec<String>,
+    /// The time that one agent needs, if the plan gives it.
+    pub seconds: Option<f64>,
+    /// The number of model calls, if the plan gives it.
+    pub calls: Option<f64>,
+}
+
+/// A plan with at least one task and no dependency cycle.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Plan {
+    pub(super) path: String,
+    pub(super) format: PlanFormat,
+    pub(super) options: ReadOptions,
+    pub(super) tasks: Vec<PlanTask>,
+    pub(super) finished: usize,
+    pub(super) rule: &'static str,
+    pub(super) warnings: Vec<Problem>,
+    pub(super) alternative: Option<Box<Plan>>,
+}
+
+impl Plan {
+    /// Returns the path that the plan was read from.
+    pub fn path(&self) -> &str {
+        &self.path
+    }
+
+    /// Returns a short name: the file's stem, or the nearest folder if the tool dictates the file name.
+    pub fn name(&self) -> &str {
+        let parts = self.path.rsplit(['/', '\\']);
+        let mut stems = parts.map(|part| part.rsplit_once('.').map_or(part, |(stem, _)| stem));
+        stems.find(|stem| !["", ".", "tasks", "issues", "phases"].contains(stem)).unwrap_or("plan")
+    }
+
+    /// Returns the detected format.
+    pub fn format(&self) -> PlanFormat {
+        self.format
+    }
+
+    /// Returns the reading that ordered the tasks.
+    pub fn reading(&self) -> Reading {
+        self.options.reading
+    }
+
+    /// Returns the tasks that count, in the order of the file.
+    pub fn tasks(&self) -> &[PlanTask] {
+        &self.tasks
+    }
+
+    /// Returns the number of finished tasks that were left out.
+    pub fn finished(&self) -> usize {
+        self.finished
+    }
+
+    /// Returns the default size in seconds of a task that has none.
+    pub fn task_seconds(&self) -> f64 {
+        let format = if self.reading() == Reading::Subtasks { PlanFormat::Checklist } else { self.format };
+        format.task_seconds()
+    }
+
+    /// Returns what the reader could not use, such as unknown dependencies, each with file and line.
+    pub fn warnings(&self) -> &[Problem] {
+        &self.warnings
+    }
+
+    /// Returns the same plan under its other plausible reading, if its order had to be assumed.
+    pub fn alternative(&self) -> Option<&Plan> {
+        self.alternative.as_deref()
+    }
+
+    /// Says which tasks count and which rule orders them.
+    pub fn summary(&self) -> String {
+        let other = self.alternative().map(|other| format!(" (or --reading {})", other.reading().name()));
+        format!("{}; {}{}", self.headcount(), self.rule, other.unwrap_or_default())
+    }
+
+    pub(super) fn headcount(&self) -> String {
+        let tasks = plural(self.tasks.len(), if self.options.all { "task" } else { "open task" });
+        let finished = if self.finished > 0 { format!(", {} finished", self.finished) } else { String::new() };
+        format!("{tasks} ({}{finished})", self.format.name())
+    }
+}

@@ -1,0 +1,281 @@
+//! From the entries of a file to a plan: references, containers, finished work and cycles.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::plan::draft::{Draft, EntryState, MAX_DEPENDENCIES, PlanEntry, problem};
+use crate::plan::fields::split_list;
+use crate::plan::format::{PlanFormat, Reading};
+use crate::plan::model::{Plan, PlanTask};
+use crate::problem::{Problem, Problems, one_line, plural};
+
+const MAX_TASKS: usize = 10_000;
+/// The deepest nesting of containers.
+const MAX_DEPTH: usize = 32;
+
+/// The entry and line that state a dependency; none if it is assumed.
+type Origin = Option<(usize, u32)>;
+/// For each entry, the entries that it waits for.
+type Edges = Vec<BTreeMap<usize, Origin>>;
+
+pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
+    let fail = |message: String, expected: &str| Problems::one(problem(path, 0, message, expected));
+    check_ids(&mut draft);
+    let index = EntryIndex::new(&draft);
+    let ancestors = ancestors(&mut draft, &index);
+    std::mem::take(&mut draft.errors).or(())?;
+
+    let is_work = |&entry: &usize| draft.entries[entry].state != EntryState::NoWork;
+    let work = (0..draft.entries.len()).filter(is_work);
+    let containers: BTreeSet<usize> = work.clone().flat_map(|entry| ancestors[entry].iter().copied()).collect();
+    let leaves = work.filter(|entry| !containers.contains(entry));
+    let (counted, finished): (Vec<usize>, Vec<usize>) = leaves.partition(|&entry| draft.counts(&draft.entries[entry]));
+    match (counted.len(), finished.len()) {
+        (0, 0) => return Err(fail("the plan has no tasks".to_owned(), "")),
+        (0, done) => {
+            let message = format!("nothing left to do: {} finished; --all counts finished tasks", plural(done, "task"));
+            return Err(fail(message, ""));
+        }
+        (tasks, _) if tasks > MAX_TASKS => return Err(fail(format!("{tasks} tasks"), &format!("at most {MAX_TASKS}"))),
+        _ => {}
+    }
+
+    let edges =
+        stated_edges(&mut draft, &index, &ancestors, &counted).filter(|_| draft.assumed.len() <= MAX_DEPENDENCIES);
+    let mut edges =
+        edges.ok_or_else(|| fail("too many dependencies".to_owned(), &format!("at most {MAX_DEPENDENCIES}")))?;
+    sorted(&edges, &counted).map_err(|cycle| Problems::one(cycle_error(&draft, &edges, &cycle)))?;
+    add_assumed_edges(&mut draft, &mut edges, &counted);
+
+    let rule = match (draft.options.reading, draft.rule) {
+        (Reading::Default, Some(rule)) => rule,
+        (Reading::Default, None) if !draft.states_dependencies() => "no dependencies stated, so all may overlap",
+        (reading, _) => reading.rule(),
+    };
+    let position = |entry: &usize| counted.binary_search(entry).ok();
+    let task = |&entry: &usize| task(&draft.entries[entry], edges[entry].keys().filter_map(position).collect());
+    Ok(Plan {
+        path: path.to_owned(),
+        format: draft.format,
+        options: draft.options,
+        tasks: counted.iter().map(task).collect(),
+        finished: finished.len(),
+        rule,
+        warnings: draft.warnings,
+        alternative: None,
+    })
+}
+
+fn task(entry: &PlanEntry, depends_on: Vec<usize>) -> PlanTask {
+    let files = entry.files.iter().map(|file| one_line(file).replace('\\', "/").trim_start_matches("./").to_owned());
+    PlanTask {
+        id: entry.id.clone(),
+        title: if entry.title == entry.id { String::new() } else { one_line(&entry.title).into_owned() },
+        depends_on,
+        files: files.collect::<BTreeSet<_>>().into_iter().collect(),
+        seconds: entry.seconds,
+        calls: entry.calls,
+    }
+}
+
+/// Makes ids unique. A duplicate is an error in a table; the planning tools tolerate it, so their tasks are renamed.
+fn check_ids(draft: &mut Draft) {
+    let mut entries = std::mem::take(&mut draft.entries);
+    let mut seen = BTreeSet::new();
+    for (position, entry) in entries.iter_mut().enumerate() {
+        entry.id = one_line(&entry.id).trim().to_owned();
+        let id = &entry.id;
+        if id.is_empty() {
+            draft.error(&entry.file, entry.line, "a task has no id".to_owned(), "a column or key \"id\"");
+        } else if seen.contains(id) && draft.format == PlanFormat::Table {
+            draft.error(&entry.file, entry.line, format!("duplicate id \"{id}\""), "");
+        } else if seen.contains(id) && draft.counts(entry) {
+            draft.warn(&entry.file, entry.line, format!("duplicate id \"{id}\"; references mean the first task"));
+        }
+        while !seen.insert(entry.id.clone()) {
+            entry.id = format!("{}#{}", entry.id, position + 1);
+        }
+    }
+    draft.entries = entries;
+}
+
+/// Finds entries by the ways people refer to them.
+struct EntryIndex {
+    format: PlanFormat,
+    exact: BTreeMap<String, usize>,
+    /// Loosely spelt ids and titles; none where one fits several entries.
+    loose: BTreeMap<String, Option<usize>>,
+}
+
+impl EntryIndex {
+    fn new(draft: &Draft) -> EntryIndex {
+        let mut index = EntryIndex { format: draft.format, exact: BTreeMap::new(), loose: BTreeMap::new() };
+        for (position, entry) in draft.entries.iter().enumerate() {
+            index.exact.insert(entry.id.clone(), position);
+            for name in BTreeSet::from([index.loosen(&entry.id), index.loosen(&entry.title)]) {
+                index.loose.entry(name).and_modify(|known| *known = None).or_insert(Some(position));
+            }
+        }
+        index.loose.remove("");
+        index
+    }
+
+    /// Ignores case, `#` and leading zeros, and in Backlog.md the configurable prefix.
+    fn loosen(&self, id: &str) -> String {
+        let is_prefix = |c: char| c == '#' || self.format == PlanFormat::Backlog && (c.is_alphabetic() || c == '-');
+        let id = id.trim_start_matches(is_prefix).to_lowercase();
+        let mut loose = String::new();
+        for (at, c) in id.char_indices() {
+            let is_digit = |c: char| c.is_ascii_digit();
+            if c != '0' || loose.ends_with(is_digit) || !id[at + 1..].starts_with(is_digit) {
+                loose.push(c);
+            }
+        }
+        loose
+    }
+
+    fn find(&self, id: &str) -> Option<usize> {
+        self.exact.get(id).copied().or_else(|| *self.loose.get(&self.loosen(id))?)
+    }
+
+    /// Resolves an id, a range such as `T009-T012`, or a Task Master subtask whose parent is the task.
+    fn find_range(&self, text: &str) -> Option<Vec<usize>> {
+        let parent = || self.find(text.split_once('.').filter(|_| self.format == PlanFormat::TaskMaster)?.0);
+        if let Some(entry) = self.find(text).or_else(parent) {
+            return Some(vec![entry]);
+        }
+        let (first, last) = ["..", "–", " through ", " to ", "-"].iter().find_map(|dash| text.split_once(dash))?;
+        let is_numbered = text.ends_with(|c: char| c.is_ascii_digit()) && self.format != PlanFormat::Gsd;
+        let (first, last) = (self.find(first.trim())?, self.find(last.trim())?);
+        (is_numbered && first < last).then(|| (first..=last).collect())
+    }
+
+    /// Resolves a reference that may be a list. Returns the entries and the parts that name none.
+    fn find_all<'a>(&self, text: &'a str) -> (Vec<usize>, Vec<&'a str>) {
+        if let Some(entry) = self.find(text) {
+            return (vec![entry], Vec::new());
+        }
+        let (mut found, mut unknown) = (Vec::new(), Vec::new());
+        for part in split_list(text) {
+            let words = || part.split_whitespace().filter(|word| !matches!(*word, "and" | "&" | "+" | "-"));
+            // "a b" is a list, but "Phase 2" does not mean task 2.
+            let is_list =
+                self.find_range(part).is_none() && words().next().and_then(|word| self.find_range(word)).is_some();
+            for name in if is_list { words().collect() } else { vec![part] } {
+                match self.find_range(name) {
+                    Some(entries) => found.extend(entries),
+                    None => unknown.push(name),
+                }
+            }
+        }
+        (found, unknown)
+    }
+}
+
+/// Returns the containers of each entry, nearest first.
+fn ancestors(draft: &mut Draft, index: &EntryIndex) -> Vec<Vec<usize>> {
+    let parents: Vec<Option<usize>> = draft.entries.iter().map(|entry| index.find(entry.parent.as_deref()?)).collect();
+    let mut all = Vec::with_capacity(parents.len());
+    for (position, entry) in draft.entries.iter().enumerate() {
+        let mut chain: Vec<usize> =
+            std::iter::successors(parents[position], |&up| parents[up]).take(MAX_DEPTH).collect();
+        if chain.contains(&position) {
+            let message = format!("\"{}\" is its own ancestor; its parent link is not used", entry.id);
+            draft.warnings.push(problem(&entry.file, entry.line, message, ""));
+            chain.clear();
+        }
+        all.push(chain);
+    }
+    all
+}
+
+/// Resolves the stated dependencies between counted tasks; none if there are too many. A container stands for its tasks.
+fn stated_edges(draft: &mut Draft, index: &EntryIndex, ancestors: &[Vec<usize>], counted: &[usize]) -> Option<Edges> {
+    let mut tasks_in = vec![Vec::new(); draft.entries.len()];
+    for &task in counted {
+        for &entry in ancestors[task].iter().chain([&task]) {
+            tasks_in[entry].push(task);
+        }
+    }
+    let (mut edges, mut room): (Edges, usize) = (vec![BTreeMap::new(); draft.entries.len()], MAX_DEPENDENCIES);
+    for (own, entry) in draft.entries.iter().enumerate().filter(|(own, _)| !tasks_in[*own].is_empty()) {
+        let links =
+            entry.depends_on.iter().map(|link| (link, false)).chain(entry.blocks.iter().map(|link| (link, true)));
+        for (link, is_reversed) in links {
+            let (found, unknown) = index.find_all(&link.id);
+            for id in unknown {
+                let message = format!("unknown dependency \"{id}\" of \"{}\" is ignored", entry.id);
+                draft.warnings.push(problem(&entry.file, link.line, message, ""));
+            }
+            for other in found {
+                if ancestors[own].contains(&other) || ancestors[other].contains(&own) {
+                    continue;
+                }
+                let (earlier, later) = if is_reversed { (own, other) } else { (other, own) };
+                room = room.checked_sub(tasks_in[earlier].len() * tasks_in[later].len())?;
+                for &task in &tasks_in[later] {
+                    edges[task].extend(tasks_in[earlier].iter().map(|&first| (first, Some((own, link.line)))));
+                }
+            }
+        }
+    }
+    Some(edges)
+}
+
+fn add_assumed_edges(draft: &mut Draft, edges: &mut Edges, counted: &[usize]) {
+    match draft.options.reading {
+        Reading::Independent => return,
+        Reading::Sequential => {
+            let order = sorted(edges, counted).unwrap_or_default();
+            draft.assumed = order.windows(2).map(|pair| (pair[0], pair[1])).collect();
+        }
+        _ => {}
+    }
+    for &(earlier, later) in &draft.assumed {
+        edges[later].insert(earlier, None);
+    }
+    // The tool would run the tasks in its own order regardless, so that order wins over a contradicting remark.
+    while let Err(cycle) = sorted(edges, counted) {
+        let stated = cycle.windows(2).find_map(|pair| Some((pair[0], pair[1], edges[pair[0]][&pair[1]]?)));
+        let Some((later, earlier, (entry, line))) = stated else { break };
+        edges[later].remove(&earlier);
+        let (later, earlier) = (&draft.entries[later].id, &draft.entries[earlier].id);
+        let message = format!("\"{later}\" depends on \"{earlier}\", which comes later; the order of the plan is kept");
+        draft.warnings.push(problem(&draft.entries[entry].file, line, message, ""));
+    }
+}
+
+/// Sorts tasks so that each follows its dependencies. The error is a cycle that ends with its first task.
+fn sorted(edges: &Edges, tasks: &[usize]) -> Result<Vec<usize>, Vec<usize>> {
+    let (mut is_entered, mut is_placed) = (vec![false; edges.len()], vec![false; edges.len()]);
+    let mut order = Vec::with_capacity(tasks.len());
+    for &root in tasks {
+        let mut path = if is_placed[root] { continue } else { vec![(root, edges[root].keys())] };
+        while let Some((task, rest)) = path.last_mut() {
+            is_entered[*task] = true;
+            match rest.find(|&&next| !is_placed[next]) {
+                Some(&next) if is_entered[next] => {
+                    return Err(path
+                        .iter()
+                        .map(|step| step.0)
+                        .skip_while(|&task| task != next)
+                        .chain([next])
+                        .collect());
+                }
+                Some(&next) => path.push((next, edges[next].keys())),
+                None => {
+                    is_placed[*task] = true;
+                    order.push(*task);
+                    path.pop();
+                }
+            }
+        }
+    }
+    Ok(order)
+}
+
+fn cycle_error(draft: &Draft, edges: &Edges, cycle: &[usize]) -> Problem {
+    let ids: Vec<&str> = cycle.iter().map(|&entry| draft.entries[entry].id.as_str()).collect();
+    let (entry, line) = edges[cycle[0]][&cycle[1]].unwrap_or((cycle[0], 0));
+    let message = format!("dependency cycle: {} (each waits for the next)", ids.join(" -> "));
+    Problem { code: "task-graph", ..problem(&draft.entries[entry].file, line, message, "") }
+}

@@ -1,0 +1,25 @@
+//! Forecasts a job: how many agents to start, how to organise them, and what time and cost to expect.
+//!
+//! A forecast turns the plan into a scenario, simulates each team on the same random draws, and applies the advice rule
+//! that all commands share. It does no IO. `report::forecast` renders it.
+//!
+//! ```
+//! use brooks::experiment::advice::Goal;
+//! use brooks::plan::{Plan, ReadOptions};
+//! use brooks::prediction::forecast::Forecast;
+//! use brooks::scenario::PlanSettings;
+//!
+//! let text = "id,time,files\napi,30m,api.rs\nui,30m,ui.rs\n";
+//! let plan = Plan::parse("plan.csv", text.as_bytes(), ReadOptions::default())?;
+//! let forecast = Forecast::new(&plan, &PlanSettings::default(), Goal::default())?;
+//! assert!(forecast.advice().time_s.mean < forecast.teams()[0].time_s.mean);
+//! # Ok::<(), brooks::problem::Problems>(())
+//! ```
+
+mod result;
+mod schedule;
+mod teams;
+
+pub use result::Forecast;
+pub use schedule::TaskSchedule;
+pub use teams::{Outlook, TeamForecast};

@@ -1,0 +1,71 @@
+//! What the task graph alone says about a job: its critical path, and where to start.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::experiment::work_bounds::TaskWeight;
+use crate::plan::Plan;
+use crate::simulation::Scenario;
+use crate::workload::{Measure, Task, TaskGraph, TaskId, upward_ranks};
+
+/// How many of the longest critical tasks are considered for splitting.
+const SPLIT_CANDIDATES: usize = 20;
+
+/// A task graph with titles, expected times and its critical path.
+#[derive(Clone, Debug)]
+pub struct TaskSchedule {
+    pub(crate) graph: Arc<TaskGraph>,
+    pub(crate) measure: Measure,
+    /// By task; may be empty.
+    pub(crate) titles: Vec<String>,
+    /// Expected seconds by task, or tokens unless `is_time`.
+    pub(crate) weights: Vec<f64>,
+    pub(crate) is_time: bool,
+}
+
+impl TaskSchedule {
+    /// Analyses the tasks of a scenario. Titles come from the plan that it was made from, if any.
+    pub fn new(scenario: &Scenario, plan: Option<&Plan>) -> TaskSchedule {
+        let (graph, weight) = (Arc::clone(&scenario.graph), TaskWeight::new(scenario));
+        let titles: BTreeMap<_, _> =
+            plan.into_iter().flat_map(Plan::tasks).map(|task| (&task.id, &task.title)).collect();
+        let title = |task: &Task| titles.get(&task.id).copied().cloned().unwrap_or_default();
+        TaskSchedule {
+            measure: Measure::new(&graph, |task| weight.of(task)),
+            titles: graph.tasks().iter().map(title).collect(),
+            weights: graph.tasks().iter().map(|task| weight.of(task)).collect(),
+            is_time: weight.is_time(),
+            graph,
+        }
+    }
+
+    /// Returns the ids of the tasks on the longest path, first to last.
+    pub fn critical_path(&self) -> Vec<&str> {
+        self.measure.critical_path.iter().map(|&task| self.graph[task].id.as_str()).collect()
+    }
+
+    /// Returns the tasks that can start now, the one with the longest chain behind it first.
+    pub(crate) fn ready(&self) -> Vec<TaskId> {
+        let ranks = upward_ranks(&self.graph, &self.weights, |_, _| 0.0);
+        let mut ready = self.graph.topological().to_vec();
+        ready.retain(|&task| self.graph[task].depends_on.is_empty());
+        ready.sort_by(|a, b| ranks[b.index()].total_cmp(&ranks[a.index()]).then(a.cmp(b)));
+        ready
+    }
+
+    /// Returns the task whose division into two parallel halves shortens the critical path most, and by how much. None
+    /// if all tasks are assumed to be equally long, since the choice would be arbitrary.
+    pub(crate) fn best_split(&self) -> Option<(TaskId, f64)> {
+        if !self.is_time || self.weights.windows(2).all(|pair| pair[0].total_cmp(&pair[1]).is_eq()) {
+            return None;
+        }
+        let saving = |task: TaskId| {
+            let mut weights = self.weights.clone();
+            weights[task.index()] /= 2.0;
+            self.measure.span - upward_ranks(&self.graph, &weights, |_, _| 0.0).into_iter().fold(0.0, f64::max)
+        };
+        let mut tasks = self.measure.critical_path.clone();
+        tasks.sort_by(|a, b| self.weights[b.index()].total_cmp(&self.weights[a.index()]));
+        tasks.into_iter().take(SPLIT_CANDIDATES).map(|task| (task, saving(task))).min_by(|a, b| b.1.total_cmp(&a.1))
+    }
+}

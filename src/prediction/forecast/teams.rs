@@ -1,0 +1,122 @@
+//! Simulates the candidate teams of a forecast.
+
+use serde::Serialize;
+
+use crate::experiment::Replications;
+use crate::experiment::advice::{COMPLETING, Candidate};
+use crate::experiment::replication::runner;
+use crate::problem::Problems;
+use crate::record::Ending;
+use crate::scaling::stats::quantile;
+use crate::scenario::{Node, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
+use crate::simulation::Scenario;
+use crate::team::Role;
+use crate::workload::Measure;
+
+/// The distribution of a figure over single jobs: 8 in 10 fall between `p10` and `p90`.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Outlook {
+    /// The mean.
+    pub mean: f64,
+    /// The 10th percentile.
+    pub p10: f64,
+    /// The median.
+    pub p50: f64,
+    /// The 80th percentile.
+    pub p80: f64,
+    /// The 90th percentile.
+    pub p90: f64,
+}
+
+impl Outlook {
+    fn new(mut values: Vec<f64>) -> Outlook {
+        let mean = values.iter().sum::<f64>() / values.len() as f64;
+        values.sort_by(f64::total_cmp);
+        let [p10, p50, p80, p90] = [0.1, 0.5, 0.8, 0.9].map(|share| quantile(&values, share));
+        Outlook { mean, p10, p50, p80, p90 }
+    }
+}
+
+/// What one team needs for the job.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct TeamForecast {
+    /// The team size, a lead included.
+    pub agents: u32,
+    /// The architecture, such as `solo` or `worktrees`.
+    pub architecture: String,
+    /// The wall-clock time in seconds.
+    pub time_s: Outlook,
+    /// The cost in dollars; none if the price is unknown.
+    pub cost: Option<Outlook>,
+    /// The model calls of all agents.
+    pub calls: Outlook,
+    /// The input tokens, cached ones included.
+    pub input_tokens: Outlook,
+    /// The output tokens.
+    pub output_tokens: Outlook,
+    /// The agents that take tasks.
+    #[serde(skip)]
+    pub(crate) workers: usize,
+    #[serde(skip)]
+    pub(super) candidate: Candidate,
+}
+
+impl TeamForecast {
+    /// Returns none if too few runs finish: their figures would lack the longest ones.
+    fn new(architecture: &Node, scenario: &Scenario, runs: &Replications) -> Option<TeamForecast> {
+        if (runs.count(Ending::Completed) as f64) < COMPLETING * runs.endings.len().max(1) as f64 {
+            return None;
+        }
+        let [time_s, cost, calls, input_tokens, output_tokens, quality] =
+            ["makespan_s", "cost", "llm_calls", "input_tokens", "output_tokens", "quality"]
+                .map(|metric| Outlook::new(runs.completed(metric)));
+        let cost = scenario.has_prices().then_some(cost);
+        let spend = cost.map_or(input_tokens.mean + output_tokens.mean, |cost| cost.mean);
+        Some(TeamForecast {
+            agents: runs.agents,
+            architecture: architecture.to_string(),
+            time_s,
+            cost,
+            calls,
+            input_tokens,
+            output_tokens,
+            workers: scenario.team.iter().filter(|agent| agent.role == Role::Worker).count().max(1),
+            candidate: Candidate {
+                quality: quality.mean,
+                ..Candidate::new(runs.agents, time_s.mean, time_s.p90, spend)
+            },
+        })
+    }
+}
+
+/// Returns one agent, then by size the teams on the scenario's axes, or the usual ones if it has none.
+pub(super) fn candidates(file: &ScenarioFile, scenario: &Scenario) -> Vec<(u32, Node)> {
+    let axis = |path: &str| file.axes().iter().find(|axis| axis.path == path).map(|axis| axis.values.clone());
+    let sizes = match axis(TEAM_SIZE) {
+        Some(values) => values.iter().filter_map(|value| u32::try_from(value.whole()?).ok()).collect(),
+        None => team_sizes(Measure::by_size(&scenario.graph).width.value(), None),
+    };
+    let architectures = axis("architecture").unwrap_or_else(|| match scenario.extensions().tool_loops {
+        Some(_) => SETUPS.map(Node::from).to_vec(),
+        None => vec![file.root().key("architecture").cloned().unwrap_or(scenario.architecture_name.as_str().into())],
+    });
+    let mut teams = vec![(1, Node::from("solo"))];
+    for agents in sizes.into_iter().filter(|&agents| agents > 1) {
+        teams
+            .extend(architectures.iter().filter(|name| name.text() != Some("solo")).map(|name| (agents, name.clone())));
+    }
+    teams
+}
+
+/// Simulates these teams, and leaves out those that do not finish reliably.
+pub(super) fn simulate(file: &ScenarioFile, teams: &[(u32, Node)]) -> Result<Vec<TeamForecast>, Problems> {
+    let at = |(agents, architecture): &(u32, Node)| {
+        file.at(&[(TEAM_SIZE, &Node::from(*agents)), ("architecture", architecture)])
+    };
+    let scenarios = teams.iter().map(at).collect::<Result<Vec<_>, _>>()?;
+    let runs = runner::run(&scenarios.iter().collect::<Vec<_>>(), file.replications(), &|_| ());
+    let all = teams.iter().zip(&scenarios).zip(&runs);
+    Ok(all.filter_map(|((team, scenario), runs)| TeamForecast::new(&team.1, scenario, runs)).collect())
+}

@@ -1,0 +1,136 @@
+//! The tables and charts of a forecast.
+
+use crate::prediction::forecast::{Forecast, Outlook, TeamForecast};
+use crate::report::forecast::words::{label, rough_money, rough_time};
+use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::{Chart, ChartMark, ChartSeries, Frame, style};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+
+/// Returns the architectures of the teams with several agents.
+fn setups(forecast: &Forecast) -> Vec<&str> {
+    let mut setups = Vec::new();
+    for team in &forecast.teams()[1..] {
+        if !setups.contains(&team.architecture.as_str()) {
+            setups.push(&team.architecture);
+        }
+    }
+    setups
+}
+
+/// Picks one agent, the sizes around the advice, the fastest team, and each other setup with as many workers.
+fn notable_teams(forecast: &Forecast) -> Vec<&TeamForecast> {
+    let (teams, advice) = (forecast.teams(), forecast.advice());
+    let own: Vec<&TeamForecast> = teams[1..].iter().filter(|team| team.architecture == advice.architecture).collect();
+    let at = own.iter().position(|team| *team == advice).unwrap_or(0);
+    let mut shown = vec![&teams[0]];
+    let is_near = |index: usize, team: &TeamForecast| {
+        index == at || team.workers == 2 || team.workers > 1 && index.abs_diff(at) == 1
+    };
+    shown.extend(own.iter().enumerate().filter(|(index, team)| is_near(*index, team)).map(|(_, team)| *team));
+    for setup in setups(forecast).into_iter().filter(|setup| *setup != advice.architecture) {
+        let of_setup = teams.iter().filter(|team| team.architecture == setup);
+        shown.extend(of_setup.min_by_key(|team| team.workers.abs_diff(advice.workers.max(2))));
+    }
+    let fastest = &teams[forecast.choice.fastest];
+    if shown.iter().all(|team| team.time_s.mean > 1.02 * fastest.time_s.mean) {
+        let last = shown.iter().rposition(|team| team.architecture == fastest.architecture);
+        shown.insert(last.map_or(shown.len(), |last| last + 1), fastest);
+    }
+    shown
+}
+
+/// Returns mean and p90 of time and cost, for the teams worth comparing or for `all`. A `>` marks the advice.
+pub fn short_table(forecast: &Forecast, all: bool) -> Table {
+    let mut table = Table::new(vec![
+        Column::text("advised", ""),
+        Column::text("team", "team"),
+        Column::number("time_s.mean", "time"),
+        Column::number("time_s.p90", "p90"),
+        Column::number("cost.mean", "cost"),
+        Column::number("cost.p90", "p90"),
+    ]);
+    for team in if all { forecast.teams().iter().collect() } else { notable_teams(forecast) } {
+        table.push(vec![
+            Cell::text(if team == forecast.advice() { ">" } else { "" }),
+            Cell::text(label(team)),
+            Cell::shown(Some(team.time_s.mean), rough_time),
+            Cell::shown(Some(team.time_s.p90), rough_time),
+            Cell::shown(team.cost.map(|cost| cost.mean), rough_money),
+            Cell::shown(team.cost.map(|cost| cost.p90), rough_money),
+        ]);
+    }
+    table
+}
+
+/// Returns every figure of every team, for CSV.
+pub fn full_table(forecast: &Forecast) -> Table {
+    let mut columns = vec![Column::number("agents", "agents")];
+    columns.extend(["architecture", "advised"].map(|key| Column::text(key, key)));
+    for figure in ["time_s", "cost", "calls", "input_tokens", "output_tokens"] {
+        let keys = ["mean", "p10", "p50", "p80", "p90"].map(|statistic| format!("{figure}.{statistic}"));
+        columns.extend(keys.iter().map(|key| Column::number(key, key)));
+    }
+    let mut table = Table::new(columns);
+    for team in forecast.teams() {
+        let is_advised = team == forecast.advice();
+        let mut row =
+            vec![Cell::count(team.agents.into()), Cell::text(&team.architecture), Cell::text(is_advised.to_string())];
+        for figure in
+            [Some(team.time_s), team.cost, Some(team.calls), Some(team.input_tokens), Some(team.output_tokens)]
+        {
+            let values = figure.map_or([None; 5], |of| [of.mean, of.p10, of.p50, of.p80, of.p90].map(Some));
+            row.extend(values.map(|value| Cell::shown(value, number::significant)));
+        }
+        table.push(row);
+    }
+    table
+}
+
+/// Returns self-contained SVG charts of the time and, if it is known, the cost over the team size.
+pub fn charts(forecast: &Forecast) -> Vec<String> {
+    let time = chart(forecast, "Time", ChartAxis::time("time"), |team| Some(team.time_s));
+    let dollars = ChartAxis::new("cost", |dollars| format!("${}", number::plain(dollars)));
+    time.into_iter().chain(chart(forecast, "Cost", dollars, |team| team.cost)).collect()
+}
+
+fn chart(
+    forecast: &Forecast,
+    title: &str,
+    y: ChartAxis,
+    figure: fn(&TeamForecast) -> Option<Outlook>,
+) -> Option<String> {
+    let mut series = Vec::new();
+    for (index, setup) in setups(forecast).into_iter().enumerate() {
+        let teams = forecast.teams().iter().filter(|team| team.agents == 1 || team.architecture == setup);
+        let mark = |team: &TeamForecast| {
+            // Every line starts at one agent, which is labelled only once.
+            let is_advised = team == forecast.advice() && (team.agents > 1 || index == 0);
+            figure(team).map(|value| ChartMark {
+                x: f64::from(team.agents),
+                y: value.mean,
+                interval: is_advised.then_some((value.p10, value.p90)),
+                title: format!("{}: {}", label(team), y.label(value.mean)),
+                label: if is_advised { "advised".to_owned() } else { String::new() },
+                ..ChartMark::default()
+            })
+        };
+        let marks = teams.filter_map(mark).collect();
+        series.push(ChartSeries {
+            name: setup.to_owned(),
+            style: style::for_architecture(setup),
+            is_joined: true,
+            marks,
+            ..ChartSeries::default()
+        });
+    }
+    let chart = Chart {
+        title: title.to_owned(),
+        subtitle: "means; the bar covers 8 in 10 jobs of the advised team".to_owned(),
+        x: ChartAxis::chosen("agents, a lead included", AxisUnit::Whole),
+        y,
+        series,
+        ..Chart::default()
+    };
+    chart.to_svg(Frame::FILE)
+}

@@ -1,0 +1,9 @@
+//! A forecast as text, tables, JSON, charts and a page.
+
+mod documents;
+mod figures;
+mod words;
+
+pub use documents::{to_html, to_json, to_markdown, to_text};
+pub use figures::{charts, full_table, short_table};
+pub use words::{findings, headline};

@@ -1,0 +1,235 @@
+//! Draws a task graph in layers, with its critical path.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+
+use crate::prediction::forecast::TaskSchedule;
+use crate::problem::plural;
+use crate::report::render::chart::style::STYLE;
+use crate::report::render::chart::svg::{Svg, cut};
+use crate::report::render::number;
+use crate::report::render::xml::escaped;
+use crate::workload::{TaskId, upward_ranks};
+
+/// The most tasks in a picture; those with the least slack are drawn.
+const MAX_TASKS: usize = 120;
+const BOX: (f64, f64) = (168.0, 38.0);
+/// Columns of text in a box.
+const COLUMNS: usize = 26;
+/// Space between the boxes of a layer, which is also the room of an edge that passes through it.
+const GAP: f64 = 12.0;
+const LEGEND: f64 = 30.0;
+const OWN_STYLE: &str = ".task{fill:currentColor;fill-opacity:.07;stroke:currentColor}\
+.s1 .task{fill-opacity:.16;stroke-width:2.2}.link{fill:none;stroke:currentColor;stroke-opacity:.55}\
+.s1 .link{stroke-opacity:1;stroke-width:2.2}.tip{fill:currentColor}";
+
+/// A task, or the point at which a long edge passes a layer.
+struct Vertex {
+    task: Option<TaskId>,
+    layer: usize,
+    /// The centre, measured along the layer.
+    position: f64,
+}
+
+struct GraphLayout {
+    vertices: Vec<Vertex>,
+    /// Edges between neighbouring layers, and whether each is critical.
+    edges: BTreeMap<(usize, usize), bool>,
+    layers: Vec<Vec<usize>>,
+    /// True if the graph runs from left to right instead of downwards.
+    is_sideways: bool,
+}
+
+/// Returns the graph as a self-contained SVG. Dependencies that follow from others are not drawn.
+pub fn to_svg(schedule: &TaskSchedule) -> String {
+    let tasks = shown_tasks(schedule);
+    let mut layout = GraphLayout::new(schedule, &tasks);
+    let breadth = layout.arrange();
+    let (width, height) =
+        layout.point(layout.start_of(layout.layers.len() - 1) + layout.extent().0 + GAP, breadth + GAP);
+    let mut legend = format!(
+        "Bold: the critical path, {} and {}.",
+        plural(schedule.measure.critical_path.len(), "task"),
+        weight(schedule, schedule.measure.span)
+    );
+    if tasks.len() < schedule.graph.len() {
+        let _ = write!(legend, " Showing the {} most critical of {} tasks.", tasks.len(), schedule.graph.len());
+    }
+    let width = width.max(6.0 * legend.len() as f64 + GAP);
+    let mut svg = Svg::new(width, height, "Task graph", &legend, Some(&format!("{STYLE}{OWN_STYLE}")));
+    svg.text("faint", GAP / 2.0, 16.0, &legend);
+    for is_critical in [false, true] {
+        svg.push(if is_critical { "<g class=\"s1\">" } else { "<g class=\"s0\">" });
+        for (&(from, to), _) in layout.edges.iter().filter(|(_, own)| **own == is_critical) {
+            layout.draw_edge(&mut svg, &layout.vertices[from], &layout.vertices[to]);
+        }
+        for vertex in &layout.vertices {
+            if let Some(task) = vertex.task.filter(|task| schedule.measure.critical_path.contains(task) == is_critical)
+            {
+                let corner = layout.point(layout.start_of(vertex.layer), vertex.position - layout.extent().1 / 2.0);
+                draw_task(&mut svg, schedule, task, corner);
+            }
+        }
+        svg.push("</g>\n");
+    }
+    svg.finish()
+}
+
+/// Returns the graph for a page, where it scrolls rather than shrinks.
+pub fn to_html(schedule: &TaskSchedule) -> String {
+    format!("<div class=\"wide\" tabindex=\"0\"><div style=\"width:max-content\">{}</div></div>", to_svg(schedule))
+}
+
+/// Returns the tasks to draw, in topological order.
+fn shown_tasks(schedule: &TaskSchedule) -> Vec<TaskId> {
+    let graph = &schedule.graph;
+    let (mut before, rest) = (vec![0.0; graph.len()], upward_ranks(graph, &schedule.weights, |_, _| 0.0));
+    for &task in graph.topological() {
+        let ends =
+            graph[task].depends_on.iter().map(|earlier| before[earlier.index()] + schedule.weights[earlier.index()]);
+        before[task.index()] = ends.fold(0.0, f64::max);
+    }
+    let mut by_slack = graph.topological().to_vec();
+    by_slack.sort_by(|a, b| (before[b.index()] + rest[b.index()]).total_cmp(&(before[a.index()] + rest[a.index()])));
+    let mut shown = BTreeSet::new();
+    for task in schedule.measure.critical_path.iter().chain(&by_slack) {
+        if shown.len() < MAX_TASKS {
+            shown.insert(*task);
+        }
+    }
+    graph.topological().iter().copied().filter(|task| shown.contains(task)).collect()
+}
+
+impl GraphLayout {
+    fn new(schedule: &TaskSchedule, tasks: &[TaskId]) -> GraphLayout {
+        let mut layout =
+            GraphLayout { vertices: Vec::new(), edges: BTreeMap::new(), layers: Vec::new(), is_sideways: false };
+        let mut vertex_of: BTreeMap<TaskId, usize> = BTreeMap::new();
+        let mut ancestors: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
+        // The long edges of one task share their way.
+        let mut passes: BTreeMap<(usize, usize), usize> = BTreeMap::new();
+        for &task in tasks {
+            let direct: BTreeSet<usize> =
+                schedule.graph[task].depends_on.iter().filter_map(|id| vertex_of.get(id).copied()).collect();
+            let implied: BTreeSet<usize> = direct.iter().flat_map(|vertex| &ancestors[vertex]).copied().collect();
+            let layer = direct.iter().map(|&vertex| layout.vertices[vertex].layer + 1).max().unwrap_or(0);
+            let own = layout.add(Some(task), layer);
+            for &source in direct.difference(&implied) {
+                let first = layout.vertices[source].task;
+                let is_critical =
+                    schedule.measure.critical_path.windows(2).any(|pair| Some(pair[0]) == first && pair[1] == task);
+                let mut from = source;
+                for next in layout.vertices[source].layer + 1..=layer {
+                    let to = if next == layer {
+                        own
+                    } else {
+                        *passes.entry((source, next)).or_insert_with(|| layout.add(None, next))
+                    };
+                    *layout.edges.entry((from, to)).or_default() |= is_critical;
+                    from = to;
+                }
+            }
+            vertex_of.insert(task, own);
+            ancestors.insert(own, &direct | &implied);
+        }
+        let boxes = |layer: &Vec<usize>| layer.iter().filter(|&&vertex| layout.vertices[vertex].task.is_some()).count();
+        layout.is_sideways = layout.layers.len() <= layout.layers.iter().map(boxes).fold(5, usize::max);
+        layout
+    }
+
+    fn add(&mut self, task: Option<TaskId>, layer: usize) -> usize {
+        self.layers.resize(self.layers.len().max(layer + 1), Vec::new());
+        self.layers[layer].push(self.vertices.len());
+        self.vertices.push(Vertex { task, layer, position: 0.0 });
+        self.vertices.len() - 1
+    }
+
+    /// Orders each layer by the mean position of its neighbours, sweeping down and up. Returns the breadth of the picture.
+    fn arrange(&mut self) -> f64 {
+        let side = self.extent().1;
+        let rooms: Vec<f64> = self.vertices.iter().map(|vertex| GAP + vertex.task.map_or(0.0, |_| side)).collect();
+        let breadth_of = |layer: &Vec<usize>| layer.iter().map(|&vertex| rooms[vertex]).sum::<f64>();
+        let breadth = self.layers.iter().map(breadth_of).fold(0.0, f64::max);
+        for is_down in [true, false, true, false, true] {
+            let mut neighbours = vec![Vec::new(); self.vertices.len()];
+            for &(from, to) in self.edges.keys() {
+                if is_down { neighbours[to].push(from) } else { neighbours[from].push(to) }
+            }
+            let count = self.layers.len();
+            for step in 0..count {
+                let layer = &mut self.layers[if is_down { step } else { count - 1 - step }];
+                for &vertex in layer.iter().filter(|&&vertex| !neighbours[vertex].is_empty()) {
+                    let sum: f64 = neighbours[vertex].iter().map(|&other| self.vertices[other].position).sum();
+                    self.vertices[vertex].position = sum / neighbours[vertex].len() as f64;
+                }
+                layer.sort_by(|&a, &b| self.vertices[a].position.total_cmp(&self.vertices[b].position));
+                let mut edge = (breadth - breadth_of(layer)) / 2.0;
+                for &vertex in &*layer {
+                    self.vertices[vertex].position = edge + rooms[vertex] / 2.0;
+                    edge += rooms[vertex];
+                }
+            }
+        }
+        breadth
+    }
+
+    /// The size of a box in the direction of the edges, and across it.
+    fn extent(&self) -> (f64, f64) {
+        if self.is_sideways { BOX } else { (BOX.1, BOX.0) }
+    }
+
+    /// Where a layer begins. Edges that fan out get more room than those of a plain chain.
+    fn start_of(&self, layer: usize) -> f64 {
+        let gap = |pair: &[Vec<usize>]| if pair[0].len() + pair[1].len() > 2 { 44.0 } else { 18.0 };
+        self.layers[..=layer].windows(2).map(|pair| self.extent().0 + gap(pair)).sum::<f64>() + GAP / 2.0
+    }
+
+    fn point(&self, along: f64, across: f64) -> (f64, f64) {
+        if self.is_sideways { (along, across + LEGEND) } else { (across, along + LEGEND) }
+    }
+
+    fn draw_edge(&self, svg: &mut Svg, from: &Vertex, to: &Vertex) {
+        let at = |along, across| {
+            let (x, y) = self.point(along, across);
+            format!("{x:.0} {y:.0}")
+        };
+        let (start, end) = (self.start_of(from.layer) + self.extent().0, self.start_of(to.layer));
+        let (a, b, neck) = (from.position, to.position, end - 7.0);
+        let middle = start.midpoint(neck);
+        let curve = format!("M{}C{} {} {}", at(start, a), at(middle, a), at(middle, b), at(neck, b));
+        if to.task.is_some() {
+            svg.path("link", &curve);
+            svg.path("tip", &format!("M{}L{} {}z", at(end, b), at(neck, b - 4.0), at(neck, b + 4.0)));
+        } else {
+            svg.path("link", &format!("{curve}L{}", at(end + self.extent().0, b)));
+        }
+    }
+}
+
+fn draw_task(svg: &mut Svg, schedule: &TaskSchedule, task: TaskId, (x, y): (f64, f64)) {
+    let (id, title) = (&schedule.graph[task].id, &schedule.titles[task.index()]);
+    let size = weight(schedule, schedule.weights[task.index()]);
+    svg.push(&format!(
+        "<g><title>{}</title><rect class=\"task\" x=\"{x:.0}\" y=\"{y:.0}\" width=\"{}\" height=\"{}\" rx=\"5\"/>",
+        escaped(format!("{id} {title}").trim_end()),
+        BOX.0,
+        BOX.1
+    ));
+    if title.is_empty() {
+        svg.text("small", x + 6.0, y + 15.0, &cut(id, COLUMNS - 2));
+        svg.text("faint", x + 6.0, y + 31.0, &size);
+    } else {
+        svg.text("small", x + 6.0, y + 15.0, &cut(id, (COLUMNS - 3).saturating_sub(size.len())));
+        svg.text("faint end", x + BOX.0 - 6.0, y + 15.0, &size);
+        svg.text("", x + 6.0, y + 31.0, &cut(title, COLUMNS));
+    }
+    svg.push("</g>\n");
+}
+
+fn weight(schedule: &TaskSchedule, value: f64) -> String {
+    if schedule.is_time {
+        number::seconds(value).replace(" 00s", "")
+    } else {
+        format!("{} tokens", number::tokens(value))
+    }
+}

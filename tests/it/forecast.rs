@@ -1,0 +1,160 @@
+//! `brooks forecast`, and the picture of the task graph.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::process::Command;
+
+use serde_json::Value;
+
+use crate::binary::brooks;
+use crate::plans::project;
+
+const APART: &str = "id,time,files\na,20m,a.rs\nb,20m,b.rs\nc,20m,c.rs\nd,20m,d.rs\n";
+
+fn forecast(plan: &str, options: &str) -> Value {
+    brooks(&format!("forecast - -r 20 --format json {options}")).stdin(plan.as_bytes()).run().json()
+}
+
+fn mean(team: &Value, figure: &str) -> f64 {
+    team[figure]["mean"].as_f64().expect("a number")
+}
+
+fn advised(forecast: &Value) -> &Value {
+    let is_advised = |team: &&Value| ["agents", "architecture"].iter().all(|key| team[key] == forecast["advice"][key]);
+    forecast["teams"].as_array().expect("teams").iter().find(is_advised).expect("the advised team")
+}
+
+#[test]
+fn separate_tasks_get_a_team_and_coupled_ones_do_not() {
+    let apart = forecast(APART, "");
+    let alone = &apart["teams"][0];
+    assert!((mean(alone, "time_s") / 4800.0 - 1.0).abs() < 0.15, "{alone}");
+    assert!(mean(advised(&apart), "time_s") < 0.5 * mean(alone, "time_s"));
+    assert!(["p10", "p50", "p80", "p90"].map(|key| alone["cost"][key].as_f64().expect("a cost")).is_sorted());
+    assert_eq!(forecast("id,time,files\na,1m,x.py\nb,1m,x.py\nc,1m,x.py\n", "")["advice"]["agents"], 1);
+    assert_eq!(forecast("- [ ] the only task", "")["advice"]["agents"], 1);
+}
+
+#[test]
+fn goals_change_the_advice() {
+    let (thrifty, hurried) = (forecast(APART, "--deadline 10h"), forecast(APART, "--value-of-time 1000usd/h"));
+    assert!(mean(advised(&thrifty), "time_s") > mean(advised(&hurried), "time_s"));
+    assert_eq!(thrifty["meets_deadline"], true);
+    assert_eq!(forecast(APART, "--deadline 1m")["meets_deadline"], false);
+    assert_eq!(forecast(APART, "--budget 0.1usd")["meets_budget"], false);
+}
+
+#[test]
+fn task_time_sizes_tasks_without_a_size() {
+    let time = |option| mean(&forecast("id,time\na,\nb,\n", option)["teams"][0], "time_s");
+    assert!((time("--task-time 20m") / time("--task-time 10m") - 2.0).abs() < 0.05);
+}
+
+#[test]
+fn a_limit_that_counts_cache_reads_is_the_bottleneck() {
+    let plan = APART.replace("20m", "4m");
+    let finding = |limit| forecast(&plan, &format!("--max-agents 3 --rate-limit {limit}"))["findings"][0].to_string();
+    assert!(finding("input=300k,cached").contains("the rate limit"));
+    assert!(!finding("input=300k").contains("the rate limit"));
+    brooks("forecast --rate-limit requests=5,cached").run().fails(2, "cached needs a limit on tokens or input");
+}
+
+#[test]
+fn cost_follows_the_prices_and_is_null_without_them() {
+    let folder = project(&[("p.csv", APART), ("prices.yaml", "models:\n  m: { input: 0, output: 1000 }\n")]);
+    let priced = brooks("forecast p.csv -r 10 --prices prices.yaml --format json").within(&folder).run().json();
+    let alone = &priced["teams"][0];
+    assert!((mean(alone, "cost") - mean(alone, "output_tokens") / 1000.0).abs() < 1e-6);
+    let unknown = forecast(APART, "--model nobody");
+    assert!(unknown["teams"][0]["cost"].is_null() && unknown["assumptions"].to_string().contains("cost unknown"));
+    brooks("forecast p.csv --model nobody --budget 5").within(&folder).run().fails(2, "needs prices");
+}
+
+#[test]
+fn a_saved_scenario_gives_the_same_figures() {
+    let folder = project(&[("p.csv", APART)]);
+    let json = |line: &str| brooks(&format!("{line} --format json")).within(&folder).run().json();
+    let first = json("forecast p.csv -r 20 --seed 7 --save s.yaml");
+    assert_eq!(first["teams"], json("forecast s.yaml --threads 1")["teams"]);
+    let sweep = json("sweep s.yaml");
+    for team in [&first["teams"][0], advised(&first)] {
+        let is_close =
+            |value: &Value, figure| value.as_f64().is_some_and(|value| (value - mean(team, figure)).abs() < 1e-6);
+        let is_same = |row: &Value| is_close(&row["makespan_s.mean"], "time_s") && is_close(&row["cost.mean"], "cost");
+        assert!(sweep["rows"].as_array().expect("rows").iter().any(is_same), "{team}");
+    }
+    assert_eq!(sweep["advice"][0]["agents"], first["advice"]["agents"]);
+    brooks("forecast s.yaml --task-time 1m").within(&folder).run().fails(2, "--task-time applies to a plan");
+}
+
+#[test]
+fn reports_a_reading_that_changes_the_advice() {
+    let found = forecast("- [ ] a\n- [ ] b\n- [ ] c\n", "--task-time 30m");
+    assert_eq!(found["advice"]["agents"], 1);
+    assert_eq!(found["alternative"]["reading"], "sections");
+    assert!(found["alternative"]["team"]["agents"].as_u64() >= Some(3));
+}
+
+#[test]
+fn finds_the_only_unfinished_plan_of_a_project() {
+    let folder = project(&[
+        ("specs/1/tasks.md", "- [x] T1 a"),
+        ("specs/2/tasks.md", "- [ ] T1 a"),
+        (".git/x", ""),
+        ("src/x", ""),
+    ]);
+    brooks("forecast -r 10").within(folder.path().join("src")).run().fails(0, "reading ../specs/2/tasks.md");
+    brooks("forecast --all").within(&folder).run().fails(2, "2 plans found").fails(2, "specs/1/tasks.md: 1 task");
+    brooks("forecast").within(&project(&[(".git/x", "")])).run().fails(2, "no plan found");
+}
+
+#[test]
+fn a_hot_file_in_the_history_makes_teams_more_expensive() {
+    let pair_calls = |file: fn(u32) -> String| {
+        let mut stream = String::new();
+        for n in 10..40 {
+            let header = "commit refs/heads/main\ncommitter t <t@example.com> 0 +0000\ndata 0";
+            let _ = writeln!(stream, "{header}\nM 644 inline {}\ndata 2\n{n}", file(n));
+        }
+        let folder = project(&[("stream", &stream), ("p.csv", "id,time\na,5m\nb,5m\n")]);
+        for args in [&["init", "-q", "-b", "main"][..], &["fast-import", "--quiet"]] {
+            let input = fs::File::open(folder.path().join("stream")).expect("a file");
+            let status =
+                Command::new("git").args(args).env_remove("GIT_DIR").current_dir(&folder).stdin(input).status();
+            assert!(status.expect("git runs").success());
+        }
+        let found = brooks("forecast p.csv -r 20 --repo . --format json").within(&folder).run().json();
+        assert!(found["assumptions"].to_string().contains("from 30 commits"), "{}", found["assumptions"]);
+        (mean(&found["teams"][2], "calls"), found["findings"].to_string())
+    };
+    let (hot, cold) = (pair_calls(|_| "hot file.rs".to_owned()), pair_calls(|n| format!("{n}.rs")));
+    assert!(hot.0 > 1.1 * cold.0, "{hot:?} {cold:?}");
+    assert!(hot.1.contains("hot file.rs (100 % of commits)") && !cold.1.contains("collide"));
+}
+
+#[test]
+fn pages_mark_the_critical_path_and_escape_user_text() {
+    let plan = r#"[{"id":"<script>: #","title":"\u001b[2J\n</svg>","time":"9m"}, {"id":"short","time":"1m"},
+        {"id":"null","after":["<script>: #","short"],"time":"1m"}]"#;
+    let folder = project(&[("p.json", plan)]);
+    for command in ["plan", "forecast -r 10"] {
+        assert!(!brooks(&format!("{command} p.json --html p.html")).within(&folder).run().done().contains('\u{1b}'));
+        let page = fs::read_to_string(folder.path().join("p.html")).expect("a page");
+        let critical =
+            page.rsplit("<g class=\"s1\">").next().and_then(|rest| rest.split("</svg>").next()).expect("a graph");
+        assert!(critical.contains("&lt;script&gt;: #") && critical.contains(">null<") && !critical.contains("short"));
+        assert!(!page.contains("<script") && page.contains(">short<"));
+    }
+}
+
+#[test]
+fn the_example_and_a_new_scenario_fit_one_screen() {
+    let folder = project(&[("shop.md", include_str!("../../scenarios/plans/web-shop.md"))]);
+    brooks("new 2027.yaml").within(&folder).run().done();
+    let template = fs::read_to_string(folder.path().join("2027.yaml")).expect("a file");
+    brooks("run -").stdin(template.replace("\n# r", "\nr").as_bytes()).run().done();
+    for plan in ["shop.md", "2027.yaml"] {
+        let ran = brooks(&format!("forecast {plan} -r 10")).within(&folder).run().exits(0);
+        assert!(ran.stdout.starts_with("Use ") && ran.stdout.lines().count() <= 24 && ran.stderr.is_empty(), "{ran:?}");
+    }
+}
