@@ -9,6 +9,7 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::architecture;
 use crate::scenario::coding_team::CodingTeam;
 use crate::scenario::consistency;
+use crate::scenario::failure;
 use crate::scenario::keys::MAX_RESOURCES;
 use crate::scenario::mechanism_checks;
 use crate::scenario::node::{Node, NodeKey, NodeKind};
@@ -120,6 +121,8 @@ impl Resolver<'_> {
             extensions: Extensions {
                 tool_loops: None,
                 token_counting: provider::token_counting(root),
+                crashes: self.crashes(),
+                checkpoint_cost: self.checkpoint_cost(),
                 cuts: self.cuts(),
                 board: self.board(),
             },
@@ -210,6 +213,7 @@ impl Parts {
         consistency::check(self.consistency, &graph, &team, source)?;
         mechanism_checks::check(&self.mechanisms, (self.pacing, self.consistency), &team, protocol, source)?;
         mechanism_checks::announcements(&self.mechanisms, (graph.len(), team.len()), protocol, source)?;
+        failure::check_crashes(&self.extensions.crashes, team.len(), source)?;
         mechanism_checks::network_members(&self.extensions, team.len(), source)?;
         provider::check(&self.mechanisms.provider, &self.extensions.token_counting, &team, &graph, source)?;
         if self.limits.cost.is_some() {

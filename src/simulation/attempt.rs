@@ -145,6 +145,8 @@ pub(crate) struct Attempt {
     pub(crate) stage: Stage,
     /// The outcome if nothing interrupts the attempt.
     pub(crate) fate: Outcome,
+    /// How far into its call the agent crashes, or `Time::MAX`.
+    pub(crate) crashes_after: Time,
     /// The first task that it works on, answers or reviews.
     pub(crate) task: TaskId,
     /// The number of earlier starts on `task`. Keys the draws that belong to the task.
@@ -232,10 +234,22 @@ impl Attempt {
     pub(crate) fn interrupt(&mut self, now: Time) {
         self.end_waits(now);
         let (waited, served) = self.held_up(now);
-        let busy = self.left.min(now) - self.start - waited - served;
-        let written = busy.as_secs() / self.bill.latency.as_secs().max(1e-6);
-        self.bill.output_tokens = (f64::from(self.bill.output_tokens) * written.min(1.0)) as u32;
-        (self.bill.latency, self.bill.failed) = (busy, Time::ZERO);
+        let (bill, is_sent) = (&mut self.bill, self.stage != Stage::Sending);
+        if !is_sent {
+            // The last request may not have failed yet.
+            bill.failed = Time::ZERO;
+        }
+        let busy = self.left.min(now) - self.start - waited - served - bill.failed;
+        let written = (busy.as_secs() / bill.latency.as_secs().max(1e-6)).min(1.0);
+        (bill.latency, bill.output_tokens) = (busy, (f64::from(bill.output_tokens) * written) as u32);
+        if is_sent && bill.calls > 1 {
+            // A tool loop pays for the calls that it has begun.
+            let begun = (f64::from(bill.calls) * written).ceil().max(1.0);
+            for tokens in [&mut bill.input_tokens, &mut bill.cached_tokens, &mut bill.parts.cache_write] {
+                *tokens = (f64::from(*tokens) * begun / f64::from(bill.calls)) as u32;
+            }
+            bill.calls = begun as u32;
+        }
     }
 }
 
@@ -247,6 +261,7 @@ impl Default for Attempt {
             state: AttemptState::Free,
             stage: Stage::Sending,
             fate: Outcome::Replied,
+            crashes_after: Time::MAX,
             task: TaskId::default(),
             ordinal: 0,
             entity: 0,
@@ -290,7 +305,7 @@ impl Attempts {
         let it = self.slots.entry(id);
         (it.agent, it.kind, it.entity, it.client) = (agent, kind, entity, None);
         (it.state, it.stage, it.fate) = (AttemptState::Running, Stage::Sending, Outcome::Replied);
-        (it.task, it.ordinal, it.armed) = (TaskId::default(), 0, 0);
+        (it.task, it.ordinal, it.armed, it.crashes_after) = (TaskId::default(), 0, 0, Time::MAX);
         (it.start, it.read, it.left, it.bill) = (now, now, Time::MAX, Bill::default());
         it.tasks.clear();
         it.assignments.clear();

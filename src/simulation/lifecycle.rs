@@ -16,7 +16,11 @@ use crate::team::{AgentId, BilledTokens, Status};
 #[inline]
 pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
     match event {
-        Event::Begin | Event::Fault(_) => {}
+        Event::Begin => {}
+        Event::Fault(index) => {
+            let script = cx.model.scenario().extensions().crashes[index as usize];
+            crash(cx, m, AgentId::new(script.agent), None, script.recovery);
+        }
         Event::Attempt(id, timer) => {
             cx.cancel_timer(id, timer);
             match timer {
@@ -79,7 +83,6 @@ pub(super) fn advance(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     match pass_stages(cx, m, id) {
         Break(Hold::Until(at)) => cx.resume_at(id, at),
         Break(Hold::Blocked) => {}
-        Continue(Outcome::Crashed) => crash(cx, m, cx.world.attempts[id].agent, None, None),
         Break(Hold::Finish(outcome)) | Continue(outcome) => finish(cx, m, id, outcome),
     }
 }
@@ -99,7 +102,7 @@ fn pass_stages(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> Gate<
 
 /// Ends an attempt: frees its agent, commits or drops its work, bills it and releases what it holds.
 fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outcome) {
-    if matches!(outcome, Outcome::Cancelled | Outcome::CutOff) {
+    if matches!(outcome, Outcome::Crashed | Outcome::Cancelled | Outcome::CutOff) {
         interrupt(cx, m, id);
     }
     let (attempt, now) = (&cx.world.attempts[id], cx.now());
@@ -242,9 +245,6 @@ fn crash(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kept: Option<
     }
     let is_noticed = m.breaker.as_mut().is_some_and(|breaker| breaker.count_failure(cx, agent));
     if let Some(id) = cx.world.agents[agent].running {
-        if cx.world.dictated.is_some() {
-            interrupt(cx, m, id);
-        }
         commit::leave_effects(cx, m, id, kept.unwrap_or_else(|| faults::effects_kept(cx, id)));
         finish(cx, m, id, Outcome::Crashed);
         if is_noticed {

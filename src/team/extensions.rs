@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use crate::engine::Time;
+use crate::team::failure::ScriptedCrash;
 use crate::team::network::{BoardPlacement, LinkCut};
 use crate::team::provider::TokenCounting;
 use crate::team::tool_loop::LoopSettings;
@@ -15,6 +17,8 @@ use crate::team::tool_loop::LoopSettings;
 pub struct Extensions {
     pub(crate) tool_loops: Option<Arc<LoopSettings>>,
     pub(crate) token_counting: TokenCounting,
+    pub(crate) crashes: Vec<ScriptedCrash>,
+    pub(crate) checkpoint_cost: Time,
     pub(crate) cuts: Vec<LinkCut>,
     pub(crate) board: BoardPlacement,
 }

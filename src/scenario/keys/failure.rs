@@ -1,6 +1,6 @@
 //! Keys of the detection of failures and of the reactions to them.
 
-use crate::scenario::keys::key::{Expects, Section, key, needed, section};
+use crate::scenario::keys::key::{Expects, MAX_AGENTS, Section, key, needed, section};
 
 /// Detection of failures, and the reactions to them.
 pub(super) static FAILURE: Section = section(
@@ -26,9 +26,22 @@ pub(super) static FAILURE: Section = section(
             "(none)",
             "Time between two checkpoints of a step, from which a later attempt continues.",
         ),
+        key("checkpoint_cost", Expects::Duration, "0s", "Time that writing one checkpoint takes."),
+        key("crashes", Expects::ListOf(&Expects::Section(&CRASH)), "[]", "Crashes at fixed times."),
         key("breaker", Expects::Section(&BREAKER), "(none)", "Pause of an agent that fails again and again."),
     ],
 );
+
+static CRASH: Section = section(
+    "Crash of one agent at a fixed time, whatever it is doing.",
+    &[
+        needed("agent", Expects::Count(0, MAX_AGENTS), "The agent, counted from 0."),
+        needed("at", Expects::Duration, "Time of the crash."),
+        key("recovery", DOWNTIME, "(as in its profile)", "Time until the agent is back."),
+    ],
+);
+
+const DOWNTIME: Expects = Expects::Either(&[Expects::OneOf(&[("never", "it stays offline")]), Expects::Duration]);
 
 static DETECTOR: Section = section(
     "Detector with heartbeats.",

@@ -86,7 +86,7 @@ pub static PROFILE: Section = section(
             "Probability that a granted claim becomes an orphan: its owner never works on it.",
         ),
         key("lease", Expects::Duration, "(never)", "Time after which an orphaned claim is released."),
-        key("crash_rate", Expects::Probability, "0", "Probability that a step ends in a crash: its effects are lost."),
+        key("crash_rate", Expects::Probability, "0", "Probability that the agent crashes at some moment of a call."),
         key("recovery", RECOVERY, "30s", "Time until a crashed agent is available again."),
         key(
             "half_crash",

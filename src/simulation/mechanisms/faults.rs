@@ -1,11 +1,11 @@
 //! Faults of agents: stalls, crashes, empty replies, forgotten claims and premature completions. They need no state of
 //! their own, because every draw is keyed by the attempt or the task.
 
-use crate::engine::{Purpose, Time};
+use crate::engine::{Purpose, Time, math, rng};
 use crate::record::{IncidentKind, StepKind, TaskEventKind};
 use crate::simulation::attempt::{Outcome, PlannedTask};
 use crate::simulation::context::{Context, draw};
-use crate::simulation::event::{AttemptId, Event};
+use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::world::step_entity;
 use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
@@ -42,15 +42,51 @@ fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
     if faults.no_progress.sample_at(draws, NO_PROGRESS) {
         attempt.fate = Outcome::NoProgress;
     }
-    if faults.crash.sample_at(draws, CRASH) {
-        attempt.fate = Outcome::Crashed;
-    }
+
     if faults.duplicate.sample_at(draws, IS_DUPLICATE) {
         // The agent was spawned twice. Both calls are billed, and the second reply changes nothing.
         for tokens in [&mut bill.input_tokens, &mut bill.cached_tokens, &mut bill.output_tokens] {
             *tokens = tokens.saturating_mul(2);
         }
         cx.emit_incident(IncidentKind::DuplicateSpawn, agent, task);
+    }
+}
+
+/// Draws the moment at which an attempt crashes, if it does.
+///
+/// The hazard is constant, and such that a call of the `full` duration crashes with the profile's probability. A call
+/// that resumes from a checkpoint is shorter and therefore safer. A certain crash comes at a uniform moment.
+#[inline]
+pub(crate) fn draw_crash(cx: &mut Context<'_>, id: AttemptId, full: Time) {
+    let agent = cx.world.attempts[id].agent;
+    if !cx.model.profile(agent).step_faults.crash.is_possible() || cx.world.dictated.is_some() {
+        return;
+    }
+    let rate = cx.model.team()[agent.index()].profile.fallibility.crash_rate;
+    let draw = rng::unit(cx.attempt_draws(Purpose::Mishap, id).nth(CRASH));
+    let attempt = &mut cx.world.attempts[id];
+    let [latency_us, full_us] = [attempt.bill.latency, full].map(|time| time.as_us().max(1) as f64);
+    let after_us = if rate < 1.0 { full_us * math::ln_1p(-draw) / math::ln_1p(-rate) } else { latency_us * draw };
+    if after_us < latency_us {
+        attempt.crashes_after = Time::from_us(after_us as u64);
+    }
+}
+
+/// Sets the timer of a drawn crash, once it is known when the call begins.
+#[inline]
+pub(crate) fn on_sent(cx: &mut Context<'_>, id: AttemptId, begin: Time) {
+    let after = cx.world.attempts[id].crashes_after;
+    if after < Time::MAX {
+        cx.set_timer(id, Timer::Crash, cx.now().max(begin + after));
+    }
+}
+
+/// Schedules the crashes that the scenario scripts.
+pub(crate) fn reset(cx: &mut Context<'_>) {
+    for (index, crash) in (0..).zip(&cx.model.scenario().extensions().crashes) {
+        if (crash.agent as usize) < cx.model.agents() {
+            cx.schedule_background(crash.at, Event::Fault(index));
+        }
     }
 }
 

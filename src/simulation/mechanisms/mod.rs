@@ -54,6 +54,7 @@ macro_rules! mechanisms {
             pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
                 self.coordination.reset(cx);
                 self.dispatch.reset(cx);
+                faults::reset(cx);
                 $(each!(self: $name.reset(cx));)*
             }
         }
@@ -148,6 +149,9 @@ impl Mechanisms {
 
     #[inline]
     pub(super) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let latency = cx.world.attempts[id].bill.latency;
+        let full = self.checkpoints.as_mut().map_or(latency, |checkpoints| checkpoints.plan(cx, id));
+        faults::draw_crash(cx, id, full);
         each!(self: contents.read(cx, id), history.on_start(id), locks.on_start(id), resources.on_start(id));
         each!(self: hedging.on_start(cx, id), panels.on_start(cx, id), provider.on_start(cx, id));
         self.coordination.on_start(cx, id);
@@ -160,6 +164,7 @@ impl Mechanisms {
             self.coordination.before_call(cx, id)?;
         }
         let begin = if let Some(provider) = &mut self.provider { provider.send(cx, id)? } else { cx.now() };
+        faults::on_sent(cx, id, begin);
         let under_locks = self.locks.as_mut().map_or(Time::ZERO, |locks| locks.plan(cx, id, begin));
         Continue(begin + (cx.world.attempts[id].bill.latency - under_locks))
     }

@@ -5,20 +5,29 @@ use crate::simulation::attempt::Verdict;
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
+use crate::team::Status;
 use crate::workload::TaskId;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Checkpoints {
     every: Time,
+    cost: Time,
     /// The share of each task that is saved.
     saved: IdVec<TaskId, f64>,
+    /// The duration of the last call that began each task from scratch.
+    full: IdVec<TaskId, Time>,
+    /// The time in which each attempt makes progress: without stalls and checkpoints.
+    work: IdVec<AttemptId, Time>,
 }
 
 impl Checkpoints {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         Some(Checkpoints {
             every: model.scenario().mechanisms.failure.checkpoint?,
+            cost: model.scenario().extensions().checkpoint_cost,
             saved: IdVec::new(model.graph().len()),
+            full: IdVec::new(model.graph().len()),
+            work: IdVec::default(),
         })
     }
 
@@ -31,12 +40,32 @@ impl Checkpoints {
         1.0 - self.saved[task]
     }
 
+    /// Adds the cost of checkpoints to an attempt. Returns the duration of the whole call that it makes or resumes.
+    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Time {
+        let attempt = &mut cx.world.attempts[id];
+        let Some(task) = attempt.work() else { return attempt.bill.latency };
+        if self.saved[task] == 0.0 {
+            self.full[task] = attempt.bill.latency;
+        }
+        *self.work.entry(id) = attempt.bill.latency - attempt.bill.stalled;
+        attempt.bill.latency += Time::from_us(self.count(id).saturating_mul(self.cost.as_us()));
+        self.full[task]
+    }
+
+    /// Returns the number of checkpoints in an attempt. There is none at its end, give or take rounding.
+    fn count(&self, id: AttemptId) -> u64 {
+        self.work[id].as_us().saturating_sub(2) / self.every.as_us()
+    }
+
     /// Saves a crashed attempt up to its last checkpoint, and returns how much of its `busy` time that is.
     pub(crate) fn keep(&mut self, cx: &mut Context<'_>, id: AttemptId, busy: Time) -> Time {
-        let Some(task) = cx.world.attempts[id].work() else { return Time::ZERO };
-        let kept = Time::from_us(busy.as_us() / self.every.as_us() * self.every.as_us());
-        let share = kept.as_us() as f64 / cx.world.attempts[id].bill.latency.as_us().max(1) as f64;
-        self.saved[task] += self.left(task) * share.min(1.0);
+        let is_open = |&task: &TaskId| cx.world.team.board.status(task) != Status::Done;
+        let Some(task) = cx.world.attempts[id].work().filter(is_open) else { return Time::ZERO };
+        let period = (self.every + self.cost).as_us();
+        let written = (busy.as_us() / period).min(self.count(id));
+        let kept = Time::from_us(written * period);
+        self.saved[task] +=
+            self.left(task) * (written * self.every.as_us()) as f64 / self.work[id].as_us().max(1) as f64;
         cx.world.tasks[task].spent += kept;
         kept
     }
