@@ -140,8 +140,8 @@ impl Mechanisms {
             let reports = if sizing::reports(cx, attempt.agent) { attempt.tasks.len() as u32 } else { 0 };
             sizing::work(cx, attempt.agent, &attempt.tasks, attempt.ordinal, left, reports)
         };
-        let pace = |author| self.variation.as_ref().map_or(1.0, |variation| variation.pace(author));
-        each!(self: panels.resize(cx, id, &mut size, pace));
+
+        each!(self: panels.resize(cx, id, &mut size));
         reading::bill_prompt(cx, id, size.output_tokens);
         each!(self: reading.resize(cx, id, &mut size), variation.resize(cx, id, &mut size));
         faults::settle_latency(cx, id, size.call_us, size.tool_us);

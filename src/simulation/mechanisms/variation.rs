@@ -40,10 +40,6 @@ impl Variation {
         }
     }
 
-    pub(crate) fn pace(&self, agent: AgentId) -> f64 {
-        self.of_agent[agent]
-    }
-
     #[inline]
     pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, size: &mut Size) {
         let attempt = &cx.world.attempts[id];

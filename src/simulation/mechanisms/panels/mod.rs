@@ -16,7 +16,7 @@ use crate::simulation::attempt::{Gate, Hold, Intent, Outcome, PlannedTask, Stage
 use crate::simulation::context::{Context, draw};
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
-use crate::simulation::sizing::Size;
+use crate::simulation::sizing::{self, Size};
 use crate::simulation::world::{Effect, World};
 use crate::team::{AgentId, Agreement, QualityControl, Status, Verification, VerifiedAt, Verifier};
 use crate::workload::TaskId;
@@ -82,19 +82,25 @@ impl Panels {
     }
 
     /// Sizes a review, or adds the author's own check to its work.
-    pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, size: &mut Size, pace: impl Fn(AgentId) -> f64) {
+    pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, size: &mut Size) {
         let Some(rules) = &cx.model.scenario().mechanisms.quality.verification else { return };
         let (attempt, share) = (&cx.world.attempts[id], |tokens: u32| (f64::from(tokens) * rules.cost) as u32);
         if attempt.kind == StepKind::Work && rules.by == Verifier::Author && rules.at == VerifiedAt::Each {
             size.call_us *= 1.0 + rules.cost;
             size.output_tokens = size.output_tokens.saturating_add(share(size.output_tokens));
         } else if let Some(panel) = attempt.client.and_then(|_| self.roles[id].panel)
-            && let Request { duty: Duty::Review, task, subject, author, .. } = self.seats[panel].request
+            && let Request { duty: Duty::Review, task, subject, .. } = self.seats[panel].request
         {
-            let bill = subject.map(|id| cx.world.attempts[id].bill);
-            let time = cx.world.tasks[task].spent + bill.unwrap_or_default().latency;
-            size.call_us = time.as_us() as f64 / pace(author) * rules.cost;
-            size.output_tokens = share(bill.map_or(cx.model.profile(author).task_tokens[task], |it| it.output_tokens));
+            // A review is a share of what the work would have cost the reviewer.
+            let (subject, alone) =
+                (subject.map(|id| &cx.world.attempts[id]), [PlannedTask { task, ..PlannedTask::default() }]);
+            let (tasks, ordinal) = subject.map_or((&alone[..], 0), |subject| (&subject.tasks[..], subject.ordinal));
+            let work = sizing::work(cx, attempt.agent, tasks, ordinal, 1.0, 0);
+            *size = Size {
+                call_us: work.call_us * rules.cost,
+                tool_us: work.tool_us * rules.cost,
+                output_tokens: share(work.output_tokens),
+            };
         }
     }
 
