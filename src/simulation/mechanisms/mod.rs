@@ -163,7 +163,12 @@ impl Mechanisms {
         if self.coordination.has_gates() {
             self.coordination.before_call(cx, id)?;
         }
-        let begin = if let Some(provider) = &mut self.provider { provider.send(cx, id)? } else { cx.now() };
+        let mut begin = cx.now();
+        if let Some(provider) = &mut self.provider {
+            each!(self: reading.expire_cache(cx, id, begin));
+            begin = provider.send(cx, id)?;
+        }
+        each!(self: reading.on_sent(cx, id, begin));
         faults::on_sent(cx, id, begin);
         let under_locks = self.locks.as_mut().map_or(Time::ZERO, |locks| locks.plan(cx, id, begin));
         Continue(begin + (cx.world.attempts[id].bill.latency - under_locks))

@@ -113,14 +113,13 @@ impl Reading {
         bill.input_tokens = bill.input_tokens.saturating_add(context).saturating_add(unread.messages);
         let sent = context.saturating_add(parts.messages);
         session.history = sent.saturating_add(bill.output_tokens).min(tokens.history_limit);
-        if let Some(lifetime) = tokens.cache_lifetime {
+        if tokens.cache_lifetime.is_some() {
             let held = if *start <= session.cached_until { session.cached } else { 0 };
             bill.cached_tokens = held.min(tokens.system.saturating_add(parts.history));
             parts.cache_write = bill.input_tokens - bill.cached_tokens;
             session.hit = bill.cached_tokens;
             // The output of this call is new input to the next.
             session.cached = tokens.system.saturating_add(sent.min(tokens.history_limit));
-            session.cached_until = *start + lifetime;
         } else {
             bill.cached_tokens = profile.cached(bill.input_tokens);
         }
@@ -150,6 +149,31 @@ impl Reading {
             }
         }
         tokens
+    }
+
+    /// Bills the cached input of a call in full if the cache has expired by the time `at` which it is sent.
+    #[inline]
+    pub(crate) fn expire_cache(&mut self, cx: &mut Context<'_>, id: AttemptId, at: Time) {
+        let Attempt { agent, bill, .. } = &mut cx.world.attempts[id];
+        let session = &mut self.sessions[*agent];
+        if session.hit > 0 && at > session.cached_until {
+            let (profile, before) = (cx.model.profile(*agent), *bill);
+            let missed = std::mem::take(&mut session.hit).min(bill.cached_tokens);
+            bill.cached_tokens -= missed;
+            bill.parts.cache_write = bill.parts.cache_write.saturating_add(missed);
+            let longer = Time::from_us_f64(reading_us(profile, bill) - reading_us(profile, &before));
+            (bill.call, bill.latency) = (bill.call + longer, bill.latency + longer);
+        }
+    }
+
+    /// The lifetime of the cache counts from the moment at which the provider reads the prompt.
+    #[inline]
+    pub(crate) fn on_sent(&mut self, cx: &mut Context<'_>, id: AttemptId, begin: Time) {
+        let agent = cx.world.attempts[id].agent;
+        if let Some(lifetime) = cx.model.profile(agent).tokens.cache_lifetime {
+            self.expire_cache(cx, id, begin);
+            self.sessions[agent].cached_until = begin + lifetime;
+        }
     }
 
     /// Rolls the context back if the model never saw the call.
