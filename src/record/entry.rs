@@ -90,7 +90,7 @@ pub struct Step {
     pub cached_tokens: u32,
     /// Output tokens.
     pub output_tokens: u32,
-    /// True for a step that the end of the run has cut off: its time counts, and nothing else. Its busy time is lost.
+    /// True for a step that the end of the run has cut off: its busy time is lost, and its tokens so far are billed.
     pub is_cut: bool,
 }
 
@@ -259,7 +259,7 @@ pub struct Service {
 }
 
 /// Parts of the input of a call, besides the prompt and the board. Emitted just before the [`Step`] of a call that has
-/// any of these; not for steps that are cut off.
+/// any of these.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct InputParts {
     /// Outputs of dependencies, read for the first time.

@@ -144,6 +144,12 @@ fn interrupt(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     cx.cancel_timer(id, Timer::Crash);
     cx.world.attempts[id].interrupt(cx.world.team.now);
     m.on_interrupt(cx, id);
+    let attempt = &mut cx.world.attempts[id];
+    let (bill, has_waited) = (&mut attempt.bill, !attempt.waits.is_empty());
+    if bill.input_tokens == 0 || has_waited && bill.latency + bill.failed == Time::ZERO {
+        // The provider never read the prompt.
+        (bill.input_tokens, bill.cached_tokens, bill.calls, bill.parts) = Default::default();
+    }
 }
 
 /// Frees the agent of a running attempt, or the tasks of a detached one.
@@ -187,10 +193,6 @@ fn dispose(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
 /// Records an attempt that has ended, and counts it toward the limits.
 #[inline]
 fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, service): (Time, Time), is_cut: bool) {
-    if is_cut {
-        let bill = &mut cx.world.attempts[id].bill;
-        (bill.input_tokens, bill.cached_tokens, bill.output_tokens, bill.parts) = Default::default();
-    }
     let (world, scenario) = (&mut *cx.world, cx.model.scenario());
     let (attempt, now) = (&world.attempts[id], world.team.now);
     let (agent, bill) = (attempt.agent, &attempt.bill);
