@@ -1,12 +1,15 @@
 //! Cause of an incomplete run: the unfinished tasks that block all others, and their states.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, TaskEventKind, WaitCause};
+use crate::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, StepKind, TaskEventKind, WaitCause};
 use crate::report::render::number;
 use crate::team::AgentId;
 use crate::workload::{ArtifactId, TaskId};
 
+/// Fewest attempts without a completed task that are called a livelock.
+const LIVELOCK: u64 = 1_000;
 /// Most tasks named.
 const MAX_NAMED: usize = 3;
 /// Most members of a deadlock named.
@@ -46,7 +49,49 @@ pub enum State {
 
 /// Explains an incomplete run by the protocol's own violation, or else by the tasks that block the rest.
 pub fn cause(facts: &Facts, log: &Log, ending: Ending) -> String {
-    log.protocol_violation().map_or_else(|| Witness::from_log(facts, log).describe(facts, ending), str::to_owned)
+    if let Some(violation) = log.protocol_violation() {
+        return violation.to_owned();
+    }
+    let witness = Witness::from_log(facts, log);
+    match livelock(log).filter(|_| ending == Ending::Stalled) {
+        Some(livelock) => format!("{}; {livelock}", witness.describe(facts, Ending::OutOfTime)),
+        None => witness.describe(facts, ending),
+    }
+}
+
+/// Describes what went wrong most often, if a run ends with a long series of attempts that complete nothing.
+fn livelock(log: &Log) -> Option<String> {
+    let (mut attempts, mut reasons) = (0_u64, BTreeMap::new());
+    for entry in log.entries.iter().rev() {
+        let reason = match entry {
+            Entry::Step(step) => {
+                attempts += u64::from(matches!(step.kind, StepKind::Work | StepKind::Assign));
+                continue;
+            }
+            Entry::Task(event) => match event.kind {
+                TaskEventKind::Completed { .. } => break,
+                TaskEventKind::Rejected => "tests or reviews reject the work",
+                TaskEventKind::Conflicted => "the work is outdated when it commits",
+                TaskEventKind::LostClaim | TaskEventKind::BlockedClaim => "the board refuses the claims",
+                TaskEventKind::Orphaned => "agents forget their claims",
+                _ => continue,
+            },
+            Entry::Incident(incident) => match incident.kind {
+                IncidentKind::FalseSuspicion => "the detector's timeout is shorter than a call",
+                IncidentKind::LeaseExpired => "the lease is shorter than a call",
+                IncidentKind::Deadlocked => "agents deadlock, time out and deadlock again",
+                _ => continue,
+            },
+            Entry::Wait(wait) if wait.cause == WaitCause::Down => "agents crash before they finish",
+            _ => continue,
+        };
+        // An incident is the cause of the lost claim or conflict that follows it.
+        *reasons.entry(reason).or_insert(0_u64) += if matches!(entry, Entry::Incident(_)) { 2 } else { 1 };
+    }
+    let usual = reasons.into_iter().filter(|&(_, count)| 10 * count > attempts).max_by_key(|&(_, count)| count);
+    let reason = usual.map_or("the replies change nothing", |(reason, _)| reason);
+    (attempts >= LIVELOCK)
+        .then(|| format!("livelock: the last {} attempts completed no task, because {reason}", number::count(attempts)))
 }
 
 impl Witness {

@@ -109,6 +109,10 @@ fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outc
     let (waited, served) = attempt.held_up(now);
     let busy = attempt.left.min(now) - attempt.start - waited - served - attempt.bill.failed;
     let is_work = attempt.kind == StepKind::Work;
+    // Outages and rate limits pass by themselves.
+    if (is_work || attempt.kind == StepKind::Assign) && outcome != Outcome::Unanswered {
+        cx.world.progress.note_effort(now);
+    }
     vacate(cx, id);
     let spent = match outcome {
         Outcome::Replied => commit::reply(cx, m, id, busy),

@@ -192,7 +192,12 @@ fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
         || totals.tokens > limits.tokens
         || totals.cost > limits.cost
         || cx.world.round >= limits.rounds.max(1);
-    (is_over && cx.world.dictated.is_none()).then_some(Ending::OutOfTime)
+    // A long call may yet end the livelock of the others.
+    let has_hope = |since| cx.world.attempts.iter().any(|(_, it)| it.is_live() && !it.is_blocked() && it.start < since);
+    let is_livelock =
+        cx.world.progress.livelock_since(cx.model.agents(), limits.calls).is_some_and(|since| !has_hope(since));
+    let ending = if is_over { Some(Ending::OutOfTime) } else { is_livelock.then_some(Ending::Stalled) };
+    ending.filter(|_| cx.world.dictated.is_none())
 }
 
 /// Returns true if only background activity is left, and it has led to nothing for a long time.

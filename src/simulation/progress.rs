@@ -11,6 +11,9 @@ const IDLE_TERMS: u32 = 200;
 /// Starts and ends of calls that only talk, per agent, after which nothing else is expected.
 const IDLE_TALKS: usize = 40;
 
+/// Futile attempts in a row that make a livelock: in any team, and in addition per agent.
+const FUTILE_ATTEMPTS: (u64, u64) = (1_000, 100);
+
 /// When a run last got anywhere.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Progress {
@@ -21,6 +24,10 @@ pub(crate) struct Progress {
     last_term: Time,
     talks: u32,
     terms: u32,
+    /// Attempts at work since the last one that achieved anything.
+    futile: u64,
+    /// When that number passed [`FUTILE_ATTEMPTS`].
+    suspect_since: Time,
 }
 
 impl Progress {
@@ -48,6 +55,31 @@ impl Progress {
         } else {
             self.talks += 1;
         }
+    }
+
+    /// Notes the end of an attempt to do or assign work.
+    #[inline]
+    pub(crate) fn note_effort(&mut self, now: Time) {
+        self.futile += 1;
+        if self.futile == FUTILE_ATTEMPTS.0 {
+            self.suspect_since = now;
+        }
+    }
+
+    /// Notes that a task is done, or partly saved, after so many attempts. Doing it over and over is no progress.
+    #[inline]
+    pub(crate) fn note_success(&mut self, attempts: u32) {
+        if u64::from(attempts) < FUTILE_ATTEMPTS.0 {
+            self.futile = 0;
+        }
+    }
+
+    /// Returns since when the team has seemed to be in a livelock, if it has had enough attempts to get out. A higher
+    /// limit on calls buys more patience.
+    #[inline]
+    pub(crate) fn livelock_since(&self, agents: usize, call_limit: u64) -> Option<Time> {
+        let patience = || (FUTILE_ATTEMPTS.0 + FUTILE_ATTEMPTS.1 * agents as u64).max(call_limit / 100);
+        (self.futile > FUTILE_ATTEMPTS.0 && self.futile >= patience()).then_some(self.suspect_since)
     }
 
     /// Returns true if an attempt of this kind is a sign of progress.

@@ -29,6 +29,7 @@ pub(super) fn deadlocks(history: &History<'_>) -> Judged {
     match history.ending {
         None => Judged::Lacks(ENDING),
         Some(Ending::Completed | Ending::OutOfTime) => Judged::Known(Vec::new()),
+        Some(Ending::Stalled) if was_given_up(history) => Judged::Known(Vec::new()),
         Some(Ending::Stalled) => {
             let blocking = blocking(history);
             let last = blocking.iter().filter_map(|(_, event)| event.as_ref()?.entry()).take(MAX_ENTRIES);
@@ -109,10 +110,19 @@ fn blocking(history: &History<'_>) -> Vec<(TaskId, Option<HistoryEvent>)> {
     open.filter(can_start).map(|task| (task, last.get(&task).copied())).collect()
 }
 
+/// Returns true if a stalled run was stopped while its agents kept trying in vain.
+fn was_given_up(history: &History<'_>) -> bool {
+    const FUTILE_ATTEMPTS: usize = 500;
+    let last = history.events.iter().rfind(|event| matches!(event.kind, TaskEventKind::Completed { .. }));
+    history.steps.iter().skip(last.map_or(0, |event| event.position)).filter(|own| own.step.task.is_some()).count()
+        >= FUTILE_ATTEMPTS
+}
+
 /// Finds the end of a run in which agents go on to its limit and complete no further task.
 pub(super) fn livelocks(history: &History<'_>) -> Judged {
     match history.ending {
         None => return Judged::Lacks(ENDING),
+        Some(Ending::Stalled) if was_given_up(history) => {}
         Some(Ending::Completed | Ending::Stalled) => return Judged::Known(Vec::new()),
         Some(Ending::OutOfTime) if !history.has_board() => return Judged::Lacks("completed tasks"),
         Some(Ending::OutOfTime) => {}
@@ -140,7 +150,7 @@ pub(super) fn livelocks(history: &History<'_>) -> Judged {
     let events = events.chain([history.start(after)]);
     Judged::Known(vec![Occurrence {
         number: calls as u64,
-        entries: in_order(events.chain([Entry::End(Ending::OutOfTime, history.end)])),
+        entries: in_order(events.chain([Entry::End(history.ending.unwrap_or_default(), history.end)])),
         ..Occurrence::new("the last {number} calls complete no further task")
     }])
 }

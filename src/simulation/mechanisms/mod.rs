@@ -229,6 +229,7 @@ impl Mechanisms {
     /// A task is done, through an attempt or by a protocol's decision.
     #[inline]
     pub(super) fn on_done(&mut self, cx: &mut Context<'_>, task: TaskId, agent: AgentId) {
+        cx.world.progress.note_success(cx.world.tasks[task].attempts);
         self.dispatch.count(cx.world, task, false);
         each!(self: discovery.on_done(cx, task, agent));
     }

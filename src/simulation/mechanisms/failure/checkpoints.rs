@@ -66,6 +66,9 @@ impl Checkpoints {
         let kept = Time::from_us(written * period);
         self.saved[task] +=
             self.left(task) * (written * self.every.as_us()) as f64 / self.work[id].as_us().max(1) as f64;
+        if written > 0 {
+            cx.world.progress.note_success(cx.world.tasks[task].attempts);
+        }
         cx.world.tasks[task].spent += kept;
         kept
     }
