@@ -43,6 +43,18 @@ impl Replications {
         digest: Digest,
         mut each: impl FnMut(&Metrics),
     ) -> Replications {
+        Replications::run_until(scenario, replications, samplers, digest, &mut each, &|| false)
+    }
+
+    /// Like [`Replications::run_on`], but starts no further replication once `stop` returns true.
+    pub(crate) fn run_until(
+        scenario: &Scenario,
+        replications: Range<u64>,
+        samplers: &Samplers,
+        digest: Digest,
+        each: &mut dyn FnMut(&Metrics),
+        stop: &dyn Fn() -> bool,
+    ) -> Replications {
         let mut stats = Stats::new(scenario.team_prices());
         let expected = (replications.end.saturating_sub(replications.start)) as usize;
         let mut sample = Replications {
@@ -52,6 +64,7 @@ impl Replications {
             digest,
             ..Replications::default()
         };
+        let replications = replications.take_while(|_| !stop());
         let mut take = |simulator: &mut Simulator<'_>, sample: &mut Replications, replication| {
             simulator.run(&*scenario.architecture, replication, &mut stats);
             let metrics = stats.metrics();

@@ -300,12 +300,22 @@ fn advance(jobs: &mut [PointJob], control: &Control<'_>) -> bool {
             }
             let mut runs = Vec::new();
             let scenario = &known.get(piece.job)?.scenario;
-            let each = |metrics: &Metrics| {
+            let each = &mut |metrics: &Metrics| {
                 if control.keep_runs {
                     runs.push(*metrics);
                 }
             };
-            let sample = Replications::run_on(scenario, piece.replications.clone(), &samplers, piece.digest, each);
+            let sample = Replications::run_until(
+                scenario,
+                piece.replications.clone(),
+                &samplers,
+                piece.digest,
+                each,
+                control.stop,
+            );
+            if (control.stop)() {
+                return None;
+            }
             (control.done)(piece.replications.end - piece.replications.start);
             Some((sample, runs))
         });
