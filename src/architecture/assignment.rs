@@ -121,7 +121,7 @@ impl Assigner {
     fn each_free(&mut self, view: &View<'_>, most: usize) {
         self.workers.retain(|&worker| view.is_free(worker));
         for task in view.ready_for_anyone().iter() {
-            if self.assigned.len() == most {
+            if self.assigned.len() == most || self.workers.is_empty() {
                 break;
             }
             let rejected = view.rejected(task);

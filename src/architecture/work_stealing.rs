@@ -3,7 +3,7 @@
 
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::Stream;
-use crate::team::{Action, AgentId, AssignmentRule, View, WaitFor};
+use crate::team::{Action, AssignmentRule, View, WaitFor};
 
 /// Each agent does its own tasks, then those of others.
 #[derive(Clone, Copy, Debug)]
@@ -17,16 +17,16 @@ impl Architecture for WorkStealing {
         if let Some(task) = view.mine_ready().first() {
             return Action::Work(task);
         }
+        if !view.has_backlog() {
+            return Action::Wait(WaitFor::Ready);
+        }
         // The first task of a victim may be under way: it keeps that one.
-        let stock =
-            |agent: &AgentId| view.ready_of(*agent).iter().filter(|&task| view.is_able(view.me(), task)).count();
-        let victims = view.workers().filter(|&agent| agent != view.me() && view.ready_of(agent).len() > 1);
-        let victim = victims.max_by_key(|agent| (stock(agent), std::cmp::Reverse(*agent)));
-        let stolen = victim.and_then(|agent| {
-            let last = view.ready_of(agent).iter().skip(1).filter(|&task| view.is_able(view.me(), task)).last();
-            last.map(Action::Take)
-        });
-        stolen.unwrap_or(Action::Wait(WaitFor::Ready))
+        let victims =
+            view.workers().filter(|&agent| agent != view.me() && view.ready_of(agent).iter().nth(1).is_some());
+        let victim = victims.max_by_key(|&agent| (view.stock_of(agent).0, std::cmp::Reverse(agent)));
+        let stolen =
+            victim.and_then(|agent| view.stock_of(agent).1.filter(|&last| view.ready_of(agent).first() != Some(last)));
+        stolen.map_or(Action::Wait(WaitFor::Ready), Action::Take)
     }
 
     fn spec(&self) -> ProtocolSpec {

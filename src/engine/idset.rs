@@ -9,6 +9,7 @@ use crate::engine::{Id, InlineVec};
 pub struct IdSet<K> {
     /// Ids 0 to 63; nearly always all.
     first: u64,
+    /// The further words, followed by their index; see [`Sparse`].
     more: Vec<u64>,
     ids: PhantomData<K>,
 }
@@ -30,10 +31,95 @@ impl Words<'_> {
     }
 }
 
+/// The words of a set, with an index that has one bit for each further word that is not zero. A search skips 4,096 ids
+/// at a time, so it stays cheap in a large set.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Sparse<'a> {
+    pub(crate) first: u64,
+    /// The further words, followed by the index.
+    more: &'a [u64],
+}
+
+impl<'a> Sparse<'a> {
+    /// Returns true if all ids fit into the first word.
+    #[inline]
+    pub(crate) fn is_narrow(self) -> bool {
+        self.more.is_empty()
+    }
+
+    #[inline]
+    pub(crate) fn word(self, word: usize) -> u64 {
+        if word == 0 { self.first } else { self.more[word - 1] }
+    }
+
+    #[inline]
+    fn dense(self) -> Words<'a> {
+        Words { first: self.first, more: &self.more[..index_start(self.more)] }
+    }
+
+    /// Returns the number and bits of the first word after `after` in which the two sets intersect.
+    fn next_common(self, other: Sparse<'_>, after: usize) -> Option<(usize, u64)> {
+        let (start, mut mask) = (index_start(self.more), u64::MAX << (after % 64));
+        for group in start + after / 64..self.more.len() {
+            let mut candidates = self.more[group] & other.more[group] & std::mem::replace(&mut mask, u64::MAX);
+            while candidates != 0 {
+                let at = (group - start) * 64 + candidates.trailing_zeros() as usize;
+                if self.more[at] & other.more[at] != 0 {
+                    return Some((at + 1, self.more[at] & other.more[at]));
+                }
+                candidates &= candidates - 1;
+            }
+        }
+        None
+    }
+
+    /// Returns the words of the intersection with a set of the same capacity, with their numbers. Only the first can be zero.
+    #[inline]
+    pub(crate) fn common_words(self, other: Sparse<'a>) -> impl Iterator<Item = (usize, u64)> {
+        let mut last = None;
+        std::iter::from_fn(move || {
+            let next = last.map_or(Some((0, self.first & other.first)), |last| self.next_common(other, last))?;
+            last = Some(next.0);
+            Some(next)
+        })
+    }
+
+    /// Returns the ids of the intersection with a set of the same capacity, ascending.
+    #[inline]
+    pub(crate) fn common(self, other: Sparse<'a>) -> impl Iterator<Item = u32> {
+        let (mut word, mut bits) = (0, self.first & other.first);
+        std::iter::from_fn(move || {
+            if bits == 0 {
+                (word, bits) = (!self.is_narrow()).then(|| self.next_common(other, word))??;
+            }
+            let bit = bits.trailing_zeros();
+            bits &= bits - 1;
+            Some(word as u32 * 64 + bit)
+        })
+    }
+}
+
+/// Returns the number of further words and index words of a set.
+fn indexed_len(capacity: usize) -> usize {
+    let words = capacity.div_ceil(64).saturating_sub(1);
+    words + words.div_ceil(64)
+}
+
+fn index_start(more: &[u64]) -> usize {
+    more.len() - more.len().div_ceil(65)
+}
+
+/// Sets and clears bits of a word after the first, and updates the index.
+fn change(more: &mut [u64], word: usize, set: u64, clear: u64) {
+    let ((words, index), at) = (more.split_at_mut(index_start(more)), word - 1);
+    words[at] = words[at] & !clear | set;
+    index[at / 64] = index[at / 64] & !(1 << (at % 64)) | u64::from(words[at] != 0) << (at % 64);
+}
+
 impl<K: Id> IdSet<K> {
     /// Returns the empty set of ids below `capacity`.
     pub fn empty(capacity: usize) -> IdSet<K> {
-        IdSet { first: 0, more: vec![0; capacity.div_ceil(64).saturating_sub(1)], ids: PhantomData }
+        IdSet { first: 0, more: vec![0; indexed_len(capacity)], ids: PhantomData }
     }
 
     /// Returns the set of all ids below `capacity`.
@@ -48,12 +134,12 @@ impl<K: Id> IdSet<K> {
     /// Returns the words of the set.
     #[inline]
     pub fn words(&self) -> Words<'_> {
-        Words { first: self.first, more: &self.more }
+        self.sparse().dense()
     }
 
     #[inline]
-    fn word_mut(&mut self, word: usize) -> &mut u64 {
-        if word == 0 { &mut self.first } else { &mut self.more[word - 1] }
+    pub(crate) fn sparse(&self) -> Sparse<'_> {
+        Sparse { first: self.first, more: &self.more }
     }
 
     /// Returns a word of the set.
@@ -65,32 +151,36 @@ impl<K: Id> IdSet<K> {
     /// Adds `id`.
     #[inline]
     pub fn insert(&mut self, id: K) {
-        *self.word_mut(id.word()) |= 1 << id.bit();
+        self.insert_all(id.word(), 1 << id.bit());
     }
 
     /// Adds the ids of a word whose bits are set in `bits`.
     #[inline]
     pub fn insert_all(&mut self, word: usize, bits: u64) {
-        *self.word_mut(word) |= bits;
+        if word == 0 { self.first |= bits } else { change(&mut self.more, word, bits, 0) }
     }
 
     /// Removes `id`.
     #[inline]
     pub fn remove(&mut self, id: K) {
-        *self.word_mut(id.word()) &= !(1 << id.bit());
+        if id.word() == 0 {
+            self.first &= !(1 << id.bit())
+        } else {
+            change(&mut self.more, id.word(), 0, 1 << id.bit())
+        }
     }
 
     /// Returns true if the set contains `id`.
     #[inline]
     pub fn contains(&self, id: K) -> bool {
-        let word = if id.word() == 0 { Some(&self.first) } else { self.more.get(id.word() - 1) };
+        let word = if id.word() == 0 { Some(&self.first) } else { self.words().more.get(id.word() - 1) };
         word.is_some_and(|word| word >> id.bit() & 1 == 1)
     }
 
     /// Returns true if the set is empty.
     #[inline]
     pub fn is_empty(&self) -> bool {
-        self.first == 0 && self.more.iter().all(|&word| word == 0)
+        self.first == 0 && (self.more.is_empty() || self.more[index_start(&self.more)..].iter().all(|&word| word == 0))
     }
 
     /// Returns the number of elements.
@@ -131,7 +221,7 @@ impl<K: Id> IdSet<K> {
     /// Iterates over the elements, ascending.
     #[inline]
     pub fn iter(&self) -> impl Iterator<Item = K> + '_ {
-        ones(std::iter::once(self.first).chain(self.more.iter().copied())).map(K::new)
+        self.sparse().common(self.sparse()).map(K::new)
     }
 }
 
@@ -140,7 +230,7 @@ impl<K: Id> IdSet<K> {
 pub struct BitMatrix<R, K> {
     /// Ids 0 to 63 of each row; nearly always all.
     first: InlineVec<R, u64>,
-    /// Further words, row by row.
+    /// Further words and their index, row by row.
     more: Vec<u64>,
     /// Further words a row.
     width: usize,
@@ -150,7 +240,7 @@ pub struct BitMatrix<R, K> {
 impl<R: Id, K: Id> BitMatrix<R, K> {
     /// Returns `rows` empty sets of ids below `capacity`.
     pub fn empty(rows: usize, capacity: usize) -> BitMatrix<R, K> {
-        let width = capacity.div_ceil(64).saturating_sub(1);
+        let width = indexed_len(capacity);
         BitMatrix { first: (0..rows).map(|_| 0).collect(), more: vec![0; rows * width], width, ids: PhantomData }
     }
 
@@ -162,26 +252,35 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
     /// Returns the words of a row.
     #[inline]
     pub fn row(&self, row: R) -> Words<'_> {
-        let start = row.index() * self.width;
-        let more = if self.width == 0 { &[][..] } else { &self.more[start..start + self.width] };
-        Words { first: self.first[row], more }
+        self.sparse(row).dense()
     }
 
     #[inline]
-    fn word_mut(&mut self, row: R, id: K) -> &mut u64 {
-        if id.word() == 0 { &mut self.first[row] } else { &mut self.more[row.index() * self.width + id.word() - 1] }
+    pub(crate) fn sparse(&self, row: R) -> Sparse<'_> {
+        let start = row.index() * self.width;
+        let more = if self.width == 0 { &[][..] } else { &self.more[start..start + self.width] };
+        Sparse { first: self.first[row], more }
+    }
+
+    #[inline]
+    fn change(&mut self, row: R, word: usize, set: u64, clear: u64) {
+        if word == 0 {
+            self.first[row] = self.first[row] & !clear | set;
+        } else {
+            change(&mut self.more[row.index() * self.width..][..self.width], word, set, clear);
+        }
     }
 
     /// Adds `id` to a row.
     #[inline]
     pub fn insert(&mut self, row: R, id: K) {
-        *self.word_mut(row, id) |= 1 << id.bit();
+        self.change(row, id.word(), 1 << id.bit(), 0);
     }
 
     /// Removes `id` from a row.
     #[inline]
     pub fn remove(&mut self, row: R, id: K) {
-        *self.word_mut(row, id) &= !(1 << id.bit());
+        self.change(row, id.word(), 0, 1 << id.bit());
     }
 
     /// Returns true if a row contains `id`.

@@ -27,7 +27,7 @@ pub use copy::TaskCell;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use crate::engine::idset::Words;
+use crate::engine::idset::{Sparse, Words};
 use crate::engine::{BitMatrix, Id, IdSet, InlineVec, Time};
 use crate::team::AgentId;
 use crate::team::task_entry::{ClaimOutcome, NOBODY, Opened, Status, TaskEntry};
@@ -58,6 +58,8 @@ pub struct Board {
     found: Vec<(TaskId, TaskId)>,
     /// Hidden for now, as its artifacts are locked.
     barred: IdSet<TaskId>,
+    /// Set once no agent was found to have a backlog, until a task is assigned or becomes startable.
+    no_backlog: OnceLock<()>,
     done: u32,
     pending: u32,
     fresh_pending: u32,
@@ -124,6 +126,7 @@ impl Board {
             latent,
             found: Vec::new(),
             barred: IdSet::empty(graph.len()),
+            no_backlog: OnceLock::new(),
             done: 0,
             is_narrow: graph.len() <= 64,
             journal: None,
@@ -155,6 +158,7 @@ impl Board {
         self.tasks.copy_from(&self.fresh);
         self.ready.copy_from(&self.fresh_ready);
         self.startable.copy_from(&self.fresh_startable);
+        self.no_backlog = OnceLock::new();
         self.visible.copy_from(&self.fresh_visible);
         self.owned.copy_from(&self.fresh_owned);
         self.barred.clear();
@@ -170,6 +174,7 @@ impl Board {
         self.tasks.copy_from(tasks);
         self.ready.copy_from(ready);
         self.startable.copy_from(startable);
+        self.no_backlog = OnceLock::new();
         self.owned.copy_from(owned);
         self.visible.copy_from(visible);
         self.barred.copy_from(barred);
@@ -274,6 +279,21 @@ impl Board {
         self.tasks[task].waits_for
     }
 
+    #[inline]
+    pub(crate) fn owned_sparse(&self, agent: AgentId) -> Sparse<'_> {
+        self.owned.sparse(agent)
+    }
+
+    /// Returns true if some agent owns more than one startable task. Every idle agent may ask, so "no" is cached.
+    pub(crate) fn has_backlog(&self) -> bool {
+        let has_two = |agent| self.owned.sparse(agent).common(self.startable.sparse()).nth(1).is_some();
+        let has_backlog = self.no_backlog.get().is_none() && AgentId::all(self.owned.rows()).any(has_two);
+        if !has_backlog {
+            self.no_backlog.get_or_init(|| ());
+        }
+        has_backlog
+    }
+
     /// Returns the tasks that are hidden for now.
     pub(crate) fn barred(&self) -> &IdSet<TaskId> {
         &self.barred
@@ -315,6 +335,7 @@ impl Board {
         self.pending -= 1;
         self.ready.remove(task);
         self.owned.insert(agent, task);
+        self.no_backlog = OnceLock::new();
         true
     }
 
@@ -394,6 +415,7 @@ impl Board {
         let entry = &self.tasks[task];
         if entry.waits_for == 0 {
             self.startable.insert(task);
+            self.no_backlog = OnceLock::new();
             if entry.status == Status::Pending {
                 self.ready.insert(task);
             }
@@ -478,6 +500,7 @@ impl Board {
     fn open(&mut self, word: usize, opened: Opened) {
         let shown = !self.barred.word(word);
         self.startable.insert_all(word, opened.startable & shown);
+        self.no_backlog = OnceLock::new();
         self.ready.insert_all(word, opened.ready & shown);
     }
 
@@ -517,6 +540,7 @@ impl Board {
         if let Some(agent) = owner {
             entry.owner = agent;
             self.owned.insert(agent, task);
+            self.no_backlog = OnceLock::new();
         } else {
             self.pending += 1;
             if entry.waits_for == 0 && !self.barred.contains(task) {

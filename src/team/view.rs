@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::engine::idset::{Words, ones, select};
+use crate::engine::idset::{Sparse, select};
 use crate::engine::{BitMatrix, IdSet, Stream, Time};
 use crate::team::board::NO_STATE;
 use crate::team::{AgentId, Board, ExpectedTimes, LocalState, Mail, RunBy, Status};
@@ -107,25 +107,39 @@ impl<'a> View<'a> {
     /// The tasks that nobody has, that wait for nothing, and that I have the skill for.
     #[inline]
     pub fn ready(&self) -> TaskList<'a> {
-        TaskList { tasks: self.board.ready().words(), among: self.team.able.row(self.me) }
+        TaskList { tasks: self.board.ready().sparse(), among: self.team.able.sparse(self.me) }
     }
 
     /// The tasks that I own, whether or not they can be started.
     #[inline]
     pub fn mine(&self) -> TaskList<'a> {
-        let mine = self.board.owned(self.me);
+        let mine = self.board.owned_sparse(self.me);
         TaskList { tasks: mine, among: mine }
     }
 
     /// The tasks that I own and that wait for nothing.
     #[inline]
     pub fn mine_ready(&self) -> TaskList<'a> {
-        TaskList { tasks: self.board.owned(self.me), among: self.board.startable().words() }
+        TaskList { tasks: self.board.owned_sparse(self.me), among: self.board.startable().sparse() }
     }
 
     /// The tasks that an agent owns and that wait for nothing.
     pub fn ready_of(&self, agent: AgentId) -> TaskList<'a> {
-        TaskList { tasks: self.board.owned(agent), among: self.board.startable().words() }
+        TaskList { tasks: self.board.owned_sparse(agent), among: self.board.startable().sparse() }
+    }
+
+    /// Returns true if some agent owns more than one task that it could start.
+    pub(crate) fn has_backlog(&self) -> bool {
+        self.board.has_backlog()
+    }
+
+    /// Returns how many of the tasks that `agent` could start I have the skill for, and the last of them.
+    pub(crate) fn stock_of(&self, agent: AgentId) -> (u32, Option<TaskId>) {
+        let able = self.team.able.sparse(self.me);
+        self.ready_of(agent).words().fold((0, None), |(count, last), (at, bits)| {
+            let bits = bits & able.word(at);
+            (count + bits.count_ones(), bits.checked_ilog2().map(|bit| TaskId::new(at as u32 * 64 + bit)).or(last))
+        })
     }
 
     /// Returns true if a task writes an artifact that another task writes or reads.
@@ -136,17 +150,19 @@ impl<'a> View<'a> {
     /// Returns my first ready task that is reserved for `writer`, or the first that is not. A task is reserved if it
     /// writes a shared artifact and `writer` has the skill for it.
     pub(crate) fn first_ready_reserved(&self, writer: AgentId, is_reserved: bool) -> Option<TaskId> {
-        let shared = self.board.shared_writers(self.graph()).words();
-        let (ready, reserved) = (self.ready(), TaskList { tasks: shared, among: self.team.able.row(writer) });
-        let flip = if is_reserved { 0 } else { u64::MAX };
-        let words = ready.words().zip(reserved.words()).map(|(ready, reserved)| ready & (reserved ^ flip));
-        ones(words).next().map(TaskId::new)
+        let (shared, skilled) = (self.board.shared_writers(self.graph()).sparse(), self.team.able.sparse(writer));
+        let TaskList { tasks, among } = self.ready();
+        let (within, flip) = if is_reserved { (shared, 0) } else { (among, u64::MAX) };
+        tasks.common_words(within).find_map(|(at, bits)| {
+            let bits = bits & among.word(at) & ((shared.word(at) & skilled.word(at)) ^ flip);
+            (bits != 0).then(|| TaskId::new(at as u32 * 64 + bits.trailing_zeros()))
+        })
     }
 
     /// Returns true if an agent owns nothing that it could work on. Its tasks may wait for one that was reopened, and
     /// somebody must be free to take that one.
     pub fn is_free(&self, agent: AgentId) -> bool {
-        TaskList { tasks: self.board.owned(agent), among: self.board.startable().words() }.is_empty()
+        TaskList { tasks: self.board.owned_sparse(agent), among: self.board.startable().sparse() }.is_empty()
     }
 
     /// Number of workers that answer a message of the lead soon: all, if the harness answers for them, else those that are free,
@@ -163,10 +179,10 @@ impl<'a> View<'a> {
 
     /// Returns true if there is a ready task that some free worker could take.
     pub fn can_hand_out(&self) -> bool {
-        let ready = self.board.ready().words();
+        let ready = self.board.ready().sparse();
         !self.board.ready().is_empty()
             && self.workers().any(|worker| {
-                let able = self.team.able.row(worker);
+                let able = self.team.able.sparse(worker);
                 self.is_free(worker) && !TaskList { tasks: ready, among: able }.is_empty()
             })
     }
@@ -196,13 +212,13 @@ impl<'a> View<'a> {
 
     /// The tasks that nobody has and that wait for nothing, whatever skill they need.
     pub fn ready_for_anyone(&self) -> TaskList<'a> {
-        TaskList { tasks: self.board.ready().words(), among: self.board.ready().words() }
+        TaskList { tasks: self.board.ready().sparse(), among: self.board.ready().sparse() }
     }
 
     /// Returns true if some task is unowned, startable or not, and some worker has the skill for it.
     pub fn can_assign(&self) -> bool {
         let mut unowned = TaskId::all(self.board.len()).filter(|&task| self.is_unowned(task));
-        unowned.any(|task| self.workers().any(|worker| self.is_able(worker, task)))
+        self.board.pending() > 0 && unowned.any(|task| self.workers().any(|worker| self.is_able(worker, task)))
     }
 
     /// Number of messages I have not read.
@@ -214,20 +230,20 @@ impl<'a> View<'a> {
 /// Tasks in list order.
 #[derive(Clone, Copy)]
 pub struct TaskList<'a> {
-    tasks: Words<'a>,
-    among: Words<'a>,
+    tasks: Sparse<'a>,
+    among: Sparse<'a>,
 }
 
 impl TaskList<'_> {
     /// The list as one word, if there are at most 64 tasks: the common case, and a much shorter way.
     #[inline]
     fn only_word(&self) -> Option<u64> {
-        if self.tasks.more.is_empty() { Some(self.tasks.first & self.among.first) } else { None }
+        if self.tasks.is_narrow() { Some(self.tasks.first & self.among.first) } else { None }
     }
 
     #[inline]
-    fn words(&self) -> impl Iterator<Item = u64> {
-        self.tasks.iter().zip(self.among.iter()).map(|(tasks, among)| tasks & among)
+    fn words(&self) -> impl Iterator<Item = (usize, u64)> {
+        self.tasks.common_words(self.among)
     }
 
     /// The first of the list.
@@ -253,19 +269,19 @@ impl TaskList<'_> {
     /// Number of there are.
     #[inline]
     pub fn len(&self) -> u32 {
-        self.words().map(u64::count_ones).sum()
+        self.words().map(|(_, word)| word.count_ones()).sum()
     }
 
     /// Returns true if there is none.
     #[inline]
     pub fn is_empty(&self) -> bool {
-        self.only_word().map_or_else(|| self.words().all(|word| word == 0), |word| word == 0)
+        self.only_word().map_or_else(|| self.iter().next().is_none(), |word| word == 0)
     }
 
     /// All of them, in list order.
     #[inline]
     pub fn iter(&self) -> impl Iterator<Item = TaskId> {
-        ones(self.words()).map(TaskId::new)
+        self.tasks.common(self.among).map(TaskId::new)
     }
 }
 
@@ -277,7 +293,7 @@ fn random_of_many(list: TaskList<'_>, rng: &mut Stream) -> Option<TaskId> {
         return None;
     }
     let mut rank = rng.below(len);
-    for (at, word) in list.words().enumerate() {
+    for (at, word) in list.words() {
         let ones = word.count_ones();
         if rank < ones {
             return Some(TaskId::new(at as u32 * 64 + select(word, rank)));

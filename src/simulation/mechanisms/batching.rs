@@ -1,6 +1,9 @@
 //! Batching: one call works on several tasks.
 
-use crate::engine::{IdSet, Purpose, Samplers};
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use crate::engine::{IdSet, IdVec, Purpose, Samplers};
 use crate::simulation::attempt::PlannedTask;
 use crate::simulation::compiled_profile::{Batch, CompiledProfile};
 use crate::simulation::context::Context;
@@ -14,6 +17,11 @@ const AHEAD: u64 = 6;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Batching {
+    /// The position of each task in topological order.
+    rank: IdVec<TaskId, usize>,
+    /// Set if that is also the order of their ids.
+    is_sorted: bool,
+    candidates: BinaryHeap<Reverse<usize>>,
     chosen: IdSet<TaskId>,
     more: Vec<PlannedTask>,
 }
@@ -21,7 +29,13 @@ pub(crate) struct Batching {
 impl Batching {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let is_used = model.profiles().iter().any(CompiledProfile::takes_batches);
-        is_used.then(|| Batching { chosen: IdSet::empty(model.graph().len()), more: Vec::new() })
+        is_used.then(|| {
+            let order = model.graph().topological();
+            let mut rank = IdVec::new(order.len());
+            order.iter().enumerate().for_each(|(place, &task)| rank[task] = place);
+            let (chosen, candidates) = (IdSet::empty(order.len()), BinaryHeap::new());
+            Batching { rank, is_sorted: order.is_sorted(), candidates, chosen, more: Vec::new() }
+        })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
@@ -43,18 +57,28 @@ impl Batching {
         let looks_ahead = owns || profile.ahead.happens(draws.nth(AHEAD));
         self.more.clear();
         self.chosen.insert(first);
-        for &task in cx.graph().topological() {
-            if self.more.len() as u32 + 1 >= most {
-                break;
-            }
+        let startable = if owns { view.mine_ready() } else { view.ready() };
+        let enough = if self.is_sorted { most as usize } else { usize::MAX };
+        let followers = |task: TaskId| if looks_ahead { &cx.graph()[task].dependents[..] } else { &[] }.iter().copied();
+        self.candidates.clear();
+        self.candidates
+            .extend(startable.iter().take(enough).chain(followers(first)).map(|task| Reverse(self.rank[task])));
+        while self.more.len() as u32 + 1 < most
+            && let Some(Reverse(rank)) = self.candidates.pop()
+        {
+            let task = cx.graph().topological()[rank];
             let is_open =
                 if owns { board.is_owned(task, agent) } else { view.is_unowned(task) && view.is_able(agent, task) };
-            if task == first || !is_open || !board.is_visible(task) || board.is_barred(task) {
+            if self.chosen.contains(task) || !is_open || !board.is_visible(task) || board.is_barred(task) {
                 continue;
             }
             let is_covered = |&on: &TaskId| board.status(on) == Status::Done || self.chosen.contains(on);
-            if board.is_startable(task) || looks_ahead && cx.graph()[task].depends_on.iter().all(is_covered) {
+            if board.is_startable(task)
+                || board.waits_for(task) as usize <= self.more.len() + 1
+                    && cx.graph()[task].depends_on.iter().all(is_covered)
+            {
                 self.chosen.insert(task);
+                self.candidates.extend(followers(task).map(|task| Reverse(self.rank[task])));
                 self.more.push(PlannedTask { task, seen: board.version(task), ..PlannedTask::default() });
             }
         }

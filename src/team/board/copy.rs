@@ -1,6 +1,8 @@
 //! Copies of the board. The board and what an agent knows of it are one type: a copy takes over what another board says of a
 //! task, and everything that follows from it, such as the tasks that can be started.
 
+use std::sync::OnceLock;
+
 use crate::team::board::Board;
 use crate::team::task_entry::{NOBODY, Status};
 use crate::team::{AgentId, LocalState};
@@ -92,6 +94,7 @@ impl Board {
         }
         if cell.owner != NOBODY {
             self.owned.insert(cell.owner, task);
+            self.no_backlog = OnceLock::new();
         }
         if cell.status == Status::Pending {
             self.pending += is_visible;
