@@ -2,6 +2,9 @@
 
 #![expect(clippy::float_cmp, reason = "times are whole seconds")]
 
+mod random;
+mod timing;
+
 use brooks::record::{Ending, IncidentKind, Metrics};
 
 use crate::failures::{refused, run};
