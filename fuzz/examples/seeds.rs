@@ -66,6 +66,10 @@ fn main() -> std::io::Result<()> {
     }
     put("measurements", "times.csv", b"agents,makespan_s\n1,100\n2,55\n4,31\n8,24\n")?;
     put("measurements", "times.json", br#"[{"agents":1,"time":9},{"agents":2,"time":5},{"agents":4,"time":3}]"#)?;
+    put("plan", "web-shop.md", &fs::read(root.join("../scenarios/plans/web-shop.md"))?)?;
+    for (index, text) in brooks_fuzz::plans::SEEDS.iter().enumerate() {
+        put("plan", &format!("format-{index}"), text.as_bytes())?;
+    }
     put("part", "empty", &[0, 0, 0, 0])?;
     for (target, folder) in [("spans", "../tests/fixtures/spans"), ("native", "../traces")] {
         for entry in fs::read_dir(root.join(folder))? {

@@ -2,6 +2,7 @@
 //! what a trace promises.
 
 pub mod files;
+pub mod plans;
 
 use brooks::table::{Head, ImportContext, SourceFile};
 use brooks::trace::import::{self, Importer};

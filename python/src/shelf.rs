@@ -52,11 +52,25 @@ impl Shelf {
             return Ok(bytes.clone());
         }
         let Some(folder) = &self.folder else { return Err("not included in the pickled scenario".to_owned()) };
-        let path = if name == self.scenario { PathBuf::from(name) } else { folder.join(name) };
-        let bytes = read_file(&path, MAX_BYTES).map_err(|error| error.to_string())?;
+        // The files of a plan folder are asked for by their whole paths.
+        let is_own = Path::new(name).starts_with(&self.scenario);
+        let path = if is_own { PathBuf::from(name) } else { folder.join(name) };
+        let bytes = if name.ends_with('/') { listing(&path) } else { read_file(&path, MAX_BYTES) };
+        let bytes = bytes.map_err(|error| error.to_string())?;
         kept.insert(name.to_owned(), bytes.clone());
         Ok(bytes)
     }
+}
+
+/// Lists a folder as `brooks::plan::ReadFile` describes, sorted so that the fingerprint of a sweep is stable.
+fn listing(folder: &Path) -> std::io::Result<Vec<u8>> {
+    let mut names = Vec::new();
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        names.push(format!("{}{}", entry.file_name().display(), if entry.path().is_dir() { "/" } else { "" }));
+    }
+    names.sort();
+    Ok(names.join("\n").into_bytes())
 }
 
 /// Reads a file up to a limit.

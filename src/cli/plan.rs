@@ -184,11 +184,14 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
     if let Some(tasks) = work.expected_tasks() {
         let _ = writeln!(text, "  expected tasks {}, with those that are discovered", number::significant(tasks));
     }
+    // For coding agents, sizes in tokens are only weights.
+    if scenario.extensions().tool_loops.is_none() {
+        let (work, span) = (number::tokens(work.tokens.0), number::tokens(work.tokens.1));
+        let _ = write!(text, "  work T1 {work} tokens    span Tinf {span} tokens  ");
+    }
     let _ = writeln!(
         text,
-        "  work T1 {} tokens    span Tinf {} tokens    parallelism {}    p {}",
-        number::tokens(work.tokens.0),
-        number::tokens(work.tokens.1),
+        "  parallelism {}    p {}",
         number::significant(expected.work / expected.span),
         number::significant(expected.parallel_fraction)
     );
@@ -215,6 +218,9 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
 fn of_graph(scenario: &Scenario, work: &WorkAtHand, drawn: &str) -> String {
     let advice = match work.measure.width {
         Count::Exact(1) => "use 1 agent: no two tasks can run at a time".to_owned(),
+        Count::Exact(width) if scenario.extensions().tool_loops.is_some() => {
+            format!("at most {width} tasks can run at a time")
+        }
         Count::Exact(width) => format!("use up to {width} agents: more can't all be busy"),
         Count::AtLeast(width) => format!("use any number up to {width} agents or more: so many can be busy"),
     };
@@ -258,7 +264,12 @@ fn overlaps(scenario: &Scenario, work: &WorkAtHand, lint: &[String], color: bool
     }
     let table = contested_table(scenario, &work.contested, MAX_CONTESTED).to_text(color);
     let (lint, table) = (lint.join("\n  "), table.trim_end());
-    format!("\nto mend:\n  {lint}\n\n{table}\ntokens at risk: lost at most, if the last write wins\n")
+    let legend = if scenario.extensions().tool_loops.is_some() {
+        ""
+    } else {
+        "tokens at risk: lost at most, if the last write wins\n"
+    };
+    format!("\nto mend:\n  {lint}\n\n{table}\n{legend}")
 }
 
 fn bounds(work: &WorkBounds, sizes: &[u32]) -> Table {
@@ -296,6 +307,7 @@ fn contested_table(scenario: &Scenario, contested: &[ContestedArtifact], most: u
             Cell::number(found.tokens, number::tokens(found.tokens)),
         ]);
     }
+    table.retain(|column, _| column.key != "tokens" || scenario.extensions().tool_loops.is_none());
     table
 }
 

@@ -5,10 +5,23 @@ use std::collections::BTreeMap;
 use crate::plan::draft::{Draft, EntryState, Link};
 use crate::plan::fields;
 use crate::plan::format::PlanFormat;
-use crate::plan::tree::Tree;
+use crate::plan::tree::{Tree, key_of};
 
 /// Issue types that carry messages or state instead of work.
 const NO_WORK: &[&str] = &["message", "gate", "milestone", "event", "agent", "role", "rig"];
+
+/// Link types that are known not to order work.
+const REMARKS: &[&str] = &[
+    "related",
+    "relatesto",
+    "discoveredfrom",
+    "duplicates",
+    "supersedes",
+    "repliesto",
+    "tracks",
+    "causedby",
+    "validates",
+];
 
 pub(super) fn matches(records: &[Tree]) -> bool {
     records.iter().any(|record| {
@@ -36,13 +49,14 @@ pub(super) fn read(draft: &mut Draft, file: &str, records: &[Tree]) {
         let single = record.get("dependencies").filter(|links| links.items().is_empty() && !links.is_empty());
         for link in record.list_of("dependencies").iter().chain(single) {
             let id = [link.text(), link.text_of(&["dependsonid", "id"])].concat();
-            match link.text_of(&["type", "dependencytype"]) {
-                "parent-child" | "parent_child" => entry.parent = Some(id),
-                "" | "blocks" | "waits-for" | "conditional-blocks" => {
+            let kind = link.text_of(&["type", "dependencytype"]);
+            match key_of(kind).as_str() {
+                "parentchild" => entry.parent = Some(id),
+                "" | "blocks" | "waitsfor" | "conditionalblocks" => {
                     entry.depends_on.push(Link { id, line: entry.line });
                 }
-                other if other.contains("block") || other.contains("depend") => {
-                    draft.warn_once(file, entry.line, format!("links of type \"{other}\" do not order work in Beads"));
+                other if !REMARKS.contains(&other) => {
+                    draft.warn_once(file, entry.line, format!("links of type \"{kind}\" do not order work in Beads"));
                 }
                 _ => {}
             }

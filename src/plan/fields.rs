@@ -27,7 +27,7 @@ fn is_among(words: &str, word: &str) -> bool {
 
 /// Returns true for the ways to write "nothing" in a cell.
 pub(super) fn is_blank(text: &str) -> bool {
-    matches!(key_of(text).as_str(), "" | "none" | "null" | "na" | "nothing")
+    matches!(key_of(text).as_str(), "" | "none" | "null" | "na" | "nan" | "nothing")
 }
 
 /// Returns true if a field has a value and its name suggests that it orders tasks.

@@ -43,9 +43,6 @@ enum LineKind {
 
 impl<'a> Outline<'a> {
     pub(super) fn new(text: &'a str) -> Outline<'a> {
-        // Models sometimes wrap the whole file in a fence.
-        let is_wrapper = |line: &&str| line.starts_with("```") && matches!(line.trim_matches('`'), "markdown" | "md");
-        let text = &text[text.lines().next().filter(is_wrapper).map_or(0, str::len)..];
         let mut outline = Outline::default();
         let kinds = outline.read_blocks(text);
         outline.read_lines(text, &kinds);

@@ -49,14 +49,14 @@ impl Plan {
 /// Tells a plan from a scenario file.
 pub(crate) fn is_plan(path: &str, bytes: &[u8]) -> bool {
     let file = decode(path, bytes);
-    let header = file.text.lines().next().unwrap_or_default();
+    let header = file.text.trim_start().lines().next().unwrap_or_default();
     match extension(path).as_str() {
         "yaml" | "yml" => false,
         _ if file.text.lines().any(|line| line.starts_with("workload:")) => false,
         "md" | "markdown" | "csv" | "tsv" | "xlsx" | "jsonl" | "ndjson" => true,
-        _ if is_json(&file) => match tree::json(&file.text) {
+        own if own == "json" || is_json(&file) => match tree::json(&file.text) {
             Ok(documents) => documents.iter().all(|root| root.get("workload").or(root.get("team")).is_none()),
-            Err(_) => extension(path) == "json" && !file.text.contains("workload"),
+            Err(_) => own == "json" && !file.text.contains("workload"),
         },
         _ if file.text.contains("workload:") => false,
         _ => {
@@ -172,6 +172,7 @@ fn read_folder(draft: &mut Draft, path: &str, files: &[PlanFile]) {
 
 fn read_file(draft: &mut Draft, file: &PlanFile, bytes: &[u8]) {
     let extension = extension(&file.path);
+    let bytes = if bytes.starts_with(b"```") { file.text.as_bytes() } else { bytes };
     let read_sheet =
         |draft| task_table::read_sheet(draft, &SourceFile { path: file.path.clone(), bytes: bytes.to_vec() });
     let is_markdown = matches!(extension.as_str(), "md" | "markdown");
@@ -179,7 +180,7 @@ fn read_file(draft: &mut Draft, file: &PlanFile, bytes: &[u8]) {
         draft.error(&file.path, 0, "the file is empty".to_owned(), "");
     } else if matches!(extension.as_str(), "csv" | "tsv" | "xlsx") {
         read_sheet(draft);
-    } else if is_json(file) && (!is_markdown || tree::json(&file.text).is_ok()) {
+    } else if extension.contains("json") || is_json(file) && (!is_markdown || tree::json(&file.text).is_ok()) {
         read_json(draft, file);
     } else if gsd::matches(file) {
         draft.warn(&file.path, 0, "this is one task of a GSD phase; pass its folder for the whole phase".to_owned());
@@ -227,7 +228,14 @@ fn bytes_of(path: &str, read: ReadFile<'_>) -> Result<Vec<u8>, Problems> {
 
 fn decode(path: &str, bytes: &[u8]) -> PlanFile {
     let text = String::from_utf8_lossy(&unmarked(bytes)).replace("\r\n", "\n").replace('\r', "\n");
-    PlanFile { path: path.to_owned(), text }
+    PlanFile { path: path.to_owned(), text: unfenced(&text).unwrap_or(&text).to_owned() }
+}
+
+/// Removes a code fence around the whole file, which models sometimes write. Line numbers stay.
+fn unfenced(text: &str) -> Option<&str> {
+    let inner = text.strip_prefix("```")?.trim_end().strip_suffix("```")?.trim_matches('`');
+    let (language, content) = inner.split_at(inner.find('\n')?);
+    (matches!(language, "markdown" | "md") || !content.contains("\n```")).then_some(content)
 }
 
 fn extension(path: &str) -> String {

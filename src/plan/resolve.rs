@@ -46,9 +46,11 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     sorted(&edges, &counted).map_err(|cycle| Problems::one(cycle_error(&draft, &edges, &cycle)))?;
     add_assumed_edges(&mut draft, &mut edges, &counted);
 
+    let is_sparse = 4 * edges.iter().map(BTreeMap::len).sum::<usize>() + 4 < counted.len();
     let rule = match (draft.options.reading, draft.rule) {
         (Reading::Default, Some(rule)) => rule,
         (Reading::Default, None) if !draft.states_dependencies() => "no dependencies stated, so all may overlap",
+        (Reading::Default, None) if is_sparse => "few dependencies stated, so most tasks may overlap",
         (reading, _) => reading.rule(),
     };
     let position = |entry: &usize| counted.binary_search(entry).ok();
@@ -122,6 +124,8 @@ impl EntryIndex {
     /// Ignores case, `#` and leading zeros, and in Backlog.md the configurable prefix.
     fn loosen(&self, id: &str) -> String {
         let is_prefix = |c: char| c == '#' || self.format == PlanFormat::Backlog && (c.is_alphabetic() || c == '-');
+        // Data frames write whole numbers as 1.0.
+        let id = id.strip_suffix(".0").filter(|_| self.format == PlanFormat::Table).unwrap_or(id);
         let id = id.trim_start_matches(is_prefix).to_lowercase();
         let mut loose = String::new();
         for (at, c) in id.char_indices() {

@@ -13,7 +13,7 @@ use crate::workload::{TaskId, upward_ranks};
 
 /// The most tasks in a picture; those with the least slack are drawn.
 const MAX_TASKS: usize = 120;
-const BOX: (f64, f64) = (168.0, 38.0);
+const BOX: (f64, f64) = (176.0, 38.0);
 /// Columns of text in a box.
 const COLUMNS: usize = 26;
 /// Space between the boxes of a layer, which is also the room of an edge that passes through it.
@@ -21,7 +21,7 @@ const GAP: f64 = 12.0;
 const LEGEND: f64 = 30.0;
 const OWN_STYLE: &str = ".task{fill:currentColor;fill-opacity:.07;stroke:currentColor}\
 .s1 .task{fill-opacity:.16;stroke-width:2.2}.link{fill:none;stroke:currentColor;stroke-opacity:.55}\
-.s1 .link{stroke-opacity:1;stroke-width:2.2}.tip{fill:currentColor}";
+.s1 .link{stroke-opacity:1;stroke-width:2.2}.tip{fill:currentColor}text.name{font-size:10.5px}";
 
 /// A task, or the point at which a long edge passes a layer.
 struct Vertex {
@@ -55,7 +55,7 @@ pub fn to_svg(schedule: &TaskSchedule) -> String {
     if tasks.len() < schedule.graph.len() {
         let _ = write!(legend, " Showing the {} most critical of {} tasks.", tasks.len(), schedule.graph.len());
     }
-    let width = width.max(6.0 * legend.len() as f64 + GAP);
+    let width = width.max(6.6 * legend.len() as f64 + GAP);
     let mut svg = Svg::new(width, height, "Task graph", &legend, Some(&format!("{STYLE}{OWN_STYLE}")));
     svg.text("faint", GAP / 2.0, 16.0, &legend);
     for is_critical in [false, true] {
@@ -216,12 +216,12 @@ fn draw_task(svg: &mut Svg, schedule: &TaskSchedule, task: TaskId, (x, y): (f64,
         BOX.1
     ));
     if title.is_empty() {
-        svg.text("small", x + 6.0, y + 15.0, &cut(id, COLUMNS - 2));
+        svg.text("small", x + 6.0, y + 15.0, &cut(id, COLUMNS - 5));
         svg.text("faint", x + 6.0, y + 31.0, &size);
     } else {
-        svg.text("small", x + 6.0, y + 15.0, &cut(id, (COLUMNS - 3).saturating_sub(size.len())));
+        svg.text("small", x + 6.0, y + 15.0, &cut(id, (COLUMNS - 6).saturating_sub(size.len())));
         svg.text("faint end", x + BOX.0 - 6.0, y + 15.0, &size);
-        svg.text("", x + 6.0, y + 31.0, &cut(title, COLUMNS));
+        svg.text("name", x + 6.0, y + 31.0, &cut(title, COLUMNS));
     }
     svg.push("</g>\n");
 }

@@ -51,6 +51,33 @@ fn task_time_sizes_tasks_without_a_size() {
 }
 
 #[test]
+fn task_time_replaces_estimates_in_beads() {
+    let plan = r#"{"id":"a","issue_type":"task","estimated_minutes":100}"#;
+    let time = |option| mean(&forecast(plan, option)["teams"][0], "time_s");
+    assert!((time("") / time("--task-time 10m") - 10.0).abs() < 0.1);
+}
+
+#[test]
+fn a_lead_is_not_counted_among_its_workers() {
+    let text = brooks("forecast - -r 10 -v --max-agents 3").stdin(APART.as_bytes()).run().done();
+    assert!(text.contains("lead + 2 subagents") && !text.contains("lead + 3"), "{text}");
+}
+
+#[test]
+fn sessions_set_the_size_of_a_task() {
+    let Some(logs) = crate::data("teams/cooperbench/solo") else { return };
+    let found = brooks("forecast - --sessions . -r 2000 --max-agents 1 --format json")
+        .within(logs)
+        .stdin(b"id\na\n")
+        .run()
+        .json();
+    // The logs average 169.5 s and 19.6 calls.
+    for (figure, recorded) in [("time_s", 169.5), ("calls", 19.6)] {
+        assert!((mean(&found["teams"][0], figure) / recorded - 1.0).abs() < 0.1, "{found}");
+    }
+}
+
+#[test]
 fn a_limit_that_counts_cache_reads_is_the_bottleneck() {
     let plan = APART.replace("20m", "4m");
     let finding = |limit| forecast(&plan, &format!("--max-agents 3 --rate-limit {limit}"))["findings"][0].to_string();

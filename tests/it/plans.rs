@@ -169,6 +169,15 @@ fn tables_accept_synonyms_lists_and_units() {
 }
 
 #[test]
+fn fenced_files_and_exported_numbers_are_read() {
+    assert_eq!(shape(&read("t.csv", "```csv\nid,after\n1,NaN\n2,1.0\n```\n")), "1 2<1");
+    assert_eq!(shape(&read("t.md", "````markdown\n- [ ] T1\n```\n- [ ] T2\n```\n````")), "T1");
+    let link = r#"{"id":"a"} {"id":"b","dependencies":[{"depends_on_id":"a","type":"Blocks"}]}"#;
+    assert_eq!(shape(&read("t.jsonl", link)), "a b<a");
+    assert!(warnings(&read("t.jsonl", &link.replace("Blocks", "needs")))[0].contains("\"needs\" do not order"));
+}
+
+#[test]
 fn keys_that_look_like_dependencies_are_reported() {
     let plan = read(
         "t.json",

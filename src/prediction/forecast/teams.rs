@@ -10,7 +10,6 @@ use crate::record::Ending;
 use crate::scaling::stats::quantile;
 use crate::scenario::{Node, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
 use crate::simulation::Scenario;
-use crate::team::Role;
 use crate::workload::Measure;
 
 /// The distribution of a figure over single jobs: 8 in 10 fall between `p10` and `p90`.
@@ -82,7 +81,7 @@ impl TeamForecast {
             calls,
             input_tokens,
             output_tokens,
-            workers: scenario.team.iter().filter(|agent| agent.role == Role::Worker).count().max(1),
+            workers: (scenario.team.len() - usize::from(scenario.architecture.spec().has_lead)).max(1),
             candidate: Candidate {
                 quality: quality.mean,
                 ..Candidate::new(runs.agents, time_s.mean, time_s.p90, spend)

@@ -104,14 +104,14 @@ fn chart(
     for (index, setup) in setups(forecast).into_iter().enumerate() {
         let teams = forecast.teams().iter().filter(|team| team.agents == 1 || team.architecture == setup);
         let mark = |team: &TeamForecast| {
-            // Every line starts at one agent, which is labelled only once.
+            // Every line starts at one agent, which is marked only once.
             let is_advised = team == forecast.advice() && (team.agents > 1 || index == 0);
             figure(team).map(|value| ChartMark {
                 x: f64::from(team.agents),
                 y: value.mean,
                 interval: is_advised.then_some((value.p10, value.p90)),
                 title: format!("{}: {}", label(team), y.label(value.mean)),
-                label: if is_advised { "advised".to_owned() } else { String::new() },
+                is_advised,
                 ..ChartMark::default()
             })
         };
@@ -126,11 +126,11 @@ fn chart(
     }
     let chart = Chart {
         title: title.to_owned(),
-        subtitle: "means; the bar covers 8 in 10 jobs of the advised team".to_owned(),
+        subtitle: "means; ring: the advice; bar: 8 in 10 of its jobs".to_owned(),
         x: ChartAxis::chosen("agents, a lead included", AxisUnit::Whole),
         y,
         series,
         ..Chart::default()
     };
-    chart.to_svg(Frame::FILE)
+    chart.to_svg(Frame::HALF)
 }

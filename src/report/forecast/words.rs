@@ -1,11 +1,12 @@
 //! The sentences of a forecast.
 
-use crate::engine::Id;
+use crate::plan::RepoHistory;
 use crate::prediction::forecast::{Forecast, TeamForecast};
 use crate::problem::{one_line, plural};
 use crate::report::advice::reason;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
+use crate::workload::TaskId;
 use crate::workload::contention::contested;
 
 /// The share of the time from which an effect is worth a sentence.
@@ -109,7 +110,10 @@ fn bottleneck(forecast: &Forecast) -> String {
     let mut path: Vec<String> = schedule.critical_path().into_iter().map(|id| cut(id, 24)).collect();
     let length = path.len();
     if length == 1 {
-        return "the task that turns out longest.".to_owned();
+        return schedule
+            .best_split()
+            .filter(|&(_, saving)| saving > 0.0)
+            .map_or("the task that turns out longest.".to_owned(), |_| format!("the longest task, \"{}\".", path[0]));
     } else if length > 4 {
         path.splice(2..length - 1, ["...".to_owned()]);
     }
@@ -124,14 +128,12 @@ fn start(forecast: &Forecast) -> String {
     let schedule = forecast.schedule();
     let mut ready = schedule.ready();
     ready.truncate(forecast.advice().workers);
-    let name = |&task| {
-        let (id, title) = (&schedule.graph[task].id, &schedule.titles[Id::index(task)]);
-        let speaks_for_itself = !id.contains(|c: char| c.is_ascii_digit()) && ready.len() > 1;
-        if title.is_empty() || speaks_for_itself || ready.len() > 3 {
-            id.clone()
-        } else {
-            format!("{id} ({})", cut(title, 64 / ready.len()))
-        }
+    let is_numbered = |&task: &TaskId| schedule.graph[task].id.contains(|c: char| c.is_ascii_digit());
+    let needs_titles = ready.len() <= 3
+        && schedule.graph.topological().iter().filter(|task| is_numbered(task)).count() * 2 > schedule.graph.len();
+    let name = |&task: &TaskId| {
+        let (id, title) = (&schedule.graph[task].id, &schedule.titles[task.index()]);
+        if title.is_empty() || !needs_titles { id.clone() } else { format!("{id} ({})", cut(title, 64 / ready.len())) }
     };
     ready.iter().map(name).collect::<Vec<_>>().join(", ")
 }
@@ -142,7 +144,7 @@ fn collisions(forecast: &Forecast) -> Vec<String> {
     let planned = contested(graph)
         .into_iter()
         .map(|file| format!("{} ({} tasks)", graph.artifacts()[file.artifact.index()], file.writers));
-    let recorded = forecast.history.iter().flat_map(crate::plan::RepoHistory::hot_files);
+    let recorded = forecast.history.iter().flat_map(RepoHistory::hot_files);
     let recorded = recorded.map(|(file, share)| format!("{} ({} of commits)", one_line(file), number::percent(share)));
     planned.take(2).chain(recorded.take(3)).collect()
 }

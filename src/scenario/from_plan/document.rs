@@ -43,12 +43,16 @@ impl PlanScenario {
         let replications = settings.replications.unwrap_or((TASK_RUNS / plan.tasks().len() as u64).clamp(20, 200));
         scenario.line(&format!("name: {}\nabout: {}", quoted(plan.name()), quoted(&plan.summary())));
         scenario.line("workload:");
-        scenario.default_size(plan, settings);
-        scenario.tasks(plan);
+        // Estimates in Beads are often a person's, and the file is not one that the user edits.
+        let uses_sizes = plan.format() != PlanFormat::Beads || settings.task_seconds.is_none();
+        scenario.default_size(plan, settings, uses_sizes);
+        scenario.tasks(plan, uses_sizes);
         scenario.line("order: critical_path_first\narchitecture: worktrees");
         scenario.team(settings, width.min(3));
         scenario.prices(settings);
-        scenario.conflicts(plan, settings);
+        if width > 1 || settings.history.is_some() {
+            scenario.conflicts(plan, settings);
+        }
         scenario.rate_limit(settings);
         scenario.line(&format!("sweep:\n  architecture: [{}]\n  agents: {sizes:?}", SETUPS.join(", ")));
         scenario.line(&format!("replications: {replications}\nseed: {}", settings.seed.unwrap_or(1)));
@@ -70,14 +74,19 @@ impl PlanScenario {
         let _ = writeln!(self.yaml, "{text}");
     }
 
-    fn default_size(&mut self, plan: &Plan, settings: &PlanSettings) {
-        let sized = plan.tasks().iter().filter(|task| task.seconds.or(task.calls).is_some()).count();
+    fn default_size(&mut self, plan: &Plan, settings: &PlanSettings, uses_sizes: bool) {
+        let sized = plan.tasks().iter().filter(|task| uses_sizes && task.seconds.or(task.calls).is_some()).count();
         let others = plan.tasks().len() - sized;
         if sized > 0 {
-            let unused =
-                if others == 0 && settings.task_seconds.is_some() { "; --task-time has no effect" } else { "" };
+            let unused = if others == 0 && settings.task_seconds.is_some() {
+                "; --task-time has no effect"
+            } else if plan.format() == PlanFormat::Beads {
+                " (--task-time replaces them)"
+            } else {
+                ""
+            };
             let tasks = plural(sized, "task");
-            self.assumptions.push(format!("the plan's sizes of {tasks} are an agent's, not a person's{unused}"));
+            self.assumptions.push(format!("stated sizes ({tasks}) are for an agent, not a person{unused}"));
         }
         if others == 0 {
             return;
@@ -96,7 +105,7 @@ impl PlanScenario {
             // An issue is taken to be one session; the other formats keep their size relative to it.
             let scale = seconds / PlanFormat::Beads.task_seconds();
             self.line(&format!("  scale: {scale}"));
-            format!("{scale} times your average session {each} (--task-time to change)")
+            format!("{} {each}, like the average in your logs (--task-time to change)", plural(scale, "session"))
         } else {
             self.line(&format!("  time: {}", duration(seconds)));
             if others >= sized {
@@ -108,12 +117,14 @@ impl PlanScenario {
         self.assumptions.push(assumption);
     }
 
-    fn tasks(&mut self, plan: &Plan) {
+    fn tasks(&mut self, plan: &Plan, uses_sizes: bool) {
         self.line("  tasks:");
         for task in plan.tasks() {
             let mut keys = vec![format!("id: {}", quoted(&task.id))];
-            keys.extend(task.seconds.map(|seconds| format!("time: {}", duration(seconds))));
-            keys.extend(task.calls.map(|calls| format!("calls: {calls}")));
+            if uses_sizes {
+                keys.extend(task.seconds.map(|seconds| format!("time: {}", duration(seconds))));
+                keys.extend(task.calls.map(|calls| format!("calls: {calls}")));
+            }
             let after: Vec<String> = task.depends_on.iter().map(|&index| quoted(&plan.tasks()[index].id)).collect();
             let files: Vec<String> = task.files.iter().map(|file| quoted(file)).collect();
             for (key, names) in [("depends_on", after), ("writes", files)] {
@@ -154,7 +165,7 @@ impl PlanScenario {
         let prices = settings.recorded_prices.unwrap_or(found.prices.at(0, if keeps_an_hour { 1.0 } else { 0.0 }));
         let source = if settings.prices.is_some() { "your prices" } else { "API list prices" };
         let date = table.date().map(|date| format!(" of {date}")).unwrap_or_default();
-        let mix = if settings.recorded_prices.is_some() { "the models in your logs, mainly " } else { "" };
+        let mix = if settings.recorded_prices.is_some() { "mainly " } else { "" };
         let about = printable(&format!("{mix}{model} at {source}{date}"));
         self.line(&format!(
             "prices: {{ input: {}, cache_write: {}, cached_input: {}, output: {} }}  # {about}",

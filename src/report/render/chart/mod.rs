@@ -105,6 +105,8 @@ impl Frame {
     pub(crate) const SMALL: Frame = Frame { width: 260.0, height: 210.0, has_title: true, ..Frame::FIGURE };
     /// The main chart of a page.
     pub(crate) const MAIN: Frame = Frame { height: 380.0, is_file: false, ..Frame::FILE };
+    /// One of two self-contained charts side by side.
+    pub(crate) const HALF: Frame = Frame { width: 420.0, height: 340.0, ..Frame::FILE };
     /// A file.
     pub(crate) const FILE: Frame =
         Frame { width: 640.0, height: 460.0, has_title: true, has_legend: true, is_file: true };
