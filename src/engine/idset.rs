@@ -364,6 +364,18 @@ mod tests {
 
     crate::engine::id! { Number }
 
+    #[test]
+    fn large_sets_find_elements_across_index_words() {
+        let ids = [0, 63, 64, 4_159, 4_160, 8_255, 8_256, 9_999].map(Number::new);
+        let mut set: IdSet<Number> = ids.into_iter().collect();
+        for (gone, id) in ids.into_iter().enumerate() {
+            assert_eq!(set.iter().collect::<Vec<_>>(), ids[gone..]);
+            assert_eq!((set.len(), set.is_empty()), (ids.len() - gone, false));
+            set.remove(id);
+        }
+        assert!(set.is_empty());
+    }
+
     proptest! {
         #[test]
         fn behaves_like_a_set(ids in prop::collection::vec((0u32..200, any::<bool>()), 0..100)) {

@@ -6,8 +6,7 @@ use crate::record::incident::Incident;
 use crate::record::transmission::Transmission;
 use crate::team::AgentId;
 
-/// Told of every entry as it happens. The default is not to care, which costs nothing: calls are resolved at compile
-/// time.
+/// Told of every entry as it happens. Every method does nothing by default.
 pub trait Observer {
     /// A run begins.
     fn begin(&mut self, agents: usize, tasks: usize, artifacts: usize) {
