@@ -51,7 +51,7 @@ impl Coordination {
         tasks: &[TaskId],
     ) {
         let message = ProtocolMessage { from, ..ProtocolMessage::new(topic).about(tasks[0]) };
-        if self.is_trivial {
+        if self.is_trivial(cx.world) {
             return hand_deliver(cx, to, message);
         }
         self.publish(cx, Some(from));

@@ -23,7 +23,7 @@ mod transport;
 use std::hash::{Hash, Hasher};
 use std::ops::ControlFlow::Continue;
 
-use crate::engine::Samplers;
+use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
 use crate::simulation::attempt::{Gate, Outcome, Verdict};
 use crate::simulation::context::Context;
@@ -47,8 +47,8 @@ pub(in crate::simulation) struct Coordination {
     handlers: Option<Handlers>,
     detector: Option<Detector>,
     replicas: Option<Replicas>,
-    /// Set if there is none of the optional parts and every message arrives at once.
-    is_trivial: bool,
+    /// Until then every message arrives at once, and no optional part has anything to do.
+    trivial_until: Time,
     // Buffers, which are empty between hooks.
     changes: Vec<TaskId>,
     commands: Vec<ProtocolCommand>,
@@ -62,7 +62,7 @@ impl Coordination {
         let has_parts = copies.is_some() || handlers.is_some() || detector.is_some() || replicas.is_some();
         let has_faults = model.profiles().iter().any(|profile| profile.message_faults.are_possible());
         Coordination {
-            is_trivial: transport.is_instant() && !has_parts && !has_faults,
+            trivial_until: if has_parts || has_faults { Time::ZERO } else { transport.routes().perfect_until() },
             transport,
             copies,
             handlers,
@@ -74,13 +74,18 @@ impl Coordination {
         }
     }
 
+    #[inline]
+    fn is_trivial(&self, world: &World) -> bool {
+        world.team.now < self.trivial_until
+    }
+
     /// Adopts the assignments that runs start with.
     pub(in crate::simulation) fn on_deal(&mut self, world: &World) {
         self.copies.iter_mut().for_each(|copies| copies.on_deal(&world.team.board));
     }
 
     pub(in crate::simulation) fn reset(&mut self, cx: &mut Context<'_>) {
-        if self.is_trivial {
+        if self.trivial_until == Time::MAX {
             return;
         }
         cx.world.team.board.keep_journal(self.has_copies());
@@ -107,6 +112,7 @@ impl Coordination {
                 {
                     self.judge(cx, agent, is_silent);
                 }
+                return;
             }
             CoordinationEvent::Judgement { agent, is_silent } => self.judge(cx, agent, is_silent),
         }
@@ -124,7 +130,7 @@ impl Coordination {
     /// Spreads the harness's changes and lets the protocol handle its events. Returns true if there were any events.
     #[inline]
     pub(in crate::simulation) fn settle(&mut self, cx: &mut Context<'_>) -> bool {
-        !self.is_trivial && self.handle_events(cx)
+        !self.is_trivial(cx.world) && self.handle_events(cx)
     }
 
     pub(in crate::simulation) fn begin_round(&mut self, cx: &mut Context<'_>) {
@@ -136,7 +142,7 @@ impl Coordination {
     #[inline]
     pub(in crate::simulation) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
         let mut view = View::of_all(member, &world.team);
-        if !self.is_trivial {
+        if !self.is_trivial(world) {
             view.board = self.copies.as_ref().and_then(|copies| copies.board(member)).unwrap_or(view.board);
             view.local = self.handlers.as_ref().map_or(view.local, |handlers| handlers.local(member));
         }
@@ -167,7 +173,7 @@ impl Coordination {
     /// Asks the protocol what a free agent does next.
     #[inline]
     pub(in crate::simulation) fn decide(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
-        if self.is_trivial { self.ask(cx, agent) } else { self.decide_remotely(cx, agent) }
+        if self.is_trivial(cx.world) { self.ask(cx, agent) } else { self.decide_remotely(cx, agent) }
     }
 
     #[inline]
@@ -198,7 +204,7 @@ impl Coordination {
 
     #[inline]
     pub(in crate::simulation) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        if self.is_trivial {
+        if self.is_trivial(cx.world) {
             return;
         }
         let agent = cx.world.attempts[id].agent;
@@ -272,7 +278,7 @@ impl Coordination {
 
     #[inline]
     pub(in crate::simulation) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, _outcome: Outcome) {
-        if self.is_trivial {
+        if self.is_trivial(cx.world) {
             return;
         }
         let agent = cx.world.attempts[id].agent;
@@ -328,7 +334,7 @@ impl Coordination {
     /// Makes every message an event for the explorer to order.
     pub(in crate::simulation) fn leave_to_explorer(&mut self) {
         self.transport.leave_to_explorer();
-        self.is_trivial = false;
+        self.trivial_until = Time::ZERO;
     }
 
     pub(in crate::simulation) fn transport(&self) -> &Transport {

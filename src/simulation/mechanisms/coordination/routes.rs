@@ -8,7 +8,7 @@ use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, Sampler, Samplers, Stream, Time};
 use crate::simulation::model::Model;
 use crate::team::topology::Links;
-use crate::team::{AgentId, Delivery};
+use crate::team::{AgentId, Delivery, Network};
 
 /// Indices into the draws of a message. Those of the links come last.
 const DUPLICATE: u64 = 0;
@@ -56,6 +56,7 @@ pub(super) struct Routes {
     reorder: Bernoulli,
     resend: Time,
     is_random: bool,
+    perfect_until: Time,
 }
 
 impl Routes {
@@ -73,10 +74,14 @@ impl Routes {
             damage: Damage::Cut(cut.between.map(AgentId::new)),
         });
         let has_faults = network.loss > 0.0 || network.duplicate > 0.0 || network.reorder > 0.0;
+        let disruptions: Vec<Disruption> = partitions.chain(cuts).collect();
+        let first_disruption = disruptions.iter().map(|it| it.from).min().unwrap_or(Time::MAX);
+        let is_perfect = Network { partitions: Vec::new(), ..network.clone() }.is_perfect();
         Routes {
+            perfect_until: if is_perfect { first_disruption } else { Time::ZERO },
             links: Links::new(&network.topology, agents, scenario.seed),
             relays: network.relays,
-            disruptions: partitions.chain(cuts).collect(),
+            disruptions,
             delay: samplers.get(&network.delay.scaled(1e6)),
             loss: Bernoulli::new(network.loss),
             duplicate: Bernoulli::new(network.duplicate),
@@ -89,6 +94,11 @@ impl Routes {
     /// Returns true if the fate of a message depends on its draws.
     pub(super) fn is_random(&self) -> bool {
         self.is_random
+    }
+
+    /// Returns the time before which every message arrives at once.
+    pub(super) fn perfect_until(&self) -> Time {
+        self.perfect_until
     }
 
     /// Returns true if there is no partition and no cut at any time.

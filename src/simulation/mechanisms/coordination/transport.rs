@@ -114,10 +114,6 @@ impl Transport {
         (self.timing, self.horizons) = (Timing::Explorer, Vec::new());
     }
 
-    pub(super) fn is_instant(&self) -> bool {
-        self.timing == Timing::Instant
-    }
-
     pub(super) fn routes(&self) -> &Routes {
         &self.routes
     }
@@ -155,6 +151,7 @@ impl Transport {
         cargo: &Cargo,
     ) {
         self.fresh.clear();
+        let earlier = self.arrived.len();
         let equivocates = sender == message.from && self.has_fault(cx, &message, Fault::Equivocation);
         let recipients = to.map_or(0..cx.model.agents() as u32, |to| to.get()..to.get() + 1);
         for to in recipients.map(AgentId::new).filter(|&other| to.is_some() || other != message.from) {
@@ -166,6 +163,7 @@ impl Transport {
         }
         if self.order == MessageOrder::Causal && !self.horizons.is_empty() {
             let past: Arc<[Time]> = self.horizons[sender.index() * self.members..][..self.members].into();
+            self.arrived.range_mut(earlier..).for_each(|letter| letter.past = Some(past.clone()));
             for &slot in &self.fresh {
                 self.in_flight[slot as usize].iter_mut().for_each(|letter| letter.past = Some(past.clone()));
             }
@@ -187,8 +185,14 @@ impl Transport {
         let delivery = cx.model.scenario().mechanisms.network.delivery;
         let draws =
             if self.routes.is_random() { self.draws(cx, letter.to, &letter.message, 0) } else { Stream::default() };
-        let Some(mut arrival) = self.routes.arrival(ends, now, delivery, draws) else { return letter.lose(cx) };
-        if let Some(horizon) = self.horizons.get_mut(sender.index() * self.members + letter.to.index()) {
+        let Some(mut arrival) = self.routes.arrival(ends, now, delivery, draws) else {
+            expect_repair(cx, self.routes.separated_until(ends.0, ends.1, now));
+            return letter.lose(cx);
+        };
+        let horizon = self.horizons.get_mut(sender.index() * self.members + letter.to.index());
+        // Without a delay, and with nothing ahead of it, a letter arrives as on a perfect network.
+        let is_instant = arrival == now && horizon.as_ref().is_none_or(|at| **at < now || **at == Time::ZERO);
+        if let Some(horizon) = horizon.filter(|_| !is_instant) {
             if *horizon > arrival {
                 letter.report(cx, IncidentKind::MessageHeld, ((*horizon - arrival).as_us() / 1_000) as u32);
             }
@@ -196,14 +200,19 @@ impl Transport {
             *horizon = arrival;
         }
         cx.world.progress.note_period(arrival - now);
+        let mut copy = None;
         if self.routes.repeats(delivery, draws) {
             letter.report(cx, IncidentKind::MessageRepeated, 0);
             // A protocol that reads a whole round at once counts messages, and drops repeated ones.
-            if !cx.model.spec().reads_together {
-                self.schedule(cx, arrival, letter.clone());
+            copy = (!cx.model.spec().reads_together).then(|| letter.clone());
+        }
+        for letter in copy.into_iter().chain([letter]) {
+            if is_instant {
+                self.arrived.push_back(letter);
+            } else {
+                self.schedule(cx, arrival, letter);
             }
         }
-        self.schedule(cx, arrival, letter);
     }
 
     /// Delivers a message to its own sender after a while.
@@ -304,6 +313,13 @@ impl Transport {
         *repeats += 1;
         digest.add((*repeats).into());
         cx.world.keys.stream(Purpose::Service, digest.value() ^ salt)
+    }
+}
+
+/// Keeps a run from being given up as stuck before a partition ends.
+pub(super) fn expect_repair(cx: &mut Context<'_>, at: Option<Time>) {
+    if let Some(at) = at.filter(|&at| at < Time::MAX) {
+        cx.world.progress.note_period(at - cx.world.team.now);
     }
 }
 
