@@ -90,7 +90,7 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, queue: &OnceCell<Opti
     if world.agents[agent].is_down() {
         return if world.agents[agent].is_paused { WaitCause::Backoff } else { WaitCause::Down };
     }
-    if board.all_done() && !m.coordination.is_converged() {
+    if board.all_done() && !m.coordination.is_converged() || m.coordination.awaits_message(world, agent) {
         return WaitCause::Messages;
     }
     if world.team.lead == Some(agent) || spec.handlers.is_some() && world.wait_sets.awaits_message(agent) {

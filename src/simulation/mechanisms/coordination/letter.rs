@@ -6,7 +6,7 @@ use crate::engine::Time;
 use crate::record::{Incident, IncidentKind};
 use crate::record::{Stage, Transmission};
 use crate::simulation::context::Context;
-use crate::team::{AgentId, ProtocolMessage, TaskCell};
+use crate::team::{AgentId, Delivery, ProtocolMessage, TaskCell};
 use crate::workload::TaskId;
 
 /// The state of a task as somebody knows it. Of two states, the one with the higher stamp is newer.
@@ -30,10 +30,28 @@ pub(super) enum Cargo {
 pub(in crate::simulation) enum LetterKind {
     /// A message that its recipient reads.
     Mail,
+    /// A message between the agents' processes. Nobody reads it, so it costs no tokens.
+    Notice(Guarantee),
     /// A message that the sequencer will pass on to one agent, or to all.
     ToSequencer(Option<AgentId>),
     /// A timer of a protocol: a message of a member to itself.
     Reminder { renews: bool },
+}
+
+/// How hard the sender of a notice tries.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(in crate::simulation) enum Guarantee {
+    /// As the scenario says.
+    Usual,
+}
+
+impl LetterKind {
+    /// Returns the guarantee of such a letter, given that of the scenario.
+    pub(in crate::simulation) fn delivery(self, usual: Delivery) -> Delivery {
+        match self {
+            _ => usual,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]

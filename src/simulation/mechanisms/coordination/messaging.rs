@@ -7,16 +7,16 @@ use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::coordination::Coordination;
 use crate::simulation::mechanisms::coordination::detector::revoke;
-use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
+use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::replicas::Replicas;
 use crate::simulation::world::Effect;
-use crate::team::{AgentId, ClaimOutcome, ProtocolCommand, ProtocolMessage, Reports, Topic};
+use crate::team::{AgentId, ClaimOutcome, Knowledge, ProtocolCommand, ProtocolMessage, Reports, Topic};
 use crate::workload::TaskId;
 
 impl Coordination {
     /// Sends a message to one member or to all other agents, with what its sender knows of `tasks`.
     fn send(&mut self, cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMessage, tasks: &[TaskId]) {
-        let cargo = match &self.copies {
+        let cargo = match &self.boards.copies {
             Some(copies) if message.topic == Topic::Board => copies.whole_copy(message.from, to),
             Some(copies) if !tasks.is_empty() => copies.excerpt(cx, message.from, tasks),
             _ => Cargo::None,
@@ -28,11 +28,12 @@ impl Coordination {
     /// Hands the letters that have arrived to their recipients.
     pub(super) fn deliver(&mut self, cx: &mut Context<'_>) {
         while let Some(Letter { kind, to, message, cargo, .. }) = self.transport.receive(cx) {
-            if let (Cargo::Cells(cells), Some(copies)) = (&cargo, &mut self.copies) {
+            if let (Cargo::Cells(cells), Some(copies)) = (&cargo, &mut self.boards.copies) {
                 cells.iter().for_each(|&cell| copies.learn(cx, to, cell));
             }
-            // Copies of the board are merged without a call.
-            if message.topic == Topic::Board {
+            self.boards.handoffs.receive(cx, to, &message);
+            // These take effect without a call.
+            if matches!(kind, LetterKind::Notice(_)) || message.topic == Topic::Board {
                 continue;
             }
             if kind == LetterKind::Mail && to != cx.model.harness() {
@@ -54,11 +55,39 @@ impl Coordination {
         if self.is_trivial(cx.world) {
             return hand_deliver(cx, to, message);
         }
-        self.publish(cx, Some(from));
-        if let Some(copies) = &mut self.copies {
+        self.boards.publish(cx, Some(from));
+        if let Some(copies) = &mut self.boards.copies {
             tasks.iter().for_each(|&task| copies.learn_truth(cx, from, task));
         }
+        if let Some(to) = to {
+            self.expect(cx, to, &message, tasks);
+        }
         self.send(cx, to, message, tasks);
+    }
+
+    /// Makes the recipient of an assignment or a report wait for it, unless it hears everything by messages anyway.
+    fn expect(&mut self, cx: &mut Context<'_>, to: AgentId, message: &ProtocolMessage, tasks: &[TaskId]) {
+        match (message.topic, cx.model.scenario().mechanisms.knowledge) {
+            _ if cx.now() < self.reliable_until => {}
+            (Topic::Assignment, Knowledge::Shared | Knowledge::Stale { .. } | Knowledge::Round) => {
+                self.boards.handoffs.expect_assignment(to, tasks)
+            }
+            (Topic::Report, Knowledge::Shared) => {
+                self.boards.handoffs.expect_report(&mut cx.world.team.board, message.from, tasks[0])
+            }
+            _ => {}
+        }
+    }
+
+    /// Sends an assignment or a report that no agent writes or reads.
+    fn send_notice(&mut self, cx: &mut Context<'_>, (from, to): (AgentId, AgentId), topic: Topic, task: TaskId) {
+        let message = ProtocolMessage { from, ..ProtocolMessage::new(topic).about(task) };
+        self.boards.publish(cx, Some(from));
+        self.expect(cx, to, &message, &[task]);
+        let cargo =
+            self.boards.copies.as_ref().map_or(Cargo::None, |copies| copies.excerpt(cx, cx.model.harness(), &[task]));
+        self.transport.notify(cx, (to, Guarantee::Usual), message, cargo);
+        self.deliver(cx);
     }
 
     /// Commits a lead's assignments. Tasks that are still unowned change hands, and each new owner gets one message.
@@ -83,7 +112,7 @@ impl Coordination {
 
     /// Reports the outcome of a task to whoever the protocol names.
     pub(super) fn report(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
-        let to = match (cx.model.spec().reports, cx.world.team.lead) {
+        let to = match (cx.model.spec().reports, self.view(cx.world, agent).team.lead) {
             (Reports::Lead, Some(lead)) if lead != agent => Some(lead),
             (Reports::Team, _) if cx.model.agents() > 1 => None,
             _ => return,
@@ -91,13 +120,25 @@ impl Coordination {
         self.announce(cx, (agent, to), Topic::Report, &[task]);
     }
 
+    /// Tells those who wait for reports that a task is free again.
+    pub(super) fn report_rejection(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+        if self.boards.copies.is_some() {
+            self.report(cx, agent, task);
+        } else if let (Reports::Lead, Some(lead)) = (cx.model.spec().reports, self.view(cx.world, agent).team.lead)
+            && lead != agent
+            && cx.now() >= self.reliable_until
+        {
+            self.send_notice(cx, (agent, lead), Topic::Report, task);
+        }
+    }
+
     pub(super) fn gossip(&mut self, cx: &mut Context<'_>) {
-        let Some(copies) = &self.copies else { return };
+        let Some(copies) = &self.boards.copies else { return };
         for (to, message, cargo) in copies.gossip(cx, self.transport.routes()) {
             self.transport.post(cx, Some(to), message, cargo);
         }
         self.deliver(cx);
-        self.copies.iter_mut().for_each(|copies| copies.end_gossip(cx));
+        self.boards.copies.iter_mut().for_each(|copies| copies.end_gossip(cx));
     }
 
     pub(super) fn exchange_replicas(&mut self, cx: &mut Context<'_>) {
@@ -112,12 +153,12 @@ impl Coordination {
 
     /// Lets the members of the protocol handle events until none is left. Returns true if there were any.
     pub(super) fn handle_events(&mut self, cx: &mut Context<'_>) -> bool {
-        self.publish(cx, None);
+        self.boards.publish(cx, None);
         let mut any = false;
         while let Some(handlers) = &mut self.handlers
             && let Some((member, event)) = handlers.next_event(cx)
         {
-            handlers.handle(cx, member, self.copies.as_ref().and_then(|copies| copies.board(member)), &event);
+            handlers.handle(cx, member, self.boards.of(cx.world, member), &event);
             self.carry_out(cx, member);
             cx.world.wait_sets.ask_again(member);
             any = true;
@@ -163,8 +204,7 @@ impl Coordination {
     fn hand_over(&mut self, cx: &mut Context<'_>, from: AgentId, task: TaskId, to: AgentId) {
         if to.index() < cx.model.agents() && cx.world.team.board.is_visible(task) && give(cx, task, to) {
             cx.world.wait_sets.change_signalled = true;
-            self.publish(cx, Some(from));
-            self.inform(cx, to, task);
+            self.send_notice(cx, (from, to), Topic::Assignment, task);
         }
     }
 }

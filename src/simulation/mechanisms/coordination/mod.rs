@@ -4,15 +4,19 @@
 //! |---|---|
 //! | `routes` | topology, delays, losses, partitions and cuts |
 //! | `transport`, `letter` | messages in flight |
+//! | `boards` | which board each member sees |
 //! | `knowledge` | the agents' copies of the board |
+//! | `handoffs` | assignments and reports that have not arrived |
 //! | `handlers` | the local states and inboxes of a protocol |
 //! | `detector` | heartbeats, suspicions and failover |
 //! | `replicas` | the artifacts under eventual consistency |
 //!
 //! This file has the hooks that the kernel calls. `messaging` connects the parts to the transport.
 
+mod boards;
 mod detector;
 mod handlers;
+mod handoffs;
 mod knowledge;
 mod letter;
 mod messaging;
@@ -30,8 +34,9 @@ use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, CoordinationEvent};
 use crate::simulation::model::Model;
 use crate::simulation::world::World;
-use crate::team::{Action, AgentId, ProtocolCommand, ProtocolEvent, Reports, Status, View};
+use crate::team::{Action, AgentId, ProtocolCommand, ProtocolEvent, Reports, Status, View, WaitFor};
 use crate::workload::TaskId;
+use boards::Boards;
 use detector::Detector;
 pub(in crate::simulation) use detector::holder;
 use handlers::Handlers;
@@ -43,14 +48,15 @@ use transport::Transport;
 #[derive(Clone)]
 pub(in crate::simulation) struct Coordination {
     transport: Transport,
-    copies: Option<Copies>,
+    boards: Boards,
     handlers: Option<Handlers>,
     detector: Option<Detector>,
     replicas: Option<Replicas>,
     /// Until then every message arrives at once, and no optional part has anything to do.
     trivial_until: Time,
+    /// Until then no message is late, lost or omitted.
+    reliable_until: Time,
     // Buffers, which are empty between hooks.
-    changes: Vec<TaskId>,
     commands: Vec<ProtocolCommand>,
     granted: Vec<Vec<TaskId>>,
 }
@@ -61,14 +67,16 @@ impl Coordination {
         let (handlers, detector, replicas) = (Handlers::new(model), Detector::new(model), Replicas::new(model));
         let has_parts = copies.is_some() || handlers.is_some() || detector.is_some() || replicas.is_some();
         let has_faults = model.profiles().iter().any(|profile| profile.message_faults.are_possible());
+        let reliable_until = if has_faults { Time::ZERO } else { transport.routes().perfect_until() };
         Coordination {
-            trivial_until: if has_parts || has_faults { Time::ZERO } else { transport.routes().perfect_until() },
+            trivial_until: if has_parts { Time::ZERO } else { reliable_until },
+            reliable_until,
             transport,
-            copies,
+            boards: Boards::new(copies),
             handlers,
             detector,
             replicas,
-            changes: Vec::new(),
+
             commands: Vec::new(),
             granted: Vec::new(),
         }
@@ -81,7 +89,7 @@ impl Coordination {
 
     /// Adopts the assignments that runs start with.
     pub(in crate::simulation) fn on_deal(&mut self, world: &World) {
-        self.copies.iter_mut().for_each(|copies| copies.on_deal(&world.team.board));
+        self.boards.copies.iter_mut().for_each(|copies| copies.on_deal(&world.team.board));
     }
 
     pub(in crate::simulation) fn reset(&mut self, cx: &mut Context<'_>) {
@@ -90,7 +98,8 @@ impl Coordination {
         }
         cx.world.team.board.keep_journal(self.has_copies());
         self.transport.reset(cx);
-        self.copies.iter_mut().for_each(|copies| copies.reset(&cx.world.team.board));
+        self.boards.handoffs.reset();
+        self.boards.copies.iter_mut().for_each(|copies| copies.reset(&cx.world.team.board));
         self.handlers.iter_mut().for_each(Handlers::reset);
         self.detector.iter_mut().for_each(|detector| detector.reset(cx));
         self.replicas.iter_mut().for_each(Replicas::reset);
@@ -103,7 +112,9 @@ impl Coordination {
             CoordinationEvent::Duplication(slot) => self.transport.duplicate(cx, slot),
             CoordinationEvent::Lie(slot) => self.transport.arrive_falsified(cx, slot),
             CoordinationEvent::NetworkChange => self.transport.enter_next_epoch(cx),
-            CoordinationEvent::Renewal(agent) => self.copies.iter_mut().for_each(|copies| copies.refresh(cx, agent)),
+            CoordinationEvent::Renewal(agent) => {
+                self.boards.copies.iter_mut().for_each(|copies| copies.refresh(cx, agent))
+            }
             CoordinationEvent::Gossip => self.gossip(cx),
             CoordinationEvent::AntiEntropy => self.exchange_replicas(cx),
             CoordinationEvent::Look(agent) => {
@@ -124,6 +135,7 @@ impl Coordination {
         if let Some(lead) = self.detector.as_mut().and_then(|detector| detector.judge(cx, agent, is_silent)) {
             // The new lead has the local state of a worker, and plans whatever nobody has.
             self.notify(lead, ProtocolEvent::Begin);
+            self.boards.handoffs.forget_reports();
         }
     }
 
@@ -134,8 +146,8 @@ impl Coordination {
     }
 
     pub(in crate::simulation) fn begin_round(&mut self, cx: &mut Context<'_>) {
-        self.publish(cx, None);
-        self.copies.iter_mut().for_each(|copies| copies.begin_round(cx));
+        self.boards.publish(cx, None);
+        self.boards.copies.iter_mut().for_each(|copies| copies.begin_round(cx));
     }
 
     /// Returns the team as a member sees it.
@@ -143,7 +155,7 @@ impl Coordination {
     pub(in crate::simulation) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
         let mut view = View::of_all(member, &world.team);
         if !self.is_trivial(world) {
-            view.board = self.copies.as_ref().and_then(|copies| copies.board(member)).unwrap_or(view.board);
+            view.board = self.boards.of(world, member).unwrap_or(view.board);
             view.local = self.handlers.as_ref().map_or(view.local, |handlers| handlers.local(member));
         }
         view
@@ -151,7 +163,16 @@ impl Coordination {
 
     /// Returns true if agents may see another board than the true one.
     pub(in crate::simulation) fn has_copies(&self) -> bool {
-        self.copies.is_some()
+        self.boards.copies.is_some()
+    }
+
+    /// Returns true if an idle agent could work once a message arrives.
+    pub(in crate::simulation) fn awaits_message(&self, world: &World, agent: AgentId) -> bool {
+        if world.team.now < self.reliable_until {
+            return false;
+        }
+        let view = self.view(world, agent);
+        view.mine_ready().first().is_some_and(|task| self.boards.handoffs.is_untold(view.board, agent, task))
     }
 
     /// Returns true if all replicas agree.
@@ -167,7 +188,7 @@ impl Coordination {
     /// Lets a free agent read the protocol's messages. If that takes a call, returns how many messages the call writes.
     #[inline]
     pub(in crate::simulation) fn begin_discussion(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<u32> {
-        self.handlers.as_mut()?.begin_discussion(cx, agent, self.copies.as_ref().and_then(|copies| copies.board(agent)))
+        self.handlers.as_mut()?.begin_discussion(cx, agent, self.boards.of(cx.world, agent))
     }
 
     /// Asks the protocol what a free agent does next.
@@ -183,7 +204,7 @@ impl Coordination {
     }
 
     fn decide_remotely(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
-        self.publish(cx, None);
+        self.boards.publish(cx, None);
         // A new lead reads the board first. In rounds a lead does that anyway.
         let leads = cx.world.team.lead == Some(agent) && !cx.model.has_rounds();
         if leads && self.detector.as_mut().is_some_and(Detector::take_handover) {
@@ -192,7 +213,11 @@ impl Coordination {
         let mut refused = None;
         loop {
             let action = self.ask(cx, agent);
-            let (Action::Work(task), Some(copies)) = (action, &mut self.copies) else { return action };
+            let Action::Work(task) = action else { return action };
+            if self.boards.handoffs.is_untold(self.view(cx.world, agent).board, agent, task) {
+                return Action::Wait(WaitFor::Change);
+            }
+            let Some(copies) = &mut self.boards.copies else { return action };
             if !cx.model.claims_at_decision() || is_open_to(cx.world, task, agent) || refused == Some(task) {
                 return action;
             }
@@ -213,7 +238,7 @@ impl Coordination {
             self.notify(agent, ProtocolEvent::Started(task));
         }
         self.replicas.iter_mut().for_each(|replicas| replicas.read(cx, id));
-        self.publish(cx, Some(agent));
+        self.boards.publish(cx, Some(agent));
     }
 
     /// Returns whether an attempt has read the update of a task, or `None` if there are no replicas.
@@ -265,9 +290,8 @@ impl Coordination {
         task: TaskId,
         verdict: Verdict,
     ) {
-        // Agents with a copy of the board also need to hear that a task is free again.
-        if verdict == Verdict::Rejected && self.copies.is_some() {
-            self.report(cx, agent, task);
+        if verdict == Verdict::Rejected && !self.is_trivial(cx.world) {
+            self.report_rejection(cx, agent, task);
         }
         let is_accepted = verdict == Verdict::Accepted;
         self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
@@ -288,7 +312,7 @@ impl Coordination {
                 handlers.end_discussion(cx, agent);
             }
         }
-        self.publish(cx, Some(agent));
+        self.boards.publish(cx, Some(agent));
         for index in 0..cx.world.attempts[id].tasks.len() {
             self.inform(cx, agent, cx.world.attempts[id].tasks[index].task);
         }
@@ -304,26 +328,16 @@ impl Coordination {
 
     /// Tells an agent the truth about a task and its dependencies.
     pub(in crate::simulation) fn inform(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
-        self.publish(cx, None);
-        self.copies.iter_mut().for_each(|copies| copies.learn_about(cx, agent, task));
+        self.boards.publish(cx, None);
+        self.boards.copies.iter_mut().for_each(|copies| copies.learn_about(cx, agent, task));
     }
 
     pub(in crate::simulation) fn on_theft(&mut self, cx: &mut Context<'_>, thief: AgentId, _task: TaskId) {
-        self.publish(cx, Some(thief));
+        self.boards.publish(cx, Some(thief));
     }
 
     pub(in crate::simulation) fn on_dependency_found(&mut self, task: TaskId, on: TaskId) {
-        self.copies.iter_mut().for_each(|copies| copies.find_dependency(task, on));
-    }
-
-    /// Passes the latest changes of the true board, made by an agent or else by the harness, to its copies.
-    fn publish(&mut self, cx: &mut Context<'_>, by: Option<AgentId>) {
-        cx.world.team.board.take_changes(&mut self.changes);
-        if !self.changes.is_empty() {
-            let by = by.filter(|&member| member != cx.model.harness());
-            self.copies.iter_mut().for_each(|copies| copies.follow(cx, &self.changes, by));
-            self.changes.clear();
-        }
+        self.boards.copies.iter_mut().for_each(|copies| copies.find_dependency(task, on));
     }
 
     #[inline]
@@ -334,7 +348,7 @@ impl Coordination {
     /// Makes every message an event for the explorer to order.
     pub(in crate::simulation) fn leave_to_explorer(&mut self) {
         self.transport.leave_to_explorer();
-        self.trivial_until = Time::ZERO;
+        (self.trivial_until, self.reliable_until) = (Time::ZERO, Time::ZERO);
     }
 
     pub(in crate::simulation) fn transport(&self) -> &Transport {
@@ -344,6 +358,7 @@ impl Coordination {
     /// Writes what decides the future of an explored run, except for the letters in flight.
     pub(in crate::simulation) fn fingerprint(&self, key: &mut impl Hasher) {
         self.handlers.iter().for_each(|handlers| handlers.fingerprint(key));
+        self.boards.handoffs.fingerprint(key);
         self.detector.iter().for_each(|detector| detector.has_handover().hash(key));
     }
 }

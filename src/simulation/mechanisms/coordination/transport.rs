@@ -12,7 +12,7 @@ use crate::record::Stage;
 use crate::record::{IncidentKind, Message};
 use crate::simulation::context::Context;
 use crate::simulation::event::{CoordinationEvent, Event};
-use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
+use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::model::Model;
 use crate::team::{AgentId, MessageOrder, ProtocolMessage};
@@ -142,6 +142,23 @@ impl Transport {
         }
     }
 
+    /// Sends a notice. If the topology has no route for it, it passes through the board and arrives at once.
+    pub(super) fn notify(
+        &mut self,
+        cx: &mut Context<'_>,
+        (to, guarantee): (AgentId, Guarantee),
+        message: ProtocolMessage,
+        cargo: Cargo,
+    ) {
+        let letter = Letter { cargo, ..Letter::new(LetterKind::Notice(guarantee), to, message, cx.now()) };
+        if self.routes.hops(message.from, to).is_some() {
+            self.dispatch(cx, message.from, letter);
+        } else {
+            letter.record(cx, Stage::Sent);
+            self.arrived.push_back(letter);
+        }
+    }
+
     /// Sends one letter to each recipient. `sender` is the author or the sequencer, which never equivocates.
     fn fan_out(
         &mut self,
@@ -182,7 +199,7 @@ impl Transport {
             Timing::Explorer => return letter.lose(cx),
             Timing::Routes => {}
         }
-        let delivery = cx.model.scenario().mechanisms.network.delivery;
+        let delivery = letter.kind.delivery(cx.model.scenario().mechanisms.network.delivery);
         let draws =
             if self.routes.is_random() { self.draws(cx, letter.to, &letter.message, 0) } else { Stream::default() };
         let Some(mut arrival) = self.routes.arrival(ends, now, delivery, draws) else {

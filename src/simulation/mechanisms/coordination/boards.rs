@@ -1,0 +1,40 @@
+//! The boards that members see instead of the true one, which all follow its journal of changes.
+
+use crate::simulation::context::Context;
+use crate::simulation::mechanisms::coordination::handoffs::Handoffs;
+use crate::simulation::mechanisms::coordination::knowledge::Copies;
+use crate::simulation::world::World;
+use crate::team::{AgentId, Board};
+use crate::workload::TaskId;
+
+#[derive(Clone, Default)]
+pub(super) struct Boards {
+    pub(super) copies: Option<Copies>,
+    pub(super) handoffs: Handoffs,
+    changes: Vec<TaskId>,
+}
+
+impl Boards {
+    pub(super) fn new(copies: Option<Copies>) -> Boards {
+        Boards { copies, ..Boards::default() }
+    }
+
+    /// Returns the board that a member sees, or `None` for the true one.
+    pub(super) fn of(&self, world: &World, member: AgentId) -> Option<&Board> {
+        match &self.copies {
+            Some(copies) => copies.board(member),
+            None => self.handoffs.lead_board().filter(|_| world.team.lead == Some(member)),
+        }
+    }
+
+    /// Passes on the latest changes of the true board, made by an agent or else by the harness.
+    pub(super) fn publish(&mut self, cx: &mut Context<'_>, by: Option<AgentId>) {
+        cx.world.team.board.take_changes(&mut self.changes);
+        if !self.changes.is_empty() {
+            let by = by.filter(|&member| member != cx.model.harness());
+            self.copies.iter_mut().for_each(|copies| copies.follow(cx, &self.changes, by));
+            self.handoffs.follow(&cx.world.team.board, &self.changes);
+            self.changes.clear();
+        }
+    }
+}
