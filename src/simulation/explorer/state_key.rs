@@ -18,7 +18,7 @@ pub(super) fn write_key(world: &World<'_>, key: &mut Vec<u64>) {
     let key = &mut KeyWriter(key);
     (world.is_completed, world.left, &world.declarations).hash(key);
     world.pending.fingerprint(key);
-    state.mechanisms.coordination.fingerprint(key);
+    state.mechanisms.coordination.fingerprint(&state.world, key);
 }
 
 /// Writes the fields of plain data into a key.

@@ -6,6 +6,7 @@ use crate::engine::Time;
 use crate::record::{Incident, IncidentKind};
 use crate::record::{Stage, Transmission};
 use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
 use crate::team::{AgentId, Delivery, ProtocolMessage, TaskCell};
 use crate::workload::TaskId;
 
@@ -24,6 +25,8 @@ pub(super) enum Cargo {
     None,
     /// Part of the sender's copy of the board.
     Cells(Arc<[KnownCell]>),
+    /// What the attempt with this id and entity waits for.
+    Errand(AttemptId, u64),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -43,12 +46,15 @@ pub(in crate::simulation) enum LetterKind {
 pub(in crate::simulation) enum Guarantee {
     /// As the scenario says.
     Usual,
+    /// It is sent until it arrives, and takes effect once.
+    Reliable,
 }
 
 impl LetterKind {
     /// Returns the guarantee of such a letter, given that of the scenario.
     pub(in crate::simulation) fn delivery(self, usual: Delivery) -> Delivery {
         match self {
+            LetterKind::Notice(Guarantee::Reliable) => Delivery::ExactlyOnce,
             _ => usual,
         }
     }

@@ -1,12 +1,16 @@
 //! What is sent over the transport, and who gets it on arrival.
 
+use std::ops::ControlFlow::{Break, Continue};
+
 use crate::record::Stage;
 use crate::record::{Incident, IncidentKind};
 use crate::record::{Message, TaskEventKind};
+use crate::simulation::attempt::{Gate, Hold};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::coordination::Coordination;
 use crate::simulation::mechanisms::coordination::detector::revoke;
+use crate::simulation::mechanisms::coordination::errands::Leg;
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::replicas::Replicas;
 use crate::simulation::world::Effect;
@@ -28,8 +32,14 @@ impl Coordination {
     /// Hands the letters that have arrived to their recipients.
     pub(super) fn deliver(&mut self, cx: &mut Context<'_>) {
         while let Some(Letter { kind, to, message, cargo, .. }) = self.transport.receive(cx) {
-            if let (Cargo::Cells(cells), Some(copies)) = (&cargo, &mut self.boards.copies) {
-                cells.iter().for_each(|&cell| copies.learn(cx, to, cell));
+            match cargo {
+                Cargo::None => {}
+                Cargo::Cells(cells) => {
+                    if let Some(copies) = &mut self.boards.copies {
+                        cells.iter().for_each(|&cell| copies.learn(cx, to, cell));
+                    }
+                }
+                Cargo::Errand(id, entity) => self.errands.arrive(cx, id, entity),
             }
             self.boards.handoffs.receive(cx, to, &message);
             // These take effect without a call.
@@ -130,6 +140,29 @@ impl Coordination {
         {
             self.send_notice(cx, (agent, lead), Topic::Report, task);
         }
+    }
+
+    /// Holds an attempt until one of its messages has crossed the network.
+    pub(super) fn run_errand(&mut self, cx: &mut Context<'_>, id: AttemptId, leg: Leg) -> Gate {
+        let attempt = &cx.world.attempts[id];
+        let (peer, topics) = match attempt.client {
+            _ if cx.now() < self.reliable_until => return Continue(()),
+            Some(author) => (Some(author), [Topic::Question, Topic::Answer]),
+            None => return Continue(()),
+        };
+        if peer == Some(attempt.agent) {
+            return Continue(());
+        }
+        if let Some(peer) = peer
+            && self.errands.begin(cx.world, id, leg)
+        {
+            let (from, to) = if leg == Leg::Request { (peer, attempt.agent) } else { (attempt.agent, peer) };
+            let task = attempt.work().or(attempt.client.map(|_| attempt.task));
+            let message = ProtocolMessage { from, task, ..ProtocolMessage::new(topics[leg as usize]) };
+            self.transport.notify(cx, (to, Guarantee::Reliable), message, Cargo::Errand(id, attempt.entity));
+            self.deliver(cx);
+        }
+        if self.errands.await_leg(cx, id, leg) { Continue(()) } else { Break(Hold::Blocked) }
     }
 
     pub(super) fn gossip(&mut self, cx: &mut Context<'_>) {

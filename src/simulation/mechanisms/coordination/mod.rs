@@ -7,6 +7,7 @@
 //! | `boards` | which board each member sees |
 //! | `knowledge` | the agents' copies of the board |
 //! | `handoffs` | assignments and reports that have not arrived |
+//! | `errands` | messages that an attempt waits for |
 //! | `handlers` | the local states and inboxes of a protocol |
 //! | `detector` | heartbeats, suspicions and failover |
 //! | `replicas` | the artifacts under eventual consistency |
@@ -15,6 +16,7 @@
 
 mod boards;
 mod detector;
+mod errands;
 mod handlers;
 mod handoffs;
 mod knowledge;
@@ -25,7 +27,6 @@ mod routes;
 mod transport;
 
 use std::hash::{Hash, Hasher};
-use std::ops::ControlFlow::Continue;
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
@@ -39,6 +40,7 @@ use crate::workload::TaskId;
 use boards::Boards;
 use detector::Detector;
 pub(in crate::simulation) use detector::holder;
+use errands::{Errands, Leg};
 use handlers::Handlers;
 use knowledge::Copies;
 pub(in crate::simulation) use letter::LetterKind;
@@ -49,6 +51,7 @@ use transport::Transport;
 pub(in crate::simulation) struct Coordination {
     transport: Transport,
     boards: Boards,
+    errands: Errands,
     handlers: Option<Handlers>,
     detector: Option<Detector>,
     replicas: Option<Replicas>,
@@ -73,6 +76,7 @@ impl Coordination {
             reliable_until,
             transport,
             boards: Boards::new(copies),
+            errands: Errands::default(),
             handlers,
             detector,
             replicas,
@@ -98,6 +102,7 @@ impl Coordination {
         }
         cx.world.team.board.keep_journal(self.has_copies());
         self.transport.reset(cx);
+        self.errands.reset();
         self.boards.handoffs.reset();
         self.boards.copies.iter_mut().for_each(|copies| copies.reset(&cx.world.team.board));
         self.handlers.iter_mut().for_each(Handlers::reset);
@@ -257,16 +262,19 @@ impl Coordination {
         self.replicas.iter_mut().for_each(|replicas| replicas.write(cx, agent, task, is_partial));
     }
 
+    /// Returns true if attempts may have to wait for messages.
     pub(in crate::simulation) fn has_gates(&self) -> bool {
-        false
+        self.reliable_until < Time::MAX
     }
 
-    pub(in crate::simulation) fn before_call(&mut self, _cx: &mut Context<'_>, _id: AttemptId) -> Gate {
-        Continue(())
+    #[inline]
+    pub(in crate::simulation) fn before_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        self.run_errand(cx, id, Leg::Request)
     }
 
-    pub(in crate::simulation) fn before_commit(&mut self, _cx: &mut Context<'_>, _id: AttemptId) -> Gate {
-        Continue(())
+    #[inline]
+    pub(in crate::simulation) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        self.run_errand(cx, id, Leg::Result)
     }
 
     /// Commits an attempt that assigns tasks or answers messages.
@@ -356,7 +364,8 @@ impl Coordination {
     }
 
     /// Writes what decides the future of an explored run, except for the letters in flight.
-    pub(in crate::simulation) fn fingerprint(&self, key: &mut impl Hasher) {
+    pub(in crate::simulation) fn fingerprint(&self, world: &World, key: &mut impl Hasher) {
+        self.errands.fingerprint(world, key);
         self.handlers.iter().for_each(|handlers| handlers.fingerprint(key));
         self.boards.handoffs.fingerprint(key);
         self.detector.iter().for_each(|detector| detector.has_handover().hash(key));

@@ -151,7 +151,10 @@ impl Transport {
         cargo: Cargo,
     ) {
         let letter = Letter { cargo, ..Letter::new(LetterKind::Notice(guarantee), to, message, cx.now()) };
-        if self.routes.hops(message.from, to).is_some() {
+        // To the explorer, an errand that is merely slow is the same as a slow call.
+        let is_no_event =
+            self.timing == Timing::Explorer && guarantee == Guarantee::Reliable && !self.separates(message.from, to);
+        if self.routes.hops(message.from, to).is_some() && !is_no_event {
             self.dispatch(cx, message.from, letter);
         } else {
             letter.record(cx, Stage::Sent);

@@ -1,0 +1,83 @@
+//! Messages that an attempt waits for: the request and the result of a review or a vote, and its traffic with a board
+//! that is a node of the network. They are sent again until they arrive.
+
+use std::hash::{Hash, Hasher};
+
+use crate::engine::{IdVec, Time};
+use crate::record::WaitCause;
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::world::{Effect, World};
+
+/// The messages of an attempt, in order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+pub(super) enum Leg {
+    /// What the call needs, to its agent.
+    #[default]
+    Request,
+    /// What the call has produced, from its agent.
+    Result,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Errand {
+    /// Tells the attempt from earlier ones with the same id.
+    entity: Option<u64>,
+    sent: Option<Leg>,
+    arrived: Option<Leg>,
+    is_blocked: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Errands(IdVec<AttemptId, Errand>);
+
+impl Errands {
+    pub(super) fn reset(&mut self) {
+        self.0.fill(Errand::default());
+    }
+
+    fn of(&mut self, world: &World, id: AttemptId) -> &mut Errand {
+        let (errand, entity) = (self.0.entry(id), Some(world.attempts[id].entity));
+        if errand.entity != entity {
+            *errand = Errand { entity, ..Errand::default() };
+        }
+        errand
+    }
+
+    /// Marks a leg as sent. Returns false if it already was.
+    pub(super) fn begin(&mut self, world: &World, id: AttemptId, leg: Leg) -> bool {
+        self.of(world, id).sent.replace(leg) != Some(leg)
+    }
+
+    /// Returns true if a leg has arrived. Otherwise the attempt is blocked until [`Errands::wake`].
+    pub(super) fn await_leg(&mut self, cx: &mut Context<'_>, id: AttemptId, leg: Leg) -> bool {
+        let errand = self.of(cx.world, id);
+        let has_arrived = errand.arrived >= Some(leg);
+        if !has_arrived && !std::mem::replace(&mut errand.is_blocked, true) {
+            cx.world.attempts[id].wait(WaitCause::Messages, cx.world.team.now, Time::MAX);
+        }
+        has_arrived
+    }
+
+    pub(super) fn arrive(&mut self, cx: &mut Context<'_>, id: AttemptId, entity: u64) {
+        if cx.world.attempts[id].entity == entity {
+            self.0[id].arrived = self.0[id].sent;
+            self.wake(cx, id);
+        }
+    }
+
+    /// Lets an attempt try again, if it is blocked here.
+    pub(super) fn wake(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        if std::mem::take(&mut self.of(cx.world, id).is_blocked) && cx.world.attempts[id].is_live() {
+            cx.world.attempts[id].end_waits(cx.world.team.now);
+            cx.defer(Effect::Resume(id));
+        }
+    }
+
+    pub(super) fn fingerprint(&self, world: &World, key: &mut impl Hasher) {
+        for id in world.agents.iter().filter_map(|agent| agent.running) {
+            let errand = self.0.get(id.index()).filter(|it| it.entity == Some(world.attempts[id].entity));
+            errand.filter(|it| it.is_blocked).iter().for_each(|it| (it.sent, it.arrived).hash(key));
+        }
+    }
+}
