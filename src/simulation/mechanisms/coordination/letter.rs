@@ -27,6 +27,8 @@ pub(super) enum Cargo {
     Cells(Arc<[KnownCell]>),
     /// What the attempt with this id and entity waits for.
     Errand(AttemptId, u64),
+    /// Updates of the artifacts. The first message of an exchange asks for those of the recipient.
+    Updates { serials: Vec<u32>, wants_reply: bool },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -46,6 +48,8 @@ pub(in crate::simulation) enum LetterKind {
 pub(in crate::simulation) enum Guarantee {
     /// As the scenario says.
     Usual,
+    /// It is sent once, because the next one will replace it.
+    BestEffort,
     /// It is sent until it arrives, and takes effect once.
     Reliable,
 }
@@ -55,6 +59,7 @@ impl LetterKind {
     pub(in crate::simulation) fn delivery(self, usual: Delivery) -> Delivery {
         match self {
             LetterKind::Notice(Guarantee::Reliable) => Delivery::ExactlyOnce,
+            LetterKind::Notice(Guarantee::BestEffort) => Delivery::AtMostOnce,
             _ => usual,
         }
     }

@@ -34,6 +34,12 @@ impl Coordination {
         while let Some(Letter { kind, to, message, cargo, .. }) = self.transport.receive(cx) {
             match cargo {
                 Cargo::None => {}
+                Cargo::Updates { serials, wants_reply } => {
+                    self.replicas.iter_mut().for_each(|replicas| replicas.merge(cx, to, &serials));
+                    if wants_reply {
+                        self.send_updates(cx, (to, message.from), false);
+                    }
+                }
                 Cargo::Cells(cells) => {
                     if let Some(copies) = &mut self.boards.copies {
                         cells.iter().for_each(|&cell| copies.learn(cx, to, cell));
@@ -175,13 +181,21 @@ impl Coordination {
     }
 
     pub(super) fn exchange_replicas(&mut self, cx: &mut Context<'_>) {
-        let Some(replicas) = &mut self.replicas else { return };
         for agent in cx.agents() {
-            let partner = Replicas::partner(cx, agent);
-            replicas.merge(cx, partner, &replicas.news(agent, partner));
-            replicas.merge(cx, agent, &replicas.news(partner, agent));
+            self.send_updates(cx, (agent, Replicas::partner(cx, agent)), true);
+            self.deliver(cx);
         }
-        replicas.end_exchange(cx);
+        self.replicas.iter_mut().for_each(|replicas| replicas.end_exchange(cx));
+    }
+
+    /// Sends one half of an exchange between two replicas, unless nothing can come of it.
+    fn send_updates(&mut self, cx: &mut Context<'_>, (from, to): (AgentId, AgentId), wants_reply: bool) {
+        let Some(replicas) = &self.replicas else { return };
+        let serials = replicas.news(from, to);
+        if !serials.is_empty() || wants_reply && !replicas.news(to, from).is_empty() {
+            let message = ProtocolMessage { from, ..ProtocolMessage::new(Topic::Board) };
+            self.transport.notify(cx, (to, Guarantee::BestEffort), message, Cargo::Updates { serials, wants_reply });
+        }
     }
 
     /// Lets the members of the protocol handle events until none is left. Returns true if there were any.

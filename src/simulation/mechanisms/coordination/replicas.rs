@@ -11,6 +11,9 @@ use crate::simulation::model::Model;
 use crate::team::{AgentId, Consistency};
 use crate::workload::TaskId;
 
+/// The number of exchanges that count as one period when a run is checked for progress.
+const PATIENCE: u64 = 10;
+
 #[derive(Clone, Debug)]
 struct Update {
     serial: u32,
@@ -117,7 +120,9 @@ impl Replicas {
         if !std::mem::replace(&mut self.is_exchange_due, true) {
             let every = self.every.as_us().max(1);
             let at = Time::from_us((cx.now().as_us() / every + 1).saturating_mul(every));
-            cx.schedule(at, Event::Coordination(CoordinationEvent::AntiEntropy));
+            // A lossy network may need many exchanges for one update.
+            cx.world.progress.note_period(Time::from_us(every.saturating_mul(PATIENCE)));
+            cx.schedule_background(at, Event::Coordination(CoordinationEvent::AntiEntropy));
         }
     }
 
