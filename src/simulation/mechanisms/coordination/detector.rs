@@ -7,23 +7,32 @@
 //! Heartbeats are not events. At each look the detector works out when it last heard the agent, and looks again one
 //! timeout later. The heartbeats of an agent's process go on during a call. Those of the agent itself do not, so a long
 //! call raises a false suspicion.
+//!
+//! The detector is one link away from every agent. During a partition it is on the board's side if the board has one, and
+//! otherwise on the largest side.
 
 use crate::engine::{IdVec, Purpose, Time, key_of};
 use crate::record::{Incident, IncidentKind, TaskEventKind};
 use crate::simulation::context::Context;
 use crate::simulation::event::{CoordinationEvent, Event};
 use crate::simulation::mechanisms::coordination::routes::Routes;
+use crate::simulation::mechanisms::coordination::transport::expect_repair;
 use crate::simulation::model::Model;
 use crate::simulation::world::Effect;
 use crate::team::failure::FailureDetector;
+use crate::team::network::BoardPlacement;
 use crate::team::{AgentId, Delivery, RunBy, Status};
 use crate::workload::TaskId;
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Liveness {
     /// The start and end of the agent's latest crash.
     offline: (Time, Time),
     heard: Time,
+    /// The number of the latest heartbeat that a look has considered.
+    beat: u64,
+    /// When the heartbeats arrive that were in flight at the latest look.
+    arrivals: Vec<Time>,
     /// Looks before this time have been superseded.
     next_look: Time,
 }
@@ -31,6 +40,8 @@ struct Liveness {
 #[derive(Clone, Debug)]
 pub(super) struct Detector {
     rules: FailureDetector,
+    /// From each time on, the agent on whose side the detector is; empty if it hears all sides.
+    seats: Vec<(Time, AgentId)>,
     agents: IdVec<AgentId, Liveness>,
     /// The number of leads that were replaced.
     term: u32,
@@ -39,9 +50,15 @@ pub(super) struct Detector {
 }
 
 impl Detector {
-    pub(super) fn new(model: &Model<'_>) -> Option<Detector> {
+    pub(super) fn new(model: &Model<'_>, routes: &Routes) -> Option<Detector> {
         let rules = model.scenario().mechanisms.failure.detector?;
-        Some(Detector { rules, agents: IdVec::new(model.agents()), term: 0, has_handover: false })
+        Some(Detector {
+            rules,
+            seats: seats(model, routes),
+            agents: IdVec::new(model.agents()),
+            term: 0,
+            has_handover: false,
+        })
     }
 
     pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
@@ -91,34 +108,59 @@ impl Detector {
         if now < self.agents[agent].next_look {
             return None;
         }
-        let heard = self.last_heard(cx, routes, agent);
+        let heard = match self.rules.run_by {
+            RunBy::Agents => self.last_word(cx, routes, agent),
+            RunBy::Harness => self.last_heartbeat(cx, routes, agent),
+        };
+        let heard = heard.max(self.agents[agent].heard);
+        expect_repair(cx, self.cut_off(routes, agent, now).map(|(_, end)| end));
         self.agents[agent].heard = heard;
         let is_silent = now >= heard + timeout;
         self.look_again(cx, agent, if is_silent { now } else { heard } + timeout);
         Some(is_silent)
     }
 
-    fn last_heard(&self, cx: &Context<'_>, routes: &Routes, agent: AgentId) -> Time {
+    /// If an agent is cut off from the detector at a given time, returns an interval around it in which that is so.
+    pub(super) fn cut_off(&self, routes: &Routes, agent: AgentId, at: Time) -> Option<(Time, Time)> {
+        let &(since, seat) = self.seats[..self.seats.partition_point(|&(from, _)| from <= at)].last()?;
+        Some((since, routes.separated_until(agent, seat, at)?))
+    }
+
+    /// Returns when an agent that speaks for itself was last heard. It does so whenever it is not in a call.
+    fn last_word(&self, cx: &Context<'_>, routes: &Routes, agent: AgentId) -> Time {
         let (life, state) = (&self.agents[agent], &cx.world.agents[agent]);
-        if self.rules.run_by == RunBy::Agents {
-            let in_call = state.running.or(state.crashed_in).map(|id| cx.world.attempts[id].start);
-            return in_call.or(state.is_crashed.then_some(life.offline.0)).unwrap_or(cx.now()).max(life.heard);
+        let in_call = state.running.or(state.crashed_in).map(|id| cx.world.attempts[id].start);
+        let mut sent = in_call.or(state.is_crashed.then_some(life.offline.0)).unwrap_or(cx.now());
+        while let Some((since, _)) = self.cut_off(routes, agent, sent).filter(|_| sent > Time::ZERO) {
+            sent = since - Time::from_us(1);
         }
-        let may_be_lost = cx.model.scenario().mechanisms.network.delivery == Delivery::AtMostOnce;
-        let draws = |beat| cx.world.keys.stream_nth(Purpose::Service, key_of("heartbeat") ^ u64::from(agent), beat);
-        let every = self.rules.heartbeat.as_us();
-        let mut beat = cx.now().as_us() / every;
-        while beat * every > life.heard.as_us() {
+        arrival(cx, routes, (agent, state.steps.into()), sent, Delivery::AtLeastOnce).unwrap_or_default().min(cx.now())
+    }
+
+    /// Returns the latest arrival of a heartbeat since the previous look, or zero.
+    fn last_heartbeat(&mut self, cx: &mut Context<'_>, routes: &Routes, agent: AgentId) -> Time {
+        let (now, every, offline) = (cx.now(), self.rules.heartbeat.as_us(), self.agents[agent].offline);
+        let delivery = cx.model.scenario().mechanisms.network.delivery;
+        let mut heard = self.agents[agent].arrivals.extract_if(.., |at| *at <= now).max().unwrap_or_default();
+        let mut beat = now.as_us() / every;
+        let considered = std::mem::replace(&mut self.agents[agent].beat, beat);
+        while beat > considered {
             let sent = Time::from_us(beat * every);
-            if (life.offline.0..life.offline.1).contains(&sent) {
-                beat = (life.offline.0.as_us() / every).min(beat - 1);
-            } else if may_be_lost && routes.loses(draws(beat)) {
-                beat -= 1;
-            } else {
-                return sent;
+            let silence =
+                (offline.0..offline.1).contains(&sent).then_some(offline).or_else(|| self.cut_off(routes, agent, sent));
+            if let Some((since, _)) = silence {
+                beat = beat.min(since.as_us() / every + 1);
+            } else if let Some(at) = arrival(cx, routes, (agent, beat), sent, delivery) {
+                if at <= now {
+                    heard = heard.max(at);
+                    break;
+                }
+                cx.world.progress.note_period(at - sent);
+                self.agents[agent].arrivals.push(at);
             }
+            beat -= 1;
         }
-        life.heard
+        heard
     }
 
     /// Suspects a silent agent or trusts another one again, and reacts as the scenario says. Returns the new lead, if
@@ -168,6 +210,41 @@ impl Detector {
         cx.defer(Effect::TeamChanged);
         Some(new)
     }
+}
+
+/// Returns where the detector is after each change of the network.
+fn seats(model: &Model<'_>, routes: &Routes) -> Vec<(Time, AgentId)> {
+    let board = model.scenario().extensions().board;
+    // Each side of a split board watches its own members.
+    if routes.is_intact() || board == BoardPlacement::Available {
+        return Vec::new();
+    }
+    let agents = || AgentId::all(model.agents());
+    let seat = |at| {
+        let unreachable =
+            |&agent: &AgentId| agents().filter(|&other| routes.separated_until(agent, other, at).is_some()).count();
+        if let BoardPlacement::With(host) = board {
+            AgentId::new(host)
+        } else {
+            agents().min_by_key(unreachable).unwrap_or_default()
+        }
+    };
+    std::iter::successors(Some(Time::ZERO), |&at| routes.next_change(at)).map(|at| (at, seat(at))).collect()
+}
+
+/// Returns when a sign of life that is sent at a given time reaches the detector.
+fn arrival(
+    cx: &Context<'_>,
+    routes: &Routes,
+    (agent, number): (AgentId, u64),
+    sent: Time,
+    delivery: Delivery,
+) -> Option<Time> {
+    if sent < routes.perfect_until() {
+        return Some(sent);
+    }
+    let draws = cx.world.keys.stream_nth(Purpose::Service, key_of("heartbeat") ^ u64::from(agent), number);
+    routes.arrival((agent, cx.model.harness()), sent, delivery, draws)
 }
 
 fn take_tasks_of(cx: &mut Context<'_>, agent: AgentId) {

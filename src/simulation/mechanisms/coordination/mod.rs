@@ -67,7 +67,8 @@ pub(in crate::simulation) struct Coordination {
 impl Coordination {
     pub(in crate::simulation) fn new(model: &Model<'_>, world: &World, samplers: &Samplers) -> Coordination {
         let (transport, copies) = (Transport::new(model, samplers), Copies::new(model, &world.team.board));
-        let (handlers, detector, replicas) = (Handlers::new(model), Detector::new(model), Replicas::new(model));
+        let (handlers, detector, replicas) =
+            (Handlers::new(model), Detector::new(model, transport.routes()), Replicas::new(model));
         let has_parts = copies.is_some() || handlers.is_some() || detector.is_some() || replicas.is_some();
         let has_faults = model.profiles().iter().any(|profile| profile.message_faults.are_possible());
         let reliable_until = if has_faults { Time::ZERO } else { transport.routes().perfect_until() };
@@ -361,6 +362,14 @@ impl Coordination {
 
     pub(in crate::simulation) fn transport(&self) -> &Transport {
         &self.transport
+    }
+
+    /// Returns true if the network of an explored run keeps an agent's heartbeats from the detector.
+    pub(in crate::simulation) fn is_inaudible(&self, agent: AgentId) -> bool {
+        self.detector
+            .as_ref()
+            .and_then(|it| it.cut_off(self.transport.routes(), agent, self.transport.epoch()))
+            .is_some()
     }
 
     /// Writes what decides the future of an explored run, except for the letters in flight.

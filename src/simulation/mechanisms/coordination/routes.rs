@@ -168,8 +168,4 @@ impl Routes {
             Delivery::ExactlyOnce => false,
         }
     }
-
-    pub(super) fn loses(&self, draws: Stream) -> bool {
-        self.loss.sample_at(draws, 0)
-    }
 }

@@ -114,6 +114,10 @@ impl Transport {
         (self.timing, self.horizons) = (Timing::Explorer, Vec::new());
     }
 
+    pub(super) fn epoch(&self) -> Time {
+        self.epoch
+    }
+
     pub(super) fn routes(&self) -> &Routes {
         &self.routes
     }
