@@ -5,7 +5,7 @@ use crate::team::{AgentId, ProtocolMessage};
 use crate::workload::TaskId;
 
 /// Event that a protocol handles.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ProtocolEvent {
     /// The run begins.
     Begin,

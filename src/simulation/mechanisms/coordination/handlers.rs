@@ -3,6 +3,8 @@
 //! A protocol reads the same whoever runs it. The harness handles a message when it arrives, in no time and without
 //! tokens. An agent reads it in its next call; the answers leave when that call commits, and reflect what the agent knew
 //! when it began.
+//!
+//! A crashed member handles nothing. It keeps its local state, and catches up on its events when it recovers.
 
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
@@ -33,6 +35,8 @@ pub(super) struct Handlers {
     /// Empty if the harness runs the protocol.
     desks: Vec<Desk>,
     events: VecDeque<(AgentId, ProtocolEvent)>,
+    /// The events of crashed members.
+    postponed: Vec<(AgentId, ProtocolEvent)>,
     outbox: Outbox,
     idle_events: u64,
     is_violated: bool,
@@ -45,6 +49,7 @@ impl Handlers {
             locals: vec![LocalState::default(); model.agents() + 1],
             desks: vec![Desk::default(); desks],
             events: VecDeque::new(),
+            postponed: Vec::new(),
             outbox: Outbox::default(),
             idle_events: 0,
             is_violated: false,
@@ -60,6 +65,7 @@ impl Handlers {
             desk.before = None;
         }
         self.events.clear();
+        self.postponed.clear();
         self.events.extend(AgentId::all(self.locals.len()).map(|member| (member, ProtocolEvent::Begin)));
         (self.idle_events, self.is_violated) = (0, false);
     }
@@ -91,9 +97,17 @@ impl Handlers {
         }
     }
 
+    pub(super) fn on_recover(&mut self, agent: AgentId) {
+        self.events.extend(self.postponed.extract_if(.., |(member, _)| *member == agent));
+    }
+
     /// Returns the next event to handle.
     pub(super) fn next_event(&mut self, cx: &Context<'_>) -> Option<(AgentId, ProtocolEvent)> {
-        let next = self.events.pop_front()?;
+        let mut next = self.events.pop_front()?;
+        while let Some(agent) = cx.world.agents.get(next.0.index()).filter(|agent| agent.is_crashed) {
+            self.postponed.extend(agent.recovery.map(|_| next));
+            next = self.events.pop_front()?;
+        }
         self.idle_events += u64::from(cx.world.agenda.count(Activity::Call) == 0);
         if self.idle_events > IDLE_EVENTS.0 + IDLE_EVENTS.1 * (cx.model.agents() as u64).pow(2) {
             self.events.clear();
@@ -179,6 +193,6 @@ impl Handlers {
     }
 
     pub(super) fn fingerprint(&self, key: &mut impl Hasher) {
-        (&self.locals, &self.desks, self.is_violated).hash(key);
+        (&self.locals, &self.desks, &self.postponed, self.is_violated).hash(key);
     }
 }

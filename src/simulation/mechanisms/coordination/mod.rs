@@ -333,6 +333,7 @@ impl Coordination {
 
     pub(in crate::simulation) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         self.detector.iter_mut().for_each(|detector| detector.on_recover(cx, agent));
+        self.handlers.iter_mut().for_each(|handlers| handlers.on_recover(agent));
     }
 
     /// Tells an agent the truth about a task and its dependencies.
