@@ -10,7 +10,8 @@ use crate::record::Metrics;
 use crate::report::listed;
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
-use crate::team::{Knowledge, Network};
+use crate::team::network::BoardPlacement;
+use crate::team::{Agreement, Consistency, Knowledge, Network};
 
 /// Question to a scenario: its points, each with paths and values.
 pub(super) struct Question {
@@ -84,7 +85,7 @@ fn of_replications(args: &ScenarioArgs, ask: Ask<'_>, numbers: Range<u64>) -> Ve
     let of_runs: Vec<usize> = (0..args.set.len()).filter(|&place| is_of_runs(&args.set[place])).collect();
     let Ok(question) = ask(args) else { return Vec::new() };
     if of_runs.is_empty() {
-        return idle_network(&question).into_iter().collect();
+        return idle_network(&question).into_iter().chain(reachable_board(&question)).collect();
     }
     let samplers = Samplers::default();
     let with = question.runs(&numbers, &samplers);
@@ -103,6 +104,7 @@ fn of_replications(args: &ScenarioArgs, ask: Ask<'_>, numbers: Range<u64>) -> Ve
     if !notes.iter().any(|note| note.starts_with("--set network")) {
         notes.extend(idle_network(&question));
     }
+    notes.extend(reachable_board(&question));
     notes
 }
 
@@ -112,13 +114,11 @@ fn idle_network(question: &Question) -> Option<String> {
     let mut silent: Vec<String> = Vec::new();
     let mut is_perfect = false;
     for scenario in question.scenarios().flatten() {
-        is_perfect |= scenario.mechanisms.network.is_perfect() && scenario.mechanisms.network != Network::default();
-        let (spec, mechanisms) = (scenario.architecture.spec(), &scenario.mechanisms);
-        let has_heartbeats = mechanisms.failure.detector.is_some();
-        let gossips = matches!(mechanisms.knowledge, Knowledge::Gossip { .. });
-        let is_team = scenario.team.len() > 1 && !spec.alone;
-        let is_silent = is_team && !spec.sends_messages() && !has_heartbeats && !gossips;
-        if is_silent && mechanisms.network != Network::default() && !silent.contains(&scenario.architecture_name) {
+        let (has_cuts, has_board) = (!scenario.extensions().cuts.is_empty(), has_placed_board(&scenario));
+        let is_described = scenario.mechanisms.network != Network::default() || has_cuts || has_board;
+        is_perfect |= scenario.mechanisms.network.is_perfect() && !has_cuts && is_described;
+        let is_silent = is_team(&scenario) && !has_messages(&scenario);
+        if is_silent && is_described && !has_board && !silent.contains(&scenario.architecture_name) {
             silent.push(scenario.architecture_name);
         }
     }
@@ -128,4 +128,37 @@ fn idle_network(question: &Question) -> Option<String> {
     }
     let names = listed(&silent);
     (!silent.is_empty()).then(|| format!("network: no effect under {names}, where agents send no messages"))
+}
+
+/// Returns a note that the board is not subject to the network, where a reader might expect it to be: during a partition,
+/// or if agents get their tasks without waiting for a message.
+fn reachable_board(question: &Question) -> Option<String> {
+    let mut teams = question.scenarios().flatten().filter(|scenario| is_team(scenario) && !has_placed_board(scenario));
+    let when = teams.find_map(|scenario| {
+        let (network, spec) = (&scenario.mechanisms.network, scenario.architecture.spec());
+        if !network.partitions.is_empty() || !scenario.extensions().cuts.is_empty() {
+            return Some("even during a partition");
+        }
+        let waits = spec.handlers.is_some() || spec.has_lead && spec.assigned.is_none();
+        (!waits && !network.is_perfect() && has_messages(&scenario)).then_some("without delay or loss")
+    })?;
+    Some(format!("network: every agent reaches the task board, {when}; network.board places or replicates it"))
+}
+
+fn is_team(scenario: &Scenario) -> bool {
+    scenario.team.len() > 1 && !scenario.architecture.spec().alone
+}
+
+fn has_placed_board(scenario: &Scenario) -> bool {
+    scenario.extensions().board != BoardPlacement::Everywhere
+}
+
+fn has_messages(scenario: &Scenario) -> bool {
+    let mechanisms = &scenario.mechanisms;
+    scenario.architecture.spec().sends_messages()
+        || mechanisms.failure.detector.is_some()
+        || mechanisms.quality.verification.is_some()
+        || mechanisms.agreement != Agreement::default()
+        || matches!(mechanisms.knowledge, Knowledge::Gossip { .. })
+        || matches!(scenario.consistency, Consistency::Eventual { .. })
 }

@@ -121,10 +121,16 @@ impl Resolver<'_> {
     }
 
     /// Resolves `network.board`.
-    pub(super) fn board(&self) -> BoardPlacement {
+    pub(super) fn board(&mut self) -> BoardPlacement {
         match self.root.get("network.board").and_then(Node::text) {
             Some("quorum") => BoardPlacement::Quorum,
-            Some("available") => BoardPlacement::Available,
+            Some("available") => {
+                if let Some(node) = self.root.key("knowledge").filter(|node| node.text() != Some("shared")) {
+                    let message = "with \"board: available\" agents decide on the replica of their side".to_owned();
+                    self.report("combination", node.line, "knowledge", message, "shared, or another network.board");
+                }
+                BoardPlacement::Available
+            }
             _ => self
                 .root
                 .get("network.board.with")

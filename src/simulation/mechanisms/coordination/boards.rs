@@ -3,6 +3,7 @@
 use crate::simulation::context::Context;
 use crate::simulation::mechanisms::coordination::handoffs::Handoffs;
 use crate::simulation::mechanisms::coordination::knowledge::Copies;
+use crate::simulation::mechanisms::coordination::split::Split;
 use crate::simulation::world::World;
 use crate::team::{AgentId, Board};
 use crate::workload::TaskId;
@@ -11,6 +12,7 @@ use crate::workload::TaskId;
 pub(super) struct Boards {
     pub(super) copies: Option<Copies>,
     pub(super) handoffs: Handoffs,
+    pub(super) split: Split,
     changes: Vec<TaskId>,
 }
 
@@ -21,6 +23,9 @@ impl Boards {
 
     /// Returns the board that a member sees, or `None` for the true one.
     pub(super) fn of(&self, world: &World, member: AgentId) -> Option<&Board> {
+        if let Some(side) = self.split.team(member) {
+            return Some(&side.board);
+        }
         match &self.copies {
             Some(copies) => copies.board(member),
             None => self.handoffs.lead_board().filter(|_| world.team.lead == Some(member)),
@@ -34,6 +39,7 @@ impl Boards {
             let by = by.filter(|&member| member != cx.model.harness());
             self.copies.iter_mut().for_each(|copies| copies.follow(cx, &self.changes, by));
             self.handoffs.follow(&cx.world.team.board, &self.changes);
+            self.split.follow(&cx.world.team.board, &self.changes, by);
             self.changes.clear();
         }
     }

@@ -4,7 +4,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::record::Stage;
 use crate::record::{Incident, IncidentKind};
-use crate::record::{Message, TaskEventKind};
+use crate::record::{Message, StepKind, TaskEventKind};
 use crate::simulation::attempt::{Gate, Hold};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
@@ -110,7 +110,7 @@ impl Coordination {
     pub(super) fn assign(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let lead = cx.world.attempts[id].agent;
         let mut assignments = std::mem::take(&mut cx.world.attempts[id].assignments);
-        assignments.retain(|&(task, to)| give(cx, task, to));
+        assignments.retain(|&(task, to)| self.give(cx, lead, task, to));
         let mut granted = std::mem::take(&mut self.granted);
         granted.resize(cx.model.agents(), Vec::new());
         for &(task, to) in &assignments {
@@ -154,6 +154,9 @@ impl Coordination {
         let (peer, topics) = match attempt.client {
             _ if cx.now() < self.reliable_until => return Continue(()),
             Some(author) => (Some(author), [Topic::Question, Topic::Answer]),
+            None if matches!(attempt.kind, StepKind::Work | StepKind::Assign) => {
+                (self.contacts.of(attempt.agent), [Topic::Board; 2])
+            }
             None => return Continue(()),
         };
         if peer == Some(attempt.agent) {
@@ -227,6 +230,8 @@ impl Coordination {
                 ProtocolCommand::Remind { after, message, renews } => {
                     self.transport.remind(cx, after, ProtocolMessage { from, ..message }, renews);
                 }
+                ProtocolCommand::Assign(..) | ProtocolCommand::Revoke(..) | ProtocolCommand::Close(..)
+                    if self.contacts.of(from).is_none() => {}
                 ProtocolCommand::Assign(task, to) => self.hand_over(cx, from, task, to),
                 ProtocolCommand::Revoke(task, version) if cx.world.team.board.version(task) == version => {
                     revoke(cx, task)
@@ -247,9 +252,25 @@ impl Coordination {
         self.commands = commands;
     }
 
+    /// Assigns a task. Returns false if somebody has it, or if the agent leads by now.
+    fn give(&mut self, cx: &mut Context<'_>, by: AgentId, task: TaskId, to: AgentId) -> bool {
+        if cx.world.team.lead == Some(to) {
+            return false;
+        }
+        // One side of a split board may assign what another side has taken.
+        let on_side = self.boards.split.replica(by).map(|replica| replica.is_visible(task) && replica.assign(task, to));
+        let on_board = on_side != Some(false) && cx.world.team.board.assign(task, to);
+        if on_board {
+            cx.emit(task, to, TaskEventKind::Assigned);
+        }
+        let is_given = on_side.unwrap_or(on_board);
+        cx.world.wait_sets.ready_signalled |= is_given;
+        is_given
+    }
+
     /// Gives a task to an agent on behalf of a protocol.
     fn hand_over(&mut self, cx: &mut Context<'_>, from: AgentId, task: TaskId, to: AgentId) {
-        if to.index() < cx.model.agents() && cx.world.team.board.is_visible(task) && give(cx, task, to) {
+        if to.index() < cx.model.agents() && cx.world.team.board.is_visible(task) && self.give(cx, from, task, to) {
             cx.world.wait_sets.change_signalled = true;
             self.send_notice(cx, (from, to), Topic::Assignment, task);
         }
@@ -272,16 +293,6 @@ fn hand_deliver(cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMess
         letter.record(cx, Stage::Delivered);
         put_in_inbox(cx, to);
     }
-}
-
-/// Assigns a task on the board. Returns false if somebody has it, or if the agent leads by now.
-fn give(cx: &mut Context<'_>, task: TaskId, to: AgentId) -> bool {
-    let is_given = cx.world.team.lead != Some(to) && cx.world.team.board.assign(task, to);
-    if is_given {
-        cx.world.wait_sets.ready_signalled = true;
-        cx.emit(task, to, TaskEventKind::Assigned);
-    }
-    is_given
 }
 
 /// Marks a task as done without an attempt.

@@ -7,6 +7,7 @@
 //! | `boards` | which board each member sees |
 //! | `knowledge` | the agents' copies of the board |
 //! | `handoffs` | assignments and reports that have not arrived |
+//! | `placement`, `split` | a board that is a node of the network, or replicated |
 //! | `errands` | messages that an attempt waits for |
 //! | `handlers` | the local states and inboxes of a protocol |
 //! | `detector` | heartbeats, suspicions and failover |
@@ -22,8 +23,10 @@ mod handoffs;
 mod knowledge;
 mod letter;
 mod messaging;
+mod placement;
 mod replicas;
 mod routes;
+mod split;
 mod transport;
 
 use std::hash::{Hash, Hasher};
@@ -35,6 +38,7 @@ use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, CoordinationEvent};
 use crate::simulation::model::Model;
 use crate::simulation::world::World;
+use crate::team::network::BoardPlacement;
 use crate::team::{Action, AgentId, ProtocolCommand, ProtocolEvent, Reports, Status, View, WaitFor};
 use crate::workload::TaskId;
 use boards::Boards;
@@ -44,7 +48,9 @@ use errands::{Errands, Leg};
 use handlers::Handlers;
 use knowledge::Copies;
 pub(in crate::simulation) use letter::LetterKind;
+use placement::Contacts;
 use replicas::Replicas;
+use split::Split;
 use transport::Transport;
 
 #[derive(Clone)]
@@ -52,6 +58,8 @@ pub(in crate::simulation) struct Coordination {
     transport: Transport,
     boards: Boards,
     errands: Errands,
+    placement: BoardPlacement,
+    contacts: Contacts,
     handlers: Option<Handlers>,
     detector: Option<Detector>,
     replicas: Option<Replicas>,
@@ -78,6 +86,8 @@ impl Coordination {
             transport,
             boards: Boards::new(copies),
             errands: Errands::default(),
+            placement: model.scenario().extensions().board,
+            contacts: Contacts::default(),
             handlers,
             detector,
             replicas,
@@ -109,6 +119,23 @@ impl Coordination {
         self.handlers.iter_mut().for_each(Handlers::reset);
         self.detector.iter_mut().for_each(|detector| detector.reset(cx));
         self.replicas.iter_mut().for_each(Replicas::reset);
+        self.boards.split = Split::default();
+        self.place_board(cx);
+    }
+
+    /// Works out who can use the board in the network as it is now, and lets everybody try again.
+    fn place_board(&mut self, cx: &mut Context<'_>) {
+        self.boards.publish(cx, None);
+        match self.placement {
+            BoardPlacement::Everywhere => return,
+            BoardPlacement::Available => self.boards.split.regroup(cx, &self.transport),
+            BoardPlacement::With(_) | BoardPlacement::Quorum => {
+                self.contacts = Contacts::new(cx.model, &self.transport)
+            }
+        }
+        cx.world.attempts.ids().for_each(|id| self.errands.wake(cx, id));
+        cx.agents().for_each(|agent| cx.world.wait_sets.ask_again(agent));
+        cx.world.causes_changed = true;
     }
 
     pub(in crate::simulation) fn fire(&mut self, cx: &mut Context<'_>, event: CoordinationEvent) {
@@ -117,7 +144,10 @@ impl Coordination {
             CoordinationEvent::Loss(slot) => return self.transport.lose(cx, slot),
             CoordinationEvent::Duplication(slot) => self.transport.duplicate(cx, slot),
             CoordinationEvent::Lie(slot) => self.transport.arrive_falsified(cx, slot),
-            CoordinationEvent::NetworkChange => self.transport.enter_next_epoch(cx),
+            CoordinationEvent::NetworkChange => {
+                self.transport.enter_next_epoch(cx);
+                self.place_board(cx);
+            }
             CoordinationEvent::Renewal(agent) => {
                 self.boards.copies.iter_mut().for_each(|copies| copies.refresh(cx, agent))
             }
@@ -161,6 +191,7 @@ impl Coordination {
     pub(in crate::simulation) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
         let mut view = View::of_all(member, &world.team);
         if !self.is_trivial(world) {
+            view.team = self.boards.split.team(member).unwrap_or(view.team);
             view.board = self.boards.of(world, member).unwrap_or(view.board);
             view.local = self.handlers.as_ref().map_or(view.local, |handlers| handlers.local(member));
         }
@@ -169,7 +200,7 @@ impl Coordination {
 
     /// Returns true if agents may see another board than the true one.
     pub(in crate::simulation) fn has_copies(&self) -> bool {
-        self.boards.copies.is_some()
+        self.boards.copies.is_some() || self.placement == BoardPlacement::Available
     }
 
     /// Returns true if an idle agent could work once a message arrives.
@@ -178,12 +209,13 @@ impl Coordination {
             return false;
         }
         let view = self.view(world, agent);
-        view.mine_ready().first().is_some_and(|task| self.boards.handoffs.is_untold(view.board, agent, task))
+        self.contacts.of(agent).is_none()
+            || view.mine_ready().first().is_some_and(|task| self.boards.handoffs.is_untold(view.board, agent, task))
     }
 
     /// Returns true if all replicas agree.
     pub(in crate::simulation) fn is_converged(&self) -> bool {
-        self.replicas.as_ref().is_none_or(Replicas::is_converged)
+        self.replicas.as_ref().is_none_or(Replicas::is_converged) && self.boards.split.may_finish()
     }
 
     /// Returns true once the protocol has broken one of its own invariants, which ends the run.
@@ -211,6 +243,10 @@ impl Coordination {
 
     fn decide_remotely(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
         self.boards.publish(cx, None);
+        if self.contacts.of(agent).is_none() {
+            return Action::Wait(WaitFor::Message);
+        }
+        self.boards.split.refresh(&cx.world.team, agent);
         // A new lead reads the board first. In rounds a lead does that anyway.
         let leads = cx.world.team.lead == Some(agent) && !cx.model.has_rounds();
         if leads && self.detector.as_mut().is_some_and(Detector::take_handover) {
@@ -245,6 +281,7 @@ impl Coordination {
         }
         self.replicas.iter_mut().for_each(|replicas| replicas.read(cx, id));
         self.boards.publish(cx, Some(agent));
+        self.boards.split.on_start(cx, id);
     }
 
     /// Returns whether an attempt has read the update of a task, or `None` if there are no replicas.
@@ -275,7 +312,9 @@ impl Coordination {
 
     #[inline]
     pub(in crate::simulation) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        self.run_errand(cx, id, Leg::Result)
+        self.run_errand(cx, id, Leg::Result)?;
+        self.boards.split.before_commit(cx, id);
+        Gate::Continue(())
     }
 
     /// Commits an attempt that assigns tasks or answers messages.
@@ -302,6 +341,9 @@ impl Coordination {
         if verdict == Verdict::Rejected && !self.is_trivial(cx.world) {
             self.report_rejection(cx, agent, task);
         }
+        if verdict == Verdict::Lost {
+            self.boards.split.on_lost(cx, agent, task);
+        }
         let is_accepted = verdict == Verdict::Accepted;
         self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
         if is_accepted && cx.model.spec().reports != Reports::Nobody {
@@ -322,6 +364,7 @@ impl Coordination {
             }
         }
         self.boards.publish(cx, Some(agent));
+        self.boards.split.on_finish(cx, id);
         for index in 0..cx.world.attempts[id].tasks.len() {
             self.inform(cx, agent, cx.world.attempts[id].tasks[index].task);
         }

@@ -15,6 +15,7 @@ use crate::simulation::event::{CoordinationEvent, Event};
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::model::Model;
+use crate::team::network::BoardPlacement;
 use crate::team::{AgentId, MessageOrder, ProtocolMessage};
 
 /// A fault of a sender. The value is the index of its draw.
@@ -87,7 +88,7 @@ impl Transport {
         self.repeats.clear();
         self.horizons.fill(Time::ZERO);
         self.epoch = Time::ZERO;
-        if self.timing == Timing::Explorer {
+        if self.timing == Timing::Explorer || cx.model.scenario().extensions().board != BoardPlacement::Everywhere {
             self.schedule_change(cx);
         }
     }

@@ -1,0 +1,175 @@
+//! Split brain: a replicated board that stays available during a partition.
+//!
+//! Each side goes on with its own replica. It takes over the tasks of the agents that it cannot reach, and appoints a
+//! lead if it has none. The true board is what the replicas will merge into: the first completion of a task counts, and
+//! a later one on another side ends as a lost claim. Locks and review queues are not replicated.
+
+use crate::record::{Incident, IncidentKind};
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::coordination::detector::{holder, revoke};
+use crate::simulation::mechanisms::coordination::transport::Transport;
+use crate::team::{AgentId, Board, SharedState, Status, TaskCell};
+use crate::workload::TaskId;
+
+/// The sides of a partition. There are none while the network is whole.
+#[derive(Clone, Default)]
+pub(super) struct Split {
+    side_of: Vec<usize>,
+    /// The team as each side sees it.
+    sides: Vec<SharedState>,
+    /// The true board as of its latest changes.
+    truth: Vec<TaskCell>,
+}
+
+impl Split {
+    /// Merges the replicas and splits them anew, if the sides of the network have changed.
+    pub(super) fn regroup(&mut self, cx: &mut Context<'_>, transport: &Transport) {
+        let (side_of, count) = components(cx.model.agents(), transport);
+        if count == 1 {
+            *self = Split::default();
+        } else if side_of != self.side_of {
+            self.side_of = side_of;
+            self.sides = (0..count).map(|side| self.secede(cx, side)).collect();
+            self.truth = TaskId::all(cx.graph().len()).map(|task| cx.world.team.board.cell(task)).collect();
+        }
+    }
+
+    fn secede(&self, cx: &mut Context<'_>, side: usize) -> SharedState {
+        let is_here = |agent: &AgentId| self.side_of[agent.index()] == side;
+        let mut team = cx.world.team.clone();
+        team.board.keep_journal(false);
+        // A protocol with handlers, or with a fixed plan, makes its own arrangements.
+        if cx.model.spec().handlers.is_some() || cx.model.spec().assigned.is_some() {
+            return team;
+        }
+        if let Some(old) = team.lead.filter(|lead| !is_here(lead)) {
+            let mut members = cx.agents().filter(is_here);
+            team.lead = members.next().filter(|_| members.next().is_some());
+            if let Some(new) = team.lead {
+                let incident = Incident::new(IncidentKind::Failover, new, team.now);
+                cx.observer.incident(&Incident { other: Some(old), number: 1, ..incident });
+            }
+        }
+        for task in TaskId::all(team.board.len()) {
+            let gives_up = |agent| !is_here(&agent) || team.lead == Some(agent) && !cx.world.is_under_way(agent, task);
+            if holder(team.board.status(task)).is_some_and(gives_up) {
+                set_status(&mut team.board, task, Status::Pending);
+            }
+        }
+        team
+    }
+
+    /// Returns the team as a member's side sees it.
+    pub(super) fn team(&self, member: AgentId) -> Option<&SharedState> {
+        self.side_of.get(member.index()).map(|&side| &self.sides[side])
+    }
+
+    pub(super) fn replica(&mut self, member: AgentId) -> Option<&mut Board> {
+        self.side_of.get(member.index()).map(|&side| &mut self.sides[side].board)
+    }
+
+    /// Returns false while no side knows that all tasks are done.
+    pub(super) fn may_finish(&self) -> bool {
+        self.sides.is_empty() || self.sides.iter().any(|side| side.board.all_done())
+    }
+
+    /// Updates the clock, the mail and the suspicions of a side before one of its agents decides.
+    pub(super) fn refresh(&mut self, truth: &SharedState, agent: AgentId) {
+        let Some(&side) = self.side_of.get(agent.index()) else { return };
+        let team = &mut self.sides[side];
+        team.now = truth.now;
+        team.lead = truth.lead.filter(|lead| self.side_of[lead.index()] == side).or(team.lead);
+        team.mail.clone_from(&truth.mail);
+        team.suspects.copy_from(&truth.suspects);
+        let others = AgentId::all(self.side_of.len()).filter(|other| self.side_of[other.index()] != side);
+        others.for_each(|other| team.suspects.insert(other));
+    }
+
+    /// Shows an agent's changes to its own side, and those of the harness to all sides.
+    pub(super) fn follow(&mut self, board: &Board, changes: &[TaskId], by: Option<AgentId>) {
+        for &task in changes {
+            let Some(known) = self.truth.get_mut(task.index()) else { return };
+            let is_news = std::mem::replace(known, board.cell(task)) != *known;
+            for (side, team) in self.sides.iter_mut().enumerate() {
+                team.board.follow_found(board);
+                team.board.follow_bar(board, task);
+                if is_news && by.is_none_or(|agent| self.side_of[agent.index()] == side) {
+                    team.board.learn(task, known);
+                }
+            }
+        }
+    }
+
+    /// Grants the claims of an attempt on its own side, whatever the other sides have done.
+    pub(super) fn on_start(&mut self, cx: &Context<'_>, id: AttemptId) {
+        let attempt = &cx.world.attempts[id];
+        if let Some(replica) =
+            self.replica(attempt.agent).filter(|_| cx.model.claims_at_decision() && attempt.work().is_some())
+        {
+            for task in attempt.acted_on() {
+                replica.claim(task, attempt.agent, replica.version(task), true);
+            }
+        }
+    }
+
+    /// Lets an attempt that its own side accepts win against the unfinished work of other sides.
+    pub(super) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let agent = cx.world.attempts[id].agent;
+        let Some(replica) = self.replica(agent).filter(|_| cx.world.attempts[id].work().is_some()) else { return };
+        for index in 0..cx.world.attempts[id].tasks.len() {
+            let task = cx.world.attempts[id].tasks[index].task;
+            if replica.status(task) == Status::Pending || holder(replica.status(task)) == Some(agent) {
+                if holder(cx.world.team.board.status(task)) != Some(agent) {
+                    revoke(cx, task);
+                }
+                cx.world.attempts[id].tasks[index].seen = cx.world.team.board.version(task);
+            }
+        }
+    }
+
+    /// Completes a task on an agent's side, if the agent lost it because another side had done it.
+    pub(super) fn on_lost(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+        let (board, graph) = (&cx.world.team.board, cx.graph());
+        let Some(replica) = self.replica(agent).filter(|_| board.status(task) == Status::Done) else { return };
+        replica.learn(task, &board.cell(task));
+        for &found in graph[task].dependents.iter().filter(|&&it| graph[it].discovered_by == Some(task)) {
+            if !replica.is_visible(found) {
+                replica.learn(found, &board.cell(found).with_status(Status::Pending));
+            }
+        }
+        cx.world.wait_sets.ready_signalled = true;
+    }
+
+    /// Releases the claims that an attempt held only on its own side.
+    pub(super) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let attempt = &cx.world.attempts[id];
+        let Some(replica) = self.replica(attempt.agent).filter(|_| attempt.work().is_some()) else { return };
+        let claimed = Status::Claimed(attempt.agent);
+        for task in attempt.acted_on() {
+            if replica.status(task) == claimed && cx.world.team.board.status(task) != claimed {
+                replica.release(task, attempt.agent);
+                cx.world.wait_sets.ready_signalled = true;
+            }
+        }
+    }
+}
+
+fn set_status(board: &mut Board, task: TaskId, status: Status) {
+    board.learn(task, &board.cell(task).with_status(status));
+}
+
+/// Returns the side of each agent and the number of sides. Replicas pass changes on, so one cut link splits nothing.
+fn components(agents: usize, transport: &Transport) -> (Vec<usize>, usize) {
+    let (mut side_of, mut count) = (vec![0; agents], 0);
+    let mut rest: Vec<AgentId> = AgentId::all(agents).collect();
+    while let Some(first) = rest.pop() {
+        let mut reached = vec![first];
+        while let Some(agent) = reached.pop() {
+            side_of[agent.index()] = count;
+            reached.extend(rest.extract_if(.., |other| !transport.separates(agent, *other)));
+        }
+        count += 1;
+    }
+    (side_of, count)
+}
