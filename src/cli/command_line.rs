@@ -4,6 +4,7 @@
 use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::cli::args::{Command, Global, PageArgs};
+use crate::cli::explore::ExploreOptions;
 use crate::cli::forecast::ForecastArgs;
 use crate::cli::help;
 use crate::cli::input::PlanFlags;
@@ -31,6 +32,7 @@ pub(super) enum AnyCommand {
 pub(super) fn definition() -> clap::Command {
     help::grouped(CommandLine::command()).mut_subcommands(with_plan_flags).mut_subcommands(|command| {
         match command.get_name() {
+            "explore" => extend::<ExploreOptions>(command),
             "plan" => extend::<PageArgs>(command),
             _ => command,
         }

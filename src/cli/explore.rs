@@ -10,19 +10,36 @@ use crate::report::explore::ExplorationReport;
 use crate::report::narrate;
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
-use crate::simulation::explorer::{self, Exploration, ExplorationBounds, UncoveredKey, Unexplorable, Violation};
+use crate::simulation::explorer::{
+    self, Exploration, ExplorationBounds, MessageFaults, UncoveredKey, Unexplorable, Violation,
+};
 
 /// Numbers of tasks that a small world may have.
 const FEW_TASKS: [&str; 4] = ["3", "4", "6", "8"];
 /// Number of states that show whether decisions are random.
 const FIRST_STATES: usize = 1_000;
 
-pub(super) fn explore(console: &Console, args: &ExploreArgs) -> CommandResult {
+/// Options of `explore` besides [`ExploreArgs`].
+#[derive(Debug, clap::Args)]
+pub(super) struct ExploreOptions {
+    /// Messages that may arrive twice [default: 1 if the network can duplicate one, else 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
+    duplicates: Option<u32>,
+    /// Messages that agents with `equivocation` may falsify [default: 1 if there is such an agent, else 0]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
+    lies: Option<u32>,
+}
+
+pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOptions) -> CommandResult {
     let file = input::point(console, &args.scenario, args.architecture.as_deref())?;
     let scenario = file.scenario()?;
     let bounds = bounds(&scenario, args);
     let progress = Progress::by_states(console, bounds.states as u64);
-    let explored = explorer::explore(&scenario, &bounds, &mut |states| progress.reach(states as u64));
+    let usual = MessageFaults::of(&scenario);
+    let messages = usual
+        .with_duplicates(options.duplicates.unwrap_or(usual.duplicates))
+        .with_lies(options.lies.unwrap_or(usual.lies));
+    let explored = explorer::explore_with(&scenario, &bounds, messages, &mut |states| progress.reach(states as u64));
     let time = progress.finish();
     let exploration = explored.map_err(|refused| refuse(console, &file, args, refused.refusals()))?;
     let rate = exploration.states as f64 / time.as_secs_f64().max(1e-9);
@@ -35,6 +52,7 @@ pub(super) fn explore(console: &Console, args: &ExploreArgs) -> CommandResult {
         story: &story,
         command: &repeat(scenario.seed),
     };
+    let report = report.with_messages(messages);
     match console.format {
         Format::Table => console.print(&report.to_text()),
         Format::Markdown => console.print(&report.to_markdown()),

@@ -111,7 +111,7 @@ fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> Comma
         Command::Diff(args) => diff::diff(console, args),
         Command::Optimal(args) => optimal::optimal(console, args),
         Command::Plan(args) => plan::plan(console, args, &added(matches)),
-        Command::Explore(args) => explore::explore(console, args),
+        Command::Explore(args) => explore::explore(console, args, &added(matches)),
         Command::Import(args) => import::import(console, args),
         Command::Replay(args) => replay::replay(console, args),
         Command::Analyze(args) => analyze::analyze(console, args),

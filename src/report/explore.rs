@@ -10,10 +10,10 @@ use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint, markdown};
 use crate::simulation::Scenario;
 use crate::simulation::explorer::{
-    Bound, Choice, Exploration, ExplorationBounds, FaultBudget, Property, ReplyContent, Situation, Violation,
-    has_letters, loses_messages,
+    Bound, Choice, Disturbance, Exploration, ExplorationBounds, FaultBudget, MessageFaults, Property, ReplyContent,
+    Situation, Violation, has_letters, loses_messages,
 };
-use crate::team::{AgentId, Consistency, ProtocolMessage};
+use crate::team::{AgentId, Consistency, Delivery, ProtocolMessage};
 
 /// Result of an exploration, to be told.
 #[derive(Clone, Copy)]
@@ -30,9 +30,56 @@ pub struct ExplorationReport<'a> {
     pub command: &'a str,
 }
 
-impl ExplorationReport<'_> {
-    /// Returns one line: the violation, or the number of states without one.
+impl<'a> ExplorationReport<'a> {
+    /// Returns one line: the violation, or the number of states and the fault bounds without one.
     pub fn answer(&self) -> String {
+        self.by_default().answer()
+    }
+
+    /// Returns text for a terminal.
+    pub fn to_text(&self) -> String {
+        self.by_default().to_text()
+    }
+
+    /// Returns Markdown.
+    pub fn to_markdown(&self) -> String {
+        self.by_default().to_markdown()
+    }
+
+    /// Returns the faults as CSV.
+    pub fn to_csv(&self) -> String {
+        self.by_default().to_csv()
+    }
+
+    /// Returns the keys of the JSON document after the common ones.
+    pub fn to_json(&self) -> Value {
+        self.by_default().to_json()
+    }
+
+    fn by_default(self) -> Findings<'a> {
+        self.with_messages(MessageFaults::of(self.scenario))
+    }
+
+    /// Returns the report of a search with these bounds on duplicated and falsified messages.
+    pub(crate) fn with_messages(self, messages: MessageFaults) -> Findings<'a> {
+        let ExplorationReport { scenario, bounds, exploration, story, command } = self;
+        Findings { scenario, bounds, messages, exploration, story, command }
+    }
+}
+
+/// An [`ExplorationReport`] with all bounds of its search.
+pub(crate) struct Findings<'a> {
+    scenario: &'a Scenario,
+    bounds: &'a ExplorationBounds,
+    messages: MessageFaults,
+    exploration: &'a Exploration,
+    story: &'a str,
+    pub(crate) command: &'a str,
+}
+
+impl Findings<'_> {
+    /// Returns one line: the violation, or the number of states without one.
+    pub(crate) fn answer(&self) -> String {
         let Exploration { states, violation, bound, .. } = self.exploration;
         if let Some(violation) = violation {
             return self.violation(violation);
@@ -48,9 +95,32 @@ impl ExplorationReport<'_> {
         }
         let ends = [Property::Deadlock, Property::Livelock, Property::Endless].into_iter().all(looked_for);
         let ends = ends && self.exploration.cut == 0;
-        let orders = orders(self.bounds.faults, has_letters(self.scenario));
+        let orders = if has_letters(self.scenario) { "replies and messages" } else { "replies" };
         let end = if ends { format!(": every order of {orders} ends with all tasks done") } else { String::new() };
-        format!("no {what} in all {states} states{end}")
+        format!("no {what} in all {states} states{end} ({})", self.fault_bounds())
+    }
+
+    /// Describes the faults that the search has covered.
+    fn fault_bounds(&self) -> String {
+        let FaultBudget { wrong_replies, crashes, forgotten_claims, lost_messages, early_time_outs } =
+            self.bounds.faults;
+        let (network, spec) = (&self.scenario.mechanisms.network, self.scenario.architecture.spec());
+        let can_repeat =
+            has_letters(self.scenario) && network.delivery != Delivery::ExactlyOnce && !spec.reads_together;
+        let kinds = [
+            (wrong_replies, "wrong reply", "wrong replies"),
+            (crashes, "crash", "crashes"),
+            (forgotten_claims, "forgotten claim", "forgotten claims"),
+            (lost_messages * u32::from(loses_messages(self.scenario)), "lost message", "lost messages"),
+            (self.messages.duplicates * u32::from(can_repeat), "duplicated message", "duplicated messages"),
+            (self.messages.lies * MessageFaults::of(self.scenario).lies, "lie", "lies"),
+            (early_time_outs, "early time-out", "early time-outs"),
+            (network.partitions.len() as u32, "partition", "partitions"),
+            (self.scenario.extensions().cuts.len() as u32, "cut link", "cut links"),
+        ];
+        let name = |&(most, one, many): &(u32, &str, &str)| format!("{most} {}", if most == 1 { one } else { many });
+        let used: Vec<String> = kinds.iter().filter(|kind| kind.0 > 0).map(name).collect();
+        if used.is_empty() { "no faults injected".to_owned() } else { format!("at most {}", super::listed(&used)) }
     }
 
     fn violation(&self, violation: &Violation) -> String {
@@ -68,7 +138,7 @@ impl ExplorationReport<'_> {
     }
 
     /// Returns text for a terminal.
-    pub fn to_text(&self) -> String {
+    pub(crate) fn to_text(&self) -> String {
         let mut text = format!("{}\n\n", self.answer());
         if !self.story.is_empty() {
             let _ = writeln!(text, "{}\n", self.story.trim_end());
@@ -105,7 +175,7 @@ impl ExplorationReport<'_> {
     }
 
     /// Returns Markdown.
-    pub fn to_markdown(&self) -> String {
+    pub(crate) fn to_markdown(&self) -> String {
         let mut text = format!("{}\n\n", markdown(&self.answer()));
         if !self.story.is_empty() {
             let _ = writeln!(text, "```text\n{}\n```\n", self.story.trim_end());
@@ -118,12 +188,12 @@ impl ExplorationReport<'_> {
     }
 
     /// Returns the faults as CSV.
-    pub fn to_csv(&self) -> String {
+    pub(crate) fn to_csv(&self) -> String {
         self.faults().to_csv()
     }
 
     /// Returns the keys of the JSON document after the common ones.
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let Exploration { states, events, completed, cut, depth, most_events, most_accepted, bound, memory, .. } =
             self.exploration;
         let FaultBudget { wrong_replies, crashes, forgotten_claims, lost_messages, early_time_outs } =
@@ -150,6 +220,7 @@ impl ExplorationReport<'_> {
                 "wrong_replies": wrong_replies, "crashes": crashes, "forgotten_claims": forgotten_claims,
                 "lost_messages": lost_messages, "early_time_outs": early_time_outs,
             },
+            "message_budget": { "duplicates": self.messages.duplicates, "lies": self.messages.lies },
         })
     }
 
@@ -178,7 +249,13 @@ impl ExplorationReport<'_> {
                 let topic = format!("{topic:?}").to_lowercase();
                 json!({ "event": event, "agent": agent(to), "from": agent(from), "topic": topic, "task": about.map(task) })
             }
-            Choice::TimeOut { message, .. } => json!({ "event": "time_out", "agent": agent(message.from) }),
+            Choice::TimeOut { message, .. } => match choice.disturbance() {
+                None => json!({ "event": "time_out", "agent": agent(message.from) }),
+                Some(Disturbance::NetworkChange) => json!({ "event": "network_change" }),
+                Some(Disturbance::ScriptedFault) => json!({ "event": "scripted_fault" }),
+                Some(Disturbance::Duplicate { to }) => json!({ "event": "duplicate", "agent": agent(to) }),
+                Some(Disturbance::Lie { to }) => json!({ "event": "lie", "agent": agent(to) }),
+            },
         }
     }
 
@@ -255,6 +332,14 @@ impl ExplorationReport<'_> {
             "time is order only: latencies, limits and prices play no part, and an event takes 1 µs".to_owned(),
         ];
         notes.extend(self.notes_on_messages());
+        if self.messages.lies > 0 && MessageFaults::of(self.scenario).lies == 0 {
+            notes.push("--lies has no effect: only agents whose profile has equivocation lie".to_owned());
+        }
+        if self.messages.duplicates > 0
+            && (!has_letters(self.scenario) || self.scenario.mechanisms.network.delivery == Delivery::ExactlyOnce)
+        {
+            notes.push("--duplicates has no effect: no message of this scenario can arrive twice".to_owned());
+        }
         if violation.is_none() && bound.is_none() {
             notes.extend(missed.iter().map(|situation| {
                 let policy = policy(self.scenario.consistency);
@@ -290,27 +375,6 @@ fn wrapped(title: &str, names: &[&str]) -> String {
     }
     text.push('\n');
     text
-}
-
-/// Events that an adversary with this budget orders.
-fn orders(faults: FaultBudget, has_letters: bool) -> String {
-    let FaultBudget { wrong_replies, crashes, forgotten_claims, lost_messages, early_time_outs } = faults;
-    let reply = if wrong_replies == 1 { "wrong reply" } else { "wrong replies" };
-    let crash = if crashes == 1 { "crash" } else { "crashes" };
-    let claim = if forgotten_claims == 1 { "forgotten claim" } else { "forgotten claims" };
-    let message = if lost_messages == 1 { "lost message" } else { "lost messages" };
-    let time_out = if early_time_outs == 1 { "early time-out" } else { "early time-outs" };
-    let kinds = [
-        (wrong_replies, reply),
-        (crashes, crash),
-        (forgotten_claims, claim),
-        (lost_messages, message),
-        (early_time_outs, time_out),
-    ];
-    let used: Vec<String> =
-        kinds.iter().filter(|(most, _)| *most > 0).map(|(most, kind)| format!("{most} {kind}")).collect();
-    let events = if has_letters { "replies and messages" } else { "replies" };
-    if used.is_empty() { events.to_owned() } else { format!("{events}, with at most {},", super::listed(&used)) }
 }
 
 /// Name of a consistency policy in scenarios.

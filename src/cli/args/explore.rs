@@ -18,7 +18,7 @@ pub struct ExploreArgs {
     /// Wrong replies that the adversary may choose [default: 1 if the scenario has an error_rate, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub wrong: Option<u32>,
-    /// Steps that the adversary may let crash [default: 1 if the scenario has a crash_rate, else 0]
+    /// Crashes during a call or, for the members of a protocol, at any time [default: 1 if the scenario has a crash_rate, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub crashes: Option<u32>,
     /// Replies whose claims are forgotten [default: 1 if the scenario has an orphan_rate, else 0]
@@ -27,7 +27,7 @@ pub struct ExploreArgs {
     /// Messages that the adversary may lose, under `delivery: at_most_once` [default: 1 if the network has a loss, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub lost: Option<u32>,
-    /// Time-outs that may run out while something else can still happen [default: 0]
+    /// Time-outs that may run out while something else can still happen [default: 1 for elections and for a detector run by agents, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub time_outs: Option<u32>,
     /// Maximum number of states

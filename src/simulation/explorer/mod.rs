@@ -54,7 +54,7 @@ pub use result::{Bound, Exploration, ExplorationBounds, Unexplorable, Violation}
 ///
 /// # Errors
 ///
-/// A scenario with rounds, resources or random outcomes that are no choice of the adversary is refused.
+/// A scenario with resources or random outcomes that are no choice of the adversary is refused.
 pub fn explore(
     scenario: &Scenario,
     bounds: &ExplorationBounds,

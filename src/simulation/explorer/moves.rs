@@ -8,7 +8,8 @@
 //! | message | at any time, unless its recipient is down or cut off |
 //! | timeout of a protocol | when nothing else can happen; otherwise it is an early timeout |
 //! | reminder that renews itself | only as an early timeout, or no run would end |
-//! | suspicion, lease of locks | at any time after a crash; otherwise it is an early timeout |
+//! | suspicion | after a crash, behind a partition, or in a silent call longer than the timeout; otherwise early |
+//! | lease of locks | at any time after a crash; otherwise it is an early timeout |
 
 use crate::record::StepKind;
 use crate::simulation::attempt::AttemptState;
@@ -18,7 +19,7 @@ use crate::simulation::explorer::pending::{InFlight, Pending, Reply, is_crashed}
 use crate::simulation::mechanisms::coordination::{LetterKind, holder};
 use crate::simulation::model::Model;
 use crate::simulation::run::State;
-use crate::team::{AgentId, Consistency, Delivery};
+use crate::team::{AgentId, Consistency, Delivery, RunBy};
 use crate::workload::TaskId;
 
 const REPLIES: [(ReplyContent, Option<Fault>); 3] = [
@@ -61,6 +62,12 @@ impl Moves<'_> {
             }
         }
         for agent in AgentId::all(self.model.agents()) {
+            // A member of a protocol matters between its calls too.
+            let is_between_calls =
+                pending.calls.iter().all(|call| call.agent != agent) && !is_crashed(self.state, agent);
+            if is_between_calls && self.model.spec().handlers.is_some() {
+                self.add_crashes(agent);
+            }
             self.add_judgement(agent);
             self.add_lease(agent);
         }
@@ -103,14 +110,19 @@ impl Moves<'_> {
 
     fn add_judgement(&mut self, agent: AgentId) {
         let (world, rules) = (&self.state.world, &self.model.scenario().mechanisms.failure);
-        if rules.detector.is_none() {
-            return;
-        }
+        let Some(detector) = rules.detector else { return };
         let event = |is_silent| Event::Coordination(CoordinationEvent::Judgement { agent, is_silent });
         let (board, is_suspected) = (&world.team.board, world.team.suspects.contains(agent));
         let has_task = TaskId::all(board.len()).any(|task| holder(board.status(task)) == Some(agent));
         let would_lose_task = has_task && rules.reassign && self.model.agents() > 1;
-        let is_silent = world.agents[agent].is_crashed;
+        let work = world.agents[agent].running.and_then(|id| world.attempts[id].work());
+        let is_overdue = |task| {
+            holder(board.status(task)) == Some(agent)
+                && world.team.expected.seconds(agent, task) >= detector.timeout.as_secs()
+        };
+        let is_silent = world.agents[agent].is_crashed
+            || self.state.mechanisms.coordination.is_inaudible(agent)
+            || detector.run_by == RunBy::Agents && would_lose_task && work.is_some_and(is_overdue);
         if !is_suspected || is_silent && would_lose_task {
             let fault = (!is_silent).then_some(Fault::EarlyTimeOut);
             self.add(Choice::Suspect { agent, is_early: !is_silent }, event(true), None, fault);

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
-use crate::simulation::{Pacing, Scenario};
+use crate::simulation::Scenario;
+use crate::team::network::BoardPlacement;
 use crate::team::{
-    Agreement, ApiErrors, AssignmentRule, BatchSize, Consistency, Delivery, FailureHandling, Knowledge, LockHeld,
-    LockOrder, Locking, MessageOrder, Network, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
+    Agreement, ApiErrors, AssignmentRule, BatchSize, Consistency, FailureHandling, Knowledge, LockHeld, LockOrder,
+    Locking, MessageOrder, Network, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
 };
 
 /// Most agents and tasks of a world. Tasks are bits of a word, and all pending events fit into the queue without a heap.
@@ -52,7 +53,8 @@ pub fn refusals(scenario: &Scenario) -> Vec<UncoveredKey> {
     all.add(agents > MOST_AGENTS, "team.agents", &agents.to_string(), &most_agents, Some("2"));
     all.add(tasks > MOST_TASKS, "workload", &format!("{tasks} tasks"), &most_tasks, None);
     all.add(scenario.graphs.is_some(), "workload.draw", "per_replication", "once", Some("once"));
-    all.add(scenario.pacing != Pacing::Async, "pacing", "rounds", "async", Some("async"));
+    let is_split = scenario.extensions().board == BoardPlacement::Available;
+    all.add(is_split, "network.board", "available", "everywhere, quorum or with", Some("quorum"));
     // The merge queue of the worktrees comes last.
     let merges = usize::from(matches!(scenario.consistency, Consistency::Worktree { .. }));
     let resources = scenario.resources.len().saturating_sub(merges);
@@ -132,7 +134,7 @@ fn refuse_quality(quality: &QualityControl, all: &mut Refusals) {
     all.add(false_positives > 0.0, "verification.false_positives", &false_positives.to_string(), never, Some("0"));
 }
 
-/// Refuses repeated messages, guarantees that need the time of a message, and times without a link.
+/// Refuses the orders that need the time of a message.
 fn refuse_network(network: &Network, all: &mut Refusals) {
     let order = match network.order {
         MessageOrder::Causal => Some("causal"),
@@ -140,14 +142,6 @@ fn refuse_network(network: &Network, all: &mut Refusals) {
         MessageOrder::None | MessageOrder::Fifo => None,
     };
     all.add(order.is_some(), "network.order", order.unwrap_or_default(), "fifo or none", Some("fifo"));
-    let (repeats, never) = (network.duplicate, "0: no message arrives twice");
-    all.add(repeats > 0.0, "network.duplicate", &repeats.to_string(), never, Some("0"));
-    // A lost receipt repeats a message.
-    let repeats = network.loss > 0.0 && network.delivery == Delivery::AtLeastOnce;
-    let once = "at_most_once or exactly_once, as no message arrives twice";
-    all.add(repeats, "network.delivery", "at_least_once with losses", once, Some("at_most_once"));
-    let partitions = network.partitions.len();
-    all.add(partitions > 0, "network.partitions", &partitions.to_string(), "none", Some("[]"));
 }
 
 fn refuse_profile(profile: &Profile, all: &mut Refusals) {
@@ -158,7 +152,6 @@ fn refuse_profile(profile: &Profile, all: &mut Refusals) {
         ("team.profile.premature_completion", fallibility.premature_completion),
         ("team.profile.no_progress", fallibility.no_progress),
         ("team.profile.omission", fallibility.omission),
-        ("team.profile.equivocation", fallibility.equivocation),
     ];
     for (path, rate) in rates {
         all.add(rate > 0.0, path, &rate.to_string(), never, Some("0"));

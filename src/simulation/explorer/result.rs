@@ -5,9 +5,11 @@ use std::fmt;
 
 use crate::simulation::Scenario;
 
-use crate::simulation::explorer::choice::{Choice, FaultBudget};
+use crate::simulation::explorer::choice::{Allowance, Choice, FaultBudget};
 use crate::simulation::explorer::property::{Property, Situation, excluded_by};
-use crate::simulation::explorer::refusal::UncoveredKey;
+use crate::simulation::explorer::refusal::{UncoveredKey, refusals};
+use crate::simulation::explorer::world::World;
+use crate::team::RunBy;
 use crate::workload::TaskId;
 
 /// Bounds of an exploration.
@@ -25,16 +27,30 @@ pub struct ExplorationBounds {
 
 impl ExplorationBounds {
     /// Bounds for the faults that the policy of a scenario excludes, with an adversary that may cause one fault of each kind
-    /// that has a rate.
+    /// that has a rate, and one early time-out if agents watch each other for signs of life.
     pub fn of(scenario: &Scenario) -> ExplorationBounds {
         let of_policy = excluded_by(scenario.consistency);
         ExplorationBounds {
-            faults: FaultBudget::of(scenario),
+            faults: FaultBudget { early_time_outs: relies_on_time_outs(scenario).into(), ..FaultBudget::of(scenario) },
             states: 10_000_000,
             memory: 1 << 30,
             excluded: Property::ALWAYS.iter().chain(of_policy).copied().collect(),
         }
     }
+}
+
+/// Returns true if a search without a false suspicion would say little: agents send their own heartbeats, or the
+/// protocol starts with a recurring timer, as an election does.
+fn relies_on_time_outs(scenario: &Scenario) -> bool {
+    if scenario.mechanisms.failure.detector.is_some_and(|detector| detector.run_by == RunBy::Agents) {
+        return true;
+    }
+    if scenario.architecture.spec().handlers.is_none() || !refusals(scenario).is_empty() {
+        return false;
+    }
+    let mut world = World::new(scenario);
+    world.begin(Allowance::default(), &mut ());
+    world.pending.has_renewal(world.state())
 }
 
 /// Result of an exploration.
