@@ -171,19 +171,24 @@ impl Mechanisms {
         each!(self: reading.on_sent(cx, id, begin));
         faults::on_sent(cx, id, begin);
         let under_locks = self.locks.as_mut().map_or(Time::ZERO, |locks| locks.plan(cx, id, begin));
-        Continue(begin + (cx.world.attempts[id].bill.latency - under_locks))
+        let time = cx.world.attempts[id].bill.latency - under_locks;
+        Continue(begin + self.provider.as_mut().map_or(time, |provider| provider.first_call(cx, id, time)))
     }
 
     #[inline]
     pub(super) fn during_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        gates!(self: locks.take_next(cx, id));
+        gates!(self: provider.next_call(cx, id), locks.take_next(cx, id));
         Continue(())
     }
 
     /// The way from the reply to the commit. An attempt that resumes starts over, and passes the gates behind it at once.
     #[inline]
     pub(super) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        gates!(self: loops.merge(cx, id), learned.run_tests(cx, id), resources.serve(cx, id));
+        if let Some(Break(Hold::Until(end))) = self.loops.as_mut().map(|loops| loops.merge(cx, id)) {
+            gates!(self: provider.resume_loop(cx, id, end));
+            return Break(Hold::Until(end));
+        }
+        gates!(self: learned.run_tests(cx, id), resources.serve(cx, id));
         if self.panels.is_some() && !self.is_recorded(cx, id) {
             let is_hedged = self.hedging.as_ref().is_some_and(|hedging| hedging.is_hedged(cx.world.attempts[id].task));
             gates!(self: panels.hand_in(cx, id, is_hedged));

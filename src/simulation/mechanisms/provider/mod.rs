@@ -6,6 +6,8 @@
 //!      -> fails     -> pause -> send   an error, a timeout or an outage
 //!      -> answered
 //! ```
+//!
+//! The calls of a tool loop take this path one after another. They share the time and tokens of their attempt equally.
 
 mod allowance;
 mod limits;
@@ -13,12 +15,13 @@ mod outages;
 mod retry_budget;
 mod slots;
 
+use std::mem::take;
 use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::rng::{Bernoulli, unit};
 use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{Incident, IncidentKind, WaitCause};
-use crate::simulation::attempt::{Bill, Gate, Hold, Outcome};
+use crate::simulation::attempt::{Attempt, Bill, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
@@ -53,6 +56,7 @@ enum Failure {
     Outage,
 }
 
+/// The current call of an attempt.
 #[derive(Clone, Copy, Debug, Default)]
 struct Call {
     phase: Phase,
@@ -61,12 +65,53 @@ struct Call {
     /// The input of requests that timed out. The provider has read it and bills it.
     wasted_input: u32,
     wasted_cached: u32,
+    /// The number of calls of the attempt that were answered, and their input, cached and output tokens.
+    answered: u32,
+    served: [u32; 3],
+    /// The time of the calls of a tool loop that are still to come.
+    time_left: Time,
 }
 
 impl Call {
-    /// Reduces a bill to what the provider charges for a call that it never answered.
+    /// Returns the next request: an equal share of what is left of the bill.
+    fn request(&self, attempt: &Attempt) -> Request {
+        let (bill, [input, cached, output]) = (&attempt.bill, self.served);
+        let share = |all: u32, served| all.saturating_sub(served) / bill.calls.saturating_sub(self.answered).max(1);
+        let cached_share = share(bill.cached_tokens, cached);
+        Request {
+            agent: attempt.agent,
+            input: cached_share + share(bill.input_tokens.saturating_sub(bill.cached_tokens), input - cached),
+            cached: cached_share,
+            output: share(bill.output_tokens, output),
+        }
+    }
+
+    /// Books an answered request, and adds the input of its failed tries to the bill.
+    fn answer(&mut self, request: Request, bill: &mut Bill) {
+        let (input, cached) = (take(&mut self.wasted_input), take(&mut self.wasted_cached));
+        bill.input_tokens = bill.input_tokens.saturating_add(input);
+        bill.cached_tokens = bill.cached_tokens.saturating_add(cached);
+        let tokens = [request.input.saturating_add(input), request.cached.saturating_add(cached), request.output];
+        self.served.iter_mut().zip(tokens).for_each(|(served, more)| *served = served.saturating_add(more));
+        (self.phase, self.answered) = (Phase::Answered, self.answered + 1);
+    }
+
+    /// Takes the time of the call just answered from that of the rest of its loop.
+    fn take_time(&mut self, calls: u32) -> Time {
+        let time = Time::from_us(self.time_left.as_us() / u64::from(calls.saturating_sub(self.answered) + 1));
+        self.time_left = self.time_left - time;
+        time
+    }
+
+    /// Takes the calls that the provider never answered off a bill.
     fn bill_unanswered(&self, bill: &mut Bill) {
-        (bill.input_tokens, bill.cached_tokens, bill.output_tokens) = (self.wasted_input, self.wasted_cached, 0);
+        let [input, cached, output] = self.served;
+        bill.input_tokens = input.saturating_add(self.wasted_input);
+        bill.cached_tokens = cached.saturating_add(self.wasted_cached);
+        (bill.output_tokens, bill.calls) = (output, bill.calls.min(self.answered));
+        if self.answered > 0 {
+            bill.parts.cache_write = bill.parts.cache_write.min(input - cached);
+        }
     }
 }
 
@@ -124,13 +169,38 @@ impl Provider {
             Phase::Failing(failure) => return Break(self.fail(cx, id, failure)),
             Phase::Answered => return Continue(now),
         }
-        let allowed = self.limits.reserve(now, request(cx, id));
+        let allowed = self.limits.reserve(now, self.calls[id].request(&cx.world.attempts[id]));
         if allowed == now { self.submit(cx, id) } else { Break(self.back_off(cx, id, allowed, Phase::Held)) }
+    }
+
+    /// Returns how long the first call of an attempt takes, if all its calls take `time`.
+    pub(in crate::simulation) fn first_call(&mut self, cx: &Context<'_>, id: AttemptId, time: Time) -> Time {
+        self.calls[id].time_left = time;
+        self.calls[id].take_time(cx.world.attempts[id].bill.calls)
+    }
+
+    /// Sends the next call of a tool loop, and holds the attempt while that takes.
+    pub(in crate::simulation) fn next_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        let (call, calls) = (&mut self.calls[id], cx.world.attempts[id].bill.calls);
+        if call.answered >= calls {
+            return Continue(());
+        }
+        if call.phase == Phase::Answered {
+            (call.phase, call.tries) = (Phase::New, 0);
+        }
+        let begin = self.send(cx, id)?;
+        Break(Hold::Until(begin + self.calls[id].take_time(calls)))
+    }
+
+    /// Begins calls that were added to a finished loop, and that would last `until` then without any limit.
+    pub(in crate::simulation) fn resume_loop(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) -> Gate {
+        self.calls[id].time_left = until - cx.now();
+        self.next_call(cx, id)
     }
 
     /// Corrects the bill of an attempt that is stopped before the provider has answered.
     pub(in crate::simulation) fn on_interrupt(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        if self.calls[id].phase != Phase::Answered {
+        if self.calls[id].phase != Phase::Answered || self.calls[id].answered < cx.world.attempts[id].bill.calls {
             self.calls[id].bill_unanswered(&mut cx.world.attempts[id].bill);
         }
     }
@@ -143,7 +213,7 @@ impl Provider {
 
     /// Sends one request.
     fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
-        let (now, request) = (cx.now(), request(cx, id));
+        let (now, request) = (cx.now(), self.calls[id].request(&cx.world.attempts[id]));
         self.calls[id].tries += 1;
         if !self.limits.admit(now, request) {
             self.limits.settle(now, request, Reception::Refused);
@@ -161,9 +231,7 @@ impl Provider {
             bill.failed += end - begin;
             return Break(Hold::Until(end));
         }
-        call.phase = Phase::Answered;
-        bill.input_tokens = bill.input_tokens.saturating_add(call.wasted_input);
-        bill.cached_tokens = bill.cached_tokens.saturating_add(call.wasted_cached);
+        call.answer(request, bill);
         Continue(begin)
     }
 
@@ -175,7 +243,8 @@ impl Provider {
         } else if happens(self.no_answer, TIMEOUT) {
             (Some(Failure::TimedOut), begin + self.timeout)
         } else {
-            (None, begin + cx.world.attempts[id].bill.call)
+            let bill = &cx.world.attempts[id].bill;
+            (None, begin + Time::from_us(bill.call.as_us() / u64::from(bill.calls.max(1))))
         };
         match self.outages.as_mut().map(|outages| outages.next(&cx.world.keys, begin).0.max(begin)) {
             Some(outage) if outage == begin || outage < end => (Some(Failure::Outage), outage),
@@ -185,7 +254,7 @@ impl Provider {
 
     /// The client sees a request fail. It retries after a pause, or gives up.
     fn fail(&mut self, cx: &mut Context<'_>, id: AttemptId, failure: Failure) -> Hold {
-        let (now, request) = (cx.now(), request(cx, id));
+        let (now, request) = (cx.now(), self.calls[id].request(&cx.world.attempts[id]));
         let call = &mut self.calls[id];
         let tries = call.tries;
         if failure == Failure::TimedOut {
@@ -202,9 +271,9 @@ impl Provider {
             return self.back_off(cx, id, now + pause, Phase::Retrying);
         }
         report(cx, id, IncidentKind::RetriesExhausted, tries);
-        let bill = &mut cx.world.attempts[id].bill;
-        self.calls[id].bill_unanswered(bill);
-        bill.latency = Time::ZERO;
+        let attempt = &mut cx.world.attempts[id];
+        self.calls[id].bill_unanswered(&mut attempt.bill);
+        attempt.bill.latency = now - attempt.start - attempt.held_up(now).0 - attempt.bill.failed;
         cx.pause(request.agent, pause);
         Hold::Finish(Outcome::Unanswered)
     }
@@ -228,13 +297,9 @@ impl Provider {
             Some(task) => (cx.graph()[task].key, u64::from(attempt.ordinal)),
             None => (attempt.entity + 1, 0),
         };
-        cx.world.keys.stream_nth(Purpose::Mishap, key ^ self.salt, ordinal << 32 | u64::from(call.tries))
+        let key = key ^ self.salt.wrapping_mul(2 * u64::from(call.answered) + 1);
+        cx.world.keys.stream_nth(Purpose::Mishap, key, ordinal << 32 | u64::from(call.tries))
     }
-}
-
-fn request(cx: &Context<'_>, id: AttemptId) -> Request {
-    let (agent, bill) = (cx.world.attempts[id].agent, &cx.world.attempts[id].bill);
-    Request { agent, input: bill.input_tokens, cached: bill.cached_tokens, output: bill.output_tokens }
 }
 
 fn report(cx: &mut Context<'_>, id: AttemptId, kind: IncidentKind, number: u32) {
