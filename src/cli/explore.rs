@@ -4,8 +4,8 @@ use crate::cli::args::{ExploreArgs, Format};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::input;
 use crate::cli::progress::Progress;
+use crate::experiment::LoggedRun;
 use crate::problem::{Problem, Problems};
-use crate::record::{Facts, Log};
 use crate::report::explore::ExplorationReport;
 use crate::report::narrate;
 use crate::scenario::{Node, ScenarioFile};
@@ -83,9 +83,8 @@ fn bounds(scenario: &Scenario, args: &ExploreArgs) -> ExplorationBounds {
 }
 
 fn story(scenario: &Scenario, violation: &Violation) -> String {
-    let mut log = Log::default();
-    explorer::replay(scenario, &violation.choices, &mut log);
-    narrate::narrate(&Facts::new(&scenario.team, &scenario.graph, &scenario.resources), &log)
+    let run = LoggedRun::counterexample(scenario, violation);
+    narrate::narrate(&run.facts, &run.log)
 }
 
 /// Returns the exit code of a search: 1 for a violation, 4 at a bound.

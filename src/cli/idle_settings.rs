@@ -85,7 +85,7 @@ fn of_replications(args: &ScenarioArgs, ask: Ask<'_>, numbers: Range<u64>) -> Ve
     let of_runs: Vec<usize> = (0..args.set.len()).filter(|&place| is_of_runs(&args.set[place])).collect();
     let Ok(question) = ask(args) else { return Vec::new() };
     if of_runs.is_empty() {
-        return idle_network(&question).into_iter().chain(reachable_board(&question)).collect();
+        return idle_network(&question).into_iter().chain(model_limits(&question)).collect();
     }
     let samplers = Samplers::default();
     let with = question.runs(&numbers, &samplers);
@@ -104,7 +104,7 @@ fn of_replications(args: &ScenarioArgs, ask: Ask<'_>, numbers: Range<u64>) -> Ve
     if !notes.iter().any(|note| note.starts_with("--set network")) {
         notes.extend(idle_network(&question));
     }
-    notes.extend(reachable_board(&question));
+    notes.extend(model_limits(&question));
     notes
 }
 
@@ -130,19 +130,41 @@ fn idle_network(question: &Question) -> Option<String> {
     (!silent.is_empty()).then(|| format!("network: no effect under {names}, where agents send no messages"))
 }
 
+/// Returns notes on effects that a reader might expect of a scenario, and that the model does not have.
+fn model_limits(question: &Question) -> Vec<String> {
+    let mut notes = Vec::new();
+    for scenario in question.scenarios().flatten().filter(is_team) {
+        let omits = scenario.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);
+        let of_omission = (omits && !waits_for_messages(&scenario))
+            .then_some("omission: agents get their tasks from the board, so nobody waits for an omitted message");
+        let of_debate = (scenario.architecture_name == "debate")
+            .then_some("debate: only its cost is modelled; it does not change the quality of the work");
+        for note in of_debate.into_iter().chain(of_omission).map(str::to_owned).chain(reachable_board(&scenario)) {
+            if !notes.contains(&note) {
+                notes.push(note);
+            }
+        }
+    }
+    notes
+}
+
 /// Returns a note that the board is not subject to the network, where a reader might expect it to be: during a partition,
 /// or if agents get their tasks without waiting for a message.
-fn reachable_board(question: &Question) -> Option<String> {
-    let mut teams = question.scenarios().flatten().filter(|scenario| is_team(scenario) && !has_placed_board(scenario));
-    let when = teams.find_map(|scenario| {
-        let (network, spec) = (&scenario.mechanisms.network, scenario.architecture.spec());
-        if !network.partitions.is_empty() || !scenario.extensions().cuts.is_empty() {
-            return Some("even during a partition");
-        }
-        let waits = spec.handlers.is_some() || spec.has_lead && spec.assigned.is_none();
-        (!waits && !network.is_perfect() && has_messages(&scenario)).then_some("without delay or loss")
-    })?;
-    Some(format!("network: every agent reaches the task board, {when}; network.board places or replicates it"))
+fn reachable_board(scenario: &Scenario) -> Option<String> {
+    let network = &scenario.mechanisms.network;
+    let is_disrupted = !network.partitions.is_empty() || !scenario.extensions().cuts.is_empty();
+    let is_bypassed = !network.is_perfect() && has_messages(scenario) && !waits_for_messages(scenario);
+    let when = if is_disrupted { "even during a partition" } else { "without delay or loss" };
+    ((is_disrupted || is_bypassed) && !has_placed_board(scenario))
+        .then(|| format!("network: every agent reaches the task board, {when}; network.board places or replicates it"))
+}
+
+/// Returns true if an agent needs a message before it starts a task.
+fn waits_for_messages(scenario: &Scenario) -> bool {
+    let spec = scenario.architecture.spec();
+    spec.handlers.is_some()
+        || spec.has_lead && spec.assigned.is_none()
+        || scenario.mechanisms.knowledge == Knowledge::MessagesOnly
 }
 
 fn is_team(scenario: &Scenario) -> bool {

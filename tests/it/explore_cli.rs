@@ -91,11 +91,11 @@ fn a_search_that_meets_its_bound_is_inconclusive() {
 /// All keys at once, and a command that works.
 #[test]
 fn a_scenario_that_cannot_be_explored_says_what_to_change() {
-    let (code, out, err) = ends("explore hello --set pacing=rounds --set profile.no_progress=0.1");
+    let (code, out, err) = ends("explore hello --set network.order=total --set profile.no_progress=0.1");
     assert_eq!((code, &out[..]), (2, ""));
     for expected in [
         "hello:9: workload: 24 tasks can't be explored; expected at most 16 tasks",
-        "pacing: rounds can't be explored; expected async",
+        "network.order: total can't be explored; expected fifo or none",
         "team.profile.no_progress: 0.1 can't be explored; expected 0: its outcome is random, and no choice of the adversary",
         "brooks explore lost-update",
     ] {

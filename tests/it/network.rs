@@ -1,5 +1,7 @@
 //! Network and knowledge: order, guarantees and counts of messages, each with a small protocol that breaks without it.
 
+mod transport;
+
 use std::sync::Arc;
 
 use brooks::architecture::{Architecture, ProtocolSpec};

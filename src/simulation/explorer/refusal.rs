@@ -65,6 +65,8 @@ pub fn refusals(scenario: &Scenario) -> Vec<UncoveredKey> {
         let value = format!("\"{}\" unfolds during the run", task.id);
         all.add(true, "workload", &value, "tasks known from the start", None);
     }
+    let loops = scenario.extensions().tool_loops.is_some();
+    all.add(loops, "team.profile", "a tool loop", "a profile with one call per task", Some("plain"));
     for agent in &scenario.team {
         refuse_profile(&agent.profile, &mut all);
     }

@@ -7,7 +7,7 @@ use crate::team::provider::CountedTokens;
 use crate::team::{Agent, AgentId, CountedUse, LimitScope, WhenLimited};
 
 /// One request to the provider.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Request {
     pub(super) agent: AgentId,
     /// Includes `cached`.
@@ -81,6 +81,16 @@ impl RateLimits {
     /// Reserves a request at the limits that the client waits for, and returns when it may be sent.
     pub(super) fn reserve(&mut self, now: Time, request: Request) -> Time {
         self.meters(WhenLimited::Wait, request).map(|(allowance, need)| allowance.take(now, need)).fold(now, Time::max)
+    }
+
+    /// Takes what a request needs beyond its reservation.
+    pub(super) fn top_up(&mut self, now: Time, reserved: Request, request: Request) {
+        for limiter in self.0.iter_mut().filter(|limiter| limiter.when_limited == WhenLimited::Wait) {
+            let taken = limiter.meter(reserved).map_or(0, |(_, need)| need);
+            if let Some((allowance, need)) = limiter.meter(request).filter(|(_, need)| *need > taken) {
+                allowance.take(now, need - taken);
+            }
+        }
     }
 
     /// Returns true unless the provider answers a request with 429.

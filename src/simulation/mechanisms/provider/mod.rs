@@ -43,7 +43,7 @@ enum Phase {
     New,
     Retrying,
     /// The client has waited for its reservation.
-    Held,
+    Held(Request),
     Failing(Failure),
     Answered,
 }
@@ -165,12 +165,17 @@ impl Provider {
         match self.calls[id].phase {
             Phase::New => self.budget.add_call(),
             Phase::Retrying => report(cx, id, IncidentKind::CallRetried, self.calls[id].tries + 1),
-            Phase::Held => return self.submit(cx, id),
+            Phase::Held(reserved) => {
+                // The cache may have expired meanwhile. Later requests wait for the difference.
+                self.limits.top_up(now, reserved, self.calls[id].request(&cx.world.attempts[id]));
+                return self.submit(cx, id);
+            }
             Phase::Failing(failure) => return Break(self.fail(cx, id, failure)),
             Phase::Answered => return Continue(now),
         }
-        let allowed = self.limits.reserve(now, self.calls[id].request(&cx.world.attempts[id]));
-        if allowed == now { self.submit(cx, id) } else { Break(self.back_off(cx, id, allowed, Phase::Held)) }
+        let request = self.calls[id].request(&cx.world.attempts[id]);
+        let allowed = self.limits.reserve(now, request);
+        if allowed == now { self.submit(cx, id) } else { Break(self.back_off(cx, id, allowed, Phase::Held(request))) }
     }
 
     /// Returns how long the first call of an attempt takes, if all its calls take `time`.
