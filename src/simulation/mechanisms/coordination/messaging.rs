@@ -204,6 +204,9 @@ impl Coordination {
     /// Lets the members of the protocol handle events until none is left. Returns true if there were any.
     pub(super) fn handle_events(&mut self, cx: &mut Context<'_>) -> bool {
         self.boards.publish(cx, None);
+        if !self.is_board_placed {
+            self.place_board(cx);
+        }
         let mut any = false;
         while let Some(handlers) = &mut self.handlers
             && let Some((member, event)) = handlers.next_event(cx)

@@ -60,6 +60,7 @@ pub(in crate::simulation) struct Coordination {
     errands: Errands,
     placement: BoardPlacement,
     contacts: Contacts,
+    is_board_placed: bool,
     handlers: Option<Handlers>,
     detector: Option<Detector>,
     replicas: Option<Replicas>,
@@ -88,6 +89,7 @@ impl Coordination {
             errands: Errands::default(),
             placement: model.scenario().extensions().board,
             contacts: Contacts::default(),
+            is_board_placed: false,
             handlers,
             detector,
             replicas,
@@ -119,13 +121,14 @@ impl Coordination {
         self.handlers.iter_mut().for_each(Handlers::reset);
         self.detector.iter_mut().for_each(|detector| detector.reset(cx));
         self.replicas.iter_mut().for_each(Replicas::reset);
-        self.boards.split = Split::default();
-        self.place_board(cx);
+        (self.boards.split, self.contacts) = (Split::default(), Contacts::default());
+        self.is_board_placed = false;
     }
 
     /// Works out who can use the board in the network as it is now, and lets everybody try again.
     fn place_board(&mut self, cx: &mut Context<'_>) {
         self.boards.publish(cx, None);
+        self.is_board_placed = true;
         match self.placement {
             BoardPlacement::Everywhere => return,
             BoardPlacement::Available => self.boards.split.regroup(cx, &self.transport),
