@@ -262,3 +262,16 @@ consistency: crdt
     let per_minute = slow.input_tokens as f64 / slow.makespan.as_secs() * 60.0;
     assert!((18_000.0..21_000.0).contains(&per_minute), "{per_minute}");
 }
+
+#[test]
+fn a_lead_that_only_reads_messages_hears_of_late_edges_and_takes_over() {
+    let text = team(6, 4, "architecture: lead_dynamic\nknowledge: messages_only");
+    for settings in [
+        "--set workload.discovery.probability=0.4 --set workload.discovery.late_edges=0.5",
+        "--set team.profile.crash_rate=0.1 --set team.profile.recovery=120s --set failure.detector.timeout=30s \
+         --set failure.reassign=true --set failure.failover=true",
+    ] {
+        let sweep = brooks(&format!("sweep - -r 40 --format json {settings}")).stdin(text.as_bytes()).run().json();
+        assert_eq!(sweep["rows"][0]["completed"], 40, "{settings}");
+    }
+}

@@ -158,10 +158,15 @@ impl Copies {
         }
     }
 
-    /// Brings an agent's copy up to date.
+    /// Makes the refresh that was due.
     pub(super) fn refresh(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         let copy = &mut self.of_agents[agent];
         (copy.refreshed, copy.is_refresh_due) = (cx.now(), false);
+        self.catch_up(cx, agent);
+    }
+
+    /// Brings an agent's copy up to date.
+    pub(super) fn catch_up(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         for task in self.behind.keys().copied().collect::<Vec<_>>() {
             self.learn_truth(cx, agent, task);
         }

@@ -265,6 +265,10 @@ impl Coordination {
         let on_board = on_side != Some(false) && cx.world.team.board.assign(task, to);
         if on_board {
             cx.emit(task, to, TaskEventKind::Assigned);
+        } else {
+            // The board says why it refuses, or a lead with an old copy would try for ever.
+            self.boards.publish(cx, Some(by));
+            self.inform(cx, by, task);
         }
         let is_given = on_side.unwrap_or(on_board);
         cx.world.wait_sets.ready_signalled |= is_given;

@@ -39,7 +39,7 @@ use crate::simulation::event::{AttemptId, CoordinationEvent};
 use crate::simulation::model::Model;
 use crate::simulation::world::World;
 use crate::team::network::BoardPlacement;
-use crate::team::{Action, AgentId, ProtocolCommand, ProtocolEvent, Reports, Status, View, WaitFor};
+use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Reports, Status, View, WaitFor};
 use crate::workload::TaskId;
 use boards::Boards;
 use detector::Detector;
@@ -175,6 +175,8 @@ impl Coordination {
             // The new lead has the local state of a worker, and plans whatever nobody has.
             self.notify(lead, ProtocolEvent::Begin);
             self.boards.handoffs.forget_reports();
+            self.boards.publish(cx, None);
+            self.boards.copies.iter_mut().for_each(|copies| copies.catch_up(cx, lead));
         }
     }
 
@@ -346,6 +348,11 @@ impl Coordination {
         }
         if verdict == Verdict::Lost {
             self.boards.split.on_lost(cx, agent, task);
+            // A task that was given back stays taken in the eyes of those who only read messages.
+            let is_free = cx.world.team.board.status(task) == Status::Pending;
+            if is_free && cx.model.scenario().mechanisms.knowledge == Knowledge::MessagesOnly {
+                self.report(cx, agent, task);
+            }
         }
         let is_accepted = verdict == Verdict::Accepted;
         self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
