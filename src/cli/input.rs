@@ -71,7 +71,13 @@ pub(super) fn scenario(console: &Console, args: &ScenarioArgs, more: &[Given<'_>
     // A command may open its scenario several times.
     static DESCRIBED: Once = Once::new();
     let file = with_settings(open(&args.scenario, console.plan)?, args, more, console.seed)?;
-    DESCRIBED.call_once(|| describe_plan(console, &file));
+    DESCRIBED.call_once(|| {
+        describe_plan(console, &file);
+        let may_have_note = ["limits.cost", "prices.file"].iter().any(|path| file.root().get(path).is_some());
+        if may_have_note && let Some(note) = file.scenario().ok().and_then(|scenario| file.price_note(&scenario)) {
+            console.note(&note);
+        }
+    });
     Ok(file)
 }
 

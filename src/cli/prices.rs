@@ -10,7 +10,7 @@ use crate::cli::console::{Console, Failure};
 use crate::cli::regular_file;
 use crate::problem::plural;
 use crate::scenario::PriceFile;
-use crate::trace::{Bill, Trace};
+use crate::trace::{Activity, Bill, Trace, TraceStep};
 
 /// Returns the price table in a file, or the built-in one.
 pub(super) fn table(path: Option<&Path>) -> Result<Cow<'static, PriceFile>, Failure> {
@@ -28,12 +28,20 @@ pub(super) struct Billing {
     is_built_in: bool,
     models: BTreeSet<String>,
     total: Bill,
+    /// Answered calls that lack their input or output count.
+    uncounted: usize,
 }
 
 impl Billing {
     pub(super) fn new(args: &PriceArgs) -> Result<Billing, Failure> {
         let table = table(args.prices.as_deref())?;
-        Ok(Billing { table, is_built_in: args.prices.is_none(), models: BTreeSet::new(), total: Bill::default() })
+        Ok(Billing {
+            table,
+            is_built_in: args.prices.is_none(),
+            models: BTreeSet::new(),
+            total: Bill::default(),
+            uncounted: 0,
+        })
     }
 
     /// Returns the bill of a run. Without `--prices`, a run that names no model, such as a simulated one, has none.
@@ -46,6 +54,11 @@ impl Billing {
         self.models.extend(models.into_iter().map(str::to_owned));
         let bill = self.table.bill(trace);
         self.total.add(&bill);
+        // A side call may carry the usage of the others.
+        if !trace.steps.iter().any(TraceStep::is_side_call) {
+            let calls = trace.steps.iter().filter(|step| step.activity(&trace.names) == Activity::Model);
+            self.uncounted += calls.filter(|call| call.usage.input.and(call.usage.output).is_none()).count();
+        }
         Some(bill)
     }
 
@@ -56,6 +69,12 @@ impl Billing {
         }
         for note in self.models.iter().filter_map(|model| self.table.prefix_note(model)) {
             console.note(&note);
+        }
+        if self.uncounted > 0 && self.total.calls > self.total.unpriced {
+            console.note(&format!(
+                "the cost is a lower bound: token counts are missing for {}",
+                plural(self.uncounted, "call")
+            ));
         }
         if self.total.unpriced > 0 {
             let (calls, models) = (plural(self.total.unpriced, "call"), self.total.unknown_models());

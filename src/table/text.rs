@@ -19,6 +19,8 @@ const ROWS_FOR_NAMES: usize = 1000;
 const MAX_NESTING: usize = 4;
 /// Longest name of a column, bytes; longer ones are skipped.
 const MAX_NAME: usize = 200;
+/// Last line of a table that was copied from a chat or a Markdown file.
+const CODE_FENCE: &[u8] = b"```";
 
 /// Returns the names in the first line.
 pub(super) fn csv_names(bytes: &[u8]) -> Result<Vec<String>, String> {
@@ -100,7 +102,12 @@ fn is_above_names(line: &[u8], next: Option<&&[u8]>) -> bool {
 /// Counts the cells of a line with a text: the first one, and the others.
 fn cells(line: &[u8]) -> (usize, usize) {
     let separator = separator_of(line);
-    let mut cells = line.split(|&byte| byte == separator).map(|cell| usize::from(!cell.trim_ascii().is_empty()));
+    let mut is_quoted = false;
+    let cells = line.split(|&byte| {
+        is_quoted ^= byte == b'"';
+        byte == separator && !is_quoted
+    });
+    let mut cells = cells.map(|cell| usize::from(!cell.trim_ascii().is_empty()));
     (cells.next().unwrap_or_default(), cells.sum())
 }
 
@@ -155,7 +162,7 @@ pub(super) fn read_csv(file: &SourceFile, wanted: &[String], reading: &mut Impor
         }
         let line = text.line_of(&row);
         if row.len() != names.len() {
-            if row.get(0).is_some_and(|cell| cell.starts_with(b"#")) {
+            if row.get(0).is_some_and(|cell| cell.starts_with(b"#") || cell == CODE_FENCE) {
                 continue;
             }
             let message = format!("{} values for {} columns", row.len(), names.len());
@@ -188,7 +195,8 @@ pub(super) fn csv_rows(file: &SourceFile, width: usize, reading: &mut ImportCont
     for row in text.reader().byte_records().flatten() {
         let line = text.line_of(&row);
         let mut cells: Vec<String> = row.iter().map(|cell| decoded(cell).trim().to_owned()).collect();
-        if cells.iter().all(String::is_empty) || row.len() != width && row.as_slice().starts_with(b"# ") {
+        let is_comment = row.len() != width && row.as_slice().starts_with(b"# ");
+        if is_comment || row.as_slice() == CODE_FENCE || cells.iter().all(String::is_empty) {
             continue;
         }
         if cells.iter().skip(width).any(|cell| !cell.is_empty()) {

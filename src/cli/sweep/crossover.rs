@@ -13,6 +13,7 @@ use crate::cli::threads::on_threads;
 use crate::experiment::crossover::{CrossoverQuestion, Crossovers, crossover as find};
 use crate::experiment::result::is_agents;
 use crate::experiment::variant::{self, Variant};
+use crate::problem::quantity;
 use crate::report;
 use crate::scaling::precision::LEAST;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, given_by};
@@ -89,8 +90,8 @@ fn along(args: &SweepArgs, file: &ScenarioFile) -> Result<(String, f64, f64), Fa
             ("--along".to_owned(), "team.agents", format!("{low}..{high}"))
         }
     };
-    let number = |text: &str| text.trim().parse::<f64>().ok().filter(|value| value.is_finite() && value.abs() < 1e15);
-    let ends = range.split_once("..").and_then(|(low, high)| Some((number(low)?, number(high)?)));
+    let number = |text: &str| quantity::ratio(text).ok().filter(|value| value.abs() < 1e15);
+    let ends = quantity::range_ends(&range).and_then(|(low, high)| Some((number(low)?, number(high)?)));
     let Some((low, high)) = ends.filter(|(low, high)| low < high) else {
         return Err(Failure::Usage(format!("{flag}: {expected}")));
     };

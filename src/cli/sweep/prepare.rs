@@ -7,6 +7,7 @@ use crate::cli::threads::precision;
 use crate::experiment::Sweep;
 use crate::experiment::sweep::ReplicationCount;
 use crate::experiment::sweep::design::Design;
+use crate::problem::quantity;
 use crate::scenario::ScenarioFile;
 
 /// Maximum replications per point with `--per-run`: single runs stay in memory until their point is finished.
@@ -23,7 +24,8 @@ pub(super) fn with_axes(file: ScenarioFile, args: &SweepArgs) -> Result<Scenario
             let message = format!("--axis {axis}: expected PATH=VALUES, such as team.profile.error_rate=0,0.1,0.2");
             return Err(Failure::Usage(message));
         };
-        let ends = values.split_once("..").filter(|(_, high)| is_between && !high.contains(" by "));
+        let ends = quantity::range_ends(values)
+            .filter(|(_, high)| is_between && !values.contains(',') && !high.contains(" by "));
         let values = ends.map_or_else(|| values.to_owned(), |(low, high)| format!("{low},{high}"));
         file = input::with_axis(&file, "--axis", path.trim(), &values)?;
     }

@@ -18,6 +18,7 @@ use crate::prediction::validation::{
     self, Case, CellScenario, Holdout, Model, Validation, ValidationCell, ValidationPlan, conditions, unseen,
     validate as run,
 };
+use crate::problem::quantity;
 use crate::report;
 use crate::report::validate::ValidateReport;
 use crate::report::validate_page;
@@ -260,10 +261,9 @@ fn sizes(argument: &str, text: &str) -> Result<Vec<u32>, Failure> {
     let number = |text: &str| text.trim().parse::<u32>().ok().filter(|n| (1..=1024).contains(n));
     let mut sizes = Vec::new();
     for part in text.split(',') {
-        match part.split_once("..") {
+        match quantity::range_ends(part) {
             Some((from, to)) => {
-                let (from, to) =
-                    (number(from).ok_or_else(wrong)?, number(to.trim_start_matches('=')).ok_or_else(wrong)?);
+                let (from, to) = (number(from).ok_or_else(wrong)?, number(to).ok_or_else(wrong)?);
                 sizes.extend(from..=to);
             }
             None => sizes.push(number(part).ok_or_else(wrong)?),

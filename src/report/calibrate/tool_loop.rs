@@ -20,7 +20,7 @@ impl LoopReport<'_> {
         let file = one_line(self.file);
         if !self.calibration.passes() {
             return vec![
-                format!("No profile written: a simulation misses the {logs} by more than {limit}."),
+                format!("No profile written: a simulation misses the means of {logs} by more than {limit}."),
                 "Calibrate on logs of one model (--model) and one kind of work, or use the profile coding-agent."
                     .to_owned(),
             ];

@@ -92,13 +92,13 @@ impl PriceFile {
         Ok(PriceFile { date, matches_prefixes: true, ..PriceFile::new(models) })
     }
 
-    /// Indexes the models. Where several share a spelling, the more literal one wins, and then the first.
+    /// Indexes the models. A spelling belongs to the entry that has it literally, or else to the first that implies it.
     fn new(models: Vec<(String, ModelPrices)>) -> PriceFile {
-        let all: Vec<[String; 3]> = models.iter().map(|(name, _)| spellings_of(name)).collect();
-        let mut spellings = BTreeMap::new();
-        for level in 0..3 {
-            for (index, own) in all.iter().enumerate() {
-                spellings.entry(own[level].clone()).or_insert(index);
+        let names = || models.iter().enumerate().map(|(index, (name, _))| (name, index));
+        let mut spellings: BTreeMap<String, usize> = names().map(|(name, index)| (name.clone(), index)).collect();
+        for (name, index) in names() {
+            for spelling in spellings_of(name) {
+                spellings.entry(spelling).or_insert(index);
             }
         }
         PriceFile { models, spellings, date: None, matches_prefixes: false }
@@ -158,11 +158,11 @@ impl PriceFile {
     }
 }
 
-/// Returns the spellings of a name, from the most literal to the least.
-fn spellings_of(name: &str) -> [String; 3] {
+/// Returns the normalised name with and without its date.
+fn spellings_of(name: &str) -> [String; 2] {
     let normalised = model_name::normalised(name);
     let undated = model_name::undated(&normalised).to_owned();
-    [name.to_owned(), normalised, undated]
+    [normalised, undated]
 }
 
 /// Returns the prices in a validated map.

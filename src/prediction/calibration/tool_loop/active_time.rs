@@ -22,6 +22,8 @@ pub(super) struct ActiveTime {
     /// Tools, and the harness between steps.
     pub(super) tools: f64,
     pub(super) compaction: f64,
+    /// Number of compactions whose time is known.
+    pub(super) timed_compactions: u32,
     /// Waits for a person that the log shows.
     pub(super) recorded_waits: f64,
     /// Waits for a person that the limits above imply.
@@ -31,13 +33,22 @@ pub(super) struct ActiveTime {
 impl ActiveTime {
     pub(super) fn of(trace: &Trace) -> ActiveTime {
         let mut time = ActiveTime::default();
-        for (agent, waits) in time_split(trace).iter().zip(permission_waits(trace)) {
+        // Older logs mark only the end of a compaction, which took the gap before it.
+        let is_mark = |step: &&TraceStep| step.start == step.end && step.activity(&trace.names) == Activity::Compaction;
+        let marks: Vec<&TraceStep> = trace.steps.iter().filter(is_mark).collect();
+        for (index, (agent, waits)) in time_split(trace).iter().zip(permission_waits(trace)).enumerate() {
             let waits: Vec<_> = waits.spans.into_iter().filter(|span| span.2 == Activity::Person).collect();
             for &(start, end, activity) in &agent.spans {
                 let seconds = (end - start).as_secs();
-                match activity {
+                let is_marked =
+                    || marks.iter().any(|mark| mark.agent.index() == index && start < mark.end && mark.end <= end);
+                let is_compaction = activity == Activity::Other && seconds <= LONGEST_GAP_S && is_marked();
+                match if is_compaction { Activity::Compaction } else { activity } {
                     Activity::Model | Activity::FailedCall => time.model += seconds,
-                    Activity::Compaction => time.compaction += seconds,
+                    Activity::Compaction => {
+                        time.compaction += seconds;
+                        time.timed_compactions += 1;
+                    }
                     Activity::Person => time.recorded_waits += seconds,
                     Activity::Agent => {}
                     Activity::Other if seconds > LONGEST_GAP_S => time.assumed_waits += seconds,

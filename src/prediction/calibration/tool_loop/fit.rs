@@ -13,6 +13,10 @@ use crate::trace::Tokens;
 pub(super) const ENOUGH_LOGS: usize = 5;
 /// Assumed share of the variance of log task size that the tasks of one job have in common. Logs do not name their job.
 const JOB_SHARE: f64 = 1.0 / 3.0;
+/// Share by which steady growth may overstate the cost of input.
+const INPUT_COST_SLACK: f64 = 0.07;
+/// Typical price of a cache read over that of a one-hour cache write.
+const READ_TO_WRITE_PRICE: f64 = 0.05;
 
 /// Fits an agent to at least one session. What the logs do not show comes from `prior`.
 pub(super) fn fit(sessions: &[Session], recorded: &TaskMeans, prior: &ToolLoop) -> ToolLoop {
@@ -96,21 +100,38 @@ fn fit_compaction(agent: &mut ToolLoop, sessions: &[Session], mean_context: f64)
         // A person may compact early, but the harness's threshold is no lower than the contexts that were reached.
         agent.compact_at = quantile_of(before, 0.5).max(quantile_of(peaks, 0.9));
         agent.compact_to = quantile_of(after, 0.5);
-        agent.compact_time = total(sessions, |session| session.time.compaction) / count;
+        let timed = total(sessions, |session| f64::from(session.time.timed_compactions));
+        agent.compact_time = total(sessions, |session| session.time.compaction) / timed.max(1.0);
         agent.compact_output = total(sessions, |session| session.compaction_output as f64) / count;
     }
     agent.compact_at = agent.compact_at.max(1.25 * mean_context.max(agent.compact_to));
 }
 
 fn fit_input(agent: &mut ToolLoop, sizes: &TaskSizes, recorded: InputMeans, calls: f64) {
-    // Faster growth would compact every few calls, which no longer describes an agent at work.
-    let fastest = (agent.compact_at - agent.compact_to) / 4.0;
-    let input = |growth| sizes.per_call(&ToolLoop { growth, ..agent.clone() }, |usage| usage.input);
-    agent.growth = solve(&input, recorded.all / calls, fastest);
-    let missed =
-        |cache_miss| sizes.per_call(&ToolLoop { cache_miss, ..agent.clone() }, |usage| usage.input - usage.cached);
-    let unread = recorded.all - recorded.cached;
-    agent.cache_miss = solve(&missed, unread / calls, 1.0);
+    let (input, unread) = (recorded.all / calls, recorded.all - recorded.cached);
+    let unread_by = |agent: &ToolLoop| calls * sizes.per_call(agent, |usage| usage.input - usage.cached);
+    let with_head_start = |tokens: f64| {
+        let context = agent.context + tokens;
+        let first_cached = agent.first_cached * agent.context / context;
+        let shifted = ToolLoop { context, first_cached, cache_miss: 0.0, ..agent.clone() };
+        // Faster growth would compact every few calls, which no longer describes an agent at work.
+        let fastest = (agent.compact_at - agent.compact_to) / 4.0;
+        let input_at = |growth| sizes.per_call(&ToolLoop { growth, ..shifted.clone() }, |usage| usage.input);
+        ToolLoop { growth: solve(&input_at, input, fastest), ..shifted }
+    };
+    // If most growth comes early, steady growth with the same input ends too high and writes too much to the cache.
+    // A head start flattens the growth of long tasks, so it is kept as small as the cost allows.
+    let most_unread = unread + INPUT_COST_SLACK * (unread + READ_TO_WRITE_PRICE * recorded.cached);
+    let mut fitted = with_head_start(0.0);
+    if unread_by(&fitted) > most_unread {
+        fitted = with_head_start(bisect(
+            &|tokens| unread_by(&with_head_start(tokens)) <= most_unread,
+            0.0,
+            input - agent.context,
+        ));
+    }
+    let cache_miss = solve(&|cache_miss| unread_by(&ToolLoop { cache_miss, ..fitted.clone() }), unread, 1.0);
+    *agent = ToolLoop { cache_miss, ..fitted };
     agent.uncached = if unread > 0.0 { (1.0 - recorded.written / unread).clamp(0.0, 1.0) } else { 0.0 };
 }
 
@@ -144,11 +165,16 @@ fn solve(function: &dyn Fn(f64) -> f64, target: f64, high: f64) -> f64 {
     while above < high && !reaches(above) {
         (low, above) = (above, (above * 1.1).min(high));
     }
-    for _ in 0..20 {
-        let middle = f64::midpoint(low, above);
-        if reaches(middle) { above = middle } else { low = middle }
+    bisect(&reaches, low, above)
+}
+
+/// Returns the point between `low` and `high` from which a condition holds.
+fn bisect(holds: &dyn Fn(f64) -> bool, mut low: f64, mut high: f64) -> f64 {
+    for _ in 0..16 {
+        let middle = low.midpoint(high);
+        if holds(middle) { high = middle } else { low = middle }
     }
-    above
+    high
 }
 
 fn lognormal(mean: f64, sigma: f64) -> Dist {

@@ -54,7 +54,8 @@ pub fn calibrate(sessions: &[Session], table: &PriceFile) -> Result<LoopCalibrat
     let listed = model.and_then(|model| table.of(model));
     let prices = listed.map(|listed| effective_prices(sessions, table, listed, &mut notes));
     if prices.is_none() {
-        let why = model.map_or_else(|| "the logs name no model".to_owned(), |model| table.unknown_model(model));
+        let why = model
+            .map_or_else(|| "the logs name no model".to_owned(), |model| format!("no price for {}", one_line(model)));
         notes.push(format!("{why}; the self-check uses the prices of {}", PriceFile::DEFAULT_MODEL));
     }
     let checked_at = prices.or_else(|| PriceFile::built_in().of(PriceFile::DEFAULT_MODEL)).unwrap_or_default();

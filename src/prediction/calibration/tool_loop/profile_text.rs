@@ -34,7 +34,7 @@ pub(super) fn parameters(agent: &ToolLoop) -> Vec<(&'static str, f64, &'static s
 
 /// Rounds to four significant digits, and numerical noise to zero.
 pub(super) fn rounded(value: f64) -> f64 {
-    if value < 1e-6 { 0.0 } else { format!("{value:.3e}").parse().unwrap_or(value) }
+    if value < 1e-5 { 0.0 } else { format!("{value:.3e}").parse().unwrap_or(value) }
 }
 
 /// Writes the key `tool_loop` of a profile.

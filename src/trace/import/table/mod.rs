@@ -140,6 +140,12 @@ fn settle_numbers(
     let mut is_settled = true;
     for (column, commas) in numeric.into_iter().zip(notations) {
         let name = names.get(column).map_or("", String::as_str);
+        let is_count = !columns.iter().any(|(field, own)| *own == column && field.is_time());
+        let commas = if is_count && commas.is_unclear() {
+            commas.of_whole_numbers(table.column(column), table.separator)
+        } else {
+            commas
+        };
         match commas.in_words(name) {
             Some(message) if commas.is_unclear() => {
                 reading.bad(file, 0, name, message, SETTLED_BY);

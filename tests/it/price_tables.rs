@@ -1,0 +1,114 @@
+//! The built-in price table, imported catalogues, and the bills of recorded calls.
+
+use brooks::scenario::PriceFile;
+use brooks::team::Prices;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::binary::{Ran, brooks};
+
+fn parse(text: &str) -> PriceFile {
+    PriceFile::parse("prices", text.as_bytes()).unwrap_or_else(|problems| panic!("{problems}"))
+}
+
+/// Replays a folder with a one-call Claude Code log for each model.
+fn replay(models: &[&str], usage: &Value, flags: &str) -> Ran {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::create_dir(folder.path().join("logs")).expect("a folder");
+    for (index, model) in models.iter().enumerate() {
+        let id = format!("s{index}");
+        let prompt = json!({ "type": "user", "sessionId": id, "uuid": format!("u{index}"), "parentUuid": null,
+            "timestamp": "2026-01-01T00:00:00Z", "message": { "role": "user", "content": "x" } });
+        let reply = json!({ "type": "assistant", "sessionId": id, "uuid": format!("a{index}"), "timestamp": "2026-01-01T00:00:05Z",
+            "message": { "id": id, "role": "assistant", "model": model, "stop_reason": "end_turn", "content": [], "usage": usage } });
+        std::fs::write(folder.path().join(format!("logs/{id}.jsonl")), format!("{prompt}\n{reply}\n")).expect("written");
+    }
+    let prices = "models: { swift: { input: $2, cache_write: 2.5, output: 10, tiers: [{ above: 200k, input: 4, output: 15 }] } }";
+    std::fs::write(folder.path().join("p.yaml"), prices).expect("written");
+    brooks(format!("replay logs --format json {flags}").as_str()).within(folder.path()).run()
+}
+
+#[track_caller]
+fn assert_cost(cost: &Value, expected: f64) {
+    assert!(cost.as_f64().is_some_and(|cost| (cost - expected).abs() < 1e-9), "{cost}, expected {expected}");
+}
+
+#[test]
+fn catalogues_match_exactly_apart_from_providers_and_dates() {
+    let entry = |price: f64, by: &str| json!({ "input_cost_per_token": price, "output_cost_per_token": 1e-5, "litellm_provider": by });
+    let catalogue = json!({
+        "x/claude-opus-4-1": entry(9e-6, "x"), "claude-opus-4-1-20250805": entry(15e-6, "anthropic"),
+        "gpt-4o-2024-05-13": entry(5e-6, "openai"), "gpt-4o": entry(2.5e-6, "openai"),
+    });
+    let table = parse(&catalogue.to_string());
+    for (model, input) in [
+        ("claude-opus-4-1", Some(15.0)),
+        ("openrouter/anthropic/claude-opus-4.1", Some(15.0)),
+        ("us.anthropic.claude-opus-4-1-20250805-v1:0", Some(15.0)),
+        ("claude-opus-4-1@20250805", Some(15.0)),
+        ("x/claude-opus-4-1", Some(9.0)),
+        ("openai:gpt-4o-2024-05-13", Some(5.0)),
+        ("gpt-4o-2024-11-20", Some(2.5)),
+        ("gpt-4o-mini", None),
+        ("ft:gpt-4o", None),
+        ("claude-opus-4", None),
+    ] {
+        assert_eq!(table.of(model).map(|prices| prices.input), input, "{model}");
+    }
+}
+
+#[test]
+fn reads_long_context_tiers_of_both_catalogues() {
+    let litellm = json!({ "m": { "input_cost_per_token": 2e-6, "output_cost_per_token": 1e-5, "cache_read_input_token_cost": 2e-7,
+        "input_cost_per_token_above_200k_tokens": 4e-6, "output_cost_per_token_above_200k_tokens": 1.5e-5 } });
+    let tier = json!({ "input": 4, "output": 15, "tier": { "type": "context", "size": 200_000 } });
+    let models_dev = |key: &str, tiers: Value| json!({
+        "free": { "models": { "m": { "cost": { "input": 0, "output": 0 } } } },
+        "google": { "models": { "m": { "cost": { "input": 2, "output": 10, "cache_read": 0.2, key: tiers } } } },
+    });
+    for catalogue in [litellm, models_dev("tiers", json!([tier])), models_dev("context_over_200k", tier)] {
+        let table = parse(&catalogue.to_string());
+        let prices = table.find("m").expect("listed").prices;
+        assert_eq!(prices.at(200_000, 0.0), Prices { input: 2.0, cache_write: 2.0, cached_input: 0.2, output: 10.0 });
+        assert_eq!(prices.at(200_001, 1.0), Prices { input: 4.0, cache_write: 8.0, cached_input: 0.4, output: 15.0 });
+    }
+}
+
+#[test]
+fn bills_cache_lifetimes_and_tiers_per_call() {
+    let usage = |fresh: u32| json!({ "input_tokens": fresh, "output_tokens": 1000, "cache_creation_input_tokens": 100_000,
+        "cache_creation": { "ephemeral_5m_input_tokens": 40_000, "ephemeral_1h_input_tokens": 60_000 } });
+    let cost = |fresh| replay(&["swift"], &usage(fresh), "--prices p.yaml").json()["runs"][0]["cost"].take();
+    assert_cost(&cost(0), 0.04 * 2.5 + 0.06 * 4.0 + 0.01);
+    assert_cost(&cost(150_000), 0.15 * 4.0 + 0.04 * 5.0 + 0.06 * 8.0 + 0.015);
+}
+
+#[test]
+fn folder_gets_a_total_at_built_in_prices() {
+    let (model, table) = (PriceFile::DEFAULT_MODEL, PriceFile::built_in());
+    let ran = replay(&[model, model], &json!({ "input_tokens": 1000, "output_tokens": 1000 }), "");
+    assert!(ran.stderr.contains(table.date().expect("dated")), "{}", ran.stderr);
+    let prices = table.of(model).expect("listed");
+    assert_cost(&ran.json()["summary"]["cost"], 2.0 * (prices.input + prices.output) / 1000.0);
+    assert_eq!(table.of(&format!("{model}-99")), None);
+}
+
+#[test]
+fn unknown_and_prefix_prices_are_reported() {
+    let ran = replay(&["swift-pro", "other"], &json!({ "input_tokens": 1000, "output_tokens": 1000 }), "--prices p.yaml");
+    for note in ["swift-pro is billed as swift, a prefix", "no price for other"] {
+        assert!(ran.stderr.contains(note), "{}", ran.stderr);
+    }
+    let json = ran.json();
+    assert!(json["runs"][1]["cost"].is_null() && json["summary"]["cost"].is_null(), "{json}");
+    assert_cost(&json["summary"]["priced_cost"], 0.012);
+}
+
+#[test]
+fn cost_limit_without_prices_assumes_the_default_model() {
+    let run = |key: &str| brooks("run - --format json").stdin(format!("workload: {{ chain: {{ tasks: 2 }} }}\n{key}").as_bytes()).run();
+    let assumed = run("limits: { cost: $5 }");
+    assert!(assumed.stderr.contains(PriceFile::DEFAULT_MODEL), "{}", assumed.stderr);
+    let named = run(&format!("prices: {{ model: {} }}", PriceFile::DEFAULT_MODEL)).json();
+    assert_cost(&assumed.json()["metrics"]["cost"], named["metrics"]["cost"].as_f64().filter(|cost| *cost > 0.0).expect("a cost"));
+}
