@@ -35,19 +35,13 @@ KEYS = {
 def prices(entry: Entry, suffix: str = "") -> str:
     """Format the prices of one tier, per million tokens."""
     listed = ((ours, entry.get(theirs + suffix)) for ours, theirs in KEYS.items())
-    return ", ".join(
-        f"{key}: {price * 1e6:g}"
-        for key, price in listed
-        if isinstance(price, float) and price > 0
-    )
+    return ", ".join(f"{key}: {price * 1e6:g}" for key, price in listed if isinstance(price, float) and price > 0)
 
 
 def row(entry: Entry) -> str:
     """Format the prices of a model with its long-context tiers."""
     tiers = ", ".join(
-        f"{{ above: {tier[2]}k, {prices(entry, tier[1])} }}"
-        for tier in map(TIER.fullmatch, entry)
-        if tier
+        f"{{ above: {tier[2]}k, {prices(entry, tier[1])} }}" for tier in map(TIER.fullmatch, entry) if tier
     )
     return f"{prices(entry)}, tiers: [{tiers}]" if tiers else prices(entry)
 

@@ -216,9 +216,11 @@ impl Parts {
         failure::check_crashes(&self.extensions.crashes, team.len(), source)?;
         mechanism_checks::network_members(&self.extensions, team.len(), source)?;
         provider::check(&self.mechanisms.provider, &self.extensions.token_counting, &team, &graph, source)?;
+        let mut prices = self.prices;
         if self.limits.cost.is_some() {
             let own = team.iter().map(|agent| agent.profile.prices);
-            prices::check_limit(&TeamPrices::new(self.prices, own), source)?;
+            prices = prices::assumed(source.root, &TeamPrices::new(prices, own.clone())).unwrap_or(prices);
+            prices::check_limit(&TeamPrices::new(prices, own), source)?;
         }
         let generous = Limits::generous(graph.len());
         let mut scenario = Scenario {
@@ -238,7 +240,7 @@ impl Parts {
                 cost: self.limits.cost.unwrap_or(generous.cost),
                 calls: self.limits.calls.unwrap_or(generous.calls),
             },
-            prices: self.prices,
+            prices,
             seed: self.seed,
             graph,
             graphs,

@@ -298,7 +298,7 @@ fn columns_as_the_user_maps_them() {
     assert_eq!((traces[0].header.origin.as_str(), traces[0].steps[0].usage.output), ("start", Some(7)));
     for (map, says) in [
         (vec![("began", "t0")], "unknown field"),
-        (vec![("start:h", "t0")], "unknown field"),
+        (vec![("start:weeks", "t0")], "unknown field"),
         (vec![("agent:ms", "who")], "unknown field"),
         (vec![("start", "when")], "unknown column"),
     ] {
