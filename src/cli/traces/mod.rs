@@ -16,7 +16,7 @@ use crate::engine::Time;
 use crate::problem::{Problem, Problems};
 use crate::table::ImportContext;
 use crate::trace::import::ImportUnit;
-use crate::trace::import::copies::History;
+use crate::trace::import::copies::SeenCalls;
 use crate::trace::{Trace, check, native};
 
 use discover::{TraceInput, discover};
@@ -61,7 +61,7 @@ pub(super) fn read_all(
     let inputs = discover(args, console.verbose)?;
     let progress = Progress::by_files(console, inputs.files.iter().map(|input| input.paths().len() as u64).sum());
     let intake = Intake { formats: inputs.formats, notes: inputs.notes, ..Intake::default() };
-    let mut reader = Reader { args, intake, history: History::default(), seen: BTreeSet::new(), count: 0, take };
+    let mut reader = Reader { args, intake, history: SeenCalls::default(), seen: BTreeSet::new(), count: 0, take };
     let import = |input: &TraceInput| {
         let TraceInput::Foreign(importer, unit) = input else { return Ok(None) };
         let decimal = args.decimal.map(Into::into);
@@ -122,7 +122,7 @@ struct Imported {
 /// Reader of traces: collects problems and notes, and passes valid traces on.
 struct Reader<'a> {
     args: &'a TraceArgs,
-    history: History,
+    history: SeenCalls,
     intake: Intake,
     /// Name, steps and end of every trace, to find duplicates.
     seen: BTreeSet<(String, usize, Time)>,

@@ -8,6 +8,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::engine::Time;
+use crate::problem::plural;
 use crate::report::answer_page::AnswerPage;
 use crate::report::budget::{budget_lines, waiting_json};
 use crate::report::render::number;
@@ -26,7 +27,8 @@ use spending::{ACTIVITIES, Spending, Times};
 const MAX_ROWS: usize = 12;
 
 const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
-    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.";
+    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.\n\
+    Cost is the recorded tokens at API list prices, or at those of --prices; a subscription is billed differently.";
 
 /// Replayed runs.
 #[derive(Clone, Debug, Default)]
@@ -83,6 +85,12 @@ impl ReplayReport {
             .total_bill()
             .as_ref()
             .map_or_else(|| "cost unknown; no call has a model and tokens".to_owned(), billed);
+        let cost = match logs.iter().map(|log| log.calls_without_input).sum::<usize>() {
+            0 => cost,
+            calls => {
+                format!("{cost}\nthe input of {} is not recorded, and missing from the cost", plural(calls, "call"))
+            }
+        };
         match logs.len() {
             1 => format!("{time}\n{cost}\n"),
             runs => format!("{} runs, total {time}\ntotal {cost}\n", number::count(runs as u64)),
@@ -148,7 +156,7 @@ impl ReplayReport {
                 (Some(bill), _) => total.add(bill),
                 (None, 0) => {}
                 (None, calls) => {
-                    total.add(&Bill { calls, unpriced: calls, unknown: [String::new()].into(), ..Bill::default() })
+                    total.add(&Bill { calls, unpriced: calls, unknown: [String::new()].into(), ..Bill::default() });
                 }
             }
         }

@@ -67,7 +67,7 @@ pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
         });
     let names: Vec<String> = names.collect();
     let left = MARGIN + 10.0 + names.iter().map(|name| svg::width(name)).fold(0.0, f64::max);
-    let scale = Scale::new(left, &working_time(&agents));
+    let scale = PausedScale::new(left, &working_time(&agents));
     let bottom = row_top(agents.len());
     let about = "A row for each agent while it exists, coloured by activity; arrows show who started a subagent";
     let mut svg = Svg::new(left + WIDTH + 2.0 * MARGIN, bottom + 46.0, title, about, Some(STYLE));
@@ -91,11 +91,17 @@ pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
     Some(svg.finish())
 }
 
+/// Formats a time as `25:05:00`, which keeps the ticks after a long pause apart.
+fn clock(at: Time) -> String {
+    let seconds = at.as_secs().round() as u64;
+    format!("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60)
+}
+
 fn row_top(row: usize) -> f64 {
     TOP + PITCH * row as f64
 }
 
-fn draw_row(svg: &mut Svg, scale: &Scale, name: &str, agent: &AgentTime, y: f64) {
+fn draw_row(svg: &mut Svg, scale: &PausedScale, name: &str, agent: &AgentTime, y: f64) {
     for (activity, _, label, class) in ACTIVITIES {
         // Joining what lies within a fraction of a pixel bounds the size of the file.
         let mut ranges: Vec<(f64, f64)> = Vec::new();
@@ -114,7 +120,7 @@ fn draw_row(svg: &mut Svg, scale: &Scale, name: &str, agent: &AgentTime, y: f64)
 }
 
 /// Draws an arrow from each parent to the start of its subagent. Returns false if there is none.
-fn draw_spawns(svg: &mut Svg, scale: &Scale, trace: &Trace, agents: &[AgentTime]) -> bool {
+fn draw_spawns(svg: &mut Svg, scale: &PausedScale, trace: &Trace, agents: &[AgentTime]) -> bool {
     let (index, mut data) = (StepIndex::new(trace), String::new());
     for (row, (agent, time)) in trace.header.agents.iter().zip(agents).enumerate() {
         let Some(step) = agent.spawned_by.as_deref().and_then(|id| index.find(id)) else { continue };
@@ -134,7 +140,7 @@ fn draw_spawns(svg: &mut Svg, scale: &Scale, trace: &Trace, agents: &[AgentTime]
 }
 
 /// A time axis on which long pauses have a fixed width, so that a night between two prompts does not hide the work.
-struct Scale {
+struct PausedScale {
     left: f64,
     end: Time,
     /// In order of time.
@@ -142,8 +148,8 @@ struct Scale {
     pixels_per_second: f64,
 }
 
-impl Scale {
-    fn new(left: f64, working: &AgentTime) -> Scale {
+impl PausedScale {
+    fn new(left: f64, working: &AgentTime) -> PausedScale {
         let work = (working.end - working.total(Activity::Other)).as_secs();
         let idle = working.spans.iter().filter(|span| span.2 == Activity::Other).map(|span| (span.0, span.1));
         let mut pauses: Vec<_> =
@@ -153,7 +159,7 @@ impl Scale {
         pauses.sort_unstable();
         let rest = working.end - pauses.iter().map(|&(start, end)| end - start).sum::<Time>();
         let pixels_per_second = (WIDTH - PAUSE * pauses.len() as f64) / rest.as_secs().max(1e-3);
-        Scale { left, end: working.end, pauses, pixels_per_second }
+        PausedScale { left, end: working.end, pauses, pixels_per_second }
     }
 
     fn x(&self, at: Time) -> f64 {
@@ -176,7 +182,12 @@ impl Scale {
                 let x = self.x(at);
                 if x >= free {
                     svg.path("rule", &format!("M{x:.1} {:.0}V{bottom:.0}", TOP - 4.0));
-                    svg.text("mid faint", x, bottom + 16.0, &at.to_string());
+                    svg.text(
+                        "mid faint",
+                        x,
+                        bottom + 16.0,
+                        &if self.end.as_secs() < 3600.0 { at.to_string() } else { clock(at) },
+                    );
                     free = x + 64.0;
                 }
             }

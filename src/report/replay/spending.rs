@@ -35,6 +35,8 @@ pub(super) struct Spending {
     /// Wall-clock time. An instant counts as waiting only if no agent works.
     pub(super) elapsed: Times,
     pub(super) agents: Vec<Times>,
+    /// Calls whose prompt size is not recorded, so that their cost is too low.
+    pub(super) calls_without_input: usize,
     /// Empty until [`Spending::price`] is called.
     by_agent: BTreeMap<usize, Account>,
     by_model: BTreeMap<String, Account>,
@@ -58,7 +60,9 @@ impl Spending {
             _ => working.total(activity),
         });
         let agents = agents.iter().map(|agent| ACTIVITIES.map(|(activity, ..)| agent.total(activity))).collect();
-        Spending { elapsed, agents, by_agent: BTreeMap::new(), by_model: BTreeMap::new() }
+        let calls_without_input =
+            trace.steps.iter().filter(|step| step.is_call() && step.usage.input.is_none()).count();
+        Spending { elapsed, agents, calls_without_input, by_agent: BTreeMap::new(), by_model: BTreeMap::new() }
     }
 
     /// Adds the calls and their cost by agent and by model.

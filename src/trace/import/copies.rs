@@ -18,12 +18,12 @@ const UNIQUE_ID_LENGTH: usize = 20;
 
 /// Fingerprints of the calls of the runs read so far.
 #[derive(Default)]
-pub(crate) struct History {
+pub(crate) struct SeenCalls {
     /// Time and usage of each call, with its source.
     calls: BTreeSet<(u64, u64)>,
 }
 
-impl History {
+impl SeenCalls {
     /// Removes the calls that earlier runs contain, with their tools and waits. Returns `None` if no call is left.
     pub(crate) fn admit(&mut self, mut trace: Trace, is_fork: bool, notes: &mut Vec<String>) -> Option<Trace> {
         let origin = timestamp::parse(&trace.header.origin).map(|instant| instant.at);
@@ -60,7 +60,7 @@ pub(super) fn counted_once(run: &str, count: usize, noun: &str) -> String {
 /// copies the most complete one.
 pub(super) fn count_once(mut runs: Vec<(Trace, Option<Time>)>, reading: &mut ImportContext) -> Vec<Trace> {
     runs.sort_by_key(|(trace, forked_at)| (*forked_at, Reverse(trace.steps.len())));
-    let mut history = History::default();
+    let mut history = SeenCalls::default();
     let admit =
         |(trace, forked_at): (Trace, Option<Time>)| history.admit(trace, forked_at.is_some(), &mut reading.notes);
     runs.into_iter().filter_map(admit).collect()

@@ -46,7 +46,8 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
 const IRRELEVANT: &str = "abort assistant.reasoning assistant.turn_end hook.start hook.end session.info session.warning \
     session.auto_mode_resolved session.context_changed session.mode_changed session.plan_changed session.task_complete \
     session.truncation session.usage_checkpoint skill.invoked subagent.completed subagent.failed subagent.selected \
-    system.message system.notification permission.requested permission.completed";
+    system.message system.notification permission.requested permission.completed \
+    session.permissions_changed tool.user_requested";
 
 fn marks(head: &Head<'_>) -> Vec<u64> {
     values(head.start, "sessionId").take(1).map(|id| mark("session", id)).collect()
@@ -110,7 +111,7 @@ impl CopilotSession {
             "session.model_change" => self.model = about("newModel").map(str::to_owned),
             "session.compaction_start" => self.compacting_since = Some(now),
             "session.compaction_complete" => {
-                self.run.compacted(agent, (self.compacting_since.take().unwrap_or(now), now))
+                self.run.compacted(agent, (self.compacting_since.take().unwrap_or(now), now));
             }
             "user.message" if subagent.is_some() => self.run.goes_on(agent, now),
             "user.message" => self.run.prompt(agent, now, about("content").unwrap_or_default()),

@@ -61,7 +61,7 @@ pub(super) fn subagent_folder(head: &Head<'_>) -> Option<String> {
 }
 
 /// The messages of a session, from all files with its id.
-struct Session<'a> {
+struct GeminiSession<'a> {
     file: &'a SourceFile,
     id: Option<String>,
     /// Messages with their line numbers.
@@ -69,9 +69,9 @@ struct Session<'a> {
     index_of: BTreeMap<String, usize>,
 }
 
-impl<'a> Session<'a> {
-    fn read(file: &'a SourceFile, reading: &mut ImportContext) -> Session<'a> {
-        let mut session = Session { file, id: None, messages: Vec::new(), index_of: BTreeMap::new() };
+impl<'a> GeminiSession<'a> {
+    fn read(file: &'a SourceFile, reading: &mut ImportContext) -> GeminiSession<'a> {
+        let mut session = GeminiSession { file, id: None, messages: Vec::new(), index_of: BTreeMap::new() };
         values(file, reading, |line, mut value, _| {
             session.id = session.id.take().or_else(|| text(&value, "sessionId").map(str::to_owned));
             let is_checkpoint = value.get("$set").is_some();
@@ -114,9 +114,9 @@ impl<'a> Session<'a> {
 }
 
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
-    let mut sessions: Vec<Session<'_>> = Vec::new();
+    let mut sessions: Vec<GeminiSession<'_>> = Vec::new();
     for file in files {
-        let session = Session::read(file, reading);
+        let session = GeminiSession::read(file, reading);
         let Some(known) = sessions.iter_mut().find(|known| known.id.is_some() && known.id == session.id) else {
             sessions.push(session);
             continue;
@@ -127,7 +127,7 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
             reading.note(counted_once(&file.path, repeated, "message"));
         }
     }
-    let parent = |child: &Session<'_>| {
+    let parent = |child: &GeminiSession<'_>| {
         let id = parent_id(&child.file.path);
         sessions.iter().position(|other| other.id != child.id && other.id.as_deref() == Some(id))
     };
@@ -137,7 +137,7 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
 }
 
 /// Returns the trace of a session and its subagents.
-fn trace(family: &[&Session<'_>], reading: &mut ImportContext) -> Option<Trace> {
+fn trace(family: &[&GeminiSession<'_>], reading: &mut ImportContext) -> Option<Trace> {
     let (main, children) = family.split_first()?;
     let mut run = ChatRun::new(ROW.name, "Gemini CLI", main.id.as_deref(), main.file);
     let mut agents = vec![run.agent("main")];
@@ -160,7 +160,7 @@ fn trace(family: &[&Session<'_>], reading: &mut ImportContext) -> Option<Trace> 
                 || at(message, "content.functionResponse").is_some();
             match kind {
                 "user" if is_tool_result || agent != agents[0] => {
-                    run.goes_on(agent, end.max(run.until(agent).unwrap_or(end)))
+                    run.goes_on(agent, end.max(run.until(agent).unwrap_or(end)));
                 }
                 "user" => run.prompt(agent, end, &message.get("content").map(Value::to_string).unwrap_or_default()),
                 "error" => run.failed(agent, end, "api_error"),
@@ -177,7 +177,7 @@ fn trace(family: &[&Session<'_>], reading: &mut ImportContext) -> Option<Trace> 
 
 fn usage(message: &Value) -> Usage {
     let count = |key: &str| tokens(message, &format!("tokens.{key}"));
-    let input = sum(count("input"), count("tool"));
+    let input = count("input").and_then(|input| sum(Some(input), count("tool")));
     let usage = Usage { input, output: count("output"), cache_read: count("cached"), cache_write: None };
     let (reasoning, total) = (count("thoughts"), count("total"));
     ReportedUsage { usage, reasoning, total, excludes_cache: false, excludes_reasoning: true }.normalize()

@@ -99,7 +99,8 @@ fn trace(family: &[&(&SourceFile, Value)], reading: &mut ImportContext) -> Optio
         members.push((text(session, "info.id").unwrap_or_default(), run.agent(&names.unique(name))));
     }
     let version: Vec<u32> = version.split('.').map_while(|part| part.parse().ok()).collect();
-    let mut team = Team { run, subagents: members[1..].iter().copied().collect(), missing: BTreeSet::new(), version };
+    let mut team =
+        SessionFamily { run, subagents: members[1..].iter().copied().collect(), missing: BTreeSet::new(), version };
     for ((file, session), &(_, agent)) in family.iter().zip(&members) {
         for (index, message) in list(session, "messages").iter().enumerate() {
             if let Some(start) = time(info(message), "time.created") {
@@ -127,7 +128,7 @@ fn either<'a>(value: &'a Value, one: &str, other: &str) -> Option<&'a str> {
 }
 
 /// A session and its subagents under construction.
-struct Team<'a> {
+struct SessionFamily<'a> {
     run: ChatRun,
     /// Subagents by session id.
     subagents: BTreeMap<&'a str, AgentId>,
@@ -136,7 +137,7 @@ struct Team<'a> {
     version: Vec<u32>,
 }
 
-impl<'a> Team<'a> {
+impl<'a> SessionFamily<'a> {
     fn add(&mut self, agent: AgentId, start: Time, message: &'a Value) {
         let parts = list(message, if message.get("info").is_some() { "parts" } else { "content" });
         let is_synthetic = !parts.is_empty() && parts.iter().all(|part| part["synthetic"] == true);

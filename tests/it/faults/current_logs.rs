@@ -208,7 +208,9 @@ fn separates_parallel_copilot_subagents_of_one_type() {
         events.push(with(event(end, "assistant.message", json!({})), &agent));
         events.push(event(end, "tool.execution_complete", call));
     }
-    assert_eq!(Logs::of(&events).activities(), [[2, 0, 0, 20], [10, 0, 0, 0], [20, 0, 0, 0]]);
+    let logs = Logs::of(&events);
+    assert!(brooks("replay .").within(&logs.0).run().done().contains("the input of 3 calls is not recorded"));
+    assert_eq!(logs.activities(), [[2, 0, 0, 20], [10, 0, 0, 0], [20, 0, 0, 0]]);
 }
 
 #[test]

@@ -18,10 +18,10 @@ const MAX_DEPTH: usize = 128;
 pub(super) struct Index<'a> {
     line: &'a str,
     position: usize,
-    nodes: Vec<Node<'a>>,
+    nodes: Vec<JsonNode<'a>>,
 }
 
-struct Node<'a> {
+struct JsonNode<'a> {
     /// Empty outside objects.
     key: &'a str,
     source: &'a str,
@@ -56,7 +56,7 @@ impl<'a> Index<'a> {
     fn value(&mut self, key: &'a str, depth: usize) -> Option<()> {
         let first = self.peek().filter(|_| depth < MAX_DEPTH)?;
         let (start, index) = (self.position, self.nodes.len());
-        self.nodes.push(Node { key, source: "", size: 1, decoded: OnceCell::new() });
+        self.nodes.push(JsonNode { key, source: "", size: 1, decoded: OnceCell::new() });
         match first {
             b'"' => _ = self.string()?,
             b'{' => self.members(b'}', depth)?,
@@ -111,7 +111,7 @@ impl<'a> Index<'a> {
 
 /// A value of an indexed line: its node, followed by those of its descendants.
 #[derive(Clone, Copy)]
-pub(super) struct Json<'a>(&'a [Node<'a>]);
+pub(super) struct Json<'a>(&'a [JsonNode<'a>]);
 
 impl<'a> Json<'a> {
     /// Returns the value as written.

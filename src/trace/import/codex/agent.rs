@@ -218,7 +218,12 @@ impl<'a> StepBuilder<'a> {
         }
         let [input, cache_read, cache_write, output, reasoning] = counted.last;
         let cache_write = Some(cache_write).filter(|tokens| *tokens > 0);
-        step.usage = Usage { input: Some(input), output: Some(output), cache_read: Some(cache_read), cache_write };
+        step.usage = Usage {
+            input: (input > 0).then_some(input),
+            output: Some(output),
+            cache_read: Some(cache_read),
+            cache_write,
+        };
         if reasoning > 0 {
             step.more_mut().extra.set("x.reasoning_tokens", reasoning);
         }
