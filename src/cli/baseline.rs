@@ -9,6 +9,7 @@ use serde_json::json;
 use crate::cli::args::{BaselineCommand, PendingArgs, RecordArgs};
 use crate::cli::args::{Format, ScenarioArgs};
 use crate::cli::atomic_file;
+use crate::cli::command_output::print_prose;
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::input;
 use crate::cli::progress::Progress;
@@ -91,7 +92,7 @@ fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         );
     }
     let _ = writeln!(text, "commit it; {} holds the curve to it\n", check_command(&path));
-    console.print(&(text + &crate::report::footer(recorded.seed, &repeat(recorded.seed))));
+    print_prose(console, &(text + &crate::report::footer(recorded.seed, &repeat(recorded.seed))));
     Ok(())
 }
 
@@ -335,7 +336,7 @@ fn accept(console: &Console, args: &PendingArgs) -> CommandResult {
             document["accepted"] = accepted.iter().map(entry).collect();
             console.print_json(&document);
         }
-        _ => accepted.iter().for_each(|(path, summary)| console.print(&format!("accepted {path}: {summary}"))),
+        _ => accepted.iter().for_each(|(path, summary)| print_prose(console, &format!("accepted {path}: {summary}"))),
     }
     Ok(())
 }

@@ -11,6 +11,16 @@ use crate::report::answer_page::AnswerPage;
 use crate::report::render::table::{Table, markdown};
 use crate::scenario::ScenarioFile;
 
+/// Prints lines of plain text; for Markdown, as escaped paragraphs.
+pub(super) fn print_prose(console: &Console, text: &str) {
+    if console.format == Format::Markdown {
+        let lines = text.lines().filter(|line| !line.is_empty());
+        console.print(&lines.map(|line| markdown(line) + "\n\n").collect::<String>());
+    } else {
+        console.print(text);
+    }
+}
+
 /// Output of a command about one scenario.
 pub(super) struct CommandOutput {
     pub(super) verdict: Vec<String>,

@@ -27,6 +27,11 @@ pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bo
     let Some(trend) = verdict.trend else { return verdict.fits.verdict.to_string() };
     let largest = verdict.fits.largest;
     let law = match (&verdict.law, verdict.fits.verdict) {
+        (Some(fit), _) if fit.law.name == "amdahl" => {
+            let limit =
+                verdict.amdahl_limit().map_or("no limit in sight".to_owned(), |limit| format!("at most {limit:.1}"));
+            format!("follows amdahl ({}), {limit}", parameters(fit, with_intervals))
+        }
         (Some(fit), _) => format!("follows {} ({})", fit.law.name, parameters(fit, with_intervals)),
         (None, Verdict::NoRegime(NoRegime::Dip { n, .. })) => format!("follows no law, as it dips at {n}"),
         (None, Verdict::NoRegime(NoRegime::Undecided { .. })) => "too few sizes for a law".to_owned(),
@@ -65,7 +70,7 @@ pub(in crate::report) fn verdict_json(verdict: &CurveVerdict) -> Value {
     };
     document["verdict"] = json!({
         "regime": law.is_some(), "law": law, "reason": verdict_text(verdict, false),
-        "shape": shape, "agents": agents, "overhead_grows": verdict.overhead_grows,
+        "shape": shape, "agents": agents, "limit": verdict.amdahl_limit(), "overhead_grows": verdict.overhead_grows,
     });
     document
 }

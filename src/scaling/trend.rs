@@ -27,7 +27,9 @@ pub(crate) fn trend(points: &[(f64, Interval)]) -> Trend {
     let noise = (top.half_width * top.half_width + last.half_width * last.half_width).sqrt();
     let slower = top.estimate / last.estimate - 1.0;
     if top.estimate - last.estimate > noise.max(DECLINE * top.estimate) {
-        return Trend::Peak { at, slower };
+        // One slow size right after the fastest may only divide the tasks badly.
+        let is_sustained = largest >= (PLATEAU_SPAN * at).min(at + 2.0);
+        return if is_sustained { Trend::Peak { at, slower } } else { Trend::Rising { to: at } };
     }
     let from = points.iter().find(|(_, x)| x.estimate >= (1.0 - LEVEL) * top.estimate).map_or(at, |(n, _)| *n);
     if largest >= (PLATEAU_SPAN * from).max(from + 2.0) {

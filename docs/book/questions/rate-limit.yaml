@@ -9,7 +9,8 @@ team:
   profile: { latency: "lognormal(mean=4s, cv=0.3)" }
 rate_limits:
   - { requests_per_minute: 50, burst: 5 }
-retry: { attempts: 10, backoff: "exponential(1s, 60s)" }
+retry: { attempts: 10 }
 sweep:
-  agents: [3, 6, 24]
-replications: 20
+  agents: [3, 6]
+  retry.backoff: [100ms, "exponential(1s, 60s)"]
+replications: 10

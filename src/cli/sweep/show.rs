@@ -5,11 +5,11 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::cli::args::Format;
+use crate::cli::command_output::print_prose;
 use crate::cli::console::Console;
 use crate::cli::sweep::totals::Total;
 use crate::experiment::advice::Focus;
 use crate::experiment::{PointResult, SweepResult};
-use crate::report::render::table::markdown;
 use crate::report::render::{number, terminal_plot};
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::{self, rows};
@@ -61,8 +61,7 @@ pub(in crate::cli) fn show(
                 counts[2],
                 report::footer(result.seed, command)
             );
-            let escaped = || text.lines().map(|line| markdown(line) + "\n\n").collect();
-            console.print(&if console.format == Format::Markdown { escaped() } else { text });
+            print_prose(console, &text);
         }
     }
 }

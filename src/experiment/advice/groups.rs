@@ -28,6 +28,9 @@ const CHOICES: [&str; 15] = [
 /// Sections in which every key is a choice.
 const CHOSEN_SECTIONS: [&str; 4] = ["architecture", "failure", "pacing", "retry"];
 
+/// Counts that take the place of the cost if a scenario asks about them.
+const COUNTS: [&str; 3] = ["llm_calls", "conflicts", "failed_calls"];
+
 /// Spread of the mean quality over the points from which quality is the metric in question.
 const QUALITY_SPREAD: f64 = 0.03;
 
@@ -61,7 +64,11 @@ impl SweepAdvice {
                 "all_right" => outcome.quality = *row.metric(&metric)?,
                 _ => {}
             }
-            Some(outcome.candidate(has_prices))
+            let mut candidate = outcome.candidate(has_prices && metric != "tokens");
+            if COUNTS.contains(&metric.as_str()) {
+                candidate.cost = row.metric(&metric)?.mean;
+            }
+            Some(candidate)
         });
         let candidates = candidates.collect();
         let mut advice = SweepAdvice { metric, outcomes, choices, conditions, groups: Vec::new(), candidates };
@@ -70,6 +77,11 @@ impl SweepAdvice {
             advice.groups.push((rows, choice));
         }
         advice
+    }
+
+    /// True if the rule minimises the metric in question instead of the cost.
+    pub(crate) fn minimises_metric(&self) -> bool {
+        self.metric == "tokens" || COUNTS.contains(&self.metric.as_str())
     }
 
     /// Applies the rule to some rows. The indices of the result are those of the sweep's rows.

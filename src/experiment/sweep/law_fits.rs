@@ -45,6 +45,13 @@ pub(crate) struct CurveVerdict {
 }
 
 impl CurveVerdict {
+    /// Returns the limit of the speedup under Amdahl's law, once the curve has covered half of the way to it. Before
+    /// that, the data hardly determine it.
+    pub(crate) fn amdahl_limit(&self) -> Option<f64> {
+        let fit = self.law.as_ref().filter(|fit| fit.law.name == "amdahl")?;
+        fit.limit().filter(|limit| 2.0 * fit.throughput(f64::from(self.fits.largest)) >= *limit)
+    }
+
     pub(crate) fn new(curve: &Curve<'_>, scaled: bool) -> CurveVerdict {
         let rows: Vec<&PointResult> = curve.rows.iter().copied().filter(|row| speedup(row).is_some()).collect();
         let known: Vec<(f64, Interval)> = rows.iter().filter_map(|row| speedup(row)).collect();

@@ -34,7 +34,12 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Cho
     }
     let mut lines = vec![format!("Use {summary}"), outcome::range(&team)];
     let other = |row: usize| format!("{}: {}", view.team(row), figures(view, row));
-    lines.push(reason_with_rival(&Goal::default(), &choice, &other));
+    lines.push(if view.advice.minimises_metric() && choice.lower_quality.is_none() {
+        let tolerance = number::percent_of(Goal::default().time_tolerance);
+        format!("It has the lowest {} of the teams within {tolerance} of the fastest.", view.title)
+    } else {
+        reason_with_rival(&Goal::default(), &choice, &other)
+    });
     if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
         lines.extend(highest_quality(view, rows, choice.team));
     }

@@ -65,16 +65,15 @@ fn top_and_last(curve: &Curve<'_>, most_agents: u32) -> (f64, f64) {
     speedups.fold((0.0, 0.0), |(top, _), speedup| (speedup.estimate.max(top), speedup.estimate))
 }
 
-/// A peak must stay the top and be followed by a fall. A plateau must not be exceeded, nor the limit of Amdahl's law.
+/// A peak must stay the top and be followed by a fall. A plateau must not be exceeded, nor a stated limit.
 /// Neither a plateau nor a rise may turn into a fall without a warning.
 fn is_contradicted(fit: &Value, long: &Curve<'_>) -> bool {
     let verdict = &fit["verdict"];
     let ((seen, _), (top, last)) = (top_and_last(long, 8), top_and_last(long, 128));
     let falls_unannounced = top > MARGIN * last && verdict["overhead_grows"] == false;
-    let p = fit["laws"]["amdahl"]["parameters"]["p"]["estimate"].as_f64().filter(|_| verdict["law"] == "amdahl");
     match verdict["shape"].as_str() {
         Some("peak") => top > MARGIN * seen || last > 0.97 * seen,
-        Some("rising") => falls_unannounced || p.is_some_and(|p| top * (1.0 - p) > MARGIN),
+        Some("rising") => falls_unannounced || verdict["limit"].as_f64().is_some_and(|limit| top > MARGIN * limit),
         Some(_) => falls_unannounced || top > MARGIN * seen,
         None => top > MARGIN * seen,
     }
