@@ -27,7 +27,7 @@ const ON_SCENARIOS: [&str; 18] = [
 ];
 const ON_TRACES: [&str; 7] = [
     "replay t.steps.jsonl --skip-bad --html p.html",
-    "replay t.steps.jsonl -n 1,2 -r 3",
+    "replay t.steps.jsonl -n 1,2",
     "analyze t.steps.jsonl --html p.html",
     "anomalies t.steps.jsonl",
     "import t.steps.jsonl -o imported",
