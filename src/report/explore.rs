@@ -115,6 +115,7 @@ impl Findings<'_> {
             (self.messages.duplicates * u32::from(can_repeat), "duplicated message", "duplicated messages"),
             (self.messages.lies * MessageFaults::of(self.scenario).lies, "lie", "lies"),
             (early_time_outs, "early time-out", "early time-outs"),
+            (self.scenario.extensions().crashes.len() as u32, "scripted crash", "scripted crashes"),
             (network.partitions.len() as u32, "partition", "partitions"),
             (self.scenario.extensions().cuts.len() as u32, "cut link", "cut links"),
         ];

@@ -239,7 +239,9 @@ impl Attempt {
             // The last request may not have failed yet.
             bill.failed = Time::ZERO;
         }
-        let busy = self.left.min(now) - self.start - waited - served - bill.failed;
+        let elapsed = self.left.min(now) - self.start - waited - served;
+        bill.failed = bill.failed.min(elapsed);
+        let busy = elapsed - bill.failed;
         let written = (busy.as_secs() / bill.latency.as_secs().max(1e-6)).min(1.0);
         (bill.latency, bill.output_tokens) = (busy, (f64::from(bill.output_tokens) * written) as u32);
         if is_sent && bill.calls > 1 {

@@ -41,6 +41,11 @@ impl Progress {
         self.is_endless = true;
     }
 
+    /// Notes a timeout, a recovery or a repair of the network. The messages that follow it need their time.
+    pub(crate) fn note_timer(&mut self, now: Time) {
+        self.last_step = now;
+    }
+
     /// Notes that a member of a protocol enters a new term.
     pub(crate) fn note_term(&mut self, now: Time) {
         (self.last_term, self.talks) = (now, 0);

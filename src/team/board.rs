@@ -168,19 +168,6 @@ impl Board {
         self.pending = self.fresh_pending;
     }
 
-    /// Takes over the run of another board of the same scenario. Allocates nothing.
-    pub(crate) fn copy_run(&mut self, other: &Board) {
-        let Board { tasks, ready, startable, owned, visible, barred, done, pending, .. } = other;
-        self.tasks.copy_from(tasks);
-        self.ready.copy_from(ready);
-        self.startable.copy_from(startable);
-        self.no_backlog = OnceLock::new();
-        self.owned.copy_from(owned);
-        self.visible.copy_from(visible);
-        self.barred.copy_from(barred);
-        (self.done, self.pending) = (*done, *pending);
-    }
-
     /// Sets the assignments with which every run starts.
     pub fn assign_before_start(&mut self, deals: &[(TaskId, AgentId)]) {
         for &(task, agent) in deals {

@@ -408,7 +408,7 @@ fn contradictions_are_refused() {
         ),
         (
             "rate_limits: [{ burst: 5 }]",
-            "f.yaml:2: rate_limits[0].requests_per_minute: the limit counts nothing; expected this, tokens_per_minute, or both",
+            "f.yaml:2: rate_limits[0].requests_per_minute: the limit counts nothing; expected this, tokens_per_minute, input_tokens_per_minute or output_tokens_per_minute",
         ),
         (
             "rate_limits: [{ tokens_per_minute: 40k, burst: 5 }]",

@@ -136,6 +136,9 @@ fn a_consistent_board_stops_whoever_cannot_reach_it() {
         1_000 + 5 * 30
     );
     assert_eq!(seconds(&team(10, 5, &format!("{ATOMIC}\nnetwork: {{ board: quorum, delay: 2s }}"))), 2 * 34);
+    // After a long wait, a message in flight is no sign of a stall.
+    let late = partitioned(ATOMIC, "quorum, delay: 1ms", "from: 10s, to: 1000s, groups: [[0, 1], [2, 3]]");
+    assert_eq!(seconds(&late), 1_000 + 5 * 30);
 }
 
 #[test]

@@ -46,8 +46,6 @@ pub(in crate::simulation) enum LetterKind {
 /// How hard the sender of a notice tries.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(in crate::simulation) enum Guarantee {
-    /// As the scenario says.
-    Usual,
     /// It is sent once, because the next one will replace it.
     BestEffort,
     /// It is sent until it arrives, and takes effect once.

@@ -102,7 +102,7 @@ impl Coordination {
         self.expect(cx, to, &message, &[task]);
         let cargo =
             self.boards.copies.as_ref().map_or(Cargo::None, |copies| copies.excerpt(cx, cx.model.harness(), &[task]));
-        self.transport.notify(cx, (to, Guarantee::Usual), message, cargo);
+        self.transport.notify(cx, (to, Guarantee::Reliable), message, cargo);
         self.deliver(cx);
     }
 

@@ -387,6 +387,9 @@ impl Coordination {
     pub(in crate::simulation) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         self.detector.iter_mut().for_each(|detector| detector.on_recover(cx, agent));
         self.handlers.iter_mut().for_each(|handlers| handlers.on_recover(agent));
+        if !self.is_trivial(cx.world) {
+            cx.world.progress.note_timer(cx.world.team.now);
+        }
     }
 
     /// Tells an agent the truth about a task and its dependencies.

@@ -102,6 +102,7 @@ impl Transport {
     /// A partition or a cut begins or ends.
     pub(super) fn enter_next_epoch(&mut self, cx: &mut Context<'_>) {
         self.epoch = self.routes.next_change(self.epoch).unwrap_or(self.epoch);
+        cx.world.progress.note_timer(cx.world.team.now);
         self.schedule_change(cx);
     }
 
@@ -156,7 +157,7 @@ impl Transport {
         cargo: Cargo,
     ) {
         let letter = Letter { cargo, ..Letter::new(LetterKind::Notice(guarantee), to, message, cx.now()) };
-        // To the explorer, an errand that is merely slow is the same as a slow call.
+        // To the explorer, a notice that is merely slow is the same as a slow call.
         let is_no_event =
             self.timing == Timing::Explorer && guarantee == Guarantee::Reliable && !self.separates(message.from, to);
         if self.routes.hops(message.from, to).is_some() && !is_no_event {
@@ -256,7 +257,7 @@ impl Transport {
             self.in_flight.len() as u32 - 1
         });
         let event = Event::Coordination(CoordinationEvent::Delivery(slot));
-        if letter.kind == (LetterKind::Reminder { renews: false }) {
+        if matches!(letter.kind, LetterKind::Reminder { renews: false } | LetterKind::Notice(Guarantee::Reliable)) {
             cx.schedule(at, event);
         } else {
             cx.schedule_background(at, event);
@@ -304,6 +305,9 @@ impl Transport {
         loop {
             let letter = self.arrived.pop_front()?;
             let is_timer = matches!(letter.kind, LetterKind::Reminder { .. });
+            if letter.kind == (LetterKind::Reminder { renews: false }) {
+                cx.world.progress.note_timer(cx.world.team.now);
+            }
             letter.record(cx, if is_timer { Stage::Timer } else { Stage::Delivered });
             if let Some(past) = &letter.past {
                 let known = &mut self.horizons[letter.to.index() * self.members..];
