@@ -85,7 +85,7 @@ def print_held_out(brooks: str, name: str, logs: list[Path]) -> None:
         ("profile", first.simulated, second.simulated),
         ("no change", first.recorded, second.recorded),
     ):
-        pairs = zip(from_first, second.recorded, from_second, first.recorded)
+        pairs = zip(from_first, second.recorded, from_second, first.recorded, strict=True)
         errors = [(abs(a / b - 1) + abs(c / d - 1)) / 2 for a, b, c, d in pairs]
         print(name, label, *(f"{error:.0%}" for error in errors), sep="\t")
 

@@ -4,6 +4,9 @@ pub(super) mod sessions;
 
 use std::path::Path;
 
+use clap::ArgMatches;
+use clap::parser::ValueSource;
+
 use crate::cli::args::{CalibrateArgs, CalibrateMethod, Format};
 use crate::cli::calibrate_summary;
 use crate::cli::console::{CommandResult, Console, Failure, command};
@@ -21,7 +24,7 @@ use crate::scenario::MAX_BYTES;
 use crate::scenario::learned_profile::SamplingMethod;
 use crate::table::timestamp;
 
-pub(super) fn calibrate(console: &Console, args: &CalibrateArgs) -> CommandResult {
+pub(super) fn calibrate(console: &Console, args: &CalibrateArgs, matches: &ArgMatches) -> CommandResult {
     if args.summary {
         return calibrate_summary::calibrate(console, args);
     }
@@ -39,7 +42,8 @@ pub(super) fn calibrate(console: &Console, args: &CalibrateArgs) -> CommandResul
     let sources: Vec<String> = args.traces.traces.iter().map(|path| path.display().to_string()).collect();
     let source = args.source.clone().unwrap_or_else(|| format!("recorded runs in {}", sources.join(", ")));
     let origin = format!("{source}; by brooks {}: {command}", report::VERSION);
-    let has_method = args.method != CalibrateMethod::Resampled;
+    let has_method =
+        matches.subcommand().and_then(|(_, own)| own.value_source("method")) == Some(ValueSource::CommandLine);
     let (mut cases, mut logs) = (Vec::new(), sessions::Logs::default());
     let mut is_unsuitable = false;
     traces::each(console, &args.traces, |trace| {

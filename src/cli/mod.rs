@@ -117,7 +117,7 @@ fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> Comma
         Command::Analyze(args) => analyze::analyze(console, args),
         Command::Anomalies(args) => anomalies::anomalies(console, args),
         Command::Validate(args) => validate::validate(console, args),
-        Command::Calibrate(args) => calibrate::calibrate(console, args),
+        Command::Calibrate(args) => calibrate::calibrate(console, args, matches),
         Command::Fit(args) => fit::fit(console, args),
         Command::InferP(args) => infer_p::infer_p(console, args),
         Command::Check(args) => check::check(console, args),

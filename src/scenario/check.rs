@@ -322,7 +322,11 @@ fn finite(node: &Node) -> Result<f64, ValueError> {
     match node.number() {
         Some(value) if value.is_finite() => Ok(value),
         Some(_) => Err(("out-of-range", format!("{node} is not a finite number"))),
-        None => Err(wrong_type(node)),
+        // The parser explains a comma that has two readings.
+        None => match node.text().filter(|text| text.contains(',')).map(quantity::number) {
+            Some(Err(message)) => Err(("wrong-type", message)),
+            _ => Err(wrong_type(node)),
+        },
     }
 }
 

@@ -35,7 +35,15 @@ pub(super) fn read(file: &str, bytes: &[u8]) -> Result<Node, Problems> {
         let line = bytes[..offset].split(|&byte| byte == b'\n').count() as u32;
         fail(("not-utf8", line, format!("byte {offset} is not UTF-8 text")))
     })?;
-    build(text).map_err(fail)
+    let retry = |refusal| without_paste_marks(text).map_or(Err(refusal), |text| build(&text));
+    build(text).or_else(retry).map_err(fail)
+}
+
+/// Removes the code fences and no-break spaces of text that was copied from a chat or a web page; `None` if it has none.
+fn without_paste_marks(text: &str) -> Option<String> {
+    let lines = text.lines().map(|line| if line.starts_with("```") { "" } else { line });
+    (text.contains("```") || text.contains('\u{a0}'))
+        .then(|| lines.collect::<Vec<_>>().join("\n").replace('\u{a0}', " "))
 }
 
 /// Code, line and message.

@@ -69,6 +69,13 @@ fn typed_scenario_and_flags_equal_plain_ones() {
     assert_eq!(typed.as_array().map(Vec::len), Some(4));
     assert_eq!(typed, sweep("-n 1..2 -r 10 --set prices.input=2", ["5400s", "0.1", "5", "1000", "[0.5, 1]"]));
     brooks("run hello --set team.agents=$5").run().fails(2, "team.agents");
+    brooks("run hello --set prices.input=2,500").run().fails(2, "write 2500 or 2.500");
+}
+
+#[test]
+fn reads_a_pasted_scenario() {
+    let pasted = "```yaml\nworkload:\u{a0}{ chain: { tasks: 2 } }\nteam: { profile: { latency: 90 sec } }\n```\n";
+    assert_eq!(brooks("run - --format json").stdin(pasted.as_bytes()).run().json()["metrics"]["makespan_s"], 180.0);
 }
 
 proptest! {

@@ -172,7 +172,7 @@ pub struct CalibrateArgs {
     /// Profile file to write, for `team: { profile: PROFILE.yaml }` in a scenario
     #[arg(short, long, value_name = "PROFILE.yaml")]
     pub output: PathBuf,
-    /// Sampling method of simulated calls
+    /// Sampling method of simulated calls; without it, the logs of coding agents give a tool-loop profile
     #[arg(long, alias = "way", value_enum, default_value_t = CalibrateMethod::Resampled)]
     pub method: CalibrateMethod,
     /// Team sizes to learn from: 1 or 1..3
