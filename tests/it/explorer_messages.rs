@@ -48,7 +48,7 @@ type ExploredWorld = (&'static str, usize, FaultBudget, usize, u32);
 
 /// Worlds that take some seconds in a debug build.
 const SLOW: [ExploredWorld; 4] = [
-    ("consensus paxos harness", 3, BOTH, 4_710, 15),
+    ("consensus paxos harness", 3, BOTH, 7_266, 15),
     ("consensus paxos harness", 3, LOSS, 1_504, 13),
     ("consensus two_phase_commit harness", 3, LOSS, 6_122, 46),
     ("consensus majority_vote harness", 3, LOSS, 4_765, 9),
@@ -58,15 +58,15 @@ const SLOW: [ExploredWorld; 4] = [
 #[test]
 fn every_order_of_messages_is_sound() {
     let quick: [ExploredWorld; 12] = [
-        ("contract_net harness", 2, BOTH, 530, 17),
-        ("contract_net agents", 2, BOTH, 604, 26),
-        ("hierarchical harness", 3, BOTH, 238, 8),
-        ("hierarchical harness", 4, CRASH, 60, 9),
-        ("debate 1 harness", 2, CRASH, 69, 7),
+        ("contract_net harness", 2, BOTH, 872, 17),
+        ("contract_net agents", 2, BOTH, 836, 26),
+        ("hierarchical harness", 3, CRASH, 68, 8),
+        ("hierarchical harness", 4, CRASH, 141, 9),
+        ("debate 1 harness", 2, CRASH, 88, 7),
         ("debate 2 harness", 3, NONE, 432, 15),
         ("debate 2 agents", 3, NONE, 2_123, 24),
-        ("consensus paxos harness", 3, CRASH, 1_244, 15),
-        ("consensus two_phase_commit harness", 3, CRASH, 166, 11),
+        ("consensus paxos harness", 3, CRASH, 1_924, 15),
+        ("consensus two_phase_commit harness", 3, CRASH, 272, 11),
         ("consensus byzantine harness", 3, LOSS, 861, 9),
         ("consensus majority_vote harness", 3, NONE, 1_387, 9),
         ("consensus election harness", 3, FaultBudget { early_time_outs: 1, ..NONE }, 3_199, 14),
@@ -84,9 +84,12 @@ fn every_order_of_messages_is_sound() {
 /// Protocols without time-outs wait for ever for a message that is lost, or for a member that does not come back.
 #[test]
 fn known_weaknesses_are_found() {
-    for (variant, agents, events) in
-        [("debate 2 harness", 3, 10), ("debate 2 harness", 2, 3), ("hierarchical harness", 4, 5)]
-    {
+    for (variant, agents, events) in [
+        ("debate 2 harness", 3, 10),
+        ("debate 2 harness", 2, 3),
+        ("hierarchical harness", 3, 4),
+        ("hierarchical harness", 4, 5),
+    ] {
         let scenario = world(variant, agents);
         let violation = explored(&scenario, LOSS).violation.expect("a deadlock");
         assert_eq!((violation.property, violation.choices.len()), (Property::Deadlock, events), "{variant}");
