@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 
 use crate::architecture;
 use crate::engine::Time;
-use crate::experiment::sweep::law_fits::Fits;
+use crate::experiment::sweep::Sweep;
+use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
     BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, TEAMWORK_LOG_SD, WhatIf, WhatIfAnswer,
@@ -17,8 +18,9 @@ use crate::record::METRICS;
 use crate::report::answer_page::AnswerPage;
 use crate::report::fits;
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Table};
+use crate::report::render::table::{Cell, Table, markdown};
 use crate::report::rows::{self, Values};
+use crate::report::sweep_answer::SweepAnswer;
 use crate::report::{footer, sweep, sweep_page};
 use crate::scaling::stats::quantile;
 use crate::trace::Trace;
@@ -57,23 +59,33 @@ pub struct WhatIfReport<'a> {
 impl WhatIfReport<'_> {
     /// Returns text for a terminal.
     pub fn to_text(&self, command: &str, color: bool) -> String {
-        self.document(command, |table| table.to_text(color), str::to_owned)
+        self.document(command, |table| table.to_text(color), str::to_owned, "")
     }
 
     /// Returns Markdown for a page of documentation or a comment.
     pub fn to_markdown(&self, command: &str) -> String {
-        self.document(command, Table::to_markdown, |verdict| {
-            format!("**{}**", crate::report::render::table::markdown(verdict))
-        })
+        self.document(command, Table::to_markdown, markdown, "**")
     }
 
-    fn document(&self, command: &str, table: impl Fn(&Table) -> String, verdict: impl Fn(&str) -> String) -> String {
-        let mut text = format!("{}\n{}\n{}\n", self.recorded(), self.learned(), self.teams());
+    fn document(
+        &self,
+        command: &str,
+        table: impl Fn(&Table) -> String,
+        escape: fn(&str) -> String,
+        bold: &str,
+    ) -> String {
+        let mut text = String::new();
+        if self.what_if.has_tool_loops() {
+            let _ = writeln!(text, "{bold}{}{bold}\n", escape(&self.advice()));
+        }
+        for line in [self.recorded(), self.learned(), self.teams()].iter().flat_map(|part| part.lines()) {
+            let _ = writeln!(text, "{}", escape(line));
+        }
         for curve in self.answer.result.curves() {
-            let _ = writeln!(text, "{}", verdict(&self.verdict(&curve)));
+            let _ = writeln!(text, "{bold}{}{bold}", escape(&self.verdict(&curve)));
             let _ = writeln!(text, "{}", self.growth(&curve));
             if curve.rows.len() > 2 {
-                let _ = writeln!(text, "{}", fits::to_text(&Fits::new(&curve, false)));
+                let _ = writeln!(text, "{}", escape(&fits::verdict_text(&CurveVerdict::new(&curve, false), false)));
             }
             let _ = writeln!(text, "\n{}", table(&self.table(&curve)));
         }
@@ -92,7 +104,7 @@ impl WhatIfReport<'_> {
             "{counted}; speedup over {}; ranges are 95 %: {ranges}, with the error of such predictions",
             result.baseline
         );
-        let lines = self.assumptions().into_iter().map(|assumption| format!("  - {assumption}\n"));
+        let lines = self.assumptions().into_iter().map(|assumption| format!("  - {}\n", escape(&assumption)));
         let _ = write!(text, "assumed:\n{}\n{}", lines.collect::<String>(), footer(result.seed, command));
         text
     }
@@ -104,12 +116,24 @@ impl WhatIfReport<'_> {
         let verdicts = curves.iter().flat_map(|curve| [self.verdict(curve), self.growth(curve)]);
         AnswerPage {
             title: format!("{}: other teams", one_line(&self.trace.header.trace)),
-            verdict: verdicts.chain([self.recorded(), self.learned(), self.teams()]).collect(),
+            verdict: self
+                .what_if
+                .has_tool_loops()
+                .then(|| self.advice())
+                .into_iter()
+                .chain(verdicts)
+                .chain([self.recorded(), self.learned(), self.teams()])
+                .collect(),
             pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
             tables: curves.iter().map(|curve| (curve.name().to_owned(), self.table(curve))).collect(),
             method: self.assumptions(),
             footer: footer(result.seed, command),
         }
+    }
+
+    /// Weighs time against cost, as a sweep does.
+    fn advice(&self) -> String {
+        SweepAnswer::new(&self.answer.result, &Sweep::new(&self.what_if.file, 1).focus()).headline()
     }
 
     /// Describes the recording and its work.
@@ -154,6 +178,7 @@ impl WhatIfReport<'_> {
         };
         match &self.what_if.basis {
             Basis::LearnedPolicy(_) => format!("{from}: what its agents did by what they saw{varied}"),
+            Basis::WorkSegments(..) if self.what_if.has_tool_loops() => format!("{from}: times, calls and tokens"),
             Basis::WorkSegments(_, why) => {
                 format!("{from}: what its pieces of work took{varied}\nnot its agents' habits: {why}")
             }

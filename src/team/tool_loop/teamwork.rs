@@ -60,12 +60,12 @@ pub(crate) struct Teamwork {
 impl Default for Teamwork {
     fn default() -> Teamwork {
         Teamwork {
-            join: 4.0,
-            talk: 6.0,
-            integrate: 0.5,
-            resolve: 6.0,
+            join: 1.1,
+            talk: 8.0,
+            integrate: 0.61,
+            resolve: 3.9,
             plan: 20.0,
-            report: 4.0,
+            report: 5.4,
             all_integrate: false,
             spread: 0.3,
             dispatch: 111.0,
@@ -73,7 +73,7 @@ impl Default for Teamwork {
             spawn_next: 4.6,
             synthesis: 20.0,
             subagent_cached: 0.3,
-            chatter: 0.5,
+            chatter: 0.17,
             file_conflict: 0.1,
             coupled_conflict: 0.75,
             unknown_conflict: 0.08,

@@ -32,6 +32,8 @@ struct Branch {
     start: Time,
     /// Length of [`ToolLoops::finished`] at its start.
     base: usize,
+    /// Largest overlap with a task that finished while it ran. At 0 it merges without anything to reconcile.
+    diverged: f64,
 }
 
 /// State of the agents' loops during a run.
@@ -129,12 +131,20 @@ impl ToolLoops {
         self.members[index].idle_since = now;
         let task = self.members[index].task?;
         let meanwhile = &self.finished[self.branches[task.index()].base..];
-        let conflicts = meanwhile.iter().filter(|&&other| other != task && self.conflict(task, other)).count();
+        let (mut conflicts, mut diverged) = (0, 0.0);
+        for &other in meanwhile.iter().filter(|&&other| other != task) {
+            let contact = self.contact(task, other);
+            // Keyed by the pair, so two tasks conflict in every team that runs them at the same time, or in none.
+            let mut draws = self.keys.stream(Purpose::Fault, self.graph[task].key ^ self.graph[other].key);
+            conflicts += u32::from(draws.uniform() < contact.conflict);
+            diverged = contact.overlap.max(diverged);
+        }
+        self.branches[task.index()].diverged = diverged;
         self.finished.push(task);
         if conflicts == 0 {
             return None;
         }
-        let calls = conflicts as f64 * self.settings.teamwork.resolve * self.friction;
+        let calls = f64::from(conflicts) * self.settings.teamwork.resolve * self.friction;
         let resolver = if self.has_lead { LEAD } else { index };
         let overhead = Overhead::new(calls, self.settings.agent(resolver).seconds_per_call());
         if resolver != index {
@@ -148,25 +158,20 @@ impl ToolLoops {
     /// Charges an accepted task to those who have to take it in.
     pub(crate) fn completed(&mut self, agent: AgentId, task: TaskId) {
         let Some(setup) = self.setup else { return };
-        let start = self.branches[task.index()].start;
+        let Branch { start, diverged, .. } = self.branches[task.index()];
         let workers_integrate = !self.has_lead || self.settings.teamwork.all_integrate;
-        let mut largest: f64 = 0.0;
-        for index in (0..self.members.len()).filter(|&index| index != agent.index()) {
+        for index in (0..self.members.len()).filter(|&index| workers_integrate && index != agent.index()) {
             let member = &self.members[index];
             let was_beside = member.activity == Activity::Working || member.worked_until > start;
             let is_affected = was_beside || member.activity == Activity::Integrating;
             let Some(own) = member.task.filter(|&own| is_affected && own != task) else { continue };
-            let overlap = self.contact(task, own).overlap;
-            largest = largest.max(overlap);
-            if workers_integrate {
-                let overhead = self.taking_in(index, task, overlap);
-                let member = &mut self.members[index];
-                *(if was_beside { &mut member.owed } else { &mut member.deferred }) += overhead;
-            }
+            let overhead = self.taking_in(index, task, self.contact(task, own).overlap.min(diverged));
+            let member = &mut self.members[index];
+            *(if was_beside { &mut member.owed } else { &mut member.deferred }) += overhead;
         }
         if self.has_lead {
-            let mut overhead = self.taking_in(LEAD, task, largest);
-            overhead += self.planning(largest);
+            let mut overhead = self.taking_in(LEAD, task, diverged);
+            overhead += self.planning(diverged);
             self.members[LEAD].owed += overhead;
             self.has_results = setup == Setup::Subagents;
         }
@@ -209,7 +214,7 @@ impl ToolLoops {
 
     fn work(&mut self, index: usize, task: TaskId, left: f64, now: Time) -> Cost {
         let draw = self.draw(index, task, left);
-        self.branches[task.index()] = Branch { draw, start: now, base: self.finished.len() };
+        self.branches[task.index()] = Branch { draw, start: now, base: self.finished.len(), diverged: 0.0 };
         let mut usage = self.start_up(index, draw);
         // The orientation of an agent that works alone is part of the work.
         let coordination = if self.setup.is_some() { Time::from_secs(usage.seconds) } else { Time::ZERO };
@@ -239,7 +244,8 @@ impl ToolLoops {
             overhead += Overhead::new(agent.orientation, agent.model_seconds());
         }
         let mut usage = member.pay(overhead, agent);
-        if is_fresh && self.setup == Some(Setup::Worktrees) {
+        // Peers and teammates are there from the start; later sessions are dispatched like those in worktrees.
+        if is_fresh && self.setup.is_some_and(|setup| setup == Setup::Worktrees || !is_new) {
             usage.seconds = usage.seconds.max(teamwork.dispatch);
         }
         usage
@@ -305,11 +311,5 @@ impl ToolLoops {
 
     fn contact(&self, a: TaskId, b: TaskId) -> Contact {
         self.settings.teamwork.between(&self.graph[a], &self.graph[b], &self.graph)
-    }
-
-    /// Keyed by the pair, so two tasks conflict in every team that runs them at the same time, or in none.
-    fn conflict(&self, a: TaskId, b: TaskId) -> bool {
-        let pair = self.graph[a].key ^ self.graph[b].key;
-        self.keys.stream(Purpose::Fault, pair).uniform() < self.contact(a, b).conflict
     }
 }
