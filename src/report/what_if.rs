@@ -75,8 +75,8 @@ impl WhatIfReport<'_> {
         bold: &str,
     ) -> String {
         let mut text = String::new();
-        if self.what_if.has_tool_loops() {
-            let _ = writeln!(text, "{bold}{}{bold}\n", escape(&self.advice()));
+        if let Some(advice) = self.advice() {
+            let _ = writeln!(text, "{bold}{}{bold}\n", escape(&advice));
         }
         for line in [self.recorded(), self.learned(), self.teams()].iter().flat_map(|part| part.lines()) {
             let _ = writeln!(text, "{}", escape(line));
@@ -117,9 +117,7 @@ impl WhatIfReport<'_> {
         AnswerPage {
             title: format!("{}: other teams", one_line(&self.trace.header.trace)),
             verdict: self
-                .what_if
-                .has_tool_loops()
-                .then(|| self.advice())
+                .advice()
                 .into_iter()
                 .chain(verdicts)
                 .chain([self.recorded(), self.learned(), self.teams()])
@@ -132,8 +130,11 @@ impl WhatIfReport<'_> {
     }
 
     /// Weighs time against cost, as a sweep does.
-    fn advice(&self) -> String {
-        SweepAnswer::new(&self.answer.result, &Sweep::new(&self.what_if.file, 1).focus()).headline()
+    fn advice(&self) -> Option<String> {
+        if !self.what_if.has_tool_loops() {
+            return None;
+        }
+        SweepAnswer::new(&self.answer.result, &Sweep::new(&self.what_if.file, 1).focus()).headline().into_iter().next()
     }
 
     /// Describes the recording and its work.

@@ -125,6 +125,8 @@ pub(crate) struct Bill {
     pub(crate) stalled: Time,
     /// The part of `latency` spent adapting to the changes of others.
     pub(crate) repaired: Time,
+    /// The part of `latency` that a tool loop spends on starting its session and reporting.
+    pub(crate) start_up: Time,
     /// Time in requests that failed, in addition to `latency`.
     pub(crate) failed: Time,
     /// The number of calls of a tool loop; 0 for a single call.

@@ -23,8 +23,9 @@ pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, bus
         return m.learned.as_mut().map_or(spent, |learned| learned.after_commit(cx, id, accepted, busy));
     }
     if kind == StepKind::Work {
-        let (spent, _) = tasks(cx, m, id, busy - repaired);
-        return TimeSplit { rework: spent.rework + repaired, ..spent };
+        let coordination = cx.world.attempts[id].bill.start_up.min(busy - repaired);
+        let (spent, _) = tasks(cx, m, id, busy - repaired - coordination);
+        return TimeSplit { coordination, rework: spent.rework + repaired, ..spent };
     }
     if matches!(kind, StepKind::Assign | StepKind::Discuss) {
         m.coordination.commit(cx, id);

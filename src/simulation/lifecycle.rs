@@ -208,7 +208,7 @@ fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, serv
         cx.observer.input(agent, &bill.parts);
     }
     world.progress.note_step(attempt.kind, now);
-    world.totals.calls += 1;
+    world.totals.calls += u64::from(bill.calls.max(1));
     world.totals.tokens += u64::from(bill.input_tokens) + u64::from(bill.output_tokens);
     if scenario.limits.cost < f64::INFINITY {
         world.totals.cost +=

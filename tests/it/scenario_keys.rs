@@ -227,7 +227,8 @@ fn shipped_profiles_have_a_speed_of_reading_and_its_origin() {
     for built_in in PROFILES {
         let shipped = profile(built_in.name);
         // The latency of recorded calls contains their reading.
-        assert_eq!(shipped.reading.input.is_finite(), shipped.learned_policy.is_none(), "{}", built_in.name);
+        let is_recorded = shipped.learned_policy.is_some() || built_in.text.contains("\ntool_loop:");
+        assert_eq!(shipped.reading.input.is_finite(), !is_recorded, "{}", built_in.name);
         if shipped.reading.input.is_finite() {
             assert!(built_in.text.to_lowercase().contains("reading"), "{}", built_in.name);
             assert!(shipped.reading.cached.is_infinite(), "{}", built_in.name);

@@ -9,8 +9,6 @@ pub(crate) struct Cost {
     pub(crate) time: Time,
     /// Part of `time` that a working step spends on starting up and reporting.
     pub(crate) coordination: Time,
-    /// Part of `time` spent on conflicts.
-    pub(crate) rework: Time,
     pub(crate) calls: u32,
     /// All input tokens, including `cached` and `written`.
     pub(crate) input: u32,

@@ -9,7 +9,7 @@ use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::tool_loop::{Cost, ToolLoops};
 use crate::simulation::model::Model;
-use crate::team::AgentId;
+use crate::team::{AgentId, VerifiedAt, Verifier};
 use crate::workload::TaskId;
 
 #[derive(Clone)]
@@ -31,7 +31,17 @@ impl Loops {
     pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, left: f64) -> f64 {
         let it = &mut cx.world.attempts[id];
         cx.world.team.mail.read(it.agent);
-        let cost = self.loops.start(it.agent, it.kind, it.work(), it.assignments.len(), left, it.start);
+        let verification = cx.model.scenario().mechanisms.quality.verification;
+        let own_check = verification.filter(|rules| rules.by == Verifier::Author && rules.at == VerifiedAt::Each);
+        let share = match it.kind {
+            StepKind::Work => Some(left * (1.0 + own_check.map_or(0.0, |rules| rules.cost))),
+            StepKind::Answer => Some(1.0),
+            StepKind::Review => verification.map(|rules| rules.cost),
+            _ => None,
+        };
+        let cost =
+            self.loops.start(it.agent, it.kind, share.map(|share| (it.task, share)), it.assignments.len(), it.start);
+        it.bill.start_up = cost.coordination;
         *self.needs_merge.entry(id) = it.kind == StepKind::Work;
         add(&mut it.bill, &cost);
         cost.time.as_us() as f64
@@ -46,7 +56,7 @@ impl Loops {
         {
             add(&mut attempt.bill, &cost);
             attempt.bill.latency += cost.time;
-            attempt.bill.repaired += cost.rework;
+            attempt.bill.repaired += cost.time;
             return Break(Hold::Until(now + cost.time));
         }
         Continue(())

@@ -97,15 +97,14 @@ impl ToolLoops {
         (self.keys, self.graph, self.planned, self.has_results) = (keys, Arc::clone(graph), 0.0, false);
     }
 
-    /// Returns the cost of a step that starts now. `task` is the task that it works on, answers or reviews, and `left`
+    /// Returns the cost of a step that starts now. `task` is the task that it works on, answers or reviews, with
     /// the share of that task's calls that it makes.
     pub(crate) fn start(
         &mut self,
         agent: AgentId,
         kind: StepKind,
-        task: Option<TaskId>,
+        task: Option<(TaskId, f64)>,
         assignments: usize,
-        left: f64,
         now: Time,
     ) -> Cost {
         let index = agent.index();
@@ -117,8 +116,8 @@ impl ToolLoops {
         member.activity = Activity::Idle;
         self.settings.agent(index).pause(now.since(member.idle_since).as_secs(), &mut member.context);
         match (kind, task) {
-            (StepKind::Work, Some(task)) => self.work(index, task, left, now),
-            (_, Some(task)) => self.run_task(index, self.draw(index, task, left)).into(),
+            (StepKind::Work, Some((task, share))) => self.work(index, task, share, now),
+            (_, Some((task, share))) => self.run_task(index, self.draw(index, task, share)).into(),
             (StepKind::Assign, None) => self.hand_out(index, assignments).into(),
             (StepKind::Merge, None) => self.integrate(index).into(),
             (_, None) => self.pay(index, Overhead::new(1.0, self.settings.agent(index).model_seconds())).into(),
@@ -152,7 +151,7 @@ impl ToolLoops {
             return None;
         }
         let cost = Cost::from(self.pay(index, overhead));
-        (cost.calls > 0).then_some(Cost { rework: cost.time, ..cost })
+        (cost.calls > 0).then_some(cost)
     }
 
     /// Charges an accepted task to those who have to take it in.
