@@ -27,7 +27,8 @@ const SETUPS: [&str; 4] = ["worktrees", "peers", "subagents", "teammates"];
 /// `settings` are `path=value`, separated by semicolons; `loop.` stands for the profile's `tool_loop`.
 fn scenario(text: &str, settings: &str) -> Result<Scenario, String> {
     let pairs = settings.split("; ").filter_map(|setting| setting.split_once('='));
-    let pairs: Vec<_> = pairs.map(|(path, value)| (path.replace("loop.", "team.profile.tool_loop."), value.to_owned())).collect();
+    let pairs: Vec<_> =
+        pairs.map(|(path, value)| (path.replace("loop.", "team.profile.tool_loop."), value.to_owned())).collect();
     let file = ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files());
     file.and_then(|file| file.with(&pairs)?.scenario()).map_err(|problems| problems.to_string())
 }
@@ -171,7 +172,8 @@ fn teams_complete_beside_other_mechanisms() {
     ];
     for setup in SETUPS.into_iter().chain(["work_stealing", "contract_net"]) {
         for mechanism in mechanisms {
-            let runs = runs(&EXACT.replace("TASKS", tasks), &format!("team.agents=4; architecture={setup}; {mechanism}"), 8);
+            let runs =
+                runs(&EXACT.replace("TASKS", tasks), &format!("team.agents=4; architecture={setup}; {mechanism}"), 8);
             assert!(runs.iter().all(|run| run.llm_calls > 40), "{setup} {mechanism}");
         }
     }
@@ -215,7 +217,8 @@ fn write_log(folder: &TempDir, name: &str, calls: u32) {
                 "cache_creation_input_tokens": 1_000, "cache_read_input_tokens": 30_000 + 1_000 * call,
             },
         });
-        let result = json!({ "role": "user", "content": [{ "type": "tool_result", "tool_use_id": id, "content": "" }] });
+        let result =
+            json!({ "role": "user", "content": [{ "type": "tool_result", "tool_use_id": id, "content": "" }] });
         text += &line(2 * call + 1, 5 * call + 4, reply);
         text += &line(2 * call + 2, 5 * call + 5, result);
     }

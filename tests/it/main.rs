@@ -16,6 +16,7 @@ mod calibrate;
 mod check_cli;
 mod check_power;
 mod cli;
+mod coding_agents;
 mod combinations;
 mod consensus;
 mod consensus_orders;
