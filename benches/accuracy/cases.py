@@ -5,6 +5,7 @@ import json
 import os
 import statistics
 import subprocess
+import zlib
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -48,6 +49,8 @@ def brooks(*args: str, stdin: str = "") -> Json:
 
 
 def sweep(scenario: Json, sizes: Iterable[int], reps: int) -> list[Json]:
+    # A seed for each job, so that simulation noise averages out over the jobs.
+    scenario = scenario | {"seed": zlib.crc32(json.dumps(scenario["workload"]).encode())}
     agents = ",".join(map(str, sizes))
     rows: list[Json] = brooks("sweep", "-", "-n", agents, "-r", str(reps), stdin=json.dumps(scenario))["rows"]
     if any(row["completed"] < row["runs"] for row in rows):

@@ -273,12 +273,7 @@ impl Observer for Stats {
         self.metrics.cached_tokens += u64::from(step.cached_tokens);
         self.metrics.output_tokens += u64::from(step.output_tokens);
         match step.kind {
-            StepKind::Work => {
-                self.spent.work += step.spent.work;
-                self.spent.lost += step.spent.lost;
-                self.spent.rework += step.spent.rework;
-            }
-            StepKind::Tool | StepKind::Wait => {
+            StepKind::Work | StepKind::Tool | StepKind::Wait => {
                 self.spent.work += step.spent.work;
                 self.spent.coordination += step.spent.coordination;
                 self.spent.lost += step.spent.lost;

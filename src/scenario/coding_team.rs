@@ -62,7 +62,7 @@ impl CodingTeam {
             // Branches are merged, so no write is lost. Teamwork charges for the conflicts.
             scenario.consistency = Consistency::Crdt;
         }
-        if scenario.team.len() == 1 && self.setup == Some(Setup::Worktrees) {
+        if scenario.team.len() == 1 && self.setup.is_some() {
             scenario.resources.retain(|resource| resource.name != "merging");
         }
         set_expected_times(scenario, &settings);

@@ -143,6 +143,7 @@ impl<'s> Simulator<'s> {
     /// Resets all state. The first event is [`Event::Begin`].
     pub(super) fn begin(&mut self, architecture: &dyn Architecture, replication: u64, observer: &mut dyn Observer) {
         self.state.world.reset(&self.model, self.key_source.keys(replication));
+        self.state.world.replication = replication;
         self.state.pacing = Pacer::default();
         // The initial state is not part of the record.
         let nobody = &mut ();

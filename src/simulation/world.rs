@@ -125,6 +125,7 @@ pub(crate) struct World {
     /// The clock, the board and all else that a protocol may see.
     pub(crate) team: SharedState,
     pub(crate) keys: Keys,
+    pub(crate) replication: u64,
     pub(crate) agents: IdVec<AgentId, AgentState>,
     pub(crate) tasks: IdVec<TaskId, TaskState>,
     pub(crate) attempts: Attempts,
@@ -167,6 +168,7 @@ impl World {
                 expected: Arc::new(ExpectedTimes::new(team, graph)),
             },
             keys: Keys::default(),
+            replication: 0,
             agents: IdVec::new(team.len()),
             tasks: IdVec::new(graph.len()),
             attempts: Attempts::default(),

@@ -2,18 +2,21 @@
 
 use super::organisation::Organisation;
 
+/// Without a lead, branches reach the main line one at a time.
+const MERGING: (&str, &str) = ("resources.merging", "{ capacity: 1, service: 10s }");
+
 pub(super) const WORKTREES: Organisation = Organisation {
     name: "worktrees",
     about: "coding agents in separate worktrees resolve their own conflicts and merge through a queue",
     protocol: "self_claim",
-    settings: &[("teamwork.setup", "worktrees"), ("resources.merging", "{ capacity: 1, service: 10s }")],
+    settings: &[("teamwork.setup", "worktrees"), MERGING],
 };
 
 pub(super) const PEERS: Organisation = Organisation {
     name: "peers",
     about: "coding agents message each other and integrate each other's work",
     protocol: "self_claim",
-    settings: &[("teamwork.setup", "peers")],
+    settings: &[("teamwork.setup", "peers"), MERGING],
 };
 
 pub(super) const SUBAGENTS: Organisation = Organisation {

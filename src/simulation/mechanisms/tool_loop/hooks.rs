@@ -24,7 +24,7 @@ impl Loops {
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
-        self.loops.reset(cx.world.keys, cx.model.graph());
+        self.loops.reset(cx.world.keys, cx.world.replication, cx.model.graph());
     }
 
     /// Bills the calls of an attempt that does the share `left` of its task, and returns their time in microseconds.

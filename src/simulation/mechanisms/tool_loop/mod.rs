@@ -14,7 +14,7 @@ mod member;
 use std::mem::take;
 use std::sync::Arc;
 
-use crate::engine::{Keys, Purpose, Time, key_of};
+use crate::engine::{Keys, Purpose, Stream, Time, key_of, math, rng};
 use crate::record::StepKind;
 use crate::simulation::scenario::Scenario;
 use crate::team::AgentId;
@@ -24,6 +24,10 @@ pub(crate) use cost::Cost;
 use member::{Activity, Member, Overhead};
 
 const LEAD: usize = 0;
+/// Name that keys the draws of this mechanism.
+const ENTITY: &str = "tool loops";
+/// The fractional parts of the golden ratio and of the square root of 2. Their multiples cover the unit square evenly.
+const STRIDES: [u64; 2] = [0x9e37_79b9_7f4a_7c15, 0x6a09_e667_f3bc_c909];
 
 /// The latest attempt on a task.
 #[derive(Clone, Copy, Debug, Default)]
@@ -45,6 +49,8 @@ pub(crate) struct ToolLoops {
     has_lead: bool,
     graph: Arc<TaskGraph>,
     keys: Keys,
+    /// Draws that depend on the seed alone.
+    offsets: Stream,
     /// Standard normal draw of the size of the whole job.
     job: f64,
     /// This run's factor on the calls of teamwork.
@@ -72,6 +78,7 @@ impl ToolLoops {
             settings,
             graph: Arc::clone(&scenario.graph),
             keys: Keys::default(),
+            offsets: Keys::new(scenario.seed, 0).stream(Purpose::RandomEffect, key_of(ENTITY)),
             job: 0.0,
             friction: 1.0,
             members: vec![Member::default(); scenario.team.len()],
@@ -83,11 +90,16 @@ impl ToolLoops {
     }
 
     /// Prepares a run.
-    pub(crate) fn reset(&mut self, keys: Keys, graph: &Arc<TaskGraph>) {
-        let entity = key_of("tool loops");
-        let mut draws = keys.stream(Purpose::RandomEffect, entity);
-        self.job = draws.normal();
-        self.friction = lognormal_factor(self.settings.teamwork.spread, draws.normal());
+    pub(crate) fn reset(&mut self, keys: Keys, replication: u64, graph: &Arc<TaskGraph>) {
+        let entity = key_of(ENTITY);
+        // These two factors dominate the variance. Each run's are random, but consecutive runs spread them evenly, so
+        // that a few dozen runs give a stable forecast.
+        let [job, friction] = [0, 1].map(|index| {
+            let bits = self.offsets.nth(index as u64).wrapping_add(replication.wrapping_mul(STRIDES[index]));
+            math::normal_quantile(rng::open_unit(bits))
+        });
+        self.job = job;
+        self.friction = lognormal_factor(self.settings.teamwork.spread, friction);
         for (index, member) in self.members.iter_mut().enumerate() {
             *member = Member { rounding: keys.stream_nth(Purpose::Idle, entity, index as u64), ..Member::default() };
         }
@@ -244,7 +256,12 @@ impl ToolLoops {
         }
         let mut usage = member.pay(overhead, agent);
         // Peers and teammates are there from the start; later sessions are dispatched like those in worktrees.
-        if is_fresh && self.setup.is_some_and(|setup| setup == Setup::Worktrees || !is_new) {
+        let is_dispatched = match self.setup {
+            Some(Setup::Worktrees) => true,
+            Some(Setup::Peers | Setup::Teammates) => !is_new,
+            Some(Setup::Subagents) | None => false,
+        };
+        if is_fresh && is_dispatched {
             usage.seconds = usage.seconds.max(teamwork.dispatch);
         }
         usage
