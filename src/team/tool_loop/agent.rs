@@ -152,6 +152,13 @@ impl ToolLoop {
         usage
     }
 
+    /// Returns the agent as it is in calls besides its tasks. The additional calls of recorded pairs wrote and read about
+    /// two thirds as many new tokens as a call of the built-in profile.
+    pub(crate) fn on_overhead(&self) -> ToolLoop {
+        const SIZE: f64 = 2.0 / 3.0;
+        ToolLoop { calls: Dist::Constant(1.0), output: SIZE * self.output, growth: SIZE * self.growth, ..*self }
+    }
+
     /// Lets the cache expire if the agent was idle for too long.
     pub(crate) fn pause(&self, seconds: f64, context: &mut Context) {
         if seconds > self.cache_lifetime {

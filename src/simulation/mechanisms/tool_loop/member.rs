@@ -6,10 +6,6 @@ use crate::engine::{Stream, Time};
 use crate::team::tool_loop::{Context, Effort, ToolLoop, Usage};
 use crate::workload::TaskId;
 
-/// Output of an overhead call relative to a call on a task: the additional calls of recorded pairs wrote 305 tokens
-/// each, against 496 for one agent.
-const OVERHEAD_OUTPUT: f64 = 0.6;
-
 /// Calls that an agent has to make besides its own tasks. Fractions add up until they are paid.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Overhead {
@@ -64,7 +60,6 @@ impl Member {
         if calls == 0 {
             return Usage::default();
         }
-        let usage = agent.run_at(calls, overhead.seconds / overhead.calls, &mut self.context);
-        Usage { output: usage.output * OVERHEAD_OUTPUT, ..usage }
+        agent.on_overhead().run_at(calls, overhead.seconds / overhead.calls, &mut self.context)
     }
 }
