@@ -91,7 +91,7 @@ fn job_uncertainty_keeps_the_mean_and_does_not_average_out() {
     let runs = runs("workload: { time: 10s, chain: { tasks: 20 } }\nteam: { profile: coding-agent }", "", 300);
     let seconds = mean(&runs, |run| run.makespan.as_secs());
     let deviation = mean(&runs, |run| (run.makespan.as_secs() - 200.0).abs());
-    assert!((190.0..210.0).contains(&seconds) && (33.0..50.0).contains(&deviation), "{seconds} {deviation}");
+    assert!((190.0..210.0).contains(&seconds) && (42.0..55.0).contains(&deviation), "{seconds} {deviation}");
 }
 
 #[test]

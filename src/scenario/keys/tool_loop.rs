@@ -16,7 +16,7 @@ pub(super) const SCALE: Key = key("scale", Expects::Positive, "1", "Factor on th
 pub(super) static UNCERTAINTY: Section = section(
     "Sigmas of two lognormal factors with mean 1 on a stated time or number of calls.",
     &[
-        key("job", SIGMA, "0.25", "Factor shared by all tasks of a run."),
+        key("job", SIGMA, "0.3", "Factor shared by all tasks of a run."),
         key("task", SIGMA, "0.3", "Factor drawn for each task."),
     ],
 );
@@ -58,11 +58,11 @@ pub(super) static TEAMWORK: Section = section(
     &[
         key("setup", SETUP, "(teammates under a lead, else worktrees)", "Set by the architecture of the same name."),
         key("join", CALL_COUNT, "1.1", "Calls of each agent to join the team."),
-        key("talk", CALL_COUNT, "8", "Calls to talk about another agent's concurrent task, at full overlap."),
-        key("integrate", Expects::Number(0.0, 10.0), "0.61", "Share of that task's calls to integrate it."),
-        key("resolve", CALL_COUNT, "3.9", "Calls to resolve one merge conflict."),
-        key("plan", CALL_COUNT, "20", "Calls of a lead to study and divide the job."),
-        key("report", CALL_COUNT, "5.4", "Calls of a teammate to take a task and report on it."),
+        key("talk", CALL_COUNT, "8.9", "Calls to talk about another agent's concurrent task, at full overlap."),
+        key("integrate", Expects::Number(0.0, 10.0), "0.57", "Share of that task's calls to integrate it."),
+        key("resolve", CALL_COUNT, "3.7", "Calls to resolve one merge conflict."),
+        key("plan", CALL_COUNT, "25", "Calls of a lead to study and divide the job."),
+        key("report", CALL_COUNT, "4.9", "Calls of a teammate to take a task and report on it."),
         key("all_integrate", Expects::Bool, "false", "Under a lead, workers integrate each other's tasks too."),
         key("spread", SIGMA, "0.3", "Sigma of a factor on these calls, drawn for each run."),
         key("dispatch", Expects::Duration, "111s", "Time to start a session in a worktree, or to replace a full one."),
@@ -75,7 +75,7 @@ pub(super) static TEAMWORK: Section = section(
             "0.3",
             "Largest share of a subagent's first input that is cached.",
         ),
-        key("chatter", Expects::Probability, "0.17", "Least share of talk among peers and teammates."),
+        key("chatter", Expects::Probability, "0.16", "Least share of talk among peers and teammates."),
         key("file_conflict", Expects::Probability, "0.1", "Conflict probability for each file that two tasks write."),
         key("coupled_conflict", Expects::Probability, "0.75", "Conflict probability of identical write sets."),
         key("unknown_conflict", Expects::Probability, "0.08", "Conflict probability if a task names no files."),

@@ -65,7 +65,7 @@ pub(crate) struct Efforts {
 
 impl Default for Efforts {
     fn default() -> Efforts {
-        Efforts { listed: BTreeMap::new(), common: Effort::default(), job_spread: 0.25, task_spread: 0.3 }
+        Efforts { listed: BTreeMap::new(), common: Effort::default(), job_spread: 0.3, task_spread: 0.3 }
     }
 }
 
