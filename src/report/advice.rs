@@ -24,6 +24,10 @@ pub fn reason(goal: &Goal, choice: &Choice) -> String {
             format!("With an hour worth {}, it is the cheapest team{budget}{deadline}.", number::money(hour))
         }
         (Some(deadline), None) => format!("It is the cheapest team{budget} that {deadline}."),
+        (None, None) if choice.wins_by_size => {
+            let tolerance = number::percent_of(goal.time_tolerance);
+            format!("At about the same cost, it is the smallest team within {tolerance} of the fastest{budget}.")
+        }
         (None, None) => {
             format!(
                 "It is the cheapest team within {} of the fastest{budget}.",

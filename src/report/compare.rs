@@ -111,7 +111,7 @@ fn slower(entry: &ArchitectureResult) -> String {
 }
 
 /// Draws how much longer each team takes than the fastest of its size; none with nothing to compare.
-pub(crate) fn differences(comparison: &Comparison, advised: Option<&PointResult>) -> Option<String> {
+pub fn differences(comparison: &Comparison, advised: Option<&PointResult>) -> Option<String> {
     let bar = |(index, entry): (usize, &ArchitectureResult)| {
         let row = &entry.row;
         Some(ValueBar {
@@ -132,7 +132,7 @@ pub(crate) fn differences(comparison: &Comparison, advised: Option<&PointResult>
 }
 
 /// Builds [`table`] with a title that names the baseline of the speedups.
-pub(crate) fn table_over(baseline: &str, comparisons: &[Comparison], has_prices: bool) -> Table {
+pub fn table_over(baseline: &str, comparisons: &[Comparison], has_prices: bool) -> Table {
     let mut table = table(comparisons, has_prices);
     table.set_title("speedup.mean", sweep_table::speedup_title(baseline));
     table

@@ -74,7 +74,7 @@ pub(super) fn short_organisation(answer: &OptimalResult, team: &CandidateTeam) -
 }
 
 /// Builds the default table: the advised team, the best one, and a sample of the front, smallest first.
-pub(crate) fn summary(answer: &OptimalResult) -> Table {
+pub fn summary(answer: &OptimalResult) -> Table {
     const MOST_ON_FRONT: usize = 10;
     let advised = answer.advised().map(|(advice, _)| advice.team);
     let front: Vec<usize> = (0..answer.teams.len()).filter(|&index| answer.teams[index].on_front).collect();

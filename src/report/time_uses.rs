@@ -73,7 +73,7 @@ pub(in crate::report) static USES: [TimeUse; COUNT] = [
     TimeUse { key: "none", short: "no task", name: "agents without a task",
         advice: "smaller tasks, spread more evenly over the agents and over time" },
     TimeUse { key: "unknown", short: "cause not recorded", name: "waiting for a cause that is not recorded", advice: "" },
-    TimeUse { key: "lost", short: "lost steps", name: "steps that came to nothing",
+    TimeUse { key: "lost", short: "lost steps", name: "wasted calls",
         advice: "make crashes and calls without effect rarer" },
     TimeUse { key: "rework", short: "rework", name: "rework",
         advice: "lower the error rate, or keep tasks that write the same file apart" },
@@ -326,7 +326,7 @@ mod tests {
         let mut run = Metrics { budget: budget(&[]), ..Metrics::default() };
         run.budget.lost = Time::from_us(10);
         let first = |run: &Metrics| limits_of_run(run, &[])[0].name.clone();
-        assert_eq!(first(&run), "steps that came to nothing");
+        assert_eq!(first(&run), "wasted calls");
         run.temporal_violations = 2;
         assert_eq!(first(&run), "blocked claims");
         run.lost_claims = 2;
@@ -335,6 +335,6 @@ mod tests {
         (run.temporal_violations, run.lost_claims, run.cut_steps) = (0, 0, 1);
         assert_eq!(first(&run), "duplicated work");
         run.ending = Ending::OutOfTime;
-        assert_eq!(first(&run), "steps that came to nothing");
+        assert_eq!(first(&run), "wasted calls");
     }
 }

@@ -73,7 +73,7 @@ fn what_it_prints_is_the_verdict_in_every_format() {
         said.starts_with("The best team depends on parallel_fraction.\nWith parallel_fraction 0.2, use "),
         "{said}"
     );
-    assert!(said.contains("best architecture") && said.contains("repeat: brooks report out"), "{said}");
+    assert!(said.matches("\n  > ").count() == 3 && said.contains("repeat: brooks report out"), "{said}");
     let json: Value = serde_json::from_str(&done(at, "report out --format json")).expect("a document");
     assert_eq!((&json["schema_version"], &json["points"], &json["of_points"]), (&1.into(), &12.into(), &12.into()));
     assert_eq!((json["scenario"].as_str(), json["page"].as_str()), (Some("paper"), Some("out/report.html")));
@@ -190,8 +190,9 @@ fn other_folders_and_damage_are_told() {
     std::fs::remove_file(at.join("out/sweep.csv")).expect("it can go");
     done(at, "report out");
     // A plan of before the command was kept.
-    let older: String = plan.lines().filter(|line| !line.contains("\"command\"")).collect::<Vec<_>>().join("\n");
-    with(&older.replace("\"complete\": true,", "\"complete\": true"), &csv);
+    let mut older: serde_json::Map<String, Value> = serde_json::from_str(&plan).expect("a plan");
+    older.retain(|key, _| key != "command" && key != "focus");
+    with(&Value::Object(older).to_string(), &csv);
     done(at, "report out");
     assert!(read(at.join("out/report.html")).contains("not kept in this folder"));
 }
@@ -205,7 +206,7 @@ fn one_point_and_runs_that_never_complete() {
         "sweep paper -n 3 -a self_claim --set workload.amdahl.parallel_fraction=0.5 --reps 1 --no-progress -q -o one",
     );
     let said = done(at, "report one");
-    assert!(said.starts_with("3 agents: "), "{said}");
+    assert!(said.starts_with("3 agents that claim tasks"), "{said}");
     done(at, "sweep paper -n 1..3 --set limits.rounds=1 --reps 3 --no-progress -q -o never -a self_claim");
     let said = done(at, "report never");
     assert!(said.contains("no run completed") && said.contains("reached a limit"), "{said}");

@@ -101,6 +101,8 @@ pub struct Choice {
     pub misses_deadline: bool,
     /// True if no team meets the budget. The advised one is the cheapest.
     pub misses_budget: bool,
+    /// True if the fastest team costs slightly less, and the advised one wins that tie by its size.
+    pub(crate) wins_by_size: bool,
 }
 
 impl Choice {
@@ -123,7 +125,9 @@ pub fn choose(teams: &[Candidate], goal: &Goal) -> Option<Choice> {
     let misses_deadline = goal.deadline.is_some_and(|deadline| !field.limit(|team| team.time_p90, deadline));
     let good = field.with_good_quality();
     let lower_quality = field.winner(goal).filter(|winner| good.0.iter().all(|(index, _)| index != winner));
-    Some(Choice { team: good.winner(goal)?, fastest, lower_quality, misses_deadline, misses_budget })
+    let team = good.winner(goal)?;
+    let wins_by_size = teams[fastest].cost < teams[team].cost;
+    Some(Choice { team, fastest, lower_quality, misses_deadline, misses_budget, wins_by_size })
 }
 
 /// The candidates that are still in the running, with their indices.

@@ -44,6 +44,15 @@ fn rule_skips_unreliable_teams_and_lower_quality() {
     assert_eq!(choose(&teams[3..], &Goal::default()), None);
 }
 
+#[test]
+fn smaller_team_wins_a_tie_without_being_called_cheapest() {
+    let mut teams = teams();
+    teams[3].cost = 23.9;
+    let choice = choose(&teams, &Goal::default()).expect("eligible teams");
+    assert_eq!(choice.team, 2);
+    assert!(brooks::report::advice::reason(&Goal::default(), &choice).contains("it is the smallest team"));
+}
+
 /// Asserts that all commands and their pages start alike, and returns the first line.
 fn common_headline(folder: &TempDir, arguments: &str) -> String {
     let run = |line: String| brooks(&line).within(folder.path()).run().done();
