@@ -79,7 +79,7 @@ fn what_it_prints_is_the_verdict_in_every_format() {
     assert_eq!((json["scenario"].as_str(), json["page"].as_str()), (Some("paper"), Some("out/report.html")));
     assert_eq!(json["best"].as_array().map(Vec::len), Some(3));
     assert_eq!(json["runs"].as_u64(), Some(60));
-    assert!(done(at, "report out --format markdown").contains("| best architecture"));
+    assert!(done(at, "report out --format markdown").contains("| mean time |"));
     let csv = done(at, "report out --format csv");
     assert_eq!(csv.lines().count(), 4, "{csv}");
 }

@@ -30,7 +30,7 @@ const ON_TRACES: [&str; 7] = [
     "replay t.steps.jsonl -n 1,2",
     "analyze t.steps.jsonl --html p.html",
     "anomalies t.steps.jsonl",
-    "import t.steps.jsonl -o imported",
+    "import auto t.steps.jsonl -o i.steps.jsonl",
     "calibrate t.steps.jsonl -o profile.yaml",
     "validate plain t.steps.jsonl",
 ];
