@@ -154,7 +154,7 @@ impl SweepReport<'_> {
 
     fn write_answer(&self, page: &mut String, layout: &Layout<'_>, focus: &Focus) {
         let answer = SweepAnswer::new(self.sweep, focus);
-        let lines: Vec<String> = answer.headline().iter().map(|line| escaped(line).to_string()).collect();
+        let lines: Vec<String> = answer.headline().iter().map(|line| escaped(line)).collect();
         page.push_str("<section aria-label=\"Verdict\">\n");
         let _ = writeln!(page, "<p class=\"v\"><b>{}</b></p>\n<p>{}</p>", lines[0], lines[1..].join("<br/>"));
         page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
