@@ -58,7 +58,7 @@ pub(super) struct ForecastArgs {
     /// Largest team to try, a lead included [default: 16]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     max_agents: Option<u32>,
-    /// Simulated jobs per team [default: 200; fewer above 200 tasks]
+    /// Simulated jobs per team [default: 200, down to 64 for long plans]
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u64).range(10..=100_000))]
     reps: Option<u64>,
     /// Threads [default: one per core]
@@ -165,7 +165,7 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
                 goal,
             );
         }
-        (None, Some(name)) if is_yaml(name) || find_scenario(name).is_some() && !Path::new(name).exists() => {
+        (None, Some(name)) if is_scenario(name, &*files) => {
             return of_scenario(console, args, &input::open(name, options)?, goal);
         }
         (None, Some(path)) => Plan::open(path, &*files, options)?,
@@ -200,6 +200,14 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
         }
         Ok(forecast)
     })?
+}
+
+fn is_scenario(name: &str, read: plan::ReadFile<'_>) -> bool {
+    if Path::new(name).exists() {
+        is_yaml(name) && read(name).is_ok_and(|bytes| !plan::is_plan(name, &bytes))
+    } else {
+        find_scenario(name).is_some()
+    }
 }
 
 /// Returns the nearest folder that has a plan, from the current one up to the root of its git repository.

@@ -11,6 +11,7 @@ use crate::plan::{backlog, beads, checklist, fields, gsd, ralph, task_master, ta
 use crate::problem::{Problem, Problems};
 use crate::table::SourceFile;
 use crate::table::encoding::unmarked;
+use crate::workload::paper_file;
 
 /// Keys under which a JSON object may hold its tasks.
 const LISTS: &[&str] = &["tasks", "issues", "items", "stories", "todos", "steps", "features", "nodes", "plan", "data"];
@@ -51,8 +52,8 @@ pub(crate) fn is_plan(path: &str, bytes: &[u8]) -> bool {
     let file = decode(path, bytes);
     let header = file.text.trim_start().lines().next().unwrap_or_default();
     match extension(path).as_str() {
-        "yaml" | "yml" => false,
         _ if file.text.lines().any(|line| line.starts_with("workload:")) => false,
+        "yaml" | "yml" => yaml_tasks(&file).is_some(),
         "md" | "markdown" | "csv" | "tsv" | "xlsx" | "jsonl" | "ndjson" => true,
         own if own == "json" || is_json(&file) => match tree::json(&file.text) {
             Ok(documents) => documents.iter().all(|root| root.get("workload").or(root.get("team")).is_none()),
@@ -67,7 +68,14 @@ pub(crate) fn is_plan(path: &str, bytes: &[u8]) -> bool {
     }
 }
 
-/// Returns true if `workload.file` should go to [`crate::workload::paper_file`], which sizes tasks in tokens: the file is
+/// Parses a YAML file that holds only a list of tasks. With other keys it is more likely a scenario with a mistake.
+fn yaml_tasks(file: &PlanFile) -> Option<Tree> {
+    let root = matches!(extension(&file.path).as_str(), "yaml" | "yml").then(|| tree::yaml(&file.text, 1))??;
+    let tasks = if root.fields().len() == 1 { root.list_of("tasks") } else { root.items() };
+    tasks.iter().any(|task| task.get("id").is_some()).then_some(root)
+}
+
+/// Returns true if `workload.file` should go to [`paper_file`], which sizes tasks in tokens: the file is
 /// JSON, and has nothing that only a plan reader would use.
 pub(crate) fn is_paper_file(path: &str, bytes: &[u8]) -> bool {
     let Ok(documents) = tree::json(&decode(path, bytes).text) else {
@@ -83,7 +91,11 @@ pub(crate) fn is_paper_file(path: &str, bytes: &[u8]) -> bool {
         return Plan::parse(path, bytes, ReadOptions::new(true, Reading::Default))
             .is_err_and(|problems| problems.list().iter().all(|problem| problem.line == 0));
     }
-    !root.list_of("tasks").iter().flat_map(Tree::fields).any(needs_plan_reader)
+    // Numeric ids, for example, are valid only in a plan.
+    let is_only_a_plan = paper_file::parse(&String::from_utf8_lossy(bytes), 1.0).is_err()
+        && Plan::parse(path, bytes, ReadOptions::default()).is_ok();
+    !is_only_a_plan
+        && !root.list_of("tasks").iter().flat_map(Tree::fields).any(needs_plan_reader)
         && !root.fields().iter().any(fields::looks_like_dependency)
 }
 
@@ -180,6 +192,8 @@ fn read_file(draft: &mut Draft, file: &PlanFile, bytes: &[u8]) {
         draft.error(&file.path, 0, "the file is empty".to_owned(), "");
     } else if matches!(extension.as_str(), "csv" | "tsv" | "xlsx") {
         read_sheet(draft);
+    } else if let Some(root) = yaml_tasks(file) {
+        read_documents(draft, &file.path, &[root]);
     } else if extension.contains("json") || is_json(file) && (!is_markdown || tree::json(&file.text).is_ok()) {
         read_json(draft, file);
     } else if gsd::matches(file) {
@@ -196,12 +210,14 @@ fn read_file(draft: &mut Draft, file: &PlanFile, bytes: &[u8]) {
 }
 
 fn read_json(draft: &mut Draft, file: &PlanFile) {
-    let path = file.path.as_str();
-    let documents = match tree::json(&file.text) {
-        Ok(documents) => documents,
-        Err((line, message)) => return draft.error(path, line, message, ""),
-    };
-    let records = match &documents[..] {
+    match tree::json(&file.text) {
+        Ok(documents) => read_documents(draft, &file.path, &documents),
+        Err((line, message)) => draft.error(&file.path, line, message, ""),
+    }
+}
+
+fn read_documents(draft: &mut Draft, path: &str, documents: &[Tree]) {
+    let records = match documents {
         [Tree::List(records)] => records,
         [root] if task_master::matches(root) => return task_master::read(draft, path, root),
         [root] => {
@@ -212,7 +228,7 @@ fn read_json(draft: &mut Draft, file: &PlanFile) {
             match list {
                 _ if ralph::matches(root) => return ralph::read(draft, path, root),
                 Some(list) => list,
-                None if root.get("id").is_some() => &documents,
+                None if root.get("id").is_some() => documents,
                 None => return draft.error(path, 0, "no list of tasks found".to_owned(), task_table::EXPECTED),
             }
         }

@@ -1,4 +1,4 @@
-//! JSON and YAML front matter as a tree with line numbers. Scalars stay text, because the id `1.10` is not `1.1`.
+//! JSON, YAML and front matter as a tree with line numbers. Scalars stay text, because the id `1.10` is not `1.1`.
 
 use std::cell::Cell;
 use std::{fmt, io};
@@ -6,7 +6,9 @@ use std::{fmt, io};
 use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_yaml::granit_parser::{Event, Parser};
 
-/// The deepest nesting of a front matter value.
+use crate::table::json::repair;
+
+/// The deepest nesting of a YAML value.
 const MAX_DEPTH: usize = 32;
 
 /// A line and a message.
@@ -77,7 +79,7 @@ impl Tree {
 
 /// Parses one JSON document, or a sequence of them such as JSON Lines.
 pub(super) fn json(text: &str) -> Result<Vec<Tree>, SyntaxError> {
-    let line = Cell::new(1);
+    let (text, line) = (repair(text.as_bytes()), Cell::new(1));
     let mut parser = serde_json::Deserializer::from_reader(LineCounter { rest: text.as_bytes(), line: &line });
     let mut documents = Vec::new();
     while parser.end().is_err() {
@@ -190,10 +192,12 @@ pub(super) fn front_matter(text: &str) -> Option<Tree> {
     Some(Tree::Map(blocks.into_iter().map(field).collect()))
 }
 
-fn yaml(text: &str, line: u32) -> Option<Tree> {
-    let mut open: Vec<Vec<Tree>> = vec![Vec::new()];
+/// Parses YAML that starts at `first_line` of its file. None if it is invalid or uses aliases.
+pub(super) fn yaml(text: &str, first_line: u32) -> Option<Tree> {
+    let mut open: Vec<Vec<(u32, Tree)>> = vec![Vec::new()];
     for event in Parser::new_from_str(text) {
-        let value = match event.ok()?.0 {
+        let (event, span) = event.ok()?;
+        let value = match event {
             Event::Scalar(text, ..) if matches!(&*text, "~" | "null") => Tree::Text(String::new()),
             Event::Scalar(text, ..) => Tree::Text(text.to_string()),
             Event::SequenceStart(..) | Event::MappingStart(..) if open.len() < MAX_DEPTH => {
@@ -201,14 +205,15 @@ fn yaml(text: &str, line: u32) -> Option<Tree> {
                 continue;
             }
             Event::SequenceStart(..) | Event::MappingStart(..) | Event::Alias(..) => return None,
-            Event::SequenceEnd => Tree::List(open.pop()?),
+            Event::SequenceEnd => Tree::List(open.pop()?.into_iter().map(|(_, item)| item).collect()),
             Event::MappingEnd => {
-                let field = |pair: &[Tree]| TreeField::new(pair[0].text(), line, pair[1].clone());
+                let field = |pair: &[(u32, Tree)]| TreeField::new(pair[0].1.text(), pair[0].0, pair[1].1.clone());
                 Tree::Map(open.pop()?.chunks_exact(2).map(field).collect())
             }
             _ => continue,
         };
-        open.last_mut()?.push(value);
+        open.last_mut()?.push((first_line + span.start.line() as u32 - 1, value));
     }
-    open.pop()?.pop()
+    let [(_, document)] = <[_; 1]>::try_from(open.pop()?).ok()?;
+    Some(document)
 }

@@ -193,6 +193,7 @@ fn keys_that_look_like_dependencies_are_reported() {
 fn errors_name_file_and_line() {
     for (path, text, expected) in [
         ("t.csv", "id,after\nz,\na,b\nb,a\n", "t.csv:3: dependency cycle: a -> b -> a"),
+        ("t.yaml", "- id: 1.1\n- id: 1.10\n  needs: [1.10]\n", "t.yaml:3: dependency cycle: 1.10 -> 1.10"),
         ("t.csv", "id,after\na,a\n", "t.csv:2: dependency cycle: a -> a"),
         ("t.md", "- [ ] T1 (depends on T2)\n- [ ] T2 (depends on T1)", "t.md:1: dependency cycle"),
         ("t.csv", "id,time\na,5m\na,5m\n", "t.csv:3: duplicate id"),
@@ -211,6 +212,8 @@ fn a_plan_works_wherever_a_scenario_does() {
     let folder = project(&[
         ("p.csv", "id,after,status\nz,,done\na,,\nb,a,\nc,a x,\n"),
         ("list/1.json", r#"{"id":"1"}"#),
+        ("numbers.json", r#"{"tasks": [{"id": 1}, {"id": 2, "dependencies": [1]}]}"#),
+        ("numbers.yaml", "workload: {file: numbers.json}"),
         ("file.yaml", "workload: {file: p.csv}"),
         ("folder.yaml", "workload: {file: list}"),
         ("plain.yaml", "workload: {file: p.csv}\nteam: {profile: plain}"),
@@ -218,6 +221,7 @@ fn a_plan_works_wherever_a_scenario_does() {
     let run = |line: &str| brooks(line).within(&folder).run();
     let work = |args: &str| run(&format!("plan {args} --format json")).json()["work"].clone();
     assert_eq!(work("p.csv"), work("file.yaml"));
+    assert_eq!(work("numbers.yaml")["longest_chain"], 2);
     assert_eq!(work("list"), work("folder.yaml"));
     assert_eq!(work("plain.yaml")["longest_chain"], 2);
     assert_eq!(work("file.yaml --all")["tasks"], 4);

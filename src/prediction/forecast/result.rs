@@ -37,7 +37,12 @@ impl Forecast {
     pub fn new(plan: &Plan, settings: &PlanSettings, goal: Goal) -> Result<Forecast, Problems> {
         let mut forecast = Forecast::of_reading(plan, settings, goal)?;
         if let Some(other) = plan.alternative() {
-            let advice = Forecast::of_reading(other, settings, goal)?.advice().clone();
+            // A chain needs no simulation: only one agent can work on it.
+            let advice = if other.reading() == Reading::Sequential {
+                forecast.teams[0].clone()
+            } else {
+                Forecast::of_reading(other, settings, goal)?.advice().clone()
+            };
             let is_same =
                 (advice.agents, &advice.architecture) == (forecast.advice().agents, &forecast.advice().architecture);
             forecast.alternative = (!is_same).then_some((other.reading(), advice));

@@ -64,7 +64,7 @@ pub struct TeamForecast {
 
 impl TeamForecast {
     /// Returns none if too few runs finish: their figures would lack the longest ones.
-    fn new(architecture: &Node, scenario: &Scenario, runs: &Replications) -> Option<TeamForecast> {
+    fn new(architecture: String, scenario: &Scenario, runs: &Replications) -> Option<TeamForecast> {
         if (runs.count(Ending::Completed) as f64) < COMPLETING * runs.endings.len().max(1) as f64 {
             return None;
         }
@@ -75,7 +75,7 @@ impl TeamForecast {
         let spend = cost.map_or(input_tokens.mean + output_tokens.mean, |cost| cost.mean);
         Some(TeamForecast {
             agents: runs.agents,
-            architecture: architecture.to_string(),
+            architecture,
             time_s,
             cost,
             calls,
@@ -116,6 +116,11 @@ pub(super) fn simulate(file: &ScenarioFile, teams: &[(u32, Node)]) -> Result<Vec
     };
     let scenarios = teams.iter().map(at).collect::<Result<Vec<_>, _>>()?;
     let runs = runner::run(&scenarios.iter().collect::<Vec<_>>(), file.replications(), &|_| ());
+    // Parameters are spelt out only where the sweep compares architectures.
+    let has_axis = file.axes().iter().any(|axis| axis.path == "architecture");
+    let name = |node: &Node| {
+        node.entries().first().filter(|_| !has_axis).map_or_else(|| node.to_string(), |(key, _)| key.name.clone())
+    };
     let all = teams.iter().zip(&scenarios).zip(&runs);
-    Ok(all.filter_map(|((team, scenario), runs)| TeamForecast::new(&team.1, scenario, runs)).collect())
+    Ok(all.filter_map(|((team, scenario), runs)| TeamForecast::new(name(&team.1), scenario, runs)).collect())
 }

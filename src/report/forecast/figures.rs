@@ -18,7 +18,7 @@ fn setups(forecast: &Forecast) -> Vec<&str> {
     setups
 }
 
-/// Picks one agent, the sizes around the advice, the fastest team, and each other setup with as many workers.
+/// Picks one agent, the sizes around the advice, and each other setup with as many workers.
 fn notable_teams(forecast: &Forecast) -> Vec<&TeamForecast> {
     let (teams, advice) = (forecast.teams(), forecast.advice());
     let own: Vec<&TeamForecast> = teams[1..].iter().filter(|team| team.architecture == advice.architecture).collect();
@@ -31,11 +31,6 @@ fn notable_teams(forecast: &Forecast) -> Vec<&TeamForecast> {
     for setup in setups(forecast).into_iter().filter(|setup| *setup != advice.architecture) {
         let of_setup = teams.iter().filter(|team| team.architecture == setup);
         shown.extend(of_setup.min_by_key(|team| team.workers.abs_diff(advice.workers.max(2))));
-    }
-    let fastest = &teams[forecast.choice.fastest];
-    if shown.iter().all(|team| team.time_s.mean > 1.02 * fastest.time_s.mean) {
-        let last = shown.iter().rposition(|team| team.architecture == fastest.architecture);
-        shown.insert(last.map_or(shown.len(), |last| last + 1), fastest);
     }
     shown
 }

@@ -3,7 +3,7 @@
 use crate::plan::RepoHistory;
 use crate::prediction::forecast::{Forecast, TeamForecast};
 use crate::problem::{one_line, plural};
-use crate::report::advice::reason;
+use crate::report::advice::reason_with_rival;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
 use crate::workload::TaskId;
@@ -64,7 +64,10 @@ pub fn headline(forecast: &Forecast) -> Vec<String> {
     vec![
         format!("Use {}: {}.", phrase(team), time_and_cost(team)),
         format!("8 in 10 such jobs take {} to {}{cost}.", rough_time(team.time_s.p10), rough_time(team.time_s.p90)),
-        reason(&forecast.goal, &forecast.choice),
+        reason_with_rival(&forecast.goal, &forecast.choice, &|index| {
+            let rival = &forecast.teams()[index];
+            format!("{}: {}", label(rival), time_and_cost(rival))
+        }),
     ]
 }
 

@@ -18,8 +18,8 @@ use crate::workload::{Measure, TaskGraph, TaskSpec};
 pub(crate) const SETUPS: [&str; 4] = ["peers", "worktrees", "subagents", "teammates"];
 const PROFILE: &str = "coding-agent";
 const MAX_AGENTS: u32 = 16;
-/// Tasks times replications that one team may simulate.
-const TASK_RUNS: u64 = 40_000;
+/// Tasks times replications per team. The luck of single tasks averages out in a long plan, so it needs fewer runs.
+const TASK_RUNS: u64 = 6_400;
 /// Lognormal sigmas of a default task size between projects and between tasks; see docs/plans.md.
 const DEFAULT_SIZE_UNCERTAINTY: &str = "{ job: 0.55, task: 0.7 }";
 
@@ -40,7 +40,7 @@ impl PlanScenario {
         let mut scenario = PlanScenario { yaml: String::new(), assumptions: vec![plan.summary()] };
         let width = width(plan);
         let sizes = team_sizes(width, settings.max_agents);
-        let replications = settings.replications.unwrap_or((TASK_RUNS / plan.tasks().len() as u64).clamp(20, 200));
+        let replications = settings.replications.unwrap_or((TASK_RUNS / plan.tasks().len() as u64).clamp(64, 200));
         scenario.line(&format!("name: {}\nabout: {}", quoted(plan.name()), quoted(&plan.summary())));
         scenario.line("workload:");
         // Estimates in Beads are often a person's, and the file is not one that the user edits.

@@ -25,7 +25,7 @@ pub struct PlanSettings {
     pub rate_limit: Option<MinuteLimits>,
     /// The largest team to try, a lead included. The default is 16.
     pub max_agents: Option<u32>,
-    /// Runs per team. The default is 200, and fewer for plans with more than 200 tasks.
+    /// Runs per team. The default is 200, down to 64 for long plans.
     pub replications: Option<u64>,
     /// The random seed.
     pub seed: Option<u64>,
