@@ -201,7 +201,7 @@ fn exit_codes_say_what_happened() {
         fails(line, 2, expected);
         assert_eq!(brooks(line).run().stdout, "", "brooks {line}: nothing is said before the error");
     }
-    fails(&format!("run {nowhere}"), 2, "it is a folder");
+    fails(&format!("run {nowhere}"), 2, "no plan found in this folder");
     for stdin in [&b"workload: 3"[..], b"", b"\xff\xfe", b"[1, 2"] {
         let output = brooks("run -").stdin(stdin).run();
         assert_eq!(output.code, 2);
@@ -407,7 +407,7 @@ fn axes_of_the_command_line() {
 
 #[test]
 fn a_scenario_from_stdin_is_a_scenario() {
-    let hello = said("new -");
+    let hello = said("new - --from hello");
     let from_stdin = brooks("run - --format csv").stdin(hello.as_bytes()).run();
     assert_eq!(from_stdin.code, 0, "{}", from_stdin.stderr);
     assert_eq!(from_stdin.stdout, said("run hello --format csv"));

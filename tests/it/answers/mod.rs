@@ -301,7 +301,7 @@ fn every_failure_of_a_check_is_an_annotation() {
 fn the_comments_of_a_new_scenario_are_keys_that_work() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
-    brooks("new mine.yaml").within(at).run().exits(0);
+    brooks("new mine.yaml --from hello").within(at).run().exits(0);
     let text = std::fs::read_to_string(at.join("mine.yaml")).expect("written");
     let (_, more) = text.split_once("# More keys").expect("comments");
     let (top, inside): (Vec<&str>, Vec<&str>) = more
