@@ -6,12 +6,12 @@ tool_loop:
   calls: "lognormal(median=40.1, sigma=0.62)"
   job_spread: 0.78
   pace_spread: 0.5917
-  call_time: 1.659s
+  call_time: 1.658s
   tokens_per_second: 125
-  output: 476.4
-  tool_time: 3.155s
+  output: 476.2
+  tool_time: 3.154s
   context: 32870
-  growth: 1465
+  growth: 1469
   first_cached: 0.7753
   cache_miss: 0
   uncached: 0.001299

@@ -36,7 +36,9 @@ fn convert(node: &mut Node, expects: &Expects, path: &[PathStep<'_>]) {
     }
     match &mut node.kind {
         NodeKind::Map(entries) => {
-            entries.iter_mut().for_each(|(key, node)| descend(node, PathStep::Key(&key.name), &[]))
+            for (key, node) in entries {
+                descend(node, PathStep::Key(&key.name), &[]);
+            }
         }
         NodeKind::List(items) => items.iter_mut().for_each(|node| descend(node, PathStep::Index(0), &[])),
         NodeKind::Text(text) => match number(text, expects) {

@@ -36,14 +36,20 @@ impl Log {
         let id = format!("{}-{}", self.id, self.lines.len());
         let cached = if context < self.context { 20_000 } else { self.context.max(20_000) };
         self.context = context;
-        let content = tool.map_or(json!({ "type": "text", "text": "x" }), |(name, _)| json!({ "type": "tool_use", "id": format!("t{id}"), "name": name, "input": {} }));
+        let content = tool.map_or(
+            json!({ "type": "text", "text": "x" }),
+            |(name, _)| json!({ "type": "tool_use", "id": format!("t{id}"), "name": name, "input": {} }),
+        );
         self.line(5.0, &json!({
             "role": "assistant", "id": format!("m{id}"), "model": "m", "content": [content],
             "stop_reason": if tool.is_some() { "tool_use" } else { "end_turn" },
             "usage": { "input_tokens": 0, "output_tokens": 300, "cache_read_input_tokens": cached, "cache_creation_input_tokens": context - cached },
         }));
         if let Some((_, seconds)) = tool {
-            self.line(seconds, &json!({ "role": "user", "content": [{ "type": "tool_result", "tool_use_id": format!("t{id}") }] }));
+            self.line(
+                seconds,
+                &json!({ "role": "user", "content": [{ "type": "tool_result", "tool_use_id": format!("t{id}") }] }),
+            );
         }
     }
 
@@ -102,6 +108,19 @@ fn learns_compaction_from_a_shrinking_context() {
         log.turn(30_000, 10_000);
     });
     assert_learned(&ran.json(), &[("compact_at", 130_000.0), ("compact_to", 30_000.0)]);
+}
+
+#[test]
+fn fits_many_short_logs_beside_a_long_one() {
+    let (ran, _) = calibrate(10, |log| {
+        log.call(21_000, None);
+        for turn in 0..if log.id == 0 { 4 } else { 0 } {
+            log.prompt(1.0);
+            log.turn(150_000 + turn * 1_000, 100);
+        }
+    });
+    let error = ran.json()["self_check"]["figures"]["calls"]["error"].as_f64().expect("a number");
+    assert!(error.abs() < 0.03, "{error}");
 }
 
 #[test]

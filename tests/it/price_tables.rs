@@ -21,7 +21,8 @@ fn replay(models: &[&str], usage: &Value, flags: &str) -> Ran {
             "timestamp": "2026-01-01T00:00:00Z", "message": { "role": "user", "content": "x" } });
         let reply = json!({ "type": "assistant", "sessionId": id, "uuid": format!("a{index}"), "timestamp": "2026-01-01T00:00:05Z",
             "message": { "id": id, "role": "assistant", "model": model, "stop_reason": "end_turn", "content": [], "usage": usage } });
-        std::fs::write(folder.path().join(format!("logs/{id}.jsonl")), format!("{prompt}\n{reply}\n")).expect("written");
+        std::fs::write(folder.path().join(format!("logs/{id}.jsonl")), format!("{prompt}\n{reply}\n"))
+            .expect("written");
     }
     let prices = "models: { swift: { input: $2, cache_write: 2.5, output: 10, tiers: [{ above: 200k, input: 4, output: 15 }] } }";
     std::fs::write(folder.path().join("p.yaml"), prices).expect("written");
@@ -62,10 +63,12 @@ fn reads_long_context_tiers_of_both_catalogues() {
     let litellm = json!({ "m": { "input_cost_per_token": 2e-6, "output_cost_per_token": 1e-5, "cache_read_input_token_cost": 2e-7,
         "input_cost_per_token_above_200k_tokens": 4e-6, "output_cost_per_token_above_200k_tokens": 1.5e-5 } });
     let tier = json!({ "input": 4, "output": 15, "tier": { "type": "context", "size": 200_000 } });
-    let models_dev = |key: &str, tiers: Value| json!({
-        "free": { "models": { "m": { "cost": { "input": 0, "output": 0 } } } },
-        "google": { "models": { "m": { "cost": { "input": 2, "output": 10, "cache_read": 0.2, key: tiers } } } },
-    });
+    let models_dev = |key: &str, tiers: Value| {
+        json!({
+            "free": { "models": { "m": { "cost": { "input": 0, "output": 0 } } } },
+            "google": { "models": { "m": { "cost": { "input": 2, "output": 10, "cache_read": 0.2, key: tiers } } } },
+        })
+    };
     for catalogue in [litellm, models_dev("tiers", json!([tier])), models_dev("context_over_200k", tier)] {
         let table = parse(&catalogue.to_string());
         let prices = table.find("m").expect("listed").prices;
@@ -76,8 +79,10 @@ fn reads_long_context_tiers_of_both_catalogues() {
 
 #[test]
 fn bills_cache_lifetimes_and_tiers_per_call() {
-    let usage = |fresh: u32| json!({ "input_tokens": fresh, "output_tokens": 1000, "cache_creation_input_tokens": 100_000,
-        "cache_creation": { "ephemeral_5m_input_tokens": 40_000, "ephemeral_1h_input_tokens": 60_000 } });
+    let usage = |fresh: u32| {
+        json!({ "input_tokens": fresh, "output_tokens": 1000, "cache_creation_input_tokens": 100_000,
+        "cache_creation": { "ephemeral_5m_input_tokens": 40_000, "ephemeral_1h_input_tokens": 60_000 } })
+    };
     let cost = |fresh| replay(&["swift"], &usage(fresh), "--prices p.yaml").json()["runs"][0]["cost"].take();
     assert_cost(&cost(0), 0.04 * 2.5 + 0.06 * 4.0 + 0.01);
     assert_cost(&cost(150_000), 0.15 * 4.0 + 0.04 * 5.0 + 0.06 * 8.0 + 0.015);
@@ -95,7 +100,8 @@ fn folder_gets_a_total_at_built_in_prices() {
 
 #[test]
 fn unknown_and_prefix_prices_are_reported() {
-    let ran = replay(&["swift-pro", "other"], &json!({ "input_tokens": 1000, "output_tokens": 1000 }), "--prices p.yaml");
+    let ran =
+        replay(&["swift-pro", "other"], &json!({ "input_tokens": 1000, "output_tokens": 1000 }), "--prices p.yaml");
     for note in ["swift-pro is billed as swift, a prefix", "no price for other"] {
         assert!(ran.stderr.contains(note), "{}", ran.stderr);
     }
@@ -106,9 +112,14 @@ fn unknown_and_prefix_prices_are_reported() {
 
 #[test]
 fn cost_limit_without_prices_assumes_the_default_model() {
-    let run = |key: &str| brooks("run - --format json").stdin(format!("workload: {{ chain: {{ tasks: 2 }} }}\n{key}").as_bytes()).run();
+    let run = |key: &str| {
+        brooks("run - --format json").stdin(format!("workload: {{ chain: {{ tasks: 2 }} }}\n{key}").as_bytes()).run()
+    };
     let assumed = run("limits: { cost: $5 }");
     assert!(assumed.stderr.contains(PriceFile::DEFAULT_MODEL), "{}", assumed.stderr);
     let named = run(&format!("prices: {{ model: {} }}", PriceFile::DEFAULT_MODEL)).json();
-    assert_cost(&assumed.json()["metrics"]["cost"], named["metrics"]["cost"].as_f64().filter(|cost| *cost > 0.0).expect("a cost"));
+    assert_cost(
+        &assumed.json()["metrics"]["cost"],
+        named["metrics"]["cost"].as_f64().filter(|cost| *cost > 0.0).expect("a cost"),
+    );
 }

@@ -64,8 +64,11 @@ fn ambiguous_dates_name_the_option_that_settles_them() {
 fn reads_a_workbook_with_title_dates_durations_and_total() {
     let text = |at: &str, text: &str| format!(r#"<c r="{at}" t="inlineStr"><is><t>{text}</t></is></c>"#);
     let call = r#"<c r="B4" s="1"><v>46095.375</v></c><c r="C4" s="2"><v>0.0625</v></c>"#;
-    let (title, header, total) = (text("B1", "Calls, March"), text("B3", "start") + &text("C3", "duration"), text("B5", "Total"));
-    let sheet = format!("<worksheet><sheetData><row>{title}</row><row>{header}</row><row>{call}</row><row>{total}</row></sheetData></worksheet>");
+    let (title, header, total) =
+        (text("B1", "Calls, March"), text("B3", "start") + &text("C3", "duration"), text("B5", "Total"));
+    let sheet = format!(
+        "<worksheet><sheetData><row>{title}</row><row>{header}</row><row>{call}</row><row>{total}</row></sheetData></worksheet>"
+    );
     let relation = |kind: &str, target: &str| {
         let kind = format!("http://schemas.openxmlformats.org/officeDocument/2006/relationships/{kind}");
         format!(r#"<Relationships><Relationship Id="a" Type="{kind}" Target="{target}"/></Relationships>"#)
@@ -73,7 +76,10 @@ fn reads_a_workbook_with_title_dates_durations_and_total() {
     let mut archive = zip::ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in [
         ("xl/workbook.xml", r#"<workbook><sheets><sheet name="Calls" sheetId="1" r:id="a"/></sheets></workbook>"#),
-        ("xl/styles.xml", r#"<styleSheet><cellXfs><xf numFmtId="0"/><xf numFmtId="22"/><xf numFmtId="46"/></cellXfs></styleSheet>"#),
+        (
+            "xl/styles.xml",
+            r#"<styleSheet><cellXfs><xf numFmtId="0"/><xf numFmtId="22"/><xf numFmtId="46"/></cellXfs></styleSheet>"#,
+        ),
         ("_rels/.rels", &relation("officeDocument", "xl/workbook.xml")),
         ("xl/_rels/workbook.xml.rels", &relation("worksheet", "worksheets/sheet1.xml")),
         ("xl/worksheets/sheet1.xml", &sheet),
@@ -90,7 +96,8 @@ fn reads_a_workbook_with_title_dates_durations_and_total() {
 #[test]
 fn hyperfine_commands_get_separate_curves() {
     let runs = || (1..=4).flat_map(|n| ["python2", "python3"].map(|tool| (format!("{tool} x.py -j{n}"), n)));
-    let results = runs().map(|(command, n)| json!({ "command": command, "mean": 12 / n, "parameters": { "threads": n.to_string() } }));
+    let results = runs()
+        .map(|(command, n)| json!({ "command": command, "mean": 12 / n, "parameters": { "threads": n.to_string() } }));
     let rows: Vec<String> = runs().map(|(command, n)| format!("{command},{},0,1,1,{n}", 12 / n)).collect();
     let csv = format!("command,mean,stddev,median,user,parameter_threads\n{}", rows.join("\n"));
     for export in [json!({ "results": results.collect::<Vec<_>>() }).to_string(), csv] {

@@ -1,10 +1,12 @@
 //! Arguments that several commands share.
 
+use std::ffi::OsStr;
 use std::path::PathBuf;
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 
+use crate::problem::quantity;
 use crate::table::commas::DecimalMark;
 
 /// Maximum of `--threads`.
@@ -81,6 +83,24 @@ pub struct ScenarioArgs {
     /// Set a scenario key, repeatable: --set team.profile.error_rate=0.2
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub set: Vec<String>,
+}
+
+/// Wraps a parser of whole numbers so that it also reads `10k` and `1_000`.
+#[derive(Clone)]
+pub(super) struct Count<P>(pub(super) P);
+
+impl<P: TypedValueParser> TypedValueParser for Count<P> {
+    type Value = P::Value;
+
+    fn parse_ref(
+        &self,
+        command: &clap::Command,
+        arg: Option<&clap::Arg>,
+        value: &OsStr,
+    ) -> Result<P::Value, clap::Error> {
+        let plain = value.to_str().and_then(|text| quantity::count(text).ok()).map(|count| count.to_string());
+        self.0.parse_ref(command, arg, plain.as_ref().map_or(value, OsStr::new))
+    }
 }
 
 pub(super) fn threads(text: &str) -> Result<usize, String> {

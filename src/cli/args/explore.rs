@@ -3,6 +3,7 @@
 use clap::Args;
 
 use crate::cli::args::ScenarioArgs;
+use crate::cli::args::common::Count;
 use crate::simulation::explorer::Property;
 
 /// Most faults of a kind.
@@ -31,7 +32,8 @@ pub struct ExploreArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub time_outs: Option<u32>,
     /// Maximum number of states
-    #[arg(long, value_name = "N", default_value_t = 10_000_000, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "N", default_value_t = 10_000_000)]
+    #[arg(value_parser = Count(clap::value_parser!(u32).range(1..)))]
     pub states: u32,
     /// Maximum memory for the states: 500MB, 2GB
     #[arg(long, value_name = "SIZE", default_value = "1GB", value_parser = bytes)]

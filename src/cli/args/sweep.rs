@@ -2,6 +2,8 @@
 
 use clap::{Args, ValueEnum};
 
+use crate::cli::args::common::Count;
+
 #[derive(Clone, Debug, Args)]
 pub struct Questions {
     /// Add or replace an axis, repeatable: team.profile.error_rate=0,0.1,0.2; with --design or --sensitivity also a
@@ -34,7 +36,8 @@ pub struct Questions {
     #[arg(requires = "find")]
     pub scan: u32,
     /// Bootstrap resamples for the intervals of --sensitivity
-    #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
+    #[arg(long, value_name = "N", default_value_t = 1000)]
+    #[arg(value_parser = Count(clap::value_parser!(u32).range(0..=1_000_000)))]
     #[arg(requires = "sensitivity")]
     pub resamples: u32,
 }

@@ -22,13 +22,15 @@ const READ_TO_WRITE_PRICE: f64 = 0.05;
 pub(super) fn fit(sessions: &[Session], recorded: &TaskMeans, prior: &ToolLoop) -> ToolLoop {
     let sigma = lognormal_sigma(&sessions.iter().map(|session| (f64::from(session.calls), 1.0)).collect::<Vec<_>>());
     let pace = |session: &Session| (session.time.total() / f64::from(session.calls), f64::from(session.calls));
+    // The simulator makes at least one call, which raises the mean if many logs are very short.
+    let mean = solve(&|mean| TaskSizes::new(mean, sigma).mean(), recorded.calls, recorded.calls).max(1.0);
     let mut agent = ToolLoop {
-        calls: lognormal(recorded.calls, sigma * (1.0 - JOB_SHARE).sqrt()),
+        calls: lognormal(mean, sigma * (1.0 - JOB_SHARE).sqrt()),
         job_spread: sigma * JOB_SHARE.sqrt(),
         pace_spread: lognormal_sigma(&sessions.iter().map(pace).collect::<Vec<_>>()),
         ..prior.clone()
     };
-    let sizes = TaskSizes::new(recorded.calls, sigma);
+    let sizes = TaskSizes::new(mean, sigma);
     if let Some(input) = recorded.input {
         fit_first_call(&mut agent, sessions, input.all / recorded.calls);
         fit_compaction(&mut agent, sessions, input.all / recorded.calls);
@@ -112,7 +114,7 @@ fn fit_input(agent: &mut ToolLoop, sizes: &TaskSizes, recorded: InputMeans, call
     let unread_by = |agent: &ToolLoop| calls * sizes.per_call(agent, |usage| usage.input - usage.cached);
     let with_head_start = |tokens: f64| {
         let context = agent.context + tokens;
-        let first_cached = agent.first_cached * agent.context / context;
+        let first_cached = ((agent.first_cached * agent.context + tokens) / context).min(1.0);
         let shifted = ToolLoop { context, first_cached, cache_miss: 0.0, ..agent.clone() };
         // Faster growth would compact every few calls, which no longer describes an agent at work.
         let fastest = (agent.compact_at - agent.compact_to) / 4.0;
@@ -120,7 +122,7 @@ fn fit_input(agent: &mut ToolLoop, sizes: &TaskSizes, recorded: InputMeans, call
         ToolLoop { growth: solve(&input_at, input, fastest), ..shifted }
     };
     // If most growth comes early, steady growth with the same input ends too high and writes too much to the cache.
-    // A head start flattens the growth of long tasks, so it is kept as small as the cost allows.
+    // A cached head start corrects that. It flattens the growth of long tasks, so it is as small as the cost allows.
     let most_unread = unread + INPUT_COST_SLACK * (unread + READ_TO_WRITE_PRICE * recorded.cached);
     let mut fitted = with_head_start(0.0);
     if unread_by(&fitted) > most_unread {
@@ -203,9 +205,17 @@ impl TaskSizes {
         TaskSizes(points.collect())
     }
 
+    fn mean(&self) -> f64 {
+        self.weighted_calls() / self.0.iter().map(|(_, weight)| weight).sum::<f64>()
+    }
+
+    fn weighted_calls(&self) -> f64 {
+        self.0.iter().map(|&(calls, weight)| weight * f64::from(calls)).sum()
+    }
+
     /// Returns the expected figure of a task, divided by its expected calls.
     fn per_call(&self, agent: &ToolLoop, figure: fn(&Usage) -> f64) -> f64 {
         let figures = self.0.iter().map(|&(calls, weight)| weight * figure(&agent.run(calls, &mut Context::default())));
-        figures.sum::<f64>() / self.0.iter().map(|&(calls, weight)| weight * f64::from(calls)).sum::<f64>()
+        figures.sum::<f64>() / self.weighted_calls()
     }
 }

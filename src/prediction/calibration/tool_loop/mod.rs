@@ -51,6 +51,12 @@ pub fn calibrate(sessions: &[Session], table: &PriceFile) -> Result<LoopCalibrat
 
     let model = session::main_model(sessions);
     let mut notes = notes(sessions, &recorded);
+    let firsts = || sessions.iter().filter_map(|session| session.first).map(Tokens::input);
+    if agent.context * firsts().count() as f64 > 1.25 * firsts().sum::<u64>() as f64 {
+        notes.push(
+            "contexts grow unevenly in these logs: costs of much shorter or longer tasks are less certain".to_owned(),
+        );
+    }
     let listed = model.and_then(|model| table.of(model));
     let prices = listed.map(|listed| effective_prices(sessions, table, listed, &mut notes));
     if prices.is_none() {

@@ -4,12 +4,13 @@ use crate::engine::{Digest, Samplers};
 use crate::experiment::Replications;
 use crate::prediction::calibration::tool_loop::profile_text;
 use crate::prediction::calibration::tool_loop::session::TaskMeans;
+use crate::simulation::Scenario;
 use crate::team::tool_loop::ToolLoop;
 use crate::team::{BilledTokens, Prices};
 
 /// Largest relative error of a mean that passes.
 pub(crate) const TOLERANCE: f64 = 0.1;
-/// Task sizes are heavy-tailed; this many runs keep the sampling error well below the tolerance.
+/// Number of runs. Task sizes are heavy-tailed, so a doubtful result gets ten times as many.
 const RUNS: u64 = 20_000;
 
 /// A mean per task that the self-check compares.
@@ -57,8 +58,14 @@ impl Comparison {
 pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Result<Vec<Comparison>, String> {
     let mut scenario = profile_text::one_task(profile_text::to_yaml(agent))?;
     scenario.prices = prices;
+    let first = compare(&scenario, recorded, RUNS);
+    let is_clear = first.iter().all(|comparison| comparison.error().abs() < 0.7 * TOLERANCE);
+    Ok(if is_clear { first } else { compare(&scenario, recorded, 10 * RUNS) })
+}
+
+fn compare(scenario: &Scenario, recorded: &TaskMeans, runs: u64) -> Vec<Comparison> {
     let mut sums = [0.0; 5];
-    Replications::run_on(&scenario, 0..RUNS, &Samplers::default(), Digest::default(), |run| {
+    Replications::run_on(scenario, 0..runs, &Samplers::default(), Digest::default(), |run| {
         let figures = [
             run.makespan.as_secs(),
             f64::from(run.llm_calls),
@@ -71,7 +78,7 @@ pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Res
     let cost = recorded.input.zip(recorded.output).map(|(input, output)| {
         let [input, cache_write, cached_input, output] =
             [input.all, input.written, input.cached, output].map(|mean| mean.round() as u64);
-        prices.cost(BilledTokens { input, cache_write, cached_input, output })
+        scenario.prices.cost(BilledTokens { input, cache_write, cached_input, output })
     });
     let figures = [
         (Figure::Time, Some(recorded.seconds)),
@@ -81,9 +88,9 @@ pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Res
         (Figure::Cost, cost.filter(|cost| *cost > 0.0)),
     ];
     let pairs = figures.into_iter().zip(sums);
-    Ok(pairs
+    pairs
         .filter_map(|((figure, recorded), sum)| {
-            Some(Comparison { figure, recorded: recorded?, simulated: sum / RUNS as f64 })
+            Some(Comparison { figure, recorded: recorded?, simulated: sum / runs as f64 })
         })
-        .collect())
+        .collect()
 }
