@@ -1,43 +1,94 @@
-#![doc = include_str!("../README.md")]
+//! A deterministic simulator for teams of LLM agents: how many should work on a job, organised how, and at what cost.
 //!
-//! # Layers
-//!
-//! | layer | module | what it is |
+//! | task | start with | example |
 //! |---|---|---|
-//! | L0 | [`engine`], [`problem`] | time, event queue, keyed random streams, distributions; what is wrong with a file |
-//! | L1 | [`scaling`], [`workload`] | what theory predicts; what must be done |
-//! | L2 | [`team`] | who does it and all they share |
-//! | L3 | [`architecture`], [`record`], [`plan`] | how they coordinate; what a run leaves behind; plan files |
-//! | L4 | [`simulation`] | one run |
-//! | L5 | [`trace`] | recorded runs in and out, replay |
-//! | L6 | [`scenario`], [`corpus`] | scenario files and profiles; many recorded runs |
-//! | L7 | [`experiment`] | many runs |
-//! | L8 | [`prediction`] | predictions from recorded runs, and their errors |
-//! | L9 | [`report`] | results as text or picture |
-//! | L10 | `cli` | the only files, environment, clock, terminal |
+//! | forecast a plan file | [`Plan`], [`Forecast`] | `examples/forecast.rs` |
+//! | run or sweep a scenario | [`ScenarioFile`], [`simulate`], [`Sweep`] | `examples/sweep.rs` |
+//! | write and check a protocol | [`Protocol`], [`Registry`], [`explore`] | `examples/token_ring.rs` |
+//!
+//! ```
+//! use brooks::{ScenarioFile, Sweep, no_files};
+//!
+//! let scenario = ScenarioFile::open("hello", &no_files())?.with_axis("agents", "1,4")?;
+//! for row in Sweep::new(&scenario, 20).run(&|_| ())?.rows {
+//!     let time = row.metric("makespan_s").expect("the runs complete");
+//!     println!("{} agents, {}: {:.0} s", row.agents, row.architecture, time.mean);
+//! }
+//! # Ok::<(), brooks::Problems>(())
+//! ```
+//!
+//! Without its default features the library does no I/O, starts no threads and reads no clock.
+//!
+//! The internal modules are public and stay compatible, but are hidden from these pages. To see them, run
+//! `RUSTDOCFLAGS='--cfg brooks_internals' cargo doc --open`.
 
 // Tests may hold results against the standard library's own functions.
 #![cfg_attr(test, allow(clippy::disallowed_methods))]
 
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod architecture;
 #[cfg(feature = "cli")]
 #[expect(missing_docs, reason = "the help texts document the arguments")]
 #[expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "this layer touches the world")]
 #[expect(clippy::doc_markdown, reason = "help texts are for the terminal, not for Markdown")]
 #[expect(clippy::unnecessary_wraps, reason = "every command has the same form")]
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod cli;
+mod compat;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod corpus;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod engine;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod experiment;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod plan;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod prediction;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod problem;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod record;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod report;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod scaling;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod scenario;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod simulation;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod table;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod team;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod trace;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod workload;
+
+#[doc(inline)]
+pub use crate::{
+    architecture::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult, Registry},
+    engine::{MODEL_VERSION, Time, VERSION},
+    experiment::{LoggedRun, PointResult, Sweep, SweepResult, advice::Goal},
+    plan::{Plan, PlanFormat, PlanTask, ReadOptions},
+    prediction::forecast::{Forecast, Outlook, TeamForecast},
+    problem::{Problem, Problems},
+    record::{Ending, Metrics},
+    report::{forecast::headline, narrate::narrate, sweep_answer::SweepAnswer},
+    scaling::{Interval, Summary},
+    scenario::library::{Files, no_files},
+    scenario::{PlanSettings, ScenarioFile},
+    simulation::explorer::{Exploration, ExplorationBounds, Violation, explore},
+    simulation::{Scenario, simulate},
+    team::AgentId,
+    workload::TaskId,
+};
+
+/// The README example of commit 3cb26da must keep compiling.
+///
+/// ```
+#[doc = include_str!("../tests/releases/3cb26da/readme.rs")]
+/// ```
+#[cfg(doctest)]
+struct ReleasedExample;

@@ -57,6 +57,9 @@ use crate::cli::console::{CommandResult, Console};
 
 pub use forecast::forecast_with;
 
+#[doc(hidden)]
+pub use crate::compat::paths::cli::*;
+
 /// Parses the command line, runs the command and returns the exit code.
 pub fn main() -> ExitCode {
     ExitCode::from(execute())

@@ -24,6 +24,9 @@ pub use rng::{Keys, Purpose, Stream, key_of};
 pub use sampler::{Sampler, Samplers};
 pub use time::Time;
 
+#[doc(hidden)]
+pub use crate::compat::paths::engine::*;
+
 /// Version of this crate. The same scenario, seed and version give the same bytes.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 

@@ -11,6 +11,9 @@
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
+#[doc(hidden)]
+pub use crate::compat::paths::engine_rng::*;
+
 /// Use of a stream. The number is the index of its key in the replication's block.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(usize)]

@@ -17,6 +17,9 @@ use crate::scaling::stats::{Interval, paired_difference};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_compare::*;
+
 /// One team size under every architecture.
 #[derive(Clone, Debug)]
 pub struct Comparison {

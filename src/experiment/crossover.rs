@@ -4,7 +4,6 @@
 //! difference is known or their limit is reached ([`stochastic_root`](crate::scaling::stochastic_root)). A scan comes
 //! first; each interval with a change of sign is then bisected.
 
-use crate::experiment::advice::COMPLETING;
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::design::widened;
 use crate::experiment::variant::Variant;
@@ -16,6 +15,11 @@ use crate::scaling::variance_reduction::Variances;
 use crate::scaling::{Interval, Welford};
 use crate::scenario::{Axis, Node, NodeKind, ScenarioFile};
 use crate::simulation::Scenario;
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_crossover::*;
+#[doc(hidden)]
+pub use crate::experiment::advice::COMPLETING;
 /// Replications at the first look.
 pub const FIRST: u64 = 50;
 /// Runs with all figures in memory at a time.

@@ -45,3 +45,6 @@ pub use sweep::Sweep;
 pub use time_shares::TimeShares;
 pub use variant::Variant;
 pub use work_bounds::WorkBounds;
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment::*;

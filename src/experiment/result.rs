@@ -14,6 +14,9 @@ use crate::record::METRICS;
 use crate::scaling::stats::{Interval, Summary, paired_ratio};
 use crate::scaling::{amdahl, bounds, gustafson};
 
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_result::*;
+
 /// Summary of one point of a sweep. Serialises with serde, complete and exact.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PointResult {

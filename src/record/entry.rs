@@ -5,6 +5,9 @@ use crate::record::incident::Incident;
 use crate::team::AgentId;
 use crate::workload::{ArtifactId, TaskId};
 
+#[doc(hidden)]
+pub use crate::compat::paths::record_entry::*;
+
 /// Purpose of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StepKind {

@@ -1,9 +1,11 @@
 //! The figures of one run, and the table of them that help, docs, files and tests iterate over.
 
 use crate::engine::{Digest, Time};
-use crate::record::budget::TimeBudget;
 use crate::record::entry::Ending;
 use crate::record::incident::{INCIDENTS, IncidentCounts, IncidentKind};
+
+#[doc(hidden)]
+pub use crate::record::budget::TimeBudget;
 
 /// Every figure of one run. Definitions: [`METRICS`] and docs/MODEL.md. Serialises with serde; times are microseconds.
 ///

@@ -29,3 +29,6 @@ pub use observer::Observer;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
 pub use stats::Stats;
 pub use transmission::{Stage, Transmission};
+
+#[doc(hidden)]
+pub use crate::compat::paths::record::*;

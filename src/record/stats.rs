@@ -14,6 +14,9 @@ use crate::record::observer::Observer;
 use crate::team::{AgentId, BilledTokens, TeamPrices};
 use crate::workload::ArtifactId;
 
+#[doc(hidden)]
+pub use crate::compat::paths::record_stats::*;
+
 /// An observer that sums up a run; [`Stats::metrics`] gives the result.
 #[derive(Clone, Debug, Default)]
 pub struct Stats {

@@ -14,6 +14,9 @@ use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint, markdown};
 use crate::scenario::library::{self, SCENARIOS};
 
+#[doc(hidden)]
+pub use crate::compat::paths::report_check::*;
+
 /// Most rows of a printed table; files have all.
 const MOST_ROWS: usize = 40;
 

@@ -2,11 +2,14 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::experiment::sweep::law_fits::{CurveVerdict, Fits};
+use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::scaling::trend::{DECLINE, Trend};
 use crate::scaling::{Estimate, Fit, NoRegime, Verdict};
+
+#[doc(hidden)]
+pub use crate::experiment::sweep::law_fits::Fits;
 
 /// Returns one line: the law of the curve with its parameters, or the reason why there is none.
 pub fn to_text(fits: &Fits) -> String {

@@ -79,6 +79,9 @@ pub use crate::engine::VERSION;
 use crate::engine::Time;
 use crate::scaling::{Interval, Variances};
 
+#[doc(hidden)]
+pub use crate::compat::paths::report::*;
+
 /// Version of all JSON documents; incremented by breaking changes.
 pub const SCHEMA_VERSION: u32 = 1;
 

@@ -9,6 +9,9 @@ use crate::scaling::sample::SizeGroup;
 use crate::scaling::tails::{normal_upper, t_quantile};
 use crate::scaling::{Fit, Point, Sample};
 
+#[doc(hidden)]
+pub use crate::compat::paths::scaling_bootstrap::*;
+
 /// Resampling method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resampling {

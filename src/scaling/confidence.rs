@@ -12,6 +12,9 @@ use crate::scaling::near_bounds::{Neighbourhood, Points};
 use crate::scaling::tails::t_quantile;
 use crate::scaling::{Fit, Interval, Point};
 
+#[doc(hidden)]
+pub use crate::compat::paths::scaling_confidence::*;
+
 /// The 95 % quantile of chi-square with one degree of freedom.
 const CHI_SQUARE: f64 = 3.841_458_820_694_124;
 

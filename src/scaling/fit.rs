@@ -6,7 +6,10 @@ use crate::engine::math;
 use crate::scaling::least_squares::minimise;
 use crate::scaling::tails::{f_upper, t_quantile};
 use crate::scaling::usl::best_neighbour;
-use crate::scaling::{Interval, Law, Point, Shape};
+use crate::scaling::{Interval, Law, Shape};
+
+#[doc(hidden)]
+pub use crate::scaling::Point;
 
 /// Pure error: the scatter of repeated measurements at the same team sizes, which no curve can explain.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

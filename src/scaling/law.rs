@@ -1,7 +1,11 @@
 //! The registry of scaling laws.
 
-use crate::scaling::scaling_law::ScalingLaw;
 use crate::scaling::{amdahl, gustafson, linear, usl};
+
+#[doc(hidden)]
+pub use crate::compat::paths::scaling_law::*;
+#[doc(hidden)]
+pub use crate::scaling::scaling_law::ScalingLaw;
 
 /// A row of the registry.
 pub struct Law {

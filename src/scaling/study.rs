@@ -7,6 +7,9 @@ use crate::scaling::trend::{Trend, trend};
 use crate::scaling::verdict::{intervals, judge_means, needs, superlinear};
 use crate::scaling::{FTest, Fit, FitError, Law, MeasurementKind, Sample, Verdict, fit, karp_flatt};
 
+#[doc(hidden)]
+pub use crate::compat::paths::scaling_study::*;
+
 /// A fitted law with the intervals of its parameters.
 #[derive(Clone, Debug)]
 pub struct Fitted {

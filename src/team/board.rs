@@ -30,8 +30,13 @@ use std::sync::{Arc, OnceLock};
 use crate::engine::idset::{Sparse, Words};
 use crate::engine::{BitMatrix, Id, IdSet, InlineVec, Time};
 use crate::team::AgentId;
-use crate::team::task_entry::{ClaimOutcome, NOBODY, Opened, Status, TaskEntry};
+use crate::team::task_entry::{NOBODY, Opened, TaskEntry};
 use crate::workload::{Task, TaskGraph, TaskId};
+
+#[doc(hidden)]
+pub use crate::team::task_entry::ClaimOutcome;
+#[doc(hidden)]
+pub use crate::team::task_entry::Status;
 
 /// All tasks of a run.
 #[derive(Clone, Debug)]

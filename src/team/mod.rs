@@ -59,3 +59,6 @@ pub use resource::{Blocks, MERGE_QUEUE, Resource};
 pub use task_entry::{ClaimOutcome, Status};
 pub(crate) use view::SharedState;
 pub use view::{TaskList, View};
+
+#[doc(hidden)]
+pub use crate::compat::paths::team::*;

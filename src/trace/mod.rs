@@ -42,3 +42,6 @@ pub use person_time::time_for_persons;
 pub use summary::TraceSummary;
 pub use usage::Tokens;
 pub use work::{RecordedWork, work_of};
+
+#[doc(hidden)]
+pub use crate::compat::paths::trace::*;

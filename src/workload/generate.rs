@@ -5,7 +5,12 @@
 use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, Keys, Sampler};
 use crate::workload::TaskSpec;
-use crate::workload::shapes::{self, Direction, Free, TaskFactory};
+use crate::workload::shapes::{self, TaskFactory};
+
+#[doc(hidden)]
+pub use crate::workload::shapes::Direction;
+#[doc(hidden)]
+pub use crate::workload::shapes::Free;
 
 /// A family of task graphs and its parameters. Every `size` is in output tokens and is drawn for each task.
 ///

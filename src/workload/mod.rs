@@ -26,3 +26,6 @@ pub use potential::{ListedTask, PotentialWork, Repetition, Split};
 pub use shapes::{Direction, Free, drawn_size};
 pub use task::{ArtifactId, RecordedCost, Task, TaskId, TaskSpec};
 pub use unfolding::{BaseWork, Unfolding, UnfoldingWork};
+
+#[doc(hidden)]
+pub use crate::compat::paths::workload::*;

@@ -20,6 +20,9 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use common::{Count, DecimalChoice, file_of, threads};
 
+#[doc(hidden)]
+pub use crate::compat::paths::cli_args::*;
+
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]
 #[command(name = "brooks", version, max_term_width = 100, disable_help_subcommand = true)]

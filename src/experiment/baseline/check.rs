@@ -5,11 +5,22 @@ use crate::experiment::Replications;
 use crate::experiment::baseline::curve::{self, RuleOutcome};
 use crate::experiment::baseline::difference::{Scale, difference};
 use crate::experiment::baseline::grid::{self, Grid, GridPoint};
-use crate::experiment::baseline::outcome::{CAN_BE_HELD, COMPLETED, CheckVerdict, Held, MetricOutcome, PointOutcome};
+use crate::experiment::baseline::outcome::{CAN_BE_HELD, CheckVerdict};
 use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
 use crate::record::Ending;
 use crate::scaling::benjamini_hochberg;
 use crate::scenario::ScenarioFile;
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_baseline_check::*;
+#[doc(hidden)]
+pub use crate::experiment::baseline::outcome::COMPLETED;
+#[doc(hidden)]
+pub use crate::experiment::baseline::outcome::Held;
+#[doc(hidden)]
+pub use crate::experiment::baseline::outcome::MetricOutcome;
+#[doc(hidden)]
+pub use crate::experiment::baseline::outcome::PointOutcome;
 
 /// False discovery rate.
 const FALSE_FINDINGS: f64 = 0.05;

@@ -18,6 +18,9 @@ use crate::scaling::proportion::Proportion;
 use crate::scaling::{Interval, Summary};
 use crate::scenario::{Node, ScenarioFile};
 
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_baseline_contract::*;
+
 /// Relative difference of makespans up to which teams are equally good.
 const AS_GOOD: f64 = 0.02;
 /// Relative excess over Amdahl's speedup that counts as rounding.

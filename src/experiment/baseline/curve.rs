@@ -3,12 +3,17 @@
 use crate::experiment::Replications;
 use crate::experiment::baseline::grid::Grid;
 use crate::experiment::baseline::outcome::{CheckVerdict, PointOutcome};
-use crate::experiment::baseline::recorded::{CurveParameter, RecordedBaseline, RecordedCurve};
+use crate::experiment::baseline::recorded::{CurveParameter, RecordedBaseline};
 use crate::experiment::result::curve_of;
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{MeasurementKind, Study, law};
 use crate::scenario::ScenarioFile;
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_baseline_curve::*;
+#[doc(hidden)]
+pub use crate::experiment::baseline::recorded::RecordedCurve;
 
 /// Resamples for the interval of a peak.
 const RESAMPLES: u32 = 400;

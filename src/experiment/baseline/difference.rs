@@ -3,6 +3,9 @@
 use crate::scaling::Welford;
 use crate::scaling::tails::{t_quantile, t_upper};
 
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_baseline_difference::*;
+
 /// Values of a figure by replication; none where the run did not complete.
 pub type Values = [Option<f64>];
 

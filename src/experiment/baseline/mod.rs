@@ -26,3 +26,6 @@ pub use identity::Identity;
 pub use outcome::{COMPLETED, CheckVerdict, Held, MetricOutcome, Overall, PointOutcome};
 pub use recorded::{CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource};
 pub use recording::{LEAST_REPLICATIONS, MOST_REPLICATIONS, from_samples, record, usual_replications};
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_baseline::*;

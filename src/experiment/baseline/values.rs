@@ -6,6 +6,9 @@
 use crate::experiment::Replications;
 use crate::scaling::Welford;
 
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_baseline_values::*;
+
 /// Steps from the least to the greatest.
 const STEPS: u32 = 64 * 64 * 64 - 1;
 const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

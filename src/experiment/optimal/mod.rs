@@ -11,9 +11,7 @@ mod steps;
 
 use std::ops::Range;
 
-use crate::experiment::advice::{
-    COMPLETING, Candidate, Choice, Goal, TeamAdvice, TeamOutcome, TriedTeam, advise, choose,
-};
+use crate::experiment::advice::{Candidate, Choice, Goal, TeamAdvice, TeamOutcome, TriedTeam, advise, choose};
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
@@ -28,6 +26,11 @@ use crate::simulation::Scenario;
 
 pub use runs::{OBJECTIVES, Objective, Runs};
 pub use steps::{Pays, SizeStep, stops};
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_optimal::*;
+#[doc(hidden)]
+pub use crate::experiment::advice::COMPLETING;
 
 /// n0: replications of Kim and Nelson's first stage, which estimate variances.
 pub const FIRST: u64 = 50;

@@ -23,5 +23,8 @@ pub(crate) use points::{baseline_settings, key_of, with};
 pub use points::{describe, label, name_of};
 pub use stream::{Control, Finished};
 
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_sweep::*;
+
 #[cfg(test)]
 mod tests;

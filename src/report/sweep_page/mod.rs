@@ -22,6 +22,9 @@ use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::facets::Layout;
 pub use crate::report::sweep_page::provenance::Provenance;
 
+#[doc(hidden)]
+pub use crate::compat::paths::report_sweep_page::*;
+
 /// Most facets with a verdict of their own.
 const MOST_JUDGED: usize = 12;
 

@@ -28,9 +28,12 @@ mod spans;
 mod swe_agent;
 mod table;
 
-use crate::table::Head;
-
 pub use importer::{ImportUnit, Importer, connected};
+
+#[doc(hidden)]
+pub use crate::compat::paths::trace_import::*;
+#[doc(hidden)]
+pub use crate::table::Head;
 
 /// All importers, by number of users, largest first. Detection takes the first match.
 pub static IMPORTERS: &[&Importer] = &[
