@@ -24,11 +24,12 @@
 
 // Tests may hold results against the standard library's own functions.
 #![cfg_attr(test, allow(clippy::disallowed_methods))]
+#![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "some items serve only the command line"))]
 
 #[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod architecture;
 #[cfg(feature = "cli")]
-#[expect(missing_docs, reason = "the help texts document the arguments")]
+#[allow(missing_docs, reason = "the help texts document the arguments")]
 #[expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "this layer touches the world")]
 #[expect(clippy::doc_markdown, reason = "help texts are for the terminal, not for Markdown")]
 #[expect(clippy::unnecessary_wraps, reason = "every command has the same form")]
