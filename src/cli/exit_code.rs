@@ -1,4 +1,4 @@
-//! Exit codes, listed in the README.
+//! Exit codes, listed in docs/library.md.
 
 use crate::cli::console::Failure;
 
