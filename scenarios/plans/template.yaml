@@ -17,6 +17,7 @@ architecture: worktrees     # or solo, peers, subagents, teammates
 prices: { model: claude-sonnet-5, cache_lifetime: 1h }
 
 sweep:
+  architecture: [worktrees, subagents, teammates]
   agents: 1..5
 replications: 200
 

@@ -36,6 +36,16 @@ fn separate_tasks_get_a_team_and_coupled_ones_do_not() {
 }
 
 #[test]
+fn peers_are_advised_only_on_request() {
+    // A slow start makes worktrees lose to peers, and a slow lead the other setups.
+    let scenario = "workload: {time: 20m, tasks: [{id: a}, {id: b}]}\nteam: {profile: coding-agent}\nteamwork: {dispatch: 1h, spawn: 1h}\n";
+    let found = forecast(scenario, "");
+    assert_eq!(found["teams"][1]["architecture"], "peers");
+    assert_eq!(found["advice"]["architecture"], "solo");
+    assert_eq!(forecast(&format!("{scenario}architecture: peers"), "")["advice"]["architecture"], "peers");
+}
+
+#[test]
 fn goals_change_the_advice() {
     let (thrifty, hurried) = (forecast(APART, "--deadline 10h"), forecast(APART, "--value-of-time 1000usd/h"));
     assert!(mean(advised(&thrifty), "time_s") > mean(advised(&hurried), "time_s"));
@@ -132,7 +142,7 @@ fn finds_the_only_unfinished_plan_of_a_project() {
     ]);
     brooks("forecast -r 10").within(folder.path().join("src")).run().fails(0, "reading ../specs/2/tasks.md");
     brooks("forecast --all").within(&folder).run().fails(2, "2 plans found").fails(2, "specs/1/tasks.md: 1 task");
-    brooks("forecast").within(&project(&[(".git/x", "")])).run().fails(2, "no plan found");
+    brooks("forecast").within(project(&[(".git/x", "")]).path()).run().fails(2, "no plan found");
 }
 
 #[test]

@@ -92,7 +92,10 @@ impl Forecast {
             return Err(refusal(&file, "a budget or a value of time needs prices", "a known --model, or --prices"));
         }
         let candidates: Vec<(u32, Node)> = teams::candidates(&file, &scenario);
-        let teams = teams::simulate(&file, &candidates)?;
+        let mut teams = teams::simulate(&file, &candidates)?;
+        if teams::rule_out_peers(&file, &mut teams) {
+            assumptions.push("peers are shown but not advised: recorded ones were slower than one agent".to_owned());
+        }
         let choice = choose(&teams.iter().map(|team| team.candidate).collect::<Vec<_>>(), &goal);
         let Some(choice) = choice.filter(|_| teams[0].agents == 1) else {
             return Err(refusal(

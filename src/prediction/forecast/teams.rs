@@ -12,6 +12,10 @@ use crate::scenario::{Node, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
 use crate::simulation::Scenario;
 use crate::workload::Measure;
 
+/// Shown for comparison, but advised only if a scenario asks for it: recorded teams of peers were slower than one agent,
+/// so a simulated gain has no evidence behind it.
+const PEERS: &str = "peers";
+
 /// The distribution of a figure over single jobs: 8 in 10 fall between `p10` and `p90`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
@@ -97,16 +101,29 @@ pub(super) fn candidates(file: &ScenarioFile, scenario: &Scenario) -> Vec<(u32, 
         Some(values) => values.iter().filter_map(|value| u32::try_from(value.whole()?).ok()).collect(),
         None => team_sizes(Measure::by_size(&scenario.graph).width.value(), None),
     };
-    let architectures = axis("architecture").unwrap_or_else(|| match scenario.extensions().tool_loops {
+    let mut architectures = axis("architecture").unwrap_or_else(|| match scenario.extensions().tool_loops {
         Some(_) => SETUPS.map(Node::from).to_vec(),
         None => vec![file.root().key("architecture").cloned().unwrap_or(scenario.architecture_name.as_str().into())],
     });
+    if architectures.iter().map(Node::text).eq(SETUPS.map(Some)) {
+        architectures.insert(0, PEERS.into());
+    }
     let mut teams = vec![(1, Node::from("solo"))];
     for agents in sizes.into_iter().filter(|&agents| agents > 1) {
         teams
             .extend(architectures.iter().filter(|name| name.text() != Some("solo")).map(|name| (agents, name.clone())));
     }
     teams
+}
+
+/// Rules out peers unless the scenario names them. Returns true if that affects a team.
+pub(super) fn rule_out_peers(file: &ScenarioFile, teams: &mut [TeamForecast]) -> bool {
+    let mut named = file.axes().iter().flat_map(|axis| &axis.values).chain(file.root().key("architecture"));
+    let is_wanted = named.any(|value| value.text() == Some(PEERS));
+    for team in teams.iter_mut() {
+        team.candidate.is_eligible = is_wanted || team.architecture != PEERS;
+    }
+    teams.iter().any(|team| !team.candidate.is_eligible)
 }
 
 /// Simulates these teams, and leaves out those that do not finish reliably.

@@ -136,7 +136,7 @@ fn start(forecast: &Forecast) -> String {
         && schedule.graph.topological().iter().filter(|task| is_numbered(task)).count() * 2 > schedule.graph.len();
     let name = |&task: &TaskId| {
         let (id, title) = (&schedule.graph[task].id, &schedule.titles[task.index()]);
-        if title.is_empty() || !needs_titles { id.clone() } else { format!("{id} ({})", cut(title, 64 / ready.len())) }
+        if title.is_empty() || !needs_titles { id.clone() } else { format!("{id} ({})", cut(title, 54 / ready.len())) }
     };
     ready.iter().map(name).collect::<Vec<_>>().join(", ")
 }

@@ -14,8 +14,8 @@ use crate::scenario::read::read;
 use crate::team::tool_loop::{Teamwork, ToolLoop};
 use crate::workload::{Measure, TaskGraph, TaskSpec};
 
-/// The architectures that a forecast compares with one agent.
-pub(crate) const SETUPS: [&str; 4] = ["peers", "worktrees", "subagents", "teammates"];
+/// The architectures that a forecast may advise besides one agent.
+pub(crate) const SETUPS: [&str; 3] = ["worktrees", "subagents", "teammates"];
 const PROFILE: &str = "coding-agent";
 const MAX_AGENTS: u32 = 16;
 /// Tasks times replications per team. The luck of single tasks averages out in a long plan, so it needs fewer runs.
