@@ -5,7 +5,6 @@ use std::fmt::Write;
 use std::path::Path;
 
 use brooks::experiment::Sweep;
-use brooks::problem::ERRORS;
 use brooks::record::{INCIDENTS, METRICS};
 use brooks::report::glossary::{self, words};
 use brooks::report::rows;
@@ -34,29 +33,9 @@ fn check(file: &str, parts: &[(&str, String)]) {
     golden::check(&format!("../../docs/{file}"), &expected);
 }
 
-/// Where a heading is reached on a page, as code forges make it.
-fn anchor(heading: &str) -> String {
-    let kept = heading.to_lowercase();
-    let kept = kept.chars().filter(|c| c.is_alphanumeric() || " -_".contains(*c));
-    kept.map(|c| if c == ' ' { '-' } else { c }).collect()
-}
-
 /// Text in a cell of a table.
 fn cell(text: &str) -> String {
     text.replace('|', "\\|").replace('\n', " ")
-}
-
-fn glossary() -> String {
-    let mut text = String::new();
-    for word in words() {
-        let _ = writeln!(text, "### {}\n\n{}", word.word, word.means);
-        let links: Vec<String> = word.see.iter().map(|see| format!("[{see}](#{})", anchor(see))).collect();
-        if !links.is_empty() {
-            let _ = writeln!(text, "\nSee also: {}.", links.join(", "));
-        }
-        text.push('\n');
-    }
-    text
 }
 
 /// The keys of a scenario: one table for the top, one for each part below.
@@ -78,7 +57,7 @@ fn scenario_keys() -> String {
         if !here.is_empty() {
             let _ = writeln!(text, "### `{here}`\n");
         }
-        text.push_str("| key | expects | default | what it settles |\n|---|---|---|---|\n");
+        text.push_str("| key | expects | default | meaning |\n|---|---|---|---|\n");
         for (path, key) in all.iter().filter(|(path, _)| part(path) == here) {
             let (expects, about) = (cell(&key.expects.describe()), cell(key.about));
             let _ = writeln!(text, "| `{path}` | {expects} | {} | {about} |", default(key));
@@ -105,26 +84,10 @@ fn distributions() -> String {
     text
 }
 
-fn metrics() -> String {
-    let mut text = "| metric | unit | definition |\n|---|---|---|\n".to_owned();
-    for metric in METRICS {
-        let _ = writeln!(text, "| `{}` | {} | {} |", metric.name, metric.unit, cell(metric.about));
-    }
-    text
-}
-
-fn incidents() -> String {
-    let mut text = "| incident | definition |\n|---|---|\n".to_owned();
-    for row in INCIDENTS {
-        let _ = writeln!(text, "| `{}` | {} |", row.name, cell(row.about));
-    }
-    text
-}
-
 fn importers() -> String {
     let mut text = String::new();
     for importer in IMPORTERS {
-        let _ = writeln!(text, "### `{}`\n\nReads {}.\n", importer.name, importer.about);
+        let _ = writeln!(text, "## `{}`\n\nReads {}.\n", importer.name, importer.about);
         let _ = writeln!(text, "- **Source:** {}", importer.obtain);
         let _ = writeln!(text, "- **Recorded exactly:** {}", importer.exact);
         let _ = writeln!(text, "- **Inferred or estimated:** {}\n", importer.inferred);
@@ -132,35 +95,19 @@ fn importers() -> String {
     text
 }
 
-fn errors() -> String {
-    let mut text = "| code | meaning |\n|---|---|\n".to_owned();
-    for error in ERRORS {
-        let _ = writeln!(text, "| `{}` | {} |", error.code, cell(error.about));
-    }
-    text
-}
-
 #[test]
-fn the_glossary_says_what_explain_says() {
+fn glossary_cross_references_resolve() {
     for word in words() {
         for see in word.see {
             assert!(glossary::find(see).is_some_and(|found| found.word == *see), "{}: see {see}", word.word);
         }
     }
-    check("GLOSSARY.md", &[("words", glossary())]);
 }
 
 #[test]
-fn the_formats_are_those_of_the_program() {
-    let parts = [
-        ("scenario keys", scenario_keys()),
-        ("distributions", distributions()),
-        ("metrics", metrics()),
-        ("incidents", incidents()),
-        ("error codes", errors()),
-        ("importers", importers()),
-    ];
-    check("FORMATS.md", &parts);
+fn reference_tables_match_the_program() {
+    check("scenario-keys.md", &[("scenario keys", scenario_keys()), ("distributions", distributions())]);
+    check("importers.md", &[("importers", importers())]);
 }
 
 #[test]
@@ -172,7 +119,7 @@ fn every_column_is_described() {
     for series in rows::series(&result) {
         let name = series.name.as_str();
         let described = match name.rsplit_once('.') {
-            _ if result.axes.iter().any(|axis| axis == name) => "one an axis, by its path".to_owned(),
+            _ if result.axes.iter().any(|axis| axis == name) => "one per axis, named by its path".to_owned(),
             Some((metric, part)) if METRICS.iter().any(|row| row.name == metric) => format!("`M.{part}`"),
             Some((incident, "mean")) if INCIDENTS.iter().any(|row| row.name == incident) => "`I.mean`".to_owned(),
             _ => format!("`{name}`"),

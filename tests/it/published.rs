@@ -196,7 +196,8 @@ Each preset reproduces a figure of a publication: `brooks run published/NAME`, `
 - **Ordering**: only the order of the values is reproduced.
 - **Illustration**: the published figure is an input of the preset. It shows what the figure means, and predicts nothing.
 
-This page is made of the headings of the files and checked by tests/it/published.rs; `BROOKS_BLESS=1` writes it again.
+Each file's header gives its source, assumptions, tolerance and test. tests/it/published.rs generates this page, and names
+the tests of the figures without a preset.
 ";
 
 /// A preset and its headings.
@@ -287,18 +288,18 @@ fn every_preset_is_built_in_and_says_what_it_is() {
 #[test]
 fn the_page_is_made_of_the_headings() {
     let mut page = INTRODUCTION.to_owned();
-    page.push_str("\n| preset | published | source | kind | given | assumed | reached | tolerance | test |\n");
-    page.push_str("|---|---|---|---|---|---|---|---|---|\n");
+    page.push_str("\n| preset | published | reached | kind |\n");
+    page.push_str("|---|---|---|---|\n");
     for name in names() {
         let preset = Preset::read(&name);
-        let columns = ["Published", "Source", "Kind", "Given", "Assumed", "Reached", "Tolerance", "Test"];
+        let columns = ["Published", "Reached", "Kind"];
         let cells = columns.map(|heading| preset.heading(heading).trim_end_matches('.').to_owned());
         writeln!(page, "| [{name}]({name}.yaml) | {} |", cells.join(" | ")).expect("a text");
     }
-    page.push_str("\n## Figures without a preset\n\n| figure | source | kind | test |\n|---|---|---|---|\n");
+    page.push_str("\n## Figures without a preset\n\n| figure | source | kind |\n|---|---|---|\n");
     for row in WITHOUT_A_PRESET {
         assert_test(row[3]);
-        writeln!(page, "| {} |", row.join(" | ")).expect("a text");
+        writeln!(page, "| {} |", row[..3].join(" | ")).expect("a text");
     }
     page.push_str("\n## Not reproduced\n\n| figure | source | reason |\n|---|---|---|\n");
     for row in NOT_REPRODUCED {
