@@ -1,7 +1,7 @@
-//! How fast is the engine? Nanoseconds a run of W3 (BENCHMARK in docs/DESIGN.md) for every architecture, team size and
-//! pacing, beside the hand-written loop that makes the same draws. Read the ratios: machines differ and drift.
+//! How fast is the engine? Nanoseconds a run of W3 (scenarios/bench.yaml) for every architecture, team size and
+//! pacing, beside the bare loop that makes the same draws. Read the ratios: machines differ and drift.
 //!
-//! `w3/...` is the comparison: `bare` is the loop by hand, `stats` keeps every figure, `dyn` the same through a trait
+//! `w3/...` is the comparison: `bare` is the bare loop, `stats` keeps every figure, `dyn` the same through a trait
 //! object as sweeps do, `silent` has no observer. The other groups are one architecture each on the same graph.
 
 mod bare;

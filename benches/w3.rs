@@ -3,7 +3,7 @@
 //!
 //! `w3 ENGINE async|rounds AGENTS RUNS` prints a line of JSON: runs, and mean and standard deviation of the makespan (s)
 //! and of the attempts (without rounds) or conflicts (in rounds) where the engine knows them. Engines: `bare` is the
-//! loop by hand, `silent` has no observer, `stats` keeps every figure, `dyn` the same through a trait object as sweeps
+//! bare loop, `silent` has no observer, `stats` keeps every figure, `dyn` the same through a trait object as sweeps
 //! do, `log` keeps every entry as well, `trace` makes a file of brooks' own format from those. Without arguments it
 //! does a little of each.
 

@@ -1,4 +1,4 @@
-//! The benchmark workload W3, and the loop that somebody would write by hand for it and for nothing else. It makes the
+//! The benchmark workload W3, and the loop that somebody would write for it and for nothing else. It makes the
 //! same keyed draws as the simulator, so the two must agree to the microsecond; what it takes is the yardstick.
 //!
 //! W3: 20 tasks; task j >= 5 needs j - 5, and j - 4 too if j is odd. An attempt is a call, lognormal(2.5, 0.6) s, then
@@ -83,7 +83,7 @@ pub(crate) fn scenario(
     }
 }
 
-/// The hand-written loop: packed integer events in a sorted array, a word of ready tasks, and no figure but one.
+/// The bare loop: packed integer events in a sorted array, a word of ready tasks, and no figure but one.
 pub(crate) struct Bare {
     source: KeySource,
     call: Sampler,

@@ -1,4 +1,4 @@
-"""W3 as a plain loop over heapq: what one writes by hand in Python. `heapq_loop.py async|rounds|edits AGENTS RUNS`."""
+"""W3 as a plain loop over heapq: what one writes in Python. `heapq_loop.py async|rounds|edits AGENTS RUNS`."""
 
 import heapq
 import random

@@ -1,4 +1,4 @@
-//! Writes the hand-made files of the project's tests to `corpus/`, a folder a target: what fuzzing starts from.
+//! Writes the synthetic files of the project's tests to `corpus/`, a folder a target: what fuzzing starts from.
 
 use std::fs;
 use std::path::Path;

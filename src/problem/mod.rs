@@ -37,7 +37,7 @@ pub static ERRORS: &[ErrorCode] = &[
          indentation, an unclosed bracket or quote, a tab, a second document.",
     ),
     error("empty", "The file is empty."),
-    error("unknown-key", "The key does not exist here. `brooks schema` and docs/FORMATS.md list the keys."),
+    error("unknown-key", "The key does not exist here. `brooks schema` and docs/scenario-keys.md list the keys."),
     error("duplicate-key", "A key is given twice. Remove one of the two."),
     error("missing-key", "A required key is missing; it has no default."),
     error("one-of", "Exactly one of these keys is required; none or several are given."),

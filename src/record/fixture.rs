@@ -1,4 +1,4 @@
-//! A small run made by hand, for tests: three rounds of two agents, with something of everything, stalled at the end.
+//! A small run made for the tests, for tests: three rounds of two agents, with something of everything, stalled at the end.
 
 use crate::engine::Time;
 use crate::record::{

@@ -7,7 +7,7 @@ use crate::record::incident::{INCIDENTS, IncidentCounts, IncidentKind};
 #[doc(hidden)]
 pub use crate::record::budget::TimeBudget;
 
-/// Every figure of one run. Definitions: [`METRICS`] and docs/MODEL.md. Serialises with serde; times are microseconds.
+/// Every figure of one run. Definitions: [`METRICS`]. Serialises with serde; times are microseconds.
 ///
 /// ```
 /// use brooks::scenario::{ScenarioFile, library};

@@ -1,4 +1,4 @@
-//! Glossary of `brooks explain` and docs/GLOSSARY.md: one term per concept.
+//! Glossary of `brooks explain`: one term per concept.
 
 use crate::report::glossary_faults::FAULTS;
 use crate::report::glossary_output::OUTPUT;

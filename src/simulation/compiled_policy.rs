@@ -185,7 +185,7 @@ impl CompiledPolicy {
         found.map_or(trajectory, |place| self.runs[place].first)
     }
 
-    /// Selects the recorded call of least cost for an observation (docs/MODEL.md, section 2.11).
+    /// Selects the recorded call of least cost for an observation (docs/mechanisms/learned-policies.md).
     pub(crate) fn select(
         &self,
         observation: &Observation,

@@ -268,7 +268,7 @@ fn damaged_parquet_never_panics() {
     }
 }
 
-/// Bytes of a Parquet file with one column `a` of 32-bit integers and one row, the value 0 (docs/DESIGN.md).
+/// Bytes of a Parquet file with one column `a` of 32-bit integers and one row, the value 0.
 const SMALLEST: &str = "504152311500150815082c15021500150615060000000000001502192c48016d1502001502250018 \
     0161001602191c191c26001c1502192500061918016115001602162a162a2608491c150015001502 \
     000000162a16022608162a1400002800191c1c0000004d00000050415231";

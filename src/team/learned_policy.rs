@@ -10,7 +10,7 @@ use crate::workload::{ArtifactId, TaskGraph};
 pub const TASK_CLASSES: usize = 6;
 
 /// Weight of a run on the same files in another order. Predictions of single agents are about as accurate with
-/// 0.3 as with 1 (docs/DESIGN.md).
+/// 0.3 as with 1.
 const OTHER_ORDER: f64 = 0.4;
 
 /// Class of a task that is not done, as an agent can know it. The number is the index in the arrays of a [`RecordedCall`].

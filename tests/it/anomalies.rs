@@ -1,4 +1,4 @@
-//! Anomalies: each in a small run made by hand and in its neighbour without it, in simulated worlds against the simulator's
+//! Anomalies: each in a small run made for the tests and in its neighbour without it, in simulated worlds against the simulator's
 //! own events, and in the recorded runs of the paper against their metrics.
 
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The simulator against a loop written by hand for one workload: the same makespan, replication by replication.
+//! The simulator against a loop written for one workload: the same makespan, replication by replication.
 
 #[path = "../../benches/bare/mod.rs"]
 mod bare;

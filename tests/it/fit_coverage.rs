@@ -1,6 +1,6 @@
 //! Whether intervals hold what they promise, and laws are recognised: on data made from known laws.
 //!
-//! 1,000 seeds under `BROOKS_COVERAGE=1`; docs/MODEL.md section 6 has the figures. `BROOKS_SHOW=1` prints them.
+//! 1,000 seeds under `BROOKS_COVERAGE=1`; docs/accuracy.md has the figures. `BROOKS_SHOW=1` prints them.
 
 use brooks::engine::{Keys, Purpose, Stream};
 use brooks::scaling::stats::Summary;
@@ -10,7 +10,7 @@ use brooks::scaling::{Fit, MeasurementKind, Sample, Study, Verdict, fit, law};
 
 const SIZES: [f64; 8] = [1.0, 2.0, 3.0, 4.0, 6.0, 8.0, 12.0, 16.0];
 
-/// With `BROOKS_COVERAGE` the figures of docs/MODEL.md are measured; else a few seeds stand for them.
+/// With `BROOKS_COVERAGE` the figures of docs/accuracy.md are measured; else a few seeds stand for them.
 fn is_thorough() -> bool {
     std::env::var_os("BROOKS_COVERAGE").is_some()
 }
@@ -126,7 +126,7 @@ fn intervals_hold_the_truth() {
                 Noise::Times(_, cv) if cv > 0.3 => (0.92, 0.98),
                 _ => (0.93, 0.97),
             };
-            // Three standard errors of the share itself; the table of docs/MODEL.md has the figures.
+            // Three standard errors of the share itself; the table of docs/accuracy.md has the figures.
             let slack = 3.0 * (0.05 * 0.95 / seeds() as f64).sqrt() * if is_thorough() { 0.5 } else { 1.0 };
             if !(low - slack..=high + slack).contains(&covered) {
                 wrong.push(format!("{name} {shape:?} {noise:?}: {parameter} {covered}"));

@@ -1,4 +1,4 @@
-//! Logs of chats with coding agents, made by hand: one small session in each format.
+//! Logs of chats with coding agents, made for the tests: one small session in each format.
 
 #![expect(clippy::float_cmp, reason = "times are small whole numbers")]
 

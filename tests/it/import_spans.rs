@@ -1,5 +1,5 @@
 //! The importers of tracing data, otlp and observations: on recorded samples where `BROOKS_DATA` points to, on documents
-//! made by hand, and on broken ones.
+//! made for the tests, and on broken ones.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -224,7 +224,7 @@ fn a_trace_comes_back_from_otlp() {
     }
 }
 
-/// Documents made by hand, each with the importer that reads it.
+/// Documents made for the tests, each with the importer that reads it.
 const MADE: [(&str, &str, &str); 8] = [
     ("otlp", "dialects.otlp.jsonl", include_str!("../fixtures/spans/dialects.otlp.jsonl")),
     ("otlp", "jaeger.json", include_str!("../fixtures/spans/jaeger.json")),

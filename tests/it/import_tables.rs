@@ -1,5 +1,5 @@
 //! Tables, sessions of kv-cache-tester, Inspect logs and ATIF trajectories: recorded ones, read from where
-//! `BROOKS_DATA` points to, and small ones made by hand.
+//! `BROOKS_DATA` points to, and small ones made for the tests.
 
 mod fixtures;
 

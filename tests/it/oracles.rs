@@ -202,7 +202,7 @@ fn attempts_a_task_are_geometric() {
     }
 }
 
-/// The benchmark workload as two independent programs ran it, 0.5 to 1 million times each: docs/DESIGN.md.
+/// The benchmark workload as two independent programs ran it, 0.5 to 1 million times each.
 #[test]
 fn the_benchmark_s_reference_statistics() {
     let specs = Generator::bench(Dist::Constant(100.0)).generate(1);

@@ -197,7 +197,7 @@ fn the_more_is_discovered_the_more_agents_are_worth_having() {
     assert!((same - 1.0).abs() < 1e-9, "nobody shares what is discovered");
 }
 
-/// Figures of two other implementations, over half a million runs and more (docs/DESIGN.md).
+/// Figures of two other implementations, over half a million runs and more.
 #[test]
 fn the_benchmark_meets_its_reference() {
     let free = sweep("bench", &[], 4_000);

@@ -1,5 +1,5 @@
 //! Three tasks and two agents: each architecture under each policy and pacing, entry by entry, against
-//! `tests/golden/three_tasks.txt`. That file was reasoned by hand and is never rewritten by a test.
+//! `tests/golden/three_tasks.txt`. That file was derived from the rules and is never rewritten by a test.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -6,7 +6,7 @@
 //!   are tool loops, and teams pay the overheads of `teamwork`.
 //!
 //! One run is a small sample. Prediction intervals therefore come from a bootstrap (`uncertainty.rs`): the run is
-//! resampled in blocks, learned from and simulated again. Rule and coverage: docs/MODEL.md, section 9.
+//! resampled in blocks, learned from and simulated again. See docs/mechanisms/replay.md.
 
 mod bootstrap;
 mod coding_session;

@@ -40,7 +40,7 @@ pub const BETWEEN_RUNS: f64 = 0.42;
 
 /// Prediction error of the speedup: log standard deviation over cells, less the noise of the recordings. The first value
 /// is for teams that claim tasks, the second for teams with preassigned tasks. Measured by `brooks validate`
-/// (docs/MODEL.md, section 9).
+/// ((docs/mechanisms/replay.md)).
 pub const PREDICTION_LOG_SD: [f64; 2] = [0.38, 0.50];
 
 /// Log standard deviation of the error of a team of tool loops, from the pairs in docs/accuracy.md.

@@ -4,7 +4,7 @@ use crate::scenario::keys::key::{Expects, Section, key, needed, section};
 use crate::team::ContextWindow;
 
 pub(super) static BEHAVIOUR: Section = section(
-    "Learned policy: actions by observation. Written by brooks calibrate, not by hand.",
+    "Learned policy: actions by observation. Written by brooks calibrate.",
     &[
         needed("version", Expects::Count(1, 3), "Version of this format."),
         needed(

@@ -1,4 +1,4 @@
-//! Sessions made by hand. Every free text in them holds [`MARKER`], so that it can be looked for where it must not be.
+//! Sessions made for the tests. Every free text in them holds [`MARKER`], so that it can be looked for where it must not be.
 
 #![expect(clippy::needless_pass_by_value, reason = "lines are made where they are used")]
 
@@ -12,7 +12,7 @@ fn file(path: &str, lines: &[Value]) -> SourceFile {
     SourceFile { path: path.to_owned(), bytes: text.join("\n").into_bytes() }
 }
 
-/// A time of the hand-made sessions.
+/// A time of the synthetic sessions.
 fn at(seconds: f64) -> String {
     format!("2026-03-01T10:{:02}:{:06.3}Z", (seconds / 60.0) as u64, seconds % 60.0)
 }

@@ -1,4 +1,4 @@
-//! Logs of coding agents: Claude Code and Codex, made by hand and, where `BROOKS_DATA` points to them, recorded.
+//! Logs of coding agents: Claude Code and Codex, made for the tests and, where `BROOKS_DATA` points to them, recorded.
 
 #![expect(clippy::float_cmp, reason = "the times and counts are small whole numbers and halves")]
 
@@ -150,7 +150,7 @@ fn a_thread_and_the_one_it_started_read_as_they_went() {
     assert_eq!(child.usage.input, Some(1150));
 }
 
-/// The files of every hand-made session, each with its importer.
+/// The files of every synthetic session, each with its importer.
 /// The count of the cache alone is not the input of a call.
 #[test]
 fn an_input_that_is_counted_in_part_is_absent() {

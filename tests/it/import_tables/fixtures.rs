@@ -1,8 +1,8 @@
-//! Tables, logs and trajectories made by hand.
+//! Tables, logs and trajectories made for the tests.
 
 use std::io::{Cursor, Write};
 
-/// Wherever somebody could have said something in a hand-made file, this is said.
+/// Wherever somebody could have said something in a synthetic file, this is said.
 pub(super) const SECRET: &str = "XYZZYPLUGH said nothing that anybody should keep";
 
 /// A session as a proxy might have seen it: two calls, a subagent that has one of its own, a pause, a call.
@@ -134,7 +134,7 @@ pub(super) fn zip_of(entries: &[(String, String)], method: zip::CompressionMetho
     zip.finish().expect("memory").into_inner()
 }
 
-/// The files by hand, and the importer of each.
+/// The synthetic files, and the importer of each.
 pub(super) fn files() -> Vec<(&'static str, Vec<u8>)> {
     let entries = log_entries();
     let json_rows =

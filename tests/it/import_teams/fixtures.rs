@@ -1,4 +1,4 @@
-//! A run of the harness of the paper made by hand, as its folder and as its pair of tables.
+//! A run of the harness of the paper made for the tests, as its folder and as its pair of tables.
 
 /// Two agents, two rounds: claims, edits, a test, completions.
 pub(super) const LOG: &str = r#"{"ts": 1000.0, "type": "run_start"}

@@ -1,4 +1,4 @@
-//! Runs of the harness of the paper made by hand, as folders and as tables; the recorded ones are in `paper_runs`.
+//! Runs of the harness of the paper made for the tests, as folders and as tables; the recorded ones are in `paper_runs`.
 
 mod fixtures;
 
