@@ -133,7 +133,15 @@ fn idle_network(question: &Question) -> Option<String> {
 /// Returns notes on effects that a reader might expect of a scenario, and that the model does not have.
 fn model_limits(question: &Question) -> Vec<String> {
     let mut notes = Vec::new();
-    for scenario in question.scenarios().flatten().filter(is_team) {
+    let never_crashes = |scenario: &Scenario| {
+        scenario.extensions().crashes.is_empty()
+            && scenario.team.iter().all(|agent| agent.profile.fallibility.crash_rate == 0.0)
+    };
+    let scenarios: Vec<Scenario> = question.scenarios().flatten().collect();
+    if scenarios.iter().all(never_crashes) && scenarios.iter().any(|it| it.mechanisms.failure.checkpoint.is_some()) {
+        notes.push("failure.checkpoint: saves nothing, because no agent crashes".to_owned());
+    }
+    for scenario in scenarios.into_iter().filter(is_team) {
         let omits = scenario.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);
         let of_omission = (omits && !waits_for_messages(&scenario))
             .then_some("omission: agents get their tasks from the board, so nobody waits for an omitted message");

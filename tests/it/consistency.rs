@@ -267,13 +267,14 @@ fn a_lease_expires_after_a_crash() {
         let mut world = world(&["x", "x"], &[crashing.clone(), steady(10.0)], consistency);
         world.limits.time = secs(150.0);
         let (log, _) = run(&world);
+        let crash = log.steps().next().expect("the step that crashes").end;
         log.entries.iter().find_map(|entry| match entry {
-            Entry::Task(event) if matches!(event.kind, TaskEventKind::Completed { .. }) => Some(event.at),
+            Entry::Task(event) if matches!(event.kind, TaskEventKind::Completed { .. }) => Some(event.at - crash),
             _ => None,
         })
     };
     assert_eq!(ended(Consistency::Lock(Locking::default())), None);
-    assert_eq!(ended(Consistency::Lease { length: secs(20.0), renew: true }), Some(secs(40.0)));
+    assert_eq!(ended(Consistency::Lease { length: secs(20.0), renew: true }), Some(secs(20.0 + 10.0)));
 }
 
 /// A lease that is shorter than its call and not renewed never lets the task end.

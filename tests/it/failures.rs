@@ -23,10 +23,10 @@ pub(crate) fn refused(text: &str) -> String {
 
 /// Team of two whose first agent crashes for good at the end of its first step, after 10 s.
 fn with_a_crash(architecture: &str, failure: &str) -> Metrics {
+    let failure = failure.replacen('{', "{ crashes: [{ agent: 0, at: 10s, recovery: never }], ", 1);
     run(
         &format!(
-            "{TWO_TASKS}architecture: {architecture}\nfailure: {failure}\nteam: {{ members: [{{ profile: {{ latency: 10s, \
-             crash_rate: 1, recovery: never }} }}, {{ profile: {{ latency: 10s }} }}] }}"
+            "{TWO_TASKS}architecture: {architecture}\nfailure: {failure}\nteam: {{ agents: 2, profile: {{ latency: 10s }} }}"
         ),
         0,
     )
@@ -149,18 +149,18 @@ fn a_checkpoint_saves_the_work_before_it() {
         );
         (0..300).map(|replication| run(&text, replication).makespan.as_secs()).sum::<f64>() / 300.0
     };
-    // Attempts until the first success: 1 / (1 - .4); later attempts take the tenth that no checkpoint holds.
-    let (without, with) = (mean("{}"), mean("{ checkpoint: 90s }"));
-    assert!((without / 833.3 - 1.0).abs() < 0.05, "{without}");
-    assert!((with / (500.0 + 333.3 * 0.1) - 1.0).abs() < 0.05, "{with}");
+    // At hazard h = -ln(0.6) / 100 s, work of length t takes (exp(h t) - 1) / h: 130.5 s for 100 s, 57.0 s for 50 s.
+    let (without, with) = (mean("{}"), mean("{ checkpoint: 50s }"));
+    assert!((without / 652.5 - 1.0).abs() < 0.03, "{without}");
+    assert!((with / 569.7 - 1.0).abs() < 0.03, "{with}");
 }
 
 /// The first agent crashes at the end of a task of 100 s; the other one does what the checkpoint at 90 s has not kept.
 #[test]
 fn a_checkpoint_keeps_time_and_tokens() {
-    let world = "workload: { tasks: [{ id: a, size: 1000 }] }\nteam: { members: [{ profile: { crash_rate: 1, recovery: never, \
-                 latency: { ttft: 0s, tokens_per_second: 10 } } }, {}], profile: { latency: { ttft: 0s, tokens_per_second: 10 \
-                 } } }\nfailure: { detector: {}, reassign: true, checkpoint: 30s }";
+    let world = "workload: { tasks: [{ id: a, size: 1000 }] }\nteam: { agents: 2, profile: { latency: { ttft: 0s, \
+                 tokens_per_second: 10 } } }\nfailure: { detector: {}, reassign: true, checkpoint: 30s, \
+                 crashes: [{ agent: 0, at: 100s, recovery: never }] }";
     let metrics = run(world, 0);
     assert_eq!((metrics.ending, metrics.output_tokens), (Ending::Completed, 1000 + 100));
     assert_eq!((metrics.budget.work.as_secs(), metrics.budget.lost.as_secs()), (90.0 + 10.0, 10.0));
@@ -170,8 +170,8 @@ fn a_checkpoint_keeps_time_and_tokens() {
 /// The review is of the whole task, whichever part of it the last attempt has done.
 #[test]
 fn a_review_does_not_shrink_with_a_checkpoint() {
-    let world = "workload: { tasks: [{ id: a }] }\nteam: { members: [{ profile: { latency: 100s, crash_rate: 1, recovery: \
-                 never } }, { count: 2 }], profile: { latency: 100s } }\nfailure: { detector: {}, reassign: true, checkpoint: \
+    let world = "workload: { tasks: [{ id: a }] }\nteam: { agents: 3, profile: { latency: 100s } }\n\
+                 failure: { crashes: [{ agent: 0, at: 100s, recovery: never }], detector: {}, reassign: true, checkpoint: \
                  30s }\nverification: { by: peer, cost: 1, recall: 1, false_positives: 0, at: ";
     for at in ["each", "end"] {
         let metrics = run(&format!("{world}{at} }}"), 0);
@@ -207,8 +207,8 @@ fn writes_of_a_half_crash_change_the_artifacts() {
     let team = |other: &str, policy: &str, replication| {
         let text = format!(
             "workload: {{ tasks: [{{ id: a, writes: [f] }}, {{ id: b, writes: [f] }}] }}\nteam: {{ members: [{{ profile: {{ \
-             latency: 10s, crash_rate: 1, half_crash: 1, recovery: never }} }}, {{ profile: {{ latency: {other} }} }}] \
-             }}\nfailure: {{ detector: {{}}, reassign: true }}\nconsistency: {policy}"
+             latency: 10s, half_crash: 1, recovery: never }} }}, {{ profile: {{ latency: {other} }} }}] \
+             }}\nfailure: {{ detector: {{}}, reassign: true, crashes: [{{ agent: 0, at: 10s }}] }}\nconsistency: {policy}"
         );
         let metrics = run(&text, replication);
         assert_eq!(metrics.ending, Ending::Completed, "{text}");
@@ -299,8 +299,8 @@ fn mechanisms_do_not_stop_each_other() {
 #[test]
 fn an_agent_that_is_back_is_heard_at_its_next_heartbeat() {
     let world = "workload: { tasks: [{ id: a }, { id: b }] }\nteam: { members: [{}, { profile: { latency: 10s, \
-                 crash_rate: 1, recovery: 60s } }], profile: { latency: 300s } }\nfailure: { detector: { heartbeat: 1s, \
-                 timeout: 40s }, reassign: true }";
+                 recovery: 60s } }], profile: { latency: 300s } }\nfailure: { detector: { heartbeat: 1s, \
+                 timeout: 40s }, reassign: true, crashes: [{ agent: 1, at: 10s }] }";
     let file = ScenarioFile::parse("f.yaml", world.as_bytes(), &no_files()).expect("valid");
     let scenario = file.scenario().expect("valid");
     let mut log = Log::default();
