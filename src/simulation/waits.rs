@@ -101,7 +101,7 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, queue: &OnceCell<Opti
         return WaitCause::Lock;
     }
     let mut cause = if spec.assigned.is_none() { cause_in_pool(cx, m, agent) } else { WaitCause::Nothing };
-    if cause == WaitCause::Nothing && own.iter().any(|task| m.locks.is_some() || !board.is_barred(task)) {
+    if cause == WaitCause::Nothing && !own.is_empty() && (m.locks.is_some() || !own.is_within(board.barred())) {
         cause = WaitCause::Dependencies;
     }
     if world.totals.detached > 0

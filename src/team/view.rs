@@ -278,6 +278,11 @@ impl TaskList<'_> {
         self.only_word().map_or_else(|| self.iter().next().is_none(), |word| word == 0)
     }
 
+    /// Returns true if `set` contains all of them.
+    pub(crate) fn is_within(&self, set: &IdSet<TaskId>) -> bool {
+        self.words().all(|(at, bits)| bits & !set.word(at) == 0)
+    }
+
     /// All of them, in list order.
     #[inline]
     pub fn iter(&self) -> impl Iterator<Item = TaskId> {

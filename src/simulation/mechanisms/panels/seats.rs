@@ -79,7 +79,12 @@ impl Panel {
         let eligible = || trusted().filter(|&other| request.admits(world, other));
         if !request.admits(world, agent) {
             // Others stand in if nobody is eligible, and the author if there are no others.
-            return eligible().next().is_none() && (agent != request.author || trusted().nth(1).is_none());
+            let has_nobody = if request.eligible == Eligible::Author {
+                suspects.contains(request.author)
+            } else {
+                eligible().next().is_none()
+            };
+            return has_nobody && (agent != request.author || trusted().nth(1).is_none());
         }
         // Seats are shared evenly.
         let taken = self.members.iter().filter(|member| member.0 == agent).count() as u32;
@@ -97,7 +102,10 @@ pub(super) struct Seats {
     /// Oldest first.
     open: VecDeque<PanelId>,
     closed: Vec<PanelId>,
+    /// The number of open panels that only the lead may join, only their author, and only each agent.
     for_lead: usize,
+    for_authors: usize,
+    for_agent: IdVec<AgentId, usize>,
 }
 
 impl Seats {
@@ -105,7 +113,8 @@ impl Seats {
         self.open.clear();
         self.closed.clear();
         self.closed.extend(PanelId::all(self.panels.len()).rev());
-        self.for_lead = 0;
+        (self.for_lead, self.for_authors) = (0, 0);
+        self.for_agent.fill(0);
     }
 
     pub(super) fn open(&mut self, request: Request) -> PanelId {
@@ -114,7 +123,7 @@ impl Seats {
         panel.request = request;
         panel.members.clear();
         panel.answers.clear();
-        self.for_lead += usize::from(request.eligible == Eligible::Lead);
+        self.count(request, 1);
         self.open.push_back(id);
         id
     }
@@ -123,7 +132,19 @@ impl Seats {
         if let Some(place) = self.open.iter().position(|&open| open == id) {
             self.open.remove(place);
             self.closed.push(id);
-            self.for_lead -= usize::from(self.panels[id].request.eligible == Eligible::Lead);
+            self.count(self.panels[id].request, -1);
+        }
+    }
+
+    fn count(&mut self, request: Request, change: isize) {
+        let add = |count: &mut usize| *count = count.wrapping_add_signed(change);
+        match request.eligible {
+            Eligible::Lead => add(&mut self.for_lead),
+            Eligible::Author => {
+                add(&mut self.for_authors);
+                add(self.for_agent.entry(request.author));
+            }
+            Eligible::Others | Eligible::Able => {}
         }
     }
 
@@ -134,10 +155,15 @@ impl Seats {
 
     #[inline]
     pub(super) fn find(&self, world: &World, agent: AgentId) -> Option<PanelId> {
-        // Workers need not look through the backlog of a lead.
+        // An agent need not look through the backlog of others.
         let has_other_lead =
             || world.team.lead.is_some_and(|lead| lead != agent && !world.team.suspects.contains(lead));
-        if self.for_lead == self.open.len() && has_other_lead() {
+        let has_none =
+            || self.for_agent.get(agent.index()).is_none_or(|&own| own == 0) && world.team.suspects.is_empty();
+        if self.open.is_empty()
+            || self.for_lead == self.open.len() && has_other_lead()
+            || self.for_authors == self.open.len() && has_none()
+        {
             return None;
         }
         self.open.iter().copied().find(|&id| self.panels[id].wants(world, agent))
