@@ -167,9 +167,9 @@ impl<K: Id> IdSet<K> {
     #[inline]
     pub fn remove(&mut self, id: K) {
         if id.word() == 0 {
-            self.first &= !(1 << id.bit())
+            self.first &= !(1 << id.bit());
         } else {
-            change(&mut self.more, id.word(), 0, 1 << id.bit())
+            change(&mut self.more, id.word(), 0, 1 << id.bit());
         }
     }
 

@@ -225,7 +225,7 @@ impl Attempt {
     }
 
     /// Returns how long the agent has waited within the attempt, and how long it has been served.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn held_up(&self, now: Time) -> (Time, Time) {
         let end = self.left.min(now);
         let held = self.services.iter().filter(|service| service.is_held);
@@ -300,7 +300,7 @@ impl Attempts {
     }
 
     /// Returns a blank running attempt.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn open(&mut self, agent: AgentId, kind: StepKind, entity: u64, now: Time) -> AttemptId {
         let id = self.free.pop().unwrap_or_else(|| {
             self.used += 1;
@@ -319,7 +319,7 @@ impl Attempts {
     }
 
     /// Frees the slot of an attempt and cancels its timers.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn close(&mut self, id: AttemptId, agenda: &mut Agenda) {
         let attempt = &mut self.slots[id];
         attempt.state = AttemptState::Free;
@@ -331,7 +331,7 @@ impl Attempts {
     }
 
     /// Sets a timer, replacing a pending one of the same kind.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn set_timer(&mut self, id: AttemptId, timer: Timer, at: Time, tie: u64, agenda: &mut Agenda) {
         self.cancel_timer(id, timer, agenda);
         let activity = if timer == Timer::Stage { Activity::Call } else { Activity::Timer };
@@ -341,7 +341,7 @@ impl Attempts {
     }
 
     /// Cancels a timer if it is set. A timer that fires must be cancelled before anything else is scheduled.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn cancel_timer(&mut self, id: AttemptId, timer: Timer, agenda: &mut Agenda) {
         let attempt = &mut self.slots[id];
         if attempt.has_timer(timer) {

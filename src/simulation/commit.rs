@@ -14,17 +14,19 @@ use crate::team::{AgentId, ClaimOutcome, Consistency, Status};
 use crate::workload::TaskId;
 
 /// Commits a reply and returns what became of its `busy` time.
-#[inline]
+#[inline(always)]
 pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> TimeSplit {
     let (kind, repaired) = (cx.world.attempts[id].kind, cx.world.attempts[id].bill.repaired);
     if m.is_recorded(cx, id) {
         m.learned.iter_mut().for_each(|learned| learned.before_commit(cx, id));
-        let (spent, accepted) = tasks(cx, m, id, busy);
+        let (spent, accepted) = batch(cx, m, id, busy);
         return m.learned.as_mut().map_or(spent, |learned| learned.after_commit(cx, id, accepted, busy));
     }
     if kind == StepKind::Work {
         let coordination = cx.world.attempts[id].bill.start_up.min(busy - repaired);
-        let (spent, _) = tasks(cx, m, id, busy - repaired - coordination);
+        // With a constant count the compiler drops the loops for the usual single task.
+        let (count, own) = (cx.world.attempts[id].tasks.len(), busy - repaired - coordination);
+        let (spent, _) = if count == 1 { tasks(cx, m, id, 1, own) } else { batch(cx, m, id, own) };
         return TimeSplit { coordination, rework: spent.rework + repaired, ..spent };
     }
     if matches!(kind, StepKind::Assign | StepKind::Discuss) {
@@ -33,9 +35,15 @@ pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, bus
     TimeSplit { coordination: busy, ..TimeSplit::default() }
 }
 
-/// Commits the tasks of a reply. Returns the split of its time and the number of accepted tasks.
-fn tasks(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> (TimeSplit, u32) {
-    let (agent, count, graph) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks.len(), cx.graph());
+#[inline(never)]
+fn batch(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> (TimeSplit, u32) {
+    tasks(cx, m, id, cx.world.attempts[id].tasks.len(), busy)
+}
+
+/// Commits the `count` tasks of a reply. Returns the split of its time and the number of accepted tasks.
+#[inline(always)]
+fn tasks(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, count: usize, busy: Time) -> (TimeSplit, u32) {
+    let (agent, graph) = (cx.world.attempts[id].agent, cx.graph());
     let mut size = 0.0;
     for index in 0..count {
         let conflict = m.conflict(cx, id, index);
@@ -76,7 +84,7 @@ fn tasks(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) ->
 }
 
 /// Claims a task at the version seen at the decision. Returns true if the agent may complete it.
-#[inline]
+#[inline(always)]
 fn claim(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId, planned: PlannedTask) -> bool {
     let (board, PlannedTask { task, seen, .. }) = (&mut cx.world.team.board, planned);
     let is_held = board.status(task) == Status::Claimed(agent) && board.version(task) == seen;
@@ -93,7 +101,7 @@ fn claim(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId, planned: PlannedT
 }
 
 /// Accepts or rejects one task whose claim was granted.
-#[inline]
+#[inline(always)]
 fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, spent: Time) -> Verdict {
     let (agent, PlannedTask { task, conflict, .. }) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index]);
     let check = cx.model.scenario().dependency_check;

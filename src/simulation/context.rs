@@ -71,7 +71,7 @@ impl<'a> Context<'a> {
     }
 
     /// Lets an attempt move on at a given time. Simultaneous replies arrive in random order.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn resume_at(&mut self, id: AttemptId, at: Time) {
         let World { attempts, agents, agenda, .. } = self.world;
         if attempts[id].state == AttemptState::Running {
@@ -140,13 +140,13 @@ impl<'a> Context<'a> {
     }
 
     /// Returns draws that belong to a task. `salt` separates the uses of one purpose.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn task_draws(&self, purpose: Purpose, task: TaskId, salt: u64, ordinal: u32) -> Stream {
         self.world.keys.stream_nth(purpose, self.graph()[task].key ^ salt, u64::from(ordinal))
     }
 
     /// Returns the draws that decide the next commit on a task.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn commit_draws(&self, task: TaskId) -> Stream {
         self.task_draws(Purpose::Fault, task, 0, self.world.tasks[task].attempts + 1)
     }
@@ -157,7 +157,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns the probabilities of faults in an agent's replies.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn faults_of(&self, agent: AgentId) -> AttemptFaults {
         let usual = self.model.profile(agent).attempt_faults;
         let (never, always) = (Bernoulli::new(0.0), Bernoulli::new(1.0));

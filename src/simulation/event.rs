@@ -140,7 +140,7 @@ impl Agenda {
 
     /// Schedules an event. Events of equal time and rank fire in the order of the upper bits of `tie`, then first in,
     /// first out.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn push(&mut self, at: Time, event: Event, activity: Activity, tie: u64) -> Handle {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots.push(None);
@@ -153,7 +153,7 @@ impl Agenda {
     }
 
     /// Removes a pending event and returns it.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn cancel(&mut self, handle: Handle) -> Option<Event> {
         let (event, activity) = self.slots[handle.0 as usize].take()?;
         self.counts[activity as usize] -= 1;
@@ -161,7 +161,7 @@ impl Agenda {
     }
 
     /// Removes the earliest event and returns it with its time.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn pop(&mut self) -> Option<(Time, Event)> {
         loop {
             let next = self.queue.pop()?;

@@ -13,7 +13,7 @@ use crate::simulation::{commit, waits};
 use crate::team::{AgentId, BilledTokens, Status};
 
 /// Makes an event happen.
-#[inline]
+#[inline(always)]
 pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
     match event {
         Event::Begin => {}
@@ -40,7 +40,7 @@ pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
 }
 
 /// Applies the queued effects, and those that they cause. Returns false if there were none.
-#[inline]
+#[inline(always)]
 pub(super) fn apply_effects(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
     let any = !cx.world.effects.is_empty();
     while let Some(effect) = cx.world.effects.pop_front() {
@@ -77,27 +77,42 @@ fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: Effect) {
     }
 }
 
-/// Moves an attempt on until a mechanism holds it or it ends.
-#[inline]
-pub(super) fn advance(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
-    match pass_stages(cx, m, id) {
-        Break(Hold::Until(at)) => cx.resume_at(id, at),
-        Break(Hold::Blocked) => {}
-        Break(Hold::Finish(outcome)) | Continue(outcome) => finish(cx, m, id, outcome),
+/// Sends the call of an attempt, unless a mechanism holds it back.
+#[inline(always)]
+pub(super) fn send(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
+    match m.send(cx, id) {
+        Continue(reply_at) => {
+            cx.world.attempts[id].stage = Stage::Calling;
+            cx.resume_at(id, reply_at);
+        }
+        Break(reason) => hold(cx, m, id, reason),
     }
 }
 
-#[inline]
-fn pass_stages(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> Gate<Outcome> {
+/// Moves an attempt on until a mechanism holds it or it ends.
+fn advance(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     if cx.world.attempts[id].stage == Stage::Sending {
-        let reply_at = m.send(cx, id)?;
-        cx.world.attempts[id].stage = Stage::Calling;
-        return Break(Hold::Until(reply_at));
+        return send(cx, m, id);
     }
+    match land(cx, m, id) {
+        Continue(()) => finish(cx, m, id, cx.world.attempts[id].fate),
+        Break(reason) => hold(cx, m, id, reason),
+    }
+}
+
+#[inline(always)]
+fn land(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> Gate {
     m.during_call(cx, id)?;
     cx.world.attempts[id].stage = Stage::Landing;
-    m.before_commit(cx, id)?;
-    Continue(cx.world.attempts[id].fate)
+    m.before_commit(cx, id)
+}
+
+fn hold(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, reason: Hold) {
+    match reason {
+        Hold::Until(at) => cx.resume_at(id, at),
+        Hold::Blocked => {}
+        Hold::Finish(outcome) => finish(cx, m, id, outcome),
+    }
 }
 
 /// Ends an attempt: frees its agent, commits or drops its work, bills it and releases what it holds.
@@ -143,6 +158,7 @@ fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outc
 }
 
 /// Stops an attempt in whatever stage it is.
+#[inline(never)]
 fn interrupt(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     cx.cancel_timer(id, Timer::Stage);
     cx.cancel_timer(id, Timer::Crash);
@@ -157,7 +173,7 @@ fn interrupt(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
 }
 
 /// Frees the agent of a running attempt, or the tasks of a detached one.
-#[inline]
+#[inline(always)]
 fn vacate(cx: &mut Context<'_>, id: AttemptId) {
     let world = &mut *cx.world;
     let attempt = &world.attempts[id];
@@ -177,6 +193,7 @@ fn vacate(cx: &mut Context<'_>, id: AttemptId) {
 }
 
 /// Gives back the claims of an attempt that will not commit. A learned policy keeps its claims from call to call.
+#[inline(never)]
 fn release_claims(cx: &mut Context<'_>, m: &Mechanisms, id: AttemptId) {
     let agent = cx.world.attempts[id].agent;
     for index in 0..cx.world.attempts[id].tasks.len() {
@@ -188,14 +205,14 @@ fn release_claims(cx: &mut Context<'_>, m: &Mechanisms, id: AttemptId) {
     }
 }
 
-#[inline]
+#[inline(always)]
 fn dispose(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     m.on_dispose(cx, id);
     cx.world.attempts.close(id, &mut cx.world.agenda);
 }
 
 /// Records an attempt that has ended, and counts it toward the limits.
-#[inline]
+#[inline(always)]
 fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, service): (Time, Time), is_cut: bool) {
     let (world, scenario) = (&mut *cx.world, cx.model.scenario());
     let (attempt, now) = (&world.attempts[id], world.team.now);
@@ -244,6 +261,7 @@ fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, serv
 }
 
 /// Takes an agent offline. The number of its effects that are `kept` and its `downtime` are drawn unless given.
+#[inline(never)]
 fn crash(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kept: Option<usize>, downtime: Option<Time>) {
     cx.keep_away(agent, downtime.unwrap_or_else(|| faults::downtime(cx, agent)));
     if std::mem::replace(&mut cx.world.agents[agent].is_crashed, true) {
@@ -262,6 +280,7 @@ fn crash(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kept: Option<
 }
 
 /// Brings an agent back. It gives up whatever it held when it crashed.
+#[inline(never)]
 fn recover(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) {
     let state = &mut cx.world.agents[agent];
     (state.is_crashed, state.is_paused, state.recovery) = (false, false, None);

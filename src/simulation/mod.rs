@@ -5,6 +5,8 @@
 //! attempt, `lifecycle` moves it along and finishes it, and `commit` accepts or rejects its tasks. Everything optional
 //! is in `mechanisms`. docs/ARCHITECTURE.md explains the design.
 
+#![expect(clippy::inline_always, reason = "one step passes through many small functions")]
+
 mod attempt;
 mod commit;
 mod compat;

@@ -98,7 +98,7 @@ impl<'s> Model<'s> {
 
     #[inline]
     pub(crate) fn profile(&self, agent: AgentId) -> &CompiledProfile {
-        &self.profiles[self.profile_of[agent]]
+        if let [only] = &self.profiles[..] { only } else { &self.profiles[self.profile_of[agent]] }
     }
 
     /// Returns true if a lead or the harness assigns tasks.

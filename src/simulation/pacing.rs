@@ -26,7 +26,7 @@ impl Pacer {
     }
 
     /// Starts whatever may start after an event. Returns the ending if the run is over.
-    #[inline]
+    #[inline(always)]
     pub(super) fn proceed(&mut self, cx: &mut Context<'_>, m: &mut Mechanisms) -> Option<Ending> {
         match cx.model.scenario().pacing {
             Pacing::Async => self.proceed_freely(cx, m),
@@ -34,6 +34,7 @@ impl Pacer {
         }
     }
 
+    #[inline(always)]
     fn proceed_freely(&mut self, cx: &mut Context<'_>, m: &mut Mechanisms) -> Option<Ending> {
         loop {
             let completion = m.completion(cx);
@@ -59,6 +60,7 @@ impl Pacer {
         }
     }
 
+    #[inline(never)]
     fn proceed_in_rounds(&mut self, cx: &mut Context<'_>, m: &mut Mechanisms, idle_calls: bool) -> Option<Ending> {
         loop {
             while settle(cx, m) {}
@@ -97,13 +99,14 @@ impl Pacer {
 }
 
 /// Lets protocols handle what has happened, and applies all effects. Returns false if there was nothing to do.
-#[inline]
+#[inline(always)]
 fn settle(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
     m.coordination.settle(cx) | apply_effects(cx, m)
 }
 
 /// Asks the idle agents that have a reason to act: first those in line for a lock, then the others in id order. An agent
 /// that was just rejected comes last, so its task is offered to the others first.
+#[inline(always)]
 fn ask_due_agents(cx: &mut Context<'_>, m: &mut Mechanisms) {
     let (signals, last) = (cx.world.wait_sets.take_signals(), cx.world.wait_sets.take_last());
     for _ in 0..m.locks.as_ref().map_or(0, |locks| locks.line_len()) {
@@ -185,7 +188,7 @@ fn close_round(cx: &mut Context<'_>, start: Time) {
     cx.observer.round(&Round { number: cx.world.round, start, end: cx.world.team.now });
 }
 
-#[inline]
+#[inline(always)]
 fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
     let (limits, totals) = (&cx.model.scenario().limits, &cx.world.totals);
     let is_over = totals.calls >= limits.calls
@@ -201,7 +204,7 @@ fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
 }
 
 /// Returns true if only background activity is left, and it has led to nothing for a long time.
-#[inline]
+#[inline(always)]
 pub(super) fn is_at_rest(model: &Model<'_>, world: &World) -> bool {
     let (agenda, progress) = (&world.agenda, &world.progress);
     agenda.count(Activity::Background) > 0

@@ -109,7 +109,7 @@ impl<'s> Simulator<'s> {
     }
 
     /// Takes the earliest event and moves the clock to it.
-    #[inline]
+    #[inline(always)]
     fn next_event(&mut self) -> Result<Event, Ending> {
         let (world, limit) = (&mut self.state.world, self.model.scenario().limits.time);
         if pacing::is_at_rest(&self.model, world) {

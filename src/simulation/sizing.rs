@@ -23,7 +23,7 @@ pub(crate) struct Size {
 /// earlier starts on the first task.
 ///
 /// Difficulty belongs to the task: all attempts share one draw, unless the profile draws per attempt.
-#[inline]
+#[inline(always)]
 pub(crate) fn work(
     cx: &Context<'_>,
     agent: AgentId,
@@ -36,6 +36,7 @@ pub(crate) fn work(
     let (first, rest) = (tasks[0].task, tasks[1..].iter().map(|planned| planned.task));
     let draws =
         |task, nth| cx.task_draws(Purpose::Latency, task, 0, if profile.is_drawn_per_attempt { nth } else { 0 });
+    let own = draws(first, ordinal);
     // The overhead of the call is written once.
     let more = rest.clone().map(|task| profile.task_tokens[task].saturating_sub(profile.tokens.overhead));
     let mut output = more.fold(profile.task_tokens[first], u32::saturating_add);
@@ -46,14 +47,16 @@ pub(crate) fn work(
     let call_us = match &profile.latency {
         CallTime::PerTask { task: time, .. } => {
             let us = |task, nth| time.at(draws(task, nth).nth(LATENCY)) * (graph[task].size / graph.reference_size());
-            rest.fold(us(first, ordinal), |sum, task| sum + us(task, cx.world.tasks[task].attempts)) * left
+            rest.fold(time.at(own.nth(LATENCY)) * (graph[first].size / graph.reference_size()), |sum, task| {
+                sum + us(task, cx.world.tasks[task].attempts)
+            }) * left
         }
         CallTime::Tokens { ttft_us, us_per_token } => ttft_us + f64::from(output_tokens) * us_per_token,
         CallTime::Recorded { task_us } => {
             rest.fold(task_us[first.index()], |sum, task| sum + task_us[task.index()]) * left
         }
     };
-    let tool_us = profile.tool.as_ref().map_or(0.0, |tool| tool.at(draws(first, ordinal).nth(TOOL)));
+    let tool_us = profile.tool.as_ref().map_or(0.0, |tool| tool.at(own.nth(TOOL)));
     Size { call_us, tool_us, output_tokens }
 }
 

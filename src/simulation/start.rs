@@ -45,18 +45,20 @@ pub(super) fn offer(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) ->
 }
 
 /// Starts an attempt on `task` and the rest of its batch. Returns false if it is not admitted.
+#[inline(always)]
 fn work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
     let Some(id) = plan_work(cx, m, agent, task) else { return false };
     launch(cx, m, id, 0)
 }
 
+#[inline(never)]
 fn hedge(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
     let Some(id) = plan_work(cx, m, agent, task) else { return false };
     m.hedging.iter_mut().for_each(|hedging| hedging.note_second(cx, id));
     launch(cx, m, id, 0)
 }
 
-#[inline]
+#[inline(always)]
 fn plan_work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> Option<AttemptId> {
     let id = open(cx, agent, StepKind::Work);
     let seen = m.coordination.view(cx.world, agent).version(task);
@@ -84,6 +86,7 @@ fn plan_work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: Tas
 }
 
 /// Takes a task from an owner that has not started it. Returns false if it is too late for that.
+#[inline(never)]
 fn steal(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
     let Status::Assigned(owner) = cx.world.team.board.status(task) else { return false };
     if cx.world.is_under_way(owner, task) || !cx.world.team.board.is_startable(task) {
@@ -98,6 +101,7 @@ fn steal(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId)
 }
 
 /// Starts a call that hands out tasks. Returns false if there are none.
+#[inline(never)]
 fn assign(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, rule: AssignmentRule) -> bool {
     let (assignments, recipients) = m.dispatch.plan(rule, &m.coordination.view(cx.world, agent));
     if assignments.is_empty() {
@@ -114,6 +118,7 @@ pub(super) fn call(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kin
     launch(cx, m, id, messages)
 }
 
+#[inline(never)]
 fn recorded_call(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
     let id = open(cx, agent, StepKind::Monitor);
     m.learned.iter_mut().for_each(|learned| learned.plan(cx, id));
@@ -121,7 +126,7 @@ fn recorded_call(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bo
 }
 
 /// Starts a review or an answer for the oldest panel that wants the agent, if there is one.
-#[inline]
+#[inline(always)]
 fn join_panel(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
     let Some(panels) = &mut m.panels else { return false };
     let Some(panel) = panels.seat_for(cx.world, agent) else { return false };
@@ -143,13 +148,13 @@ pub(super) fn fill_panels(cx: &mut Context<'_>, m: &mut Mechanisms) {
     }
 }
 
-#[inline]
+#[inline(always)]
 fn open(cx: &mut Context<'_>, agent: AgentId, kind: StepKind) -> AttemptId {
     cx.world.attempts.open(agent, kind, step_entity(agent, cx.world.agents[agent].steps), cx.world.team.now)
 }
 
 /// Returns true if a planned attempt may start, and discards it otherwise.
-#[inline]
+#[inline(always)]
 fn admit(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> bool {
     let is_admitted = m.locks.as_mut().is_none_or(|locks| locks.admit(cx, id));
     if !is_admitted {
@@ -174,6 +179,6 @@ fn launch(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, messages: u32
     world.progress.note_step(start.kind, start.at);
     cx.observer.start(&start);
     m.on_start(cx, id);
-    lifecycle::advance(cx, m, id);
+    lifecycle::send(cx, m, id);
     true
 }

@@ -14,7 +14,7 @@ use crate::workload::TaskId;
 pub(super) type Phase = [bool; 5];
 
 /// Ends and records the wait of an agent, if it has one.
-#[inline]
+#[inline(always)]
 pub(super) fn close(cx: &mut Context<'_>, agent: AgentId) {
     let (state, now) = (&mut cx.world.agents[agent], cx.world.team.now);
     let Some((cause, start)) = state.wait.take() else { return };
@@ -33,7 +33,7 @@ pub(super) fn note(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId) {
 }
 
 /// Attributes the waits of all idle agents, if the situation differs from the `last` one.
-#[inline]
+#[inline(always)]
 pub(super) fn update(cx: &mut Context<'_>, m: &Mechanisms, last: &mut Option<Phase>) {
     let (board, totals) = (&cx.world.team.board, &cx.world.totals);
     if totals.running as usize == cx.model.agents() {
@@ -67,7 +67,7 @@ pub(super) fn note_barrier(cx: &mut Context<'_>, m: &Mechanisms) {
     }
 }
 
-#[inline]
+#[inline(always)]
 fn set(cx: &mut Context<'_>, agent: AgentId, cause: WaitCause) {
     let (before, now) = (cx.world.agents[agent].wait, cx.now());
     if before.is_some_and(|(before, _)| before == cause) {
@@ -115,6 +115,7 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, queue: &OnceCell<Opti
 }
 
 /// Returns why an agent takes no unowned task.
+#[inline(always)]
 fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause {
     let (team, board) = (&cx.world.team, &cx.world.team.board);
     if board.pending() == 0 {

@@ -108,7 +108,7 @@ impl Dispatch {
     }
 
     /// Counts a task into its agent's queue when it opens, and out when it is done.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn count(&mut self, world: &World, task: TaskId, is_open: bool) {
         if let Some(&Some(agent)) = self.queued_at.get(task.index()) {
             let ((tasks, time), more) = (self.queues[agent], expected(world, agent, task));

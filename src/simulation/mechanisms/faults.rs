@@ -20,7 +20,7 @@ const EFFECTS_KEPT: u64 = 11;
 const IS_DUPLICATE: u64 = 12;
 
 /// Bills the time of an attempt, and draws its faults.
-#[inline]
+#[inline(always)]
 pub(crate) fn settle_latency(cx: &mut Context<'_>, id: AttemptId, call_us: f64, tool_us: f64) {
     let attempt = &mut cx.world.attempts[id];
     attempt.bill.call = Time::from_us_f64(call_us);
@@ -30,6 +30,7 @@ pub(crate) fn settle_latency(cx: &mut Context<'_>, id: AttemptId, call_us: f64, 
     }
 }
 
+#[inline(never)]
 fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
     let draws = cx.attempt_draws(Purpose::Mishap, id);
     let attempt = &mut cx.world.attempts[id];
@@ -129,6 +130,7 @@ pub(crate) fn reclaim(cx: &mut Context<'_>, task: TaskId) {
 }
 
 /// Reopens the dependencies of a task that were completed prematurely. Returns false if there are none.
+#[inline(never)]
 pub(crate) fn reopen_premature_inputs(cx: &mut Context<'_>, task: TaskId) -> bool {
     let defects = cx.world.totals.defects;
     for &on in &cx.graph()[task].depends_on {
@@ -140,6 +142,7 @@ pub(crate) fn reopen_premature_inputs(cx: &mut Context<'_>, task: TaskId) -> boo
 }
 
 /// A reply that lost its claim has still been through the test runner, where it may have failed.
+#[inline(never)]
 pub(crate) fn test_lost_claim(cx: &mut Context<'_>, id: AttemptId, planned: PlannedTask) {
     let (attempt, agent) = (&cx.world.attempts[id], cx.world.attempts[id].agent);
     if !attempt.services.is_empty()
@@ -158,6 +161,7 @@ pub(crate) fn test_lost_claim(cx: &mut Context<'_>, id: AttemptId, planned: Plan
 ///
 /// Overwritten work reopens here rather than at once, or two agents could overwrite each other forever. No attempt is
 /// under way, so the next ones all start from the same contents and each audit reopens fewer tasks than the last.
+#[inline(never)]
 pub(crate) fn audit(cx: &mut Context<'_>) -> bool {
     // In a mixed team the first agent audits.
     let detection = cx.model.profiles()[0].attempt_faults.detection;

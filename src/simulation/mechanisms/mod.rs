@@ -123,7 +123,7 @@ impl Mechanisms {
     }
 
     /// Writes the bill of an attempt that starts, and draws its fate.
-    #[inline]
+    #[inline(always)]
     pub(super) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, messages: u32) {
         if let Some(call_us) = self.learned.as_mut().and_then(|learned| learned.size(cx, id)) {
             return faults::settle_latency(cx, id, call_us, 0.0);
@@ -147,7 +147,7 @@ impl Mechanisms {
         faults::settle_latency(cx, id, size.call_us, size.tool_us);
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let latency = cx.world.attempts[id].bill.latency;
         let full = self.checkpoints.as_mut().map_or(latency, |checkpoints| checkpoints.plan(cx, id));
@@ -158,7 +158,7 @@ impl Mechanisms {
     }
 
     /// Sends the call. Continues with the time of its reply, or of the first lock that it needs.
-    #[inline]
+    #[inline(always)]
     pub(super) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
         if self.coordination.has_gates() {
             self.coordination.before_call(cx, id)?;
@@ -175,14 +175,14 @@ impl Mechanisms {
         Continue(begin + self.provider.as_mut().map_or(time, |provider| provider.first_call(cx, id, time)))
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn during_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         gates!(self: provider.next_call(cx, id), locks.take_next(cx, id));
         Continue(())
     }
 
     /// The way from the reply to the commit. An attempt that resumes starts over, and passes the gates behind it at once.
-    #[inline]
+    #[inline(always)]
     pub(super) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         if let Some(Break(Hold::Until(end))) = self.loops.as_mut().map(|loops| loops.merge(cx, id)) {
             gates!(self: provider.resume_loop(cx, id, end));
@@ -206,7 +206,7 @@ impl Mechanisms {
     }
 
     /// Returns the conflict of a planned task with the work accepted since the attempt read its artifacts.
-    #[inline]
+    #[inline(always)]
     pub(super) fn conflict(&self, cx: &Context<'_>, id: AttemptId, index: usize) -> Option<Conflict> {
         if self.contents.as_ref().is_some_and(|contents| contents.rejects(cx, id, index))
             || self.locks.as_ref().is_some_and(|locks| locks.has_expired(id))
@@ -222,7 +222,7 @@ impl Mechanisms {
         self.discovery.is_some() && discovery::finds_dependency(cx, task, agent)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn on_accept(&mut self, cx: &mut Context<'_>, id: AttemptId, index: usize) {
         let (agent, task) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index].task);
         self.on_done(cx, task, agent);
@@ -232,7 +232,7 @@ impl Mechanisms {
     }
 
     /// A task is done, through an attempt or by a protocol's decision.
-    #[inline]
+    #[inline(always)]
     pub(super) fn on_done(&mut self, cx: &mut Context<'_>, task: TaskId, agent: AgentId) {
         cx.world.progress.note_success(cx.world.tasks[task].attempts);
         self.dispatch.count(cx.world, task, false);
@@ -246,7 +246,7 @@ impl Mechanisms {
         self.coordination.on_write(cx, agent, task, true);
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId, verdict: Verdict) {
         each!(self: checkpoints.on_verdict(task, verdict), breaker.on_verdict(cx, agent, verdict));
         self.coordination.on_verdict(cx, agent, task, verdict);
@@ -258,7 +258,7 @@ impl Mechanisms {
     }
 
     /// An attempt has ended and is about to be billed.
-    #[inline]
+    #[inline(always)]
     pub(super) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         if outcome == Outcome::NoProgress && cx.world.attempts[id].kind == StepKind::Work {
             each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, Verdict::Rejected));
@@ -280,7 +280,7 @@ impl Mechanisms {
     }
 
     /// Runs the final checks once all tasks are reported done. They may reopen tasks.
-    #[inline]
+    #[inline(always)]
     pub(super) fn completion(&mut self, cx: &mut Context<'_>) -> Completion {
         if !cx.world.team.board.all_done() {
             return Completion::Open;

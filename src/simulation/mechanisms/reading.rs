@@ -130,6 +130,9 @@ impl Reading {
     #[inline]
     fn read_inputs(&mut self, cx: &Context<'_>, attempt: &Attempt) -> u32 {
         let (agent, profile, mut tokens) = (attempt.agent, cx.model.profile(attempt.agent), 0_u32);
+        if attempt.tasks.is_empty() {
+            return 0;
+        }
         attempt.tasks.iter().for_each(|planned| self.outputs.insert(agent, planned.task));
         for task in attempt.tasks.iter().map(|planned| &cx.graph()[planned.task]) {
             for &on in if profile.tokens.reads_dependencies { &task.depends_on[..] } else { &[] } {

@@ -126,7 +126,7 @@ fn choose(rng: &mut Stream, template: &str) -> Value {
 fn merge(into: &mut Value, more: Value) {
     match more {
         Value::Object(keys) if into.is_object() => {
-            keys.into_iter().for_each(|(key, value)| merge(&mut into[key], value))
+            keys.into_iter().for_each(|(key, value)| merge(&mut into[key], value));
         }
         _ => *into = more,
     }

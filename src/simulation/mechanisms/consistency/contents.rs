@@ -19,10 +19,12 @@ use crate::simulation::world::World;
 use crate::team::{AgentId, Consistency, Status};
 use crate::workload::{ArtifactId, TaskId};
 
+/// The writers of an artifact, and its place in [`Contents::words`].
+type Layout = (Vec<TaskId>, Range<usize>);
+
 #[derive(Clone, Debug)]
 pub(crate) struct Contents {
-    /// For each artifact, its writers and its place in `words`.
-    layout: Arc<IdVec<ArtifactId, (Vec<TaskId>, Range<usize>)>>,
+    layout: Arc<IdVec<ArtifactId, Layout>>,
     /// One bit for each writer, followed by one for each partial update if half-crashes can leave any.
     words: Vec<u64>,
     snapshots: IdVec<AttemptId, Snapshot>,

@@ -72,6 +72,7 @@ impl History {
     }
 
     /// Draws the conflict of a planned task. With replicas, `has_seen` says whether the attempt read a task's update.
+    #[inline(never)]
     pub(crate) fn conflict(
         &self,
         cx: &Context<'_>,
@@ -114,6 +115,7 @@ impl History {
     }
 
     /// Starts to rebase a reply whose merge conflicts, and returns when that ends. The harness does it, without tokens.
+    #[inline(never)]
     pub(crate) fn rebase(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
         let Consistency::Worktree { resolve: MergeConflict::Rebase(share), .. } = self.policy else { return None };
         let (attempt, now) = (&cx.world.attempts[id], cx.now());

@@ -78,6 +78,7 @@ impl Locks {
     }
 
     /// Takes the locks that are held for the whole call. Returns false if one is busy.
+    #[inline(never)]
     pub(crate) fn admit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> bool {
         self.on_start(id);
         let (is_admitted, agent) = (self.held != LockHeld::Call || self.try_lock(cx, id), cx.world.attempts[id].agent);
@@ -108,6 +109,7 @@ impl Locks {
     }
 
     /// Starts the lease of a call that begins at `begin`, and returns the part of the call that has to wait for locks.
+    #[inline(never)]
     pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId, begin: Time) -> Time {
         let (attempt, user) = (&cx.world.attempts[id], &mut self.users[id]);
         let (latency, stalled) = (attempt.bill.latency, attempt.bill.stalled);
@@ -135,7 +137,7 @@ impl Locks {
             Some((length, false)) => cx.set_timer(id, Timer::Lease, cx.now() + length),
             // Renewals stop during a stall.
             Some((length, true)) if stalled > length => {
-                cx.set_timer(id, Timer::Lease, begin + (latency - stalled) + length)
+                cx.set_timer(id, Timer::Lease, begin + (latency - stalled) + length);
             }
             _ => {}
         }

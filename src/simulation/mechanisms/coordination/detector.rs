@@ -68,6 +68,14 @@ impl Detector {
         cx.agents().for_each(|agent| self.look_again(cx, agent, self.rules.timeout));
     }
 
+    /// Returns true if an agent can fall silent even on a perfect network. Otherwise the detector need not look.
+    pub(super) fn may_miss_heartbeats(&self, model: &Model<'_>) -> bool {
+        self.rules.run_by == RunBy::Agents
+            || self.rules.timeout <= self.rules.heartbeat
+            || !model.scenario().extensions().crashes.is_empty()
+            || model.profiles().iter().any(|profile| profile.step_faults.crash.is_possible())
+    }
+
     pub(super) fn has_handover(&self) -> bool {
         self.has_handover
     }

@@ -78,9 +78,12 @@ impl Coordination {
         let (transport, copies) = (Transport::new(model, samplers), Copies::new(model, &world.team.board));
         let (handlers, detector, replicas) =
             (Handlers::new(model), Detector::new(model, transport.routes()), Replicas::new(model));
-        let has_parts = copies.is_some() || handlers.is_some() || detector.is_some() || replicas.is_some();
+
         let has_faults = model.profiles().iter().any(|profile| profile.message_faults.are_possible());
         let reliable_until = if has_faults { Time::ZERO } else { transport.routes().perfect_until() };
+        let may_suspect =
+            detector.as_ref().is_some_and(|it| reliable_until < Time::MAX || it.may_miss_heartbeats(model));
+        let has_parts = copies.is_some() || handlers.is_some() || may_suspect || replicas.is_some();
         Coordination {
             trivial_until: if has_parts { Time::ZERO } else { reliable_until },
             reliable_until,
@@ -110,6 +113,10 @@ impl Coordination {
     }
 
     pub(in crate::simulation) fn reset(&mut self, cx: &mut Context<'_>) {
+        if cx.world.dictated.is_some() && self.detector.is_some() {
+            // The explorer may suspect anybody.
+            self.trivial_until = Time::ZERO;
+        }
         if self.trivial_until == Time::MAX {
             return;
         }
@@ -141,6 +148,7 @@ impl Coordination {
         cx.world.causes_changed = true;
     }
 
+    #[inline(never)]
     pub(in crate::simulation) fn fire(&mut self, cx: &mut Context<'_>, event: CoordinationEvent) {
         match event {
             CoordinationEvent::Delivery(slot) => self.transport.arrive(slot),
@@ -181,7 +189,7 @@ impl Coordination {
     }
 
     /// Spreads the harness's changes and lets the protocol handle its events. Returns true if there were any events.
-    #[inline]
+    #[inline(always)]
     pub(in crate::simulation) fn settle(&mut self, cx: &mut Context<'_>) -> bool {
         !self.is_trivial(cx.world) && self.handle_events(cx)
     }
@@ -192,7 +200,7 @@ impl Coordination {
     }
 
     /// Returns the team as a member sees it.
-    #[inline]
+    #[inline(always)]
     pub(in crate::simulation) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
         let mut view = View::of_all(member, &world.team);
         if !self.is_trivial(world) {
@@ -246,6 +254,7 @@ impl Coordination {
         cx.architecture.decide(&self.view(cx.world, agent), &mut draws)
     }
 
+    #[inline(never)]
     fn decide_remotely(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
         self.boards.publish(cx, None);
         if self.contacts.of(agent).is_none() {

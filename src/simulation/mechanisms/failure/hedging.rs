@@ -30,6 +30,7 @@ impl Hedging {
         self.hedged.clear();
     }
 
+    #[inline(never)]
     pub(crate) fn on_start(&self, cx: &mut Context<'_>, id: AttemptId) {
         let attempt = &cx.world.attempts[id];
         if let Some(task) = attempt.work().filter(|_| attempt.tasks.len() == 1) {
@@ -51,6 +52,7 @@ impl Hedging {
     }
 
     /// Returns a task on which an idle agent should make a second attempt.
+    #[inline(never)]
     pub(crate) fn late_task(&self, cx: &Context<'_>, idle: AgentId) -> Option<TaskId> {
         let (world, team) = (&*cx.world, &cx.world.team);
         self.late.iter().map(|&id| world.attempts[id].task).find(|&task| {
@@ -83,6 +85,7 @@ impl Hedging {
     }
 
     /// Cancels the rivals of a hedged attempt. Agents that merely race for a task know nothing of each other.
+    #[inline(never)]
     pub(crate) fn on_accept(&mut self, cx: &mut Context<'_>, winner: AttemptId, task: TaskId) {
         if self.is_hedged(task) {
             self.hedged.remove(task);

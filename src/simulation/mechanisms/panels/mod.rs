@@ -82,6 +82,7 @@ impl Panels {
     }
 
     /// Sizes a review, or adds the author's own check to its work.
+    #[inline(never)]
     pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, size: &mut Size) {
         let Some(rules) = &cx.model.scenario().mechanisms.quality.verification else { return };
         let (attempt, share) = (&cx.world.attempts[id], |tokens: u32| (f64::from(tokens) * rules.cost) as u32);
@@ -105,6 +106,7 @@ impl Panels {
     }
 
     /// Opens the vote on work that starts. Its author takes the first seat.
+    #[inline(never)]
     pub(crate) fn on_start(&mut self, cx: &Context<'_>, id: AttemptId) {
         let attempt = &cx.world.attempts[id];
         if attempt.client.is_none() {
@@ -126,6 +128,7 @@ impl Panels {
     }
 
     /// Submits a reply to its vote or review, and holds it until that is over.
+    #[inline(never)]
     pub(crate) fn hand_in(&mut self, cx: &mut Context<'_>, id: AttemptId, is_hedged: bool) -> Gate {
         let attempt = &cx.world.attempts[id];
         let is_reply = attempt.kind == StepKind::Work && attempt.fate == Outcome::Replied;
@@ -148,6 +151,7 @@ impl Panels {
         Break(Hold::Blocked)
     }
 
+    #[inline(never)]
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         if let Some(is_right) = self.voted_right(id, 0) {
             self.outvoted = (!is_right).then_some(cx.world.attempts[id].task);
@@ -215,6 +219,7 @@ impl Panels {
     }
 
     /// Returns true if a vote or a review rejects a task whose output is `right` or not.
+    #[inline(never)]
     pub(crate) fn sends_back(&self, cx: &Context<'_>, id: AttemptId, index: usize, right: bool) -> bool {
         let task = cx.world.attempts[id].tasks[index].task;
         index == 0 && self.roles[id].vote == Some(Tally::Undecided)
@@ -222,11 +227,13 @@ impl Panels {
     }
 
     /// Notes an accepted output. Returns true if one of its inputs makes it wrong.
+    #[inline(never)]
     pub(crate) fn inherits_error(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId, right: bool) -> bool {
         self.quality.as_mut().is_some_and(|quality| quality.accept(cx, task, author, right))
     }
 
     /// Drives the verification at the end of a run. Returns true once every output has passed.
+    #[inline(never)]
     pub(crate) fn verify_all(&mut self, cx: &mut Context<'_>) -> bool {
         let (Some(rules), Some(quality)) = (verification(cx, VerifiedAt::End), &mut self.quality) else { return true };
         if self.seats.iter().len() > 0 {
