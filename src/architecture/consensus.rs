@@ -6,7 +6,6 @@ use crate::architecture::agreement::{self, Participant, oral_messages, paxos, tw
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::{Stream, Time};
 use crate::team::{Action, AgentId, Claims, LocalState, Outbox, ProtocolEvent, ProtocolMessage, RunBy, View, WaitFor};
-use crate::workload::TaskId;
 
 /// Shortest time-out of code, seconds: a message mostly takes less than a tenth of a second.
 const TIME_OUT_OF_CODE: f64 = 2.0;
@@ -100,10 +99,7 @@ fn elect(member: Participant, quorum: Quorum, local: &mut LocalState, event: &Pr
 
 impl Consensus {
     fn time_out(self, view: &View<'_>) -> Time {
-        let of_agents = || {
-            let attempts = TaskId::all(view.graph().len()).map(|task| view.expected_seconds(view.me(), task));
-            TIME_OUT_OF_AGENTS * attempts.fold(0.0, f64::max)
-        };
+        let of_agents = || TIME_OUT_OF_AGENTS * view.team.expected.longest(view.me());
         Time::from_secs(TIME_OUT_OF_CODE + if self.run_by == RunBy::Agents { of_agents() } else { 0.0 })
     }
 }

@@ -97,7 +97,7 @@ impl<'a> Context<'a> {
         world.totals.running -= 1;
         world.totals.detached += 1;
         world.wait_sets.free(attempt.agent);
-        (world.wait_sets.change_signalled, world.causes_changed) = (true, true);
+        world.wait_sets.change_signalled = true;
     }
 
     /// Keeps an agent from starting anything for a while.

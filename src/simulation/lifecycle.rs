@@ -144,6 +144,11 @@ fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outc
             TimeSplit { lost: busy, ..TimeSplit::default() }
         }
     };
+    let (attempt, is_open) = (&cx.world.attempts[id], |task| cx.world.team.board.status(task) != Status::Done);
+    if attempt.state == AttemptState::Detached && (m.coordination.has_copies() || attempt.acted_on().any(is_open)) {
+        // Its tasks are no longer hidden.
+        (cx.world.wait_sets.ready_signalled, cx.world.causes_changed) = (true, true);
+    }
     if outcome != Outcome::CutOff {
         m.on_finish(cx, id, outcome);
     }
@@ -189,7 +194,6 @@ fn vacate(cx: &mut Context<'_>, id: AttemptId) {
         world.tasks[task].handed_in -= 1;
     }
     world.totals.detached -= 1;
-    (world.wait_sets.ready_signalled, world.causes_changed) = (true, true);
 }
 
 /// Gives back the claims of an attempt that will not commit. A learned policy keeps its claims from call to call.

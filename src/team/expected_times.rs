@@ -13,6 +13,8 @@ pub(crate) struct ExpectedTimes {
     profiles: Vec<Arc<Profile>>,
     /// By profile, then by task.
     seconds: Vec<f64>,
+    /// By profile.
+    longest: Vec<f64>,
 }
 
 impl ExpectedTimes {
@@ -38,6 +40,13 @@ impl ExpectedTimes {
                 *seconds = profile.expected_seconds(task, graph.reference_size());
             }
         }
+        self.longest.clear();
+        self.longest.extend(self.seconds.chunks(graph.len()).map(|row| row.iter().copied().fold(0.0, f64::max)));
+    }
+
+    /// Expected seconds of the longest task for an agent.
+    pub(crate) fn longest(&self, agent: AgentId) -> f64 {
+        self.longest[self.profile_of[agent.index()] as usize]
     }
 
     /// Expected seconds of an attempt of an agent on a task.
