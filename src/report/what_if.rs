@@ -33,7 +33,7 @@ const PIECES: [&str; 2] = [
 ];
 /// Assumptions of tool loops.
 const LOOPS: [&str; 2] = [
-    "each segment takes its recorded time and calls, with random variation",
+    "each segment takes its recorded time and calls; those on different files need no talk, which flatters teams",
     "teams pay the overheads of a forecast: starting, joining, talk, integration and conflicts (docs/coding-agents.md)",
 ];
 /// Assumptions of recorded calls.

@@ -38,7 +38,8 @@ pub(super) fn validate(
         return Err(Failure::Usage(format!("{flag} needs a profile with a learned policy; this one has a tool loop")));
     }
     let mut logs = Vec::new();
-    traces::each(console, inputs, |trace| {
+    // Peers are matched by file name, and a trace lists its files only together with their checksums.
+    traces::read_all(console, inputs, true, &mut |trace| {
         logs.push(AgentLog::of(&trace));
         Ok(())
     })?;
