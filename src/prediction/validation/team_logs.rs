@@ -13,7 +13,7 @@ use crate::problem::Problems;
 use crate::scaling::stats::quantile;
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
-use crate::trace::{Trace, TraceStep, time_for_persons, time_split};
+use crate::trace::{Tokens, Trace, TraceStep, time_for_persons, time_split};
 
 /// The compared metrics, and their names in a table.
 pub(crate) const COMPARED: [(&str, &str); 3] =
@@ -41,7 +41,7 @@ impl AgentLog {
         let start = trace.steps.iter().map(|step| step.start).min().unwrap_or_default();
         let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
         let calls = trace.steps.iter().filter(|step| step.is_call() && !step.is_side_call()).count();
-        let input: u64 = trace.steps.iter().filter_map(TraceStep::tokens).map(|tokens| tokens.input()).sum();
+        let input: u64 = trace.steps.iter().filter_map(TraceStep::tokens).map(Tokens::input).sum();
         let agents = trace.header.agents.iter().zip(time_split(trace));
         let spawned = agents.filter(|(agent, time)| agent.spawned_by.is_some() && time.start < time.end);
         let mut subagents: Vec<_> = spawned.map(|(_, time)| (time.start, time.end)).collect();
