@@ -44,7 +44,7 @@ def forecast(
     The options are those of the command. Plain numbers are seconds, dollars, and dollars per hour. `rate_limit` may be
     a dict such as `{"tokens": 2_000_000, "cached": True}`.
 
-    Raises `ScenarioError` for an invalid plan and `ValueError` for an invalid option. Unknown dependencies are warnings.
+    Raises `ScenarioError` for an invalid plan and `ValueError` for an invalid option. Unknown dependencies only warn.
     """
     if isinstance(rate_limit, Mapping):
         rate_limit = ",".join(

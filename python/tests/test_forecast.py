@@ -1,9 +1,8 @@
 import pickle
 from datetime import timedelta
 
-import pytest
-
 import brooks
+import pytest
 
 TASKS = [{"id": name, "time": "20m", "files": [f"{name}.py"]} for name in "abc"]
 CSV = "id,time,files\na,20m,a.py\nb,20m,b.py\nc,20m,c.py\n"
