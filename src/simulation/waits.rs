@@ -13,6 +13,13 @@ use crate::workload::TaskId;
 /// The facts about the whole team that causes depend on. They are attributed anew when one changes.
 pub(super) type Phase = [bool; 5];
 
+/// Answers that are the same for all agents, computed at most once per update.
+#[derive(Default)]
+struct Shared {
+    bottleneck: OnceCell<Option<(u32, bool)>>,
+    is_locked_out: OnceCell<bool>,
+}
+
 /// Ends and records the wait of an agent, if it has one.
 #[inline(always)]
 pub(super) fn close(cx: &mut Context<'_>, agent: AgentId) {
@@ -29,7 +36,7 @@ pub(super) fn close(cx: &mut Context<'_>, agent: AgentId) {
 
 /// Attributes the wait of one idle agent from now on.
 pub(super) fn note(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId) {
-    set(cx, agent, cause(cx, m, agent, &OnceCell::new()));
+    set(cx, agent, cause(cx, m, agent, &Shared::default()));
 }
 
 /// Attributes the waits of all idle agents, if the situation differs from the `last` one.
@@ -43,10 +50,10 @@ pub(super) fn update(cx: &mut Context<'_>, m: &Mechanisms, last: &mut Option<Pha
     let is_winding_down = totals.running == 0 || board.all_done();
     let phase = [board.pending() == 0, board.ready().is_empty(), totals.hidden == 0, is_winding_down, board.all_done()];
     if std::mem::take(&mut cx.world.causes_changed) | (last.replace(phase) != Some(phase)) {
-        let queue = OnceCell::new();
+        let shared = Shared::default();
         for agent in cx.agents() {
             if cx.world.agents[agent].running.is_none() {
-                set(cx, agent, cause(cx, m, agent, &queue));
+                set(cx, agent, cause(cx, m, agent, &shared));
             }
         }
     }
@@ -84,8 +91,8 @@ fn set(cx: &mut Context<'_>, agent: AgentId, cause: WaitCause) {
     };
 }
 
-/// Returns why an agent is idle. `queue` caches the bottleneck, which is the same for all agents.
-fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, queue: &OnceCell<Option<(u32, bool)>>) -> WaitCause {
+/// Returns why an agent is idle.
+fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, shared: &Shared) -> WaitCause {
     let (world, board, spec) = (&*cx.world, &cx.world.team.board, cx.model.spec());
     if world.agents[agent].is_down() {
         return if world.agents[agent].is_paused { WaitCause::Backoff } else { WaitCause::Down };
@@ -100,13 +107,14 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, queue: &OnceCell<Opti
     if m.locks.is_some() && own.iter().any(|task| board.is_startable(task)) {
         return WaitCause::Lock;
     }
-    let mut cause = if spec.assigned.is_none() { cause_in_pool(cx, m, agent) } else { WaitCause::Nothing };
+    let mut cause = if spec.assigned.is_none() { cause_in_pool(cx, m, agent, shared) } else { WaitCause::Nothing };
     if cause == WaitCause::Nothing && !own.is_empty() && (m.locks.is_some() || !own.is_within(board.barred())) {
         cause = WaitCause::Dependencies;
     }
     if world.totals.detached > 0
         && matches!(cause, WaitCause::Dependencies | WaitCause::Nothing)
-        && let Some((resource, blocks_a_task)) = *queue.get_or_init(|| m.resources.as_ref()?.bottleneck(world))
+        && let Some((resource, blocks_a_task)) =
+            *shared.bottleneck.get_or_init(|| m.resources.as_ref()?.bottleneck(world))
         && (world.totals.running == 0 || cause == WaitCause::Dependencies && blocks_a_task)
     {
         return WaitCause::Queue(resource);
@@ -116,7 +124,7 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, queue: &OnceCell<Opti
 
 /// Returns why an agent takes no unowned task.
 #[inline(always)]
-fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause {
+fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, shared: &Shared) -> WaitCause {
     let (team, board) = (&cx.world.team, &cx.world.team.board);
     if board.pending() == 0 {
         // Undiscovered work waits for the tasks that reveal it.
@@ -133,9 +141,12 @@ fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause 
     }
     let can_do =
         |task| board.status(task) == Status::Pending && board.is_visible(task) && team.able.contains(agent, task);
-    if m.locks.is_some() && board.barred().iter().any(|task| can_do(task) && board.is_startable(task)) {
+    let is_locked_out = || board.barred().iter().any(|task| can_do(task) && board.is_startable(task));
+    let are_alike = cx.graph().skills().is_empty();
+    if m.locks.is_some() && (if are_alike { *shared.is_locked_out.get_or_init(is_locked_out) } else { is_locked_out() })
+    {
         WaitCause::Lock
-    } else if cx.graph().skills().is_empty() || TaskId::all(board.len()).any(can_do) {
+    } else if are_alike || TaskId::all(board.len()).any(can_do) {
         WaitCause::Dependencies
     } else {
         WaitCause::Nothing

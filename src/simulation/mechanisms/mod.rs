@@ -264,7 +264,7 @@ impl Mechanisms {
             each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, Verdict::Rejected));
         }
         each!(self: learned.on_finish(cx, id, outcome), reading.on_finish(cx, id, outcome));
-        each!(self: panels.on_finish(cx, id, outcome), loops.on_finish(cx, id));
+        each!(self: hedging.on_finish(cx, id), panels.on_finish(cx, id, outcome), loops.on_finish(cx, id));
         self.coordination.on_finish(cx, id, outcome);
     }
 

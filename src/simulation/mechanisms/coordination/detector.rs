@@ -255,8 +255,23 @@ fn arrival(
     routes.arrival((agent, cx.model.harness()), sent, delivery, draws)
 }
 
+/// Returns the first task numbered `from` or higher that an agent may hold.
+fn next_candidate(cx: &Context<'_>, agent: AgentId, from: u32) -> Option<TaskId> {
+    // Claims belong to attempts, unless the agent forgets them or keeps them from call to call.
+    let profile = cx.model.profile(agent);
+    if profile.policy.is_some() || profile.attempt_faults.orphan.is_possible() || cx.world.dictated.is_some() {
+        return ((from as usize) < cx.graph().len()).then_some(TaskId::new(from));
+    }
+    let owned = cx.world.team.board.owned_sparse(agent);
+    let attempts = cx.world.attempts.iter().filter(|(_, attempt)| attempt.agent == agent);
+    let claimed = attempts.flat_map(|(_, attempt)| &attempt.tasks).map(|planned| planned.task.get());
+    claimed.filter(|&task| task >= from).chain(owned.common(owned).find(|&task| task >= from)).min().map(TaskId::new)
+}
+
 fn take_tasks_of(cx: &mut Context<'_>, agent: AgentId) {
-    for task in TaskId::all(cx.graph().len()) {
+    let mut from = 0;
+    while let Some(task) = next_candidate(cx, agent, from) {
+        from = task.get() + 1;
         if holder(cx.world.team.board.status(task)) == Some(agent) {
             let incident = Incident::new(IncidentKind::Reassignment, cx.model.harness(), cx.now());
             cx.observer.incident(&Incident { task: Some(task), other: Some(agent), ..incident });

@@ -126,7 +126,6 @@ impl Copies {
         copy.stamps[task] = stamp;
         copy.board.learn(task, &cell);
         cx.world.wait_sets.ask_again(agent);
-        cx.world.causes_changed = true;
         if stamp == self.truth[task.index()].stamp
             && let Some(count) = self.behind.get_mut(&task)
         {

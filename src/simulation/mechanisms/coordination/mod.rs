@@ -140,7 +140,7 @@ impl Coordination {
             BoardPlacement::Everywhere => return,
             BoardPlacement::Available => self.boards.split.regroup(cx, &self.transport),
             BoardPlacement::With(_) | BoardPlacement::Quorum => {
-                self.contacts = Contacts::new(cx.model, &self.transport)
+                self.contacts = Contacts::new(cx.model, &self.transport);
             }
         }
         cx.world.attempts.ids().for_each(|id| self.errands.wake(cx, id));
@@ -160,7 +160,7 @@ impl Coordination {
                 self.place_board(cx);
             }
             CoordinationEvent::Renewal(agent) => {
-                self.boards.copies.iter_mut().for_each(|copies| copies.refresh(cx, agent))
+                self.boards.copies.iter_mut().for_each(|copies| copies.refresh(cx, agent));
             }
             CoordinationEvent::Gossip => self.gossip(cx),
             CoordinationEvent::AntiEntropy => self.exchange_replicas(cx),

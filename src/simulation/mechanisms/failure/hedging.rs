@@ -1,7 +1,7 @@
 //! Hedging: an idle agent makes a second attempt on a task that takes too long. The first to be accepted wins and the
 //! other is cancelled (Dean and Barroso 2013). This helps against stalls and crashes, but not against a hard task.
 
-use crate::engine::{IdSet, Samplers, Time};
+use crate::engine::{IdSet, IdVec, Samplers, Time};
 use crate::record::IncidentKind;
 use crate::simulation::attempt::PlannedTask;
 use crate::simulation::context::Context;
@@ -17,22 +17,31 @@ pub(crate) struct Hedging {
     multiple: f64,
     late: Vec<AttemptId>,
     hedged: IdSet<TaskId>,
+    /// The number of unfinished attempts on each task.
+    active: IdVec<TaskId, u32>,
 }
 
 impl Hedging {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let multiple = model.scenario().mechanisms.failure.hedge.filter(|_| !model.has_rounds())?;
-        Some(Hedging { multiple, late: Vec::new(), hedged: IdSet::empty(model.graph().len()) })
+        Some(Hedging {
+            multiple,
+            late: Vec::new(),
+            active: IdVec::new(model.graph().len()),
+            hedged: IdSet::empty(model.graph().len()),
+        })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
         self.late.clear();
         self.hedged.clear();
+        self.active.fill(0);
     }
 
     #[inline(never)]
-    pub(crate) fn on_start(&self, cx: &mut Context<'_>, id: AttemptId) {
+    pub(crate) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let attempt = &cx.world.attempts[id];
+        attempt.tasks.iter().for_each(|planned| self.active[planned.task] += 1);
         if let Some(task) = attempt.work().filter(|_| attempt.tasks.len() == 1) {
             let expected = cx.world.team.expected.seconds(attempt.agent, task);
             cx.set_timer(id, Timer::Hedge, cx.now() + Time::from_secs(self.multiple * expected));
@@ -47,6 +56,10 @@ impl Hedging {
         }
     }
 
+    pub(crate) fn on_finish(&mut self, cx: &Context<'_>, id: AttemptId) {
+        cx.world.attempts[id].tasks.iter().for_each(|planned| self.active[planned.task] -= 1);
+    }
+
     pub(crate) fn forget(&mut self, id: AttemptId) {
         self.late.retain(|&late| late != id);
     }
@@ -56,14 +69,12 @@ impl Hedging {
     pub(crate) fn late_task(&self, cx: &Context<'_>, idle: AgentId) -> Option<TaskId> {
         let (world, team) = (&*cx.world, &cx.world.team);
         self.late.iter().map(|&id| world.attempts[id].task).find(|&task| {
-            let mut running =
-                world.agents.iter().filter_map(|it| it.running).filter(|&id| world.attempts[id].includes(task));
-            team.lead != Some(idle)
+            self.active[task] < 2
+                && team.lead != Some(idle)
                 && team.able.contains(idle, task)
                 && team.board.status(task) != Status::Done
                 && team.board.is_startable(task)
                 && world.tasks[task].handed_in == 0
-                && running.nth(1).is_none()
         })
     }
 
