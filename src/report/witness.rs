@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use crate::problem::plural;
 use crate::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, StepKind, TaskEventKind, WaitCause};
 use crate::report::render::number;
 use crate::team::AgentId;
@@ -55,7 +56,17 @@ pub fn cause(facts: &Facts, log: &Log, ending: Ending) -> String {
     let witness = Witness::from_log(facts, log);
     match livelock(log).filter(|_| ending == Ending::Stalled) {
         Some(livelock) => format!("{}; {livelock}", witness.describe(facts, Ending::OutOfTime)),
+        None if ending == Ending::Stalled => witness.describe(facts, ending) + &missing_messages(log),
         None => witness.describe(facts, ending),
+    }
+}
+
+/// Returns a clause on the messages that never arrived, or an empty string if all did.
+fn missing_messages(log: &Log) -> String {
+    let kinds = [IncidentKind::MessageLost, IncidentKind::MessageOmitted];
+    match log.entries.iter().filter(|entry| matches!(entry, Entry::Incident(it) if kinds.contains(&it.kind))).count() {
+        0 => String::new(),
+        count => format!("; {} never arrived", plural(count, "message")),
     }
 }
 

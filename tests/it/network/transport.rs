@@ -55,6 +55,7 @@ fn assignments_and_reports_each_take_one_delay() {
         let metrics = run(&led(&format!("loss: 1, delivery: {delivery}"))).1;
         assert_eq!((metrics.ending, metrics.attempts), (Ending::Stalled, 0));
     }
+    assert!(brooks("run -").stdin(led("loss: 1").as_bytes()).run().stdout.contains("; 1 message never arrived"));
 }
 
 #[test]

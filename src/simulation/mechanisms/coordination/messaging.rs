@@ -73,7 +73,9 @@ impl Coordination {
         }
         self.boards.publish(cx, Some(from));
         if let Some(copies) = &mut self.boards.copies {
-            tasks.iter().for_each(|&task| copies.learn_truth(cx, from, task));
+            for &task in tasks {
+                copies.learn_truth(cx, from, task);
+            }
         }
         if let Some(to) = to {
             self.expect(cx, to, &message, tasks);
@@ -86,10 +88,10 @@ impl Coordination {
         match (message.topic, cx.model.scenario().mechanisms.knowledge) {
             _ if cx.now() < self.reliable_until => {}
             (Topic::Assignment, Knowledge::Shared | Knowledge::Stale { .. } | Knowledge::Round) => {
-                self.boards.handoffs.expect_assignment(to, tasks)
+                self.boards.handoffs.expect_assignment(to, tasks);
             }
             (Topic::Report, Knowledge::Shared) => {
-                self.boards.handoffs.expect_report(&mut cx.world.team.board, message.from, tasks[0])
+                self.boards.handoffs.expect_report(&mut cx.world.team.board, message.from, tasks[0]);
             }
             _ => {}
         }
@@ -237,7 +239,7 @@ impl Coordination {
                     if self.contacts.of(from).is_none() => {}
                 ProtocolCommand::Assign(task, to) => self.hand_over(cx, from, task, to),
                 ProtocolCommand::Revoke(task, version) if cx.world.team.board.version(task) == version => {
-                    revoke(cx, task)
+                    revoke(cx, task);
                 }
                 ProtocolCommand::Revoke(..) => {}
                 ProtocolCommand::Abort(agent) => {
@@ -247,7 +249,7 @@ impl Coordination {
                 }
                 ProtocolCommand::Close(task, is_right) => close(cx, from, task, is_right),
                 ProtocolCommand::Decide(value) => {
-                    cx.observer.incident(&declaration(IncidentKind::Decided, value as u32))
+                    cx.observer.incident(&declaration(IncidentKind::Decided, value as u32));
                 }
                 ProtocolCommand::Lead(term) => cx.observer.incident(&declaration(IncidentKind::Elected, term)),
             }
