@@ -21,22 +21,36 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Union
 
 from brooks._brooks import SCENARIOS, Scenario, Sweep, Table, __version__, merge
+from brooks._brooks import explore as _explore
 from brooks._brooks import fit as _fit
+from brooks._brooks import narrate_run as _narrate
 from brooks._errors import InputError, Problem, ScenarioError, TableError
+from brooks._forecast import forecast
+from brooks._host import protocols_in, with_names
+from brooks._protocol import Context, Protocol, ProtocolError
+from brooks._story import Exploration, Story
 
 __all__ = [
     "SCENARIOS",
+    "Context",
+    "Exploration",
     "InputError",
     "Problem",
+    "Protocol",
+    "ProtocolError",
     "Scenario",
     "ScenarioError",
+    "Story",
     "Sweep",
     "Table",
     "TableError",
     "__version__",
+    "explore",
     "fit",
+    "forecast",
     "load",
     "merge",
+    "narrate",
     "prepare",
     "simulate",
     "sweep",
@@ -45,27 +59,37 @@ __all__ = [
 ScenarioLike = Union[str, "os.PathLike[str]", Mapping[str, Any], Scenario]
 """Name of a built-in scenario, path, text of a scenario file, its contents as a dict, or a loaded scenario."""
 
+ArchitectureLike = str | type[Protocol] | Mapping[Any, Any]
+"""A name or a `Protocol` subclass, or a dict from one of these to its parameters."""
+
 Step = tuple[str, str, str]
 
 
-def load(scenario: ScenarioLike, *, set: Mapping[str, Any] | None = None, **overrides: Any) -> Scenario:
+def load(
+    scenario: ScenarioLike,
+    *,
+    set: Mapping[str, Any] | None = None,
+    protocols: Sequence[type[Protocol]] = (),
+    **overrides: Any,
+) -> Scenario:
     """Reads and checks a scenario once, for many calls of `simulate` and `sweep`.
 
     `scenario` is the name of a built-in scenario (`brooks.SCENARIOS`), a path, the text of a scenario file (with a line
     break or an opening brace), or its contents as a dict. `set` and `overrides` set keys by path, like `--set`:
     `agents=4`, `consistency="lock"`, `set={"team.profile.error_rate": 0.2}`. Text is parsed as on the command line
-    (`"1..8"`, `"lognormal(mean=4s, cv=0.5)"`); numbers, lists and dicts are used directly.
+    (`"1..8"`, `"lognormal(mean=4s, cv=0.5)"`); numbers, lists and dicts are used directly. `protocols` are classes
+    that the text of the scenario names as its `architecture`.
 
     Raises `ScenarioError` with all problems.
     """
-    return _changed(_open(scenario), _set_steps({**(set or {}), **overrides}))
+    return _changed(_open(scenario, protocols, set, overrides), _set_steps({**(set or {}), **overrides}))
 
 
 def simulate(
     scenario: ScenarioLike,
     *,
     agents: int | None = None,
-    architecture: str | Mapping[str, Any] | None = None,
+    architecture: ArchitectureLike | None = None,
     seed: int | None = None,
     replication: int = 0,
     set: Mapping[str, Any] | None = None,
@@ -79,7 +103,7 @@ def simulate(
     """
     named = {"team.agents": agents, "architecture": architecture, "seed": seed}
     given = {path: value for path, value in named.items() if value is not None}
-    loaded = _changed(_open(scenario), _set_steps({**(set or {}), **overrides, **given}))
+    loaded = _changed(_open(scenario, architecture, set), _set_steps({**(set or {}), **overrides, **given}))
     replication = _whole("replication", replication, 0)
     document: dict[str, Any] = json.loads(loaded.run(replication, _command(loaded, replication)))
     return document
@@ -120,7 +144,7 @@ def prepare(
     *,
     reps: int | None = None,
     agents: int | str | Iterable[int] | None = None,
-    architecture: str | Mapping[str, Any] | Iterable[str | Mapping[str, Any]] | None = None,
+    architecture: ArchitectureLike | Iterable[ArchitectureLike] | None = None,
     axes: Mapping[str, Iterable[Any]] | None = None,
     precision: float | str | None = None,
     max_reps: int = 100_000,
@@ -145,10 +169,39 @@ def prepare(
     for path, values in {**(axes or {}), "architecture": architecture, "agents": agents}.items():
         if values is not None:
             steps.append(("axis", path, _axis(path, values)))
-    loaded = _changed(_open(scenario), steps)
+    loaded = _changed(_open(scenario, architecture, axes, set), steps)
     share = None if precision is None else _text("precision", precision)
     times = None if reps is None else _whole("reps", reps, 1)
     return Sweep(loaded, times, share, _whole("max_reps", max_reps, 1), design, independent)
+
+
+def narrate(scenario: ScenarioLike, *, replication: int = 0, clocks: bool = False, **options: Any) -> Story:
+    """Simulates one run. Returns its narration and its space-time diagram, with vector clocks if `clocks` is true.
+
+    `options` are those of `load`. An error in a protocol is not raised: the story ends with it.
+    """
+    return Story(*_narrate(load(scenario, **options), _whole("replication", replication, 0), clocks))
+
+
+def explore(
+    scenario: ScenarioLike,
+    *,
+    crashes: int | None = None,
+    lost: int | None = None,
+    time_outs: int | None = None,
+    states: int = 1_000_000,
+    clocks: bool = False,
+    **options: Any,
+) -> Exploration:
+    """Tries every order of events in a small scenario, like `brooks explore`, in at most `states` states.
+
+    `crashes`, `lost` (messages) and `time_outs` (timers that fire early) bound the faults in one run. By default there
+    is one fault of each kind that the scenario gives a rate, duplicates and lies included. `options` are those of `load`.
+    """
+    given = {"crashes": crashes, "lost": lost, "time_outs": time_outs}
+    faults = tuple(None if most is None else _whole(name, most, 0, 100) for name, most in given.items())
+    verdict, visited, passed, story = _explore(load(scenario, **options), faults, _whole("states", states, 1), clocks)
+    return Exploration(verdict, visited, passed, Story(*story) if story else None)
 
 
 def fit(
@@ -200,19 +253,21 @@ def _json_lines(table: Any) -> bytes:
     return json_lines(table)
 
 
-def _open(scenario: ScenarioLike) -> Scenario:
+def _open(scenario: ScenarioLike, *settings: Any) -> Scenario:
+    """Opens a scenario that knows the protocol classes in it and in `settings`."""
+    protocols = list(dict.fromkeys(protocols_in([scenario, settings])))
     if isinstance(scenario, Scenario):
-        return scenario
+        return scenario.with_protocols(protocols) if protocols else scenario
     if isinstance(scenario, Mapping):
         text = _text("scenario", scenario)
-        return Scenario.open("<dict>", os.curdir, {"<dict>": text.encode()}, False, [])
+        return Scenario.open("<dict>", os.curdir, {"<dict>": text.encode()}, False, [], protocols)
     if isinstance(scenario, str) and ("\n" in scenario or scenario.lstrip().startswith("{")):
-        return Scenario.open("<text>", os.curdir, {"<text>": scenario.encode()}, True, [])
+        return Scenario.open("<text>", os.curdir, {"<text>": scenario.encode()}, True, [], protocols)
     if not isinstance(scenario, (str, os.PathLike)):
         expected = "a built-in name, a path, the text of a scenario file, a dict, or a brooks.Scenario"
         raise TypeError(f"scenario: {type(scenario).__name__} given; expected {expected}")
     path = os.fspath(scenario)
-    return Scenario.open(path, os.path.dirname(path), {}, True, [])
+    return Scenario.open(path, os.path.dirname(path), {}, True, [], protocols)
 
 
 def _changed(scenario: Scenario, steps: list[Step]) -> Scenario:
@@ -225,6 +280,7 @@ def _set_steps(settings: Mapping[str, Any]) -> list[Step]:
 
 def _text(path: str, value: Any) -> str:
     """Returns a value as text of the command line: text unchanged, other values as JSON, a subset of YAML."""
+    value = with_names(value)
     if isinstance(value, str):
         return value
     try:

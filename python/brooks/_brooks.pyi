@@ -14,8 +14,14 @@ class Scenario:
 
     @staticmethod
     def open(
-        source: str, folder: str | None, kept: dict[str, bytes], lines: bool, steps: list[tuple[str, str, str]]
+        source: str,
+        folder: str | None,
+        kept: dict[str, bytes],
+        lines: bool,
+        steps: list[tuple[str, str, str]],
+        protocols: list[Any] = ...,
     ) -> Scenario: ...
+    def with_protocols(self, protocols: list[Any]) -> Scenario: ...
     def changed(self, steps: list[tuple[str, str, str]]) -> Scenario: ...
     @property
     def name(self) -> str:
@@ -123,6 +129,11 @@ def fit(
     resamples: int,
     command: str,
 ) -> tuple[str, list[str]]: ...
+def forecast(arguments: list[str], text: str | None) -> str: ...
+def narrate_run(loaded: Scenario, replication: int, clocks: bool) -> tuple[str, str, str | None]: ...
+def explore(
+    loaded: Scenario, faults: tuple[int | None, ...], states: int, clocks: bool
+) -> tuple[str, int, bool, tuple[str, str, str | None] | None]: ...
 def merge(parts: list[Table]) -> Table:
     """Merges the parts of one sweep, in the order of its points.
 

@@ -6,8 +6,11 @@
 mod command;
 mod errors;
 mod fit;
+mod forecast;
+mod protocol;
 mod scenario;
 mod shelf;
+mod story;
 mod sweep;
 mod table;
 mod work;
@@ -22,7 +25,11 @@ mod _brooks {
     #[pymodule_export]
     use crate::fit::fit;
     #[pymodule_export]
+    use crate::forecast::forecast;
+    #[pymodule_export]
     use crate::scenario::Scenario;
+    #[pymodule_export]
+    use crate::story::{explore, narrate_run};
     #[pymodule_export]
     use crate::sweep::Sweep;
     #[pymodule_export]

@@ -7,7 +7,7 @@ use brooks::experiment::{Sweep, named_architecture, solo_baseline};
 use brooks::problem::Problems;
 use brooks::record::{Ending, Facts, Log};
 use brooks::report::run::RunReport;
-use brooks::report::witness::Witness;
+use brooks::report::witness;
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::given_by;
 use brooks::simulation::{Simulator, simulate};
@@ -15,6 +15,7 @@ use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
 
 use crate::errors::{InputKind, raise};
+use crate::protocol::Protocols;
 use crate::shelf::{Kept, Shelf};
 use crate::work;
 
@@ -30,11 +31,31 @@ pub(crate) struct Scenario {
     shelf: Arc<Shelf>,
     lines: bool,
     steps: Vec<Step>,
+    protocols: Arc<Protocols>,
 }
 
 impl Scenario {
     pub(crate) fn file(&self) -> &ScenarioFile {
         &self.file
+    }
+
+    pub(crate) fn protocols(&self) -> &Protocols {
+        &self.protocols
+    }
+
+    fn from_shelf(
+        py: Python<'_>,
+        source: String,
+        shelf: Arc<Shelf>,
+        lines: bool,
+        steps: Vec<Step>,
+        classes: Vec<Py<PyAny>>,
+    ) -> PyResult<Scenario> {
+        let protocols = Protocols::new(classes);
+        let registry = protocols.registry(py)?;
+        let file = py.detach(|| changed(ScenarioFile::open_with(&source, &shelf.files(), registry)?, &steps));
+        let file = file.map_err(|problems| raise(py, &problems, InputKind::Scenario { lines }))?;
+        Ok(Scenario { file, source, shelf, lines, steps, protocols })
     }
 
     /// Returns the files named so far, with the SHA-256 of their contents.
@@ -88,6 +109,7 @@ fn changed(mut file: ScenarioFile, steps: &[Step]) -> Result<ScenarioFile, Probl
 impl Scenario {
     /// Opens a built-in scenario, a path, or the entry of `kept` with this name; `folder` contains its files.
     #[staticmethod]
+    #[pyo3(signature = (source, folder, kept, lines, steps, protocols = Vec::new()))]
     fn open(
         py: Python<'_>,
         source: String,
@@ -95,21 +117,31 @@ impl Scenario {
         kept: Kept,
         lines: bool,
         steps: Vec<Step>,
+        protocols: Vec<Py<PyAny>>,
     ) -> PyResult<Scenario> {
         let shelf = Shelf::new(&source, folder, kept);
-        let file = py.detach(|| {
-            let file = ScenarioFile::open(&source, &shelf.files())?;
-            changed(file, &steps)
-        });
-        let file = file.map_err(|problems| raise(py, &problems, InputKind::Scenario { lines }))?;
-        Ok(Scenario { file, source, shelf, lines, steps })
+        Scenario::from_shelf(py, source, shelf, lines, steps, protocols)
+    }
+
+    /// Returns a copy that also knows these protocol classes.
+    fn with_protocols(&self, py: Python<'_>, mut protocols: Vec<Py<PyAny>>) -> PyResult<Scenario> {
+        protocols.retain(|class| !self.protocols.classes.iter().any(|known| known.is(class)));
+        protocols.extend(self.protocols.classes.iter().map(|class| class.clone_ref(py)));
+        Scenario::from_shelf(py, self.source.clone(), self.shelf.clone(), self.lines, self.steps.clone(), protocols)
     }
 
     /// Returns a copy with more changes.
     fn changed(&self, py: Python<'_>, steps: Vec<Step>) -> PyResult<Scenario> {
         let file = py.detach(|| changed(self.file.clone(), &steps)).map_err(|problems| self.problem(py, &problems))?;
         let steps = self.steps.iter().cloned().chain(steps).collect();
-        Ok(Scenario { file, source: self.source.clone(), shelf: self.shelf.clone(), lines: self.lines, steps })
+        Ok(Scenario {
+            file,
+            source: self.source.clone(),
+            shelf: self.shelf.clone(),
+            lines: self.lines,
+            steps,
+            protocols: self.protocols.clone(),
+        })
     }
 
     /// Name of the scenario.
@@ -168,11 +200,13 @@ impl Scenario {
                 let (facts, mut log) =
                     (Facts::new(&scenario.team, &scenario.graph, &scenario.resources), Log::default());
                 Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut log);
-                report.witness = Some(Witness::from_log(&facts, &log).describe(&facts, report.run.ending));
+                report.witness = Some(witness::cause(&facts, &log, report.run.ending));
             }
             Ok(report.to_json().to_string())
         };
-        work::run(py, 1, None, |_| document())?.map_err(|problems| self.problem(py, &problems))
+        let document = work::run(py, 1, None, |_| document());
+        self.protocols.raise_failure(py)?;
+        document?.map_err(|problems| self.problem(py, &problems))
     }
 
     fn __repr__(&self) -> String {
@@ -187,7 +221,8 @@ impl Scenario {
             kept.set_item(name, PyBytes::new(py, &bytes))?;
         }
         let open = slf.get_type().getattr("open")?;
-        let arguments = (&this.source, None::<PathBuf>, kept, this.lines, this.steps.clone()).into_pyobject(py)?;
+        let arguments = (&this.source, None::<PathBuf>, kept, this.lines, this.steps.clone(), &this.protocols.classes)
+            .into_pyobject(py)?;
         Ok((open, arguments))
     }
 }

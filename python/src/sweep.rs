@@ -101,6 +101,8 @@ impl Sweep {
             return Err(PyValueError::new_err(message));
         }
         let scenario = self.scenario.get();
+        // Python handlers take turns anyway, and on one thread the first error is always the same one.
+        let threads = if scenario.protocols().classes.is_empty() { threads } else { 1 };
         let table = work::run(py, threads, progress.as_ref(), |control| -> Result<Table, Problems> {
             let sweep = self.sweep();
             sweep.check()?;
@@ -117,8 +119,9 @@ impl Sweep {
             })?;
             let result = SweepResult { rows, ..sweep.head() };
             Ok(Table::new(&result, numbers, Plan::new(&sweep, scenario.files())))
-        })?;
-        table.map_err(|problems| scenario.problem(py, &problems))
+        });
+        scenario.protocols().raise_failure(py)?;
+        table?.map_err(|problems| scenario.problem(py, &problems))
     }
 
     fn __repr__(&self) -> String {

@@ -1,0 +1,1 @@
+"""Programming assignments with graders: `python -m brooks.assignments --help`."""

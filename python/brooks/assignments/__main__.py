@@ -1,0 +1,67 @@
+"""Start or grade a programming assignment."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from pathlib import Path
+
+from brooks.assignments._grade import ASSIGNMENTS, grade, junit, printable
+
+_SHOWN_LINES = 30
+
+
+def main(arguments: list[str] | None = None) -> int:
+    """Returns 0 if all checks pass, 1 if one fails, and 2 for wrong usage."""
+    parser = argparse.ArgumentParser(prog="python -m brooks.assignments", description=__doc__)
+    commands = parser.add_subparsers(dest="command", required=True)
+    start = commands.add_parser("start", help="write the starter file, which contains the assignment")
+    start.add_argument("assignment", choices=ASSIGNMENTS)
+    check = commands.add_parser("grade", help="run the checks on a solution; this executes the file")
+    check.add_argument("assignment", choices=ASSIGNMENTS)
+    check.add_argument("solution", type=Path)
+    check.add_argument("--junit", type=Path, metavar="FILE.xml", help="write a JUnit report")
+    check.add_argument("--diagram", type=Path, metavar="FILE.svg", help="draw the shortest counterexample")
+    args = parser.parse_args(arguments)
+    try:
+        if args.command == "start":
+            return _start(args.assignment)
+        if any(path and path.resolve() == args.solution.resolve() for path in (args.junit, args.diagram)):
+            parser.error(f"the report would overwrite {args.solution}")
+        return _grade(args.assignment, args.solution, args.junit, args.diagram)
+    except OSError as error:
+        print(f"error: {error.filename}: {error.strerror}", file=sys.stderr)
+        return 2
+
+
+def _start(assignment: str) -> int:
+    name = f"{assignment}.py"
+    with open(name, "xb") as file:
+        file.write((Path(__file__).parent / "starters" / name).read_bytes())
+    print(f"Wrote {name}. The assignment is at the top of the file.")
+    return 0
+
+
+def _grade(assignment: str, solution: Path, report: Path | None, diagram: Path | None) -> int:
+    results = []
+    for result in grade(assignment, solution):
+        line = f"FAIL  {result.check}: {result.failure}" if result.failure else f"ok    {result.check}"
+        print(printable(line), flush=True)
+        results.append(result)
+    if report:
+        report.write_bytes(junit(assignment, results))
+    stories = [(result.check, result.counterexample) for result in results if result.counterexample]
+    if stories:
+        check, story = min(stories, key=lambda pair: len(pair[1].text))
+        lines = story.text.splitlines()
+        cut = f", last {_SHOWN_LINES} of {len(lines)} events" if len(lines) > _SHOWN_LINES else ""
+        print(f"\nCounterexample ({check}{cut}):", *lines[-_SHOWN_LINES:], sep="\n")
+        if diagram:
+            diagram.write_text(story.svg, encoding="utf-8")
+    passed = sum(result.failure is None for result in results)
+    print(f"\n{passed} of {len(results)} checks passed")
+    return int(passed < len(results))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,1 @@
+"""Starter files. The docstring of each is the text of its assignment."""

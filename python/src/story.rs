@@ -1,0 +1,66 @@
+//! Narrated runs and exploration.
+
+use brooks::experiment::LoggedRun;
+use brooks::record::{Ending, Entry};
+use brooks::report::explore::ExplorationReport;
+use brooks::report::witness;
+use brooks::report::{SpaceTime, narrate};
+use brooks::simulation::explorer::{self, ExplorationBounds};
+use pyo3::exceptions::PyValueError;
+use pyo3::prelude::*;
+
+use crate::scenario::Scenario;
+
+/// The fields of a `brooks.Story`: text, diagram and failure.
+type Story = (String, String, Option<String>);
+
+fn story(scenario: &brooks::simulation::Scenario, run: &LoggedRun, failure: Option<String>, clocks: bool) -> Story {
+    let diagram = SpaceTime::new(scenario, &run.facts, &run.log).with_clocks(clocks);
+    let svg = failure.as_ref().map_or(diagram, |failure| diagram.with_verdict(failure)).to_svg();
+    (narrate::narrate(&run.facts, &run.log), svg, failure)
+}
+
+/// Narrates one run.
+#[pyfunction]
+pub(crate) fn narrate_run(py: Python<'_>, loaded: &Scenario, replication: u64, clocks: bool) -> PyResult<Story> {
+    let scenario = loaded.file().scenario().map_err(|problems| loaded.problem(py, &problems))?;
+    let run = py.detach(|| LoggedRun::simulate(&scenario, replication));
+    loaded.protocols().clear_failure(py)?;
+    let incomplete = run.log.entries.iter().find_map(|entry| match *entry {
+        Entry::End(ending, _) if ending != Ending::Completed => Some(witness::cause(&run.facts, &run.log, ending)),
+        _ => None,
+    });
+    Ok(story(&scenario, &run, run.log.protocol_violation().map(str::to_owned).or(incomplete), clocks))
+}
+
+/// Explores a scenario. Returns the fields of a `brooks.Exploration`.
+#[pyfunction]
+pub(crate) fn explore(
+    py: Python<'_>,
+    loaded: &Scenario,
+    faults: (Option<u32>, Option<u32>, Option<u32>),
+    states: usize,
+    clocks: bool,
+) -> PyResult<(String, usize, bool, Option<Story>)> {
+    let scenario = loaded.file().scenario().map_err(|problems| loaded.problem(py, &problems))?;
+    let mut bounds = ExplorationBounds { states, ..ExplorationBounds::of(&scenario) };
+    let (budget, (crashes, lost, time_outs)) = (&mut bounds.faults, faults);
+    budget.crashes = crashes.unwrap_or(budget.crashes);
+    budget.lost_messages = lost.unwrap_or(budget.lost_messages);
+    budget.early_time_outs = time_outs.unwrap_or(budget.early_time_outs);
+    if lost > Some(0) && !explorer::loses_messages(&scenario) {
+        return Err(PyValueError::new_err("lost: this network resends; set network.delivery to at_most_once"));
+    }
+    let explored = py.detach(|| explorer::explore(&scenario, &bounds, &mut |_| ()));
+    let exploration = explored.map_err(|refused| PyValueError::new_err(refused.to_string()))?;
+    let run =
+        exploration.violation.as_ref().map(|violation| py.detach(|| LoggedRun::counterexample(&scenario, violation)));
+    loaded.protocols().clear_failure(py)?;
+    let report =
+        ExplorationReport { scenario: &scenario, bounds: &bounds, exploration: &exploration, story: "", command: "" };
+    let verdict =
+        run.as_ref().and_then(|run| run.log.protocol_violation()).map_or_else(|| report.answer(), str::to_owned);
+    let counterexample = run.map(|run| story(&scenario, &run, Some(verdict.clone()), clocks));
+    let passed = counterexample.is_none() && exploration.bound.is_none();
+    Ok((verdict, exploration.states, passed, counterexample))
+}
