@@ -38,7 +38,7 @@ if __name__ == "__main__":
     print(brooks.narrate("lessons/network", architecture=TaskServer))
 
     table = brooks.sweep("hello", architecture=[TaskServer, {TaskServer: {"prefetch": 2}}], agents=4, reps=10)
-    print(table["architecture"], table["speedup"])
+    print(table["architecture"], table["speedup.mean"])
 
     print(brooks.explore("lessons/network", architecture=TaskServer))
     # Nobody repeats a lost "take", so its task is never done.

@@ -19,7 +19,7 @@ MISTAKES = {
     ),
     "counts a duplicate vote": ("election", " and sender not in self.votes", "", "rule 3"),
     "victim keeps the task": ("stealing", "self.queue.pop() if", "self.queue[-1] if", "started twice"),
-    "asks forever": ("stealing", "self.victims.pop(0)", "self.victims.append(self.victims.pop(0))", "repeat"),
+    "asks forever": ("stealing", "self.victims.pop(0)", "self.victims.append(self.victims.pop(0))", "rule 4"),
     "never steals": ("stealing", "elif self.victims", "elif False", "of 16 tasks done"),
 }
 

@@ -45,7 +45,7 @@ def test_example_runs(capsys):
 def test_parameters_are_swept_and_survive_pickling():
     sweep = brooks.prepare(WORLD, architecture=[{Dealer: {"hands": 1}}, Dealer], reps=5)
     table = sweep.run(None, 1, None)
-    assert table["speedup"][0] < 1.1 < table["speedup"][1]
+    assert table["speedup.mean"][0] < 1.1 < table["speedup.mean"][1]
     assert pickle.loads(pickle.dumps(sweep)).run(None, 2, None).digest == table.digest
 
 

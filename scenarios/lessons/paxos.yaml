@@ -7,5 +7,5 @@ workload:
     - { id: build, size: 200 tokens }
 team: { agents: 3, profile: plain }
 architecture: { consensus: { algorithm: paxos, run_by: harness } }
-network: { delay: "exponential(mean=200ms)", order: none, delivery: at_most_once }
+network: { delay: "exponential(mean=200ms)", order: fifo, delivery: at_most_once }
 seed: 42

@@ -4,10 +4,12 @@
 use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::cli::args::{Command, Global, PageArgs};
+use crate::cli::diagram::DiagramOptions;
 use crate::cli::explore::ExploreOptions;
 use crate::cli::forecast::ForecastArgs;
 use crate::cli::help;
 use crate::cli::input::PlanFlags;
+use crate::cli::lesson::LessonOptions;
 use crate::plan::ReadOptions;
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
@@ -34,6 +36,8 @@ pub(super) fn definition() -> clap::Command {
         match command.get_name() {
             "explore" => extend::<ExploreOptions>(command),
             "plan" => extend::<PageArgs>(command),
+            "run" => extend::<DiagramOptions>(command),
+            "lesson" => extend::<LessonOptions>(command),
             _ => command,
         }
     })

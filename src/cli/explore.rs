@@ -2,17 +2,16 @@
 
 use crate::cli::args::{ExploreArgs, Format};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
+use crate::cli::diagram::DiagramOptions;
 use crate::cli::input;
 use crate::cli::progress::Progress;
 use crate::experiment::LoggedRun;
 use crate::problem::{Problem, Problems};
 use crate::report::explore::ExplorationReport;
-use crate::report::narrate;
+use crate::report::{SpaceTime, narrate};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
-use crate::simulation::explorer::{
-    self, Exploration, ExplorationBounds, MessageFaults, UncoveredKey, Unexplorable, Violation,
-};
+use crate::simulation::explorer::{self, Exploration, ExplorationBounds, MessageFaults, UncoveredKey, Unexplorable};
 
 /// Numbers of tasks that a small world may have.
 const FEW_TASKS: [&str; 4] = ["3", "4", "6", "8"];
@@ -28,6 +27,8 @@ pub(super) struct ExploreOptions {
     /// Messages that agents with `equivocation` may falsify [default: 1 if there is such an agent, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
     lies: Option<u32>,
+    #[command(flatten)]
+    diagram: DiagramOptions,
 }
 
 pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOptions) -> CommandResult {
@@ -44,7 +45,8 @@ pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOp
     let exploration = explored.map_err(|refused| refuse(console, &file, args, refused.refusals()))?;
     let rate = exploration.states as f64 / time.as_secs_f64().max(1e-9);
     console.verbose(&format!("{} states in {:.1} s, {rate:.0} per second", exploration.states, time.as_secs_f64()));
-    let story = exploration.violation.as_ref().map_or(String::new(), |violation| story(&scenario, violation));
+    let run = exploration.violation.as_ref().map(|violation| LoggedRun::counterexample(&scenario, violation));
+    let story = run.as_ref().map_or(String::new(), |run| narrate::narrate(&run.facts, &run.log));
     let report = ExplorationReport {
         scenario: &scenario,
         bounds: &bounds,
@@ -52,14 +54,18 @@ pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOp
         story: &story,
         command: &repeat(scenario.seed),
     };
-    let report = report.with_messages(messages);
+    let mut report = report.with_messages(messages);
+    report.protocol_violation = run.as_ref().and_then(|run| run.log.protocol_violation());
     match console.format {
         Format::Table => console.print(&report.to_text()),
         Format::Markdown => console.print(&report.to_markdown()),
         Format::Csv => console.print(&report.to_csv()),
         Format::Json => console.print_document(Some(scenario.seed), report.command, report.to_json()),
     }
-    outcome(console, &file, &exploration, &report.answer())
+    let answer = report.answer();
+    let diagram = run.as_ref().map(|run| SpaceTime::new(&scenario, &run.facts, &run.log).with_verdict(&answer));
+    options.diagram.write(console, diagram)?;
+    outcome(console, &file, &exploration, &answer)
 }
 
 /// Bounds of the search: those of the scenario, with the changes of the command line.
@@ -80,11 +86,6 @@ fn bounds(scenario: &Scenario, args: &ExploreArgs) -> ExplorationBounds {
         bounds.excluded = vec![property];
     }
     bounds
-}
-
-fn story(scenario: &Scenario, violation: &Violation) -> String {
-    let run = LoggedRun::counterexample(scenario, violation);
-    narrate::narrate(&run.facts, &run.log)
 }
 
 /// Returns the exit code of a search: 1 for a violation, 4 at a bound.

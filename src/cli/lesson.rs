@@ -1,143 +1,141 @@
-//! `brooks lesson`: the lessons of the book in the terminal. A test repeats every command that they show.
+//! `brooks lesson`: a lesson of the book in the terminal, one screen at a time.
 
 use std::io::{BufRead, IsTerminal, Write};
 
+use clap::Args;
 use serde_json::Value;
+use unicode_width::UnicodeWidthStr;
 
 use crate::cli::args::LessonArgs;
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::report::lesson::{Lesson, shell_words};
 use crate::report::render::table::{Cell, Column, Table};
 
-/// Declares the lessons by the names of their files.
-macro_rules! lessons {
-    ($($name:literal),* $(,)?) => {
-        /// Name and text of every lesson, in the order in which they are read.
-        static LESSONS: &[(&str, &str)] =
-            &[$(($name, include_str!(concat!("../../docs/book/lessons/", $name, ".md")))),*];
-    };
+const COLUMNS: usize = 80;
+/// Lines of a 24-line terminal, less the prompt.
+const LINES: usize = 23;
+const LETTERS: [&str; 3] = ["a", "b", "c"];
+const ANSWERS: &str = "<details><summary>Answer</summary>";
+
+#[derive(Debug, Args)]
+pub(super) struct LessonOptions {
+    /// Answer the lesson's question without being asked
+    #[arg(long, value_parser = LETTERS, requires = "name", conflicts_with = "list")]
+    guess: Option<String>,
 }
 
-lessons![
-    "first-run",
-    "work-and-span",
-    "amdahl",
-    "gustafson",
-    "talk",
-    "stragglers",
-    "load-balancing",
-    "claims",
-    "lost-updates",
-    "consistency",
-    "deadlock",
-    "topology",
-    "knowledge",
-    "message-order",
-    "crashes",
-    "retries",
-    "votes",
-    "consensus",
-    "election",
-    "liars",
-    "errors",
-    "verification",
-    "discovery",
-    "one-or-many",
-    "scheduling",
-    "specialists",
-    "money",
-];
-
-pub(super) fn lesson(console: &Console, args: &LessonArgs) -> CommandResult {
+pub(super) fn lesson(console: &Console, args: &LessonArgs, options: &LessonOptions) -> CommandResult {
     let Some(name) = args.name.as_deref().filter(|_| !args.list) else {
         console.print_table("lessons", &table(), Value::Null);
         console.status("\nusage: brooks lesson NAME");
         return Ok(());
     };
-    let Some((_, text)) = LESSONS.iter().find(|(known, _)| *known == name) else {
-        let names: Vec<&str> = LESSONS.iter().map(|(name, _)| *name).collect();
+    let Some(lesson) = Lesson::find(name) else {
+        let names: Vec<&str> = Lesson::all().iter().map(|lesson| lesson.name()).collect();
         return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
     };
-    let asks = console.is_terminal && std::io::stdin().is_terminal() && !console.quiet;
-    for part in parts(text) {
-        match part {
-            LessonPart::Text(text) => console.print(&text),
-            LessonPart::Output(text) => {
-                if asks {
-                    ask();
-                }
-                console.print(&text);
+    let is_interactive = console.is_terminal && std::io::stdin().is_terminal() && !console.quiet;
+    let (question, rest) = lesson.markdown().split_once(ANSWERS).unwrap_or_default();
+    let (answers, explanation) = rest.split_once("</details>").unwrap_or_default();
+    console.print(&blocks(question).concat());
+    let guess = options.guess.clone().or_else(|| is_interactive.then(ask_for_guess).flatten());
+    let mut shown = 0;
+    for block in blocks(&format!("{}\n\n{explanation}", response(answers, guess.as_deref()))) {
+        shown += block.lines().count();
+        if is_interactive && shown > LINES {
+            if prompt("Enter: more, q: quit ") == "q" {
+                break;
             }
+            shown = block.lines().count();
         }
+        console.print(&block);
     }
     Ok(())
 }
 
-/// Part of a lesson.
-#[derive(Debug, PartialEq)]
-enum LessonPart {
-    /// Text before or after an output.
-    Text(String),
-    /// A command with its output, which answers the question before it.
-    Output(String),
+fn prompt(question: &str) -> String {
+    let _ = write!(std::io::stdout(), "{question}").and_then(|()| std::io::stdout().flush());
+    let mut line = String::new();
+    let _ = std::io::stdin().lock().read_line(&mut line);
+    line.trim().trim_matches(['(', ')']).to_lowercase()
 }
 
-/// Divides a lesson at its transcripts, without the marks of Markdown.
-fn parts(text: &str) -> Vec<LessonPart> {
-    let mut parts = Vec::new();
-    for (index, piece) in text.split("```console\n").enumerate() {
-        let (output, rest) = piece.split_once("```\n").filter(|_| index > 0).unwrap_or(("", piece));
-        if !output.is_empty() {
-            parts.push(LessonPart::Output(output.to_owned()));
+fn ask_for_guess() -> Option<String> {
+    let replies = std::iter::repeat_with(|| prompt("Your guess (a, b or c; Enter to skip): "));
+    replies.take_while(|reply| !reply.is_empty()).find(|reply| LETTERS.contains(&reply.as_str()))
+}
+
+/// Returns the reply to a guess, and the right answer if that is another one.
+fn response(answers: &str, guess: Option<&str>) -> String {
+    let answers = || answers.lines().filter_map(|line| line.strip_prefix("- (")?.split_once(") "));
+    let right = answers().find_map(|(letter, reply)| Some((letter, reply.strip_prefix("Right. ")?)));
+    let (right, reason) = right.unwrap_or_default();
+    match answers().find(|(letter, _)| Some(*letter) == guess) {
+        Some((letter, reply)) if letter == right => reply.to_owned(),
+        Some((letter, reply)) => format!("Not ({letter}). {reply}\n\nAnswer: ({right}). {reason}"),
+        None => format!("Answer: ({right}). {reason}"),
+    }
+}
+
+/// Renders Markdown as blocks of plain text, each followed by a blank line.
+fn blocks(markdown: &str) -> Vec<String> {
+    let mut blocks = Vec::new();
+    for (index, piece) in markdown.replace('\r', "").split("```").enumerate() {
+        if index % 2 == 1 {
+            // Tables lose their margin, for two more columns.
+            let margin = if piece.lines().skip(2).all(|line| line.starts_with("  ")) { 2 } else { 0 };
+            let render =
+                |line: &str| if line.starts_with("$ ") { command(line) } else { folded(&line[margin..], "    ") };
+            blocks.push(piece.lines().skip(1).map(render).collect());
+        } else {
+            blocks.extend(piece.split("\n\n").map(str::trim).filter(|text| !text.is_empty()).map(paragraph));
         }
-        parts.push(LessonPart::Text(rest.replace("**", "").replace("## ", "").replace('`', "")));
     }
-    parts
+    blocks.into_iter().map(|block| block + "\n").collect()
 }
 
-/// Waits for the reader's guess.
-fn ask() {
-    let _ = write!(std::io::stdout(), "Your guess, or Enter: ").and_then(|()| std::io::stdout().flush());
-    let mut guess = String::new();
-    let _ = std::io::stdin().lock().read_line(&mut guess);
-    if !guess.trim().is_empty() {
-        let _ = writeln!(std::io::stdout(), "You said {}. The tool says:", guess.trim());
+fn paragraph(text: &str) -> String {
+    let plain = text.trim_start_matches("## ").replace("**", "").replace('`', "");
+    if let Some((caption, target)) = plain.strip_prefix("![").and_then(|rest| rest.split_once("](")) {
+        let draw = target.split('"').nth(1).unwrap_or_default();
+        folded(&format!("Picture: {caption}."), "") + &command(&format!("$ {draw}"))
+    } else if let Some((_, name)) = plain.split_once("#lesson=") {
+        format!("In the playground: #lesson={}\n", name.trim_end_matches(')'))
+    } else if plain.starts_with("- ") {
+        plain.lines().map(|item| folded(&item.replacen("- ", "  ", 1), "      ")).collect()
+    } else {
+        folded(&plain.replace('\n', " "), "")
     }
+}
+
+fn folded(line: &str, indent: &str) -> String {
+    fill(line.split(' '), COLUMNS, "\n", indent)
+}
+
+/// Breaks a command outside its quotes, so that it can still be pasted into a shell.
+fn command(line: &str) -> String {
+    fill(shell_words(line), COLUMNS - 2, " \\\n", "    ")
+}
+
+fn fill<'a>(mut words: impl Iterator<Item = &'a str>, width: usize, line_break: &str, indent: &str) -> String {
+    let mut lines = Vec::new();
+    let mut line = words.next().unwrap_or_default().to_owned();
+    for word in words {
+        if line.width() + 1 + word.width() > width {
+            lines.push(std::mem::replace(&mut line, indent.to_owned()));
+        } else {
+            line.push(' ');
+        }
+        line.push_str(word);
+    }
+    lines.push(line + "\n");
+    lines.join(line_break)
 }
 
 fn table() -> Table {
     let mut table = Table::new(vec![Column::text("name", "name"), Column::text("title", "lesson")]);
-    for (name, text) in LESSONS {
-        let title = text.lines().next().unwrap_or_default().trim_start_matches("# ");
-        table.push(vec![Cell::text(*name), Cell::text(title)]);
+    for lesson in Lesson::all() {
+        table.push(vec![Cell::text(lesson.name()), Cell::text(lesson.title())]);
     }
     table
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_lesson_has_a_question_a_guess_an_answer_and_two_exercises() {
-        for (name, text) in LESSONS {
-            let outputs = parts(text).iter().filter(|part| matches!(part, LessonPart::Output(_))).count();
-            assert_eq!(outputs, 3, "{name}");
-            for mark in ["**Guess:**", "**Answer:**", "**Turn a knob:**", "## Exercises", "**Remember:**"] {
-                assert!(text.contains(mark), "{name}: {mark}");
-            }
-        }
-        let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/lessons")).expect("the lessons");
-        assert_eq!(files.count(), LESSONS.len(), "every file is a lesson");
-    }
-
-    #[test]
-    fn a_lesson_is_divided_at_its_outputs() {
-        let text = "# Title\n\n**Guess:** two?\n\n```console\n$ brooks x\n2\n```\n\n**Answer:** two.\n";
-        let expected = [
-            LessonPart::Text("# Title\n\nGuess: two?\n\n".to_owned()),
-            LessonPart::Output("$ brooks x\n2\n".to_owned()),
-            LessonPart::Text("\nAnswer: two.\n".to_owned()),
-        ];
-        assert_eq!(parts(text), expected);
-    }
 }

@@ -13,6 +13,7 @@ mod command_line;
 mod command_output;
 mod compare;
 mod console;
+mod diagram;
 mod diff;
 mod exit_code;
 mod explain;
@@ -106,7 +107,7 @@ fn execute() -> u8 {
 
 fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> CommandResult {
     match command {
-        Command::Run(args) => run::run(console, args),
+        Command::Run(args) => run::run(console, args, &added(matches)),
         Command::Sweep(args) => sweep::sweep(console, args),
         Command::Merge(args) => merge::merge(console, args),
         Command::Report(args) => report::report(console, args),
@@ -125,7 +126,7 @@ fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> Comma
         Command::InferP(args) => infer_p::infer_p(console, args),
         Command::Check(args) => check::check(console, args),
         Command::Baseline { command } => baseline::baseline(console, command),
-        Command::Lesson(args) => lesson::lesson(console, args),
+        Command::Lesson(args) => lesson::lesson(console, args, &added(matches)),
         Command::List { table } => list::list(console, *table),
         Command::Explain { word } => explain::explain(console, &word.join(" ")),
         Command::Schema => pages::schema(console),

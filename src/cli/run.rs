@@ -4,18 +4,19 @@ use std::slice::from_ref;
 
 use crate::cli::args::{Format, RunArgs, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure, command_without, repeat};
+use crate::cli::diagram::DiagramOptions;
 use crate::cli::idle_settings::{self, Question};
 use crate::cli::input;
 use crate::cli::step;
 use crate::cli::trace_format::TraceFormat;
 use crate::corpus::anomalies::judge;
-use crate::experiment::solo_baseline;
-use crate::record::{Ending, Facts, Log, Stats};
+use crate::experiment::{LoggedRun, solo_baseline};
+use crate::record::{Ending, Log, Stats};
 use crate::report::anomalies::AnomalyReport;
 use crate::report::corrected_speedups;
 use crate::report::run::RunReport;
-use crate::report::witness::Witness;
-use crate::report::{narrate, run_page, timeline};
+use crate::report::witness;
+use crate::report::{SpaceTime, narrate, run_page, timeline};
 use crate::scenario::extrapolation;
 use crate::simulation::{Scenario, Simulator};
 use crate::trace::{RunFacts, Trace};
@@ -25,7 +26,7 @@ const MAX_ENTRIES: usize = 100_000;
 /// Most calls of a run that is repeated without each setting.
 const MAX_CALLS: u32 = 10_000;
 
-pub(super) fn run(console: &Console, args: &RunArgs) -> CommandResult {
+pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -> CommandResult {
     // A file that cannot be written is an error before the run.
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
     let file = input::point(console, &args.scenario, args.architecture.as_deref())?;
@@ -34,7 +35,8 @@ pub(super) fn run(console: &Console, args: &RunArgs) -> CommandResult {
     let (mut stats, mut log) = (Stats::new(scenario.team_prices()), Log::default());
     Simulator::new(&scenario).run(&*scenario.architecture, args.replication, &mut (&mut stats, &mut log));
     let metrics = stats.metrics();
-    let facts = Facts::new(&scenario.team, &scenario.graph, &scenario.resources);
+    let LoggedRun { facts, log } = LoggedRun::new(&scenario, log);
+    diagram.write(console, Some(SpaceTime::new(&scenario, &facts, &log)))?;
     if args.step {
         return step::step(console, &scenario, &facts, &log);
     }
@@ -42,7 +44,7 @@ pub(super) fn run(console: &Console, args: &RunArgs) -> CommandResult {
     let mut report = RunReport::new(&file, &scenario, metrics, alone, repeat(scenario.seed));
     report.point = solo_baseline::point_of_run(&file, &report.run);
     if report.run.ending != Ending::Completed {
-        report.witness = Some(Witness::from_log(&facts, &log).describe(&facts, report.run.ending));
+        report.witness = Some(witness::cause(&facts, &log, report.run.ending));
     }
     if console.format == Format::Table {
         report.anomalies = anomalies(&scenario, args, &log);
@@ -108,8 +110,8 @@ fn anomalies(scenario: &Scenario, args: &RunArgs, log: &Log) -> Option<String> {
     if !report.has_found() {
         return None;
     }
-    let options = ["--replication", "--timeline", "--html", "--trace-out", "--format", "--seed"];
-    let command = command_without(&options, &["--narrate", "--require-complete"]);
+    let options = ["--replication", "--timeline", "--diagram", "--html", "--trace-out", "--format", "--seed"];
+    let command = command_without(&options, &["--narrate", "--clocks", "--require-complete"]);
     let shown = command.replacen("brooks run", "brooks anomalies", 1);
     let see = format!("; see {shown} --seed {}", scenario.seed);
     let see = if args.replication == 0 { see } else { String::new() };

@@ -1,8 +1,10 @@
 //! A single run with everything that narration and diagrams need.
 
+use crate::engine::Time;
 use crate::record::{Facts, Log};
-use crate::simulation::explorer::{self, Violation};
+use crate::simulation::explorer::{self, Choice, Disturbance, Violation};
 use crate::simulation::{Scenario, Simulator};
+use crate::team::AgentId;
 
 /// The log of a run, with the protocol's descriptions of its messages.
 #[derive(Clone, Debug)]
@@ -26,7 +28,20 @@ impl LoggedRun {
     pub fn counterexample(scenario: &Scenario, violation: &Violation) -> LoggedRun {
         let mut log = Log::default();
         explorer::replay(scenario, &violation.choices, &mut log);
-        log.mark_untimed();
+        let mut faults = Vec::new();
+        for (&choice, at) in violation.choices.iter().zip((1..).map(Time::from_us)) {
+            match (choice, choice.disturbance()) {
+                (Choice::Crash { agent, .. }, _) if !log.steps().any(|step| (step.agent, step.end) == (agent, at)) => {
+                    faults.push((at, agent, "crashes"))
+                }
+                (_, Some(Disturbance::NetworkChange)) => {
+                    faults.push((at, AgentId::at(log.agents()), "starts or ends a partition"))
+                }
+                (_, Some(Disturbance::Lie { .. })) => log.backdate_lie(at),
+                _ => {}
+            }
+        }
+        log.mark_counterexample(faults);
         LoggedRun::new(scenario, log)
     }
 

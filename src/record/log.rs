@@ -22,9 +22,13 @@ pub struct Log {
     violation: Option<String>,
     descriptions: BTreeMap<ProtocolMessage, Option<String>>,
     is_untimed: bool,
+    faults: Vec<InjectedFault>,
     /// Calls of the steps that are tool loops, by the index of their entry.
     loops: Vec<(usize, u32)>,
 }
+
+/// A fault in a counterexample that has no entry: its time, its agent and its description.
+pub(crate) type InjectedFault = (Time, AgentId, &'static str);
 
 impl Entry {
     /// Returns the time at which the entry was made; none for the parts of an input, which belong to the step that follows.
@@ -138,8 +142,25 @@ impl Log {
     }
 
     /// Marks a counterexample, whose microseconds only count events.
-    pub(crate) fn mark_untimed(&mut self) {
-        self.is_untimed = true;
+    pub(crate) fn mark_counterexample(&mut self, faults: Vec<InjectedFault>) {
+        (self.is_untimed, self.faults) = (true, faults);
+    }
+
+    pub(crate) fn injected_faults(&self) -> &[InjectedFault] {
+        &self.faults
+    }
+
+    /// Shows the message delivered at `at` as a lie from the start. The explorer falsifies it only on arrival.
+    pub(crate) fn backdate_lie(&mut self, at: Time) {
+        let Some(&(_, lie)) = self.transmissions.iter().find(|(_, it)| it.stage == Stage::Delivered && it.at == at)
+        else {
+            return;
+        };
+        let honest =
+            Transmission { stage: Stage::Sent, at: lie.sent, message: lie.message.with(lie.message.value ^ 1), ..lie };
+        if let Some((_, sent)) = self.transmissions.iter_mut().find(|(_, it)| *it == honest) {
+            sent.message = lie.message;
+        }
     }
 
     pub(crate) fn is_untimed(&self) -> bool {
@@ -157,6 +178,7 @@ impl Observer for Log {
         self.entries.clear();
         self.transmissions.clear();
         self.descriptions.clear();
+        self.faults.clear();
         (self.violation, self.is_untimed) = (None, false);
         self.loops.clear();
         self.shape = (agents, tasks, artifacts);

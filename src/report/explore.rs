@@ -63,7 +63,7 @@ impl<'a> ExplorationReport<'a> {
     /// Returns the report of a search with these bounds on duplicated and falsified messages.
     pub(crate) fn with_messages(self, messages: MessageFaults) -> Findings<'a> {
         let ExplorationReport { scenario, bounds, exploration, story, command } = self;
-        Findings { scenario, bounds, messages, exploration, story, command }
+        Findings { scenario, bounds, messages, exploration, story, command, protocol_violation: None }
     }
 }
 
@@ -75,6 +75,8 @@ pub(crate) struct Findings<'a> {
     exploration: &'a Exploration,
     story: &'a str,
     pub(crate) command: &'a str,
+    /// The protocol's own description of the violation.
+    pub(crate) protocol_violation: Option<&'a str>,
 }
 
 impl Findings<'_> {
@@ -135,6 +137,9 @@ impl Findings<'_> {
             None if choices.is_empty() => "at the start".to_owned(),
             None => format!("after {}", events(choices.len())),
         };
+        if let Some(description) = self.protocol_violation {
+            return format!("{description} ({after})");
+        }
         format!("{}{task} {after}: {}", property.name(), property.about())
     }
 

@@ -16,6 +16,8 @@ pub(super) struct MessageLine {
     pub(super) at: Time,
     pub(super) agent: AgentId,
     pub(super) text: String,
+    /// True for an injected fault instead of a message.
+    pub(super) is_fault: bool,
 }
 
 /// Returns the lines in order. An instant delivery and an instant timer have none.
@@ -39,9 +41,19 @@ pub(super) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageLine> {
             Stage::Timer => format!("timer fires: {label}"),
         };
         let agent = if stage == Stage::Sent { message.from } else { to };
-        MessageLine { entries, transmissions: position + 1, at, agent, text }
+        MessageLine { entries, transmissions: position + 1, at, agent, text, is_fault: false }
     });
-    lines.collect()
+    let faults = log.injected_faults().iter().map(|&(at, agent, text)| MessageLine {
+        entries: log.entries.iter().take_while(|entry| entry.time() < Some(at)).count(),
+        transmissions: log.transmissions().partition_point(|(_, it)| it.at < at),
+        at,
+        agent,
+        text: text.to_owned(),
+        is_fault: true,
+    });
+    let mut lines: Vec<MessageLine> = faults.chain(lines).collect();
+    lines.sort_by_key(|line| line.at);
+    lines
 }
 
 fn recipients(facts: &Facts, from: AgentId, to: &[AgentId]) -> String {

@@ -35,6 +35,7 @@ pub mod incidents;
 pub mod infer_p;
 #[cfg(feature = "cli")]
 pub mod junit;
+pub(crate) mod lesson;
 mod message_lines;
 pub mod narrate;
 pub mod optimal;
@@ -70,6 +71,7 @@ pub mod validate_page;
 pub mod what_if;
 pub mod witness;
 
+pub use lesson::Lesson;
 pub use space_time::SpaceTime;
 
 use serde_json::json;

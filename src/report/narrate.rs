@@ -41,6 +41,11 @@ pub fn by_entry(facts: &Facts, log: &Log) -> Vec<(usize, String)> {
     parts
 }
 
+/// Narrates a run in parts, each with its time.
+pub fn timed(facts: &Facts, log: &Log) -> Vec<(Time, String)> {
+    lines(facts, log).into_iter().map(|line| (line.at, line.text)).collect()
+}
+
 /// The text for one entry or one stage of a message.
 pub(super) struct Line {
     /// Index of its entry; `None` for a message.
@@ -50,7 +55,7 @@ pub(super) struct Line {
     pub(super) transmissions: usize,
     pub(super) at: Time,
     pub(super) text: String,
-    /// Who does what, if the line is about an agent.
+    /// Who does what, if the line is about an agent and not about a message.
     pub(super) action: Option<(AgentId, String)>,
 }
 
@@ -140,6 +145,7 @@ impl Narrator<'_> {
 
     fn transmission(&mut self, line: &MessageLine) {
         self.add(line.at, line.agent, &line.text);
+        self.action.take_if(|_| !line.is_fault);
         self.finish_line(None, line.entries, line.transmissions);
     }
 

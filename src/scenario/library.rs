@@ -78,6 +78,9 @@ pub static LESSON_SCENARIOS: &[BuiltIn] = &[
     built_in!("scenarios", "lessons/paxos"),
     built_in!("scenarios", "lessons/election"),
     built_in!("scenarios", "lessons/liars"),
+    built_in!("scenarios", "lessons/locks"),
+    built_in!("scenarios", "lessons/crash"),
+    built_in!("scenarios", "lessons/cap"),
 ];
 
 /// Profiles.

@@ -12,6 +12,7 @@ use crate::simulation::model::Model;
 use crate::simulation::progress::Progress;
 use crate::simulation::scenario::DependencyCheck;
 use crate::simulation::wait_sets::WaitSets;
+use crate::team::protocol_memory::ProtocolMemory;
 use crate::team::{AgentId, Board, ExpectedTimes, Mail, SharedState, View};
 use crate::workload::TaskId;
 
@@ -164,6 +165,7 @@ impl World {
                 graph: graph.clone(),
                 board: Board::new(graph, members, model.scenario().dependency_check != DependencyCheck::None),
                 mail: Mail::new(team.len()),
+                memory: ProtocolMemory::default(),
                 able,
                 expected: Arc::new(ExpectedTimes::new(team, graph)),
             },
@@ -200,6 +202,7 @@ impl World {
         self.team.suspects.clear();
         self.team.board.clear();
         self.team.mail.clear();
+        self.team.memory = ProtocolMemory::default();
         for (agent, state) in AgentId::all(model.agents()).zip(self.agents.iter_mut()) {
             *state =
                 AgentState { choice: keys.stream(Purpose::Choice, step_entity(agent, 0)), ..AgentState::default() };

@@ -20,6 +20,7 @@ pub mod network;
 pub mod outbox;
 pub mod prices;
 pub mod profile;
+pub(crate) mod protocol_memory;
 pub mod provider;
 pub mod quality;
 pub mod resource;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use crate::engine::idset::{Sparse, select};
 use crate::engine::{BitMatrix, IdSet, Stream, Time};
 use crate::team::board::NO_STATE;
+use crate::team::protocol_memory::ProtocolMemory;
 use crate::team::{AgentId, Board, ExpectedTimes, LocalState, Mail, RunBy, Status};
 use crate::workload::{TaskGraph, TaskId};
 
@@ -21,6 +22,7 @@ pub(crate) struct SharedState {
     pub(crate) graph: Arc<TaskGraph>,
     pub(crate) board: Board,
     pub(crate) mail: Mail,
+    pub(crate) memory: ProtocolMemory,
     /// By agent: the tasks that it has the skill for.
     pub(crate) able: BitMatrix<AgentId, TaskId>,
     pub(crate) expected: Arc<ExpectedTimes>,

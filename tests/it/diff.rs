@@ -51,6 +51,6 @@ fn lessons_are_read_without_a_terminal() {
     assert!(list.stdout.contains("stragglers"), "{}", list.stdout);
     let lesson = brooks("lesson stragglers").run();
     assert!(lesson.stdout.starts_with("# Stragglers and barriers"), "{}", lesson.stdout);
-    assert!(lesson.stdout.contains("\nAnswer: 63 %"), "{}", lesson.stdout);
+    assert!(lesson.stdout.contains("\nAnswer: (c). Every round"), "{}", lesson.stdout);
     brooks("lesson nonsense").run().fails(2, "unknown lesson; expected one of first-run");
 }

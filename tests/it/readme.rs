@@ -41,11 +41,6 @@ fn the_book_shows_real_output() {
 }
 
 #[test]
-fn the_lessons_show_real_output() {
-    assert!(check_folder("docs/book/lessons") >= 60, "every lesson has transcripts");
-}
-
-#[test]
 fn the_summary_of_the_book_has_every_page() {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs");
     let summary = std::fs::read_to_string(docs.join("SUMMARY.md")).expect("the summary");

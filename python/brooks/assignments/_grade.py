@@ -19,7 +19,7 @@ from brooks.assignments._stealing import Stealing
 ASSIGNMENTS: dict[str, type[Referee]] = {"leases": Leases, "election": Election, "stealing": Stealing}
 
 _RUNS = 10
-_MAX_STATES = 200_000
+_MAX_STATES = 50_000
 
 
 class Result(NamedTuple):

@@ -23,13 +23,18 @@ class Stealing(Referee):
         self.owners = tuple(owners)
         self.started: list[float] = []
         self.is_busy = False
+        self.sent = 0
 
     def step(self, ctx: Context, handler: str, *arguments: Any) -> None:
+        allowed = ctx.agents * (ctx.agents + len(ctx.tasks))
         ctx.tasks = [task for task in ctx.tasks if self.owners[task % len(self.owners)] == ctx.me]
         self.is_busy &= handler != "on_done"
         super().step(ctx, handler, *arguments)
         for kind, task, _ in ctx.effects:
-            if kind == "work":
+            if kind in ("send", "broadcast"):
+                self.sent += 1
+                require(self.sent <= allowed, f"rule 4: more than {allowed} messages")
+            elif kind == "work":
                 require(not self.is_busy, f"rule 2: task {task} was started before the previous one was done")
                 self.is_busy = True
                 self.started.append(task)

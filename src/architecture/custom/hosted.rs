@@ -19,7 +19,6 @@ pub struct Hosted<P: Protocol> {
     protocol: P,
     /// Outlives the runs, whose logs refer to it.
     messages: Mutex<MessageTable<P::Message>>,
-    states: Mutex<StateTable<Slot<P::State>>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -36,19 +35,15 @@ type Slot<S> = Result<Member<S>, String>;
 impl<P: Protocol> Hosted<P> {
     /// Wraps a protocol.
     pub fn new(protocol: P) -> Hosted<P> {
-        Hosted { protocol, messages: Mutex::new(MessageTable::new()), states: Mutex::default() }
+        Hosted { protocol, messages: Mutex::new(MessageTable::new()) }
     }
 
     fn messages(&self) -> MutexGuard<'_, MessageTable<P::Message>> {
         self.messages.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn with_states<R>(&self, _view: &View<'_>, access: impl FnOnce(&mut StateTable<Slot<P::State>>) -> R) -> R {
-        access(&mut self.states.lock().unwrap_or_else(PoisonError::into_inner))
-    }
-
-    fn slot(&self, view: &View<'_>, local: &LocalState) -> Option<Arc<Slot<P::State>>> {
-        self.with_states(view, |states| states.get(local.value))
+    fn slot(view: &View<'_>, local: &LocalState) -> Option<Arc<Slot<P::State>>> {
+        view.team.memory.with(|states: &mut StateTable<Slot<P::State>>| states.get(local.value))
     }
 
     /// Returns the typed payload; `None` for the kernel's own messages.
@@ -138,7 +133,7 @@ impl<P: Protocol> Hosted<P> {
     }
 
     fn first_violation(&self, view: &View<'_>, locals: &[LocalState]) -> Result<(), String> {
-        let slots: Vec<_> = locals.iter().filter_map(|local| self.slot(view, local)).collect();
+        let slots: Vec<_> = locals.iter().filter_map(|local| Self::slot(view, local)).collect();
         let states = slots.iter().map(|slot| (**slot).as_ref().map(|member| &member.state));
         let states = states.collect::<Result<Vec<_>, _>>()?;
         if states.len() < view.agents() as usize {
@@ -151,7 +146,7 @@ impl<P: Protocol> Hosted<P> {
 
 impl<P: Protocol> Architecture for Hosted<P> {
     fn decide(&self, view: &View<'_>, _rng: &mut Stream) -> Action {
-        let slot = self.slot(view, view.local());
+        let slot = Self::slot(view, view.local());
         let Some(Ok(member)) = slot.as_deref() else { return Action::Wait(WaitFor::Message) };
         let is_ready = |task: &TaskId| view.board.ready().contains(*task) && view.is_able(view.me(), *task);
         let next = member.queue.iter().chain(&member.done).copied().find(is_ready);
@@ -163,9 +158,9 @@ impl<P: Protocol> Architecture for Hosted<P> {
         if is_harness || matches!(event, ProtocolEvent::Started(_)) {
             return;
         }
-        let member = self.slot(view, local).map_or_else(|| self.start(view, out), Arc::unwrap_or_clone);
+        let member = Self::slot(view, local).map_or_else(|| self.start(view, out), Arc::unwrap_or_clone);
         let next = member.and_then(|member| self.advance(member, view, event, out));
-        local.value = self.with_states(view, |states| states.insert(next));
+        local.value = view.team.memory.with(|states: &mut StateTable<Slot<P::State>>| states.insert(next));
     }
 
     fn spec(&self) -> ProtocolSpec {

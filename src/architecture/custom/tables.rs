@@ -3,6 +3,8 @@
 //! Equal values get equal numbers, so the kernel and the explorer copy, compare and hash one word and never see a
 //! protocol's types.
 
+#![expect(clippy::disallowed_types, reason = "the hash map is never iterated")]
+
 use std::collections::{BTreeMap, HashMap};
 use std::fmt::Debug;
 use std::hash::Hash;

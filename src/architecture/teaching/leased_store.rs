@@ -87,7 +87,7 @@ impl Protocol for LeasedStore {
             }
             Event::Message(_, Message(Kind::Ack, token)) => node.token = node.token.max(token),
             Event::Timer(Message(Kind::Retry, token)) if node.token < token => {
-                cx.send(STORE, Message(Kind::Write, token))
+                cx.send(STORE, Message(Kind::Write, token));
             }
             Event::Timer(Message(Kind::Expiry, _)) if node.applied.is_empty() => node.grant(cx),
             _ => {}

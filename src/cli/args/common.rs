@@ -117,7 +117,7 @@ pub struct PageArgs {
 }
 
 /// Parser of the name of an output file with one of these extensions.
-pub(super) fn file_of(extensions: &'static [&'static str]) -> impl TypedValueParser<Value = PathBuf> {
+pub(in crate::cli) fn file_of(extensions: &'static [&'static str]) -> impl TypedValueParser<Value = PathBuf> {
     PathBufValueParser::new().try_map(move |path| {
         let own = path.extension().map(|own| own.to_string_lossy().to_lowercase()).unwrap_or_default();
         let is_known = extensions.contains(&own.as_str());

@@ -18,7 +18,8 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
-use common::{Count, DecimalChoice, file_of, threads};
+pub(super) use common::file_of;
+use common::{Count, DecimalChoice, threads};
 
 #[doc(hidden)]
 pub use crate::compat::paths::cli_args::*;

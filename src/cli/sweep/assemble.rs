@@ -17,6 +17,7 @@ use crate::experiment::{PointResult, SweepResult};
 use crate::report::curve;
 use crate::report::parquet::GROUP;
 use crate::report::rows;
+use crate::report::sweep_answer::SweepAnswer;
 
 /// Maximum curves of a chart.
 const MAX_CURVES: usize = 60;
@@ -53,9 +54,12 @@ pub(in crate::cli) fn assemble(
         return Err(Failure::Incomplete(format!("{missing} of {all} points are missing; run the sweep with --resume")));
     }
     let (result, total) = assembly.finish()?;
+    // One team size gives no speedup curve, so the chart follows the axis that was swept.
+    let has_one_size = result.rows.windows(2).all(|pair| pair[0].agents == pair[1].agents);
+    let along_axis = || has_one_size.then(|| SweepAnswer::new(&result, &plan.focus).chart()).flatten();
     if !result.rows.is_empty()
         && result.curves().len() <= MAX_CURVES
-        && let Some(chart) = curve::to_svg(&result)
+        && let Some(chart) = along_axis().or_else(|| curve::to_svg(&result))
     {
         console.write(&output.join("curve.svg"), chart.as_bytes())?;
     }

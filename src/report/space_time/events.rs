@@ -46,8 +46,8 @@ impl Events {
         let mut rows: Vec<Row> = Vec::new();
         let mut row_of_stage = BTreeMap::new();
         let mut last_send = None;
-        for (position, &(entries, it)) in log.transmissions().iter().enumerate() {
-            while let Some((_, row)) = locals.next_if(|(entry, _)| *entry < entries) {
+        for (position, &(_, it)) in log.transmissions().iter().enumerate() {
+            while let Some((_, row)) = locals.next_if(|(before, _)| *before <= position) {
                 rows.push(row);
             }
             let label = || message_label(facts, log, &it.message);
@@ -98,18 +98,19 @@ impl Events {
     }
 }
 
-/// Returns the row for a line of the narrative, with the index of its entry.
+/// Returns the row for a line of the narrative, with the number of transmissions before it.
 fn local_row(log: &Log, line: Line) -> Option<(usize, Row)> {
-    let (entry, (agent, label)) = (line.entry?, line.action?);
-    let kind = match log.entries[entry] {
-        Entry::Wait(wait) if !matches!(wait.cause, WaitCause::Down | WaitCause::Lock) => return None,
-        Entry::Start(start) if start.kind == StepKind::Idle => return None,
+    let (agent, label) = line.action?;
+    let kind = match line.entry.map(|index| log.entries[index]) {
+        Some(Entry::Wait(wait)) if !matches!(wait.cause, WaitCause::Down | WaitCause::Lock) => return None,
+        Some(Entry::Start(start)) if start.kind == StepKind::Idle => return None,
+        Some(Entry::Step(step)) if step.is_cut => return None,
         // The arrows show these.
-        Entry::Incident(it) if matches!(it.kind, IncidentKind::MessageRepeated | IncidentKind::MessageHeld) => {
+        Some(Entry::Incident(it)) if matches!(it.kind, IncidentKind::MessageRepeated | IncidentKind::MessageHeld) => {
             return None;
         }
-        Entry::Incident(_) | Entry::Step(_) => Kind::Incident,
+        Some(Entry::Incident(_) | Entry::Step(_)) | None => Kind::Incident,
         _ => Kind::Local,
     };
-    Some((entry, Row { kind, agent, at: line.at, label }))
+    Some((line.transmissions, Row { kind, agent, at: line.at, label }))
 }

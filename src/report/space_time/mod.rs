@@ -5,6 +5,7 @@
 
 mod events;
 
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::record::{Facts, Log};
 use crate::report::render::chart::svg::{self, Svg, cut};
@@ -72,13 +73,13 @@ impl<'a> SpaceTime<'a> {
         let width = label_ends
             .chain(notes.iter().map(|(_, note)| svg::width(note)))
             .chain([svg::width(&title) * 1.4, layout.x(AgentId::at(lanes - 1)) + 30.0])
-            .fold(540.0, f64::max)
+            .fold(570.0, f64::max)
             + 2.0 * MARGIN;
         let bottom = y(events.rows.len());
         let mut svg = Svg::new(width, bottom + ROW * notes.len() as f64 + MARGIN, &title, key, Some(STYLE));
         svg.text("title", MARGIN, 28.0, &title);
         svg.text("faint", MARGIN, 48.0, key);
-        self.partitions().iter().for_each(|partition| layout.partition(&mut svg, partition, self.log.agents()));
+        self.outages().iter().for_each(|outage| layout.outage(&mut svg, outage));
         for agent in AgentId::all(lanes) {
             let name = cut(self.facts.agent(agent), (layout.pitch / 7.5) as usize);
             svg.text("name mid", layout.x(agent), TOP - 24.0, &name);
@@ -94,20 +95,35 @@ impl<'a> SpaceTime<'a> {
         svg.finish()
     }
 
-    /// The partitions that can be placed by time, which a counterexample does not have.
-    fn partitions(&self) -> &[Partition] {
-        if self.log.is_untimed() { &[] } else { &self.scenario.mechanisms.network.partitions }
+    /// Returns the partitions and cut links. A counterexample has no times to place them by.
+    fn outages(&self) -> Vec<Outage> {
+        let names = |group: &[u32]| {
+            group.iter().map(|&agent| self.facts.agent(AgentId::new(agent))).collect::<Vec<_>>().join(", ")
+        };
+        let partitions = self.scenario.mechanisms.network.partitions.iter().map(|Partition { from, to, groups }| {
+            let side = |agent: u32| groups.iter().position(|group| group.contains(&agent));
+            let gaps = (1..self.log.agents() as u32).filter(|&agent| side(agent - 1) != side(agent)).collect();
+            let sides: Vec<String> = groups.iter().map(|group| names(group)).collect();
+            Outage { from: *from, to: *to, gaps, name: format!("partition ({})", sides.join(" | ")) }
+        });
+        let cuts = self.scenario.extensions().cuts.iter().map(|link| {
+            let [a, b] = link.between;
+            Outage {
+                from: link.from,
+                to: link.to,
+                gaps: vec![a.max(b)],
+                name: format!("cut link ({})", names(&[a, b])),
+            }
+        });
+        if self.log.is_untimed() { Vec::new() } else { partitions.chain(cuts).collect() }
     }
 
     /// Returns the lines below the diagram, each with its class.
     fn notes(&self, events: &Events) -> Vec<(&'static str, String)> {
         let mut notes = Vec::new();
-        for Partition { from, to, groups } in self.partitions() {
-            let names = |group: &Vec<u32>| {
-                group.iter().map(|&agent| self.facts.agent(AgentId::new(agent))).collect::<Vec<_>>().join(", ")
-            };
-            let groups = groups.iter().map(names).collect::<Vec<_>>().join(" | ");
-            notes.push(("faint", format!("Shaded: a partition isolates {groups} from {from} to {to}")));
+        for Outage { from, to, name, .. } in self.outages() {
+            let end = if to < Time::LONGEST { format!("to {to}") } else { "on".to_owned() };
+            notes.push(("faint", format!("Shaded: {name} from {from} {end}")));
         }
         if events.omitted > 0 {
             notes.push(("faint", format!("Not shown: {}", plural(events.omitted, "later event"))));
@@ -115,6 +131,14 @@ impl<'a> SpaceTime<'a> {
         notes.extend(self.verdict.map(|verdict| ("alert", cut(verdict, 160))));
         notes
     }
+}
+
+struct Outage {
+    from: Time,
+    to: Time,
+    /// The agents whose gap to the left is shaded.
+    gaps: Vec<u32>,
+    name: String,
 }
 
 fn y(row: usize) -> f64 {
@@ -132,12 +156,10 @@ impl Layout<'_> {
         110.0 + self.pitch * f64::from(agent.get())
     }
 
-    /// Shades the gaps between neighbours on different sides.
-    fn partition(&self, svg: &mut Svg, partition: &Partition, agents: usize) {
+    fn outage(&self, svg: &mut Svg, outage: &Outage) {
         let edge = |time| y(self.events.rows.iter().take_while(|row| row.at < time).count()) - ROW / 2.0;
-        let (top, bottom) = (edge(partition.from), edge(partition.to) + 2.0);
-        let side = |agent: u32| partition.groups.iter().position(|group| group.contains(&agent));
-        for agent in (1..agents as u32).filter(|&agent| side(agent - 1) != side(agent)) {
+        let (top, bottom) = (edge(outage.from), edge(outage.to) + 2.0);
+        for &agent in &outage.gaps {
             let left = self.x(AgentId::new(agent)) - 0.75 * self.pitch;
             svg.path("partition", &format!("M{left:.0} {top}h{:.0}V{bottom}H{left:.0}z", self.pitch / 2.0));
         }

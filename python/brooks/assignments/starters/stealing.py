@@ -12,7 +12,7 @@ Rules
   1. Every task is started exactly once.
   2. An agent starts a task only when its previous one is done.
   3. Four agents finish 16 tasks within 6 task times, whichever of them was dealt all 16.
-  4. Messages come to an end: an agent that finds no work stops asking.
+  4. Do not poll. With n agents and t tasks in all, an agent calls send or broadcast at most n * (n + t) times.
 
 Keep all state in attributes of self, and use no clock or random numbers. Counterexamples call index 0 "agent 1".
 

@@ -1,0 +1,124 @@
+//! The lessons of the book, for the terminal and the playground.
+
+/// A lesson: a question, a guess, and the runs that answer it.
+#[derive(Clone, Copy, Debug)]
+pub struct Lesson {
+    name: &'static str,
+    /// Topics that it also covers, which find it too.
+    aliases: &'static [&'static str],
+    markdown: &'static str,
+}
+
+macro_rules! lessons {
+    ($($name:literal $(| $alias:literal)*),* $(,)?) => {
+        &[$(Lesson {
+            name: $name,
+            aliases: &[$($alias),*],
+            markdown: include_str!(concat!("../../docs/book/lessons/", $name, ".md")),
+        }),*]
+    };
+}
+
+static LESSONS: &[Lesson] = lessons![
+    "first-run",
+    "work-and-span" | "discovery",
+    "amdahl" | "gustafson",
+    "talk" | "topology",
+    "stragglers",
+    "scheduling" | "load-balancing" | "specialists",
+    "one-or-many" | "money",
+    "claims" | "knowledge",
+    "lost-updates" | "consistency",
+    "deadlock",
+    "message-order",
+    "logical-clocks",
+    "crashes",
+    "retries",
+    "fencing",
+    "election",
+    "consensus",
+    "cap",
+    "liars",
+    "votes",
+    "verification" | "errors",
+];
+
+impl Lesson {
+    /// Returns all lessons in reading order.
+    pub fn all() -> &'static [Lesson] {
+        LESSONS
+    }
+
+    /// Finds a lesson by its name or an alias.
+    pub fn find(name: &str) -> Option<Lesson> {
+        LESSONS.iter().find(|lesson| lesson.name == name || lesson.aliases.contains(&name)).copied()
+    }
+
+    /// Returns its name on the command line and in links.
+    pub fn name(self) -> &'static str {
+        self.name
+    }
+
+    /// Returns its heading.
+    pub fn title(self) -> &'static str {
+        self.markdown.lines().next().unwrap_or_default().trim_start_matches("# ")
+    }
+
+    /// Returns its page of the book.
+    pub fn markdown(self) -> &'static str {
+        self.markdown
+    }
+
+    /// Returns the name of the built-in scenario behind its first picture.
+    pub fn scenario(self) -> &'static str {
+        self.picture_command().split(' ').nth(2).unwrap_or_default()
+    }
+
+    /// Returns the first picture's changes to that scenario, as paths and values. The axes of a sweep are left out.
+    pub fn settings(self) -> Vec<(String, String)> {
+        self.options(|flag, value| match flag {
+            "--set" => value.split_once('='),
+            "-a" => Some(("architecture", value)),
+            "-n" if !self.is_sweep() => Some(("team.agents", value)),
+            "--seed" => Some(("seed", value)),
+            _ => None,
+        })
+    }
+
+    /// Returns the axes that the first picture sets, as paths and lists of values.
+    pub fn axes(self) -> Vec<(String, String)> {
+        self.options(|flag, value| match flag {
+            "--axis" => value.split_once('='),
+            "-n" if self.is_sweep() => Some(("agents", value)),
+            _ => None,
+        })
+    }
+
+    fn options(
+        self,
+        read: impl Fn(&str, &'static str) -> Option<(&'static str, &'static str)>,
+    ) -> Vec<(String, String)> {
+        let words: Vec<&str> = shell_words(self.picture_command()).map(|word| word.trim_matches('\'')).collect();
+        let options = words.windows(2).filter_map(|pair| read(pair[0], pair[1]));
+        options.map(|(path, value)| (path.to_owned(), value.to_owned())).collect()
+    }
+
+    /// Returns true if the lesson's picture is a curve over many runs, and false if it shows one run.
+    pub fn is_sweep(self) -> bool {
+        self.picture_command().starts_with("brooks sweep ")
+    }
+
+    /// Returns the command that draws the first picture, which is the picture's title in the Markdown.
+    pub fn picture_command(self) -> &'static str {
+        self.markdown.split(".svg \"").nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default()
+    }
+}
+
+/// Splits a command of a lesson at the spaces outside single quotes. The words keep their quotes.
+pub(crate) fn shell_words(command: &str) -> impl Iterator<Item = &str> {
+    let mut is_quoted = false;
+    command.split(move |c| {
+        is_quoted ^= c == '\'';
+        c == ' ' && !is_quoted
+    })
+}
