@@ -36,6 +36,11 @@ fn the_readme_shows_real_output() {
 }
 
 #[test]
+fn the_reference_pages_show_real_output() {
+    assert!(check_folder("docs") + check_folder("docs/mechanisms") >= 4, "the reference has transcripts");
+}
+
+#[test]
 fn the_book_shows_real_output() {
     assert!(check_folder("docs/book") >= 3, "the book has transcripts");
 }
