@@ -16,7 +16,7 @@ use crate::cli::{git_history, prices};
 use crate::experiment::advice::Goal;
 use crate::plan::{self, Plan};
 use crate::prediction::forecast::Forecast;
-use crate::problem::{Problem, Problems, plural, quantity};
+use crate::problem::{Problem, Problems, quantity};
 use crate::report::{self, forecast as render};
 use crate::scenario::library::find_scenario;
 use crate::scenario::{MinuteLimits, PlanSettings, PriceFile, ScenarioFile};
@@ -224,20 +224,7 @@ fn learn(console: &Console, paths: &[PathBuf], settings: &mut PlanSettings) -> R
     for note in learned.notes() {
         console.note(note);
     }
-    let logs = plural(learned.sessions(), "log");
-    if !learned.passes() {
-        let failures = learned.failures();
-        return Err(Failure::Finding(format!(
-            "the profile learned from {logs} does not reproduce them ({failures}); brooks calibrate shows the details, and --task-time works without logs"
-        )));
-    }
-    settings.profile = Some(learned.profile_yaml());
-    if settings.model.is_none() {
-        settings.model = learned.model().map(str::to_owned);
-        settings.recorded_prices = learned.prices();
-    }
-    let pooled = if learned.is_pooled() { ", pooled with the built-in agent" } else { "" };
-    Ok(format!("speed and token use as recorded in {logs}{pooled}"))
+    learned.apply_to(settings).map_err(Failure::Finding)
 }
 
 fn of_scenario(console: &Console, args: &ForecastArgs, file: &ScenarioFile, goal: Goal) -> Result<Forecast, Failure> {

@@ -2,13 +2,11 @@
 
 use crate::scenario::node::Node;
 use crate::scenario::resolver::Resolver;
-#[cfg(feature = "recordings")]
 use crate::trace::{native, work_of};
 use crate::workload::TaskSpec;
 
 impl Resolver<'_> {
     /// Resolves the tasks of the recorded run in a file.
-    #[cfg(feature = "recordings")]
     pub(super) fn recorded_work(&mut self, node: &Node) -> Option<Vec<TaskSpec>> {
         let name = node.text()?;
         let bytes = self.read_file(name, node.line, "workload.trace")?;
@@ -32,13 +30,5 @@ impl Resolver<'_> {
             return None;
         }
         Some(tasks)
-    }
-
-    /// Reports that this build reads no recorded runs.
-    #[cfg(not(feature = "recordings"))]
-    pub(super) fn recorded_work(&mut self, node: &Node) -> Option<Vec<TaskSpec>> {
-        let message = "this build of brooks lacks the feature recordings, and reads no recorded runs".to_owned();
-        self.report("missing-file", node.line, "workload.trace", message, "another kind of work");
-        None
     }
 }

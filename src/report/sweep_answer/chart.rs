@@ -35,6 +35,10 @@ impl MainChart {
         }
     }
 
+    pub(super) fn to_narrow_html(&self) -> Option<String> {
+        if let MainChart::Curves(chart) = self { chart.to_narrow_html() } else { self.to_svg(false) }
+    }
+
     /// Plots curves for a terminal. Bars would only repeat the table.
     pub(super) fn to_text(&self) -> Option<String> {
         if let MainChart::Curves(chart) = self { small_plot::to_text(chart) } else { None }

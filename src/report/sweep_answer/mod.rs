@@ -45,6 +45,11 @@ impl<'a> SweepAnswer<'a> {
         chart::MainChart::new(&self.0)?.to_svg(true)
     }
 
+    /// Draws the main chart for a phone, as HTML for a page that has the style sheet of sweeps.
+    pub fn narrow_chart(&self) -> Option<String> {
+        chart::MainChart::new(&self.0)?.to_narrow_html()
+    }
+
     /// Draws the main chart for a page that has the style sheet.
     pub(crate) fn figure(&self) -> Option<String> {
         chart::MainChart::new(&self.0)?.to_svg(false)

@@ -11,7 +11,7 @@ pub use session::Session;
 
 use crate::engine::Time;
 use crate::problem::{one_line, plural};
-use crate::scenario::PriceFile;
+use crate::scenario::{PlanSettings, PriceFile};
 use crate::team::Prices;
 use crate::team::tool_loop::ToolLoop;
 use crate::trace::{Bill, Tokens};
@@ -76,6 +76,28 @@ pub fn calibrate(sessions: &[Session], table: &PriceFile) -> Result<LoopCalibrat
 }
 
 impl LoopCalibration {
+    /// Makes a forecast use this profile, and the logs' prices unless a model is set. Returns the assumption that says so.
+    ///
+    /// # Errors
+    ///
+    /// The profile failed its self-check.
+    pub fn apply_to(&self, settings: &mut PlanSettings) -> Result<String, String> {
+        let logs = plural(self.sessions(), "log");
+        if !self.passes() {
+            let failures = self.failures();
+            return Err(format!(
+                "the profile learned from {logs} does not reproduce them ({failures}); brooks calibrate shows the details, and --task-time works without logs"
+            ));
+        }
+        settings.profile = Some(self.profile_yaml());
+        if settings.model.is_none() {
+            settings.model = self.model().map(str::to_owned);
+            settings.recorded_prices = self.prices();
+        }
+        let pooled = if self.is_pooled() { ", pooled with the built-in agent" } else { "" };
+        Ok(format!("speed and token use as recorded in {logs}{pooled}"))
+    }
+
     /// Returns the profile as a YAML mapping in block style.
     pub fn profile_yaml(&self) -> String {
         profile_text::to_yaml(&self.agent)

@@ -196,6 +196,15 @@ impl Chart {
         lines.chain(series).collect()
     }
 
+    /// Draws the chart for a phone as HTML, with the legend below it.
+    pub(crate) fn to_narrow_html(&self) -> Option<String> {
+        let svg = self.to_svg(Frame { width: 410.0, has_title: true, ..Frame::FIGURE })?;
+        let item = |name: &str, look| format!("<li>{} {}</li>", style::key(look), escaped(name));
+        let lines = self.lines.iter().map(|line| item(&line.name, line.look));
+        let series = self.series.iter().map(|series| item(&series.name, Look::Style(series.style)));
+        Some(format!("{svg}<ul class=\"key\">{}</ul>", lines.chain(series).collect::<String>()))
+    }
+
     /// Describes where every joined series begins and ends.
     fn ends(&self) -> String {
         let described = self.series.iter().filter(|series| series.is_joined).filter_map(|series| {
