@@ -19,9 +19,40 @@ export function list(parent: HTMLElement, items: string[]): void {
   parent.replaceChildren(...items.map((item) => make('li', {}, item)));
 }
 
-/** Shows HTML of the simulator, whose style sheet must not reach the rest of the page. */
-export function inShadow(host: HTMLElement, html: string, sheet: CSSStyleSheet): void {
-  const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
-  root.adoptedStyleSheets = [sheet];
-  root.innerHTML = html;
+type Attributes = Record<string, string | number>;
+
+export function setAttributes(element: Element, attributes: Attributes): void {
+  for (const [name, value] of Object.entries(attributes)) {
+    if (element.getAttribute(name) !== String(value)) element.setAttribute(name, String(value));
+  }
+}
+
+/** Creates an SVG element with attributes and children. */
+export function svg(tag: string, attributes: Attributes = {}, ...children: (Node | string)[]): SVGElement {
+  const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  setAttributes(element, attributes);
+  element.append(...children);
+  return element;
+}
+
+/** Creates a list item with a button that removes what it stands for. */
+export function chip(text: string, remove: () => void): HTMLElement {
+  const button = make('button', { type: 'button', ariaLabel: `Remove ${text}`, onclick: remove }, '×');
+  return make('li', {}, make('span', {}, text), button);
+}
+
+/** Lets the user save a file. */
+export function download(name: string, text: string): void {
+  const link = make('a', { download: name, href: URL.createObjectURL(new Blob([text])) });
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+/** Calls `redraw` when a visible element gets another width. */
+export function onWidthChange(element: HTMLElement, redraw: () => void): void {
+  let width = 0;
+  addEventListener('resize', () => {
+    if (element.clientWidth > 0 && element.clientWidth !== width) redraw();
+    width = element.clientWidth;
+  });
 }

@@ -1,53 +1,90 @@
-import type { Catalogue, Curve, Mistake, Run } from './answers';
-import { byId, inShadow, list, make } from './dom';
+// The parts of an answer that all views show in the same place.
+import type { Catalogue, Mistake, Table } from './answers';
+import { byId, list, make } from './dom';
 
 /** Rules for pictures in this page, after those of the simulator. */
 const MORE_STYLE = `
   :host { display: block } h2 { display: none }
-  .timeline { overflow-x: auto } .timeline svg { min-width: 44em }
-  .timeline:focus-visible, .wide:focus-visible { outline: 2px solid var(--accent) }
+  :host > svg:not(.defs) { display: block; margin: auto }
+  :host(#chart) > svg { width: 100%; max-height: 32em }
+  :host(#chart) ul.key { justify-content: center; margin: 0; font-size: 0.85em }
+  .wide:focus-visible { outline: 2px solid var(--accent) }
 `;
 
 const sheet = new CSSStyleSheet();
+/** The control that was changed last, beside which errors appear. */
+let changed: Element | null = null;
 
-export function useStyle({ style }: Catalogue): void {
+export function connect({ style }: Catalogue): void {
   sheet.replaceSync(style + MORE_STYLE);
+  const remember = ({ target }: Event) => (changed = (target as Element).closest('.control, fieldset'));
+  for (const type of ['input', 'change', 'click', 'drop', 'paste']) document.addEventListener(type, remember, true);
 }
 
-export function showCurve(curve: Curve): void {
-  const [first, ...reasons] = curve.advice;
-  byId('question').textContent = curve.question || 'How many agents should work on this?';
-  byId('advice').textContent = first ?? '';
-  list(byId('reasons'), reasons);
-  inShadow(byId('pictures'), curve.pictures, sheet);
-  inShadow(byId('points'), curve.points, sheet);
-  byId('digest').textContent = curve.digest;
-  byId('command').textContent = curve.command;
+/** Shows HTML or SVG of the simulator, whose style sheet must not reach the rest of the page. */
+export function showPicture(id: string, html: string | null): void {
+  const host = byId(id);
+  const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
+  root.adoptedStyleSheets = [sheet];
+  root.innerHTML = html ?? '';
+  // A wide picture scrolls before its text gets too small to read.
+  const picture = host.classList.contains('scrolls') ? root.querySelector('svg') : null;
+  if (picture) picture.style.minWidth = `${0.7 * picture.viewBox.baseVal.width}px`;
 }
 
-export function showRun(run: Run): void {
-  list(byId('run-advice'), run.advice);
-  const region = '<div class="timeline" role="region" aria-label="Timeline" tabindex="0">';
-  inShadow(byId('timeline'), `${region}${run.timeline}</div>`, sheet);
-  byId('story').textContent = run.story ?? '';
-  byId('story-part').hidden = run.story === null;
+interface Summary {
+  question: string;
+  advice: string[];
+  notes: string[];
+  command: string;
+  warnings?: string[];
+  table?: Table;
+  digest?: string;
 }
 
-/** Shows mistakes as the command line does; those of the edited file lead to their line. */
-export function showErrors(mistakes: Mistake[], isEdited: boolean): void {
+export function showSummary({ question, advice, notes, command, warnings = [], table, digest = '' }: Summary): void {
+  const texts = { question, advice: advice[0] ?? '', reason: advice.slice(1).join(' '), command, digest, copied: '' };
+  for (const [id, text] of Object.entries(texts)) byId(id).textContent = text;
+  list(byId('notes'), notes);
+  list(byId('warnings'), warnings);
+  byId('table').replaceChildren(table ? drawTable(table) : '');
+  byId('errors').replaceChildren();
+  byId('main').dataset.result = 'current';
+}
+
+/** Hides the last answer, which is about something else. */
+export function clear(question: string): void {
+  showSummary({ question, advice: [], notes: [], command: '' });
+  byId('main').dataset.result = 'none';
+  changed = null;
+}
+
+function drawTable({ columns, rows }: Table): HTMLElement {
+  const cells = (tag: 'th' | 'td', texts: string[]) =>
+    texts.map((text, index) => make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text));
+  const titles = columns.map(({ title }) => title);
+  const body = rows.map((row) => make('tr', { className: row[0]?.startsWith('>') ? 'advised' : '' }, ...cells('td', row)));
+  return make('table', {}, make('thead', {}, make('tr', {}, ...cells('th', titles))), make('tbody', {}, ...body));
+}
+
+/** Shows errors beside their cause, and fades the last answer. Errors with a line lead to it in `editor`. */
+export function showErrors(mistakes: Mistake[], editor?: HTMLTextAreaElement): void {
   const items = mistakes.map(({ line, text }) => {
-    if (line === null || !isEdited) return make('li', {}, text);
-    return make('li', {}, make('button', { type: 'button', onclick: () => select(line) }, text));
+    if (line === null || !editor) return make('li', {}, text);
+    return make('li', {}, make('button', { type: 'button', onclick: () => select(editor, line) }, text));
   });
-  byId('errors').replaceChildren(...(items.length > 0 ? [make('ul', {}, ...items)] : []));
+  const field = document.getElementsByName(mistakes[0]?.field ?? '')[0]?.closest('.control');
+  (field ?? changed ?? byId('error-slot')).append(byId('errors'));
+  byId('errors').replaceChildren(make('ul', { className: 'note' }, ...items));
+  if (byId('main').dataset.result === 'current') byId('main').dataset.result = 'stale';
 }
 
-/** Selects a line of the file. */
-function select(line: number): void {
-  const text = byId<HTMLTextAreaElement>('text');
+/** Selects a line of a file. */
+function select(text: HTMLTextAreaElement, line: number): void {
   const before = text.value.split('\n').slice(0, line - 1);
   const start = before.reduce((length, row) => length + row.length + 1, 0);
   const end = text.value.indexOf('\n', start);
+  text.closest('details')!.open = true;
   text.focus();
   text.setSelectionRange(start, end < 0 ? text.value.length : end);
   text.scrollTop = (line - 3) * (text.scrollHeight / text.value.split('\n').length);

@@ -28,12 +28,12 @@ export class Simulator {
   private current: Promise<Uint8Array | undefined> = Promise.resolve(undefined);
 
   /** Asks a question. All workers share the points of a long curve. Undefined if it was stopped. */
-  async ask<Result>(question: Question, isLong = false): Promise<Answer<Result> | undefined> {
+  async ask<Result>(question: Question, isLong = false, files: Uint8Array[] = []): Promise<Answer<Result> | undefined> {
     const module = await this.module;
     while (this.settle) await this.current;
     this.current = new Promise((settle, fail) => {
       this.settle = settle;
-      this.answer(module, question, isLong ? WORKERS : 1).then(settle, fail);
+      this.answer(module, question, isLong ? WORKERS : 1, files).then(settle, fail);
     });
     try {
       const answer = await this.current;
@@ -62,11 +62,11 @@ export class Simulator {
   }
 
   /** Lets so many workers run a part of the points each, and the first of them answer. */
-  private async answer(module: WebAssembly.Module, question: Question, count: number): Promise<Uint8Array> {
+  private async answer(module: WebAssembly.Module, question: Question, count: number, files: Uint8Array[]): Promise<Uint8Array> {
     while (this.workers.length < count) this.workers.push(start(module));
     const workers = this.workers.slice(0, count);
     const part = (worker: Worker, number: number) => send(worker, { question: { ...question, part: [number, count] } });
-    const parts = count > 1 ? await Promise.all(workers.map(part)) : [];
+    const parts = count > 1 ? await Promise.all(workers.map(part)) : files;
     return send(workers[0]!, { question, parts });
   }
 

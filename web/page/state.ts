@@ -1,59 +1,104 @@
-import type { Setup } from './answers';
+import type { Interval, Lesson, Pair, RunChoice, Setup } from './answers';
 
-/** Everything that the page shows. It is in the link, and nowhere else. */
-export interface State extends Setup {
-  /** Runs of each team. */
-  runs: number;
-  /** The run that is drawn. */
-  run: { agents?: number | undefined; architecture?: string | undefined; replication: number };
+export const VIEWS = ['forecast', 'watch', 'sweep'] as const;
+export type ViewName = (typeof VIEWS)[number];
+
+/** A crash of one agent, or a cut between two. Agents count from 0. */
+export interface Fault extends Interval {
+  agents: number[];
 }
 
-const FIRST_PRESET = 'hello';
-const RUNS = 200;
+/** Everything that a link holds. Dropped files are not part of it. */
+export interface State extends Setup {
+  view: ViewName;
+  lesson?: string;
+  /** Runs of each team, if not the scenario's. */
+  runs?: number;
+  run: RunChoice;
+  faults: Fault[];
+  /** The second at which the run is paused. */
+  time?: number;
+}
 
 /** Keys of a link that are no controls. */
-const KEYS = ['scenario', 'yaml', 'compare', 'seed', 'runs', 'run-agents', 'run-architecture', 'run'];
+const KEYS = 'view lesson scenario yaml set axis compare seed runs run-agents run-architecture run crash cut t'.split(' ');
 
-export function fresh(preset: string): State {
-  return { preset, controls: {}, architectures: [], runs: RUNS, run: { replication: 0 } };
+/** What Watch opens with: messages that are slow enough to see, and a team that survives a crash. */
+const DEMO: Pair[] = [
+  ['workload.amdahl', '{tasks: 16, parallel_fraction: 0.75, size: 400 tokens}'],
+  ['network.delay', '4s'],
+  ['failure', '{detector: {heartbeat: 10s, timeout: 30s}, reassign: true, failover: true}'],
+];
+
+export function fresh(view: ViewName, preset = 'hello'): State {
+  return { view, preset, settings: [], axes: [], controls: {}, architectures: [], run: { replication: 0 }, faults: [] };
 }
 
-/** Reads the part of a link after `#`. */
-export function fromLink(hash: string): State {
+function pair(text: string): Pair {
+  const [path = '', ...value] = text.split('=');
+  return [path, value.join('=')];
+}
+
+/** Reads `2_30` (agent 2 from 30 s on) or `0-2_30_90`. The simulator reports what is not a number. */
+function fault(text: string): Fault {
+  const [agents = '', start, end] = text.split('_');
+  return { agents: agents.split('-').map(Number), start: Number(start), end: end === undefined ? null : Number(end) };
+}
+
+/** Reads the part of a link after `#`. A link without a scenario gets the setup of its lesson. */
+export function fromLink(hash: string, lessons: Lesson[]): State {
   const link = new URLSearchParams(hash.replace(/^#/, ''));
-  const count = (key: string) => {
+  const number = (key: string, isValid = Number.isSafeInteger) => {
     const value = Number(link.get(key) ?? NaN);
-    return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
+    return isValid(value) && value >= 0 ? value : undefined;
   };
+  const hasScenario = link.has('scenario') || link.has('yaml');
+  const lesson = hasScenario ? undefined : lessons.find(({ name }) => name === link.get('lesson'));
+  const view = VIEWS.find((name) => name === link.get('view')) ?? lesson?.view ?? (link.size > 0 ? 'sweep' : 'forecast');
+  const isDemo = view === 'watch' && !hasScenario && !lesson;
   return {
-    preset: link.get('scenario') ?? FIRST_PRESET,
+    view,
+    lesson: link.get('lesson') ?? undefined,
+    preset: link.get('scenario') ?? lesson?.preset ?? 'hello',
     text: link.get('yaml') ?? undefined,
+    settings: [...(isDemo ? DEMO : (lesson?.settings ?? [])), ...link.getAll('set').map(pair)],
+    axes: [...(lesson?.axes ?? []), ...link.getAll('axis').map(pair)],
     controls: Object.fromEntries([...link].filter(([key]) => !KEYS.includes(key))),
     architectures: link.getAll('compare'),
     seed: link.get('seed') ?? undefined,
-    runs: count('runs') || RUNS,
+    runs: number('runs') || undefined,
     run: {
-      agents: count('run-agents'),
-      architecture: link.get('run-architecture') ?? undefined,
-      replication: count('run') ?? 0,
+      agents: number('run-agents') ?? (isDemo ? 5 : undefined),
+      architecture: link.get('run-architecture') ?? (isDemo ? 'lead_dynamic' : undefined),
+      replication: number('run') ?? 0,
     },
+    faults: [...link.getAll('crash'), ...link.getAll('cut')].map(fault),
+    time: number('t', Number.isFinite),
   };
 }
 
 /** Returns the part of the link after `#`. */
 export function toLink(state: State): string {
-  const { preset, text, controls, architectures, seed, runs, run } = state;
-  const entries: [string, string | number | undefined][] = [
-    ['scenario', preset],
-    ...Object.entries(controls),
-    ...architectures.map((value): [string, string] => ['compare', value]),
-    ['seed', seed],
-    ['runs', runs === RUNS ? undefined : runs],
-    ['run-agents', run.agents],
-    ['run-architecture', run.architecture],
-    ['run', run.replication || undefined],
-    ['yaml', text],
+  if (state.view === 'forecast') return '#view=forecast';
+  const entries = [
+    ['view', state.view],
+    ['lesson', state.lesson],
+    ['scenario', state.preset],
+    ...state.settings.map((setting) => ['set', setting.join('=')]),
+    ...state.axes.map((axis) => ['axis', axis.join('=')]),
+    ...Object.entries(state.controls),
+    ...state.architectures.map((value) => ['compare', value]),
+    ['seed', state.seed],
+    ['runs', state.runs],
+    ['run-agents', state.run.agents],
+    ['run-architecture', state.run.architecture],
+    ['run', state.run.replication || undefined],
+    ...state.faults.map(({ agents, start, end }) => [
+      agents.length === 1 ? 'crash' : 'cut',
+      `${agents.join('-')}_${start}${end === null ? '' : `_${end}`}`,
+    ]),
+    ['t', state.time],
+    ['yaml', state.text],
   ];
-  const given = entries.filter(([, value]) => value !== undefined).map(([key, value]) => [key, String(value)]);
-  return `#${new URLSearchParams(given)}`;
+  return `#${new URLSearchParams(entries.filter(([, value]) => value !== undefined).map((entry) => entry.map(String)))}`;
 }

@@ -3,35 +3,28 @@ import { byId } from './dom';
 /** Steps of the tour: a text, and the link of the page that it is about. */
 const STEPS: [string, string][] = [
   [
-    'A job of 24 tasks, and teams of one to eight agents. In the picture “Speedup” the dashed line is Amdahl’s law: the ' +
-      'first tasks form a chain, so no team can be faster. The lines below it are three ways to share the work. The ' +
-      'sentence at the top is the answer.',
+    'Forecast reads your plan and simulates teams of coding agents on it. Each point is a team: further left is faster, ' +
+      'further down is cheaper. Set a deadline and watch the ring move.',
+    '#view=forecast',
+  ],
+  [
+    'Watch plays one run. A lead hands out tasks over a slow network. Click the lead to crash it, and see how long the ' +
+      'others take to notice.',
+    '#view=watch',
+  ],
+  [
+    'Sweep averages many runs. Six of these 24 tasks form a chain, so the curves level off. Raise “Parallel share” and ' +
+      'larger teams begin to pay.',
     '#scenario=hello',
   ],
   [
-    'Now every task can run beside the others. The limit is gone, and larger teams pay. Move “Tasks that can run side by ' +
-      'side” and watch the dashed line.',
-    '#scenario=hello&parallel=1&largest=16',
-  ],
-  [
-    'Agents that work in rounds wait for the slowest. The more the times spread, the longer they wait: compare the two ' +
-      'pictures, with rounds and without. In the timeline below, a thin line is a barrier.',
-    '#scenario=stragglers',
-  ],
-  [
-    'Talk has a price. Here all agents read what all others wrote before they work. Each new agent adds messages for ' +
-      'everybody, so the curve has a peak, and beyond it the team becomes slower.',
+    'Talk has a price. In a debate every agent reads what all others wrote, so beyond some size the team gets slower.',
     '#scenario=published/messages&compare=debate&compare=self_claim',
   ],
   [
-    'When two agents write one file, somebody’s work is lost, somebody waits, or somebody does it again. Which is best ' +
-      'depends on the team: change “Writes to the same file”.',
-    '#scenario=conflicts&run-agents=4',
-  ],
-  [
-    'The rest is yours. Every value can be changed in the file below. The link in the address bar has everything that you ' +
-      'see, and the command repeats it in a terminal.',
-    '#scenario=hello',
+    'When two agents write one file, work is lost, delayed or repeated. Edit any value under “Scenario file”. The link ' +
+      'keeps your changes, and the command repeats them in a terminal.',
+    '#scenario=conflicts',
   ],
 ];
 

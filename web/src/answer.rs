@@ -1,44 +1,62 @@
 //! Answers: JSON text, or bytes between workers.
 
 use brooks::problem::Problems;
+use brooks::report::render::table::{Align, Table};
 use serde_json::{Value, json};
 
 use crate::question::Question;
-use crate::{catalogue, curve, points, run};
+use crate::{catalogue, curve, forecast, points, run};
 
-/// Answers a question, which is a line of JSON; after it come the parts of a curve that other workers have run. The answer is
-/// an object with the result, or with `errors` as the command line reports them.
+/// Answers a question, which is a line of JSON; after it come the files of a forecast, or the parts of a curve that other
+/// workers have run. The answer is an object with the result, or with `errors` as the command line reports them.
 pub(crate) fn answer(message: &[u8]) -> Vec<u8> {
     let end = message.iter().position(|&byte| byte == b'\n').unwrap_or(message.len());
-    let (question, parts) = message.split_at(end);
-    let question: Question = match serde_json::from_slice(question) {
-        Ok(question) => question,
-        Err(error) => return refusal(&format!("the link or the page is damaged: {error}")).to_string().into_bytes(),
-    };
-    let answer = match &question {
-        Question::Catalogue => catalogue::answer(),
-        Question::Curve(question) => match question.part {
-            Some(part) => return points::answer(question, part),
-            None => curve::answer(question, parts.get(1..).unwrap_or_default()).unwrap_or_else(|errors| errors),
+    let attached = message.get(end + 1..).unwrap_or_default();
+    let answer = match serde_json::from_slice(&message[..end]) {
+        Err(error) => Err(format!("the link or the page is damaged: {error}").into()),
+        Ok(Question::Catalogue) => Ok(catalogue::answer()),
+        Ok(Question::Forecast(question)) => forecast::answer(&question, attached),
+        Ok(Question::Curve(question)) => match question.part {
+            Some(part) => return points::answer(&question, part),
+            None => curve::answer(&question, attached),
         },
-        Question::Run(question) => run::answer(question).unwrap_or_else(|problems| errors(&problems)),
+        Ok(Question::Run(question)) => run::answer(&question),
     };
-    answer.to_string().into_bytes()
+    answer.unwrap_or_else(|Failure(errors)| json!({ "errors": errors })).to_string().into_bytes()
 }
 
-/// Returns an answer that is one error without a place.
-pub(crate) fn refusal(text: &str) -> Value {
-    json!({ "errors": [{ "line": null, "text": text }] })
-}
+/// The errors that keep a question from being answered.
+pub(crate) struct Failure(Vec<Value>);
 
-/// Returns an answer that is a list of mistakes, each with its line.
-pub(crate) fn errors(problems: &Problems) -> Value {
-    let list = problems.list().iter();
-    let mut errors: Vec<Value> = list
-        .map(|problem| json!({ "line": (problem.line > 0).then_some(problem.line), "text": problem.to_string() }))
-        .collect();
-    if problems.more() > 0 {
-        errors.push(json!({ "line": null, "text": format!("and {} more", problems.more()) }));
+impl Failure {
+    /// An error in the input field with this name.
+    pub(crate) fn at(field: &str, text: &str) -> Failure {
+        Failure(vec![json!({ "line": null, "field": field, "text": text })])
     }
-    json!({ "errors": errors })
+}
+
+impl From<String> for Failure {
+    fn from(text: String) -> Failure {
+        Failure(vec![json!({ "line": null, "text": text })])
+    }
+}
+
+impl From<Problems> for Failure {
+    fn from(problems: Problems) -> Failure {
+        let list = problems.list().iter();
+        let mut errors: Vec<Value> = list
+            .map(|problem| json!({ "line": (problem.line > 0).then_some(problem.line), "text": problem.to_string() }))
+            .collect();
+        if problems.more() > 0 {
+            errors.push(json!({ "line": null, "text": format!("and {} more", problems.more()) }));
+        }
+        Failure(errors)
+    }
+}
+
+/// Returns a table with its cells as the terminal shows them.
+pub(crate) fn table(table: &Table) -> Value {
+    let columns = table.columns().iter().map(|it| json!({ "title": it.title, "numeric": it.align == Align::Right }));
+    let rows = table.rows().iter().map(|row| row.iter().map(|cell| cell.shown.as_str()).collect::<Value>());
+    json!({ "columns": columns.collect::<Value>(), "rows": rows.collect::<Value>() })
 }

@@ -1,19 +1,29 @@
 //! Scenarios to start from.
 
-use brooks::report::{VERSION, sweep_page};
-use brooks::scenario::library::{BuiltIn, PUBLISHED, SCENARIOS};
+use brooks::report::{Lesson, VERSION, sweep_page};
+use brooks::scenario::library::{BuiltIn, LESSON_SCENARIOS, PUBLISHED, SCENARIOS};
 use serde_json::{Value, json};
 
 /// Scenario that measures brooks itself, and teaches nothing.
 const BENCHMARK: &str = "bench";
 
-/// Returns the built-in scenarios with their texts, the version, and the style sheet of pictures and tables.
+/// Returns the built-in scenarios with their texts, the lessons, the version, and the style sheet of pictures and tables.
 pub(crate) fn answer() -> Value {
     let entry =
         |group: &str, scenario: &BuiltIn| json!({ "name": scenario.name, "group": group, "text": scenario.text });
-    let lessons = SCENARIOS.iter().filter(|scenario| scenario.name != BENCHMARK);
-    let lessons = lessons.map(|scenario| entry("Lessons", scenario));
-    let published = PUBLISHED.iter().map(|scenario| entry("Published figures", scenario));
-    let presets: Vec<Value> = lessons.chain(published).collect();
-    json!({ "version": VERSION, "style": sweep_page::style(), "presets": presets })
+    let groups = [("Teams", SCENARIOS), ("Protocols", LESSON_SCENARIOS), ("Published figures", PUBLISHED)];
+    let presets = groups.into_iter().flat_map(|(group, scenarios)| {
+        scenarios.iter().filter(|scenario| scenario.name != BENCHMARK).map(move |scenario| entry(group, scenario))
+    });
+    let lessons = Lesson::all().iter().map(|lesson| {
+        json!({
+            "name": lesson.name(), "title": lesson.title(), "view": if lesson.is_sweep() { "sweep" } else { "watch" },
+            "preset": lesson.scenario(), "settings": lesson.settings(), "axes": lesson.axes(),
+            "command": lesson.picture_command(),
+        })
+    });
+    json!({
+        "version": VERSION, "style": sweep_page::style(),
+        "presets": presets.collect::<Value>(), "lessons": lessons.collect::<Value>(),
+    })
 }

@@ -3,11 +3,12 @@
 use brooks::architecture::ARCHITECTURES;
 use brooks::experiment::{Sweep, sweep};
 use brooks::report::VERSION;
+use brooks::report::sweep_answer::SweepAnswer;
 use brooks::report::sweep_page::{Provenance, SweepReport};
 use brooks::scenario::{Node, ScenarioFile};
 use serde_json::{Value, json};
 
-use crate::answer::{errors, refusal};
+use crate::answer::{Failure, table};
 use crate::command::command;
 use crate::controls;
 use crate::points;
@@ -28,31 +29,34 @@ pub(crate) struct Job {
     pub(crate) file: ScenarioFile,
     /// Replications of each point.
     pub(crate) replications: u64,
+    /// Replications of the final answer.
+    wanted: u64,
 }
 
 impl Job {
     /// Opens the scenario. An error is the answer: mistakes, or that it is too large.
-    pub(crate) fn new(question: &CurveQuestion) -> Result<Job, Value> {
+    pub(crate) fn new(question: &CurveQuestion) -> Result<Job, Failure> {
         let setup = &question.setup;
-        let Changed { original, changes, file } = setup.scenario().map_err(|problems| errors(&problems))?;
-        let work = work_of_one_replication(&file, file.scenario().map_err(|problems| errors(&problems))?.graph.len());
+        let Changed { original, changes, file } = setup.scenario()?;
+        let work = work_of_one_replication(&file, file.scenario()?.graph.len());
         if work > MOST_WORK {
             let command = command("sweep", setup, &changes, &[]);
-            return Err(refusal(&format!("this is too large for a browser; in a terminal: {command}")));
+            return Err(Failure::from(format!("this is too large for a browser; in a terminal: {command}")));
         }
         let most = if question.is_first { FIRST_WORK } else { MOST_WORK };
-        let replications = question.replications.min(most / work).max(1);
-        Ok(Job { original, changes, file, replications })
+        let wanted = question.runs.unwrap_or(file.replications());
+        let replications = question.replications.unwrap_or(wanted).min(wanted).min(most / work).max(1);
+        Ok(Job { original, changes, file, replications, wanted })
     }
 }
 
 /// Runs the points that no other worker has run, and returns the answer. An error is an answer, too.
-pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Value> {
-    let Job { original, changes, file, replications } = Job::new(question)?;
+pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Failure> {
+    let Job { original, changes, file, replications, wanted } = Job::new(question)?;
     let command = command("sweep", &question.setup, &changes, &[("-r", replications.to_string())]);
     let sweep = Sweep::new(&file, replications);
-    let result = points::complete(&sweep, parts).map_err(|problems| errors(&problems))?;
-    let scenario = file.scenario().map_err(|problems| errors(&problems))?;
+    let result = points::complete(&sweep, parts)?;
+    let scenario = file.scenario()?;
     let origin = Provenance {
         brooks: VERSION.to_owned(),
         points: sweep.points(),
@@ -60,21 +64,25 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Va
         ..Provenance::default()
     };
     let report = SweepReport { sweep: &result, origin };
+    let answer = SweepAnswer::new(&result, &sweep.focus());
     Ok(json!({
         "name": file.name(),
         "question": file.question(),
         "about": file.about(),
-        "advice": report.verdict(),
-        "pictures": report.pictures(),
+        "advice": answer.headline(),
+        "notes": answer.notes(),
+        "chart": if question.is_narrow { answer.narrow_chart() } else { answer.chart() },
+        "table": table(&answer.table()),
+        "pictures": question.details.then(|| report.pictures()),
         "points": report.points(),
         "replications": replications,
+        "wanted": wanted,
         "runs": result.rows.iter().map(|row| row.runs).sum::<usize>(),
         "digest": report.digest().to_string(),
         "seed": file.seed().to_string(),
         "command": command,
         "controls": controls::values(&file, &scenario),
         "architectures": architectures(&original, &file),
-        "agents": scenario.team.len(),
     }))
 }
 
@@ -93,7 +101,7 @@ fn work_of_one_replication(file: &ScenarioFile, tasks: usize) -> u64 {
 
 /// Returns the architectures to choose from: those of the scenario with their parameters, all others, and at the end those
 /// that only a link has. The order is the same whatever is chosen.
-fn architectures(original: &ScenarioFile, file: &ScenarioFile) -> Vec<Value> {
+pub(crate) fn architectures(original: &ScenarioFile, file: &ScenarioFile) -> Vec<Value> {
     let (mut all, chosen) = (compared(original), compared(file));
     let is_in = |list: &[Node], node: &Node| list.iter().any(|other| other.to_string() == node.to_string());
     // One agent alone is the baseline.

@@ -1,5 +1,7 @@
 //! Questions of the page.
 
+use std::collections::BTreeMap;
+
 use serde::Deserialize;
 
 use crate::setup::Setup;
@@ -10,10 +12,22 @@ use crate::setup::Setup;
 pub(crate) enum Question {
     /// Scenarios to start from, and the style sheet of the pictures.
     Catalogue,
+    /// Advice for a plan or a log.
+    Forecast(ForecastQuestion),
     /// Scaling curve.
     Curve(CurveQuestion),
     /// One run.
     Run(RunQuestion),
+}
+
+/// Question about dropped files.
+#[derive(Debug, Deserialize)]
+pub(crate) struct ForecastQuestion {
+    /// Path and length of each file that follows the question.
+    pub(crate) files: Vec<(String, usize)>,
+    /// Options of `brooks forecast` by name, without the dashes.
+    #[serde(default)]
+    pub(crate) options: BTreeMap<String, String>,
 }
 
 /// Question about all points of a scenario.
@@ -22,8 +36,16 @@ pub(crate) struct CurveQuestion {
     /// Scenario with its changes.
     #[serde(flatten)]
     pub(crate) setup: Setup,
-    /// Wanted replications of each point.
-    pub(crate) replications: u64,
+    /// Replications of each point in the final answer; none for those of the scenario.
+    pub(crate) runs: Option<u64>,
+    /// Upper limit on the replications, for an interim answer.
+    pub(crate) replications: Option<u64>,
+    /// True to draw the main chart for a phone.
+    #[serde(default)]
+    pub(crate) is_narrow: bool,
+    /// True to draw all other charts too.
+    #[serde(default)]
+    pub(crate) details: bool,
     /// True for a first look, which has to be fast: large scenarios then get fewer replications.
     #[serde(default)]
     pub(crate) is_first: bool,
@@ -44,4 +66,16 @@ pub(crate) struct RunQuestion {
     /// Number of the replication, from 0.
     #[serde(default)]
     pub(crate) replication: u64,
+    /// True to skip ahead to the first replication that does not complete.
+    #[serde(default)]
+    pub(crate) find_failure: bool,
+    /// Items to add to `failure.crashes`, in YAML.
+    #[serde(default)]
+    pub(crate) crashes: Vec<String>,
+    /// Items to add to `network.cuts`, in YAML.
+    #[serde(default)]
+    pub(crate) cuts: Vec<String>,
+    /// True to show vector clocks in the space-time diagram.
+    #[serde(default)]
+    pub(crate) clocks: bool,
 }

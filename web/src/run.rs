@@ -1,57 +1,88 @@
-//! Answer about one run: verdict, timeline, story.
+//! The Watch view: one run with the user's scripted faults.
 
-use brooks::experiment::solo_baseline;
-use brooks::problem::Problems;
-use brooks::record::{Ending, Facts, Log};
+use brooks::experiment::{LoggedRun, solo_baseline};
+use brooks::record::{Ending, Log, Stats};
 use brooks::report::run::RunReport;
-use brooks::report::witness::Witness;
-use brooks::report::{narrate, timeline};
-use brooks::simulation::{Simulator, simulate};
+use brooks::report::{SpaceTime, timeline, witness};
+use brooks::scenario::{Node, ScenarioFile};
+use brooks::simulation::{Scenario, Simulator, simulate};
 use serde_json::{Value, json};
 
-use crate::answer::refusal;
+use crate::answer::Failure;
 use crate::command::command;
+use crate::curve::architectures;
 use crate::question::RunQuestion;
+use crate::scene::scene;
 use crate::setup::{Changed, Changes};
 
-/// Most agents times tasks of a run that is drawn.
+/// Most agents times tasks of a run that is drawn, or of all runs of a search.
 const MOST_WORK: usize = 1_000_000;
-/// Most entries of a run that is told.
-const MOST_TOLD: usize = 2_000;
+/// Most log entries and message stages of a run that is animated.
+const MOST_ANIMATED: usize = 50_000;
 
 /// Simulates the run and returns the answer.
-pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Problems> {
-    let (setup, replication) = (&question.setup, question.replication);
-    let Changed { changes, file, .. } = setup.scenario()?;
-    let agents = question.agents.map(|agents| ("team.agents".to_owned(), agents.to_string()));
-    let architecture = question.architecture.iter().map(|value| ("architecture".to_owned(), value.clone()));
-    let own: Vec<(String, String)> = agents.into_iter().chain(architecture).collect();
+pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
+    let Changed { original, changes, file } = question.setup.scenario()?;
+    let own = settings(question, &file);
     let file = if own.is_empty() { file } else { file.with(&own)? };
-    let scenario = file.scenario()?.of_replication(replication).into_owned();
-    if scenario.team.len() * scenario.graph.len() > MOST_WORK {
-        return Ok(refusal("one run of this scenario is too large for a picture"));
+    let scenario = file.scenario()?;
+    let work = scenario.team.len().saturating_mul(scenario.graph.len()).max(1);
+    if work > MOST_WORK {
+        return Err("one run of this scenario is too large for a picture".to_owned().into());
     }
-    // Two runs: one loop that records both would be a third copy of the largest function.
-    let metrics = simulate(&scenario, replication);
-    let mut log = Log::default();
-    Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut log);
-    let facts = Facts::new(&scenario.team, &scenario.graph, &scenario.resources);
+    let replication = if question.find_failure {
+        first_failure(&scenario, question.replication, (MOST_WORK / work).min(1_000))?
+    } else {
+        question.replication
+    };
+    let scenario = scenario.of_replication(replication).into_owned();
+    let (mut stats, mut log) = (Stats::new(scenario.team_prices()), Log::default());
+    Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut (&mut stats, &mut log));
+    let run = LoggedRun::new(&scenario, log);
+    let (facts, log) = (&run.facts, &run.log);
     let alone = solo_baseline::metrics(&file, &scenario, replication);
     let changes = Changes { settings: [changes.settings, own].concat(), axes: Vec::new() };
-    let command = command("run", setup, &changes, &[("--replication", replication.to_string())]);
-    let mut report = RunReport::new(&file, &scenario, metrics, alone, command.clone());
-    if report.run.ending != Ending::Completed {
-        report.witness = Some(Witness::from_log(&facts, &log).describe(&facts, report.run.ending));
-    }
+    let command = command("run", &question.setup, &changes, &[("--replication", replication.to_string())]);
+    let mut report = RunReport::new(&file, &scenario, stats.metrics(), alone, command.clone());
+    let is_complete = report.run.ending == Ending::Completed;
+    report.witness = (!is_complete).then(|| witness::cause(facts, log, report.run.ending));
     let advice: Vec<String> =
         [Some(report.verdict()), Some(report.limits()), report.advice()].into_iter().flatten().collect();
     let title = format!("{}: {}", scenario.name, scenario.architecture_name);
+    let is_small = log.entries.len() + log.transmissions().len() <= MOST_ANIMATED;
     Ok(json!({
+        "question": file.question(),
         "advice": advice,
-        "timeline": timeline::to_svg(&title, &facts, &log),
-        "story": (log.entries.len() <= MOST_TOLD).then(|| narrate::narrate(&facts, &log)),
+        "completed": is_complete,
+        "scene": is_small.then(|| scene(&file, &scenario, &run)),
+        "timeline": timeline::to_svg(&title, facts, log),
+        "diagram": is_small.then(|| SpaceTime::new(&scenario, facts, log).with_clocks(question.clocks).to_svg()),
         "agents": scenario.team.len(),
+        "architectures": architectures(&original, &original),
+        "replication": replication,
         "digest": report.run.digest().to_string(),
         "command": command,
     }))
+}
+
+/// Returns the view's own settings. Faults are appended to those that the scenario already scripts.
+fn settings(question: &RunQuestion, file: &ScenarioFile) -> Vec<(String, String)> {
+    let mut settings = Vec::new();
+    settings.extend(question.agents.map(|agents| ("team.agents".to_owned(), agents.to_string())));
+    settings.extend(question.architecture.clone().map(|value| ("architecture".to_owned(), value)));
+    for (path, added) in [("failure.crashes", &question.crashes), ("network.cuts", &question.cuts)] {
+        if !added.is_empty() {
+            let known = file.root().get(path).map_or(&[][..], Node::items).iter().map(ToString::to_string);
+            let all: Vec<String> = known.chain(added.iter().cloned()).collect();
+            settings.push((path.to_owned(), format!("[{}]", all.join(", "))));
+        }
+    }
+    settings
+}
+
+/// Returns the first of `count` replications that stalls, runs out of time or breaks an invariant.
+fn first_failure(scenario: &Scenario, from: u64, count: usize) -> Result<u64, String> {
+    let fails = |&number: &u64| simulate(&scenario.of_replication(number), number).ending != Ending::Completed;
+    let none = || format!("The next {count} runs all complete. To check every order of events, use brooks explore.");
+    (from..).take(count).find(fails).ok_or_else(none)
 }

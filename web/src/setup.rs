@@ -19,6 +19,10 @@ pub(crate) struct Setup {
     pub(crate) preset: String,
     /// Text of the scenario file, if it was edited.
     pub(crate) text: Option<String>,
+    /// Values as in `--set`, such as those of a lesson. Controls override them.
+    pub(crate) settings: Vec<(String, String)>,
+    /// Axes as in `--axis`. Controls override them.
+    pub(crate) axes: Vec<(String, String)>,
     /// Values of the controls that were moved, by the name of the control.
     pub(crate) controls: BTreeMap<String, String>,
     /// Architectures side by side; empty for those of the scenario.
@@ -63,6 +67,11 @@ impl Setup {
         let mut changes = controls::changes(&original, &self.controls);
         if !self.architectures.is_empty() {
             changes.axes.push(("architecture".to_owned(), self.architectures.join(", ")));
+        }
+        for (own, given) in [(&mut changes.settings, &self.settings), (&mut changes.axes, &self.axes)] {
+            let kept: Vec<_> =
+                given.iter().filter(|(path, _)| own.iter().all(|(other, _)| other != path)).cloned().collect();
+            own.splice(..0, kept);
         }
         let seed = self.seed.iter().map(|seed| ("seed".to_owned(), seed.clone()));
         let settings: Vec<(String, String)> = changes.settings.iter().cloned().chain(seed).collect();

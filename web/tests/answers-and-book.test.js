@@ -12,6 +12,7 @@ import { launch } from './browser.js';
 
 const binary = process.env.BROOKS_BIN || new URL('../../target/debug/brooks', import.meta.url).pathname;
 const book = new URL('../../target/book', import.meta.url).pathname;
+const plan = new URL('../../scenarios/plans/web-shop.md', import.meta.url).pathname;
 const shots = new URL('shots/', import.meta.url).pathname;
 const TABLE = 'agents,seconds\n1,1250\n2,702\n4,402\n8,260\n16,190\n';
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -50,6 +51,8 @@ test('every page of an answer is whole, sends nothing, and is accessible', { ski
   }
   brooks(['calibrate', 'runs', '-o', 'mine.yaml']);
   const commands = {
+    forecast: ['forecast', plan, '--reps', '20'],
+    plan: ['plan', plan],
     run: ['run', 'hello', '-n', '4'],
     sweep: ['sweep', 'hello', '--reps', '20'],
     compare: ['compare', 'hello', '-n', '4', '--reps', '20', '-a', 'self_claim,lead_dynamic'],

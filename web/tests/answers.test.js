@@ -7,7 +7,7 @@ import { ask, instantiate } from '../page/boundary.js';
 
 let exports;
 const answer = (question, parts) => JSON.parse(new TextDecoder().decode(ask(exports, question, parts)));
-const curve = (question) => answer({ ask: 'curve', replications: 3, ...question });
+const curve = (question) => answer({ ask: 'curve', runs: 3, ...question });
 
 before(async () => {
   exports = await instantiate(await WebAssembly.compile(readFileSync(new URL('../page/brooks.wasm', import.meta.url))));
@@ -17,7 +17,7 @@ test('every preset has a curve and a run', () => {
   const { presets, style } = answer({ ask: 'catalogue' });
   assert(presets.length > 30 && style.includes('svg'));
   for (const { name } of presets) {
-    const all = curve({ preset: name, is_first: true });
+    const all = curve({ preset: name, is_first: true, details: true });
     assert.equal(all.errors, undefined, `${name}: ${JSON.stringify(all.errors)}`);
     assert(all.pictures.includes('<svg') && all.advice[0], name);
     assert(all.architectures.some(({ chosen }) => chosen), name);
@@ -26,17 +26,58 @@ test('every preset has a curve and a run', () => {
   }
 });
 
+test('every lesson has its curve or its animation', () => {
+  const { lessons } = answer({ ask: 'catalogue' });
+  assert(lessons.length >= 20);
+  for (const { name, view, preset, settings, axes } of lessons) {
+    const result = view === 'sweep' ? curve({ preset, settings, axes, runs: 2 }) : answer({ ask: 'run', preset, settings });
+    assert(view === 'sweep' ? result.chart : result.scene?.story.length, `${name}: ${JSON.stringify(result.errors)}`);
+  }
+});
+
+test('a scripted fault leaves the past unchanged', () => {
+  const setups = ['self_claim', 'lead_dynamic', 'work_stealing', 'debate'].flatMap((architecture) =>
+    ['0s', 'exponential(mean=2s)'].map((delay) => ({ architecture, settings: [['network.delay', delay]] })),
+  );
+  for (const setup of setups) {
+    const past = (faults) => answer({ ask: 'run', preset: 'hello', ...setup, ...faults }).scene.tasks.map(({ states }) => states.filter(({ at }) => at < 240));
+    assert.deepEqual(past({ crashes: ['{agent: 1, at: 240s}'] }), past({}), JSON.stringify(setup));
+    assert.deepEqual(past({ cuts: ['{between: [0, 1], from: 240s}'] }), past({}), JSON.stringify(setup));
+  }
+});
+
+test('faults are added to those of the scenario', () => {
+  const settings = [['network.cuts', '[{between: [0, 1], from: 1m, to: 90s}]']];
+  const { scene } = answer({ ask: 'run', preset: 'hello', settings, cuts: ['{between: [1, 2], from: 5s}'] });
+  assert.deepEqual(scene.cuts, [{ between: [0, 1], start: 60, end: 90 }, { between: [1, 2], start: 5, end: null }]);
+});
+
+test('a log without token counts gets times and no cost', () => {
+  const bytes = new TextEncoder().encode('agent,task,start_s,end_s\na,x,0,60\na,y,60,120\n');
+  const { teams, errors } = answer({ ask: 'forecast', files: [['steps.csv', bytes.length]] }, [bytes]);
+  assert.equal(errors, undefined);
+  assert(teams.length === 6 && teams.every(({ time, cost }) => time > 30 && cost === null));
+});
+
+test('empty and binary files are errors', () => {
+  for (const name of ['a.md', 'a.json', 'a.jsonl', 'a.csv', 'a.xlsx', 'a.jsonl.gz', 'a.steps.jsonl', 'folder/a.md']) {
+    for (const bytes of [new Uint8Array(), Uint8Array.of(0xff, 0, 0x7b, 0x80)]) {
+      assert(answer({ ask: 'forecast', files: [[name, bytes.length]] }, [bytes]).errors[0].text, name);
+    }
+  }
+});
+
 test('digests are those that `brooks check` finds for the same scenarios natively', () => {
   const folder = new URL('../../baselines/', import.meta.url);
   for (const file of readdirSync(folder)) {
     const { source, replications, points } = JSON.parse(readFileSync(new URL(file, folder), 'utf8'));
-    const { points: table } = curve({ preset: source.scenario, replications });
+    const { points: table } = curve({ preset: source.scenario, runs: replications, replications });
     for (const { digest, axes } of points) assert(table.includes(digest), `${file}: ${axes}`);
   }
 });
 
 test('a curve is the same whoever runs its points', () => {
-  const question = { preset: 'hello', replications: 3 };
+  const question = { preset: 'hello', runs: 3 };
   const part = (number) => ask(exports, { ask: 'curve', ...question, part: [number, 3] });
   const whole = curve(question);
   assert.deepEqual(answer({ ask: 'curve', ...question }, [part(2), part(0), part(1)]), whole);

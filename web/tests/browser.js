@@ -1,5 +1,5 @@
 // Chromium on the built page, which is served from this machine.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { extname, join } from 'node:path';
@@ -7,6 +7,7 @@ import { extname, join } from 'node:path';
 import { chromium } from 'playwright-core';
 
 export const dist = new URL('../dist', import.meta.url).pathname;
+const binary = process.env.BROOKS_BIN || new URL('../../target/debug/brooks', import.meta.url).pathname;
 const TYPES = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css', '.wasm': 'application/wasm' };
 
 /** Serves the built page on a free port. */
@@ -33,7 +34,7 @@ export function launch() {
 
 /** Opens a page that fails on any message of the console and on any request to elsewhere. */
 export async function open(browser, address, options = {}) {
-  const page = await browser.newPage({ viewport: { width: 1360, height: 900 }, ...options });
+  const page = await browser.newPage({ viewport: { width: 1360, height: 900 }, reducedMotion: 'reduce', ...options });
   const faults = [];
   const folder = new URL('.', address).href;
   page.on('console', (message) => faults.push(`console: ${message.text()}`));
@@ -46,7 +47,18 @@ export async function open(browser, address, options = {}) {
   return { page, faults };
 }
 
+export const text = (page, id) => page.locator(`#${id}`).textContent();
+
+/** Runs the command that the page shows with the native binary, and returns what it prints. */
+export async function repeat(page, { cwd, format = 'json' } = {}) {
+  const command = (await text(page, 'command')).replace(/^brooks/, '"$0"');
+  const options = { cwd, maxBuffer: 1 << 28, encoding: 'utf8' };
+  const { stdout, stderr } = spawnSync('sh', ['-c', `${command} --format ${format}`, binary], options);
+  if (!stdout) throw new Error(`${command}: ${stderr}`);
+  return format === 'json' ? JSON.parse(stdout) : stdout;
+}
+
 /** Waits until all runs are done. */
 export function finished(page) {
-  return page.waitForSelector('#count[data-state=done]', { timeout: 60_000 });
+  return page.waitForSelector('main[aria-busy=false]', { timeout: 60_000 });
 }

@@ -1,14 +1,12 @@
 // The page as its readers use it.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { after, before, test } from 'node:test';
 
-import { dist, finished, launch, open, serve } from './browser.js';
+import { dist, finished, launch, open, repeat, serve, text } from './browser.js';
 
 const shots = new URL('shots/', import.meta.url).pathname;
-const binary = process.env.BROOKS_BIN || new URL('../../target/debug/brooks', import.meta.url).pathname;
 let server;
 let browser;
 
@@ -22,7 +20,7 @@ after(async () => {
   server?.close();
 });
 
-const text = (page, id) => page.locator(`#${id}`).textContent();
+const sweep = '#scenario=hello';
 
 /** Moves a slider with the keyboard, and waits for the new curve. */
 async function press(page, control, key, times = 1) {
@@ -33,18 +31,16 @@ async function press(page, control, key, times = 1) {
   await finished(page);
 }
 
-test('a slider moves the curve, and the link holds the state', async (t) => {
-  const { page, faults } = await open(browser, server.address);
-  const first = await page.evaluate(() => performance.now());
-  t.diagnostic(`open after ${Math.round(first)} ms: ${await text(page, 'count')}`);
+test('a slider moves the curve, and the link holds the state', async () => {
+  const { page, faults } = await open(browser, server.address + sweep);
   assert.match(await text(page, 'question'), /how many agents/);
-  assert.match(await text(page, 'advice'), /^use .* agents/);
-  assert.match(await text(page, 'count'), /^200 of 200 runs/);
-  const line = page.locator('#pictures figure .line').first();
-  const before = await line.getAttribute('d');
+  assert.match(await text(page, 'advice'), /^use .* agents/i);
+  assert.match(await text(page, 'count'), /^100 of 100 runs/);
+  const shape = () => page.locator('#chart .line').evaluateAll((lines) => lines.map((line) => line.getAttribute('d')).join());
+  const before = await shape();
+  await page.getByText('Mistakes and faults').click();
   await press(page, 'errors', 'ArrowRight', 5);
-  assert.notEqual(await line.getAttribute('d'), before);
-  t.diagnostic(`a slider move: ${await text(page, 'count')}`);
+  assert.notEqual(await shape(), before);
   await page.waitForURL(/errors=0\.15/);
   const again = await open(browser, page.url());
   assert.equal(await text(again.page, 'digest'), await text(page, 'digest'));
@@ -52,23 +48,48 @@ test('a slider moves the curve, and the link holds the state', async (t) => {
   assert.deepEqual([...faults, ...again.faults], []);
 });
 
-test('the copied command gives the same digests natively', { skip: !existsSync(binary) && `no ${binary}` }, async () => {
+test('the copied command gives the same digests natively', async () => {
   const address = `${server.address}#scenario=conflicts&runs=30&latency=45&crashes=0.05&largest=9&compare=debate&compare=self_claim&seed=7`;
   const { page, faults } = await open(browser, address);
-  const command = (await text(page, 'command')).replace(/^brooks/, `'${binary}'`);
-  const { rows } = JSON.parse(execFileSync('sh', ['-c', `${command} --format json`], { maxBuffer: 1 << 28 }));
+  const { rows } = await repeat(page);
   const shown = await page.locator('#points tbody td:last-child').allTextContents();
   assert.deepEqual(shown, rows.map(({ digest }) => digest));
   assert(shown.length > 10);
   assert.deepEqual(faults, []);
 });
 
+test('the advice is that of a plain `brooks sweep`', async () => {
+  for (const name of ['hello', 'conflicts']) {
+    const { page } = await open(browser, `${server.address}#scenario=${name}`);
+    const printed = (await repeat(page, { format: 'table' })).replaceAll(/\s+/g, ' ');
+    assert.match(await text(page, 'advice'), /^Use /);
+    assert(printed.includes(`${await text(page, 'advice')} ${await text(page, 'reason')}`), printed);
+    assert.equal(await page.locator('#pictures svg').count(), 0);
+    await page.click('#pictures-part summary');
+    await page.locator('#pictures figure').first().waitFor();
+  }
+});
+
+test('the link of a lesson opens its view and settings', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=cap`);
+  assert.match(await text(page, 'command'), /^brooks run lessons\/cap .*network.board=quorum/);
+  assert(await page.locator('#stage').isVisible());
+  await page.selectOption('#preset', '#lesson=amdahl');
+  await page.locator('#chart svg').waitFor();
+  await page.goBack();
+  await page.locator('#stage').waitFor();
+  await page.goto(`${server.address}#lesson=nowhere`);
+  assert.match(await page.locator('#errors li').textContent(), /no lesson "nowhere"/);
+  assert.deepEqual(faults, []);
+});
+
 test('a mistake in the file has its line, and the last curve stays', async () => {
-  const { page, faults } = await open(browser, server.address);
+  const { page, faults } = await open(browser, server.address + sweep);
+  await page.click('#text-part summary');
   const file = page.locator('#text');
   const original = await file.inputValue();
   await file.fill(original.replace('replications: 100', 'replicatoins: 100'));
-  const mistake = page.locator('#errors button');
+  const mistake = page.locator('#text-part #errors button');
   assert.match(await mistake.textContent(), /^scenario\.yaml:\d+: .*replications/);
   await mistake.click();
   assert.match(await page.evaluate(() => getSelection().toString()), /^replicatoins/);
@@ -96,8 +117,8 @@ test('the tour leads through the page', async () => {
   const steps = parseInt((await text(page, 'tour-text')).split(' of ')[1]);
   for (let step = 1; step < steps; step++) {
     await page.click('#tour-next');
-    await page.waitForFunction(() => document.getElementById('errors').textContent === '');
     await finished(page);
+    assert.equal(await text(page, 'errors'), '');
   }
   assert(await page.locator('#tour-next').isDisabled());
   await page.keyboard.press('Escape');
@@ -106,7 +127,7 @@ test('the tour leads through the page', async () => {
 });
 
 test('one file opens from disk', async () => {
-  const [served, opened] = await Promise.all([open(browser, server.address), open(browser, `file://${dist}/brooks.html`)]);
+  const [served, opened] = await Promise.all([open(browser, server.address + sweep), open(browser, `file://${dist}/brooks.html${sweep}`)]);
   assert.equal(await text(opened.page, 'digest'), await text(served.page, 'digest'));
   assert.deepEqual(opened.faults, []);
 });
@@ -118,19 +139,22 @@ for (const [name, options] of Object.entries({
   dark: { colorScheme: 'dark' },
   phone: { colorScheme: 'light', viewport: { width: 375, height: 740 }, isMobile: true, hasTouch: true },
 })) {
-  test(`nothing is in the way of readers: ${name}`, async () => {
-    const { page, faults } = await open(browser, `${server.address}#scenario=hello`, options);
-    await page.evaluate(() => document.querySelectorAll('details').forEach((part) => (part.open = true)));
-    await page.evaluate(axe);
-    const { violations } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ['violations'] }));
-    const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join('; ')}`);
-    assert.deepEqual(found, []);
-    const width = await page.evaluate(() => document.documentElement.scrollWidth);
-    assert(width <= page.viewportSize().width, `the page is ${width} pixels wide`);
-    await page.reload();
-    await finished(page);
-    await page.screenshot({ path: `${shots}${name}.png` });
-    await page.screenshot({ path: `${shots}${name}-whole.png`, fullPage: true });
-    assert.deepEqual(faults, []);
-  });
+  for (const [view, picture, link] of [['forecast', '#teams', ''], ['watch', '#stage', '#view=watch&crash=2_60&cut=0-4_70&t=80'], ['sweep', '#chart', sweep]]) {
+    test(`${view} is accessible and has its picture on the first screen: ${name}`, async () => {
+      const { page, faults } = await open(browser, server.address + link, options);
+      await page.screenshot({ path: `${shots}playground-${view}-${name}.png`, fullPage: true });
+      const { y, height } = await page.locator(`${picture} svg`).first().boundingBox();
+      assert(height > 200 && y + height <= page.viewportSize().height, `the picture spans ${y} to ${y + height}`);
+      await page.evaluate(() => document.querySelectorAll('details').forEach((part) => (part.open = true)));
+      await page.evaluate(axe);
+      await finished(page);
+      const { violations } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ['violations'] }));
+      const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join('; ')}`);
+      assert.deepEqual(found, []);
+      const width = await page.evaluate(() => document.documentElement.scrollWidth);
+      assert(width <= page.viewportSize().width, `the page is ${width} pixels wide`);
+      assert.deepEqual(faults, []);
+      await page.close();
+    });
+  }
 }

@@ -1,5 +1,5 @@
-import type { Architecture } from './answers';
-import { byId, make } from './dom';
+import type { Architecture } from '../answers';
+import { byId, make } from '../dom';
 
 interface Slider {
   name: string;
@@ -37,17 +37,17 @@ const GROUPS: Group[] = [
     controls: [
       { name: 'largest', label: 'Largest team', min: 1, max: 64, step: 1, show: agents },
       { name: 'tasks', label: 'Tasks', min: 1, max: 200, step: 1, show: plain },
-      { name: 'parallel', label: 'Tasks that can run side by side', min: 0, max: 1, step: 0.05, show: percent },
+      { name: 'parallel', label: 'Parallel share', min: 0, max: 1, step: 0.05, show: percent },
       { name: 'latency', label: 'Time of a task', min: 1, max: 300, step: 1, show: seconds },
       { name: 'spread', label: 'Spread of that time', min: 0, max: 3, step: 0.1, show: (cv) => `± ${percent(cv)}` },
     ],
   },
   {
     title: 'Mistakes and faults',
-    open: true,
+    open: false,
     controls: [
       { name: 'errors', label: 'Wrong replies', min: 0, max: 0.6, step: 0.01, show: percent },
-      { name: 'conflicts', label: 'Conflicts of two tasks at a time', min: 0, max: 0.6, step: 0.01, show: percent },
+      { name: 'conflicts', label: 'Conflicts between tasks', min: 0, max: 0.6, step: 0.01, show: percent },
       { name: 'crashes', label: 'Calls that crash', min: 0, max: 0.6, step: 0.01, show: percent },
       {
         name: 'consistency',
@@ -94,19 +94,17 @@ function choice({ name, label, values }: Choice, moved: Moved): HTMLElement {
 
 /** Adds all controls to the page, and the list of architectures, which `compared` receives. */
 export function draw(moved: Moved, compared: (values: string[]) => void): void {
-  // On a phone the curve comes below the controls, and must not be far away.
-  const isWide = matchMedia('(min-width: 62em)').matches;
-  const groups = GROUPS.map(({ title, open, controls }, index) => {
+  const groups = GROUPS.map(({ title, open, controls }) => {
     const items = controls.map((control) => ('show' in control ? slider(control, moved) : choice(control, moved)));
-    return make('details', { open: open && (isWide || index === 0) }, make('summary', {}, title), ...items);
+    return make('details', { open }, make('summary', {}, title), ...items);
   });
   const architectures = make('fieldset', { id: 'architectures' }, make('legend', {}, 'Side by side'));
   architectures.onchange = () => {
     const boxes = [...architectures.querySelectorAll('input')];
     compared(boxes.filter((box) => box.checked).map((box) => box.value));
   };
-  const summary = make('summary', {}, 'Who decides who does what');
-  byId('sliders').replaceChildren(...groups, make('details', { open: isWide }, summary, architectures));
+  const summary = make('summary', {}, 'Architectures');
+  byId('sliders').replaceChildren(...groups, make('details', {}, summary, architectures));
 }
 
 /** Shows the values of a scenario. Controls without a value in it are hidden. */

@@ -1,0 +1,96 @@
+// Cost against time, with a point for each team and a line for each setup.
+import type { Team } from '../answers';
+import { make, svg } from '../dom';
+import { duration } from '../format';
+
+/** As in the simulator's charts (src/report/render/chart/style.rs). */
+const COLOURS: Record<string, string> = { subagents: '#a64fd1', worktrees: '#4fae4f', peers: '#b5495b', teammates: '#8c8c8c' };
+const MARGIN = { left: 52, right: 8, top: 28, bottom: 42 };
+
+const colour = (setup: string) => COLOURS[setup] ?? '#0b7fc7';
+
+interface Scale {
+  ticks: number[];
+  decimals: number;
+  place: (value: number) => number;
+}
+
+/** Maps the range of the values, with a margin, to the pixels `from` to `to`. */
+function scale(values: number[], from: number, to: number): Scale {
+  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const pixels = Math.abs(to - from);
+  const margin = Math.max((40 / pixels) * (high - low), 0.03 * high) || 1;
+  const [least, most] = [Math.max(0, low - margin), high + margin];
+  const rough = (most - least) / Math.min(10, pixels / 36);
+  const step = [1, 2, 5, 10].map((digit) => digit * 10 ** Math.floor(Math.log10(rough))).find((size) => size >= rough)!;
+  const [first, last] = [Math.ceil(least / step), Math.floor(most / step)];
+  return {
+    ticks: Array.from({ length: last - first + 1 }, (_, index) => Number(((first + index) * step).toPrecision(6))),
+    decimals: Math.max(0, -Math.floor(Math.log10(step))),
+    place: (value) => from + ((to - from) * (value - least)) / (most - least),
+  };
+}
+
+function describe({ agents, setup, time, cost }: Team): string {
+  return `${agents === 1 ? '1 agent' : `${agents} agents, ${setup}`}: ${duration(time)}${cost === null ? '' : `, $${cost.toFixed(2)}`}`;
+}
+
+/** Draws each team. Its point shows the team size unless that would cover a more important team. */
+function points(teams: Team[], at: (team: Team) => [number, number]): SVGElement[] {
+  const numbered: [number, number][] = [];
+  const byImportance = teams.toSorted((a, b) => Number(b.advised) - Number(a.advised) || a.agents - b.agents);
+  const drawn = byImportance.map((team) => {
+    const [x, y] = at(team);
+    const style = `color: ${team.agents === 1 ? 'var(--ink)' : colour(team.setup)}`;
+    const point = svg('g', { class: 'team', transform: `translate(${x} ${y})`, style }, svg('title', {}, describe(team)));
+    const hasRoom = numbered.every(([left, top]) => Math.hypot(x - left, y - top) > 19);
+    if (team.advised) point.append(svg('circle', { class: 'ring', r: 15 }), svg('text', { class: 'callout', y: 30 }, 'advised'));
+    point.append(svg('circle', { r: hasRoom ? 9 : 2 }));
+    if (hasRoom) {
+      numbered.push([x, y]);
+      point.append(svg('text', { y: 4 }, String(team.agents)));
+    }
+    return point;
+  });
+  return drawn.toSorted((a, b) => a.childElementCount - b.childElementCount);
+}
+
+export function drawTeams(host: HTMLElement, teams: Team[]): void {
+  if (teams.length === 0) return host.replaceChildren();
+  const width = host.clientWidth;
+  const height = Math.min(360, 0.85 * width);
+  const [right, bottom] = [width - MARGIN.right, height - MARGIN.bottom];
+  const longest = Math.max(...teams.map(({ time }) => time));
+  const [unit, seconds] = longest > 4 * 3600 ? ['hours', 3600] : longest > 180 ? ['minutes', 60] : ['seconds', 1];
+  const hasCost = teams.every(({ cost }) => cost !== null);
+  const level = (team: Team) => (hasCost ? team.cost! : team.agents);
+  const x = scale(teams.map(({ time }) => time / seconds), MARGIN.left, right);
+  const y = scale(teams.map(level), bottom, MARGIN.top);
+  const at = (team: Team): [number, number] => [x.place(team.time / seconds), y.place(level(team))];
+  const setups = [...new Set(teams.filter(({ agents }) => agents > 1).map(({ setup }) => setup))];
+  const line = (setup: string) => {
+    const own = teams.filter((team) => team.agents === 1 || team.setup === setup);
+    return svg('polyline', { points: own.map(at).join(' '), stroke: colour(setup) });
+  };
+  const dollars = (value: number) => `$${value.toFixed(y.decimals === 1 ? 2 : y.decimals)}`;
+  const chart = svg(
+    'svg',
+    { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': 'Mean time and cost of each team' },
+    ...y.ticks.flatMap((tick) => [
+      svg('path', { class: 'rule', d: `M${MARGIN.left} ${y.place(tick)}H${right}` }),
+      svg('text', { class: 'faint end', x: MARGIN.left - 8, y: y.place(tick) + 4 }, hasCost ? dollars(tick) : String(tick)),
+    ]),
+    ...x.ticks.map((tick) => svg('text', { class: 'faint', x: x.place(tick), y: bottom + 17 }, String(tick))),
+    svg('text', { class: 'faint start', y: 13 }, hasCost ? 'mean cost' : 'agents (the cost is unknown)'),
+    svg('text', { class: 'faint', x: (MARGIN.left + right) / 2, y: height - 6 }, `mean time in ${unit}`),
+    ...setups.map(line),
+    ...points(teams, at),
+  );
+  const keys = setups.map((setup) => {
+    const key = make('li', {}, setup);
+    key.style.setProperty('--tone', colour(setup));
+    return key;
+  });
+  const numbers = make('li', { className: 'plain' }, 'numbers: agents, a lead included');
+  host.replaceChildren(chart, make('ul', { className: 'legend' }, ...keys, numbers));
+}

@@ -1,0 +1,56 @@
+// Reads dropped, chosen and pasted input into memory.
+
+export interface InputFile {
+  /** The file name, after the names of the dropped folders that hold it. */
+  path: string;
+  bytes: Uint8Array;
+}
+
+const MAX_MEGABYTES = 256;
+const MAX_FILES = 2000;
+
+export function fromText(path: string, text: string): InputFile {
+  return { path, bytes: new TextEncoder().encode(text) };
+}
+
+/** Names pasted text so that its format is recognized, here and on the command line. */
+export function nameOf(text: string): string {
+  if (/^\s*\{.*\}\s*\n\s*\{/.test(text)) return 'pasted.jsonl';
+  return /^\s*(\{|\[\s*\{)/.test(text) ? 'pasted.json' : 'pasted.txt';
+}
+
+export async function read(files: [string, File][]): Promise<InputFile[]> {
+  if (files.reduce((sum, [, file]) => sum + file.size, 0) > MAX_MEGABYTES * 2 ** 20) {
+    throw new Error(`more than ${MAX_MEGABYTES} MB is too much for a browser; use brooks forecast in a terminal`);
+  }
+  return Promise.all(files.map(async ([path, file]) => ({ path, bytes: new Uint8Array(await file.arrayBuffer()) })));
+}
+
+/** Reads the files, folders or text of a drop or a paste. */
+export async function fromTransfer(transfer: DataTransfer): Promise<InputFile[]> {
+  const items = [...transfer.items].filter(({ kind }) => kind === 'file');
+  const text = transfer.getData('text/plain');
+  if (items.length === 0) return text.trim() ? [fromText(nameOf(text), text)] : [];
+  const found: [string, File][] = [];
+  // The items are gone after the first await.
+  for (const { entry, file } of items.map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }))) {
+    if (entry?.isDirectory) await walk(entry, found);
+    else if (file) found.push([file.name, file]);
+  }
+  return read(found);
+}
+
+async function walk(entry: FileSystemEntry, found: [string, File][]): Promise<void> {
+  if (found.length > MAX_FILES) throw new Error(`the folder has over ${MAX_FILES} files; drop only the plan or the logs`);
+  if (entry.isFile) {
+    const file = await new Promise<File>((done, fail) => (entry as FileSystemFileEntry).file(done, fail));
+    found.push([entry.fullPath.slice(1), file]);
+    return;
+  }
+  const reader = (entry as FileSystemDirectoryEntry).createReader();
+  for (;;) {
+    const batch = await new Promise<FileSystemEntry[]>((done, fail) => reader.readEntries(done, fail));
+    if (batch.length === 0) return;
+    for (const child of batch) await walk(child, found);
+  }
+}

@@ -1,0 +1,60 @@
+// What the views share: the state with its link, and the simulator.
+import type { Catalogue, Lesson } from './answers';
+import { byId } from './dom';
+import type { Simulator } from './simulator';
+import { type State, fresh, toLink } from './state';
+
+export interface View {
+  /** Resets the view for the state of another link. */
+  open?(): void;
+  close?(): void;
+  /** Computes and shows the answer for the current state. */
+  refresh(): void;
+}
+
+/** Milliseconds that an outdated question may go on before its workers are replaced. */
+const PATIENCE = 300;
+/** Milliseconds between the last change and its link. Browsers limit how often the address may change. */
+const LINK_DELAY = 250;
+
+export class Session {
+  state = fresh('forecast');
+  private jobs = 0;
+  private linkTimer = 0;
+
+  constructor(
+    readonly simulator: Simulator,
+    readonly catalogue: Catalogue,
+  ) {}
+
+  get lesson(): Lesson | undefined {
+    return this.catalogue.lessons.find(({ name }) => name === this.state.lesson);
+  }
+
+  /** Runs a job in place of the previous one. A job must show nothing once `isCurrent` is false. */
+  async run(job: (isCurrent: () => boolean) => Promise<void>): Promise<void> {
+    const number = ++this.jobs;
+    const isCurrent = () => number === this.jobs;
+    byId('main').ariaBusy = 'true';
+    this.saveLink();
+    await this.simulator.free(PATIENCE);
+    if (isCurrent()) await job(isCurrent);
+    if (isCurrent()) byId('main').ariaBusy = 'false';
+  }
+
+  saveLink(): void {
+    const [link, before] = [toLink(this.state), location.hash];
+    byId<HTMLAnchorElement>(`tab-${this.state.view}`).href = link;
+    clearTimeout(this.linkTimer);
+    this.linkTimer = setTimeout(() => {
+      if (location.hash === before) history.replaceState(null, '', link);
+    }, LINK_DELAY);
+  }
+
+  /** Opens a state or a link as a new entry of the browser's history. */
+  go(next: State | string): void {
+    history.pushState(null, '', typeof next === 'string' ? next : toLink(next));
+    dispatchEvent(new HashChangeEvent('hashchange'));
+    scrollTo(0, 0);
+  }
+}

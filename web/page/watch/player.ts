@@ -1,0 +1,102 @@
+// Play, pause, step and scrub.
+import type { Scene } from '../answers';
+import { byId, make, onWidthChange, svg } from '../dom';
+import { duration } from '../format';
+import { activity } from './activity';
+import { Clock } from './clock';
+import { type Draw, buildStage } from './stage';
+
+const RECENT_EVENTS = 30;
+
+const scrubber = byId<HTMLInputElement>('scrub');
+
+/** Draws a lane for each agent, as the track of the scrubber. */
+function lanes(scene: Scene, clock: Clock): SVGElement {
+  const paths = new Map<string, string>();
+  for (const { agent, start, end, kind } of scene.spans) {
+    const { tone } = activity(kind);
+    paths.set(tone, `${paths.get(tone) ?? ''}M${clock.position(start)} ${agent + 0.5}H${clock.position(end)}`);
+  }
+  const frame = { viewBox: `0 0 ${clock.length} ${scene.agents.length}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' };
+  return svg('svg', frame, ...[...paths].map(([tone, d]) => svg('path', { class: tone, d })));
+}
+
+export class Player {
+  /** The simulated second that is shown. */
+  time = 0;
+  private run: { scene: Scene; clock: Clock; draw: Draw } | undefined;
+  private frame: number | undefined;
+  private eventsShown = -1;
+
+  /** `pick` receives clicks on agents and links, and `paused` the time at which the user stops, or none on play. */
+  constructor(
+    private readonly pick: (agents: number[]) => void,
+    paused: (time: number | undefined) => void,
+  ) {
+    const stopAt = (time = this.time) => {
+      this.pause();
+      this.seek(time);
+      paused(this.time);
+    };
+    byId('play').onclick = () => {
+      if (this.frame !== undefined) return stopAt();
+      this.play();
+      paused(undefined);
+    };
+    byId('back').onclick = () => stopAt(this.run?.clock.events.findLast((time) => time < this.time));
+    byId('forward').onclick = () => stopAt(this.run?.clock.events.find((time) => time > this.time));
+    scrubber.oninput = () => stopAt(this.run?.clock.time((scrubber.valueAsNumber / 1000) * this.run.clock.length));
+    onWidthChange(byId('stage'), () => this.run && this.load(this.run.scene, this.time));
+  }
+
+  load(scene: Scene, time: number): void {
+    const clock = new Clock(scene);
+    this.run = { scene, clock, draw: buildStage(byId('stage'), scene, clock, this.pick) };
+    this.eventsShown = -1;
+    byId('lanes').replaceChildren(lanes(scene, clock));
+    this.seek(time);
+  }
+
+  play(): void {
+    if (!this.run) return;
+    this.pause();
+    if (this.time >= this.run.scene.end) this.seek(0);
+    let before: number | undefined;
+    const advance = (now: number) => {
+      const { clock, scene } = this.run!;
+      // A hidden tab gets no frames; the run goes on where it was.
+      const seconds = Math.min(0.2, (now - (before ?? now)) / 1000) * Number(byId<HTMLSelectElement>('speed').value);
+      before = now;
+      this.seek(clock.time(clock.position(this.time) + seconds));
+      if (this.time < scene.end) this.frame = requestAnimationFrame(advance);
+      else this.pause();
+    };
+    this.frame = requestAnimationFrame(advance);
+    byId('play').textContent = 'Pause';
+  }
+
+  pause(): void {
+    if (this.frame !== undefined) cancelAnimationFrame(this.frame);
+    this.frame = undefined;
+    byId('play').textContent = 'Play';
+  }
+
+  private seek(time: number): void {
+    if (!this.run) return;
+    const { scene, clock, draw } = this.run;
+    this.time = Math.min(time, scene.end);
+    draw(this.time);
+    scrubber.valueAsNumber = (1000 * clock.position(this.time)) / clock.length;
+    scrubber.ariaValueText = byId('clock').textContent = `${duration(this.time)} of ${duration(scene.end)}`;
+    const count = scene.story.findLastIndex(({ at }) => at <= this.time) + 1;
+    if (count === this.eventsShown) return;
+    this.eventsShown = count;
+    // The stage shows the waits.
+    const recent = scene.story.slice(Math.max(0, count - RECENT_EVENTS), count).filter(({ text }) => !text.includes('  has waited '));
+    const items = recent.map(({ text }) => {
+      const [when = '', ...what] = text.trim().split(/ {2,}/);
+      return make('li', {}, make('span', { className: 'faint' }, when), ' ', what.join(' '));
+    });
+    byId('events').replaceChildren(...items.toReversed());
+  }
+}

@@ -1,0 +1,183 @@
+//! The Forecast view: `brooks forecast` for a plan, and `brooks replay --agents` for a log without a plan.
+
+use brooks::experiment::PointResult;
+use brooks::experiment::advice::{Focus, Goal};
+use brooks::plan::{Plan, ReadOptions};
+use brooks::prediction::calibration::tool_loop::{Session, calibrate};
+use brooks::prediction::forecast::{Forecast, TaskSchedule, TeamForecast};
+use brooks::prediction::what_if::WhatIf;
+use brooks::problem::{plural, quantity};
+use brooks::report::forecast::{findings, headline, short_table};
+use brooks::report::render::shell::shell_word;
+use brooks::report::sweep_answer::SweepAnswer;
+use brooks::report::task_graph;
+use brooks::report::what_if::WhatIfReport;
+use brooks::scenario::{PlanSettings, PriceFile};
+use brooks::table::SourceFile;
+use brooks::table::encoding::unmarked_file;
+use brooks::trace::import::decompress::decompress;
+use brooks::trace::work_of;
+use serde_json::{Value, json};
+
+use crate::answer::{Failure, table};
+use crate::logs::Logs;
+use crate::question::ForecastQuestion;
+
+/// The largest file after decompression.
+const MAX_BYTES: usize = 256 << 20;
+/// The teams that are tried on the work of a log.
+const LOG_SIZES: &str = "1,2,3,4,6,8";
+
+/// Answers for the files in `bytes`, which follow each other in the order of the question.
+pub(crate) fn answer(question: &ForecastQuestion, mut bytes: &[u8]) -> Result<Value, Failure> {
+    let mut files = Vec::new();
+    for (path, length) in &question.files {
+        let own = bytes.split_off(..*length).ok_or_else(|| format!("{path}: the file is incomplete"))?;
+        let own = decompress(path, own.to_vec(), MAX_BYTES).map_err(|error| format!("{path}: {error}"))?;
+        files.push(SourceFile { path: path.clone(), bytes: unmarked_file(own) });
+    }
+    let mut logs = Logs::read(files)?;
+    // The plan is the file that was added last. Folders are searched for logs only.
+    let plan = logs.other_files.iter().rposition(|file| !file.path.contains('/'));
+    let mut answer = match plan.map(|index| logs.other_files.remove(index)) {
+        Some(plan) => of_plan(question, &plan, &mut logs)?,
+        None => of_log(&logs)?,
+    };
+    answer["unused"] = logs.other_files.iter().map(|file| file.path.as_str()).collect();
+    answer["warnings"] = logs.notes.into();
+    Ok(answer)
+}
+
+fn of_plan(question: &ForecastQuestion, file: &SourceFile, logs: &mut Logs) -> Result<Value, Failure> {
+    let (mut settings, mut goal, mut options) = (PlanSettings::default(), Goal::default(), ReadOptions::default());
+    let mut command = vec!["brooks forecast".to_owned(), word(&file.path)];
+    for (name, text) in &question.options {
+        set_option(name, text, &mut settings, &mut goal, &mut options).map_err(|error| Failure::at(name, &error))?;
+        command.push(if name == "all" { "--all".to_owned() } else { format!("--{name} {}", shell_word(text)) });
+    }
+    let plan = Plan::parse(&file.path, &file.bytes, options)?;
+    logs.notes.extend(plan.warnings().iter().map(ToString::to_string));
+    let origin = (!logs.roots.is_empty()).then(|| learn(logs, &mut settings)).transpose()?;
+    let mut forecast = Forecast::new(&plan, &settings, goal)?;
+    if let Some(origin) = origin {
+        forecast.assume(origin);
+        command.push(format!("--sessions {}", roots(logs)));
+    }
+    let point = |team: &TeamForecast| {
+        json!({
+            "agents": team.agents, "setup": team.architecture, "advised": team == forecast.advice(),
+            "time": team.time_s.mean, "cost": team.cost.map(|cost| cost.mean),
+        })
+    };
+    Ok(json!({
+        "plan": file.path,
+        "advice": headline(&forecast),
+        "findings": findings(&forecast),
+        "assumptions": forecast.assumptions(),
+        "teams": forecast.teams().iter().map(point).collect::<Value>(),
+        "table": table(&short_table(&forecast, false)),
+        "graph": task_graph::to_svg(forecast.schedule()),
+        "scenario": forecast.to_yaml(),
+        "command": command.join(" "),
+    }))
+}
+
+/// Applies the option of `brooks forecast` that has this name.
+fn set_option(
+    name: &str,
+    text: &str,
+    settings: &mut PlanSettings,
+    goal: &mut Goal,
+    options: &mut ReadOptions,
+) -> Result<(), String> {
+    let time = || match quantity::duration(text)? {
+        seconds if seconds > 0.0 => Ok(seconds),
+        _ => Err("expected a time above 0".to_owned()),
+    };
+    match name {
+        "task-time" => settings.task_seconds = Some(time()?),
+        "deadline" => goal.deadline = Some(time()?),
+        "budget" => goal.budget = Some(quantity::money(text)?),
+        "model" => settings.model = Some(text.to_owned()),
+        "rate-limit" => settings.rate_limit = Some(text.parse()?),
+        "max-agents" => {
+            let agents = text.parse().ok().filter(|agents| (1..=1024).contains(agents));
+            settings.max_agents = Some(agents.ok_or("expected a whole number from 1 to 1024")?);
+        }
+        "reading" => options.reading = text.parse()?,
+        "all" => options.all = true,
+        _ => return Err(format!("unknown option {name}")),
+    }
+    Ok(())
+}
+
+/// Calibrates the agent on the logs, and returns the assumption that says so.
+fn learn(logs: &mut Logs, settings: &mut PlanSettings) -> Result<String, String> {
+    let sessions: Vec<Session> = logs.traces.iter().filter_map(Session::of).collect();
+    if sessions.len() < logs.traces.len() {
+        logs.notes.push(format!(
+            "left out: {} without a timed model call",
+            plural(logs.traces.len() - sessions.len(), "log")
+        ));
+    }
+    let learned = calibrate(&sessions, PriceFile::built_in())?;
+    logs.notes.extend_from_slice(learned.notes());
+    learned.apply_to(settings)
+}
+
+fn of_log(logs: &Logs) -> Result<Value, Failure> {
+    let trace = match &logs.traces[..] {
+        [trace] if !work_of(trace).tasks.is_empty() => trace,
+        [] | [_] => {
+            let text =
+                "found no plan file and no recorded work; for a plan that is a folder, run: brooks forecast FOLDER";
+            return Err(text.to_owned().into());
+        }
+        several => {
+            let count = several.len();
+            return Err(format!(
+                "these logs hold {count} sessions: add a plan to forecast with them, or keep one session"
+            )
+            .into());
+        }
+    };
+    let mut what_if = WhatIf::from_trace(trace, None)?;
+    what_if.set_prices(trace, &PriceFile::built_in().bill(trace))?;
+    what_if.file = what_if.file.with_axis("agents", LOG_SIZES)?;
+    let answer = what_if.run(&|_| ())?;
+    let command = format!("brooks replay {} --agents {LOG_SIZES}", roots(logs));
+    let page = WhatIfReport { trace, what_if: &what_if, answer: &answer }.page(&command);
+    let advice = SweepAnswer::new(&answer.result, &Focus::default());
+    let (headline, findings) = page.verdict.split_at(1);
+    // `replay` advises a team only for the logs of coding agents.
+    let advised = advice.advised().filter(|_| advice.headline().starts_with(headline));
+    let scenario = what_if.file.scenario()?;
+    let point = |row: &PointResult| {
+        Some(json!({
+            "agents": row.agents, "setup": scenario.architecture_name,
+            "advised": advised.is_some_and(|advised| std::ptr::eq(advised, row)),
+            "time": row.metric("makespan_s")?.mean,
+            "cost": row.metric("cost").map(|cost| cost.mean).filter(|&cost| cost > 0.0),
+        }))
+    };
+    Ok(json!({
+        "plan": null,
+        "advice": headline,
+        "findings": findings,
+        "assumptions": page.method,
+        "teams": answer.result.rows.iter().filter_map(point).collect::<Value>(),
+        "table": page.tables.first().map(|(_, teams)| table(teams)),
+        "graph": task_graph::to_svg(&TaskSchedule::new(&scenario, None)),
+        "scenario": null,
+        "command": command,
+    }))
+}
+
+fn roots(logs: &Logs) -> String {
+    logs.roots.iter().map(|root| word(root)).collect::<Vec<_>>().join(" ")
+}
+
+/// Quotes a file name for the shell, and keeps it from being read as an option.
+fn word(path: &str) -> String {
+    format!("{}{}", if path.starts_with('-') { "./" } else { "" }, shell_word(path))
+}

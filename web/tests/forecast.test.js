@@ -1,0 +1,106 @@
+// The Forecast view in Chromium, against the native binary.
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+
+import { finished, launch, open, repeat, serve, text } from './browser.js';
+
+const PLAN = `- [ ] schema: Design the <img src=x> tables (10 min)
+- [ ] api: Serve them (after: schema; 40 min)
+- [ ] ui: Show them (after: schema; 40 min)
+- [ ] docs: Describe them (after: schema)
+`;
+const cwd = mkdtempSync(join(tmpdir(), 'brooks-forecast-'));
+let server;
+let browser;
+
+before(async () => {
+  writeFileSync(join(cwd, 'my plan.md'), PLAN);
+  writeFileSync(join(cwd, 'cycle.csv'), 'id,depends_on\na,b\nb,a\n');
+  cpSync(new URL('../../docs/book/session', import.meta.url), join(cwd, 'session'), { recursive: true });
+  [server, browser] = await Promise.all([serve(), launch()]);
+});
+
+after(async () => {
+  await browser?.close();
+  server?.close();
+  rmSync(cwd, { recursive: true });
+});
+
+async function received(page, name) {
+  await page.locator('#files').getByText(name).waitFor();
+  await finished(page);
+}
+
+/** Drags a file or folder from the disk onto the page. */
+async function drop(page, name) {
+  const devtools = await page.context().newCDPSession(page);
+  const data = { items: [], files: [join(cwd, name)], dragOperationsMask: 1 };
+  for (const type of ['dragEnter', 'dragOver', 'drop']) await devtools.send('Input.dispatchDragEvent', { type, x: 300, y: 100, data });
+  await received(page, name);
+}
+
+async function setOption(page, name, value) {
+  await page.fill(`[name=${name}]`, value);
+  await page.keyboard.press('Enter');
+  await finished(page);
+}
+
+async function assertSameAsCli(page) {
+  assert.equal(await text(page, 'errors'), '');
+  const { verdict, findings, assumptions, teams } = await repeat(page, { cwd });
+  assert.equal(`${await text(page, 'advice')} ${await text(page, 'reason')}`, verdict.join(' '));
+  assert.deepEqual(await page.locator('#notes li').allTextContents(), findings);
+  assert.deepEqual(await page.locator('#assumptions li').allTextContents(), assumptions);
+  assert.equal(await page.locator('#teams .team').count(), teams.length);
+}
+
+test('a dropped plan gets the forecast of the CLI, and stays in the browser', async () => {
+  const { page, faults } = await open(browser, server.address);
+  page.on('request', (request) => request.url().startsWith('blob:') || faults.push(request.url()));
+  await drop(page, 'my plan.md');
+  assert.equal(await text(page, 'command'), "brooks forecast 'my plan.md'");
+  await assertSameAsCli(page);
+  assert.match(await page.locator('#graph svg').textContent(), /Describe them/);
+  await setOption(page, 'deadline', 'soon');
+  assert.match(await page.locator('.control:has([name=deadline]) #errors').textContent(), /soon/);
+  await setOption(page, 'deadline', '20h');
+  assert.match(await text(page, 'advice'), /^Use 1 agent/);
+  await assertSameAsCli(page);
+  await page.waitForURL(/#view=forecast$/);
+  await page.click('#watch-team');
+  await page.locator('#stage .agent').waitFor();
+  assert.equal(await page.locator('#stage .task').count(), 4);
+  assert.deepEqual(faults, []);
+});
+
+test('a dropped log is simulated with other teams, and then calibrates a plan', async () => {
+  const { page, faults } = await open(browser, server.address);
+  await drop(page, 'session');
+  const printed = (await repeat(page, { cwd, format: 'table' })).replaceAll(/\s+/g, ' ');
+  const lines = [await text(page, 'advice'), ...(await page.locator('#notes li').allTextContents())];
+  assert(lines.some((line) => line.startsWith('recorded: 2 agents')));
+  for (const line of lines) assert(printed.includes(line), `${line}\n${printed}`);
+  assert.equal(await page.locator('#teams .team').count(), 6);
+  await drop(page, 'my plan.md');
+  assert.match(await text(page, 'command'), /--sessions session$/);
+  await assertSameAsCli(page);
+  assert.deepEqual(faults, []);
+});
+
+test('a broken plan shows its error, and pasted text replaces it', async () => {
+  const { page, faults } = await open(browser, server.address, { permissions: ['clipboard-write'] });
+  await drop(page, 'cycle.csv');
+  assert.match(await text(page, 'errors'), /^cycle\.csv:\d/);
+  assert(await page.locator('#teams').isHidden());
+  for (const [name, plan] of [['pasted.txt', 'id,depends_on\na,\nb,a\nc,a\n'], ['pasted.json', '[{"id": "a"}, {"id": "b"}]'], ['pasted.txt', PLAN]]) {
+    writeFileSync(join(cwd, name), plan);
+    await page.evaluate((copied) => navigator.clipboard.writeText(copied), plan);
+    await page.keyboard.press('ControlOrMeta+V');
+    await received(page, name);
+    await assertSameAsCli(page);
+  }
+  assert.deepEqual(faults, []);
+});
