@@ -132,7 +132,7 @@ mod tests {
         }
 
         #[test]
-        fn quantiles_are_too_small_by_a_4096th_at_most(
+        fn slow_quantiles_are_too_small_by_a_4096th_at_most(
             values in prop::collection::vec(prop_oneof![Just(0.0), 1e-9..1e9_f64, 1.0..2.0_f64], 1..300),
         ) {
             let (counted, exact) = both(&values);

@@ -274,7 +274,7 @@ mod tests {
 
         /// A known sign is rarely wrong in spite of repeated looks.
         #[test]
-        fn ties_are_rarely_broken(seed in 0..20_u64) {
+        fn slow_ties_are_rarely_broken(seed in 0..20_u64) {
             let looks = Looks { first: 20, most: 640 };
             let mut wrong = 0;
             for trial in 0..50 {

@@ -416,7 +416,7 @@ mod tests {
     }
 
     #[test]
-    fn large_graphs_get_bounds() {
+    fn slow_large_graphs_get_bounds() {
         let size = crate::engine::Dist::Constant(1.0);
         let layered = |layers| Generator::Layered { layers, width: 50, edge_probability: 0.1, size: size.clone() };
         let measured = |layers| {

@@ -357,8 +357,9 @@ fn random_worlds_have_the_anomalies_that_the_simulator_emits() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn the_paper_s_runs_have_the_anomalies_that_their_metrics_count() {
-    let Some(traces) = crate::paper_runs::traces() else { return };
+    let traces = crate::paper_runs::traces();
     let mut sums = [0; 3];
     for trace in &traces {
         let (metrics, judgement) = (RecordedRun::from_trace(trace, Prices::default()).metrics, judge(trace));
@@ -375,8 +376,9 @@ fn the_paper_s_runs_have_the_anomalies_that_their_metrics_count() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn every_sample_has_an_answer() {
-    let Some(folder) = crate::data("samples") else { return };
+    let folder = crate::data("samples");
     for sample in ["azure-llm", "claude-code", "codex-rollout", "inspect-eval", "kv-cache-tester", "langfuse"] {
         let path = folder.join(sample).display().to_string();
         let ran = brooks(&["anomalies", &path, "--skip-bad"]).run();

@@ -88,7 +88,7 @@ fn a_scenario_is_what_it_says_and_not_how() {
 }
 
 #[test]
-fn what_did_not_change_is_identical() {
+fn slow_what_did_not_change_is_identical() {
     for built_in in SCENARIOS {
         let scenario = ScenarioFile::open(built_in.name, &no_files()).unwrap_or_else(|problems| panic!("{problems}"));
         let recorded = record(&scenario, 10);
@@ -109,7 +109,7 @@ fn what_did_not_change_is_identical() {
 }
 
 #[test]
-fn a_slower_step_is_worse_and_a_faster_one_better() {
+fn slow_a_slower_step_is_worse_and_a_faster_one_better() {
     let recorded = record(&open(ONE), 30);
     for (mean, verdict) in
         [("30.9s", CheckVerdict::Worse), ("29s", CheckVerdict::Better), ("30.3s", CheckVerdict::Equivalent)]
@@ -144,7 +144,7 @@ fn runs_that_no_longer_complete_are_a_failure() {
 }
 
 #[test]
-fn other_seeds_are_not_paired() {
+fn slow_other_seeds_are_not_paired() {
     let scenario = open(ONE);
     let recorded = record(&scenario, 50);
     let wide = vec![("makespan_s".to_owned(), 0.3), ("cost".to_owned(), 0.3)];
@@ -246,7 +246,7 @@ proptest! {
 
     /// Any byte changed, put in or taken out, and any end cut off, is told; nothing panics.
     #[test]
-    fn damage_is_told(place in any::<prop::sample::Index>(), byte in any::<u8>(), how in 0..4) {
+    fn slow_damage_is_told(place in any::<prop::sample::Index>(), byte in any::<u8>(), how in 0..4) {
         static TEXT: std::sync::OnceLock<String> = std::sync::OnceLock::new();
         let text = TEXT.get_or_init(|| file::write(&record(&open(ONE), 5)));
         let mut bytes = text.as_bytes().to_vec();

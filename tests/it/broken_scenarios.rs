@@ -72,7 +72,7 @@ fn what_is_no_text_at_all() {
 
 /// Large, and of shapes that parsers have stumbled over: none takes time by the square of its length.
 #[test]
-fn large_files_of_any_shape_are_refused() {
+fn slow_large_files_of_any_shape_are_refused() {
     // An unoptimized build is about 20 times slower.
     let most = if cfg!(debug_assertions) { MAX_BYTES / 20 } else { MAX_BYTES - 100 };
     let pieces = [
@@ -116,7 +116,7 @@ fn large_files_of_any_shape_are_refused() {
 }
 
 #[test]
-fn of_very_many_mistakes_the_first_are_told() {
+fn slow_of_very_many_mistakes_the_first_are_told() {
     let many: Vec<String> = (0..100_000).map(|k| format!("key{k}: 1")).collect();
     let told = told(many.join("\n").as_bytes());
     assert_eq!(told.lines().count(), 101);

@@ -173,7 +173,7 @@ fn what_a_minor_version_adds_is_kept() {
 }
 
 #[test]
-fn a_line_of_200_mb_is_told_and_not_kept() {
+fn slow_a_line_of_200_mb_is_told_and_not_kept() {
     let mut text = format!("{HEADER}\n{{\"record\":\"step\",\"id\":\"").into_bytes();
     text.resize(text.len() + (200 << 20), b'x');
     text.extend(format!("\"}}\n{}\n", step("a", 0, 5, "")).bytes());
@@ -241,7 +241,7 @@ fn zstd_of(bytes: &[u8]) -> Vec<u8> {
 proptest! {
     /// Any change of the bytes of a trace gives a trace that holds what a trace must, or problems, never a panic.
     #[test]
-    fn any_bytes_are_a_trace_or_problems(cuts in prop::collection::vec((0_usize..20_000, 0_u8..=255), 1..20), drop in 0_usize..50) {
+    fn slow_any_bytes_are_a_trace_or_problems(cuts in prop::collection::vec((0_usize..20_000, 0_u8..=255), 1..20), drop in 0_usize..50) {
         let mut bytes = include_bytes!("../../traces/self-claim.steps.jsonl").to_vec();
         for (place, byte) in cuts {
             let place = place % bytes.len();

@@ -472,8 +472,8 @@ fn a_profile_that_is_cut_off_is_refused() {
 }
 
 /// The recorded runs of arXiv 2603.12229; none without `BROOKS_DATA`.
-fn paper() -> Option<Vec<Trace>> {
-    let folder = crate::data("paper")?;
+fn paper() -> Vec<Trace> {
+    let folder = crate::data("paper");
     let mut paths = vec![folder.join("runs.parquet"), folder.join("events.parquet")];
     for suite in ["dataanalysis", "mathutilities20", "svgutils"] {
         paths.extend(["p02", "p05", "p09"].map(|p| folder.join(format!("tasks/amdahl_{suite}/{p}.json"))));
@@ -483,12 +483,13 @@ fn paper() -> Option<Vec<Trace>> {
         .map(|path| SourceFile { path: path.display().to_string(), bytes: std::fs::read(path).expect("readable") })
         .collect();
     let importer = import::find("llm-teams").expect("it is there");
-    Some((importer.read)(&files, &mut ImportContext::default()))
+(importer.read)(&files, &mut ImportContext::default())
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn single_agents_of_the_paper_are_met_and_teams_are_foretold() {
-    let Some(traces) = paper() else { return };
+    let traces = paper();
     let calibration = learned(&traces.iter().collect::<Vec<_>>(), SamplingMethod::Resampled);
     assert_eq!(calibration.models.iter().map(|part| part.runs).sum::<u32>(), 283);
     let mut cells: BTreeMap<(String, String, String, String, u32), Vec<&Trace>> = BTreeMap::new();

@@ -145,8 +145,9 @@ fn writes_no_profile_that_fails_the_self_check() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn slow_real_logs_pass_the_self_check() {
-    let Some(teams) = crate::data("teams") else { return };
+    let teams = crate::data("teams");
     let folder = TempDir::new().expect("a folder");
     for logs in ["cooperbench/solo", "claude_subagents/project-0", "claude_subagents/project-1"] {
         let logs = teams.join(logs).display().to_string();

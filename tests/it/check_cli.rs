@@ -59,7 +59,7 @@ fn slower(scenario: &str) -> String {
 }
 
 #[test]
-fn every_exit_code() {
+fn slow_every_exit_code() {
     let place = Place::new();
     // 3: there is nothing to hold it to, and it says how to get it.
     let (_, err) = place.gives("check", 3);
@@ -111,7 +111,7 @@ fn every_exit_code() {
 }
 
 #[test]
-fn a_failing_check_is_reviewed_and_accepted() {
+fn slow_a_failing_check_is_reviewed_and_accepted() {
     let place = Place::new();
     place.gives("baseline record mine.yaml", 0);
     let before = place.read("baselines/mine.json");
@@ -163,7 +163,7 @@ fn nothing_is_written_in_ci() {
 }
 
 #[test]
-fn every_form_says_the_same() {
+fn slow_every_form_says_the_same() {
     let place = Place::new();
     place.gives("baseline record mine.yaml", 0);
     let asserts = "assert: [{ speedup: { agents: 4, at_least: 3.9 } }, { within_amdahl: true }]";

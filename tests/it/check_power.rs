@@ -65,7 +65,7 @@ const HELLO: (&str, &str) =
     ("team.profile.latency", r#"{ task: "lognormal(mean=30.9s, cv=0.5)", idle: "lognormal(mean=6s, cv=0.5)" }"#);
 
 #[test]
-fn an_unchanged_simulator_raises_few_alarms() {
+fn slow_an_unchanged_simulator_raises_few_alarms() {
     for name in if is_thorough() { &["hello", "stragglers", "conflicts"][..] } else { &["stragglers"] } {
         let told = told(name, None, &[], 100, true, seeds());
         assert!(f64::from(told.fail) <= 0.05 * seeds() as f64, "{name}: {told:?}");
@@ -74,13 +74,13 @@ fn an_unchanged_simulator_raises_few_alarms() {
 
 /// Enough recorded runs, and a fresh seed passes.
 #[test]
-fn an_unchanged_simulator_passes_under_a_fresh_seed() {
+fn slow_an_unchanged_simulator_passes_under_a_fresh_seed() {
     let told = told("hello", Some("[1, 4, 8]"), &[], if is_thorough() { 4_000 } else { 1_500 }, true, seeds());
     assert!(f64::from(told.pass) >= 0.95 * seeds() as f64 && f64::from(told.fail) <= 0.05 * seeds() as f64, "{told:?}");
 }
 
 #[test]
-fn a_slowdown_of_one_step_kind_by_3_percent_is_caught() {
+fn slow_a_slowdown_of_one_step_kind_by_3_percent_is_caught() {
     let lead = ("team.profile.latency.task", "lognormal(mean=30.9s, cv=0.5)");
     let all = [("hello", HELLO), ("lead-bottleneck", lead)];
     for (name, set) in all.into_iter().take(if is_thorough() { 2 } else { 1 }) {
@@ -92,7 +92,7 @@ fn a_slowdown_of_one_step_kind_by_3_percent_is_caught() {
 /// Without shared noise 3 % is hard to tell from the 2 % that are allowed; it takes many recorded runs, and until then
 /// the check says that it can't tell instead of passing.
 #[test]
-fn fresh_seeds_do_not_hide_a_slowdown() {
+fn slow_fresh_seeds_do_not_hide_a_slowdown() {
     let seeds = if is_thorough() { 200 } else { 2 };
     let told = told("hello", Some("[1, 4, 8]"), &[HELLO], 100, true, seeds);
     assert!(f64::from(told.pass) <= 0.05 * seeds as f64, "{told:?}");

@@ -35,7 +35,7 @@ fn path(folder: &TempDir, name: &str) -> String {
 }
 
 #[test]
-fn every_command_speaks_every_format() {
+fn slow_every_command_speaks_every_format() {
     let results = [
         "run hello",
         "sweep hello --reps 2",

@@ -95,7 +95,7 @@ fn assert_same(one: &Log, other: &Log, what: &str) {
 }
 
 #[test]
-fn a_run_depends_on_nothing_but_its_scenario_and_number() {
+fn slow_a_run_depends_on_nothing_but_its_scenario_and_number() {
     let random = (0..60).map(|seed| random_worlds::random(1_000_000 + seed));
     for scenario in variants().iter().flat_map(some_worlds).chain(random) {
         let name = &scenario.name;

@@ -25,7 +25,7 @@ pub(crate) fn graphs(tasks: usize) -> impl Iterator<Item = Vec<TaskSpec>> {
 }
 
 #[test]
-fn every_small_world_completes() {
+fn slow_every_small_world_completes() {
     let profile = Profile::with_latency("any", Dist::Exponential { mean: 1.0 });
     for tasks in 1..=4 {
         for specs in graphs(tasks) {

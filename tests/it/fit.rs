@@ -132,7 +132,7 @@ fn golden_cisco() {
 }
 
 #[test]
-fn every_form_of_a_table_says_the_same() {
+fn slow_every_form_of_a_table_says_the_same() {
     let figures = |fit: &Value| (fit["laws"].clone(), fit["verdict"].clone(), fit["peak_agents"].clone());
     let expected = figures(&json("a.csv", &csv("load,throughput", SPECSDM91), ""));
     let pairs: Vec<(&str, &str)> = SPECSDM91.split(' ').filter_map(|pair| pair.split_once(':')).collect();
@@ -188,7 +188,7 @@ fn times_are_read_with_units_and_repetitions_are_known() {
 }
 
 #[test]
-fn curves_of_a_sweep_are_fitted_each() {
+fn slow_curves_of_a_sweep_are_fitted_each() {
     let folder = TempDir::new().expect("a folder");
     let (code, _, err) = in_folder(&folder, "sweep hello --agents 1,2,4,8 --reps 12 -o out -q");
     assert_eq!(code, 0, "{err}");
@@ -235,7 +235,7 @@ fn tables_are_read_as_spreadsheets_write_them() {
 }
 
 #[test]
-fn weights_and_errors_are_what_people_say() {
+fn slow_weights_and_errors_are_what_people_say() {
     // A weight of 2 is the same measurement twice.
     let rows = "1,10,1\n2,17,2\n4,31,1\n8,44,1\n16,50,1\n";
     let weighted = json("t.csv", &format!("n,throughput,weight\n{rows}"), "");
@@ -296,7 +296,7 @@ fn predictions_are_the_curve_with_its_interval() {
 }
 
 #[test]
-fn what_is_wrong_with_a_table_is_told_with_what_to_do() {
+fn slow_what_is_wrong_with_a_table_is_told_with_what_to_do() {
     refused("", "", &["there is nothing in it"]);
     refused("\n\n", "", &["there is nothing in it"]);
     refused("n,time\n", "", &["the table has no measurements"]);

@@ -87,7 +87,7 @@ fn coverage(name: &str, shape: [f64; 2], noise: Noise) -> Vec<(&'static str, f64
 }
 
 #[test]
-fn intervals_hold_the_truth() {
+fn slow_intervals_hold_the_truth() {
     let noises = [
         Noise::Alike(0.8),
         Noise::OneTime(0.05),
@@ -177,7 +177,7 @@ fn recognised(sample: &Sample, laws: &[&str]) -> Option<&'static str> {
 }
 
 #[test]
-fn laws_are_recognised() {
+fn slow_laws_are_recognised() {
     const FIXED: &[&str] = &["linear", "amdahl", "usl"];
     const ALL: &[&str] = &["linear", "amdahl", "gustafson", "usl"];
     let sizes: Vec<f64> = (1..=16).map(f64::from).collect();
@@ -228,7 +228,7 @@ fn laws_are_recognised() {
 }
 
 #[test]
-fn the_interval_of_the_peak_holds_the_peak() {
+fn slow_the_interval_of_the_peak_holds_the_peak() {
     let (shape, truth) = ([0.05, 0.01], (0.95_f64 / 0.01).sqrt());
     let seeds = if is_thorough() { 1000 } else { 20 };
     for noise in [Noise::Alike(0.8), Noise::Times(20, 0.2), Noise::Times(3, 0.2)] {

@@ -74,8 +74,9 @@ fn a_lead_is_not_counted_among_its_workers() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn sessions_set_the_size_of_a_task() {
-    let Some(logs) = crate::data("teams/cooperbench/solo") else { return };
+    let logs = crate::data("teams/cooperbench/solo");
     let found = brooks("forecast - --sessions . -r 2000 --max-agents 1 --format json")
         .within(logs)
         .stdin(b"id\na\n")

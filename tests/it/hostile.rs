@@ -35,7 +35,7 @@ fn assert_harmless(text: &str, what: &str) {
 }
 
 #[test]
-fn names_change_nothing_around_them() {
+fn slow_names_change_nothing_around_them() {
     let folder = TempDir::new().expect("a folder");
     let scenario = hostile_scenario(folder.path());
     let run = |line: &str| {
@@ -179,7 +179,7 @@ fn a_full_disk_behind_stdout_is_an_error() {
 }
 
 #[test]
-fn a_reader_that_has_seen_enough_is_no_error() {
+fn slow_a_reader_that_has_seen_enough_is_no_error() {
     let folder = TempDir::new().expect("a folder");
     let scenario = folder.path().join("a.yaml");
     let text = "workload: { chain: { tasks: 2 } }\nsweep: { team.profile.error_rate: 0..0.2 by 0.0002 }";
@@ -289,7 +289,7 @@ fn what_is_written_of_a_run_without_end_is_read_again() {
 }
 
 #[test]
-fn a_recording_without_length_is_replayed() {
+fn slow_a_recording_without_length_is_replayed() {
     let folder = TempDir::new().expect("a folder");
     let header = r#"{"record":"header","schema":"brooks.trace","version":"1.0","trace":"z","source":{"format":"x","producer":"x"},"clock":{"origin":"start","unit":"us"},"agents":[{"gen_ai.agent.name":"a"},{"gen_ai.agent.name":"b"}],"tasks":[{"id":"t","depends_on":[]}],"totals":{"duration_us":0},"labels":{},"quality":{}}"#;
     let step = r#"{"record":"step","id":"1","after":[],"gen_ai.operation.name":"chat","gen_ai.agent.name":"a","start_us":0,"end_us":0,"round":1,"task":"t"}"#;

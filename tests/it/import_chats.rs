@@ -249,12 +249,9 @@ fn a_session_of_adk() {
 
 /// Broken samples of all these formats are whole traces or problems. Nothing of it is kept.
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn damaged_samples_give_whole_traces_or_problems() {
-    let Some(data) = std::env::var_os("BROOKS_DATA") else {
-        eprintln!("skipped: BROOKS_DATA is not set");
-        return;
-    };
-    let samples = Path::new(&data).join("samples");
+    let samples = crate::data("samples");
     let formats = ["adk", "cline", "copilot-cli", "gemini-cli", "opencode", "pi", "swe-agent"];
     for format in formats {
         let found = files_below(&samples.join(format));

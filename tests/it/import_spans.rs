@@ -13,12 +13,8 @@ use proptest::prelude::*;
 use serde_json::Value;
 
 /// Where the samples are; none if this machine has none.
-fn samples() -> Option<PathBuf> {
-    let data = std::env::var_os("BROOKS_DATA");
-    if data.is_none() {
-        eprintln!("skipped: BROOKS_DATA is not set");
-    }
-    Some(PathBuf::from(data?).join("samples"))
+fn samples() -> PathBuf {
+crate::data("samples")
 }
 
 /// What an importer makes of a file.
@@ -50,25 +46,23 @@ fn row(trace: &Trace) -> Row {
     (summary.llm_calls, summary.agents, summary.tool_calls, tenths, input, output, most)
 }
 
-fn sample(importer: &str, path: &str) -> Option<(Trace, ImportContext)> {
-    let bytes = std::fs::read(samples()?.join(path)).expect("the sample");
+fn sample(importer: &str, path: &str) -> (Trace, ImportContext) {
+    let bytes = std::fs::read(samples().join(path)).expect("the sample");
     let (mut traces, reading) = import(importer, path, &bytes);
     assert!(reading.problems.is_empty(), "{path}: {}", reading.problems);
     assert_eq!(traces.len(), 1, "{path}");
     let trace = traces.remove(0);
     assert_sound(&trace);
     assert_eq!(overlapping_calls(&trace), [], "{path}");
-    Some((trace, reading))
+(trace, reading)
 }
 
 const DERIVED: &str = "otel-genai/derived-from-kv-cache-tester/trace_0277.otlp.jsonl";
 const MLFLOW: &str = "mlflow/derived-from-kv-cache-tester/trace_0277.mlflow.json";
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_samples_give_the_true_counts() {
-    if samples().is_none() {
-        return;
-    }
     let langfuse = |name: &str| format!("langfuse/framework-traces/{name}.trace.json");
     let phoenix = "openinference-phoenix/phoenix-20.26-export/kagent-adk";
     let rows: [(&str, String, Row); 14] = [
@@ -90,14 +84,15 @@ fn recorded_samples_give_the_true_counts() {
         ("observations", langfuse("pydantic-ai-tools-2025-12-04"), (4, 2, 3, 74, 1315, 209, 1)),
     ];
     for (importer, path, expected) in rows {
-        let Some((trace, _)) = sample(importer, &path) else { return };
+        let (trace, _) = sample(importer, &path);
         assert_eq!(row(&trace), expected, "{path}");
     }
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn one_run_is_the_same_in_two_formats() {
-    let (Some((otlp, _)), Some((mlflow, _))) = (sample("otlp", DERIVED), sample("otlp", MLFLOW)) else { return };
+    let ((otlp, _), (mlflow, _)) = (sample("otlp", DERIVED), sample("otlp", MLFLOW));
     let calls = |trace: &Trace| {
         let calls = trace.steps.iter().filter(|step| step.is_call());
         let mut calls: Vec<_> = calls
@@ -114,10 +109,9 @@ fn one_run_is_the_same_in_two_formats() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn what_a_sample_does_not_tell_is_said() {
-    let Some((beeai, _)) = sample("observations", "langfuse/framework-traces/beeai-2025-08-01.trace.json") else {
-        return;
-    };
+    let (beeai, _) = sample("observations", "langfuse/framework-traces/beeai-2025-08-01.trace.json");
     assert_eq!(beeai.quality("gen_ai.usage.output_tokens"), Some(Quality::Absent));
     assert_eq!(beeai.quality("end_us"), Some(Quality::Estimated));
     assert_eq!(beeai.quality("start_us"), Some(Quality::Recorded));
@@ -127,8 +121,9 @@ fn what_a_sample_does_not_tell_is_said() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn formats_are_told_apart() {
-    let Some(samples) = samples() else { return };
+    let samples = samples();
     let mut files = Vec::new();
     let mut folders = vec![samples.clone()];
     while let Some(folder) = folders.pop() {
@@ -209,6 +204,7 @@ fn assert_comes_back(trace: &Trace) -> String {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn a_trace_comes_back_from_otlp() {
     let hand_made = include_str!("../fixtures/spans/team.steps.jsonl");
     for text in [hand_made, include_str!("../../traces/self-claim.steps.jsonl")] {
@@ -219,7 +215,7 @@ fn a_trace_comes_back_from_otlp() {
         }
     }
     for path in [DERIVED, MLFLOW, "otel-genai/agentevals/tempo_export_with_batches.json"] {
-        let Some((trace, _)) = sample("otlp", path) else { return };
+        let (trace, _) = sample("otlp", path);
         assert_comes_back(&trace);
     }
 }
@@ -337,7 +333,7 @@ fn columns_of_any_name_can_be_mapped() {
 
 /// Spans in one line, deep and wide: reading them must not take the square of their number.
 #[test]
-fn many_spans_are_no_trouble() {
+fn slow_many_spans_are_no_trouble() {
     let mut text = String::new();
     for at in 0..20_000 {
         let parent = if at == 0 { String::new() } else { format!("s{}", at - 1) };
@@ -416,7 +412,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
 
     #[test]
-    fn broken_documents_give_sound_traces(
+    fn slow_broken_documents_give_sound_traces(
         which in 0..=MADE.len(),
         reader in 0..2_usize,
         changes in prop::collection::vec((any::<usize>(), replacement(), prop::option::of(any::<usize>())), 1..6),

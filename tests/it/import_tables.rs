@@ -18,12 +18,8 @@ use proptest::sample::Index;
 
 use fixtures::{files, log_entries, parquet_of, session, table, trajectory, zip_of};
 
-fn samples() -> Option<PathBuf> {
-    let data = std::env::var_os("BROOKS_DATA");
-    if data.is_none() {
-        eprintln!("skipped: BROOKS_DATA is not set");
-    }
-    Some(Path::new(&data?).join("samples"))
+fn samples() -> PathBuf {
+crate::data("samples")
 }
 
 fn importer(name: &str) -> &'static Importer {
@@ -104,8 +100,9 @@ fn hold_against(trace: &Trace, row: &serde_json::Value) {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_sessions_of_kv_cache_tester() {
-    let Some(samples) = samples() else { return };
+    let samples = samples();
     for (file, agents) in [("trace_0277", 5), ("trace_0291", 3), ("trace_0002", 1)] {
         let file = format!("kv-cache-tester/callanjfox/{file}.json");
         let bytes = std::fs::read(samples.join(&file)).expect("the sample");
@@ -119,8 +116,9 @@ fn recorded_sessions_of_kv_cache_tester() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn the_recorded_arrivals_of_azure() {
-    let Some(samples) = samples() else { return };
+    let samples = samples();
     let file = "azure-llm/AzureLLMInferenceTrace-2023/AzureLLMInferenceTrace_code.csv";
     let bytes = std::fs::read(samples.join(file)).expect("the sample");
     assert_eq!(sniff(&bytes), [("table", "columns of the Azure LLM inference traces")]);
@@ -132,8 +130,9 @@ fn the_recorded_arrivals_of_azure() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn the_recorded_log_of_inspect() {
-    let Some(samples) = samples() else { return };
+    let samples = samples();
     let file = "inspect-eval/inspect_scout/2025-09-23T08-09-58-04-00_security-guide_LuxZJVwvymC3S3SyoJczxB.eval";
     let bytes = std::fs::read(samples.join(file)).expect("the sample");
     assert_eq!(sniff(&bytes), [("inspect", "a zip file with the entries of an Inspect log")]);
@@ -150,10 +149,11 @@ fn the_recorded_log_of_inspect() {
 
 /// The crate `parquet` reads whole files well: what it says of one is what we have to say.
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_parquet_reads_as_others_read_it() {
     use parquet::file::reader::{FileReader, SerializedFileReader};
     use parquet::record::Field;
-    let Some(samples) = samples() else { return };
+    let samples = samples();
     let path = samples.parent().expect("a folder").join("paper/runs.parquet");
     let file = SourceFile { path: "runs.parquet".to_owned(), bytes: std::fs::read(&path).expect("the file") };
     let mut reading = ImportContext::default();
@@ -421,7 +421,7 @@ fn logs_of_inspect_that_are_not_whole() {
 }
 
 #[test]
-fn a_bomb_in_a_log_of_inspect_is_told() {
+fn slow_a_bomb_in_a_log_of_inspect_is_told() {
     let zip = {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
         let options = zip::write::SimpleFileOptions::default().compression_method(zip::CompressionMethod::Zstd);

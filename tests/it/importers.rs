@@ -88,7 +88,7 @@ fn files_with_nothing_in_them_are_told() {
 }
 
 #[test]
-fn a_line_of_65_mib_is_told_and_not_kept() {
+fn slow_a_line_of_65_mib_is_told_and_not_kept() {
     let long = |start: &str, end: &str| {
         let mut line = start.as_bytes().to_vec();
         line.resize(65 << 20, b'x');

@@ -103,16 +103,12 @@ mod what_if;
 mod workload;
 mod worlds;
 
-/// A folder of the recorded runs that `BROOKS_DATA` points to; they are not part of the project.
 /// Text of an architecture as the harness of the paper has it: claims are granted when replies land.
 fn as_in_the_paper(architecture: &str) -> String {
     if architecture == "self_claim" { "{ self_claim: { claims: at_commit } }" } else { architecture }.to_owned()
 }
 
-fn data(folder: &str) -> Option<std::path::PathBuf> {
-    let Some(data) = std::env::var_os("BROOKS_DATA") else {
-        eprintln!("skipped: BROOKS_DATA is not set");
-        return None;
-    };
-    Some(std::path::Path::new(&data).join(folder))
+/// A folder of the recorded runs that `BROOKS_DATA` points to. Tests that use it are marked `#[ignore]`.
+fn data(folder: &str) -> std::path::PathBuf {
+    std::path::Path::new(&std::env::var_os("BROOKS_DATA").expect("BROOKS_DATA is set")).join(folder)
 }

@@ -21,7 +21,7 @@ fn number(value: &Value) -> f64 {
 }
 
 #[test]
-fn the_answer_does_not_depend_on_threads() {
+fn slow_the_answer_does_not_depend_on_threads() {
     for (line, formats) in [
         ("optimal paper", &["table", "json", "csv", "markdown"][..]),
         ("optimal hello --objective quality --deadline 9m --agents 4,7,8", &["json"]),
@@ -113,7 +113,7 @@ fn a_value_of_time_is_part_of_the_choice() {
 }
 
 #[test]
-fn limits_leave_out_what_is_late_or_dear() {
+fn slow_limits_leave_out_what_is_late_or_dear() {
     let answer = json("optimal hello --deadline 9m", 0);
     let teams = answer["teams"].as_array().expect("a list");
     for team in teams.iter().filter(|team| team["standing"] != "twin") {
@@ -243,7 +243,7 @@ fn what_is_wrong_is_said() {
 }
 
 #[test]
-fn replications_end_when_the_mean_is_known() {
+fn slow_replications_end_when_the_mean_is_known() {
     let known = |line: &str| {
         let answer = json(line, 0);
         let list = answer["comparisons"][0]["architectures"].as_array().expect("a list").clone();
@@ -358,7 +358,7 @@ fn poor_quality_rules_a_team_out() {
 
 /// "No team is inside the deadline", although 96 % of the runs of one were: the lower end of its interval was not.
 #[test]
-fn too_few_runs_are_no_proof_against_a_team() {
+fn slow_too_few_runs_are_no_proof_against_a_team() {
     let line = "optimal hello -a self_claim --agents 15,16 --deadline 6m50s";
     let Ran { code, stdout, .. } = brooks(line).run();
     assert_eq!(code, 4, "{stdout}");

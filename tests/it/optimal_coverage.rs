@@ -158,7 +158,7 @@ fn truth(file: &ScenarioFile, replications: u64) -> [Vec<f64>; 2] {
 }
 
 #[test]
-fn the_best_team_is_found() {
+fn slow_the_best_team_is_found() {
     let (jobs, seeds, replications) = if is_thorough() { (50, 20, 20_000) } else { (3, 5, 1000) };
     // Other noise than that of the instances.
     let truths: Vec<[Vec<f64>; 2]> = (0..jobs).map(|number| truth(&job(number, 1_000_003), replications)).collect();

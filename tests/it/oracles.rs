@@ -82,7 +82,7 @@ fn replications() -> u64 {
 
 /// Wq = C(c, a) / (c mu - lambda).
 #[test]
-fn a_team_that_helps_itself_is_m_m_c() {
+fn slow_a_team_that_helps_itself_is_m_m_c() {
     for (agents, mean) in [(1, 0.6), (3, 2.1), (8, 6.0)] {
         let profile = Profile::with_latency("server", Dist::Exponential { mean });
         let wait = |seed| {
@@ -109,7 +109,7 @@ fn constant_service_is_m_d_1() {
 
 /// A shared resource is a queue as well: agents without number bring their work to c servers.
 #[test]
-fn a_resource_is_m_m_c() {
+fn slow_a_resource_is_m_m_c() {
     for (capacity, mean) in [(1, 0.6), (2, 1.4)] {
         let profile = Profile::with_latency("instant", Dist::Constant(0.0));
         let service = Some(Dist::Exponential { mean });
@@ -204,7 +204,7 @@ fn attempts_a_task_are_geometric() {
 
 /// The benchmark workload as two independent programs ran it, 0.5 to 1 million times each.
 #[test]
-fn the_benchmark_s_reference_statistics() {
+fn slow_the_benchmark_s_reference_statistics() {
     let specs = Generator::bench(Dist::Constant(100.0)).generate(1);
     let mut profile = Profile::with_latency("bench", Dist::Lognormal { mu: 2.5, sigma: 0.6 });
     profile.tool = Some(Dist::Lognormal { mu: 0.5, sigma: 0.9 });

@@ -10,8 +10,8 @@ use brooks::trace::replay::replay;
 use serde_json::Value;
 
 /// The runs, or none without the data.
-pub(crate) fn traces() -> Option<Vec<Trace>> {
-    let folder = crate::data("paper")?;
+pub(crate) fn traces() -> Vec<Trace> {
+    let folder = crate::data("paper");
     let file = |name: &str| SourceFile {
         path: name.to_owned(),
         bytes: std::fs::read(folder.join(name)).unwrap_or_else(|error| panic!("{name}: {error}")),
@@ -24,12 +24,13 @@ pub(crate) fn traces() -> Option<Vec<Trace>> {
     let mut reading = ImportContext::default();
     let traces = (importer.read)(&files, &mut reading);
     assert!(reading.problems.is_empty(), "{}", reading.problems);
-    Some(traces)
+traces
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn every_run_is_replayed_exactly() {
-    let Some(traces) = traces() else { return };
+    let traces = traces();
     assert_eq!(traces.len(), 982);
     let mut errors = Vec::new();
     for trace in &traces {
@@ -46,11 +47,12 @@ fn every_run_is_replayed_exactly() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn the_paper_s_figures_are_recomputed() {
-    let Some(traces) = traces() else { return };
+    let traces = traces();
     let runs: Vec<RecordedRun> = traces.iter().map(|trace| RecordedRun::from_trace(trace, Prices::default())).collect();
     let found = Value::from(brooks::report::paper::to_json(&paper::figures(&runs)));
-    let folder = crate::data("paper").expect("it was there before");
+    let folder = crate::data("paper");
     let text = std::fs::read_to_string(folder.join("expected.json")).expect("readable");
     let expected: Value = serde_json::from_str(&text).expect("JSON");
     let mut wrong = Vec::new();

@@ -238,8 +238,9 @@ fn a_plan_works_wherever_a_scenario_does() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn public_plans_match_an_independent_reader() {
-    let Some(folder) = crate::data("plans") else { return };
+    let folder = crate::data("plans");
     let expected: Value =
         serde_json::from_slice(&fs::read(folder.join("expected.json")).expect("a file")).expect("JSON");
     for (name, figures) in expected["files"].as_object().expect("files") {

@@ -52,7 +52,7 @@ proptest! {
     /// max(T1/n, Tinf) <= Tn for whoever works how; and Tn <= T1/n + (1 - 1/n) Tinf (Graham, Brent) for a team that
     /// leaves nobody idle while there is something to do.
     #[test]
-    fn no_team_beats_work_and_span_and_a_greedy_one_keeps_graham_s_bound(specs in graph(), agents in 1..7usize) {
+    fn slow_no_team_beats_work_and_span_and_a_greedy_one_keeps_graham_s_bound(specs in graph(), agents in 1..7usize) {
         let steady = a_token_a_second();
         let varied = Profile::with_latency("varied", Dist::Lognormal { mu: 2.0, sigma: 1.0 });
         for profile in [steady, varied] {

@@ -25,7 +25,7 @@ const RATES: &str =
     "sweep hello -a self_claim,preassigned --axis team.profile.error_rate=0..0.3 --reps 10 --no-progress";
 
 #[test]
-fn sensitivity_is_the_same_on_any_number_of_threads() {
+fn slow_sensitivity_is_the_same_on_any_number_of_threads() {
     for method in ["sobol:32 --pairs", "morris:12", "sobol:16 --precision 10%"] {
         let line = if method.contains("precision") { RATES.replace("--reps 10 ", "") } else { RATES.to_owned() };
         let on = |threads: u32| ends(&format!("{line} --sensitivity {method} --threads {threads}"), 0).0;
@@ -36,7 +36,7 @@ fn sensitivity_is_the_same_on_any_number_of_threads() {
 }
 
 #[test]
-fn what_is_the_cause_of_cost_is_no_cause_of_time() {
+fn slow_what_is_the_cause_of_cost_is_no_cause_of_time() {
     let line = format!("{RATES} --axis prices.output=5..50 --sensitivity sobol:64");
     let total = |document: &Value, name: &str| {
         let axes =
@@ -52,7 +52,7 @@ fn what_is_the_cause_of_cost_is_no_cause_of_time() {
 }
 
 #[test]
-fn questions_that_have_no_answer() {
+fn slow_questions_that_have_no_answer() {
     for (line, code, expected) in [
         ("sweep hello --sensitivity fast:9", 2, "expected morris:R for R walks or sobol:N"),
         ("sweep hello --sensitivity sobol:9 --of cots", 2, "did you mean \"cost\""),
@@ -110,7 +110,7 @@ fn a_crossover_is_told_with_its_interval() {
 }
 
 #[test]
-fn what_cannot_be_told_is_not_told() {
+fn slow_what_cannot_be_told_is_not_told() {
     // Where all runs are cut off nothing is known; ten runs know little.
     let line = "sweep hello --find crossover --between preassigned,self_claim --along team.profile.error_rate=0.97..1";
     let (text, error) = ends(&format!("{line} --max-reps 10 --no-progress"), 4);

@@ -84,7 +84,7 @@ fn the_day_is_that_of_the_recordings_or_of_the_build() {
 }
 
 #[test]
-fn validate_keeps_what_it_found_and_scenarios_beyond_are_told() {
+fn slow_validate_keeps_what_it_found_and_scenarios_beyond_are_told() {
     let folder = folder();
     let at = folder.path();
     done(at, &["calibrate", "ones", "-o", "p.yaml"]);
@@ -117,7 +117,7 @@ fn validate_keeps_what_it_found_and_scenarios_beyond_are_told() {
 }
 
 #[test]
-fn a_profile_that_no_scenario_could_read_is_not_written() {
+fn slow_a_profile_that_no_scenario_could_read_is_not_written() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
     done(at, &["run", "paper", "--agents", "1", "--trace-out", "one.steps.jsonl"]);

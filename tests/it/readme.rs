@@ -41,7 +41,7 @@ fn the_reference_pages_show_real_output() {
 }
 
 #[test]
-fn the_book_shows_real_output() {
+fn slow_the_book_shows_real_output() {
     assert!(check_folder("docs/book") >= 3, "the book has transcripts");
 }
 

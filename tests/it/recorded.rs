@@ -70,7 +70,7 @@ fn mistakes_are_told_with_their_exit_codes() {
 }
 
 #[test]
-fn json_has_the_promised_keys() {
+fn slow_json_has_the_promised_keys() {
     let import = json(&["import", "auto", "traces"]);
     let keys = [
         "trace",
@@ -143,7 +143,7 @@ fn csv_has_a_row_a_run() {
 }
 
 #[test]
-fn everything_comes_twice() {
+fn slow_everything_comes_twice() {
     let folder = TempDir::new().expect("a folder");
     for args in [
         &["import", "auto", "traces"][..],
@@ -283,8 +283,9 @@ fn few_runs_are_not_tested() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_runs_of_others_agree_between_commands() {
-    let Some(folder) = crate::data("paper") else { return };
+    let folder = crate::data("paper");
     let folder = folder.display().to_string();
     let import = json(&["import", "auto", &folder]);
     let replay = json(&["replay", &folder]);

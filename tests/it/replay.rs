@@ -177,7 +177,7 @@ fn replayed(trace: &Trace) -> (Replay, Vec<(AgentId, Time, Time)>) {
 }
 
 #[test]
-fn every_step_is_replayed_when_it_was_recorded() {
+fn slow_every_step_is_replayed_when_it_was_recorded() {
     each(|name, trace| {
         let (replay, times) = replayed(trace);
         assert_eq!(times, recorded(trace), "{name}");
@@ -187,7 +187,7 @@ fn every_step_is_replayed_when_it_was_recorded() {
 }
 
 #[test]
-fn the_time_of_agents_adds_up() {
+fn slow_the_time_of_agents_adds_up() {
     each(|name, trace| {
         let (replay, _) = replayed(trace);
         let mut whole = Time::ZERO;
@@ -201,7 +201,7 @@ fn the_time_of_agents_adds_up() {
 }
 
 #[test]
-fn a_recording_in_slow_motion_is_replayed_in_slow_motion() {
+fn slow_a_recording_in_slow_motion_is_replayed_in_slow_motion() {
     let stretched = |times: &[(AgentId, Time, Time)], k: u64| -> Vec<(AgentId, Time, Time)> {
         let by = |time: Time| Time::from_us(time.as_us() * k);
         times.iter().map(|&(agent, start, end)| (agent, by(start), by(end))).collect()
@@ -273,7 +273,7 @@ impl Observer for Clock {
 }
 
 #[test]
-fn observers_are_told_in_the_order_of_time() {
+fn slow_observers_are_told_in_the_order_of_time() {
     for seed in 0..TRACES {
         // Of tests that a step runs, one after the other, the landing is told of as a whole.
         for (name, mut trace) in [("without", without_rounds(seed, 1000)), ("in", in_rounds(seed, 1000))] {
@@ -288,7 +288,7 @@ fn observers_are_told_in_the_order_of_time() {
 }
 
 #[test]
-fn what_if_takes_the_recorded_work_and_is_bound_by_it() {
+fn slow_what_if_takes_the_recorded_work_and_is_bound_by_it() {
     let makespan = METRICS.iter().position(|metric| metric.name == "makespan_s").expect("it is there");
     let mut checked = 0;
     for seed in 0..40 {

@@ -503,12 +503,9 @@ fn the_schema_knows_every_key() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn the_paper_s_task_files_are_workloads() {
-    let Some(data) = std::env::var_os("BROOKS_DATA") else {
-        eprintln!("skipped: BROOKS_DATA is not set");
-        return;
-    };
-    let folder = Path::new(&data).join("paper/tasks");
+    let folder = crate::data("paper/tasks");
     let mut found = 0;
     for entry in std::fs::read_dir(&folder).expect("the folder can be read") {
         let program = entry.expect("the entry can be read").path();

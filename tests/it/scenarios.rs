@@ -199,7 +199,7 @@ fn the_more_is_discovered_the_more_agents_are_worth_having() {
 
 /// Figures of two other implementations, over half a million runs and more.
 #[test]
-fn the_benchmark_meets_its_reference() {
+fn slow_the_benchmark_meets_its_reference() {
     let free = sweep("bench", &[], 4_000);
     assert_mean(row(&free, &[], 4), "makespan_s", 143.04, 0.03);
     assert_mean(row(&free, &[], 4), "attempts", 23.53, 0.005);
@@ -215,7 +215,7 @@ fn the_benchmark_meets_its_reference() {
 /// What "Language Model Teams as Distributed Systems" (arXiv 2603.12229) found, for each of its three models. Orderings
 /// of means, not numbers: the profiles are not calibrated cell by cell.
 #[test]
-fn the_paper_is_plausible() {
+fn slow_the_paper_is_plausible() {
     for profile in ["sonnet-like", "gpt-like", "gemini-like"] {
         let paper = sweep("paper", &[("team.profile", profile)], 200);
         for agents in 2..=5 {

@@ -73,8 +73,9 @@ fn a_shipped_profile_can_be_put_into_any_scenario() {
 #[cfg(unix)]
 /// The files are what the commands in them write. `BROOKS_BLESS=1 cargo test --test it -- shipped` writes them again.
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn shipped_profiles_are_what_calibrate_writes() {
-    let Some(data) = crate::data("paper") else { return };
+    let data = crate::data("paper");
     let data = data.parent().expect("it is a folder in a folder").to_owned();
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/profiles");
     let written = tempfile::TempDir::new().expect("a folder");

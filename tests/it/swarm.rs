@@ -131,7 +131,7 @@ fn reached_by_mechanism(scenario: &Scenario, log: &Log) -> Vec<(String, bool)> {
 }
 
 #[test]
-fn every_world_keeps_the_rules_and_every_state_is_reached() {
+fn slow_every_world_keeps_the_rules_and_every_state_is_reached() {
     let worlds = if worlds::is_slow() { 3_000 } else { 1_000 };
     let mut times: BTreeMap<String, u32> = BTreeMap::new();
     for row in brooks::architecture::ARCHITECTURES {

@@ -51,7 +51,7 @@ fn assert_same(one: &Path, other: &Path, what: &str) {
 }
 
 #[test]
-fn threads_and_shards_change_no_byte() {
+fn slow_threads_and_shards_change_no_byte() {
     let folder = TempDir::new().expect("a folder");
     let sweep = small(&folder);
     let (whole, at) = place(&folder, "whole");
@@ -135,7 +135,7 @@ fn what_is_missing_is_named() {
 }
 
 #[test]
-fn a_folder_is_not_written_over_by_accident() {
+fn slow_a_folder_is_not_written_over_by_accident() {
     let folder = TempDir::new().expect("a folder");
     let sweep = small(&folder);
     let (path, at) = place(&folder, "out");
@@ -158,7 +158,7 @@ fn random(state: &mut u64, bound: u64) -> u64 {
 
 #[test]
 #[expect(clippy::disallowed_types, reason = "kills have to come while it runs")]
-fn a_killed_sweep_goes_on_and_ends_with_the_same_bytes() {
+fn slow_a_killed_sweep_goes_on_and_ends_with_the_same_bytes() {
     let folder = TempDir::new().expect("a folder");
     let sweep = small(&folder);
     let (whole, at) = place(&folder, "whole");
@@ -200,7 +200,7 @@ const RULES: [&str; 4] = [
 ];
 
 #[test]
-fn designs_and_precision_know_nothing_of_threads_and_shards() {
+fn slow_designs_and_precision_know_nothing_of_threads_and_shards() {
     let folder = TempDir::new().expect("a folder");
     let scenario = scenario(&folder, "[0, 0.2]");
     for (number, rule) in RULES.iter().enumerate() {
@@ -251,7 +251,7 @@ fn until(child: &mut Child, is: impl Fn() -> bool) -> bool {
 type Moment = (&'static str, fn(&Path) -> bool);
 
 #[test]
-fn it_may_be_killed_in_every_phase() {
+fn slow_it_may_be_killed_in_every_phase() {
     let moments: [Moment; 6] = [
         ("before the first part", |folder| folder.join("plan.json").exists()),
         ("while a part is written", |folder| has(&folder.join("parts"), ".tmp-")),
@@ -300,7 +300,7 @@ fn asked_to_end_it_keeps_what_is_finished() {
 }
 
 #[test]
-fn more_points_than_anybody_reads() {
+fn slow_more_points_than_anybody_reads() {
     // 10,752 points of one run.
     let folder = TempDir::new().expect("a folder");
     let (path, at) = place(&folder, "out");
@@ -321,7 +321,7 @@ fn more_points_than_anybody_reads() {
 }
 
 #[test]
-fn single_runs_add_up_to_the_rows() {
+fn slow_single_runs_add_up_to_the_rows() {
     let folder = TempDir::new().expect("a folder");
     let (path, at) = place(&folder, "out");
     done(&format!("sweep hello -n 1,2,4 --reps 30 -o {at} --no-progress --per-run jsonl"));
@@ -350,11 +350,9 @@ fn single_runs_add_up_to_the_rows() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_PYTHON"]
 fn pandas_polars_and_duckdb_open_it() {
-    let Some(python) = std::env::var_os("BROOKS_PYTHON") else {
-        println!("skipped: BROOKS_PYTHON names no Python with pandas, Polars and DuckDB");
-        return;
-    };
+    let python = std::env::var_os("BROOKS_PYTHON").expect("BROOKS_PYTHON names a Python with pandas, Polars and DuckDB");
     let folder = TempDir::new().expect("a folder");
     let (_, at) = place(&folder, "out");
     done(&format!("sweep hello --reps 30 -o {at} --no-progress --per-run"));

@@ -125,7 +125,7 @@ fn by_itself(traces: &[Trace]) -> Validation {
 }
 
 #[test]
-fn a_perfect_model_errs_by_the_noise_floor() {
+fn slow_a_perfect_model_errs_by_the_noise_floor() {
     let found = by_itself(&corpus(1..=3, 40));
     for architecture in ["preassigned", "self_claim"] {
         let value = |figure: &str| found.row(figure, architecture).expect("a row").model.value.expect("a value");
@@ -154,7 +154,7 @@ fn a_perfect_model_errs_by_the_noise_floor() {
 }
 
 #[test]
-fn a_model_that_is_four_times_too_slow_is_found_out() {
+fn slow_a_model_that_is_four_times_too_slow_is_found_out() {
     let cases: Vec<Case> = corpus(1..=3, 6).iter().map(Case::from_trace).collect();
     let slow = |cell: &ValidationCell, condition: &Condition| {
         let mut scenario = world(&cell.labels[0], &condition.architecture, condition.agents, 1);
@@ -180,7 +180,7 @@ fn a_model_that_is_four_times_too_slow_is_found_out() {
 }
 
 #[test]
-fn a_holdout_never_sees_what_it_predicts() {
+fn slow_a_holdout_never_sees_what_it_predicts() {
     let all: Vec<Case> = corpus(1..=5, 4).iter().map(Case::from_trace).collect();
     for word in ["p", "n", "runs", "architecture"] {
         let mut cases = all.clone();
@@ -259,7 +259,7 @@ fn folder() -> TempDir {
 }
 
 #[test]
-fn the_command_on_recordings_of_brooks_itself() {
+fn slow_the_command_on_recordings_of_brooks_itself() {
     let folder = folder();
     let at = folder.path();
     let found = json(at, &["validate", "one.yaml", "runs", "-r", "40", "--html", "page.html"]);
@@ -304,7 +304,7 @@ fn the_command_on_recordings_of_brooks_itself() {
 }
 
 #[test]
-fn mistakes_are_told_with_their_exit_codes() {
+fn slow_mistakes_are_told_with_their_exit_codes() {
     let folder = folder();
     let at = folder.path();
     fails(at, &["validate"], 2, "required");
@@ -325,8 +325,9 @@ fn mistakes_are_told_with_their_exit_codes() {
 
 /// What the definitions give on the recorded runs, whatever the model: noise floors and laws.
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn noise_floors_and_laws_of_the_recorded_runs() {
-    let Some(traces) = crate::paper_runs::traces() else { return };
+    let traces = crate::paper_runs::traces();
     let cases: Vec<Case> = traces.iter().map(Case::from_trace).collect();
     let plan = ValidationPlan { replications: 1, splits: 200, seed: 1, ..plan(&cases) };
     assert_eq!(plan.by, ["model", "suite", "p"]);

@@ -45,7 +45,7 @@ fn paper(profile: &str, architecture: &str, agents: u32) -> String {
 }
 
 #[test]
-fn a_session_that_says_what_became_of_its_tasks_lends_its_habits() {
+fn slow_a_session_that_says_what_became_of_its_tasks_lends_its_habits() {
     let alone = parsed(&paper("sonnet-like", "self_claim", 1)).scenario().expect("a scenario");
     let trace = session(&alone, 0);
     let (what_if, answer) = answer(&trace, "1..4");
@@ -137,7 +137,7 @@ fn held(world: &dyn Fn(u32) -> String, change: &dyn Fn(&mut Trace), sessions: u6
 }
 
 #[test]
-fn ranges_hold_the_truth_as_often_as_they_say() {
+fn slow_ranges_hold_the_truth_as_often_as_they_say() {
     let sessions =
         std::env::var("BROOKS_COVERAGE").map_or(2, |sessions| sessions.parse().ok().filter(|n| *n > 1).unwrap_or(200));
     let mut worlds: Vec<(String, World, bool)> = Vec::new();
@@ -183,8 +183,9 @@ fn ranges_hold_the_truth_as_often_as_they_say() {
 
 /// How far apart runs of one agent on the same work are in the recorded runs: what one session cannot show.
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn runs_differ_as_it_is_assumed_of_sessions() {
-    let Some(traces) = crate::paper_runs::traces() else { return };
+    let traces = crate::paper_runs::traces();
     let mut cells: BTreeMap<Vec<String>, Vec<f64>> = BTreeMap::new();
     for trace in traces.iter().filter(|trace| trace.header.agents.len() == 1) {
         let is_success = trace.header.outcome.as_ref().and_then(|outcome| outcome.success) == Some(true);

@@ -333,11 +333,9 @@ fn json_files(folder: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn the_paper_s_task_files_measure_as_published() {
-    let Some(data) = std::env::var_os("BROOKS_DATA") else {
-        eprintln!("skipped: BROOKS_DATA is not set");
-        return;
-    };
+    let data = crate::data("");
     let mut conditions = Vec::new();
     for path in json_files(&Path::new(&data).join("paper/tasks")) {
         let text = std::fs::read_to_string(&path).expect("the file can be read");

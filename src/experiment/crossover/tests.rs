@@ -37,7 +37,7 @@ fn assert_as_long_runs_say(file: &ScenarioFile, answer: &Crossovers) {
 
 /// A lead of two agents has one worker who asks; a lead of three has two.
 #[test]
-fn a_lead_is_worth_having_from_three_agents_on() {
+fn slow_a_lead_is_worth_having_from_three_agents_on() {
     let hello = ScenarioFile::open("hello", &library::no_files()).expect("built in");
     let answer = found(&hello, question(["lead_dynamic", "solo"], "team.agents", 1.0, 24.0));
     assert!(answer.is_whole && answer.label == "agents");
@@ -49,7 +49,7 @@ fn a_lead_is_worth_having_from_three_agents_on() {
 
 /// Without parallel work a lead only costs; with much of it three agents are faster than one.
 #[test]
-fn a_crossing_along_numbers() {
+fn slow_a_crossing_along_numbers() {
     let hello = ScenarioFile::open("hello", &library::no_files()).expect("built in");
     let hello = hello.with(&[("team.agents".to_owned(), "3".to_owned())]).expect("valid");
     let path = "workload.amdahl.parallel_fraction";
@@ -61,7 +61,7 @@ fn a_crossing_along_numbers() {
 }
 
 #[test]
-fn teams_that_do_not_complete_are_not_compared() {
+fn slow_teams_that_do_not_complete_are_not_compared() {
     let hello = ScenarioFile::open("hello", &library::no_files()).expect("built in");
     let answer = found(&hello, question(["preassigned", "self_claim"], "team.profile.error_rate", 0.0, 1.0));
     assert!(!answer.is_whole, "a rate from 0 to 1 may be a half");

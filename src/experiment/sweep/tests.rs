@@ -32,7 +32,7 @@ fn rows(sweep: &Sweep<'_>, numbers: &[usize], budget: u64) -> Vec<(usize, PointR
 }
 
 #[test]
-fn a_point_is_the_same_whoever_runs_it_with_what() {
+fn slow_a_point_is_the_same_whoever_runs_it_with_what() {
     let file = hello();
     for sweep in [Sweep::new(&file, 700), Sweep::new(&file, 30), Sweep::new(&file, 30).independent()] {
         let whole = sweep.run(&|_| ()).expect("valid points").rows;

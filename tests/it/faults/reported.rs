@@ -4,14 +4,10 @@ use std::path::{Path, PathBuf};
 
 use crate::binary::{Ran, brooks};
 
-fn data(path: &str) -> Option<PathBuf> {
-    let Some(data) = std::env::var_os("BROOKS_DATA") else {
-        eprintln!("skipped: BROOKS_DATA is not set");
-        return None;
-    };
-    let path = Path::new(&data).join(path);
+fn data(path: &str) -> PathBuf {
+    let path = crate::data(path);
     assert!(path.exists(), "{} is there", path.display());
-    Some(path)
+path
 }
 
 fn run(command: &str, path: &Path, flags: &str) -> Ran {
@@ -36,6 +32,7 @@ fn imported(path: &Path) -> Expected {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn reported_recordings_have_the_counts_that_were_expected() {
     let expected: &[(&str, Expected)] = &[
         ("agent_beside_its_calls", (1, 3, 1, 2, Some(370), Some(60))),
@@ -53,12 +50,13 @@ fn reported_recordings_have_the_counts_that_were_expected() {
         ("otlp_bare_resource_spans/wrapped_pretty_twice.json", (1, 1, 1, 1, Some(100), Some(10))),
     ];
     for (path, expected) in expected {
-        let Some(folder) = data(&format!("faults/{path}")) else { return };
+        let folder = data(&format!("faults/{path}"));
         assert_eq!(imported(&folder), *expected, "{path}");
     }
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn reported_recordings_have_the_times_that_were_expected() {
     // Seconds of work, and the share of waiting for a person.
     for (path, work, person) in [
@@ -70,7 +68,7 @@ fn reported_recordings_have_the_times_that_were_expected() {
         ("claude_failed_calls_are_work", 28.8, 0.0),
         ("claude_failed_calls_control", 28.8, 0.0),
     ] {
-        let Some(folder) = data(&format!("faults/{path}")) else { return };
+        let folder = data(&format!("faults/{path}"));
         let run = &run("replay", &folder, "--format json").json()["runs"][0];
         let time = |agent: &serde_json::Value, key: &str| agent[key].as_f64().unwrap_or(0.0);
         let sum = |key: &str| run["agents"].as_array().into_iter().flatten().map(|agent| time(agent, key)).sum::<f64>();
@@ -82,8 +80,9 @@ fn reported_recordings_have_the_times_that_were_expected() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn reported_tables_are_read_or_refused_as_was_expected() {
-    let Some(folder) = data("faults") else { return };
+    let folder = data("faults");
     let p = |file: &str, flags: &str| {
         let fitted = run("fit", &folder.join(file), &format!("--format json {flags}")).json();
         fitted["laws"]["amdahl"]["parameters"]["p"]["estimate"].as_f64().expect("an estimate")
@@ -108,6 +107,7 @@ fn reported_tables_are_read_or_refused_as_was_expected() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn public_recordings_have_the_counts_of_independent_readers() {
     // Calls, agents, input tokens with the cache, output tokens.
     type Counts = (u64, u64, Option<u64>, Option<u64>);
@@ -125,12 +125,12 @@ fn public_recordings_have_the_counts_of_independent_readers() {
         ("otel-genai/agent-framework-console.jsonl", (34, 2, Some(7309), Some(2410))),
     ];
     for (path, expected) in expected {
-        let Some(file) = data(&format!("samples/{path}")) else { return };
+        let file = data(&format!("samples/{path}"));
         let (_, calls, _, agents, input, output) = imported(&file);
         assert_eq!((calls, agents, input, output), *expected, "{path}");
     }
     // The recorded output of Claude Code is a lower bound where an answer has no reason for its end.
-    let Some(file) = data("samples/claude-code/2026/subagent.jsonl") else { return };
+    let file = data("samples/claude-code/2026/subagent.jsonl");
     let (_, calls, _, agents, input, output) = imported(&file);
     assert_eq!((calls, agents, input), (70, 2, Some(3_264_925)));
     assert!(output.is_some_and(|output| (13_026..13_700).contains(&output)), "{output:?}");

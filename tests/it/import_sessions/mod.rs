@@ -304,7 +304,7 @@ proptest! {
 
     /// Whatever befalls the lines, something sound is read, and something else told.
     #[test]
-    fn broken_sessions_do_not_break_the_importers(harms in prop::collection::vec((harm(), any::<bool>()), 1..8)) {
+    fn slow_broken_sessions_do_not_break_the_importers(harms in prop::collection::vec((harm(), any::<bool>()), 1..8)) {
         for (format, mut files) in hand_made() {
             for (harm, is_second) in &harms {
                 let file = &mut files[usize::from(*is_second)];
@@ -330,12 +330,8 @@ struct Sample {
 
 impl Sample {
     /// The sample at a path with further files, and the lines at which something is wrong. None without the data.
-    fn read(path: &str, further: &[&str]) -> Option<(Sample, usize)> {
-        let Some(data) = std::env::var_os("BROOKS_DATA") else {
-            eprintln!("skipped: BROOKS_DATA is not set");
-            return None;
-        };
-        let samples = Path::new(&data).join("samples");
+    fn read(path: &str, further: &[&str]) -> (Sample, usize) {
+        let samples = crate::data("samples");
         let list = std::fs::read_to_string(samples.join("expected.json")).expect("the list can be read");
         let list: Vec<serde_json::Value> = serde_json::from_str(&list).expect("a list");
         let expected = list.into_iter().find(|row| row["file"] == path).expect("a row");
@@ -352,8 +348,8 @@ impl Sample {
         let trace = traces.remove(0);
         hold(&trace);
         assert!(check::overlapping_calls(&trace).is_empty(), "{path}");
-        Some((Sample { trace, expected }, reading.problems.list().len() + reading.problems.more()))
-    }
+(Sample { trace, expected }, reading.problems.list().len() + reading.problems.more())
+}
 
     /// Holds the calls against what was counted: how many, by how many, from when to when, and how many at once.
     fn agrees(&self) {
@@ -385,11 +381,10 @@ impl Sample {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_sessions_of_claude_code_count_as_expected() {
     for (file, waits) in [("short", 0), ("subagent", 3), ("tool_heavy", 2)] {
-        let Some((sample, wrong)) = Sample::read(&format!("claude-code/marot-spotter/{file}.jsonl"), &[]) else {
-            return;
-        };
+        let (sample, wrong) = Sample::read(&format!("claude-code/marot-spotter/{file}.jsonl"), &[]);
         sample.agrees();
         let expected = &sample.expected;
         // Tools that ask a person are waits here and tool calls there.
@@ -404,30 +399,32 @@ fn recorded_sessions_of_claude_code_count_as_expected() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_fixtures_of_claude_code_do_not_break_the_importer() {
     let folder = "claude-code/agent-sessions-fixtures";
-    let Some((drifted, wrong)) = Sample::read(&format!("{folder}/schema_drift.jsonl"), &[]) else { return };
+    let (drifted, wrong) = Sample::read(&format!("{folder}/schema_drift.jsonl"), &[]);
     drifted.agrees();
     assert_eq!(wrong, 0);
 
     let id = "subagent/0a1b2c3d-4e5f-4061-8071-2a3b4c5d6e7f";
     let agent = format!("{folder}/{id}/subagents/agent-a0ad4f44468bdf20d.jsonl");
-    let Some((team, wrong)) = Sample::read(&format!("{folder}/{id}.jsonl"), &[&agent]) else { return };
+    let (team, wrong) = Sample::read(&format!("{folder}/{id}.jsonl"), &[&agent]);
     team.agrees();
     // Its two tool calls have no ids, which is why they were not counted.
     assert_eq!((wrong, team.tools()), (0, 2));
     assert_eq!(team.trace.header.agents[1].spawned_by.as_deref(), Some("pa1.0"));
 
     // All but 15 of the lines that count have times; the expected reader gave up at the first that has none.
-    let Some((all, wrong)) = Sample::read(&format!("{folder}/claude-all-event-types.jsonl"), &[]) else { return };
+    let (all, wrong) = Sample::read(&format!("{folder}/claude-all-event-types.jsonl"), &[]);
     assert_eq!((wrong, TraceSummary::of(&all.trace).llm_calls, all.tools()), (15, 4, 2));
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_rollouts_of_codex_count_as_expected() {
     let folder = "codex-rollout/agentcmd-redacted";
     let name = "rollout-2025-09-25T08-02-05-0199812e-64f0-7f73-91fc-095dda01c36e.jsonl";
-    let Some((sample, wrong)) = Sample::read(&format!("{folder}/{name}"), &[]) else { return };
+    let (sample, wrong) = Sample::read(&format!("{folder}/{name}"), &[]);
     sample.agrees();
     assert_eq!((wrong, sample.tools()), (0, 57));
     assert_eq!(sample.trace.total("gen_ai.usage.output_tokens"), Some(8672.0));
@@ -436,9 +433,10 @@ fn recorded_rollouts_of_codex_count_as_expected() {
 }
 
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_fixtures_of_codex_do_not_break_the_importer() {
     let path = "codex-rollout/agent-sessions-fixtures/codex-0.146-all-event-types.jsonl";
-    let Some((all, wrong)) = Sample::read(path, &[]) else { return };
+    let (all, wrong) = Sample::read(path, &[]);
     // The second call of the expected reader has no time and no tokens. Its third tool call is one without a time; ours
     // is the search for tools, which it does not count.
     let summary = TraceSummary::of(&all.trace);
@@ -448,9 +446,10 @@ fn recorded_fixtures_of_codex_do_not_break_the_importer() {
 
 /// These were not looked at until the importers were done, and read right at once.
 #[test]
+#[ignore = "needs BROOKS_DATA"]
 fn recorded_samples_that_were_set_aside_count_as_expected() {
     let path = "claude-code/entireio-cli/fc-64fce284b3-0/full.jsonl";
-    let Some((session, wrong)) = Sample::read(path, &[]) else { return };
+    let (session, wrong) = Sample::read(path, &[]);
     session.agrees();
     assert_eq!((wrong, session.tools()), (0, 111));
     assert_eq!(session.trace.total("x.recorded_output_tokens"), Some(1584.0));
@@ -462,7 +461,7 @@ fn recorded_samples_that_were_set_aside_count_as_expected() {
     let done = session.trace.steps.iter().flat_map(|step| &step.events);
     assert_eq!(done.filter(|note| note.event == TaskNoteKind::Complete && note.agent.is_some()).count(), 3);
     let name = "rollout-2025-09-25T15-12-14-019982b8-3422-79e0-8b3b-05abaf4f3c3e.jsonl";
-    let Some((rollout, wrong)) = Sample::read(&format!("codex-rollout/agentcmd-redacted/{name}"), &[]) else { return };
+    let (rollout, wrong) = Sample::read(&format!("codex-rollout/agentcmd-redacted/{name}"), &[]);
     rollout.agrees();
     assert_eq!((wrong, rollout.tools(), rollout.waits().0), (0, 34, 0));
     assert_eq!(rollout.trace.total("gen_ai.usage.output_tokens"), Some(6654.0));
