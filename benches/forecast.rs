@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::hint::black_box;
 
-use brooks::experiment::advice::Goal;
+use brooks::experiment::advice::AdviceGoal;
 use brooks::plan::{Plan, ReadOptions};
 use brooks::prediction::forecast::Forecast;
 use brooks::scenario::PlanSettings;
@@ -26,7 +26,7 @@ fn forecasts(criterion: &mut Criterion) {
         group.bench_function(format!("{tasks} tasks"), |bencher| {
             bencher.iter(|| {
                 let plan = Plan::parse("plan.csv", black_box(text.as_bytes()), ReadOptions::default()).expect("a plan");
-                Forecast::new(&plan, &PlanSettings::default(), Goal::default()).expect("a forecast")
+                Forecast::new(&plan, &PlanSettings::default(), AdviceGoal::default()).expect("a forecast")
             });
         });
     }

@@ -1,18 +1,13 @@
 //! Forecasts a plan and picks the cheapest team that meets a deadline: `cargo run --example forecast`.
 
-use brooks::experiment::advice::Goal;
-use brooks::plan::{Plan, ReadOptions};
-use brooks::prediction::forecast::Forecast;
-use brooks::problem::Problems;
-use brooks::report::forecast::headline;
-use brooks::scenario::PlanSettings;
+use brooks::{AdviceGoal, Plan, ReadOptions, Forecast, Problems, headline, PlanSettings};
 
 fn main() -> Result<(), Problems> {
     let plan = Plan::parse("web-shop.md", include_bytes!("../scenarios/plans/web-shop.md"), ReadOptions::default())?;
 
     let mut settings = PlanSettings::default();
     settings.max_agents = Some(4);
-    let mut goal = Goal::default();
+    let mut goal = AdviceGoal::default();
     goal.deadline = Some(2.0 * 3600.0);
 
     let forecast = Forecast::new(&plan, &settings, goal)?;

@@ -1,11 +1,6 @@
 //! A protocol of your own: a token travels around a ring, and only its holder may take tasks.
 
-use brooks::architecture::{Context, Event, Hosted, Protocol, ProtocolResult, Registry};
-use brooks::experiment::LoggedRun;
-use brooks::report::narrate::narrate;
-use brooks::scenario::{ScenarioFile, library::no_files};
-use brooks::simulation::explorer::{ExplorationBounds, explore};
-use brooks::{team::AgentId, workload::TaskId};
+use brooks::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry, LoggedRun, narrate, ScenarioFile, no_files, ExplorationBounds, explore, AgentId, TaskId};
 
 struct TokenRing {
     batch: std::num::NonZeroUsize,
@@ -19,15 +14,15 @@ impl Protocol for TokenRing {
     type State = Vec<TaskId>;
     type Message = Token;
 
-    fn start(&self, cx: &mut Context<'_, Token>) -> ProtocolResult<Vec<TaskId>> {
+    fn start(&self, cx: &mut AgentContext<'_, Token>) -> ProtocolResult<Vec<TaskId>> {
         if cx.me().get() == 0 {
             cx.send(cx.me(), Token(0));
         }
         Ok(Vec::new())
     }
 
-    fn on(&self, mine: &mut Vec<TaskId>, event: Event<Token>, cx: &mut Context<'_, Token>) -> ProtocolResult {
-        let Event::Message(_, Token(taken)) = event else { return Ok(()) };
+    fn on(&self, mine: &mut Vec<TaskId>, event: AgentEvent<Token>, cx: &mut AgentContext<'_, Token>) -> ProtocolResult {
+        let AgentEvent::Message(_, Token(taken)) = event else { return Ok(()) };
         let Some(batch) = cx.tasks()[taken..].chunks(self.batch.get()).next() else { return Ok(()) };
         mine.extend(batch);
         for &task in batch {

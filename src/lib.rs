@@ -69,9 +69,9 @@ pub mod workload;
 
 #[doc(inline)]
 pub use crate::{
-    architecture::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult, Registry},
+    architecture::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult, Registry},
     engine::{MODEL_VERSION, Time, VERSION},
-    experiment::{LoggedRun, PointResult, Sweep, SweepResult, advice::Goal},
+    experiment::{LoggedRun, PointResult, Sweep, SweepResult, advice::AdviceGoal},
     plan::{Plan, PlanFormat, PlanTask, ReadOptions},
     prediction::forecast::{Forecast, Outlook, TeamForecast},
     problem::{Problem, Problems},

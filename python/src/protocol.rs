@@ -4,7 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use brooks::architecture::{Context, Event, Hosted, Protocol, ProtocolResult, Registry};
+use brooks::architecture::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry};
 use brooks::engine::Time;
 use brooks::team::AgentId;
 use brooks::workload::TaskId;
@@ -125,12 +125,12 @@ impl PythonProtocol {
 }
 
 /// Returns the arguments of a `brooks.Context`.
-fn context(cx: &Context<'_, Frozen>) -> (u32, u32, Vec<u32>) {
+fn context(cx: &AgentContext<'_, Frozen>) -> (u32, u32, Vec<u32>) {
     (cx.me().get(), cx.agents(), cx.tasks().iter().map(|task| task.get()).collect())
 }
 
 /// Carries out the effects in a handler's result and returns the new state.
-fn apply(result: &Bound<'_, PyAny>, cx: &mut Context<'_, Frozen>) -> PyResult<Frozen> {
+fn apply(result: &Bound<'_, PyAny>, cx: &mut AgentContext<'_, Frozen>) -> PyResult<Frozen> {
     for effect in result.get_item(1)?.try_iter()? {
         let effect = effect?;
         let (number, payload) = (effect.get_item(1)?, effect.get_item(2)?);
@@ -150,19 +150,19 @@ impl Protocol for PythonProtocol {
     type State = Frozen;
     type Message = Frozen;
 
-    fn start(&self, cx: &mut Context<'_, Frozen>) -> ProtocolResult<Frozen> {
+    fn start(&self, cx: &mut AgentContext<'_, Frozen>) -> ProtocolResult<Frozen> {
         self.call(|host| apply(&host.call_method1("start", (context(cx),))?, cx))
     }
 
-    fn on(&self, state: &mut Frozen, event: Event<Frozen>, cx: &mut Context<'_, Frozen>) -> ProtocolResult {
+    fn on(&self, state: &mut Frozen, event: AgentEvent<Frozen>, cx: &mut AgentContext<'_, Frozen>) -> ProtocolResult {
         *state = self.call(|host| {
             let (agent, place) = (state.object(), context(cx));
             let result = match &event {
-                Event::Message(from, message) => {
+                AgentEvent::Message(from, message) => {
                     host.call_method1("handle", (agent, place, "on_message", from.get(), message.object()))
                 }
-                Event::Timer(payload) => host.call_method1("handle", (agent, place, "on_timer", payload.object())),
-                Event::Done(task) => host.call_method1("handle", (agent, place, "on_done", task.get())),
+                AgentEvent::Timer(payload) => host.call_method1("handle", (agent, place, "on_timer", payload.object())),
+                AgentEvent::Done(task) => host.call_method1("handle", (agent, place, "on_done", task.get())),
                 _ => return Ok(state.clone()),
             };
             apply(&result?, cx)

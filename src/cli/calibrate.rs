@@ -13,7 +13,7 @@ use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::threads::on_threads;
 use crate::cli::traces;
 use crate::engine::Time;
-use crate::prediction::calibration::tool_loop::Session;
+use crate::prediction::calibration::tool_loop::LoggedSession;
 use crate::prediction::calibration::{Options, calibrate_demonstrations};
 use crate::prediction::cross_validation;
 use crate::prediction::validation::Case;
@@ -47,7 +47,7 @@ pub(super) fn calibrate(console: &Console, args: &CalibrateArgs, matches: &ArgMa
     let (mut cases, mut logs) = (Vec::new(), sessions::Logs::default());
     let mut is_unsuitable = false;
     traces::each(console, &args.traces, |trace| {
-        let is_tool_loop = Session::is_tool_loop(&trace);
+        let is_tool_loop = LoggedSession::is_tool_loop(&trace);
         if is_tool_loop && !has_method {
             logs.add(&trace, args.model.as_deref());
         } else {

@@ -10,7 +10,7 @@ use crate::cli::console::{Console, Failure};
 use crate::cli::regular_file;
 use crate::problem::plural;
 use crate::scenario::PriceFile;
-use crate::trace::{Activity, Bill, Trace, TraceStep};
+use crate::trace::{AgentActivity, Bill, Trace, TraceStep};
 
 /// Returns the price table in a file, or the built-in one.
 pub(super) fn table(path: Option<&Path>) -> Result<Cow<'static, PriceFile>, Failure> {
@@ -56,7 +56,7 @@ impl Billing {
         self.total.add(&bill);
         // A side call may carry the usage of the others.
         if !trace.steps.iter().any(TraceStep::is_side_call) {
-            let calls = trace.steps.iter().filter(|step| step.activity(&trace.names) == Activity::Model);
+            let calls = trace.steps.iter().filter(|step| step.activity(&trace.names) == AgentActivity::Model);
             self.uncounted += calls.filter(|call| call.usage.input.and(call.usage.output).is_none()).count();
         }
         Some(bill)

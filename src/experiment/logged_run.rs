@@ -32,10 +32,10 @@ impl LoggedRun {
         for (&choice, at) in violation.choices.iter().zip((1..).map(Time::from_us)) {
             match (choice, choice.disturbance()) {
                 (Choice::Crash { agent, .. }, _) if !log.steps().any(|step| (step.agent, step.end) == (agent, at)) => {
-                    faults.push((at, agent, "crashes"))
+                    faults.push((at, agent, "crashes"));
                 }
                 (_, Some(Disturbance::NetworkChange)) => {
-                    faults.push((at, AgentId::at(log.agents()), "starts or ends a partition"))
+                    faults.push((at, AgentId::at(log.agents()), "starts or ends a partition"));
                 }
                 (_, Some(Disturbance::Lie { .. })) => log.backdate_lie(at),
                 _ => {}

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::annotations::{self, is_number, is_t_number, split_id};
-use crate::plan::draft::{Draft, EntryState, Link, PlanEntry, PlanFile};
+use crate::plan::draft::{Draft, EntryState, Link, PlanEntry, PlanSource};
 use crate::plan::format::{PlanFormat, Reading};
 use crate::plan::markdown::{Outline, OutlineItem};
 use crate::plan::task_table;
 use crate::plan::tree::{self, Tree};
 use crate::problem::plural;
 
-pub(super) fn read(draft: &mut Draft, file: &PlanFile, outline: &Outline<'_>) {
+pub(super) fn read(draft: &mut Draft, file: &PlanSource, outline: &Outline<'_>) {
     let items = task_headings(outline).unwrap_or_else(|| outline.checkboxes.clone());
     if items.is_empty() {
         return read_tables(draft, &file.path, outline);
@@ -62,7 +62,7 @@ fn read_tables(draft: &mut Draft, file: &str, outline: &Outline<'_>) {
     }
 }
 
-fn detect(file: &PlanFile, items: &[OutlineItem<'_>]) -> PlanFormat {
+fn detect(file: &PlanSource, items: &[OutlineItem<'_>]) -> PlanFormat {
     let count = |test: fn(&str) -> bool| items.iter().filter(|item| test(split_id(item.text).0)).count();
     let (numbered, top_level) = (count(is_number), items.iter().filter(|item| item.parent.is_none()).count());
     let is_in = |folder: &str| file.path.split(['/', '\\']).any(|part| part.trim_start_matches('.') == folder);

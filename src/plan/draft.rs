@@ -7,12 +7,12 @@ use crate::problem::{Problem, Problems};
 pub(super) const MAX_DEPENDENCIES: usize = 200_000;
 
 /// A decoded input file.
-pub(super) struct PlanFile {
+pub(super) struct PlanSource {
     pub(super) path: String,
     pub(super) text: String,
 }
 
-impl PlanFile {
+impl PlanSource {
     pub(super) fn name(&self) -> &str {
         self.path.rsplit(['/', '\\']).next().unwrap_or_default()
     }

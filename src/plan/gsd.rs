@@ -1,20 +1,20 @@
 //! GSD: one `PHASE-NUMBER-PLAN.md` per task, finished once it has a summary.
 
-use crate::plan::draft::{Draft, EntryState, PlanFile};
+use crate::plan::draft::{Draft, EntryState, PlanSource};
 use crate::plan::format::{PlanFormat, Reading};
 use crate::plan::tree::Tree;
 use crate::plan::{fields, tree};
 
-fn id_of(file: &PlanFile) -> Option<&str> {
+fn id_of(file: &PlanSource) -> Option<&str> {
     file.name().strip_suffix("-PLAN.md")
 }
 
-pub(super) fn matches(file: &PlanFile) -> bool {
+pub(super) fn matches(file: &PlanSource) -> bool {
     let has_phase = || tree::front_matter(&file.text).is_some_and(|front| front.get("phase").is_some());
     id_of(file).is_some_and(|id| has_phase() || id.bytes().all(|byte| b"0123456789.-".contains(&byte)))
 }
 
-pub(super) fn read(draft: &mut Draft, files: &[PlanFile]) {
+pub(super) fn read(draft: &mut Draft, files: &[PlanSource]) {
     draft.format = PlanFormat::Gsd;
     let mut phases: Vec<(&str, Vec<usize>)> = Vec::new();
     for file in files {

@@ -1,7 +1,7 @@
 //! Opens a plan and picks the reader for its format.
 
 use crate::plan::discover::{ReadFile, as_folder, discover, list};
-use crate::plan::draft::{Draft, PlanFile, problem};
+use crate::plan::draft::{Draft, PlanSource, problem};
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
 use crate::plan::markdown::Outline;
 use crate::plan::model::Plan;
@@ -69,7 +69,7 @@ pub(crate) fn is_plan(path: &str, bytes: &[u8]) -> bool {
 }
 
 /// Parses a YAML file that holds only a list of tasks. With other keys it is more likely a scenario with a mistake.
-fn yaml_tasks(file: &PlanFile) -> Option<Tree> {
+fn yaml_tasks(file: &PlanSource) -> Option<Tree> {
     let root = matches!(extension(&file.path).as_str(), "yaml" | "yml").then(|| tree::yaml(&file.text, 1))??;
     let tasks = if root.fields().len() == 1 { root.list_of("tasks") } else { root.items() };
     tasks.iter().any(|task| task.get("id").is_some()).then_some(root)
@@ -148,7 +148,7 @@ fn only_plan(project: &str, paths: &[String], read: ReadFile<'_>, options: ReadO
 }
 
 /// Reads the Markdown and JSON files of a folder, and of the subfolders that GSD and Backlog.md use.
-fn task_files(folder: &str, names: &[String], read: ReadFile<'_>) -> Result<Vec<PlanFile>, Problems> {
+fn task_files(folder: &str, names: &[String], read: ReadFile<'_>) -> Result<Vec<PlanSource>, Problems> {
     let mut files = Vec::new();
     for name in names.iter().filter(|name| !name.starts_with('.')) {
         let path = format!("{folder}{name}");
@@ -162,9 +162,9 @@ fn task_files(folder: &str, names: &[String], read: ReadFile<'_>) -> Result<Vec<
     Ok(files)
 }
 
-fn read_folder(draft: &mut Draft, path: &str, files: &[PlanFile]) {
+fn read_folder(draft: &mut Draft, path: &str, files: &[PlanSource]) {
     let is_numbered =
-        |file: &&PlanFile| file.name().strip_suffix(".json").is_some_and(|stem| stem.parse::<u64>().is_ok());
+        |file: &&PlanSource| file.name().strip_suffix(".json").is_some_and(|stem| stem.parse::<u64>().is_ok());
     if files.iter().any(gsd::matches) {
         gsd::read(draft, files);
     } else if files.iter().any(backlog::matches) {
@@ -182,7 +182,7 @@ fn read_folder(draft: &mut Draft, path: &str, files: &[PlanFile]) {
     }
 }
 
-fn read_file(draft: &mut Draft, file: &PlanFile, bytes: &[u8]) {
+fn read_file(draft: &mut Draft, file: &PlanSource, bytes: &[u8]) {
     let extension = extension(&file.path);
     let bytes = if bytes.starts_with(b"```") { file.text.as_bytes() } else { bytes };
     let read_sheet =
@@ -209,7 +209,7 @@ fn read_file(draft: &mut Draft, file: &PlanFile, bytes: &[u8]) {
     }
 }
 
-fn read_json(draft: &mut Draft, file: &PlanFile) {
+fn read_json(draft: &mut Draft, file: &PlanSource) {
     match tree::json(&file.text) {
         Ok(documents) => read_documents(draft, &file.path, &documents),
         Err((line, message)) => draft.error(&file.path, line, message, ""),
@@ -242,9 +242,9 @@ fn bytes_of(path: &str, read: ReadFile<'_>) -> Result<Vec<u8>, Problems> {
     read(path).map_err(|why| Problems::one(missing(why)))
 }
 
-fn decode(path: &str, bytes: &[u8]) -> PlanFile {
+fn decode(path: &str, bytes: &[u8]) -> PlanSource {
     let text = String::from_utf8_lossy(&unmarked(bytes)).replace("\r\n", "\n").replace('\r', "\n");
-    PlanFile { path: path.to_owned(), text: unfenced(&text).unwrap_or(&text).to_owned() }
+    PlanSource { path: path.to_owned(), text: unfenced(&text).unwrap_or(&text).to_owned() }
 }
 
 /// Removes a code fence around the whole file, which models sometimes write. Line numbers stay.
@@ -258,6 +258,6 @@ fn extension(path: &str) -> String {
     path.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
 }
 
-fn is_json(file: &PlanFile) -> bool {
+fn is_json(file: &PlanSource) -> bool {
     file.text.trim_start().starts_with(['{', '['])
 }

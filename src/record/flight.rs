@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::engine::Time;
 use crate::record::facts::Facts;
 use crate::record::log::Log;
-use crate::record::transmission::{Stage, Transmission};
+use crate::record::transmission::{MessageStage, Transmission};
 use crate::team::{AgentId, ProtocolMessage, Topic};
 
 /// A message on its way to one recipient. Each copy of a duplicated message has its own flight.
@@ -36,15 +36,15 @@ impl Flight {
         for (position, &(_, Transmission { stage, message, to, sent, at })) in log.transmissions().iter().enumerate() {
             let same = by_content.entry((to, message)).or_default();
             match stage {
-                Stage::Timer => {}
-                Stage::Sent => {
+                MessageStage::Timer => {}
+                MessageStage::Sent => {
                     same.push(flights.len());
                     let (from, label, stages) = (message.from, message_label(facts, log, &message), (position, None));
                     flights.push(Flight { from, to, label, sent: at, arrived: None, lost: None, stages });
                 }
-                Stage::Delivered | Stage::Lost => {
+                MessageStage::Delivered | MessageStage::Lost => {
                     let Some(index) = matching(&flights, same, sent) else { continue };
-                    let (arrived, lost) = if stage == Stage::Lost { (None, Some(at)) } else { (Some(at), None) };
+                    let (arrived, lost) = if stage == MessageStage::Lost { (None, Some(at)) } else { (Some(at), None) };
                     let (first, last) = flights[index].stages;
                     let ended = Flight { arrived, lost, stages: (first, Some(position)), ..flights[index].clone() };
                     if last.is_some() { flights.push(ended) } else { flights[index] = ended }

@@ -28,7 +28,7 @@ pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
 pub use stats::Stats;
-pub use transmission::{Stage, Transmission};
+pub use transmission::{MessageStage, Transmission};
 
 #[doc(hidden)]
 pub use crate::compat::paths::record::*;

@@ -6,7 +6,7 @@ use crate::team::{AgentId, ProtocolMessage};
 /// What happened to a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub enum Stage {
+pub enum MessageStage {
     /// It left its sender. A broadcast is sent once per recipient.
     Sent,
     /// It reached its recipient. A duplicated message is delivered twice.
@@ -22,7 +22,7 @@ pub enum Stage {
 #[non_exhaustive]
 pub struct Transmission {
     /// What happened.
-    pub stage: Stage,
+    pub stage: MessageStage,
     /// The sender and the payload, as this recipient sees them.
     pub message: ProtocolMessage,
     /// The recipient.

@@ -1,6 +1,6 @@
 //! Phrases of the advice that several commands share.
 
-use crate::experiment::advice::{Choice, Goal, is_reliable};
+use crate::experiment::advice::{TeamChoice, AdviceGoal, is_reliable};
 use crate::experiment::{Laws, PointResult};
 use crate::problem::plural;
 use crate::report::render::number;
@@ -9,7 +9,7 @@ use crate::report::render::number;
 const NOTABLE: f64 = 0.05;
 
 /// Says in one sentence why a team was chosen, or which limit no team meets. Costs are taken to be money.
-pub fn reason(goal: &Goal, choice: &Choice) -> String {
+pub fn reason(goal: &AdviceGoal, choice: &TeamChoice) -> String {
     let budget = goal.budget.map_or(String::new(), |budget| format!(" within the budget of {}", number::money(budget)));
     let deadline =
         goal.deadline.map(|deadline| format!("finishes within {} in 9 of 10 runs", number::seconds(deadline)));
@@ -112,10 +112,10 @@ pub(in crate::report) fn above_amdahl(speedup: f64, laws: &Laws) -> Option<&'sta
 }
 
 /// Explains a choice beside the team that it passes over, which `describe` gives by its index.
-pub(in crate::report) fn reason_with_rival(goal: &Goal, choice: &Choice, describe: &dyn Fn(usize) -> String) -> String {
+pub(in crate::report) fn reason_with_rival(goal: &AdviceGoal, choice: &TeamChoice, describe: &dyn Fn(usize) -> String) -> String {
     match choice.lower_quality {
         Some(index) => format!("Ruled out for lower quality: {}.", describe(index)),
-        None if *goal != Goal::default() => reason(goal, choice),
+        None if *goal != AdviceGoal::default() => reason(goal, choice),
         None if choice.fastest == choice.team => {
             format!(
                 "It is the fastest, and no team within {} of it is clearly cheaper.",

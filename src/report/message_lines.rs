@@ -1,7 +1,7 @@
 //! The lines of a narrative about messages and timers.
 
 use crate::engine::Time;
-use crate::record::{Facts, Log, Stage, Transmission, message_label};
+use crate::record::{Facts, Log, MessageStage, Transmission, message_label};
 use crate::team::AgentId;
 
 /// Most recipients named in one line.
@@ -22,25 +22,25 @@ pub(super) struct MessageLine {
 
 /// Returns the lines in order. An instant delivery and an instant timer have none.
 pub(super) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageLine> {
-    let is_instant = |it: &Transmission| matches!(it.stage, Stage::Delivered | Stage::Timer) && it.at == it.sent;
+    let is_instant = |it: &Transmission| matches!(it.stage, MessageStage::Delivered | MessageStage::Timer) && it.at == it.sent;
     let shown: Vec<_> = log.transmissions().iter().enumerate().filter(|(_, (_, it))| !is_instant(it)).collect();
     let groups = shown.chunk_by(|(_, (_, a)), (_, (_, b))| {
-        a.stage == Stage::Sent && a.to < b.to && Transmission { to: b.to, ..*a } == *b
+        a.stage == MessageStage::Sent && a.to < b.to && Transmission { to: b.to, ..*a } == *b
     });
     let lines = groups.map(|group| {
         let (position, &(entries, Transmission { stage, message, to, sent, at })) = group[group.len() - 1];
         let (label, sender) = (message_label(facts, log, &message), facts.agent(message.from));
         let text = match stage {
-            Stage::Sent => {
+            MessageStage::Sent => {
                 let to: Vec<AgentId> = group.iter().map(|(_, (_, it))| it.to).collect();
                 format!("sends \"{label}\" to {}", recipients(facts, message.from, &to))
             }
-            Stage::Delivered if log.is_untimed() => format!("gets \"{label}\" from {sender}"),
-            Stage::Delivered => format!("gets \"{label}\" from {sender} after {}", at.since(sent)),
-            Stage::Lost => format!("never gets \"{label}\" from {sender}: it is lost"),
-            Stage::Timer => format!("timer fires: {label}"),
+            MessageStage::Delivered if log.is_untimed() => format!("gets \"{label}\" from {sender}"),
+            MessageStage::Delivered => format!("gets \"{label}\" from {sender} after {}", at.since(sent)),
+            MessageStage::Lost => format!("never gets \"{label}\" from {sender}: it is lost"),
+            MessageStage::Timer => format!("timer fires: {label}"),
         };
-        let agent = if stage == Stage::Sent { message.from } else { to };
+        let agent = if stage == MessageStage::Sent { message.from } else { to };
         MessageLine { entries, transmissions: position + 1, at, agent, text, is_fault: false }
     });
     let faults = log.injected_faults().iter().map(|&(at, agent, text)| MessageLine {

@@ -1,7 +1,7 @@
 //! Report of `brooks optimal`: the best team, the marginal value of the next agent, teams within the limits, and the
 //! Pareto front.
 
-use crate::experiment::advice::Goal;
+use crate::experiment::advice::AdviceGoal;
 use crate::experiment::optimal::{CandidateTeam, FIRST, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops};
 use crate::problem::plural;
 use crate::report::advice;
@@ -119,7 +119,7 @@ fn reason(answer: &OptimalResult) -> String {
         let figures = answer.outcome(team).as_ref().map(outcome::figures).unwrap_or_default();
         format!("{}: {figures}", team_names::in_short(team.agents, &short_organisation(answer, team)))
     };
-    let reason = advice::reason_with_rival(&Goal { value_of_hour, ..Goal::default() }, &choice, &describe);
+    let reason = advice::reason_with_rival(&AdviceGoal { value_of_hour, ..AdviceGoal::default() }, &choice, &describe);
     let has_limits = question.budget.is_some() || question.deadline.is_some();
     if has_limits { reason + " Only teams within the limits count." } else { reason }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::experiment::advice::{Candidate, Focus, Goal, choose};
+use crate::experiment::advice::{Candidate, Focus, AdviceGoal, choose};
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, SweepResult};
 use crate::problem::{one_line, plural};
@@ -77,7 +77,7 @@ fn details(sweep: &SweepResult, curve: &Curve<'_>) -> Vec<String> {
     if sweep.scaled {
         return lines;
     }
-    if let Some(choice) = choose(&Candidate::from_points(curve.rows.iter().copied()), &Goal::default()) {
+    if let Some(choice) = choose(&Candidate::from_points(curve.rows.iter().copied()), &AdviceGoal::default()) {
         let row = curve.rows[choice.team];
         let remarks = [what_limits(row), token_parts::of_point(row)].into_iter().flatten();
         lines.extend(remarks.map(|remark| format!("(n = {}) {remark}", row.agents)));

@@ -9,13 +9,13 @@ use crate::team::{Agent, Latency};
 use crate::workload::TaskGraph;
 
 /// Architecture and its name in the registry.
-type Protocol<'a> = (&'a dyn Architecture, &'a str);
+type NamedProtocol<'a> = (&'a dyn Architecture, &'a str);
 
 /// Checks that every required skill is that of an agent that does tasks; otherwise a task could never be completed.
 pub(super) fn skills(
     graph: &TaskGraph,
     team: &[Agent],
-    (architecture, name): Protocol<'_>,
+    (architecture, name): NamedProtocol<'_>,
     source: Document<'_>,
 ) -> Result<(), Problems> {
     let leads = usize::from(architecture.spec().has_lead && team.len() > 1);
@@ -65,7 +65,7 @@ pub(super) fn recorded(graph: &TaskGraph, team: &[Agent], source: Document<'_>) 
 pub(super) fn learned(
     template: &TeamTemplate,
     team: &[Agent],
-    (architecture, name): Protocol<'_>,
+    (architecture, name): NamedProtocol<'_>,
 ) -> Result<(), Problems> {
     let has_lead = architecture.spec().has_lead;
     let mut problems = Problems::default();

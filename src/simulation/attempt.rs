@@ -37,7 +37,7 @@ pub(crate) enum Stage {
 /// How an attempt ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Outcome {
-    /// The reply is committed, and each of its tasks gets a [`Verdict`].
+    /// The reply is committed, and each of its tasks gets a [`AttemptVerdict`].
     Replied,
     /// The reply changes nothing.
     NoProgress,
@@ -52,7 +52,7 @@ pub(crate) enum Outcome {
 
 /// What a commit makes of one task.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Verdict {
+pub(crate) enum AttemptVerdict {
     Accepted,
     /// Wrong or in conflict; the task has to be done again.
     Rejected,
@@ -116,7 +116,7 @@ pub(crate) enum Conflict {
 
 /// The time and tokens of an attempt.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Bill {
+pub(crate) struct AttemptBill {
     /// The call, the agent's own tools, a stall, and repairs.
     pub(crate) latency: Time,
     /// The part of `latency` that the provider spends.
@@ -162,7 +162,7 @@ pub(crate) struct Attempt {
     pub(crate) read: Time,
     /// When it was detached, or `Time::MAX`.
     pub(crate) left: Time,
-    pub(crate) bill: Bill,
+    pub(crate) bill: AttemptBill,
     pub(crate) tasks: Vec<PlannedTask>,
     pub(crate) assignments: Vec<(TaskId, AgentId)>,
     /// Waits and services may end in the future. The bill counts only what has elapsed.
@@ -273,7 +273,7 @@ impl Default for Attempt {
             start: Time::ZERO,
             read: Time::ZERO,
             left: Time::MAX,
-            bill: Bill::default(),
+            bill: AttemptBill::default(),
             tasks: Vec::new(),
             assignments: Vec::new(),
             waits: Vec::new(),
@@ -310,7 +310,7 @@ impl Attempts {
         (it.agent, it.kind, it.entity, it.client) = (agent, kind, entity, None);
         (it.state, it.stage, it.fate) = (AttemptState::Running, Stage::Sending, Outcome::Replied);
         (it.task, it.ordinal, it.armed, it.crashes_after) = (TaskId::default(), 0, 0, Time::MAX);
-        (it.start, it.read, it.left, it.bill) = (now, now, Time::MAX, Bill::default());
+        (it.start, it.read, it.left, it.bill) = (now, now, Time::MAX, AttemptBill::default());
         it.tasks.clear();
         it.assignments.clear();
         it.waits.clear();

@@ -5,7 +5,7 @@
 
 use crate::engine::Time;
 use crate::record::{IncidentKind, StepKind, TaskEventKind, TimeSplit};
-use crate::simulation::attempt::{Conflict, PlannedTask, Verdict};
+use crate::simulation::attempt::{Conflict, PlannedTask, AttemptVerdict};
 use crate::simulation::context::{Context, draw};
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::{Mechanisms, faults};
@@ -71,12 +71,12 @@ fn tasks(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, count: usize, 
             judge(cx, m, id, index, part)
         } else {
             faults::test_lost_claim(cx, id, planned);
-            Verdict::Lost
+            AttemptVerdict::Lost
         };
         match verdict {
-            Verdict::Accepted => (spent.work, accepted) = (spent.work + part, accepted + 1),
-            Verdict::Rejected => spent.rework += part,
-            Verdict::Lost => spent.lost += part,
+            AttemptVerdict::Accepted => (spent.work, accepted) = (spent.work + part, accepted + 1),
+            AttemptVerdict::Rejected => spent.rework += part,
+            AttemptVerdict::Lost => spent.lost += part,
         }
         m.on_verdict(cx, agent, planned.task, verdict);
     }
@@ -102,19 +102,19 @@ fn claim(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId, planned: PlannedT
 
 /// Accepts or rejects one task whose claim was granted.
 #[inline(always)]
-fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, spent: Time) -> Verdict {
+fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, spent: Time) -> AttemptVerdict {
     let (agent, PlannedTask { task, conflict, .. }) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index]);
     let check = cx.model.scenario().dependency_check;
     let is_early = check == DependencyCheck::Complete && !cx.world.team.board.is_startable(task);
     if is_early || m.finds_dependency(cx, task, agent) {
         cx.emit(task, agent, TaskEventKind::BlockedClaim);
         give_back(cx, task, agent, !is_early);
-        return Verdict::Lost;
+        return AttemptVerdict::Lost;
     }
     let (draws, odds) = (cx.commit_draws(task), cx.faults_of(agent));
     cx.world.tasks[task].attempts += 1;
     if odds.orphan.sample_at(draws, draw::ORPHAN) && faults::forget_claim(cx, task, agent) {
-        return Verdict::Lost;
+        return AttemptVerdict::Lost;
     }
     let notices = |draw| odds.detection.sample_at(draws, draw);
     if cx.world.totals.defects > 0 && notices(draw::PREMATURE_FOUND) && faults::reopen_premature_inputs(cx, task) {
@@ -146,10 +146,10 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, 
     (state.spent, state.is_right, state.is_premature, state.missing) = (state.spent + spent, right, is_premature, 0);
     cx.emit(task, agent, TaskEventKind::Completed { right });
     m.on_accept(cx, id, index);
-    Verdict::Accepted
+    AttemptVerdict::Accepted
 }
 
-fn reject(cx: &mut Context<'_>, task: TaskId, agent: AgentId, reason: TaskEventKind) -> Verdict {
+fn reject(cx: &mut Context<'_>, task: TaskId, agent: AgentId, reason: TaskEventKind) -> AttemptVerdict {
     cx.emit(task, agent, reason);
     cx.emit_failed_test(agent);
     if cx.world.team.board.status(task) == Status::Claimed(agent) {
@@ -159,7 +159,7 @@ fn reject(cx: &mut Context<'_>, task: TaskId, agent: AgentId, reason: TaskEventK
     cx.world.tasks[task].spent = Time::ZERO;
     cx.world.agents[agent].is_rejected = true;
     cx.world.wait_sets.ask_last(agent);
-    Verdict::Rejected
+    AttemptVerdict::Rejected
 }
 
 /// Releases a task that is not done, unless another agent holds it. `to_lead` returns it to a lead that wants it back.

@@ -30,7 +30,7 @@ pub(crate) struct CompiledProfile {
     pub(crate) ahead: Bernoulli,
     pub(crate) step_faults: StepFaults,
     pub(crate) attempt_faults: AttemptFaults,
-    pub(crate) message_faults: MessageFaults,
+    pub(crate) message_faults: MessageFaultRates,
     /// Learned policy, in place of all of the above.
     pub(crate) policy: Option<CompiledPolicy>,
 }
@@ -90,14 +90,14 @@ pub(crate) struct AttemptFaults {
 
 /// Faults of a message.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct MessageFaults {
+pub(crate) struct MessageFaultRates {
     pub(crate) omission: Bernoulli,
     pub(crate) equivocation: Bernoulli,
 }
 
-impl MessageFaults {
-    fn new(fallibility: &Fallibility) -> MessageFaults {
-        MessageFaults {
+impl MessageFaultRates {
+    fn new(fallibility: &Fallibility) -> MessageFaultRates {
+        MessageFaultRates {
             omission: Bernoulli::new(fallibility.omission),
             equivocation: Bernoulli::new(fallibility.equivocation),
         }
@@ -227,7 +227,7 @@ impl CompiledProfile {
             ahead: Bernoulli::new(profile.batching.ahead),
             step_faults: StepFaults::new(&profile.fallibility, samplers),
             attempt_faults: AttemptFaults::new(&profile.fallibility),
-            message_faults: MessageFaults::new(&profile.fallibility),
+            message_faults: MessageFaultRates::new(&profile.fallibility),
             policy: profile
                 .learned_policy
                 .as_deref()

@@ -8,7 +8,7 @@ use crate::simulation::attempt::AttemptState;
 use crate::simulation::compiled_profile::AttemptFaults;
 use crate::simulation::event::{Activity, AttemptId, Event, Handle, Timer};
 use crate::simulation::model::Model;
-use crate::simulation::world::{Dictated, Effect, World};
+use crate::simulation::world::{Dictated, KernelEffect, World};
 use crate::team::AgentId;
 use crate::workload::{ArtifactId, TaskGraph, TaskId};
 
@@ -47,7 +47,7 @@ impl<'a> Context<'a> {
     }
 
     /// Queues an effect.
-    pub(crate) fn defer(&mut self, effect: Effect) {
+    pub(crate) fn defer(&mut self, effect: KernelEffect) {
         self.world.effects.push_back(effect);
     }
 
@@ -136,7 +136,7 @@ impl<'a> Context<'a> {
         self.world.team.board.close_found(task);
         self.world.wait_sets.ready_signalled = true;
         self.emit(task, owner.unwrap_or_default(), event);
-        self.defer(Effect::Reopened(task));
+        self.defer(KernelEffect::Reopened(task));
     }
 
     /// Returns draws that belong to a task. `salt` separates the uses of one purpose.

@@ -8,7 +8,7 @@ use crate::simulation::attempt::{AttemptState, Gate, Hold, Outcome, Stage};
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::mechanisms::{Mechanisms, faults};
-use crate::simulation::world::Effect;
+use crate::simulation::world::KernelEffect;
 use crate::simulation::{commit, waits};
 use crate::team::{AgentId, BilledTokens, Status};
 
@@ -50,30 +50,30 @@ pub(super) fn apply_effects(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
 }
 
 #[inline(never)]
-fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: Effect) {
+fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: KernelEffect) {
     match effect {
-        Effect::Cancel(id) | Effect::Resume(id) | Effect::CutShort(id) if !cx.world.attempts[id].is_live() => {}
-        Effect::Cancel(id) => finish(cx, m, id, Outcome::Cancelled),
-        Effect::Resume(id) => advance(cx, m, id),
-        Effect::CutShort(id) => {
+        KernelEffect::Cancel(id) | KernelEffect::Resume(id) | KernelEffect::CutShort(id) if !cx.world.attempts[id].is_live() => {}
+        KernelEffect::Cancel(id) => finish(cx, m, id, Outcome::Cancelled),
+        KernelEffect::Resume(id) => advance(cx, m, id),
+        KernelEffect::CutShort(id) => {
             interrupt(cx, m, id);
             m.locks.iter_mut().for_each(|locks| locks.on_cut_short(cx, id));
             let attempt = &mut cx.world.attempts[id];
             (attempt.stage, attempt.fate) = (Stage::Calling, Outcome::Replied);
             advance(cx, m, id);
         }
-        Effect::Reread(id) => m.contents.iter_mut().for_each(|contents| contents.read(cx, id)),
-        Effect::BreakLocks(agent) => {
+        KernelEffect::Reread(id) => m.contents.iter_mut().for_each(|contents| contents.read(cx, id)),
+        KernelEffect::BreakLocks(agent) => {
             if let (Some(locks), Some(id)) = (&mut m.locks, cx.world.agents[agent].crashed_in) {
                 locks.release(cx, id);
             }
         }
-        Effect::Redeal => m.dispatch.redeal(cx),
-        Effect::Inform(agent, task) => m.coordination.inform(cx, agent, task),
-        Effect::TeamChanged => cx.world.causes_changed = true,
-        Effect::Closed(task, agent) => m.on_done(cx, task, agent),
-        Effect::Reopened(task) => m.dispatch.count(cx.world, task, true),
-        Effect::DependencyFound { task, on } => m.coordination.on_dependency_found(task, on),
+        KernelEffect::Redeal => m.dispatch.redeal(cx),
+        KernelEffect::Inform(agent, task) => m.coordination.inform(cx, agent, task),
+        KernelEffect::TeamChanged => cx.world.causes_changed = true,
+        KernelEffect::Closed(task, agent) => m.on_done(cx, task, agent),
+        KernelEffect::Reopened(task) => m.dispatch.count(cx.world, task, true),
+        KernelEffect::DependencyFound { task, on } => m.coordination.on_dependency_found(task, on),
     }
 }
 

@@ -19,7 +19,7 @@ use crate::workload::TaskId;
 /// Work that a mechanism leaves to the kernel, because it concerns other mechanisms. Effects are applied in order, once
 /// the current hook has returned and before any attempt starts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Effect {
+pub(crate) enum KernelEffect {
     /// Ends an attempt without a commit, unless it has already ended.
     Cancel(AttemptId),
     /// Lets a blocked attempt move on.
@@ -131,7 +131,7 @@ pub(crate) struct World {
     pub(crate) tasks: IdVec<TaskId, TaskState>,
     pub(crate) attempts: Attempts,
     pub(crate) agenda: Agenda,
-    pub(crate) effects: VecDeque<Effect>,
+    pub(crate) effects: VecDeque<KernelEffect>,
     pub(crate) wait_sets: WaitSets,
     /// Set when idle agents may be waiting for a different reason although the board looks the same.
     pub(crate) causes_changed: bool,

@@ -12,7 +12,7 @@ pub(super) const COMPACTION: &str = "x.compaction";
 /// A use of an agent's time. Where steps overlap, the earlier variant wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum Activity {
+pub enum AgentActivity {
     /// A model call.
     Model,
     /// Compacting the context.
@@ -31,17 +31,17 @@ pub enum Activity {
 
 impl TraceStep {
     /// Returns what the step's time was spent on.
-    pub fn activity(&self, names: &Names) -> Activity {
+    pub fn activity(&self, names: &Names) -> AgentActivity {
         let has_failed = self.class == Some(Class::Wait) && self.more().error.is_some();
         match self.operation {
-            Operation::Chat | Operation::Plan if has_failed => Activity::FailedCall,
-            Operation::Chat | Operation::Plan => Activity::Model,
-            Operation::ExecuteTool => Activity::Tool,
-            Operation::HumanWait => Activity::Person,
-            Operation::AgentWait => Activity::Agent,
-            Operation::Other(name) if names.get(name) == API_ERROR => Activity::FailedCall,
-            Operation::Other(name) if names.get(name) == COMPACTION => Activity::Compaction,
-            _ => Activity::Other,
+            Operation::Chat | Operation::Plan if has_failed => AgentActivity::FailedCall,
+            Operation::Chat | Operation::Plan => AgentActivity::Model,
+            Operation::ExecuteTool => AgentActivity::Tool,
+            Operation::HumanWait => AgentActivity::Person,
+            Operation::AgentWait => AgentActivity::Agent,
+            Operation::Other(name) if names.get(name) == API_ERROR => AgentActivity::FailedCall,
+            Operation::Other(name) if names.get(name) == COMPACTION => AgentActivity::Compaction,
+            _ => AgentActivity::Other,
         }
     }
 }
@@ -49,33 +49,33 @@ impl TraceStep {
 /// The lifetime of an agent, split by activity.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct AgentTime {
+pub struct AgentLifetime {
     /// Start of the agent's first step.
     pub start: Time,
     /// End of its last step.
     pub end: Time,
     /// Disjoint intervals that cover the lifetime, in order.
-    pub spans: Vec<(Time, Time, Activity)>,
+    pub spans: Vec<(Time, Time, AgentActivity)>,
 }
 
-impl AgentTime {
+impl AgentLifetime {
     /// Returns the time spent on an activity.
-    pub fn total(&self, activity: Activity) -> Time {
+    pub fn total(&self, activity: AgentActivity) -> Time {
         let spans = self.spans.iter().filter(|span| span.2 == activity);
         spans.fold(Time::ZERO, |sum, &(start, end, _)| sum + (end - start))
     }
 
     /// Resolves overlapping intervals by the priority of their activities.
-    pub(crate) fn from_intervals(intervals: &[(Time, Time, Activity)]) -> AgentTime {
+    pub(crate) fn from_intervals(intervals: &[(Time, Time, AgentActivity)]) -> AgentLifetime {
         let edges = intervals.iter().flat_map(|&(start, end, activity)| [(start, 1, activity), (end, -1, activity)]);
-        let mut edges: Vec<(Time, i32, Activity)> = edges.collect();
+        let mut edges: Vec<(Time, i32, AgentActivity)> = edges.collect();
         edges.sort_unstable();
         let start = edges.first().map_or(Time::ZERO, |edge| edge.0);
-        let mut time = AgentTime { start, end: start, spans: Vec::new() };
-        let mut open: BTreeMap<Activity, i32> = BTreeMap::new();
+        let mut time = AgentLifetime { start, end: start, spans: Vec::new() };
+        let mut open: BTreeMap<AgentActivity, i32> = BTreeMap::new();
         for (at, change, activity) in edges {
             if at > time.end {
-                let current = open.iter().find(|(_, count)| **count > 0).map_or(Activity::Other, |(first, _)| *first);
+                let current = open.iter().find(|(_, count)| **count > 0).map_or(AgentActivity::Other, |(first, _)| *first);
                 match time.spans.last_mut() {
                     Some(last) if last.2 == current => last.1 = at,
                     _ => time.spans.push((time.end, at, current)),
@@ -90,7 +90,7 @@ impl AgentTime {
 
 /// Splits the lifetime of each agent by activity. Parallel tools count once. A tool that started a subagent counts as
 /// waiting while the subagent runs, and so does a gap in the parent's log.
-pub fn time_split(trace: &Trace) -> Vec<AgentTime> {
+pub fn time_split(trace: &Trace) -> Vec<AgentLifetime> {
     let owners: BTreeMap<&str, usize> = trace.steps.iter().map(|step| (&*step.id, step.agent.index())).collect();
     let mut last_ends = vec![Time::ZERO; trace.header.agents.len()];
     // For each step, the interval in which other agents work on its behalf.
@@ -116,8 +116,8 @@ pub fn time_split(trace: &Trace) -> Vec<AgentTime> {
         };
         let [from, to] = [from, to].map(|at| at.max(step.start).min(last_ends[step.agent.index()]));
         own.push((step.start, from.min(step.end), activity));
-        own.push((from, to, Activity::Agent));
+        own.push((from, to, AgentActivity::Agent));
         own.push((to.min(step.end), step.end, activity));
     }
-    intervals.iter().map(|intervals| AgentTime::from_intervals(intervals)).collect()
+    intervals.iter().map(|intervals| AgentLifetime::from_intervals(intervals)).collect()
 }

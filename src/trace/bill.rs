@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::problem::one_line;
 use crate::team::prices::{BilledTokens, ModelPrices, Prices};
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::usage::Tokens;
+use crate::trace::usage::TokenUsage;
 
 /// Bill of a recorded run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -43,7 +43,7 @@ impl Bill {
     }
 
     /// Adds one call. A call without tokens is free, whatever its model.
-    pub(crate) fn charge(&mut self, model: &str, prices: Option<&ModelPrices>, tokens: Tokens) {
+    pub(crate) fn charge(&mut self, model: &str, prices: Option<&ModelPrices>, tokens: TokenUsage) {
         if tokens.input() + tokens.output == 0 {
             return;
         }

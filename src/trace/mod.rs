@@ -29,7 +29,7 @@ mod usage;
 mod vocabulary;
 mod work;
 
-pub use activity::{Activity, AgentTime, time_split};
+pub use activity::{AgentActivity, AgentLifetime, time_split};
 pub use bill::Bill;
 pub use builder::Builder;
 pub use from_run::RunFacts;
@@ -40,7 +40,7 @@ pub use model::{
 };
 pub use person_time::time_for_persons;
 pub use summary::TraceSummary;
-pub use usage::Tokens;
+pub use usage::TokenUsage;
 pub use work::{RecordedWork, work_of};
 
 #[doc(hidden)]

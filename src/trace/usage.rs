@@ -14,7 +14,7 @@ const SIDE_CALL: &str = "x.side_call";
 /// Token usage by billing category. No token is in two fields.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Tokens {
+pub struct TokenUsage {
     /// Input that was neither read from the prompt cache nor written to it.
     pub fresh_input: u64,
     /// Input read from the cache.
@@ -27,15 +27,15 @@ pub struct Tokens {
     pub output: u64,
 }
 
-impl Tokens {
+impl TokenUsage {
     /// Returns the size of the whole prompt, cached or not.
     pub fn input(self) -> u64 {
         self.fresh_input + self.cache_read + self.cache_write + self.cache_write_1h
     }
 }
 
-impl AddAssign for Tokens {
-    fn add_assign(&mut self, other: Tokens) {
+impl AddAssign for TokenUsage {
+    fn add_assign(&mut self, other: TokenUsage) {
         self.fresh_input += other.fresh_input;
         self.cache_read += other.cache_read;
         self.cache_write += other.cache_write;
@@ -46,12 +46,12 @@ impl AddAssign for Tokens {
 
 impl TraceStep {
     /// Returns the token usage, or `None` if the step records neither input nor output.
-    pub fn tokens(&self) -> Option<Tokens> {
+    pub fn tokens(&self) -> Option<TokenUsage> {
         self.usage.input.or(self.usage.output)?;
         let count = |tokens: Option<u32>| u64::from(tokens.unwrap_or(0));
         let (cache_read, written) = (count(self.usage.cache_read), count(self.usage.cache_write));
         let cache_write_1h = self.more().extra.get(CACHE_WRITE_1H).and_then(Value::as_u64).unwrap_or(0).min(written);
-        Some(Tokens {
+        Some(TokenUsage {
             fresh_input: count(self.usage.input).saturating_sub(cache_read + written),
             cache_read,
             cache_write: written - cache_write_1h,

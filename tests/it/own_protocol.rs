@@ -1,6 +1,6 @@
 //! Protocols from another crate, and the messages in narration, diagrams and traces.
 
-use brooks::architecture::{Context, Event, Hosted, Protocol, ProtocolResult, Registry};
+use brooks::architecture::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry};
 use brooks::engine::Time;
 use brooks::experiment::{LoggedRun, Sweep};
 use brooks::record::Flight;
@@ -21,15 +21,15 @@ impl Protocol for Relay {
     type State = u32;
     type Message = (&'static str, u32);
 
-    fn start(&self, cx: &mut Context<'_, Self::Message>) -> ProtocolResult<u32> {
+    fn start(&self, cx: &mut AgentContext<'_, Self::Message>) -> ProtocolResult<u32> {
         if cx.me().get() == 0 {
             cx.send(AgentId::new(1), ("<hop>", self.hops - 1));
         }
         Ok(0)
     }
 
-    fn on(&self, visits: &mut u32, event: Event<Self::Message>, cx: &mut Context<'_, Self::Message>) -> ProtocolResult {
-        let Event::Message(_, (name, left)) = event else { return Ok(()) };
+    fn on(&self, visits: &mut u32, event: AgentEvent<Self::Message>, cx: &mut AgentContext<'_, Self::Message>) -> ProtocolResult {
+        let AgentEvent::Message(_, (name, left)) = event else { return Ok(()) };
         assert!(!self.panics, "boom");
         *visits += 1;
         match left {

@@ -2,7 +2,6 @@
 #![expect(clippy::float_cmp, reason = "the values are those of the file, not computed")]
 
 use std::collections::BTreeSet;
-use std::path::Path;
 use std::sync::Arc;
 
 use brooks::engine::Dist;

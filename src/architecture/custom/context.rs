@@ -5,7 +5,7 @@ use crate::team::{AgentId, View};
 use crate::workload::{TaskGraph, TaskId};
 
 /// A request of a handler, carried out when the handler returns.
-pub(super) enum Effect<M> {
+pub(super) enum AgentCommand<M> {
     Send(Option<AgentId>, M),
     Timer(Time, M),
     Work(TaskId),
@@ -13,12 +13,12 @@ pub(super) enum Effect<M> {
 }
 
 /// An agent's access to the world. It has no clock and no board: agents learn about each other from messages.
-pub struct Context<'a, M> {
+pub struct AgentContext<'a, M> {
     pub(super) view: View<'a>,
-    pub(super) effects: Vec<Effect<M>>,
+    pub(super) effects: Vec<AgentCommand<M>>,
 }
 
-impl<'a, M> Context<'a, M> {
+impl<'a, M> AgentContext<'a, M> {
     /// Returns the agent that handles the event.
     pub fn me(&self) -> AgentId {
         self.view.me()
@@ -41,26 +41,26 @@ impl<'a, M> Context<'a, M> {
 
     /// Sends a message over the scenario's network.
     pub fn send(&mut self, to: AgentId, message: M) {
-        self.effects.push(Effect::Send(Some(to), message));
+        self.effects.push(AgentCommand::Send(Some(to), message));
     }
 
     /// Sends a message to every other agent.
     pub fn broadcast(&mut self, message: M) {
-        self.effects.push(Effect::Send(None, message));
+        self.effects.push(AgentCommand::Send(None, message));
     }
 
     /// Sets a timer. It cannot be cancelled; put a term or a token in `payload` to recognise a stale one.
     pub fn set_timer(&mut self, after: Time, payload: M) {
-        self.effects.push(Effect::Timer(after, payload));
+        self.effects.push(AgentCommand::Timer(after, payload));
     }
 
     /// Queues a task. The agent starts it once it is free and the dependencies are done, and retries failed attempts.
     pub fn work(&mut self, task: TaskId) {
-        self.effects.push(Effect::Work(task));
+        self.effects.push(AgentCommand::Work(task));
     }
 
     /// Declares this agent the leader of a term. The explorer checks that no term has two.
     pub fn lead(&mut self, term: u32) {
-        self.effects.push(Effect::Lead(term));
+        self.effects.push(AgentCommand::Lead(term));
     }
 }

@@ -3,8 +3,8 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::architecture::custom::context::{Context, Effect};
-use crate::architecture::custom::protocol::{Event, Protocol, ProtocolResult};
+use crate::architecture::custom::context::{AgentContext, AgentCommand};
+use crate::architecture::custom::protocol::{AgentEvent, Protocol, ProtocolResult};
 use crate::architecture::custom::tables::{FALSIFIED, MessageTable, StateTable};
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::Stream;
@@ -53,7 +53,7 @@ impl<P: Protocol> Hosted<P> {
     }
 
     fn start(&self, view: &View<'_>, out: &mut Outbox) -> Slot<P::State> {
-        let mut cx = Context { view: *view, effects: Vec::new() };
+        let mut cx = AgentContext { view: *view, effects: Vec::new() };
         let started = guarded(|| {
             let mut member = Member { state: self.protocol.start(&mut cx)?, queue: Vec::new(), done: Vec::new() };
             self.apply(&mut member, cx, out)?;
@@ -73,7 +73,7 @@ impl<P: Protocol> Hosted<P> {
             && let Some(payload) = self.payload(message).transpose()?
         {
             let event =
-                if message.topic == TIMER { Event::Timer(payload) } else { Event::Message(message.from, payload) };
+                if message.topic == TIMER { AgentEvent::Timer(payload) } else { AgentEvent::Message(message.from, payload) };
             self.handle(&mut member, view, &event, out)?;
         }
         while let Some(place) = member.queue.iter().position(|&task| view.status(task) == Status::Done) {
@@ -81,7 +81,7 @@ impl<P: Protocol> Hosted<P> {
             // Reported once, or a handler that queues the task again would loop forever.
             if let Err(place) = member.done.binary_search(&task) {
                 member.done.insert(place, task);
-                self.handle(&mut member, view, &Event::Done(task), out)?;
+                self.handle(&mut member, view, &AgentEvent::Done(task), out)?;
             }
         }
         Ok(member)
@@ -91,42 +91,42 @@ impl<P: Protocol> Hosted<P> {
         &self,
         member: &mut Member<P::State>,
         view: &View<'_>,
-        event: &Event<P::Message>,
+        event: &AgentEvent<P::Message>,
         out: &mut Outbox,
     ) -> Result<(), String> {
-        let mut cx = Context { view: *view, effects: Vec::new() };
+        let mut cx = AgentContext { view: *view, effects: Vec::new() };
         let handled = guarded(|| {
             self.protocol.on(&mut member.state, event.clone(), &mut cx)?;
             self.apply(member, cx, out)
         });
         handled.map_err(|error| {
             let cause = match event {
-                Event::Message(from, message) => format!("message {message:?} from agent {}", from.get() + 1),
-                Event::Timer(payload) => format!("timer {payload:?}"),
-                Event::Done(task) => format!("the completion of \"{}\"", view.graph()[*task].id),
+                AgentEvent::Message(from, message) => format!("message {message:?} from agent {}", from.get() + 1),
+                AgentEvent::Timer(payload) => format!("timer {payload:?}"),
+                AgentEvent::Done(task) => format!("the completion of \"{}\"", view.graph()[*task].id),
             };
             format!("agent {} failed on {cause}: {error}", view.me().get() + 1)
         })
     }
 
-    fn apply(&self, member: &mut Member<P::State>, cx: Context<'_, P::Message>, out: &mut Outbox) -> ProtocolResult {
+    fn apply(&self, member: &mut Member<P::State>, cx: AgentContext<'_, P::Message>, out: &mut Outbox) -> ProtocolResult {
         let (agents, tasks) = (cx.agents(), cx.graph().len());
         let encode =
             |topic, payload| self.messages().insert(&payload).map(|number| ProtocolMessage::new(topic).with(number));
         for effect in cx.effects {
             match effect {
-                Effect::Send(Some(to), _) if to.get() >= agents => {
+                AgentCommand::Send(Some(to), _) if to.get() >= agents => {
                     return Err(format!("cannot send to index {}: the team size is {agents}", to.get()).into());
                 }
-                Effect::Work(task) if task.index() >= tasks => {
+                AgentCommand::Work(task) if task.index() >= tasks => {
                     return Err(format!("cannot work on index {}: there are {tasks} tasks", task.get()).into());
                 }
-                Effect::Send(Some(to), payload) => out.send(to, encode(MESSAGE, payload)?),
-                Effect::Send(None, payload) => out.broadcast(encode(MESSAGE, payload)?),
-                Effect::Timer(after, payload) => out.remind(after, encode(TIMER, payload)?),
-                Effect::Work(task) if member.queue.contains(&task) => {}
-                Effect::Work(task) => member.queue.push(task),
-                Effect::Lead(term) => out.lead(term),
+                AgentCommand::Send(Some(to), payload) => out.send(to, encode(MESSAGE, payload)?),
+                AgentCommand::Send(None, payload) => out.broadcast(encode(MESSAGE, payload)?),
+                AgentCommand::Timer(after, payload) => out.remind(after, encode(TIMER, payload)?),
+                AgentCommand::Work(task) if member.queue.contains(&task) => {}
+                AgentCommand::Work(task) => member.queue.push(task),
+                AgentCommand::Lead(term) => out.lead(term),
             }
         }
         Ok(())

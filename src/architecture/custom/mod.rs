@@ -6,7 +6,7 @@ mod parameters;
 mod protocol;
 mod tables;
 
-pub use context::Context;
+pub use context::AgentContext;
 pub use hosted::Hosted;
 pub use parameters::Parameters;
-pub use protocol::{Event, Protocol, ProtocolResult};
+pub use protocol::{AgentEvent, Protocol, ProtocolResult};

@@ -4,7 +4,7 @@ use std::error::Error;
 use std::fmt::Debug;
 use std::hash::Hash;
 
-use crate::architecture::custom::context::Context;
+use crate::architecture::custom::context::AgentContext;
 use crate::team::AgentId;
 use crate::workload::TaskId;
 
@@ -14,12 +14,12 @@ pub type ProtocolResult<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
 /// Something that happens to an agent.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub enum Event<M> {
+pub enum AgentEvent<M> {
     /// A message from this agent arrived.
     Message(AgentId, M),
-    /// A timer set with [`Context::set_timer`] fired.
+    /// A timer set with [`AgentContext::set_timer`] fired.
     Timer(M),
-    /// A task passed to [`Context::work`] is done, by this agent or by a faster one.
+    /// A task passed to [`AgentContext::work`] is done, by this agent or by a faster one.
     Done(TaskId),
 }
 
@@ -38,7 +38,7 @@ pub trait Protocol: Send + Sync + 'static {
     /// # Errors
     ///
     /// Any error ends the run.
-    fn start(&self, cx: &mut Context<'_, Self::Message>) -> ProtocolResult<Self::State>;
+    fn start(&self, cx: &mut AgentContext<'_, Self::Message>) -> ProtocolResult<Self::State>;
 
     /// Handles an event, in no simulated time.
     ///
@@ -48,8 +48,8 @@ pub trait Protocol: Send + Sync + 'static {
     fn on(
         &self,
         state: &mut Self::State,
-        event: Event<Self::Message>,
-        cx: &mut Context<'_, Self::Message>,
+        event: AgentEvent<Self::Message>,
+        cx: &mut AgentContext<'_, Self::Message>,
     ) -> ProtocolResult;
 
     /// Checks the states of all agents after every event.

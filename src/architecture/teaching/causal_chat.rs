@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::architecture::Architecture;
-use crate::architecture::custom::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
 
 /// With `vector_clocks: false` an agent reads each post as it arrives.
 pub(in crate::architecture) fn causal_chat(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
@@ -37,7 +37,7 @@ struct Reader {
 }
 
 impl Reader {
-    fn post(&mut self, cx: &mut Context<'_, Post>) {
+    fn post(&mut self, cx: &mut AgentContext<'_, Post>) {
         let author = cx.me().index();
         self.clock[author] += 1;
         cx.broadcast(Post { author, clock: self.clock });
@@ -52,7 +52,7 @@ impl Protocol for CausalChat {
     type State = Reader;
     type Message = Post;
 
-    fn start(&self, cx: &mut Context<'_, Post>) -> ProtocolResult<Reader> {
+    fn start(&self, cx: &mut AgentContext<'_, Post>) -> ProtocolResult<Reader> {
         let mut reader = Reader { clock: [0; 2], held: Vec::new() };
         if cx.agents() == 1 {
             cx.tasks().iter().for_each(|&task| cx.work(task));
@@ -62,8 +62,8 @@ impl Protocol for CausalChat {
         Ok(reader)
     }
 
-    fn on(&self, reader: &mut Reader, event: Event<Post>, cx: &mut Context<'_, Post>) -> ProtocolResult {
-        let Event::Message(_, post) = event else { return Ok(()) };
+    fn on(&self, reader: &mut Reader, event: AgentEvent<Post>, cx: &mut AgentContext<'_, Post>) -> ProtocolResult {
+        let AgentEvent::Message(_, post) = event else { return Ok(()) };
         reader.held.push(post);
         while let Some(next) =
             reader.held.iter().position(|post| !self.vector_clocks || reader.has_read_causes_of(post))

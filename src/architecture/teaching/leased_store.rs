@@ -5,7 +5,7 @@
 use std::fmt;
 
 use crate::architecture::Architecture;
-use crate::architecture::custom::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
 use crate::engine::Time;
 use crate::team::AgentId;
 
@@ -34,68 +34,68 @@ enum Kind {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Message(Kind, u32);
+struct StoreMessage(Kind, u32);
 
-impl fmt::Debug for Message {
+impl fmt::Debug for StoreMessage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}, token {}", format!("{:?}", self.0).to_lowercase(), self.1)
     }
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-struct Node {
+struct StoreNode {
     /// The store's latest token, or the latest one acknowledged to a writer.
     token: u32,
     /// Tokens of the writes that the store has applied.
     applied: Vec<u32>,
 }
 
-impl Node {
-    fn grant(&mut self, cx: &mut Context<'_, Message>) {
+impl StoreNode {
+    fn grant(&mut self, cx: &mut AgentContext<'_, StoreMessage>) {
         let writer = AgentId::new((1 + self.token % (cx.agents() - 1).max(1)) % cx.agents());
         self.token += 1;
-        cx.send(writer, Message(Kind::Lease, self.token));
-        cx.set_timer(LEASE, Message(Kind::Expiry, self.token));
+        cx.send(writer, StoreMessage(Kind::Lease, self.token));
+        cx.set_timer(LEASE, StoreMessage(Kind::Expiry, self.token));
     }
 }
 
 impl Protocol for LeasedStore {
-    type State = Node;
-    type Message = Message;
+    type State = StoreNode;
+    type Message = StoreMessage;
 
-    fn start(&self, cx: &mut Context<'_, Message>) -> ProtocolResult<Node> {
-        let mut node = Node::default();
+    fn start(&self, cx: &mut AgentContext<'_, StoreMessage>) -> ProtocolResult<StoreNode> {
+        let mut node = StoreNode::default();
         if cx.me() == STORE {
             node.grant(cx);
         }
         Ok(node)
     }
 
-    fn on(&self, node: &mut Node, event: Event<Message>, cx: &mut Context<'_, Message>) -> ProtocolResult {
+    fn on(&self, node: &mut StoreNode, event: AgentEvent<StoreMessage>, cx: &mut AgentContext<'_, StoreMessage>) -> ProtocolResult {
         match event {
-            Event::Message(_, Message(Kind::Lease, token)) => {
-                cx.send(STORE, Message(Kind::Write, token));
-                cx.set_timer(RETRY, Message(Kind::Retry, token));
+            AgentEvent::Message(_, StoreMessage(Kind::Lease, token)) => {
+                cx.send(STORE, StoreMessage(Kind::Write, token));
+                cx.set_timer(RETRY, StoreMessage(Kind::Retry, token));
             }
-            Event::Message(_, Message(Kind::Write, token)) if self.fencing && token < node.token => {}
-            Event::Message(writer, Message(Kind::Write, token)) => {
+            AgentEvent::Message(_, StoreMessage(Kind::Write, token)) if self.fencing && token < node.token => {}
+            AgentEvent::Message(writer, StoreMessage(Kind::Write, token)) => {
                 if !(self.idempotent && node.applied.contains(&token)) {
                     node.applied.push(token);
                 }
-                cx.send(writer, Message(Kind::Ack, token));
+                cx.send(writer, StoreMessage(Kind::Ack, token));
                 cx.tasks().iter().for_each(|&task| cx.work(task));
             }
-            Event::Message(_, Message(Kind::Ack, token)) => node.token = node.token.max(token),
-            Event::Timer(Message(Kind::Retry, token)) if node.token < token => {
-                cx.send(STORE, Message(Kind::Write, token));
+            AgentEvent::Message(_, StoreMessage(Kind::Ack, token)) => node.token = node.token.max(token),
+            AgentEvent::Timer(StoreMessage(Kind::Retry, token)) if node.token < token => {
+                cx.send(STORE, StoreMessage(Kind::Write, token));
             }
-            Event::Timer(Message(Kind::Expiry, _)) if node.applied.is_empty() => node.grant(cx),
+            AgentEvent::Timer(StoreMessage(Kind::Expiry, _)) if node.applied.is_empty() => node.grant(cx),
             _ => {}
         }
         Ok(())
     }
 
-    fn invariant(&self, nodes: &[&Node]) -> ProtocolResult {
+    fn invariant(&self, nodes: &[&StoreNode]) -> ProtocolResult {
         match nodes[STORE.index()].applied[..] {
             [.., newer, older] if older < newer => Err(format!("token {older} overwrote token {newer}").into()),
             [.., first, second] if first == second => Err(format!("write {first} was applied twice").into()),

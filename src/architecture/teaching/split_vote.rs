@@ -6,7 +6,7 @@
 use std::fmt;
 
 use crate::architecture::Architecture;
-use crate::architecture::custom::{Context, Event, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
 
 /// `quorum` is the number of equal votes that decide; by default more than two thirds of the team.
 pub(in crate::architecture) fn split_vote(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
@@ -36,16 +36,16 @@ impl Protocol for SplitVote {
     type State = Voter;
     type Message = Vote;
 
-    fn start(&self, cx: &mut Context<'_, Vote>) -> ProtocolResult<Voter> {
+    fn start(&self, cx: &mut AgentContext<'_, Vote>) -> ProtocolResult<Voter> {
         let vote = Vote(if cx.me().get().is_multiple_of(2) { 'A' } else { 'B' });
         let mut voter = Voter { votes: vec![None; cx.agents() as usize], decision: None };
         cx.broadcast(vote);
-        self.on(&mut voter, Event::Message(cx.me(), vote), cx)?;
+        self.on(&mut voter, AgentEvent::Message(cx.me(), vote), cx)?;
         Ok(voter)
     }
 
-    fn on(&self, voter: &mut Voter, event: Event<Vote>, cx: &mut Context<'_, Vote>) -> ProtocolResult {
-        let Event::Message(from, vote) = event else { return Ok(()) };
+    fn on(&self, voter: &mut Voter, event: AgentEvent<Vote>, cx: &mut AgentContext<'_, Vote>) -> ProtocolResult {
+        let AgentEvent::Message(from, vote) = event else { return Ok(()) };
         voter.votes[from.index()].get_or_insert(vote);
         let quorum = self.quorum.unwrap_or(2 * voter.votes.len() / 3 + 1);
         if voter.votes.iter().filter(|&&other| other == Some(vote)).count() >= quorum {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 
-use crate::cli::args::common::{Count, ScenarioArgs, threads};
+use crate::cli::args::common::{TypedCount, ScenarioArgs, threads};
 
 #[derive(Debug, Args)]
 pub struct CheckArgs {
@@ -18,7 +18,7 @@ pub struct CheckArgs {
     #[arg(long, value_name = "[METRIC=]PERCENT")]
     pub tolerance: Vec<String>,
     /// Maximum runs per point; beyond it the check is inconclusive [default: 10 times those of the baseline]
-    #[arg(long, value_name = "RUNS", value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(long, value_name = "RUNS", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: Option<u64>,
     /// Accept only identical results
     #[arg(long)]
@@ -58,7 +58,7 @@ pub struct RecordArgs {
     #[arg(short, long)]
     pub architecture: Option<String>,
     /// Runs per point [default: the number in the scenario, within 10 to 200]
-    #[arg(short, long, value_parser = Count(clap::value_parser!(u64).range(2..=1_000_000)))]
+    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64).range(2..=1_000_000)))]
     pub reps: Option<u64>,
     /// Baseline file to write [default: baselines/NAME.json, with the name of the scenario]
     #[arg(short, long, value_name = "FILE.json")]

@@ -87,9 +87,9 @@ pub struct ScenarioArgs {
 
 /// Wraps a parser of whole numbers so that it also reads `10k` and `1_000`.
 #[derive(Clone)]
-pub(super) struct Count<P>(pub(super) P);
+pub(super) struct TypedCount<P>(pub(super) P);
 
-impl<P: TypedValueParser> TypedValueParser for Count<P> {
+impl<P: TypedValueParser> TypedValueParser for TypedCount<P> {
     type Value = P::Value;
 
     fn parse_ref(

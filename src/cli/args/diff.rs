@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::cli::args::common::{Count, PageArgs};
+use crate::cli::args::common::{TypedCount, PageArgs};
 
 #[derive(Debug, Args)]
 pub struct DiffArgs {
@@ -23,6 +23,6 @@ pub struct DiffArgs {
     #[command(flatten)]
     pub page: PageArgs,
     /// Replications of a scenario [default: the number in the scenario]
-    #[arg(short, long, value_parser = Count(clap::value_parser!(u64).range(1..=1_000_000)))]
+    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64).range(1..=1_000_000)))]
     pub reps: Option<u64>,
 }

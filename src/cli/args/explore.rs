@@ -3,7 +3,7 @@
 use clap::Args;
 
 use crate::cli::args::ScenarioArgs;
-use crate::cli::args::common::Count;
+use crate::cli::args::common::TypedCount;
 use crate::simulation::explorer::Property;
 
 /// Most faults of a kind.
@@ -33,7 +33,7 @@ pub struct ExploreArgs {
     pub time_outs: Option<u32>,
     /// Maximum number of states
     #[arg(long, value_name = "N", default_value_t = 10_000_000)]
-    #[arg(value_parser = Count(clap::value_parser!(u32).range(1..)))]
+    #[arg(value_parser = TypedCount(clap::value_parser!(u32).range(1..)))]
     pub states: u32,
     /// Maximum memory for the states: 500MB, 2GB
     #[arg(long, value_name = "SIZE", default_value = "1GB", value_parser = bytes)]

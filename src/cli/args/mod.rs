@@ -19,7 +19,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
 pub(super) use common::file_of;
-use common::{Count, DecimalChoice, threads};
+use common::{TypedCount, DecimalChoice, threads};
 
 #[doc(hidden)]
 pub use crate::compat::paths::cli_args::*;
@@ -157,13 +157,13 @@ pub struct SweepArgs {
     #[command(flatten)]
     pub page: PageArgs,
     /// Replications per point [default: the number in the scenario]
-    #[arg(short, long, value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
     /// Replicate until the 95% interval of every mean makespan is within this fraction of it, such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with_all = ["reps", "dry_run"], group = "until", value_parser = share)]
     pub precision: Option<f64>,
     /// Maximum replications with --precision
-    #[arg(long, default_value_t = 100_000, requires = "until", value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(long, default_value_t = 100_000, requires = "until", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
     /// Points to run: grid is every combination, lhs:K a Latin hypercube of K points, sobol:K a scrambled Sobol
     /// sequence, both between the least and the greatest value of each axis
@@ -292,13 +292,13 @@ pub struct CompareArgs {
     #[command(flatten)]
     pub page: PageArgs,
     /// Replications [default: the number in the scenario]
-    #[arg(short, long, value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
     /// Replicate until the 95% interval of every mean makespan is within this fraction of it, such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with = "reps", value_parser = share)]
     pub precision: Option<f64>,
     /// Maximum replications with --precision
-    #[arg(long, default_value_t = 100_000, requires = "precision", value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(long, default_value_t = 100_000, requires = "precision", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
     /// Number of threads [default: all cores]
     #[arg(short, long, value_parser = threads)]
@@ -314,7 +314,7 @@ pub struct OptimalArgs {
     pub objective: Goal,
     /// Maximum team size; all sizes from 1 are candidates [default: the axis of the scenario, or 8]
     #[arg(long, value_name = "N", conflicts_with = "agents")]
-    #[arg(value_parser = Count(clap::value_parser!(u32).range(1..=100_000)))]
+    #[arg(value_parser = TypedCount(clap::value_parser!(u32).range(1..=100_000)))]
     pub max_agents: Option<u32>,
     /// Architectures, separated by commas [default: those on the axis of the scenario, or all]
     #[arg(short, long, value_delimiter = ',')]
@@ -346,10 +346,10 @@ pub struct OptimalArgs {
     pub indifference: f64,
     /// Replications of every team before the choice [default: the number in the scenario, at least 100, or 1,000 with a
     /// deadline]
-    #[arg(short, long, value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
     /// Maximum replications of a team
-    #[arg(long, default_value_t = 100_000, value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(long, default_value_t = 100_000, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
     /// Number of threads [default: all cores]
     #[arg(short, long, value_parser = threads)]
@@ -437,7 +437,7 @@ pub struct FitArgs {
     #[command(flatten)]
     pub page: PageArgs,
     /// Bootstrap resamples for the interval of the peak
-    #[arg(long, default_value_t = 2000, value_parser = Count(clap::value_parser!(u32).range(0..=1_000_000)))]
+    #[arg(long, default_value_t = 2000, value_parser = TypedCount(clap::value_parser!(u32).range(0..=1_000_000)))]
     pub resamples: u32,
 }
 

@@ -2,7 +2,7 @@
 
 use clap::{Args, ValueEnum};
 
-use crate::cli::args::common::Count;
+use crate::cli::args::common::TypedCount;
 
 #[derive(Clone, Debug, Args)]
 pub struct Questions {
@@ -37,7 +37,7 @@ pub struct Questions {
     pub scan: u32,
     /// Bootstrap resamples for the intervals of --sensitivity
     #[arg(long, value_name = "N", default_value_t = 1000)]
-    #[arg(value_parser = Count(clap::value_parser!(u32).range(0..=1_000_000)))]
+    #[arg(value_parser = TypedCount(clap::value_parser!(u32).range(0..=1_000_000)))]
     #[arg(requires = "sensitivity")]
     pub resamples: u32,
 }

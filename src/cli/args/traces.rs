@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use crate::cli::args::common::{Count, DecimalChoice, PageArgs, PriceArgs, file_of, threads};
+use crate::cli::args::common::{TypedCount, DecimalChoice, PageArgs, PriceArgs, file_of, threads};
 
 /// Recorded runs.
 #[derive(Clone, Debug, Default, Args)]
@@ -137,13 +137,13 @@ pub struct ValidateArgs {
     #[arg(long, value_delimiter = ',')]
     pub by: Vec<String>,
     /// Simulated runs per cell
-    #[arg(short, long, default_value_t = 1000, value_parser = Count(clap::value_parser!(u64)))]
+    #[arg(short, long, default_value_t = 1000, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: u64,
     /// Minimum completed runs of a cell; cells with fewer count only for the completion rate
     #[arg(long, default_value_t = 2, value_name = "RUNS")]
     pub min_runs: usize,
     /// Random splits of a cell into halves for the noise floor
-    #[arg(long, default_value_t = 200, value_parser = Count(clap::value_parser!(u64).range(0..=100_000)))]
+    #[arg(long, default_value_t = 200, value_parser = TypedCount(clap::value_parser!(u64).range(0..=100_000)))]
     pub splits: u64,
     /// Number of threads [default: all cores]
     #[arg(short, long, value_parser = threads)]
@@ -220,7 +220,7 @@ pub struct AnomaliesArgs {
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub set: Vec<String>,
     /// Replications of the scenario; the first is the run of `brooks run`
-    #[arg(short, long, default_value_t = 1, value_parser = Count(clap::value_parser!(u64).range(1..)))]
+    #[arg(short, long, default_value_t = 1, value_parser = TypedCount(clap::value_parser!(u64).range(1..)))]
     pub reps: u64,
     /// Format of the files (see `brooks list importers`) [default: detected]
     #[arg(long, value_name = "FORMAT")]

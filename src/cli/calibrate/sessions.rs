@@ -9,7 +9,7 @@ use crate::cli::args::{CalibrateArgs, TraceArgs};
 use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::traces;
-use crate::prediction::calibration::tool_loop::{self, LoopCalibration, Session};
+use crate::prediction::calibration::tool_loop::{self, LoopCalibration, LoggedSession};
 use crate::problem::plural;
 use crate::report::calibrate::tool_loop::LoopReport;
 use crate::scenario::PriceFile;
@@ -18,7 +18,7 @@ use crate::trace::Trace;
 /// The logs to learn from, and the number of others by reason.
 #[derive(Default)]
 pub(super) struct Logs {
-    sessions: Vec<Session>,
+    sessions: Vec<LoggedSession>,
     unused: BTreeMap<&'static str, usize>,
 }
 
@@ -26,8 +26,8 @@ impl Logs {
     /// Adds a log, unless it is not of the given `model`.
     pub(super) fn add(&mut self, trace: &Trace, model: Option<&str>) {
         let is_of =
-            |session: &Session| model.is_none() || session.model() == model || trace.label("model").as_deref() == model;
-        match Session::of(trace) {
+            |session: &LoggedSession| model.is_none() || session.model() == model || trace.label("model").as_deref() == model;
+        match LoggedSession::of(trace) {
             Some(session) if is_of(&session) => self.sessions.push(session),
             Some(_) => self.leave_out("of another model", 1),
             None => self.leave_out("without a timed model call", 1),

@@ -7,7 +7,7 @@ use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::threads::on_threads;
 use crate::cli::traces;
-use crate::prediction::validation::team_logs::{self, AgentLog, COMPARED, Predicted, RecordedTeam, TeamScore};
+use crate::prediction::validation::team_logs::{self, TeamMemberLog, COMPARED, Predicted, RecordedTeam, TeamScore};
 use crate::problem::plural;
 use crate::report;
 use crate::report::render::number::{percent, significant};
@@ -40,7 +40,7 @@ pub(super) fn validate(
     let mut logs = Vec::new();
     // Peers are matched by file name, and a trace lists its files only together with their checksums.
     traces::read_all(console, inputs, true, &mut |trace| {
-        logs.push(AgentLog::of(&trace));
+        logs.push(TeamMemberLog::of(&trace));
         Ok(())
     })?;
     let mut teams = team_logs::recorded_teams(&logs);

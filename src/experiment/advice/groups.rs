@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
-use crate::experiment::advice::rule::{Candidate, Choice, Goal, choose};
+use crate::experiment::advice::rule::{Candidate, TeamChoice, AdviceGoal, choose};
 use crate::experiment::result::{SweepResult, is_agents};
 
 /// Keys that a user chooses. Any other axis, such as an error rate, is a condition of the job.
@@ -45,7 +45,7 @@ pub(crate) struct SweepAdvice {
     /// Indices of the other axes with several values.
     pub(crate) conditions: Vec<usize>,
     /// Rows under equal conditions, with the choice among them.
-    pub(crate) groups: Vec<(Vec<usize>, Option<Choice>)>,
+    pub(crate) groups: Vec<(Vec<usize>, Option<TeamChoice>)>,
     candidates: Vec<Option<Candidate>>,
 }
 
@@ -85,10 +85,10 @@ impl SweepAdvice {
     }
 
     /// Applies the rule to some rows. The indices of the result are those of the sweep's rows.
-    pub(crate) fn choose(&self, rows: &[usize]) -> Option<Choice> {
+    pub(crate) fn choose(&self, rows: &[usize]) -> Option<TeamChoice> {
         let (rows, teams): (Vec<usize>, Vec<Candidate>) =
             rows.iter().filter_map(|&row| Some((row, self.candidates[row]?))).unzip();
-        Some(choose(&teams, &Goal::default())?.reindexed(&rows))
+        Some(choose(&teams, &AdviceGoal::default())?.reindexed(&rows))
     }
 }
 

@@ -22,7 +22,7 @@ pub fn is_reliable(row: &PointResult) -> bool {
 /// What the user wants. The default asks for the cheapest team within 10 % of the fastest.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Goal {
+pub struct AdviceGoal {
     /// Time in seconds within which 9 in 10 runs must finish. The cheapest team that does is advised.
     pub deadline: Option<f64>,
     /// Limit on the mean cost, in the unit of [`Candidate::cost`].
@@ -33,9 +33,9 @@ pub struct Goal {
     pub time_tolerance: f64,
 }
 
-impl Default for Goal {
-    fn default() -> Goal {
-        Goal { deadline: None, budget: None, value_of_hour: None, time_tolerance: TIME_TOLERANCE }
+impl Default for AdviceGoal {
+    fn default() -> AdviceGoal {
+        AdviceGoal { deadline: None, budget: None, value_of_hour: None, time_tolerance: TIME_TOLERANCE }
     }
 }
 
@@ -90,7 +90,7 @@ impl Candidate {
 /// The outcome of [`choose`]. Indices refer to its candidates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Choice {
+pub struct TeamChoice {
     /// The advised team.
     pub team: usize,
     /// The fastest team of acceptable quality, whatever it costs.
@@ -105,11 +105,11 @@ pub struct Choice {
     pub(crate) wins_by_size: bool,
 }
 
-impl Choice {
+impl TeamChoice {
     /// Translates a choice among some teams, whose own indices are `indices`.
-    pub(crate) fn reindexed(self, indices: &[usize]) -> Choice {
+    pub(crate) fn reindexed(self, indices: &[usize]) -> TeamChoice {
         let lower_quality = self.lower_quality.map(|index| indices[index]);
-        Choice { team: indices[self.team], fastest: indices[self.fastest], lower_quality, ..self }
+        TeamChoice { team: indices[self.team], fastest: indices[self.fastest], lower_quality, ..self }
     }
 }
 
@@ -117,7 +117,7 @@ impl Choice {
 ///
 /// The budget and the deadline narrow the field first, then quality. Of the rest, the cheapest team that is fast enough
 /// wins. Where costs tie, the smaller team wins, then the faster one, then the first.
-pub fn choose(teams: &[Candidate], goal: &Goal) -> Option<Choice> {
+pub fn choose(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
     let is_usable = |team: &Candidate| team.is_eligible && team.time.is_finite() && team.cost.is_finite();
     let mut field = Field(teams.iter().enumerate().filter(|(_, team)| is_usable(team)).collect());
     let fastest = field.with_good_quality().least(|team| team.time)?.0;
@@ -127,7 +127,7 @@ pub fn choose(teams: &[Candidate], goal: &Goal) -> Option<Choice> {
     let lower_quality = field.winner(goal).filter(|winner| good.0.iter().all(|(index, _)| index != winner));
     let team = good.winner(goal)?;
     let wins_by_size = teams[fastest].cost < teams[team].cost;
-    Some(Choice { team, fastest, lower_quality, misses_deadline, misses_budget, wins_by_size })
+    Some(TeamChoice { team, fastest, lower_quality, misses_deadline, misses_budget, wins_by_size })
 }
 
 /// The candidates that are still in the running, with their indices.
@@ -167,7 +167,7 @@ impl<'a> Field<'a> {
         Field(teams)
     }
 
-    fn winner(mut self, goal: &Goal) -> Option<usize> {
+    fn winner(mut self, goal: &AdviceGoal) -> Option<usize> {
         if let Some(hour) = goal.value_of_hour {
             self.keep_near_least(|team| team.cost + hour * team.time / 3600.0, 0.0);
         } else {

@@ -11,7 +11,7 @@ mod steps;
 
 use std::ops::Range;
 
-use crate::experiment::advice::{Candidate, Choice, Goal, TeamAdvice, TeamOutcome, TriedTeam, advise, choose};
+use crate::experiment::advice::{Candidate, TeamChoice, AdviceGoal, TeamAdvice, TeamOutcome, TriedTeam, advise, choose};
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
@@ -407,14 +407,14 @@ impl OptimalResult {
     }
 
     /// Applies the rule of all commands to the teams within the limits; none if the objective is cost or quality alone.
-    pub(crate) fn rule_choice(&self) -> Option<Choice> {
+    pub(crate) fn rule_choice(&self) -> Option<TeamChoice> {
         let value_of_hour = match self.question.objective {
             Objective::Time => None,
             Objective::CostWithTime => Some(3600.0 * self.question.pays.second()),
             Objective::Cost | Objective::Quality => return None,
         };
         // The standings already reflect the limits, at the confidence that was asked for.
-        let goal = Goal { deadline: self.question.deadline.map(|_| f64::INFINITY), value_of_hour, ..Goal::default() };
+        let goal = AdviceGoal { deadline: self.question.deadline.map(|_| f64::INFINITY), value_of_hour, ..AdviceGoal::default() };
         let candidate = |index: usize| Some((index, self.outcome(&self.teams[index])?.candidate(self.has_prices)));
         let (indices, teams): (Vec<usize>, Vec<Candidate>) = (0..self.teams.len()).filter_map(candidate).unzip();
         Some(choose(&teams, &goal)?.reindexed(&indices))

@@ -4,14 +4,14 @@
 //! that all commands share. It does no IO. `report::forecast` renders it.
 //!
 //! ```
-//! use brooks::experiment::advice::Goal;
+//! use brooks::experiment::advice::AdviceGoal;
 //! use brooks::plan::{Plan, ReadOptions};
 //! use brooks::prediction::forecast::Forecast;
 //! use brooks::scenario::PlanSettings;
 //!
 //! let text = "id,time,files\napi,30m,api.rs\nui,30m,ui.rs\n";
 //! let plan = Plan::parse("plan.csv", text.as_bytes(), ReadOptions::default())?;
-//! let forecast = Forecast::new(&plan, &PlanSettings::default(), Goal::default())?;
+//! let forecast = Forecast::new(&plan, &PlanSettings::default(), AdviceGoal::default())?;
 //! assert!(forecast.advice().time_s.mean < forecast.teams()[0].time_s.mean);
 //! # Ok::<(), brooks::problem::Problems>(())
 //! ```

@@ -1,7 +1,7 @@
 //! The forecast of one job.
 
 use crate::architecture::Registry;
-use crate::experiment::advice::{Choice, Goal, choose};
+use crate::experiment::advice::{TeamChoice, AdviceGoal, choose};
 use crate::plan::{Plan, Reading, RepoHistory};
 use crate::prediction::forecast::schedule::TaskSchedule;
 use crate::prediction::forecast::teams::{self, TeamForecast};
@@ -16,8 +16,8 @@ const LARGEST_RECORDED_TEAM: u32 = 5;
 #[derive(Clone)]
 pub struct Forecast {
     pub(crate) file: ScenarioFile,
-    pub(crate) goal: Goal,
-    pub(crate) choice: Choice,
+    pub(crate) goal: AdviceGoal,
+    pub(crate) choice: TeamChoice,
     pub(crate) history: Option<RepoHistory>,
     /// The advice without the rate limit, if there is one.
     pub(crate) unlimited: Option<TeamForecast>,
@@ -34,7 +34,7 @@ impl Forecast {
     /// # Errors
     ///
     /// A setting or a task size is out of range, or as for [`Forecast::of_scenario`].
-    pub fn new(plan: &Plan, settings: &PlanSettings, goal: Goal) -> Result<Forecast, Problems> {
+    pub fn new(plan: &Plan, settings: &PlanSettings, goal: AdviceGoal) -> Result<Forecast, Problems> {
         let mut forecast = Forecast::of_reading(plan, settings, goal)?;
         if let Some(other) = plan.alternative() {
             // A chain needs no simulation: only one agent can work on it.
@@ -60,7 +60,7 @@ impl Forecast {
     /// # Errors
     ///
     /// A team is invalid, one agent does not finish the job, or the goal is in dollars and there are no prices.
-    pub fn of_scenario(file: ScenarioFile, goal: Goal) -> Result<Forecast, Problems> {
+    pub fn of_scenario(file: ScenarioFile, goal: AdviceGoal) -> Result<Forecast, Problems> {
         let mut assumptions: Vec<String> = file.plan().map(Plan::summary).into_iter().collect();
         assumptions.push(format!("tasks, agents and prices as in the scenario \"{}\"", file.name()));
         let others = file.axes().iter().filter(|axis| axis.path != TEAM_SIZE && axis.path != "architecture");
@@ -68,7 +68,7 @@ impl Forecast {
         Forecast::simulate(file, goal, assumptions)
     }
 
-    fn of_reading(plan: &Plan, settings: &PlanSettings, goal: Goal) -> Result<Forecast, Problems> {
+    fn of_reading(plan: &Plan, settings: &PlanSettings, goal: AdviceGoal) -> Result<Forecast, Problems> {
         let PlanScenario { yaml, assumptions } = PlanScenario::new(plan, settings);
         let mut forecast = Forecast::simulate(
             ScenarioFile::of_plan(plan, &yaml, &no_files(), Registry::default())?,
@@ -79,7 +79,7 @@ impl Forecast {
         Ok(forecast)
     }
 
-    fn simulate(file: ScenarioFile, goal: Goal, mut assumptions: Vec<String>) -> Result<Forecast, Problems> {
+    fn simulate(file: ScenarioFile, goal: AdviceGoal, mut assumptions: Vec<String>) -> Result<Forecast, Problems> {
         let scenario = file.scenario()?;
         if file.is_scaled() {
             return Err(refusal(

@@ -13,7 +13,7 @@ use crate::problem::Problems;
 use crate::scaling::stats::quantile;
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
-use crate::trace::{Tokens, Trace, TraceStep, time_for_persons, time_split};
+use crate::trace::{TokenUsage, Trace, TraceStep, time_for_persons, time_split};
 
 /// The compared metrics, and their names in a table.
 pub(crate) const COMPARED: [(&str, &str); 3] =
@@ -23,7 +23,7 @@ pub(crate) const COMPARED: [(&str, &str); 3] =
 type Totals = [f64; 3];
 
 /// What validation needs of one log.
-pub(crate) struct AgentLog {
+pub(crate) struct TeamMemberLog {
     /// Its folder, and its file name without extensions.
     place: (String, String),
     totals: Totals,
@@ -33,20 +33,20 @@ pub(crate) struct AgentLog {
     subagents: Vec<(Time, Time)>,
 }
 
-impl AgentLog {
-    pub(crate) fn of(trace: &Trace) -> AgentLog {
+impl TeamMemberLog {
+    pub(crate) fn of(trace: &Trace) -> TeamMemberLog {
         let path = trace.header.source.files.first().map_or(&trace.header.trace, |(path, _)| path);
         let (folder, file) = path.rsplit_once(['/', '\\']).unwrap_or(("", path));
         let name = file.split(".json").next().unwrap_or(file);
         let start = trace.steps.iter().map(|step| step.start).min().unwrap_or_default();
         let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
         let calls = trace.steps.iter().filter(|step| step.is_call() && !step.is_side_call()).count();
-        let input: u64 = trace.steps.iter().filter_map(TraceStep::tokens).map(Tokens::input).sum();
+        let input: u64 = trace.steps.iter().filter_map(TraceStep::tokens).map(TokenUsage::input).sum();
         let agents = trace.header.agents.iter().zip(time_split(trace));
         let spawned = agents.filter(|(agent, time)| agent.spawned_by.is_some() && time.start < time.end);
         let mut subagents: Vec<_> = spawned.map(|(_, time)| (time.start, time.end)).collect();
         subagents.sort_unstable();
-        AgentLog {
+        TeamMemberLog {
             place: (folder.to_owned(), name.to_owned()),
             totals: [(end - start - time_for_persons(trace)).as_secs(), calls as f64, input as f64],
             peers: trace.header.agents.iter().filter(|agent| agent.spawned_by.is_none()).count().max(1),
@@ -95,7 +95,7 @@ pub(crate) struct RecordedTeam {
 }
 
 /// Finds the teams in logs.
-pub(crate) fn recorded_teams(logs: &[AgentLog]) -> Vec<RecordedTeam> {
+pub(crate) fn recorded_teams(logs: &[TeamMemberLog]) -> Vec<RecordedTeam> {
     let (mut runs, mut solos) = (BTreeMap::<_, Vec<Totals>>::new(), BTreeMap::<_, Vec<Totals>>::new());
     let mut teams = Vec::new();
     for log in logs {

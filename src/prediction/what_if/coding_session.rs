@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use crate::prediction::calibration::tool_loop::Session;
-use crate::team::tool_loop::{Context, ToolLoop};
-use crate::trace::{RecordedWork, Tokens, Trace, TraceStep};
+use crate::prediction::calibration::tool_loop::LoggedSession;
+use crate::team::tool_loop::{LoopContext, ToolLoop};
+use crate::trace::{RecordedWork, TokenUsage, Trace, TraceStep};
 
 /// The calls of a session.
 pub(super) struct CodingSession<'a> {
     trace: &'a Trace,
-    calls: Vec<(&'a TraceStep, Tokens)>,
+    calls: Vec<(&'a TraceStep, TokenUsage)>,
 }
 
 impl<'a> CodingSession<'a> {
@@ -18,7 +18,7 @@ impl<'a> CodingSession<'a> {
         let calls = trace.steps.iter().filter(|step| is_call(step)).filter_map(|step| Some((step, step.tokens()?)));
         let calls: Vec<_> = calls.filter(|(_, tokens)| tokens.input() > 0).collect();
         let is_free = !trace.header.barrier && trace.header.source.format != "simulation";
-        (is_free && Session::is_tool_loop(trace) && !calls.is_empty()).then_some(CodingSession { trace, calls })
+        (is_free && LoggedSession::is_tool_loop(trace) && !calls.is_empty()).then_some(CodingSession { trace, calls })
     }
 
     /// Returns the `workload` of a scenario: each segment with its recorded time, calls and files.
@@ -50,7 +50,7 @@ impl<'a> CodingSession<'a> {
         let peak = agent.context + rise + agent.growth / 2.0 + 1.0;
         agent.compact_at = if cycles > 1.0 { peak } else { agent.compact_at.max(2.0 * peak) };
         agent.compact_to = agent.context;
-        let cached = agent.run(self.calls.len() as u32, &mut Context::default()).cached;
+        let cached = agent.run(self.calls.len() as u32, &mut LoopContext::default()).cached;
         let from_start = agent.context * agent.first_cached;
         let hits = (total.cache_read as f64 - from_start) / (cached - from_start).max(1.0);
         let seconds = self.calls.iter().map(|(step, _)| (step.end - step.start).as_secs()).sum::<f64>() / count;
@@ -67,8 +67,8 @@ impl<'a> CodingSession<'a> {
     }
 }
 
-pub(super) fn total_tokens(trace: &Trace) -> Tokens {
-    let mut total = Tokens::default();
+pub(super) fn total_tokens(trace: &Trace) -> TokenUsage {
+    let mut total = TokenUsage::default();
     trace.steps.iter().filter_map(TraceStep::tokens).for_each(|tokens| total += tokens);
     total
 }

@@ -11,7 +11,7 @@ use crate::report::render::number;
 use crate::report::render::xml::escaped;
 use crate::report::replay::spending::{ACTIVITIES, Times, is_log, working_time};
 use crate::trace::check::StepIndex;
-use crate::trace::{Activity, AgentTime, Bill, Trace, time_split};
+use crate::trace::{AgentActivity, AgentLifetime, Bill, Trace, time_split};
 
 const MARGIN: f64 = 16.0;
 /// Width of the time axis.
@@ -101,7 +101,7 @@ fn row_top(row: usize) -> f64 {
     TOP + PITCH * row as f64
 }
 
-fn draw_row(svg: &mut Svg, scale: &PausedScale, name: &str, agent: &AgentTime, y: f64) {
+fn draw_row(svg: &mut Svg, scale: &PausedScale, name: &str, agent: &AgentLifetime, y: f64) {
     for (activity, _, label, class) in ACTIVITIES {
         // Joining what lies within a fraction of a pixel bounds the size of the file.
         let mut ranges: Vec<(f64, f64)> = Vec::new();
@@ -120,7 +120,7 @@ fn draw_row(svg: &mut Svg, scale: &PausedScale, name: &str, agent: &AgentTime, y
 }
 
 /// Draws an arrow from each parent to the start of its subagent. Returns false if there is none.
-fn draw_spawns(svg: &mut Svg, scale: &PausedScale, trace: &Trace, agents: &[AgentTime]) -> bool {
+fn draw_spawns(svg: &mut Svg, scale: &PausedScale, trace: &Trace, agents: &[AgentLifetime]) -> bool {
     let (index, mut data) = (StepIndex::new(trace), String::new());
     for (row, (agent, time)) in trace.header.agents.iter().zip(agents).enumerate() {
         let Some(step) = agent.spawned_by.as_deref().and_then(|id| index.find(id)) else { continue };
@@ -149,9 +149,9 @@ struct PausedScale {
 }
 
 impl PausedScale {
-    fn new(left: f64, working: &AgentTime) -> PausedScale {
-        let work = (working.end - working.total(Activity::Other)).as_secs();
-        let idle = working.spans.iter().filter(|span| span.2 == Activity::Other).map(|span| (span.0, span.1));
+    fn new(left: f64, working: &AgentLifetime) -> PausedScale {
+        let work = (working.end - working.total(AgentActivity::Other)).as_secs();
+        let idle = working.spans.iter().filter(|span| span.2 == AgentActivity::Other).map(|span| (span.0, span.1));
         let mut pauses: Vec<_> =
             idle.filter(|&(start, end)| work > 0.0 && (end - start).as_secs() > work / 2.0).collect();
         pauses.sort_by_key(|&(start, end)| Reverse(end - start));

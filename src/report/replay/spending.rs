@@ -7,17 +7,17 @@ use crate::engine::Time;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::PriceFile;
-use crate::trace::{Activity, AgentTime, Bill, Tokens, Trace, TraceStep, time_split};
+use crate::trace::{AgentActivity, AgentLifetime, Bill, TokenUsage, Trace, TraceStep, time_split};
 
 /// Activities in display order, each with its JSON key, its label and its colour class.
-pub(super) const ACTIVITIES: [(Activity, &str, &str, &str); 7] = [
-    (Activity::Model, "model_s", "model", "p0"),
-    (Activity::Tool, "tools_s", "tools", "p1"),
-    (Activity::Compaction, "compaction_s", "compaction", "p14"),
-    (Activity::FailedCall, "failed_calls_s", "failed calls", "p13"),
-    (Activity::Person, "person_s", "waiting for a person", "p5"),
-    (Activity::Agent, "agents_s", "waiting for agents", "p4"),
-    (Activity::Other, "unrecorded_s", "not recorded", "p3"),
+pub(super) const ACTIVITIES: [(AgentActivity, &str, &str, &str); 7] = [
+    (AgentActivity::Model, "model_s", "model", "p0"),
+    (AgentActivity::Tool, "tools_s", "tools", "p1"),
+    (AgentActivity::Compaction, "compaction_s", "compaction", "p14"),
+    (AgentActivity::FailedCall, "failed_calls_s", "failed calls", "p13"),
+    (AgentActivity::Person, "person_s", "waiting for a person", "p5"),
+    (AgentActivity::Agent, "agents_s", "waiting for agents", "p4"),
+    (AgentActivity::Other, "unrecorded_s", "not recorded", "p3"),
 ];
 
 /// Time by activity, in the order of [`ACTIVITIES`].
@@ -45,7 +45,7 @@ pub(super) struct Spending {
 #[derive(Clone, Debug, Default)]
 struct Account {
     calls: usize,
-    tokens: Tokens,
+    tokens: TokenUsage,
     bill: Bill,
 }
 
@@ -53,10 +53,10 @@ impl Spending {
     pub(super) fn of(trace: &Trace) -> Spending {
         let agents = time_split(trace);
         let working = working_time(&agents);
-        let attended = overlay(&agents, |activity| activity != Activity::Agent);
+        let attended = overlay(&agents, |activity| activity != AgentActivity::Agent);
         let elapsed = ACTIVITIES.map(|(activity, ..)| match activity {
-            Activity::Person => working.total(Activity::Other) - attended.total(Activity::Other),
-            Activity::Other => attended.total(activity),
+            AgentActivity::Person => working.total(AgentActivity::Other) - attended.total(AgentActivity::Other),
+            AgentActivity::Other => attended.total(activity),
             _ => working.total(activity),
         });
         let agents = agents.iter().map(|agent| ACTIVITIES.map(|(activity, ..)| agent.total(activity))).collect();
@@ -112,16 +112,16 @@ impl Account {
     }
 }
 
-/// Lays the lifetimes of all agents over each other. Time in which none of them works is [`Activity::Other`].
-pub(super) fn working_time(agents: &[AgentTime]) -> AgentTime {
-    overlay(agents, |activity| !matches!(activity, Activity::Person | Activity::Agent))
+/// Lays the lifetimes of all agents over each other. Time in which none of them works is [`AgentActivity::Other`].
+pub(super) fn working_time(agents: &[AgentLifetime]) -> AgentLifetime {
+    overlay(agents, |activity| !matches!(activity, AgentActivity::Person | AgentActivity::Agent))
 }
 
-fn overlay(agents: &[AgentTime], keep: fn(Activity) -> bool) -> AgentTime {
+fn overlay(agents: &[AgentLifetime], keep: fn(AgentActivity) -> bool) -> AgentLifetime {
     let spans = agents.iter().flat_map(|agent| &agent.spans);
     let spans =
-        spans.map(|&(start, end, activity)| (start, end, if keep(activity) { activity } else { Activity::Other }));
-    AgentTime::from_intervals(&spans.chain([(Time::ZERO, Time::ZERO, Activity::Other)]).collect::<Vec<_>>())
+        spans.map(|&(start, end, activity)| (start, end, if keep(activity) { activity } else { AgentActivity::Other }));
+    AgentLifetime::from_intervals(&spans.chain([(Time::ZERO, Time::ZERO, AgentActivity::Other)]).collect::<Vec<_>>())
 }
 
 /// Sums the wall-clock time of runs.

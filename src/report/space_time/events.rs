@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Flight, IncidentKind, Log, Stage, StepKind, WaitCause, message_label};
+use crate::record::{Entry, Facts, Flight, IncidentKind, Log, MessageStage, StepKind, WaitCause, message_label};
 use crate::report::narrate::{self, Line};
 use crate::team::AgentId;
 
@@ -52,7 +52,7 @@ impl Events {
             }
             let label = || message_label(facts, log, &it.message);
             let (kind, agent, label) = match it.stage {
-                Stage::Sent => {
+                MessageStage::Sent => {
                     let broadcast = last_send.filter(|&(sent, to, _)| sent == (it.message, it.at) && to < it.to);
                     let row = broadcast.map_or(rows.len(), |(_, _, row)| row);
                     last_send = Some(((it.message, it.at), it.to, row));
@@ -62,10 +62,10 @@ impl Events {
                     }
                     (Kind::Send, it.message.from, label())
                 }
-                Stage::Delivered => (Kind::Receive, it.to, String::new()),
-                Stage::Lost => (Kind::Loss, it.to, String::new()),
-                Stage::Timer if it.at == it.sent => continue,
-                Stage::Timer => (Kind::Local, it.to, format!("timer: {}", label())),
+                MessageStage::Delivered => (Kind::Receive, it.to, String::new()),
+                MessageStage::Lost => (Kind::Loss, it.to, String::new()),
+                MessageStage::Timer if it.at == it.sent => continue,
+                MessageStage::Timer => (Kind::Local, it.to, format!("timer: {}", label())),
             };
             row_of_stage.insert(position, rows.len());
             rows.push(Row { kind, agent, at: it.at, label });

@@ -1,6 +1,6 @@
 //! The first lines of the answer to a sweep.
 
-use crate::experiment::advice::{Choice, Goal};
+use crate::experiment::advice::{TeamChoice, AdviceGoal};
 use crate::report::advice::{nothing_completed, reason_with_rival};
 use crate::report::render::number;
 use crate::report::sweep_answer::view::SweepView;
@@ -24,7 +24,7 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
 }
 
 /// Returns the advice on rows that share their conditions.
-pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Choice>) -> Vec<String> {
+pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Vec<String> {
     let Some((choice, team)) = choice.and_then(|choice| Some((choice, view.advice.outcomes[choice.team]?))) else {
         return unreliable(view, rows);
     };
@@ -35,10 +35,10 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Cho
     let mut lines = vec![format!("Use {summary}"), outcome::range(&team)];
     let other = |row: usize| format!("{}: {}", view.team(row), figures(view, row));
     lines.push(if view.advice.minimises_metric() && choice.lower_quality.is_none() {
-        let tolerance = number::percent_of(Goal::default().time_tolerance);
+        let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
         format!("It has the lowest {} of the teams within {tolerance} of the fastest.", view.title)
     } else {
-        reason_with_rival(&Goal::default(), &choice, &other)
+        reason_with_rival(&AdviceGoal::default(), &choice, &other)
     });
     if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
         lines.extend(highest_quality(view, rows, choice.team));

@@ -1,7 +1,7 @@
 //! A sweep with its advice: the names of its points, and their values of the metric in question.
 
 use crate::experiment::SweepResult;
-use crate::experiment::advice::{Choice, Focus, SweepAdvice, group_rows};
+use crate::experiment::advice::{TeamChoice, Focus, SweepAdvice, group_rows};
 use crate::experiment::result::{is_agents, short};
 use crate::problem::{one_line, plural, quantity};
 use crate::report::render::number;
@@ -51,7 +51,7 @@ impl<'a> SweepView<'a> {
     }
 
     /// Returns the choice among all points, if they share their conditions.
-    pub(super) fn choice(&self) -> Option<Choice> {
+    pub(super) fn choice(&self) -> Option<TeamChoice> {
         if let [(_, choice)] = self.advice.groups[..] { choice } else { None }
     }
 

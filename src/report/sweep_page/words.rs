@@ -1,6 +1,6 @@
 //! A sweep in words: the best team and its limits, missing points, assumptions.
 
-use crate::experiment::advice::{Candidate, Focus, Goal, TeamOutcome, choose, is_reliable};
+use crate::experiment::advice::{Candidate, Focus, AdviceGoal, TeamOutcome, choose, is_reliable};
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{PointResult, Spend, SweepResult};
 use crate::problem::plural;
@@ -18,7 +18,7 @@ pub(super) fn chosen<'a>(sweep: &SweepResult, focus: &Focus, facet: &Facet<'a>) 
     let teams: Vec<_> = facet.rows().filter_map(|row| Some((row, TeamOutcome::from_point(row, focus)?))).collect();
     let has_prices = teams.iter().any(|(_, team)| team.cost.is_some());
     let candidates: Vec<Candidate> = teams.iter().map(|(_, team)| team.candidate(has_prices)).collect();
-    let choice = choose(&candidates, &Goal::default()).filter(|_| !sweep.scaled);
+    let choice = choose(&candidates, &AdviceGoal::default()).filter(|_| !sweep.scaled);
     choice.map(|choice| teams[choice.team].0).or_else(|| best(sweep, facet))
 }
 

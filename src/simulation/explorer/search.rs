@@ -11,7 +11,7 @@ use crate::simulation::explorer::result::{Bound, Exploration, ExplorationBounds,
 use crate::simulation::explorer::state_graph::{EventTo, StateGraph};
 use crate::simulation::explorer::state_key::write_key;
 use crate::simulation::explorer::state_set::{StateSet, hash_of};
-use crate::simulation::explorer::world::{Outlook, Transition, World};
+use crate::simulation::explorer::world::{NextChoices, Transition, World};
 use crate::workload::TaskId;
 
 /// Number of expanded states between two reports of the progress.
@@ -174,8 +174,8 @@ impl<'s> StateSearch<'s> {
             self.known.add(hash);
             let from = from.map_or((0, 0), |(state, number, _)| (state, number));
             let outlook = self.world.outlook();
-            self.graph.add_state(from, self.world.is_completed, outlook == Outlook::Cut);
-            faults.extend((outlook == Outlook::Stuck).then_some((Property::Deadlock, None)));
+            self.graph.add_state(from, self.world.is_completed, outlook == NextChoices::Cut);
+            faults.extend((outlook == NextChoices::Stuck).then_some((Property::Deadlock, None)));
             faults.extend(faults_of_state(&self.world));
         }
         if let Some((_, choice, _)) = from {

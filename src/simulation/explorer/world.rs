@@ -123,7 +123,7 @@ impl Architecture for Watched<'_> {
 
 /// Whether a run can go on without a fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Outlook {
+pub(super) enum NextChoices {
     /// It can, or it has ended.
     Open,
     /// Only reminders that renew themselves are left, and the budget allows none of them.
@@ -242,18 +242,18 @@ impl<'s> World<'s> {
         self.is_completed || self.state().mechanisms.coordination.is_violated()
     }
 
-    pub(super) fn outlook(&self) -> Outlook {
+    pub(super) fn outlook(&self) -> NextChoices {
         if self.has_ended() || !self.pending.calls.is_empty() {
-            return Outlook::Open;
+            return NextChoices::Open;
         }
         let mut moves = Vec::new();
         self.list_moves(&mut moves);
         if moves.iter().any(|it| it.fault.is_none() || matches!(it.choice, Choice::TimeOut { .. })) {
-            Outlook::Open
+            NextChoices::Open
         } else if self.pending.has_renewal(self.state()) {
-            Outlook::Cut
+            NextChoices::Cut
         } else {
-            Outlook::Stuck
+            NextChoices::Stuck
         }
     }
 
@@ -292,7 +292,7 @@ impl<'s> World<'s> {
     /// Ends a run that is completed or stalled.
     pub(super) fn end(&mut self, observer: &mut dyn Observer) {
         self.left = Allowance::default();
-        if self.has_ended() || self.outlook() != Outlook::Open {
+        if self.has_ended() || self.outlook() != NextChoices::Open {
             let ending = if self.is_completed { Ending::Completed } else { Ending::Stalled };
             self.simulator.end(ending, &self.architecture, observer);
         }

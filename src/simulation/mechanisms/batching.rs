@@ -16,7 +16,7 @@ const BATCH_SIZE: u64 = 5;
 const AHEAD: u64 = 6;
 
 #[derive(Clone, Debug)]
-pub(crate) struct Batching {
+pub(crate) struct Batcher {
     /// The position of each task in topological order.
     rank: IdVec<TaskId, usize>,
     /// Set if that is also the order of their ids.
@@ -26,7 +26,7 @@ pub(crate) struct Batching {
     more: Vec<PlannedTask>,
 }
 
-impl Batching {
+impl Batcher {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let is_used = model.profiles().iter().any(CompiledProfile::takes_batches);
         is_used.then(|| {
@@ -34,7 +34,7 @@ impl Batching {
             let mut rank = IdVec::new(order.len());
             order.iter().enumerate().for_each(|(place, &task)| rank[task] = place);
             let (chosen, candidates) = (IdSet::empty(order.len()), BinaryHeap::new());
-            Batching { rank, is_sorted: order.is_sorted(), candidates, chosen, more: Vec::new() }
+            Batcher { rank, is_sorted: order.is_sorted(), candidates, chosen, more: Vec::new() }
         })
     }
 

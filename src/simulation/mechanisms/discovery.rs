@@ -7,20 +7,20 @@ use crate::record::{Incident, IncidentKind, TaskEventKind};
 use crate::simulation::context::Context;
 use crate::simulation::model::Model;
 use crate::simulation::scenario::DependencyCheck;
-use crate::simulation::world::Effect;
+use crate::simulation::world::KernelEffect;
 use crate::team::{AgentId, Status};
 use crate::workload::{Task, TaskId};
 
 #[derive(Clone, Debug)]
-pub(crate) struct Discovery {
+pub(crate) struct Discoveries {
     /// Tasks that have been completed at least once.
     explored: IdSet<TaskId>,
 }
 
-impl Discovery {
+impl Discoveries {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let tasks = model.graph().tasks();
-        tasks.iter().any(Task::unfolds).then(|| Discovery { explored: IdSet::empty(tasks.len()) })
+        tasks.iter().any(Task::unfolds).then(|| Discoveries { explored: IdSet::empty(tasks.len()) })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
@@ -56,7 +56,7 @@ fn reveal(cx: &mut Context<'_>, task: TaskId, by: AgentId) {
         cx.world.team.board.assign(task, owner);
         cx.world.tasks[task].home = Some(owner);
         cx.emit(task, owner, TaskEventKind::Assigned);
-        cx.defer(Effect::Inform(owner, task));
+        cx.defer(KernelEffect::Inform(owner, task));
     }
 }
 
@@ -71,7 +71,7 @@ pub(crate) fn finds_dependency(cx: &mut Context<'_>, task: TaskId, by: AgentId) 
             any = true;
             if cx.world.team.board.find_dependency(task, on) {
                 cx.emit_incident(IncidentKind::DependencyFound, by, Some(task));
-                cx.defer(Effect::DependencyFound { task, on });
+                cx.defer(KernelEffect::DependencyFound { task, on });
             }
         }
     }

@@ -7,7 +7,7 @@ use crate::record::TaskEventKind;
 use crate::simulation::context::Context;
 use crate::simulation::event::Event;
 use crate::simulation::model::Model;
-use crate::simulation::world::{Effect, World};
+use crate::simulation::world::{KernelEffect, World};
 use crate::team::{AgentId, ArrivalRule, AssignmentRule, Status, View};
 use crate::workload::TaskId;
 
@@ -82,7 +82,7 @@ impl Dispatch {
             Some(rule) => {
                 for &(task, agent) in self.assigner.assign(rule, &View::of_all(cx.model.harness(), &cx.world.team)) {
                     hand_over(cx, task, agent);
-                    cx.defer(Effect::Inform(agent, task));
+                    cx.defer(KernelEffect::Inform(agent, task));
                 }
             }
             None => {}

@@ -1,7 +1,7 @@
 //! The optional parts of a simulation, and the order in which their hooks run.
 //!
 //! A mechanism keeps its state private, sees only a [`Context`], and never calls another mechanism. Whatever passes
-//! between two of them passes through this file or is an [`Effect`]. A mechanism that the scenario does not use is `None`.
+//! between two of them passes through this file or is an [`KernelEffect`]. A mechanism that the scenario does not use is `None`.
 
 mod batching;
 mod consistency;
@@ -22,12 +22,12 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{Conflict, Gate, Hold, Outcome, Verdict};
+use crate::simulation::attempt::{Conflict, Gate, Hold, Outcome, AttemptVerdict};
 use crate::simulation::context::Context;
 use crate::simulation::event::{Activity, AttemptId};
 use crate::simulation::model::Model;
 use crate::simulation::sizing;
-use crate::simulation::world::{Effect, World};
+use crate::simulation::world::{KernelEffect, World};
 use crate::team::AgentId;
 use crate::workload::{ArtifactId, TaskId};
 
@@ -80,21 +80,21 @@ macro_rules! gates {
 }
 
 mechanisms! {
-    batching: batching::Batching,
+    batching: batching::Batcher,
     breaker: failure::Breaker,
     checkpoints: failure::Checkpoints,
     contents: consistency::Contents,
-    discovery: discovery::Discovery,
+    discovery: discovery::Discoveries,
     hedging: failure::Hedging,
     history: consistency::History,
-    learned: learned::Learned,
+    learned: learned::LearnedAgents,
     locks: consistency::Locks,
     loops: tool_loop::hooks::Loops,
     panels: panels::Panels,
-    provider: provider::Provider,
-    reading: reading::Reading,
+    provider: provider::ProviderState,
+    reading: reading::InputReading,
     resources: resources::Resources,
-    variation: variation::Variation,
+    variation: variation::LatencyVariation,
 }
 
 /// How close a run is to its end.
@@ -247,7 +247,7 @@ impl Mechanisms {
     }
 
     #[inline(always)]
-    pub(super) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId, verdict: Verdict) {
+    pub(super) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId, verdict: AttemptVerdict) {
         each!(self: checkpoints.on_verdict(task, verdict), breaker.on_verdict(cx, agent, verdict));
         self.coordination.on_verdict(cx, agent, task, verdict);
     }
@@ -261,7 +261,7 @@ impl Mechanisms {
     #[inline(always)]
     pub(super) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         if outcome == Outcome::NoProgress && cx.world.attempts[id].kind == StepKind::Work {
-            each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, Verdict::Rejected));
+            each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, AttemptVerdict::Rejected));
         }
         each!(self: learned.on_finish(cx, id, outcome), reading.on_finish(cx, id, outcome));
         each!(self: hedging.on_finish(cx, id), panels.on_finish(cx, id, outcome), loops.on_finish(cx, id));
@@ -305,7 +305,7 @@ impl Mechanisms {
         let (Some(locks), Some(panels)) = (&self.locks, &self.panels) else { return };
         let is_stuck = |id| locks.blockers(id).any(|holder| panels.holds(holder));
         if let Some(victim) = locks.has_waiters().then(|| panels.starved_by(cx.world, is_stuck)).flatten() {
-            cx.defer(Effect::Cancel(victim));
+            cx.defer(KernelEffect::Cancel(victim));
         }
     }
 

@@ -7,7 +7,7 @@
 
 use crate::engine::{BitMatrix, IdVec, Samplers, Time};
 use crate::record::{InputParts, StepKind};
-use crate::simulation::attempt::{Attempt, Bill, Outcome};
+use crate::simulation::attempt::{Attempt, AttemptBill, Outcome};
 use crate::simulation::compiled_profile::{CallTime, CompiledProfile};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
@@ -36,7 +36,7 @@ pub(crate) fn bill_prompt(cx: &mut Context<'_>, id: AttemptId, output_tokens: u3
 
 /// What each agent has in its context.
 #[derive(Clone, Debug)]
-pub(crate) struct Reading {
+pub(crate) struct InputReading {
     sessions: IdVec<AgentId, Session>,
     outputs: BitMatrix<AgentId, TaskId>,
     copies: BitMatrix<AgentId, ArtifactId>,
@@ -58,7 +58,7 @@ struct Session {
     unread: InputParts,
 }
 
-impl Reading {
+impl InputReading {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         if !model.profiles().iter().any(CompiledProfile::reads) && !model.scenario().mechanisms.provider.can_fail() {
             return None;
@@ -73,7 +73,7 @@ impl Reading {
             }
         }
         let (outputs, copies) = (BitMatrix::empty(agents, graph.len()), BitMatrix::empty(agents, exists.len()));
-        Some(Reading { sessions: IdVec::new(agents), outputs, copies, exists })
+        Some(InputReading { sessions: IdVec::new(agents), outputs, copies, exists })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
@@ -194,7 +194,7 @@ impl Reading {
 /// Returns the time to read an input. Without a prompt cache the history takes none, as providers keep the prefix of a
 /// conversation. A recorded time already includes its recorded input.
 #[inline]
-fn reading_us(profile: &CompiledProfile, bill: &Bill) -> f64 {
+fn reading_us(profile: &CompiledProfile, bill: &AttemptBill) -> f64 {
     let parts = &bill.parts;
     let (fresh, cached) = match (&profile.latency, profile.tokens.cache_lifetime) {
         (CallTime::Recorded { .. }, _) => {

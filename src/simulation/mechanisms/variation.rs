@@ -13,17 +13,17 @@ const ROUND_ENTITY: u64 = 2 << 40;
 const CALL_EFFECT: u64 = 2;
 
 #[derive(Clone, Debug)]
-pub(crate) struct Variation {
+pub(crate) struct LatencyVariation {
     /// The product of the run's and the agent's factor.
     of_agent: IdVec<AgentId, f64>,
     /// By profile.
     of_round: Vec<f64>,
 }
 
-impl Variation {
+impl LatencyVariation {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let is_used = model.profiles().iter().any(|profile| profile.effects.any);
-        is_used.then(|| Variation { of_agent: IdVec::new(model.agents()), of_round: vec![1.0; model.profiles().len()] })
+        is_used.then(|| LatencyVariation { of_agent: IdVec::new(model.agents()), of_round: vec![1.0; model.profiles().len()] })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {

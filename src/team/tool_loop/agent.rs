@@ -70,7 +70,7 @@ impl Default for ToolLoop {
 
 /// An agent's conversation. The default is a fresh one.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Context {
+pub(crate) struct LoopContext {
     is_open: bool,
     /// Input of the next call.
     tokens: f64,
@@ -78,7 +78,7 @@ pub(crate) struct Context {
     cached: f64,
 }
 
-impl Context {
+impl LoopContext {
     pub(crate) fn is_fresh(&self) -> bool {
         !self.is_open
     }
@@ -86,7 +86,7 @@ impl Context {
 
 /// What a number of calls took.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Usage {
+pub(crate) struct LoopUsage {
     pub(crate) calls: u32,
     pub(crate) seconds: f64,
     /// All input tokens, including `cached` and `written`.
@@ -96,8 +96,8 @@ pub(crate) struct Usage {
     pub(crate) output: f64,
 }
 
-impl AddAssign for Usage {
-    fn add_assign(&mut self, other: Usage) {
+impl AddAssign for LoopUsage {
+    fn add_assign(&mut self, other: LoopUsage) {
         self.calls += other.calls;
         self.seconds += other.seconds;
         self.input += other.input;
@@ -119,15 +119,15 @@ impl ToolLoop {
     }
 
     /// Makes `calls` calls at the mean pace.
-    pub(crate) fn run(&self, calls: u32, context: &mut Context) -> Usage {
+    pub(crate) fn run(&self, calls: u32, context: &mut LoopContext) -> LoopUsage {
         self.run_at(calls, self.seconds_per_call(), context)
     }
 
     /// Makes `calls` calls of `pace` seconds each. The input between two compactions is an arithmetic series, so the
     /// work is proportional to the number of compactions, not of calls.
-    pub(crate) fn run_at(&self, calls: u32, pace: f64, context: &mut Context) -> Usage {
+    pub(crate) fn run_at(&self, calls: u32, pace: f64, context: &mut LoopContext) -> LoopUsage {
         let mut left = f64::from(calls);
-        let mut usage = Usage { calls, seconds: left * pace, output: left * self.output, ..Usage::default() };
+        let mut usage = LoopUsage { calls, seconds: left * pace, output: left * self.output, ..LoopUsage::default() };
         while left > 0.0 {
             if context.is_fresh() {
                 *context = self.opened(self.context);
@@ -160,24 +160,24 @@ impl ToolLoop {
     }
 
     /// Lets the cache expire if the agent was idle for too long.
-    pub(crate) fn pause(&self, seconds: f64, context: &mut Context) {
+    pub(crate) fn pause(&self, seconds: f64, context: &mut LoopContext) {
         if seconds > self.cache_lifetime {
             context.cached = 0.0;
         }
     }
 
     /// Returns true if the next task continues in this context.
-    pub(crate) fn keeps(&self, context: &Context) -> bool {
+    pub(crate) fn keeps(&self, context: &LoopContext) -> bool {
         context.tokens < self.keep_context
     }
 
     /// Returns a new context of which at most `share` is in the cache.
-    pub(crate) fn spawned(&self, share: f64) -> Context {
-        Context { cached: self.context * self.first_cached.min(share), ..self.opened(self.context) }
+    pub(crate) fn spawned(&self, share: f64) -> LoopContext {
+        LoopContext { cached: self.context * self.first_cached.min(share), ..self.opened(self.context) }
     }
 
     /// Only the system prompt, which other sessions share, is cached in a new or compacted context.
-    fn opened(&self, tokens: f64) -> Context {
-        Context { is_open: true, tokens, cached: (self.context * self.first_cached).min(tokens) }
+    fn opened(&self, tokens: f64) -> LoopContext {
+        LoopContext { is_open: true, tokens, cached: (self.context * self.first_cached).min(tokens) }
     }
 }

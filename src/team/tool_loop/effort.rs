@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::engine::{Stream, math, rng};
-use crate::team::tool_loop::agent::{Context, ToolLoop};
+use crate::team::tool_loop::agent::{LoopContext, ToolLoop};
 use crate::workload::{Task, TaskGraph};
 
 /// The size of a task for one agent that works alone.
@@ -37,7 +37,7 @@ impl Effort {
         self.seconds.map_or_else(
             || {
                 let calls = self.mean_calls(agent).max(1.0);
-                agent.run(calls as u32, &mut Context::default()).seconds + calls.fract() * agent.seconds_per_call()
+                agent.run(calls as u32, &mut LoopContext::default()).seconds + calls.fract() * agent.seconds_per_call()
             },
             |seconds| seconds * self.scale,
         )

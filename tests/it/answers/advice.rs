@@ -1,6 +1,6 @@
 //! The advice rule, and its agreement between commands.
 
-use brooks::experiment::advice::{Candidate, Goal, choose};
+use brooks::experiment::advice::{Candidate, AdviceGoal, choose};
 use brooks::scaling::recalibration::TeamGroup;
 use brooks::scenario::learned_profile::LearnedProfile;
 use tempfile::TempDir;
@@ -27,7 +27,7 @@ fn rule_weighs_time_against_cost() {
         (None, None, Some(107.0), (3, false, false)),
         (None, None, Some(109.0), (4, false, false)),
     ] {
-        let mut goal = Goal::default();
+        let mut goal = AdviceGoal::default();
         (goal.deadline, goal.budget, goal.value_of_hour) = (deadline, budget, value_of_hour);
         let choice = choose(&teams(), &goal).expect("eligible teams");
         assert_eq!((choice.team + 1, choice.misses_deadline, choice.misses_budget), expected, "{goal:?}");
@@ -39,18 +39,18 @@ fn rule_skips_unreliable_teams_and_lower_quality() {
     let mut teams = teams();
     teams[3].is_eligible = false;
     teams[2].quality = 0.9;
-    let choice = choose(&teams, &Goal::default()).expect("eligible teams");
+    let choice = choose(&teams, &AdviceGoal::default()).expect("eligible teams");
     assert_eq!((choice.team, choice.lower_quality), (1, Some(2)));
-    assert_eq!(choose(&teams[3..], &Goal::default()), None);
+    assert_eq!(choose(&teams[3..], &AdviceGoal::default()), None);
 }
 
 #[test]
 fn smaller_team_wins_a_tie_without_being_called_cheapest() {
     let mut teams = teams();
     teams[3].cost = 23.9;
-    let choice = choose(&teams, &Goal::default()).expect("eligible teams");
+    let choice = choose(&teams, &AdviceGoal::default()).expect("eligible teams");
     assert_eq!(choice.team, 2);
-    assert!(brooks::report::advice::reason(&Goal::default(), &choice).contains("it is the smallest team"));
+    assert!(brooks::report::advice::reason(&AdviceGoal::default(), &choice).contains("it is the smallest team"));
 }
 
 /// Asserts that all commands and their pages start alike, and returns the first line.

@@ -6,7 +6,6 @@ mod fixtures;
 
 pub(crate) use fixtures::{claude_session, codex_threads};
 
-use std::path::Path;
 
 use brooks::engine::Time;
 use brooks::table::{Head, ImportContext, SourceFile};

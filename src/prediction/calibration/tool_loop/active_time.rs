@@ -3,7 +3,7 @@
 //! Logs mark the wait for a prompt, but not the wait for a permission, which looks like a slow tool.
 
 use crate::engine::Time;
-use crate::trace::{Activity, AgentTime, Operation, Trace, TraceStep, time_split};
+use crate::trace::{AgentActivity, AgentLifetime, Operation, Trace, TraceStep, time_split};
 
 /// An edit is assumed to have waited for a permission beyond this many seconds, or three times the log's fastest edit.
 const LONGEST_EDIT_S: f64 = 5.0;
@@ -34,25 +34,25 @@ impl ActiveTime {
     pub(super) fn of(trace: &Trace) -> ActiveTime {
         let mut time = ActiveTime::default();
         // Older logs mark only the end of a compaction, which took the gap before it.
-        let is_mark = |step: &&TraceStep| step.start == step.end && step.activity(&trace.names) == Activity::Compaction;
+        let is_mark = |step: &&TraceStep| step.start == step.end && step.activity(&trace.names) == AgentActivity::Compaction;
         let marks: Vec<&TraceStep> = trace.steps.iter().filter(is_mark).collect();
         for (index, (agent, waits)) in time_split(trace).iter().zip(permission_waits(trace)).enumerate() {
-            let waits: Vec<_> = waits.spans.into_iter().filter(|span| span.2 == Activity::Person).collect();
+            let waits: Vec<_> = waits.spans.into_iter().filter(|span| span.2 == AgentActivity::Person).collect();
             for &(start, end, activity) in &agent.spans {
                 let seconds = (end - start).as_secs();
                 let is_marked =
                     || marks.iter().any(|mark| mark.agent.index() == index && start < mark.end && mark.end <= end);
-                let is_compaction = activity == Activity::Other && seconds <= LONGEST_GAP_S && is_marked();
-                match if is_compaction { Activity::Compaction } else { activity } {
-                    Activity::Model | Activity::FailedCall => time.model += seconds,
-                    Activity::Compaction => {
+                let is_compaction = activity == AgentActivity::Other && seconds <= LONGEST_GAP_S && is_marked();
+                match if is_compaction { AgentActivity::Compaction } else { activity } {
+                    AgentActivity::Model | AgentActivity::FailedCall => time.model += seconds,
+                    AgentActivity::Compaction => {
                         time.compaction += seconds;
                         time.timed_compactions += 1;
                     }
-                    Activity::Person => time.recorded_waits += seconds,
-                    Activity::Agent => {}
-                    Activity::Other if seconds > LONGEST_GAP_S => time.assumed_waits += seconds,
-                    Activity::Tool | Activity::Other => {
+                    AgentActivity::Person => time.recorded_waits += seconds,
+                    AgentActivity::Agent => {}
+                    AgentActivity::Other if seconds > LONGEST_GAP_S => time.assumed_waits += seconds,
+                    AgentActivity::Tool | AgentActivity::Other => {
                         let within = waits.iter().filter(|wait| wait.0 < end && start < wait.1);
                         let waited: Time = within.map(|wait| wait.1.min(end) - wait.0.max(start)).sum();
                         time.assumed_waits += waited.as_secs();
@@ -70,7 +70,7 @@ impl ActiveTime {
 }
 
 /// Returns, for each agent, the intervals by which its tools exceed their limits.
-fn permission_waits(trace: &Trace) -> Vec<AgentTime> {
+fn permission_waits(trace: &Trace) -> Vec<AgentLifetime> {
     let tools = || trace.steps.iter().filter(|step| step.operation == Operation::ExecuteTool);
     let is_edit = |step: &TraceStep| {
         let name = step.more().tool.map(|tool| trace.name(tool).to_ascii_lowercase()).unwrap_or_default();
@@ -86,8 +86,8 @@ fn permission_waits(trace: &Trace) -> Vec<AgentTime> {
     for step in tools() {
         let excess = seconds(step) - if is_edit(step) { edit_limit } else { tool_limit };
         if let Some(own) = waits.get_mut(step.agent.index()).filter(|_| excess > 0.0) {
-            own.push((step.start, step.start + Time::from_secs(excess), Activity::Person));
+            own.push((step.start, step.start + Time::from_secs(excess), AgentActivity::Person));
         }
     }
-    waits.iter().map(|waits| AgentTime::from_intervals(waits)).collect()
+    waits.iter().map(|waits| AgentLifetime::from_intervals(waits)).collect()
 }

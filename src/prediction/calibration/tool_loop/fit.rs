@@ -4,10 +4,10 @@
 //! input poorly. Growth and cache misses are solved for instead, to give the recorded input and cache reads per call.
 
 use crate::engine::{Dist, math};
-use crate::prediction::calibration::tool_loop::session::{InputMeans, Session, TaskMeans, total};
+use crate::prediction::calibration::tool_loop::session::{InputMeans, LoggedSession, TaskMeans, total};
 use crate::scaling::stats::quantile;
-use crate::team::tool_loop::{Context, ToolLoop, Usage, lognormal_factor};
-use crate::trace::Tokens;
+use crate::team::tool_loop::{LoopContext, ToolLoop, LoopUsage, lognormal_factor};
+use crate::trace::TokenUsage;
 
 /// Number of logs that need no pooling.
 pub(super) const ENOUGH_LOGS: usize = 5;
@@ -19,9 +19,9 @@ const INPUT_COST_SLACK: f64 = 0.07;
 const READ_TO_WRITE_PRICE: f64 = 0.05;
 
 /// Fits an agent to at least one session. What the logs do not show comes from `prior`.
-pub(super) fn fit(sessions: &[Session], recorded: &TaskMeans, prior: &ToolLoop) -> ToolLoop {
+pub(super) fn fit(sessions: &[LoggedSession], recorded: &TaskMeans, prior: &ToolLoop) -> ToolLoop {
     let sigma = lognormal_sigma(&sessions.iter().map(|session| (f64::from(session.calls), 1.0)).collect::<Vec<_>>());
-    let pace = |session: &Session| (session.time.total() / f64::from(session.calls), f64::from(session.calls));
+    let pace = |session: &LoggedSession| (session.time.total() / f64::from(session.calls), f64::from(session.calls));
     // The simulator makes at least one call, which raises the mean if many logs are very short.
     let mean = solve(&|mean| TaskSizes::new(mean, sigma).mean(), recorded.calls, recorded.calls).max(1.0);
     let mut agent = ToolLoop {
@@ -77,8 +77,8 @@ pub(super) fn task_spread(agent: &ToolLoop) -> f64 {
     if let Dist::Lognormal { sigma, .. } = agent.calls { sigma } else { 0.0 }
 }
 
-fn fit_first_call(agent: &mut ToolLoop, sessions: &[Session], mean_context: f64) {
-    let firsts: Vec<Tokens> = sessions.iter().filter_map(|session| session.first).collect();
+fn fit_first_call(agent: &mut ToolLoop, sessions: &[LoggedSession], mean_context: f64) {
+    let firsts: Vec<TokenUsage> = sessions.iter().filter_map(|session| session.first).collect();
     if !firsts.is_empty() {
         let input = firsts.iter().map(|call| call.input()).sum::<u64>() as f64;
         agent.context = input / firsts.len() as f64;
@@ -87,7 +87,7 @@ fn fit_first_call(agent: &mut ToolLoop, sessions: &[Session], mean_context: f64)
     agent.context = agent.context.min(mean_context);
 }
 
-fn fit_compaction(agent: &mut ToolLoop, sessions: &[Session], mean_context: f64) {
+fn fit_compaction(agent: &mut ToolLoop, sessions: &[LoggedSession], mean_context: f64) {
     let quantile_of = |mut values: Vec<f64>, share: f64| {
         values.sort_by(f64::total_cmp);
         quantile(&values, share)
@@ -138,7 +138,7 @@ fn fit_input(agent: &mut ToolLoop, sizes: &TaskSizes, recorded: InputMeans, call
 }
 
 /// Splits the mean `seconds` of a call into tools, generation, and the rest of the model's time.
-fn fit_times(agent: &mut ToolLoop, sessions: &[Session], seconds: f64) {
+fn fit_times(agent: &mut ToolLoop, sessions: &[LoggedSession], seconds: f64) {
     let (model, tools) = (total(sessions, |session| session.time.model), total(sessions, |session| session.time.tools));
     agent.tool_time = seconds * tools / (model + tools);
     let latency = seconds - agent.tool_time;
@@ -214,8 +214,8 @@ impl TaskSizes {
     }
 
     /// Returns the expected figure of a task, divided by its expected calls.
-    fn per_call(&self, agent: &ToolLoop, figure: fn(&Usage) -> f64) -> f64 {
-        let figures = self.0.iter().map(|&(calls, weight)| weight * figure(&agent.run(calls, &mut Context::default())));
+    fn per_call(&self, agent: &ToolLoop, figure: fn(&LoopUsage) -> f64) -> f64 {
+        let figures = self.0.iter().map(|&(calls, weight)| weight * figure(&agent.run(calls, &mut LoopContext::default())));
         figures.sum::<f64>() / self.weighted_calls()
     }
 }

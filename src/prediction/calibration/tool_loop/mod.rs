@@ -6,22 +6,22 @@ mod profile_text;
 mod self_check;
 mod session;
 
-pub(crate) use self_check::{Comparison, Figure, TOLERANCE};
-pub use session::Session;
+pub(crate) use self_check::{CheckedFigure, Figure, TOLERANCE};
+pub use session::LoggedSession;
 
 use crate::engine::Time;
 use crate::problem::{one_line, plural};
 use crate::scenario::{PlanSettings, PriceFile};
 use crate::team::Prices;
 use crate::team::tool_loop::ToolLoop;
-use crate::trace::{Bill, Tokens};
+use crate::trace::{Bill, TokenUsage};
 use session::{TaskMeans, total};
 
 /// A profile learned from logs, with the result of its self-check.
 #[derive(Clone, Debug)]
 pub struct LoopCalibration {
     pub(crate) agent: ToolLoop,
-    pub(crate) checks: Vec<Comparison>,
+    pub(crate) checks: Vec<CheckedFigure>,
     /// Calls in all logs.
     pub(crate) calls: u64,
     sessions: usize,
@@ -36,7 +36,7 @@ pub struct LoopCalibration {
 /// # Errors
 ///
 /// There is no session, or their figures are beyond the limits of a profile.
-pub fn calibrate(sessions: &[Session], table: &PriceFile) -> Result<LoopCalibration, String> {
+pub fn calibrate(sessions: &[LoggedSession], table: &PriceFile) -> Result<LoopCalibration, String> {
     if sessions.is_empty() {
         return Err("no log has a timed model call".to_owned());
     }
@@ -51,7 +51,7 @@ pub fn calibrate(sessions: &[Session], table: &PriceFile) -> Result<LoopCalibrat
 
     let model = session::main_model(sessions);
     let mut notes = notes(sessions, &recorded);
-    let firsts = || sessions.iter().filter_map(|session| session.first).map(Tokens::input);
+    let firsts = || sessions.iter().filter_map(|session| session.first).map(TokenUsage::input);
     if agent.context * firsts().count() as f64 > 1.25 * firsts().sum::<u64>() as f64 {
         notes.push(
             "contexts grow unevenly in these logs: costs of much shorter or longer tasks are less certain".to_owned(),
@@ -120,7 +120,7 @@ impl LoopCalibration {
 
     /// Returns true if a simulation reproduces the logs' mean time, calls, tokens and cost within 10 %.
     pub fn passes(&self) -> bool {
-        self.checks.iter().all(Comparison::passes)
+        self.checks.iter().all(CheckedFigure::passes)
     }
 
     /// Lists the figures that fail the self-check, such as `cost +23 %`.
@@ -157,8 +157,8 @@ impl LoopCalibration {
 }
 
 /// Divides the bill of each kind of token by its count. A kind that the logs lack keeps its `listed` price.
-fn effective_prices(sessions: &[Session], table: &PriceFile, listed: Prices, notes: &mut Vec<String>) -> Prices {
-    let (mut bill, mut priced) = (Bill::default(), Tokens::default());
+fn effective_prices(sessions: &[LoggedSession], table: &PriceFile, listed: Prices, notes: &mut Vec<String>) -> Prices {
+    let (mut bill, mut priced) = (Bill::default(), TokenUsage::default());
     for (model, calls) in sessions.iter().flat_map(|session| &session.billed) {
         let prices = table.find(model).map(|found| found.prices);
         notes.extend(
@@ -187,8 +187,8 @@ fn effective_prices(sessions: &[Session], table: &PriceFile, listed: Prices, not
     }
 }
 
-fn notes(sessions: &[Session], recorded: &TaskMeans) -> Vec<String> {
-    let logs = |has: fn(&&Session) -> bool| sessions.iter().filter(has).count();
+fn notes(sessions: &[LoggedSession], recorded: &TaskMeans) -> Vec<String> {
+    let logs = |has: fn(&&LoggedSession) -> bool| sessions.iter().filter(has).count();
     let mut notes = Vec::new();
     if sessions.len() < fit::ENOUGH_LOGS {
         let (few, enough) = (plural(sessions.len(), "log"), fit::ENOUGH_LOGS);

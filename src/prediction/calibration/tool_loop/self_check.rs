@@ -38,13 +38,13 @@ impl Figure {
 
 /// A recorded mean beside the simulated one.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Comparison {
+pub(crate) struct CheckedFigure {
     pub(crate) figure: Figure,
     pub(crate) recorded: f64,
     pub(crate) simulated: f64,
 }
 
-impl Comparison {
+impl CheckedFigure {
     pub(crate) fn error(&self) -> f64 {
         self.simulated / self.recorded - 1.0
     }
@@ -55,7 +55,7 @@ impl Comparison {
 }
 
 /// Compares every figure that the logs record. The profile passes through its text, as it does for a user.
-pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Result<Vec<Comparison>, String> {
+pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Result<Vec<CheckedFigure>, String> {
     let mut scenario = profile_text::one_task(profile_text::to_yaml(agent))?;
     scenario.prices = prices;
     let first = compare(&scenario, recorded, RUNS);
@@ -63,7 +63,7 @@ pub(super) fn run(agent: &ToolLoop, recorded: &TaskMeans, prices: Prices) -> Res
     Ok(if is_clear { first } else { compare(&scenario, recorded, 10 * RUNS) })
 }
 
-fn compare(scenario: &Scenario, recorded: &TaskMeans, runs: u64) -> Vec<Comparison> {
+fn compare(scenario: &Scenario, recorded: &TaskMeans, runs: u64) -> Vec<CheckedFigure> {
     let mut sums = [0.0; 5];
     Replications::run_on(scenario, 0..runs, &Samplers::default(), Digest::default(), |run| {
         let figures = [
@@ -90,7 +90,7 @@ fn compare(scenario: &Scenario, recorded: &TaskMeans, runs: u64) -> Vec<Comparis
     let pairs = figures.into_iter().zip(sums);
     pairs
         .filter_map(|((figure, recorded), sum)| {
-            Some(Comparison { figure, recorded: recorded?, simulated: sum / runs as f64 })
+            Some(CheckedFigure { figure, recorded: recorded?, simulated: sum / runs as f64 })
         })
         .collect()
 }

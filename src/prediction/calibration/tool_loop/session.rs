@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::prediction::calibration::tool_loop::active_time::ActiveTime;
-use crate::trace::{Activity, Operation, Quality, Tokens, Trace, TraceStep};
+use crate::trace::{AgentActivity, Operation, Quality, TokenUsage, Trace, TraceStep};
 
 /// Formats of coding agents.
 const CODING_AGENTS: [&str; 9] =
@@ -13,7 +13,7 @@ const LARGE_CONTEXT: u64 = 80_000;
 
 /// Summary of one log of a coding agent. It holds counts, times and model names, and no content.
 #[derive(Clone, Debug, Default)]
-pub struct Session {
+pub struct LoggedSession {
     /// Model calls of all agents.
     pub(super) calls: u32,
     pub(super) subagent_calls: u32,
@@ -21,10 +21,10 @@ pub struct Session {
     /// Output tokens and seconds of each call that has both.
     pub(super) latencies: Vec<(f64, f64)>,
     /// Usage of each billed step, by model.
-    pub(super) billed: BTreeMap<String, Vec<Tokens>>,
-    pub(super) tokens: Tokens,
+    pub(super) billed: BTreeMap<String, Vec<TokenUsage>>,
+    pub(super) tokens: TokenUsage,
     /// Usage of the first call; `None` if calls record no input.
-    pub(super) first: Option<Tokens>,
+    pub(super) first: Option<TokenUsage>,
     pub(super) largest_context: u64,
     /// Context before and after each compaction.
     pub(super) compactions: Vec<(u64, u64)>,
@@ -40,7 +40,7 @@ struct Conversation<'a> {
     was_compacted: bool,
 }
 
-impl Session {
+impl LoggedSession {
     /// Returns true for a log of a coding agent, and for any other recording of calls and tools without a task list.
     pub fn is_tool_loop(trace: &Trace) -> bool {
         let uses_tools = || trace.steps.iter().any(|step| step.operation == Operation::ExecuteTool);
@@ -49,23 +49,23 @@ impl Session {
     }
 
     /// Summarises a log; `None` if it has no timed model call.
-    pub fn of(trace: &Trace) -> Option<Session> {
+    pub fn of(trace: &Trace) -> Option<LoggedSession> {
         let has_estimated_output = trace.quality("gen_ai.usage.output_tokens") == Some(Quality::Estimated);
-        let mut session = Session { time: ActiveTime::of(trace), has_estimated_output, ..Session::default() };
+        let mut session = LoggedSession { time: ActiveTime::of(trace), has_estimated_output, ..LoggedSession::default() };
         let mut conversations = vec![Conversation::default(); trace.header.agents.len()];
         for step in &trace.steps {
             let (tokens, model) = (step.tokens().unwrap_or_default(), trace.model_of(step).unwrap_or_default());
-            if tokens != Tokens::default() {
+            if tokens != TokenUsage::default() {
                 session.tokens += tokens;
                 session.billed.entry(model.to_owned()).or_default().push(tokens);
             }
             let Some(conversation) = conversations.get_mut(step.agent.index()) else { continue };
             match step.activity(&trace.names) {
-                Activity::Compaction => {
+                AgentActivity::Compaction => {
                     conversation.was_compacted = true;
                     session.compaction_output += tokens.output;
                 }
-                Activity::Model if !step.is_side_call() => {
+                AgentActivity::Model if !step.is_side_call() => {
                     session.add_call(trace, step, tokens);
                     session.follow_context(conversation, model, tokens);
                 }
@@ -80,7 +80,7 @@ impl Session {
         main_model(std::slice::from_ref(self))
     }
 
-    fn add_call(&mut self, trace: &Trace, step: &TraceStep, tokens: Tokens) {
+    fn add_call(&mut self, trace: &Trace, step: &TraceStep, tokens: TokenUsage) {
         self.calls += 1;
         self.subagent_calls += u32::from(trace.header.agents[step.agent.index()].spawned_by.is_some());
         if tokens.output > 0 && step.end > step.start {
@@ -88,7 +88,7 @@ impl Session {
         }
     }
 
-    fn follow_context<'a>(&mut self, conversation: &mut Conversation<'a>, model: &'a str, tokens: Tokens) {
+    fn follow_context<'a>(&mut self, conversation: &mut Conversation<'a>, model: &'a str, tokens: TokenUsage) {
         let (before, context) = (conversation.context, tokens.input());
         if context == 0 {
             return;
@@ -104,7 +104,7 @@ impl Session {
 }
 
 /// Returns the model that processed the most tokens in all sessions.
-pub(super) fn main_model(sessions: &[Session]) -> Option<&str> {
+pub(super) fn main_model(sessions: &[LoggedSession]) -> Option<&str> {
     let mut totals: BTreeMap<&str, u64> = BTreeMap::new();
     for (model, calls) in sessions.iter().flat_map(|session| &session.billed).filter(|(model, _)| !model.is_empty()) {
         *totals.entry(model).or_default() += calls.iter().map(|call| call.input() + call.output).sum::<u64>();
@@ -113,7 +113,7 @@ pub(super) fn main_model(sessions: &[Session]) -> Option<&str> {
 }
 
 /// Returns the sum of a figure over the sessions.
-pub(super) fn total(sessions: &[Session], figure: fn(&Session) -> f64) -> f64 {
+pub(super) fn total(sessions: &[LoggedSession], figure: fn(&LoggedSession) -> f64) -> f64 {
     sessions.iter().map(figure).sum()
 }
 
@@ -136,11 +136,11 @@ pub(super) struct InputMeans {
 
 impl TaskMeans {
     /// Averages at least one session. Those without token counts are assumed to use as many per call as the others.
-    pub(super) fn of(sessions: &[Session]) -> TaskMeans {
+    pub(super) fn of(sessions: &[LoggedSession]) -> TaskMeans {
         let count = sessions.len() as f64;
         let calls = total(sessions, |session| f64::from(session.calls)) / count;
-        let among = |has: fn(&&Session) -> bool| {
-            let (mut tokens, mut their_calls) = (Tokens::default(), 0.0);
+        let among = |has: fn(&&LoggedSession) -> bool| {
+            let (mut tokens, mut their_calls) = (TokenUsage::default(), 0.0);
             for session in sessions.iter().filter(has) {
                 tokens += session.tokens;
                 their_calls += f64::from(session.calls);

@@ -27,7 +27,7 @@ pub(crate) struct Contents {
     layout: Arc<IdVec<ArtifactId, Layout>>,
     /// One bit for each writer, followed by one for each partial update if half-crashes can leave any.
     words: Vec<u64>,
-    snapshots: IdVec<AttemptId, Snapshot>,
+    snapshots: IdVec<AttemptId, ContentSnapshot>,
     /// How often each task has been overwritten.
     losses: IdVec<TaskId, u32>,
     lost: Vec<TaskId>,
@@ -36,7 +36,7 @@ pub(crate) struct Contents {
 
 /// What an attempt has read: for each task, the artifacts that it writes and then those that it reads.
 #[derive(Clone, Debug, Default)]
-struct Snapshot {
+struct ContentSnapshot {
     words: Vec<u64>,
     /// The first word of each task.
     offsets: Vec<usize>,

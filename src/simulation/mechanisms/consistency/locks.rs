@@ -19,7 +19,7 @@ use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::model::Model;
 use crate::simulation::wait_sets::Signals;
-use crate::simulation::world::{Effect, World};
+use crate::simulation::world::{KernelEffect, World};
 use crate::team::{AgentId, Consistency, LockHeld, LockOrder, Locking, WhenLocked};
 use crate::workload::{ArtifactId, TaskId};
 
@@ -208,7 +208,7 @@ impl Locks {
         let part = Time::from_us(rest.as_us() / (user.wanted.len() as u64 + 1));
         user.rest = (!user.wanted.is_empty()).then(|| rest - part);
         cx.world.attempts[id].read = now;
-        cx.defer(Effect::Reread(id));
+        cx.defer(KernelEffect::Reread(id));
         now + part
     }
 

@@ -3,7 +3,7 @@
 use crate::simulation::context::Context;
 use crate::simulation::mechanisms::coordination::handoffs::Handoffs;
 use crate::simulation::mechanisms::coordination::knowledge::Copies;
-use crate::simulation::mechanisms::coordination::split::Split;
+use crate::simulation::mechanisms::coordination::split::BoardSplit;
 use crate::simulation::world::World;
 use crate::team::{AgentId, Board};
 use crate::workload::TaskId;
@@ -12,7 +12,7 @@ use crate::workload::TaskId;
 pub(super) struct Boards {
     pub(super) copies: Option<Copies>,
     pub(super) handoffs: Handoffs,
-    pub(super) split: Split,
+    pub(super) split: BoardSplit,
     changes: Vec<TaskId>,
 }
 

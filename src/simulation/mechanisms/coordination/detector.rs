@@ -18,7 +18,7 @@ use crate::simulation::event::{CoordinationEvent, Event};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::mechanisms::coordination::transport::expect_repair;
 use crate::simulation::model::Model;
-use crate::simulation::world::Effect;
+use crate::simulation::world::KernelEffect;
 use crate::team::failure::FailureDetector;
 use crate::team::network::BoardPlacement;
 use crate::team::{AgentId, Delivery, RunBy, Status};
@@ -188,7 +188,7 @@ impl Detector {
             };
             let incident = Incident::new(kind, cx.model.harness(), cx.now());
             cx.observer.incident(&Incident { other: Some(agent), ..incident });
-            cx.defer(Effect::TeamChanged);
+            cx.defer(KernelEffect::TeamChanged);
         }
         // This happens at every look, because a task may have come back to a crashed agent.
         let rules = cx.model.scenario().mechanisms.failure;
@@ -197,9 +197,9 @@ impl Detector {
         if rules.reassign && cx.model.agents() > 1 {
             if is_silent {
                 take_tasks_of(cx, agent);
-                cx.defer(Effect::BreakLocks(agent));
+                cx.defer(KernelEffect::BreakLocks(agent));
             }
-            cx.defer(Effect::Redeal);
+            cx.defer(KernelEffect::Redeal);
         }
         (cx.world.wait_sets.ready_signalled, cx.world.wait_sets.change_signalled) = (true, true);
         successor
@@ -215,7 +215,7 @@ impl Detector {
         take_tasks_of(cx, new);
         cx.world.wait_sets.ask_again(new);
         cx.world.wait_sets.ask_again(old);
-        cx.defer(Effect::TeamChanged);
+        cx.defer(KernelEffect::TeamChanged);
         Some(new)
     }
 }

@@ -7,7 +7,7 @@ use crate::engine::{IdVec, Time};
 use crate::record::WaitCause;
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
-use crate::simulation::world::{Effect, World};
+use crate::simulation::world::{KernelEffect, World};
 
 /// The messages of an attempt, in order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -70,7 +70,7 @@ impl Errands {
     pub(super) fn wake(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         if std::mem::take(&mut self.of(cx.world, id).is_blocked) && cx.world.attempts[id].is_live() {
             cx.world.attempts[id].end_waits(cx.world.team.now);
-            cx.defer(Effect::Resume(id));
+            cx.defer(KernelEffect::Resume(id));
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::engine::Time;
 use crate::record::{Incident, IncidentKind};
-use crate::record::{Stage, Transmission};
+use crate::record::{MessageStage, Transmission};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::team::{AgentId, Delivery, ProtocolMessage, TaskCell};
@@ -81,7 +81,7 @@ impl Letter {
         Letter { kind, to, message, sent, serial: 0, cargo: Cargo::None, past: None }
     }
 
-    pub(super) fn record(&self, cx: &mut Context<'_>, stage: Stage) {
+    pub(super) fn record(&self, cx: &mut Context<'_>, stage: MessageStage) {
         let at = cx.now();
         cx.observer.transmission(&Transmission { stage, message: self.message, to: self.to, sent: self.sent, at });
     }
@@ -92,7 +92,7 @@ impl Letter {
     }
 
     pub(super) fn lose(&self, cx: &mut Context<'_>) {
-        self.record(cx, Stage::Lost);
+        self.record(cx, MessageStage::Lost);
         self.report(cx, IncidentKind::MessageLost, 0);
     }
 

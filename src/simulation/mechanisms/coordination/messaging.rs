@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow::{Break, Continue};
 
-use crate::record::Stage;
+use crate::record::MessageStage;
 use crate::record::{Incident, IncidentKind};
 use crate::record::{Message, StepKind, TaskEventKind};
 use crate::simulation::attempt::{Gate, Hold};
@@ -13,7 +13,7 @@ use crate::simulation::mechanisms::coordination::detector::revoke;
 use crate::simulation::mechanisms::coordination::errands::Leg;
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::replicas::Replicas;
-use crate::simulation::world::Effect;
+use crate::simulation::world::KernelEffect;
 use crate::team::{AgentId, ClaimOutcome, Knowledge, ProtocolCommand, ProtocolMessage, Reports, Topic};
 use crate::workload::TaskId;
 
@@ -244,7 +244,7 @@ impl Coordination {
                 ProtocolCommand::Revoke(..) => {}
                 ProtocolCommand::Abort(agent) => {
                     if let Some(id) = cx.world.agents.get(agent.index()).and_then(|state| state.running) {
-                        cx.defer(Effect::Cancel(id));
+                        cx.defer(KernelEffect::Cancel(id));
                     }
                 }
                 ProtocolCommand::Close(task, is_right) => close(cx, from, task, is_right),
@@ -298,8 +298,8 @@ fn hand_deliver(cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMess
     let recipients = to.map_or(0..agents, |to| to.get()..to.get() + 1).map(AgentId::new);
     for to in recipients.filter(|&other| to.is_some() || other != from) {
         let letter = Letter::new(LetterKind::Mail, to, message, at);
-        letter.record(cx, Stage::Sent);
-        letter.record(cx, Stage::Delivered);
+        letter.record(cx, MessageStage::Sent);
+        letter.record(cx, MessageStage::Delivered);
         put_in_inbox(cx, to);
     }
 }
@@ -313,6 +313,6 @@ fn close(cx: &mut Context<'_>, by: AgentId, task: TaskId, is_right: bool) {
         cx.world.wait_sets.change_signalled = true;
         (cx.world.tasks[task].is_right, cx.world.tasks[task].missing) = (is_right, 0);
         cx.emit(task, by, TaskEventKind::Completed { right: is_right });
-        cx.defer(Effect::Closed(task, by));
+        cx.defer(KernelEffect::Closed(task, by));
     }
 }

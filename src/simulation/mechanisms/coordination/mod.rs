@@ -33,7 +33,7 @@ use std::hash::{Hash, Hasher};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{Gate, Outcome, Verdict};
+use crate::simulation::attempt::{Gate, Outcome, AttemptVerdict};
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, CoordinationEvent};
 use crate::simulation::model::Model;
@@ -50,7 +50,7 @@ use knowledge::Copies;
 pub(in crate::simulation) use letter::LetterKind;
 use placement::Contacts;
 use replicas::Replicas;
-use split::Split;
+use split::BoardSplit;
 use transport::Transport;
 
 #[derive(Clone)]
@@ -128,7 +128,7 @@ impl Coordination {
         self.handlers.iter_mut().for_each(Handlers::reset);
         self.detector.iter_mut().for_each(|detector| detector.reset(cx));
         self.replicas.iter_mut().for_each(Replicas::reset);
-        (self.boards.split, self.contacts) = (Split::default(), Contacts::default());
+        (self.boards.split, self.contacts) = (BoardSplit::default(), Contacts::default());
         self.is_board_placed = false;
     }
 
@@ -350,12 +350,12 @@ impl Coordination {
         cx: &mut Context<'_>,
         agent: AgentId,
         task: TaskId,
-        verdict: Verdict,
+        verdict: AttemptVerdict,
     ) {
-        if verdict == Verdict::Rejected && !self.is_trivial(cx.world) {
+        if verdict == AttemptVerdict::Rejected && !self.is_trivial(cx.world) {
             self.report_rejection(cx, agent, task);
         }
-        if verdict == Verdict::Lost {
+        if verdict == AttemptVerdict::Lost {
             self.boards.split.on_lost(cx, agent, task);
             // A task that was given back stays taken in the eyes of those who only read messages.
             let is_free = cx.world.team.board.status(task) == Status::Pending;
@@ -363,7 +363,7 @@ impl Coordination {
                 self.report(cx, agent, task);
             }
         }
-        let is_accepted = verdict == Verdict::Accepted;
+        let is_accepted = verdict == AttemptVerdict::Accepted;
         self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
         if is_accepted && cx.model.spec().reports != Reports::Nobody {
             self.report(cx, agent, task);

@@ -31,7 +31,7 @@ struct Written {
 
 /// The updates that an attempt read: those below `next`, except for `missing`.
 #[derive(Clone, Debug, Default)]
-struct Snapshot {
+struct ReplicaSnapshot {
     next: u32,
     missing: Vec<u32>,
 }
@@ -43,7 +43,7 @@ pub(super) struct Replicas {
     spreading: Vec<Update>,
     next: u32,
     tasks: IdVec<TaskId, Written>,
-    snapshots: IdVec<AttemptId, Snapshot>,
+    snapshots: IdVec<AttemptId, ReplicaSnapshot>,
     /// The latest write, until all replicas agree.
     last_write: Option<(AgentId, Time)>,
     is_exchange_due: bool,
@@ -92,7 +92,7 @@ impl Replicas {
 
     /// Returns true if an attempt has read the update of a task.
     pub(super) fn has_seen(&self, id: AttemptId, task: TaskId) -> bool {
-        let Snapshot { next, missing } = &self.snapshots[id];
+        let ReplicaSnapshot { next, missing } = &self.snapshots[id];
         self.tasks[task].serials[0].is_some_and(|serial| serial < *next && missing.binary_search(&serial).is_err())
     }
 

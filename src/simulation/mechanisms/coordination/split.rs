@@ -14,7 +14,7 @@ use crate::workload::TaskId;
 
 /// The sides of a partition. There are none while the network is whole.
 #[derive(Clone, Default)]
-pub(super) struct Split {
+pub(super) struct BoardSplit {
     side_of: Vec<usize>,
     /// The team as each side sees it.
     sides: Vec<SharedState>,
@@ -22,12 +22,12 @@ pub(super) struct Split {
     truth: Vec<TaskCell>,
 }
 
-impl Split {
+impl BoardSplit {
     /// Merges the replicas and splits them anew, if the sides of the network have changed.
     pub(super) fn regroup(&mut self, cx: &mut Context<'_>, transport: &Transport) {
         let (side_of, count) = components(cx.model.agents(), transport);
         if count == 1 {
-            *self = Split::default();
+            *self = BoardSplit::default();
         } else if side_of != self.side_of {
             self.side_of = side_of;
             self.sides = (0..count).map(|side| self.secede(cx, side)).collect();

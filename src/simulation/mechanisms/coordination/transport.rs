@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use crate::engine::{Digest, Purpose, Samplers, Stream, Time, key_of};
-use crate::record::Stage;
+use crate::record::MessageStage;
 use crate::record::{IncidentKind, Message};
 use crate::simulation::context::Context;
 use crate::simulation::event::{CoordinationEvent, Event};
@@ -163,7 +163,7 @@ impl Transport {
         if self.routes.hops(message.from, to).is_some() && !is_no_event {
             self.dispatch(cx, message.from, letter);
         } else {
-            letter.record(cx, Stage::Sent);
+            letter.record(cx, MessageStage::Sent);
             self.arrived.push_back(letter);
         }
     }
@@ -198,7 +198,7 @@ impl Transport {
 
     /// Puts a letter on the network, where it may be delayed, lost or duplicated.
     fn dispatch(&mut self, cx: &mut Context<'_>, sender: AgentId, letter: Letter) {
-        letter.record(cx, Stage::Sent);
+        letter.record(cx, MessageStage::Sent);
         // The route is the author's: a sequencer is no way around a partition.
         let (now, ends) = (cx.now(), (letter.message.from, letter.to));
         match self.timing {
@@ -308,7 +308,7 @@ impl Transport {
             if letter.kind == (LetterKind::Reminder { renews: false }) {
                 cx.world.progress.note_timer(cx.world.team.now);
             }
-            letter.record(cx, if is_timer { Stage::Timer } else { Stage::Delivered });
+            letter.record(cx, if is_timer { MessageStage::Timer } else { MessageStage::Delivered });
             if let Some(past) = &letter.past {
                 let known = &mut self.horizons[letter.to.index() * self.members..];
                 known.iter_mut().zip(past.iter()).for_each(|(known, &new)| *known = new.max(*known));

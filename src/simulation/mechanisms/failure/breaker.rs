@@ -2,7 +2,7 @@
 
 use crate::engine::{IdVec, Samplers};
 use crate::record::IncidentKind;
-use crate::simulation::attempt::Verdict;
+use crate::simulation::attempt::AttemptVerdict;
 use crate::simulation::context::Context;
 use crate::simulation::model::Model;
 use crate::team::AgentId;
@@ -23,12 +23,12 @@ impl Breaker {
         self.failures.fill(0);
     }
 
-    pub(crate) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, verdict: Verdict) {
+    pub(crate) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, verdict: AttemptVerdict) {
         match verdict {
             _ if cx.world.agents[agent].is_down() => {}
-            Verdict::Accepted => self.failures[agent] = 0,
-            Verdict::Rejected => _ = self.count_failure(cx, agent),
-            Verdict::Lost => {}
+            AttemptVerdict::Accepted => self.failures[agent] = 0,
+            AttemptVerdict::Rejected => _ = self.count_failure(cx, agent),
+            AttemptVerdict::Lost => {}
         }
     }
 

@@ -1,7 +1,7 @@
 //! Checkpoints: the next attempt on a task resumes where a crashed one last saved its work.
 
 use crate::engine::{IdVec, Samplers, Time};
-use crate::simulation::attempt::Verdict;
+use crate::simulation::attempt::AttemptVerdict;
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
@@ -73,8 +73,8 @@ impl Checkpoints {
         kept
     }
 
-    pub(crate) fn on_verdict(&mut self, task: TaskId, verdict: Verdict) {
-        if verdict != Verdict::Lost {
+    pub(crate) fn on_verdict(&mut self, task: TaskId, verdict: AttemptVerdict) {
+        if verdict != AttemptVerdict::Lost {
             self.saved[task] = 0.0;
         }
     }

@@ -7,7 +7,7 @@ use crate::simulation::attempt::PlannedTask;
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, Timer};
 use crate::simulation::model::Model;
-use crate::simulation::world::Effect;
+use crate::simulation::world::KernelEffect;
 use crate::team::{AgentId, Board, Status};
 use crate::workload::TaskId;
 
@@ -103,7 +103,7 @@ impl Hedging {
             for id in cx.world.agents.iter().filter_map(|agent| agent.running) {
                 let rival = &cx.world.attempts[id];
                 if id != winner && rival.work() == Some(task) && rival.tasks.len() == 1 {
-                    cx.world.effects.push_back(Effect::Cancel(id));
+                    cx.world.effects.push_back(KernelEffect::Cancel(id));
                 }
             }
         }

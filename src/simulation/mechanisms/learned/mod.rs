@@ -26,9 +26,9 @@ const TESTS: u64 = 1;
 const OTHER_RESIDUAL: u64 = 2;
 
 #[derive(Clone, Debug)]
-pub(crate) struct Learned {
+pub(crate) struct LearnedAgents {
     memories: IdVec<AgentId, Memory>,
-    plans: IdVec<AttemptId, Plan>,
+    plans: IdVec<AttemptId, CallPlan>,
     /// No reply is processed while tests run.
     tests_until: Time,
     written: IdSet<ArtifactId>,
@@ -38,7 +38,7 @@ pub(crate) struct Learned {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Plan {
+struct CallPlan {
     /// Identifies the attempt that was planned, as its slot may have been reused.
     owner: Option<(u64, StepKind)>,
     call: PlannedCall,
@@ -49,10 +49,10 @@ struct Plan {
     held: u32,
 }
 
-impl Learned {
+impl LearnedAgents {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let graph = model.graph();
-        model.profiles().iter().any(|profile| profile.policy.is_some()).then(|| Learned {
+        model.profiles().iter().any(|profile| profile.policy.is_some()).then(|| LearnedAgents {
             memories: (0..model.agents()).map(|_| Memory::new(graph.len())).collect(),
             plans: IdVec::default(),
             tests_until: Time::ZERO,
@@ -66,7 +66,7 @@ impl Learned {
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
         self.tests_until = Time::ZERO;
         self.written.clear();
-        self.plans.fill(Plan::default());
+        self.plans.fill(CallPlan::default());
         let team = cx.world.keys.stream(Purpose::RandomEffect, TEAM_TRAJECTORY);
         for agent in cx.agents() {
             let Some(policy) = &cx.model.profile(agent).policy else { continue };
@@ -154,7 +154,7 @@ impl Learned {
         if let Some(task) = first {
             (attempt.kind, attempt.task) = (StepKind::Work, task);
         }
-        *self.plans.entry(id) = Plan { owner: Some((attempt.entity, attempt.kind)), call, row, is_idle, held: 0 };
+        *self.plans.entry(id) = CallPlan { owner: Some((attempt.entity, attempt.kind)), call, row, is_idle, held: 0 };
     }
 
     /// Bills the tokens of a call that the policy has planned, and returns its latency in microseconds.

@@ -17,18 +17,18 @@ use crate::simulation::context::{Context, draw};
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
 use crate::simulation::sizing::{self, Size};
-use crate::simulation::world::{Effect, World};
+use crate::simulation::world::{KernelEffect, World};
 use crate::team::{AgentId, Agreement, QualityControl, Status, Verification, VerifiedAt, Verifier};
 use crate::workload::TaskId;
-use quality::Quality;
+use quality::QualityState;
 use seats::{Duty, Eligible, PanelId, Request, Seats};
 use tally::Tally;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Panels {
     seats: Seats,
-    roles: IdVec<AttemptId, Role>,
-    quality: Option<Quality>,
+    roles: IdVec<AttemptId, PanelRole>,
+    quality: Option<QualityState>,
     has_votes: bool,
     votes: Vec<u32>,
     /// The task of the last attempt that ended after a vote against the right answer.
@@ -36,7 +36,7 @@ pub(crate) struct Panels {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Role {
+struct PanelRole {
     /// The open panel that the attempt sits on, or is the subject of.
     panel: Option<PanelId>,
     is_handed_in: bool,
@@ -48,7 +48,7 @@ struct Role {
 impl Panels {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let rules = &model.scenario().mechanisms;
-        let quality = (rules.quality != QualityControl::default()).then(|| Quality::new(model.graph()));
+        let quality = (rules.quality != QualityControl::default()).then(|| QualityState::new(model.graph()));
         let has_votes = rules.agreement != Agreement::default();
         let (seats, roles, votes) = Default::default();
         (has_votes || quality.is_some()).then_some(Panels { seats, roles, quality, has_votes, votes, outvoted: None })
@@ -56,7 +56,7 @@ impl Panels {
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
         self.seats.clear();
-        self.quality.iter_mut().for_each(Quality::reset);
+        self.quality.iter_mut().for_each(QualityState::reset);
     }
 
     pub(crate) fn has_vacancy(&self) -> bool {
@@ -71,7 +71,7 @@ impl Panels {
     pub(crate) fn join(&mut self, cx: &mut Context<'_>, panel: PanelId, id: AttemptId) {
         let (attempt, Request { duty, task, author, .. }) = (&mut cx.world.attempts[id], self.seats[panel].request);
         self.seats[panel].members.push((attempt.agent, Some(id)));
-        *self.roles.entry(id) = Role { panel: Some(panel), ..Role::default() };
+        *self.roles.entry(id) = PanelRole { panel: Some(panel), ..PanelRole::default() };
         (attempt.task, attempt.client) = (task, Some(author));
         if duty == Duty::Answer {
             let (seen, ordinal) = cx.world.team.board.start(task);
@@ -123,7 +123,7 @@ impl Panels {
                 self.seats[panel].members.push((author, None));
                 panel
             });
-            *self.roles.entry(id) = Role { panel, ..Role::default() };
+            *self.roles.entry(id) = PanelRole { panel, ..PanelRole::default() };
         }
     }
 
@@ -190,10 +190,10 @@ impl Panels {
         }
         self.dissolve(cx, number);
         let Some(subject) = subject else { return };
-        if std::mem::replace(&mut self.roles[subject], Role { is_handed_in: true, vote, ..Role::default() }).is_held {
-            cx.defer(Effect::Resume(subject));
+        if std::mem::replace(&mut self.roles[subject], PanelRole { is_handed_in: true, vote, ..PanelRole::default() }).is_held {
+            cx.defer(KernelEffect::Resume(subject));
         } else if cx.world.attempts[subject].stage != Stage::Landing {
-            cx.defer(Effect::CutShort(subject));
+            cx.defer(KernelEffect::CutShort(subject));
         }
     }
 
@@ -205,7 +205,7 @@ impl Panels {
         for (agent, id) in panel.members.iter().filter_map(|&(agent, id)| Some((agent, id?))) {
             self.roles[id].panel = None;
             cx.emit_incident(IncidentKind::AnswerStopped, agent, Some(panel.request.task));
-            cx.defer(Effect::Cancel(id));
+            cx.defer(KernelEffect::Cancel(id));
         }
     }
 

@@ -10,7 +10,7 @@ use crate::team::{AgentId, Status, Verification};
 use crate::workload::{TaskGraph, TaskId};
 
 #[derive(Clone, Debug)]
-pub(super) struct Quality {
+pub(super) struct QualityState {
     outputs: IdVec<TaskId, Output>,
     /// The length of the longest chain of tasks built on each one.
     followers: IdVec<TaskId, u32>,
@@ -34,13 +34,13 @@ enum FinalCheck {
     Withdrawn,
 }
 
-impl Quality {
-    pub(super) fn new(graph: &TaskGraph) -> Quality {
+impl QualityState {
+    pub(super) fn new(graph: &TaskGraph) -> QualityState {
         let mut followers = IdVec::new(graph.len());
         for &task in graph.topological().iter().rev() {
             followers[task] = graph[task].dependents.iter().map(|&next| followers[next] + 1).max().unwrap_or(0);
         }
-        Quality { outputs: IdVec::new(graph.len()), followers }
+        QualityState { outputs: IdVec::new(graph.len()), followers }
     }
 
     pub(super) fn reset(&mut self) {

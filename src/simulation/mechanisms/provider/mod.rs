@@ -21,7 +21,7 @@ use std::ops::ControlFlow::{Break, Continue};
 use crate::engine::rng::{Bernoulli, unit};
 use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{Incident, IncidentKind, WaitCause};
-use crate::simulation::attempt::{Attempt, Bill, Gate, Hold, Outcome};
+use crate::simulation::attempt::{Attempt, AttemptBill, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
@@ -87,7 +87,7 @@ impl Call {
     }
 
     /// Books an answered request, and adds the input of its failed tries to the bill.
-    fn answer(&mut self, request: Request, bill: &mut Bill) {
+    fn answer(&mut self, request: Request, bill: &mut AttemptBill) {
         let (input, cached) = (take(&mut self.wasted_input), take(&mut self.wasted_cached));
         bill.input_tokens = bill.input_tokens.saturating_add(input);
         bill.cached_tokens = bill.cached_tokens.saturating_add(cached);
@@ -104,7 +104,7 @@ impl Call {
     }
 
     /// Takes the calls that the provider never answered off a bill.
-    fn bill_unanswered(&self, bill: &mut Bill) {
+    fn bill_unanswered(&self, bill: &mut AttemptBill) {
         let [input, cached, output] = self.served;
         bill.input_tokens = input.saturating_add(self.wasted_input);
         bill.cached_tokens = cached.saturating_add(self.wasted_cached);
@@ -116,7 +116,7 @@ impl Call {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::simulation) struct Provider {
+pub(in crate::simulation) struct ProviderState {
     limits: RateLimits,
     slots: CallSlots,
     error: Bernoulli,
@@ -129,12 +129,12 @@ pub(in crate::simulation) struct Provider {
     calls: IdVec<AttemptId, Call>,
 }
 
-impl Provider {
+impl ProviderState {
     /// Returns `None` if every call is answered at once.
-    pub(in crate::simulation) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<Provider> {
+    pub(in crate::simulation) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ProviderState> {
         let rules = &model.scenario().mechanisms.provider;
         let slots = CallSlots::new(&model.scenario().resources);
-        (rules.can_fail() || !slots.is_empty()).then(|| Provider {
+        (rules.can_fail() || !slots.is_empty()).then(|| ProviderState {
             limits: RateLimits::new(model),
             slots,
             error: Bernoulli::new(rules.errors.rate),

@@ -1,7 +1,7 @@
 //! The time and tokens of a step, in the simulator's units.
 
 use crate::engine::Time;
-use crate::team::tool_loop::Usage;
+use crate::team::tool_loop::LoopUsage;
 
 /// What a step, or an extension of one, takes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -17,8 +17,8 @@ pub(crate) struct Cost {
     pub(crate) output: u32,
 }
 
-impl From<Usage> for Cost {
-    fn from(usage: Usage) -> Cost {
+impl From<LoopUsage> for Cost {
+    fn from(usage: LoopUsage) -> Cost {
         let [input, cached, written, output] =
             [usage.input, usage.cached, usage.written, usage.output].map(|tokens| tokens.round() as u32);
         let cached = cached.min(input);

@@ -4,7 +4,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{IdVec, Samplers};
 use crate::record::StepKind;
-use crate::simulation::attempt::{Bill, Gate, Hold, Outcome};
+use crate::simulation::attempt::{AttemptBill, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::tool_loop::{Cost, ToolLoops};
@@ -84,7 +84,7 @@ impl Loops {
     }
 }
 
-fn add(bill: &mut Bill, cost: &Cost) {
+fn add(bill: &mut AttemptBill, cost: &Cost) {
     bill.calls = bill.calls.saturating_add(cost.calls);
     bill.input_tokens = bill.input_tokens.saturating_add(cost.input);
     bill.cached_tokens = bill.cached_tokens.saturating_add(cost.cached);

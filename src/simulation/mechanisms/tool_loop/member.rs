@@ -3,7 +3,7 @@
 use std::ops::AddAssign;
 
 use crate::engine::{Stream, Time};
-use crate::team::tool_loop::{Context, Effort, ToolLoop, Usage};
+use crate::team::tool_loop::{LoopContext, Effort, ToolLoop, LoopUsage};
 use crate::workload::TaskId;
 
 /// Calls that an agent has to make besides its own tasks. Fractions add up until they are paid.
@@ -40,7 +40,7 @@ pub(super) enum Activity {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Member {
-    pub(super) context: Context,
+    pub(super) context: LoopContext,
     pub(super) activity: Activity,
     /// Its current or latest task.
     pub(super) task: Option<TaskId>,
@@ -55,10 +55,10 @@ pub(super) struct Member {
 
 impl Member {
     /// Makes the calls of an overhead, rounded at random to a whole number.
-    pub(super) fn pay(&mut self, overhead: Overhead, agent: &ToolLoop) -> Usage {
+    pub(super) fn pay(&mut self, overhead: Overhead, agent: &ToolLoop) -> LoopUsage {
         let calls = (overhead.calls + self.rounding.uniform()).min(Effort::MAX_CALLS) as u32;
         if calls == 0 {
-            return Usage::default();
+            return LoopUsage::default();
         }
         agent.on_overhead().run_at(calls, overhead.seconds / overhead.calls, &mut self.context)
     }

@@ -18,7 +18,7 @@ use crate::engine::{Keys, Purpose, Stream, Time, key_of, math, rng};
 use crate::record::StepKind;
 use crate::simulation::scenario::Scenario;
 use crate::team::AgentId;
-use crate::team::tool_loop::{Contact, Context, LoopSettings, Setup, TaskDraw, Usage, lognormal_factor};
+use crate::team::tool_loop::{Contact, LoopContext, LoopSettings, Setup, TaskDraw, LoopUsage, lognormal_factor};
 use crate::workload::{TaskGraph, TaskId};
 pub(crate) use cost::Cost;
 use member::{Activity, Member, Overhead};
@@ -236,7 +236,7 @@ impl ToolLoops {
     }
 
     /// Chooses the context of the next task, and makes the calls that precede the task.
-    fn start_up(&mut self, index: usize, draw: TaskDraw) -> Usage {
+    fn start_up(&mut self, index: usize, draw: TaskDraw) -> LoopUsage {
         let (agent, teamwork) = (self.settings.agent(index), &self.settings.teamwork);
         let is_subagent = self.setup == Some(Setup::Subagents);
         let is_new = is_subagent || self.members[index].task.is_none();
@@ -248,7 +248,7 @@ impl ToolLoops {
         if is_subagent {
             member.context = agent.spawned(teamwork.subagent_cached);
         } else if !agent.keeps(&member.context) {
-            member.context = Context::default();
+            member.context = LoopContext::default();
         }
         let is_fresh = is_subagent || member.context.is_fresh();
         if is_fresh && !self.finished.is_empty() && (is_new || !draw.is_stated) {
@@ -267,7 +267,7 @@ impl ToolLoops {
         usage
     }
 
-    fn hand_out(&mut self, index: usize, tasks: usize) -> Usage {
+    fn hand_out(&mut self, index: usize, tasks: usize) -> LoopUsage {
         let teamwork = &self.settings.teamwork;
         let spawning = Overhead::new(1.0, teamwork.spawn + teamwork.spawn_next * tasks.saturating_sub(1) as f64);
         // A lead of subagents plans only as far as their tasks turn out to overlap.
@@ -277,7 +277,7 @@ impl ToolLoops {
         usage
     }
 
-    fn integrate(&mut self, index: usize) -> Usage {
+    fn integrate(&mut self, index: usize) -> LoopUsage {
         self.members[index].activity = Activity::Integrating;
         let owed = take(&mut self.members[index].owed);
         let mut usage = self.pay(index, owed);
@@ -295,12 +295,12 @@ impl ToolLoops {
         efforts.draw(effort, self.settings.agent(index), self.job, self.keys.stream(Purpose::Latency, task.key))
     }
 
-    fn run_task(&mut self, index: usize, draw: TaskDraw) -> Usage {
+    fn run_task(&mut self, index: usize, draw: TaskDraw) -> LoopUsage {
         let usage = self.settings.agent(index).run_at(draw.calls, draw.pace, &mut self.members[index].context);
-        if draw.is_timed { Usage { seconds: f64::from(draw.calls) * draw.pace, ..usage } } else { usage }
+        if draw.is_timed { LoopUsage { seconds: f64::from(draw.calls) * draw.pace, ..usage } } else { usage }
     }
 
-    fn pay(&mut self, index: usize, overhead: Overhead) -> Usage {
+    fn pay(&mut self, index: usize, overhead: Overhead) -> LoopUsage {
         self.members[index].pay(overhead, self.settings.agent(index))
     }
 
