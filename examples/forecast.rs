@@ -1,6 +1,6 @@
 //! Forecasts a plan and picks the cheapest team that meets a deadline: `cargo run --example forecast`.
 
-use brooks::{AdviceGoal, Plan, ReadOptions, Forecast, Problems, headline, PlanSettings};
+use brooks::{AdviceGoal, Forecast, Plan, PlanSettings, Problems, ReadOptions, headline};
 
 fn main() -> Result<(), Problems> {
     let plan = Plan::parse("web-shop.md", include_bytes!("../scenarios/plans/web-shop.md"), ReadOptions::default())?;

@@ -1,6 +1,9 @@
 //! A protocol of your own: a token travels around a ring, and only its holder may take tasks.
 
-use brooks::{AgentContext, AgentEvent, Hosted, Protocol, ProtocolResult, Registry, LoggedRun, narrate, ScenarioFile, no_files, ExplorationBounds, explore, AgentId, TaskId};
+use brooks::{
+    AgentContext, AgentEvent, AgentId, ExplorationBounds, Hosted, LoggedRun, Protocol, ProtocolResult, Registry,
+    ScenarioFile, TaskId, explore, narrate, no_files,
+};
 
 struct TokenRing {
     batch: std::num::NonZeroUsize,

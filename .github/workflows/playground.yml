@@ -17,7 +17,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
-      - run: rustup target add wasm32-unknown-unknown
+      - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
       - run: npm ci --prefix web && npm run build --prefix web
       - uses: actions/upload-pages-artifact@v3
         with:

@@ -151,8 +151,12 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
 }
 
 fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) -> Result<Forecast, Failure> {
-    let goal =
-        AdviceGoal { deadline: args.deadline, budget: args.budget, value_of_hour: args.value_of_time, ..AdviceGoal::default() };
+    let goal = AdviceGoal {
+        deadline: args.deadline,
+        budget: args.budget,
+        value_of_hour: args.value_of_time,
+        ..AdviceGoal::default()
+    };
     let (options, threads) = (args.flags.options(), args.threads.map(usize::from));
     let files = input::files(PathBuf::new(), "");
     let plan = match (text, args.plan.as_deref()) {
@@ -227,7 +231,12 @@ fn learn(console: &Console, paths: &[PathBuf], settings: &mut PlanSettings) -> R
     learned.apply_to(settings).map_err(Failure::Finding)
 }
 
-fn of_scenario(console: &Console, args: &ForecastArgs, file: &ScenarioFile, goal: AdviceGoal) -> Result<Forecast, Failure> {
+fn of_scenario(
+    console: &Console,
+    args: &ForecastArgs,
+    file: &ScenarioFile,
+    goal: AdviceGoal,
+) -> Result<Forecast, Failure> {
     let for_plans = [
         ("--task-time", args.task_time.is_some()),
         ("--sessions", !args.sessions.is_empty()),

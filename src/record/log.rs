@@ -133,7 +133,9 @@ impl Log {
             self.transmissions[first..].iter().map(|(_, it)| it).take_while(move |it| it.at == time)
         };
         match entry {
-            Entry::Message(sent) => at(sent.at).any(|it| it.stage == MessageStage::Sent && it.message.from == sent.from),
+            Entry::Message(sent) => {
+                at(sent.at).any(|it| it.stage == MessageStage::Sent && it.message.from == sent.from)
+            }
             Entry::Incident(lost) if lost.kind == IncidentKind::MessageLost => {
                 at(lost.at).any(|it| it.stage == MessageStage::Lost && it.to == lost.agent)
             }
@@ -152,12 +154,17 @@ impl Log {
 
     /// Shows the message delivered at `at` as a lie from the start. The explorer falsifies it only on arrival.
     pub(crate) fn backdate_lie(&mut self, at: Time) {
-        let Some(&(_, lie)) = self.transmissions.iter().find(|(_, it)| it.stage == MessageStage::Delivered && it.at == at)
+        let Some(&(_, lie)) =
+            self.transmissions.iter().find(|(_, it)| it.stage == MessageStage::Delivered && it.at == at)
         else {
             return;
         };
-        let honest =
-            Transmission { stage: MessageStage::Sent, at: lie.sent, message: lie.message.with(lie.message.value ^ 1), ..lie };
+        let honest = Transmission {
+            stage: MessageStage::Sent,
+            at: lie.sent,
+            message: lie.message.with(lie.message.value ^ 1),
+            ..lie
+        };
         if let Some((_, sent)) = self.transmissions.iter_mut().find(|(_, it)| *it == honest) {
             sent.message = lie.message;
         }

@@ -1,6 +1,6 @@
 //! Phrases of the advice that several commands share.
 
-use crate::experiment::advice::{TeamChoice, AdviceGoal, is_reliable};
+use crate::experiment::advice::{AdviceGoal, TeamChoice, is_reliable};
 use crate::experiment::{Laws, PointResult};
 use crate::problem::plural;
 use crate::report::render::number;
@@ -112,7 +112,11 @@ pub(in crate::report) fn above_amdahl(speedup: f64, laws: &Laws) -> Option<&'sta
 }
 
 /// Explains a choice beside the team that it passes over, which `describe` gives by its index.
-pub(in crate::report) fn reason_with_rival(goal: &AdviceGoal, choice: &TeamChoice, describe: &dyn Fn(usize) -> String) -> String {
+pub(in crate::report) fn reason_with_rival(
+    goal: &AdviceGoal,
+    choice: &TeamChoice,
+    describe: &dyn Fn(usize) -> String,
+) -> String {
     match choice.lower_quality {
         Some(index) => format!("Ruled out for lower quality: {}.", describe(index)),
         None if *goal != AdviceGoal::default() => reason(goal, choice),

@@ -22,7 +22,8 @@ pub(super) struct MessageLine {
 
 /// Returns the lines in order. An instant delivery and an instant timer have none.
 pub(super) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageLine> {
-    let is_instant = |it: &Transmission| matches!(it.stage, MessageStage::Delivered | MessageStage::Timer) && it.at == it.sent;
+    let is_instant =
+        |it: &Transmission| matches!(it.stage, MessageStage::Delivered | MessageStage::Timer) && it.at == it.sent;
     let shown: Vec<_> = log.transmissions().iter().enumerate().filter(|(_, (_, it))| !is_instant(it)).collect();
     let groups = shown.chunk_by(|(_, (_, a)), (_, (_, b))| {
         a.stage == MessageStage::Sent && a.to < b.to && Transmission { to: b.to, ..*a } == *b

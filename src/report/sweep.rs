@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::experiment::advice::{Candidate, Focus, AdviceGoal, choose};
+use crate::experiment::advice::{AdviceGoal, Candidate, Focus, choose};
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, SweepResult};
 use crate::problem::{one_line, plural};

@@ -5,7 +5,7 @@
 
 use crate::engine::Time;
 use crate::record::{IncidentKind, StepKind, TaskEventKind, TimeSplit};
-use crate::simulation::attempt::{Conflict, PlannedTask, AttemptVerdict};
+use crate::simulation::attempt::{AttemptVerdict, Conflict, PlannedTask};
 use crate::simulation::context::{Context, draw};
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::{Mechanisms, faults};

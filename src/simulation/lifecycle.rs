@@ -52,7 +52,8 @@ pub(super) fn apply_effects(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
 #[inline(never)]
 fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: KernelEffect) {
     match effect {
-        KernelEffect::Cancel(id) | KernelEffect::Resume(id) | KernelEffect::CutShort(id) if !cx.world.attempts[id].is_live() => {}
+        KernelEffect::Cancel(id) | KernelEffect::Resume(id) | KernelEffect::CutShort(id)
+            if !cx.world.attempts[id].is_live() => {}
         KernelEffect::Cancel(id) => finish(cx, m, id, Outcome::Cancelled),
         KernelEffect::Resume(id) => advance(cx, m, id),
         KernelEffect::CutShort(id) => {

@@ -75,7 +75,8 @@ impl AgentLifetime {
         let mut open: BTreeMap<AgentActivity, i32> = BTreeMap::new();
         for (at, change, activity) in edges {
             if at > time.end {
-                let current = open.iter().find(|(_, count)| **count > 0).map_or(AgentActivity::Other, |(first, _)| *first);
+                let current =
+                    open.iter().find(|(_, count)| **count > 0).map_or(AgentActivity::Other, |(first, _)| *first);
                 match time.spans.last_mut() {
                     Some(last) if last.2 == current => last.1 = at,
                     _ => time.spans.push((time.end, at, current)),

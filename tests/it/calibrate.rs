@@ -483,7 +483,7 @@ fn paper() -> Vec<Trace> {
         .map(|path| SourceFile { path: path.display().to_string(), bytes: std::fs::read(path).expect("readable") })
         .collect();
     let importer = import::find("llm-teams").expect("it is there");
-(importer.read)(&files, &mut ImportContext::default())
+    (importer.read)(&files, &mut ImportContext::default())
 }
 
 #[test]

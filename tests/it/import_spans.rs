@@ -14,7 +14,7 @@ use serde_json::Value;
 
 /// Where the samples are; none if this machine has none.
 fn samples() -> PathBuf {
-crate::data("samples")
+    crate::data("samples")
 }
 
 /// What an importer makes of a file.
@@ -54,7 +54,7 @@ fn sample(importer: &str, path: &str) -> (Trace, ImportContext) {
     let trace = traces.remove(0);
     assert_sound(&trace);
     assert_eq!(overlapping_calls(&trace), [], "{path}");
-(trace, reading)
+    (trace, reading)
 }
 
 const DERIVED: &str = "otel-genai/derived-from-kv-cache-tester/trace_0277.otlp.jsonl";

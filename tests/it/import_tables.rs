@@ -19,7 +19,7 @@ use proptest::sample::Index;
 use fixtures::{files, log_entries, parquet_of, session, table, trajectory, zip_of};
 
 fn samples() -> PathBuf {
-crate::data("samples")
+    crate::data("samples")
 }
 
 fn importer(name: &str) -> &'static Importer {

@@ -28,7 +28,12 @@ impl Protocol for Relay {
         Ok(0)
     }
 
-    fn on(&self, visits: &mut u32, event: AgentEvent<Self::Message>, cx: &mut AgentContext<'_, Self::Message>) -> ProtocolResult {
+    fn on(
+        &self,
+        visits: &mut u32,
+        event: AgentEvent<Self::Message>,
+        cx: &mut AgentContext<'_, Self::Message>,
+    ) -> ProtocolResult {
         let AgentEvent::Message(_, (name, left)) = event else { return Ok(()) };
         assert!(!self.panics, "boom");
         *visits += 1;

@@ -24,7 +24,7 @@ pub(crate) fn traces() -> Vec<Trace> {
     let mut reading = ImportContext::default();
     let traces = (importer.read)(&files, &mut reading);
     assert!(reading.problems.is_empty(), "{}", reading.problems);
-traces
+    traces
 }
 
 #[test]

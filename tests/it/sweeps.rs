@@ -352,7 +352,8 @@ fn slow_single_runs_add_up_to_the_rows() {
 #[test]
 #[ignore = "needs BROOKS_PYTHON"]
 fn pandas_polars_and_duckdb_open_it() {
-    let python = std::env::var_os("BROOKS_PYTHON").expect("BROOKS_PYTHON names a Python with pandas, Polars and DuckDB");
+    let python =
+        std::env::var_os("BROOKS_PYTHON").expect("BROOKS_PYTHON names a Python with pandas, Polars and DuckDB");
     let folder = TempDir::new().expect("a folder");
     let (_, at) = place(&folder, "out");
     done(&format!("sweep hello --reps 30 -o {at} --no-progress --per-run"));

@@ -3,7 +3,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::architecture::custom::context::{AgentContext, AgentCommand};
+use crate::architecture::custom::context::{AgentCommand, AgentContext};
 use crate::architecture::custom::protocol::{AgentEvent, Protocol, ProtocolResult};
 use crate::architecture::custom::tables::{FALSIFIED, MessageTable, StateTable};
 use crate::architecture::{Architecture, ProtocolSpec};
@@ -72,8 +72,11 @@ impl<P: Protocol> Hosted<P> {
         if let ProtocolEvent::Received(message) = event
             && let Some(payload) = self.payload(message).transpose()?
         {
-            let event =
-                if message.topic == TIMER { AgentEvent::Timer(payload) } else { AgentEvent::Message(message.from, payload) };
+            let event = if message.topic == TIMER {
+                AgentEvent::Timer(payload)
+            } else {
+                AgentEvent::Message(message.from, payload)
+            };
             self.handle(&mut member, view, &event, out)?;
         }
         while let Some(place) = member.queue.iter().position(|&task| view.status(task) == Status::Done) {
@@ -109,7 +112,12 @@ impl<P: Protocol> Hosted<P> {
         })
     }
 
-    fn apply(&self, member: &mut Member<P::State>, cx: AgentContext<'_, P::Message>, out: &mut Outbox) -> ProtocolResult {
+    fn apply(
+        &self,
+        member: &mut Member<P::State>,
+        cx: AgentContext<'_, P::Message>,
+        out: &mut Outbox,
+    ) -> ProtocolResult {
         let (agents, tasks) = (cx.agents(), cx.graph().len());
         let encode =
             |topic, payload| self.messages().insert(&payload).map(|number| ProtocolMessage::new(topic).with(number));

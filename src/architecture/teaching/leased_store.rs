@@ -71,7 +71,12 @@ impl Protocol for LeasedStore {
         Ok(node)
     }
 
-    fn on(&self, node: &mut StoreNode, event: AgentEvent<StoreMessage>, cx: &mut AgentContext<'_, StoreMessage>) -> ProtocolResult {
+    fn on(
+        &self,
+        node: &mut StoreNode,
+        event: AgentEvent<StoreMessage>,
+        cx: &mut AgentContext<'_, StoreMessage>,
+    ) -> ProtocolResult {
         match event {
             AgentEvent::Message(_, StoreMessage(Kind::Lease, token)) => {
                 cx.send(STORE, StoreMessage(Kind::Write, token));

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::cli::args::common::{TypedCount, PageArgs};
+use crate::cli::args::common::{PageArgs, TypedCount};
 
 #[derive(Debug, Args)]
 pub struct DiffArgs {

@@ -19,7 +19,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
 pub(super) use common::file_of;
-use common::{TypedCount, DecimalChoice, threads};
+use common::{DecimalChoice, TypedCount, threads};
 
 #[doc(hidden)]
 pub use crate::compat::paths::cli_args::*;

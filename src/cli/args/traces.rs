@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use crate::cli::args::common::{TypedCount, DecimalChoice, PageArgs, PriceArgs, file_of, threads};
+use crate::cli::args::common::{DecimalChoice, PageArgs, PriceArgs, TypedCount, file_of, threads};
 
 /// Recorded runs.
 #[derive(Clone, Debug, Default, Args)]

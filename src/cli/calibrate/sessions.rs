@@ -9,7 +9,7 @@ use crate::cli::args::{CalibrateArgs, TraceArgs};
 use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::traces;
-use crate::prediction::calibration::tool_loop::{self, LoopCalibration, LoggedSession};
+use crate::prediction::calibration::tool_loop::{self, LoggedSession, LoopCalibration};
 use crate::problem::plural;
 use crate::report::calibrate::tool_loop::LoopReport;
 use crate::scenario::PriceFile;
@@ -25,8 +25,9 @@ pub(super) struct Logs {
 impl Logs {
     /// Adds a log, unless it is not of the given `model`.
     pub(super) fn add(&mut self, trace: &Trace, model: Option<&str>) {
-        let is_of =
-            |session: &LoggedSession| model.is_none() || session.model() == model || trace.label("model").as_deref() == model;
+        let is_of = |session: &LoggedSession| {
+            model.is_none() || session.model() == model || trace.label("model").as_deref() == model
+        };
         match LoggedSession::of(trace) {
             Some(session) if is_of(&session) => self.sessions.push(session),
             Some(_) => self.leave_out("of another model", 1),

@@ -7,7 +7,7 @@ use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::threads::on_threads;
 use crate::cli::traces;
-use crate::prediction::validation::team_logs::{self, TeamMemberLog, COMPARED, Predicted, RecordedTeam, TeamScore};
+use crate::prediction::validation::team_logs::{self, COMPARED, Predicted, RecordedTeam, TeamMemberLog, TeamScore};
 use crate::problem::plural;
 use crate::report;
 use crate::report::render::number::{percent, significant};

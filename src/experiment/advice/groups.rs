@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
-use crate::experiment::advice::rule::{Candidate, TeamChoice, AdviceGoal, choose};
+use crate::experiment::advice::rule::{AdviceGoal, Candidate, TeamChoice, choose};
 use crate::experiment::result::{SweepResult, is_agents};
 
 /// Keys that a user chooses. Any other axis, such as an error rate, is a condition of the job.

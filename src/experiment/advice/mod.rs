@@ -13,7 +13,7 @@ pub(crate) use focus::Correction;
 pub use focus::Focus;
 pub(crate) use groups::{SweepAdvice, group_rows};
 pub(crate) use outcome::TeamOutcome;
-pub use rule::{COMPLETING, Candidate, TeamChoice, AdviceGoal, INDIFFERENCE, choose, is_reliable};
+pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
 
 /// A team that was tried.
 #[derive(Clone, Copy, Debug)]

@@ -11,7 +11,9 @@ mod steps;
 
 use std::ops::Range;
 
-use crate::experiment::advice::{Candidate, TeamChoice, AdviceGoal, TeamAdvice, TeamOutcome, TriedTeam, advise, choose};
+use crate::experiment::advice::{
+    AdviceGoal, Candidate, TeamAdvice, TeamChoice, TeamOutcome, TriedTeam, advise, choose,
+};
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::{Sweep, baseline_settings, with};
@@ -414,7 +416,11 @@ impl OptimalResult {
             Objective::Cost | Objective::Quality => return None,
         };
         // The standings already reflect the limits, at the confidence that was asked for.
-        let goal = AdviceGoal { deadline: self.question.deadline.map(|_| f64::INFINITY), value_of_hour, ..AdviceGoal::default() };
+        let goal = AdviceGoal {
+            deadline: self.question.deadline.map(|_| f64::INFINITY),
+            value_of_hour,
+            ..AdviceGoal::default()
+        };
         let candidate = |index: usize| Some((index, self.outcome(&self.teams[index])?.candidate(self.has_prices)));
         let (indices, teams): (Vec<usize>, Vec<Candidate>) = (0..self.teams.len()).filter_map(candidate).unzip();
         Some(choose(&teams, &goal)?.reindexed(&indices))

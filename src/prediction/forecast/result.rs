@@ -1,7 +1,7 @@
 //! The forecast of one job.
 
 use crate::architecture::Registry;
-use crate::experiment::advice::{TeamChoice, AdviceGoal, choose};
+use crate::experiment::advice::{AdviceGoal, TeamChoice, choose};
 use crate::plan::{Plan, Reading, RepoHistory};
 use crate::prediction::forecast::schedule::TaskSchedule;
 use crate::prediction::forecast::teams::{self, TeamForecast};

@@ -1,6 +1,6 @@
 //! The first lines of the answer to a sweep.
 
-use crate::experiment::advice::{TeamChoice, AdviceGoal};
+use crate::experiment::advice::{AdviceGoal, TeamChoice};
 use crate::report::advice::{nothing_completed, reason_with_rival};
 use crate::report::render::number;
 use crate::report::sweep_answer::view::SweepView;

@@ -1,7 +1,7 @@
 //! A sweep with its advice: the names of its points, and their values of the metric in question.
 
 use crate::experiment::SweepResult;
-use crate::experiment::advice::{TeamChoice, Focus, SweepAdvice, group_rows};
+use crate::experiment::advice::{Focus, SweepAdvice, TeamChoice, group_rows};
 use crate::experiment::result::{is_agents, short};
 use crate::problem::{one_line, plural, quantity};
 use crate::report::render::number;

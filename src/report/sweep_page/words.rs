@@ -1,6 +1,6 @@
 //! A sweep in words: the best team and its limits, missing points, assumptions.
 
-use crate::experiment::advice::{Candidate, Focus, AdviceGoal, TeamOutcome, choose, is_reliable};
+use crate::experiment::advice::{AdviceGoal, Candidate, Focus, TeamOutcome, choose, is_reliable};
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{PointResult, Spend, SweepResult};
 use crate::problem::plural;

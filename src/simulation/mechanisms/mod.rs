@@ -22,7 +22,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{Conflict, Gate, Hold, Outcome, AttemptVerdict};
+use crate::simulation::attempt::{AttemptVerdict, Conflict, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::{Activity, AttemptId};
 use crate::simulation::model::Model;

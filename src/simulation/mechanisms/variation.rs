@@ -23,7 +23,10 @@ pub(crate) struct LatencyVariation {
 impl LatencyVariation {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let is_used = model.profiles().iter().any(|profile| profile.effects.any);
-        is_used.then(|| LatencyVariation { of_agent: IdVec::new(model.agents()), of_round: vec![1.0; model.profiles().len()] })
+        is_used.then(|| LatencyVariation {
+            of_agent: IdVec::new(model.agents()),
+            of_round: vec![1.0; model.profiles().len()],
+        })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {

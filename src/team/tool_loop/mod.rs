@@ -7,7 +7,7 @@ mod effort;
 mod settings;
 mod teamwork;
 
-pub(crate) use agent::{LoopContext, ToolLoop, LoopUsage};
+pub(crate) use agent::{LoopContext, LoopUsage, ToolLoop};
 pub(crate) use effort::{Effort, Efforts, TaskDraw, lognormal_factor};
 pub(crate) use settings::LoopSettings;
 pub(crate) use teamwork::{Contact, Setup, Teamwork};

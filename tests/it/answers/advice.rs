@@ -1,6 +1,6 @@
 //! The advice rule, and its agreement between commands.
 
-use brooks::experiment::advice::{Candidate, AdviceGoal, choose};
+use brooks::experiment::advice::{AdviceGoal, Candidate, choose};
 use brooks::scaling::recalibration::TeamGroup;
 use brooks::scenario::learned_profile::LearnedProfile;
 use tempfile::TempDir;

@@ -7,7 +7,7 @@ use crate::binary::{Ran, brooks};
 fn data(path: &str) -> PathBuf {
     let path = crate::data(path);
     assert!(path.exists(), "{} is there", path.display());
-path
+    path
 }
 
 fn run(command: &str, path: &Path, flags: &str) -> Ran {

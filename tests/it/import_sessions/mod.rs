@@ -6,7 +6,6 @@ mod fixtures;
 
 pub(crate) use fixtures::{claude_session, codex_threads};
 
-
 use brooks::engine::Time;
 use brooks::table::{Head, ImportContext, SourceFile};
 use brooks::trace::import;
@@ -347,8 +346,8 @@ impl Sample {
         let trace = traces.remove(0);
         hold(&trace);
         assert!(check::overlapping_calls(&trace).is_empty(), "{path}");
-(Sample { trace, expected }, reading.problems.list().len() + reading.problems.more())
-}
+        (Sample { trace, expected }, reading.problems.list().len() + reading.problems.more())
+    }
 
     /// Holds the calls against what was counted: how many, by how many, from when to when, and how many at once.
     fn agrees(&self) {

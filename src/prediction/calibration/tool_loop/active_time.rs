@@ -34,7 +34,8 @@ impl ActiveTime {
     pub(super) fn of(trace: &Trace) -> ActiveTime {
         let mut time = ActiveTime::default();
         // Older logs mark only the end of a compaction, which took the gap before it.
-        let is_mark = |step: &&TraceStep| step.start == step.end && step.activity(&trace.names) == AgentActivity::Compaction;
+        let is_mark =
+            |step: &&TraceStep| step.start == step.end && step.activity(&trace.names) == AgentActivity::Compaction;
         let marks: Vec<&TraceStep> = trace.steps.iter().filter(is_mark).collect();
         for (index, (agent, waits)) in time_split(trace).iter().zip(permission_waits(trace)).enumerate() {
             let waits: Vec<_> = waits.spans.into_iter().filter(|span| span.2 == AgentActivity::Person).collect();

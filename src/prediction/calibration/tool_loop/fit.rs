@@ -6,7 +6,7 @@
 use crate::engine::{Dist, math};
 use crate::prediction::calibration::tool_loop::session::{InputMeans, LoggedSession, TaskMeans, total};
 use crate::scaling::stats::quantile;
-use crate::team::tool_loop::{LoopContext, ToolLoop, LoopUsage, lognormal_factor};
+use crate::team::tool_loop::{LoopContext, LoopUsage, ToolLoop, lognormal_factor};
 use crate::trace::TokenUsage;
 
 /// Number of logs that need no pooling.
@@ -215,7 +215,8 @@ impl TaskSizes {
 
     /// Returns the expected figure of a task, divided by its expected calls.
     fn per_call(&self, agent: &ToolLoop, figure: fn(&LoopUsage) -> f64) -> f64 {
-        let figures = self.0.iter().map(|&(calls, weight)| weight * figure(&agent.run(calls, &mut LoopContext::default())));
+        let figures =
+            self.0.iter().map(|&(calls, weight)| weight * figure(&agent.run(calls, &mut LoopContext::default())));
         figures.sum::<f64>() / self.weighted_calls()
     }
 }

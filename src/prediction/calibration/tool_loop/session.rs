@@ -51,7 +51,8 @@ impl LoggedSession {
     /// Summarises a log; `None` if it has no timed model call.
     pub fn of(trace: &Trace) -> Option<LoggedSession> {
         let has_estimated_output = trace.quality("gen_ai.usage.output_tokens") == Some(Quality::Estimated);
-        let mut session = LoggedSession { time: ActiveTime::of(trace), has_estimated_output, ..LoggedSession::default() };
+        let mut session =
+            LoggedSession { time: ActiveTime::of(trace), has_estimated_output, ..LoggedSession::default() };
         let mut conversations = vec![Conversation::default(); trace.header.agents.len()];
         for step in &trace.steps {
             let (tokens, model) = (step.tokens().unwrap_or_default(), trace.model_of(step).unwrap_or_default());

@@ -33,7 +33,7 @@ use std::hash::{Hash, Hasher};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{Gate, Outcome, AttemptVerdict};
+use crate::simulation::attempt::{AttemptVerdict, Gate, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, CoordinationEvent};
 use crate::simulation::model::Model;

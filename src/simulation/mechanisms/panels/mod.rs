@@ -190,7 +190,9 @@ impl Panels {
         }
         self.dissolve(cx, number);
         let Some(subject) = subject else { return };
-        if std::mem::replace(&mut self.roles[subject], PanelRole { is_handed_in: true, vote, ..PanelRole::default() }).is_held {
+        if std::mem::replace(&mut self.roles[subject], PanelRole { is_handed_in: true, vote, ..PanelRole::default() })
+            .is_held
+        {
             cx.defer(KernelEffect::Resume(subject));
         } else if cx.world.attempts[subject].stage != Stage::Landing {
             cx.defer(KernelEffect::CutShort(subject));

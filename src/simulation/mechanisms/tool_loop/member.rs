@@ -3,7 +3,7 @@
 use std::ops::AddAssign;
 
 use crate::engine::{Stream, Time};
-use crate::team::tool_loop::{LoopContext, Effort, ToolLoop, LoopUsage};
+use crate::team::tool_loop::{Effort, LoopContext, LoopUsage, ToolLoop};
 use crate::workload::TaskId;
 
 /// Calls that an agent has to make besides its own tasks. Fractions add up until they are paid.

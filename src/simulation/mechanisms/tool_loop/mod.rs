@@ -18,7 +18,7 @@ use crate::engine::{Keys, Purpose, Stream, Time, key_of, math, rng};
 use crate::record::StepKind;
 use crate::simulation::scenario::Scenario;
 use crate::team::AgentId;
-use crate::team::tool_loop::{Contact, LoopContext, LoopSettings, Setup, TaskDraw, LoopUsage, lognormal_factor};
+use crate::team::tool_loop::{Contact, LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, lognormal_factor};
 use crate::workload::{TaskGraph, TaskId};
 pub(crate) use cost::Cost;
 use member::{Activity, Member, Overhead};
