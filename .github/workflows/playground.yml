@@ -19,7 +19,9 @@ jobs:
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
       - run: npm ci --prefix web && npm run build --prefix web
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/book && install -D web/dist/brooks.html target/book/playground/index.html
       - uses: actions/upload-pages-artifact@v3
         with:
-          path: web/dist
+          path: target/book
       - uses: actions/deploy-pages@v4
