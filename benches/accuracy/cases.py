@@ -81,7 +81,9 @@ def figures(rows: list[Row], *columns: str) -> dict[str, list[float]]:
 def complete(rows: list[Row], *columns: str) -> list[Row]:
     kept = [row for row in rows if all(float(row[column] or 0) > 0 for column in columns)]
     if len(kept) < len(rows):
-        print(f"Left out: {len(rows) - len(kept)} of {len(rows)} rows lack one of {', '.join(columns)}.", file=sys.stderr)
+        print(
+            f"Left out: {len(rows) - len(kept)} of {len(rows)} rows lack one of {', '.join(columns)}.", file=sys.stderr
+        )
     return kept
 
 

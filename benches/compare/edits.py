@@ -5,7 +5,6 @@ import random
 from collections.abc import Generator, Iterator
 
 import simpy
-
 import w3
 
 FILES, SYSTEM_TOKENS, OUTPUT_TOKENS = 4, 2000, 100

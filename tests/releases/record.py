@@ -61,7 +61,7 @@ READERS = [
 
 
 def run(line: str, folder: Path) -> subprocess.CompletedProcess[str]:
-    command = [Path(sys.argv[1]).resolve(), *line.split()]
+    command = [str(Path(sys.argv[1]).resolve()), *line.split()]
     return subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
 
 
