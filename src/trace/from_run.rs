@@ -96,6 +96,7 @@ impl Trace {
         let (times, happened): (Vec<RunTimes>, Vec<RunEvents>) =
             rest.into_iter().map(|own| (own.times, own.happened)).unzip();
         trace.header.extra = run_times::header(&run.facts, &times);
+        trace.header.extra.set("x.model_version", crate::engine::MODEL_VERSION);
         let mut last = RunEvents::default();
         for own in happened {
             last.append(own);
