@@ -1,9 +1,9 @@
 //! The Forecast view: `brooks forecast` for a plan, and `brooks replay --agents` for a log without a plan.
 
 use brooks::experiment::PointResult;
-use brooks::experiment::advice::{Focus, Goal};
+use brooks::experiment::advice::{AdviceGoal, Focus};
 use brooks::plan::{Plan, ReadOptions};
-use brooks::prediction::calibration::tool_loop::{Session, calibrate};
+use brooks::prediction::calibration::tool_loop::{LoggedSession, calibrate};
 use brooks::prediction::forecast::{Forecast, TaskSchedule, TeamForecast};
 use brooks::prediction::what_if::WhatIf;
 use brooks::problem::{plural, quantity};
@@ -49,7 +49,8 @@ pub(crate) fn answer(question: &ForecastQuestion, mut bytes: &[u8]) -> Result<Va
 }
 
 fn of_plan(question: &ForecastQuestion, file: &SourceFile, logs: &mut Logs) -> Result<Value, Failure> {
-    let (mut settings, mut goal, mut options) = (PlanSettings::default(), Goal::default(), ReadOptions::default());
+    let (mut settings, mut goal, mut options) =
+        (PlanSettings::default(), AdviceGoal::default(), ReadOptions::default());
     let mut command = vec!["brooks forecast".to_owned(), word(&file.path)];
     for (name, text) in &question.options {
         set_option(name, text, &mut settings, &mut goal, &mut options).map_err(|error| Failure::at(name, &error))?;
@@ -87,7 +88,7 @@ fn set_option(
     name: &str,
     text: &str,
     settings: &mut PlanSettings,
-    goal: &mut Goal,
+    goal: &mut AdviceGoal,
     options: &mut ReadOptions,
 ) -> Result<(), String> {
     let time = || match quantity::duration(text)? {
@@ -113,7 +114,7 @@ fn set_option(
 
 /// Calibrates the agent on the logs, and returns the assumption that says so.
 fn learn(logs: &mut Logs, settings: &mut PlanSettings) -> Result<String, String> {
-    let sessions: Vec<Session> = logs.traces.iter().filter_map(Session::of).collect();
+    let sessions: Vec<LoggedSession> = logs.traces.iter().filter_map(LoggedSession::of).collect();
     if sessions.len() < logs.traces.len() {
         logs.notes.push(format!(
             "left out: {} without a timed model call",
