@@ -46,7 +46,6 @@ need_python() {
 need_web() {
     has npm || fail 'Node.js 20.19 or later is required'
     [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ] || rustup target add wasm32-unknown-unknown
-    [ -d "$(rustc --print sysroot)/lib/rustlib/src/rust" ] || rustup component add rust-src
     [ -d "$(rustc --print sysroot)/lib/rustlib/src/rust/library" ] || rustup component add rust-src
     [ web/node_modules -nt web/package-lock.json ] || npm ci --prefix web --no-audit --no-fund
 }

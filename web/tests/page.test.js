@@ -142,8 +142,8 @@ for (const [name, options] of Object.entries({
   for (const [view, picture, link] of [['forecast', '#teams', ''], ['watch', '#stage', '#view=watch&crash=2_60&cut=0-4_70&t=80'], ['sweep', '#chart', sweep]]) {
     test(`${view} is accessible and has its picture on the first screen: ${name}`, async () => {
       const { page, faults } = await open(browser, server.address + link, options);
-      await page.screenshot({ path: `${shots}playground-${view}-${name}.png`, fullPage: true });
       const { y, height } = await page.locator(`${picture} svg`).first().boundingBox();
+      await page.screenshot({ path: `${shots}playground-${view}-${name}.png`, fullPage: true });
       assert(height > 200 && y + height <= page.viewportSize().height, `the picture spans ${y} to ${y + height}`);
       await page.evaluate(() => document.querySelectorAll('details').forEach((part) => (part.open = true)));
       await page.evaluate(axe);
