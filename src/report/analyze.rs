@@ -269,6 +269,10 @@ fn figures_json(figures: &GroupFigures) -> Map<String, Value> {
     for (metric, value) in METRICS.iter().zip(&figures.metrics) {
         line.insert(metric.name.to_owned(), value.as_ref().map_or(Value::Null, summary));
     }
+    // An unknown cost keeps its keys, so that programs which read `cost.mean` find null there.
+    if line["cost"].is_null() {
+        line["cost"] = Map::from_iter(SUMMARY.map(|(part, _)| (part.to_owned(), Value::Null))).into();
+    }
     line
 }
 

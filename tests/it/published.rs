@@ -49,7 +49,7 @@ const WITHOUT_A_PRESET: [[&str; 4]; 24] = [
         "teams without assignments: more conflicts, violations, failed tests and messages; fewer stragglers",
         "arXiv 2603.12229",
         "ordering",
-        "the_paper_is_plausible in tests/it/scenarios.rs",
+        "slow_the_paper_is_plausible in tests/it/scenarios.rs",
     ],
     [
         "teams without assignments: more idle rounds, with learned profiles",
@@ -63,7 +63,7 @@ const WITHOUT_A_PRESET: [[&str; 4]; 24] = [
         "ordering",
         "the_paper_s_teams_without_assignments_recover_faster in tests/it/scenarios.rs",
     ],
-    ["waits in M/M/c", "A. K. Erlang, 1917", "exact", "a_team_that_helps_itself_is_m_m_c in tests/it/oracles.rs"],
+    ["waits in M/M/c", "A. K. Erlang, 1917", "exact", "slow_a_team_that_helps_itself_is_m_m_c in tests/it/oracles.rs"],
     [
         "the shorter of two random queues",
         "M. Mitzenmacher, 2001",

@@ -79,9 +79,15 @@ impl Maker {
                 // A partition ends after its start, a time-out is longer than a heartbeat, and agent 0 is in every team.
                 _ if key.name == "to" || key.name == "timeout" => Some(json!("2m")),
                 _ if key.name == "groups" => Some(json!([[0]])),
+                _ if key.name == "between" && section.keys.iter().any(|key| key.name == "from") => Some(json!([0, 1])),
+                _ if key.name == "agent" => Some(json!(0)),
                 _ if key.name == "links" => Some(json!([[0, 1]])),
                 // A price file stands in place of prices; see tests/it/money.rs.
                 _ if section.about.starts_with("Prices") && ["file", "model"].contains(&key.name) => None,
+                _ if section.about.starts_with("Prices") && key.name == "cache_lifetime" => None,
+                _ if ["time", "calls"].contains(&key.name) && section.keys.iter().any(|key| key.name == "scale") => {
+                    None
+                }
                 // A limit of the cost needs prices.
                 _ if section.about.starts_with("Limits of a run") && key.name == "cost" => None,
                 // A second attempt needs calls with noise.
@@ -141,6 +147,8 @@ impl Maker {
             | "overhead"
             | "briefing"
             | "cache_lifetime" => self.has_policy(),
+            // Keys of tool loops exclude many others, and have a test of their own below.
+            "tool_loop" | "teamwork" | "uncertainty" | "scale" => true,
             "behaviour" => !self.has_policy(),
             "part" => !self.locks_writes(),
             "when_locked" => self.locks_writes(),
@@ -239,6 +247,25 @@ fn every_key_is_accepted() {
     for (path, key) in keys::all() {
         assert!(used.iter().any(|(_, name)| *name == key.name), "{path}");
         assert!(!key.about.is_empty() && key.about.ends_with('.'), "{path}: {}", key.about);
+    }
+}
+
+#[test]
+fn tool_loop_keys_have_their_documented_defaults() {
+    let sections = ["team.profile.tool_loop.", "teamwork.", "workload.uncertainty."];
+    let defaults: Vec<(String, String)> = keys::all()
+        .into_iter()
+        .filter(|(path, _)| sections.iter().any(|section| path.starts_with(section)))
+        .filter_map(|(path, key)| Some((path, key.default.filter(|text| !text.starts_with('('))?.to_owned())))
+        .collect();
+    assert!(defaults.len() > 30);
+    for setup in ["worktrees", "peers", "subagents", "teammates"] {
+        let file = parse(&format!(
+            "workload: {{ tasks: [{{ id: a, time: 40m, writes: [x] }}, {{ id: b, writes: [x] }}, {{ id: c }}] }}\n\
+             team: {{ agents: 3, profile: {{ tool_loop: {{}} }} }}\narchitecture: {setup}"
+        ));
+        let run = |file: &ScenarioFile| brooks::simulate(&file.scenario().unwrap(), 0);
+        assert_eq!(run(&file), run(&file.with(&defaults).unwrap()), "{setup}");
     }
 }
 
