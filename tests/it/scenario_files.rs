@@ -185,6 +185,9 @@ impl Maker {
         if document["api_errors"].get("timeout_rate").is_none() {
             document.pointer_mut("/api_errors").into_iter().for_each(|errors| remove(errors, "timeout"));
         }
+        if document["failure"].get("checkpoint").is_none() {
+            document.pointer_mut("/failure").into_iter().for_each(|failure| remove(failure, "checkpoint_cost"));
+        }
         parse(&document.to_string())
     }
 }
