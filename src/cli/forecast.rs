@@ -151,6 +151,10 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
 }
 
 fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) -> Result<Forecast, Failure> {
+    let named = args.prices.iter().chain(&args.sessions).map(PathBuf::as_path);
+    for input in named.chain(args.plan.as_deref().map(Path::new)) {
+        protect(args, input)?;
+    }
     let goal = AdviceGoal {
         deadline: args.deadline,
         budget: args.budget,
@@ -176,6 +180,7 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
         (None, None) => Plan::open(&project(&*files), &*files, options)?,
     };
     if text.is_none() && args.plan.as_deref() != Some(plan.path()) {
+        protect(args, Path::new(plan.path()))?;
         console.note(&format!("reading {}", plan.path()));
     }
     input::print_warnings(console, &plan);
@@ -204,6 +209,20 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
         }
         Ok(forecast)
     })?
+}
+
+/// Refuses an output that is the file `input`, however its path is spelt.
+fn protect(args: &ForecastArgs, input: &Path) -> CommandResult {
+    let Ok(real) = input.canonicalize() else { return Ok(()) };
+    for (option, output) in [("--save", &args.save), ("--html", &args.page.html)] {
+        if output.as_ref().is_some_and(|path| path.canonicalize().is_ok_and(|path| path == real)) {
+            return Err(Failure::Usage(format!(
+                "{option} would overwrite the input {}; choose another name",
+                input.display()
+            )));
+        }
+    }
+    Ok(())
 }
 
 fn is_scenario(name: &str, read: plan::ReadFile<'_>) -> bool {
@@ -270,6 +289,9 @@ fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, comm
     }
     if let Some((path, yaml)) = args.save.as_ref().zip(forecast.to_yaml()) {
         console.write(path, yaml.as_bytes())?;
+        if args.deadline.or(args.budget).or(args.value_of_time).is_some() {
+            console.note("--deadline, --budget and --value-of-time are not saved; pass them again with the scenario");
+        }
     }
     Ok(())
 }

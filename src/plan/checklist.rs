@@ -6,6 +6,7 @@ use crate::plan::annotations::{self, is_number, is_t_number, split_id};
 use crate::plan::draft::{Draft, EntryState, Link, PlanEntry, PlanSource};
 use crate::plan::format::{PlanFormat, Reading};
 use crate::plan::markdown::{Outline, OutlineItem};
+use crate::plan::size_notes::{self, SizeNote};
 use crate::plan::task_table;
 use crate::plan::tree::{self, Tree};
 use crate::problem::plural;
@@ -15,9 +16,10 @@ pub(super) fn read(draft: &mut Draft, file: &PlanSource, outline: &Outline<'_>) 
     if items.is_empty() {
         return read_tables(draft, &file.path, outline);
     }
-    draft.format = detect(file, &items);
+    let lines: Vec<&str> = file.text.lines().collect();
+    draft.format = detect(file, &lines, &items);
     let items = select_tasks(draft, &file.path, items);
-    add_entries(draft, &file.path, &items);
+    add_entries(draft, &file.path, &lines, &items);
     let parents: BTreeSet<&str> = draft.entries.iter().filter_map(|entry| entry.parent.as_deref()).collect();
     let leaves: Vec<usize> = (0..items.len()).filter(|&i| !parents.contains(draft.entries[i].id.as_str())).collect();
     if draft.options.reading != Reading::Sections
@@ -62,13 +64,18 @@ fn read_tables(draft: &mut Draft, file: &str, outline: &Outline<'_>) {
     }
 }
 
-fn detect(file: &PlanSource, items: &[OutlineItem<'_>]) -> PlanFormat {
+fn detect(file: &PlanSource, lines: &[&str], items: &[OutlineItem<'_>]) -> PlanFormat {
     let count = |test: fn(&str) -> bool| items.iter().filter(|item| test(split_id(item.text).0)).count();
     let (numbered, top_level) = (count(is_number), items.iter().filter(|item| item.parent.is_none()).count());
     let is_in = |folder: &str| file.path.split(['/', '\\']).any(|part| part.trim_start_matches('.') == folder);
     let has_kiro_marks = ["_Requirements", " (P) ", "\"waves\""].iter().any(|mark| file.text.contains(mark));
     let has_numbered_parents = || count(|id| is_number(id) && !id.contains('.')) > 0;
-    if count(is_t_number) > numbered.max(top_level / 10) {
+    let has_tool_marks = has_kiro_marks
+        || ["specs", "openspec", "kiro"].into_iter().any(is_in)
+        || items.iter().any(|item| item.text.contains("[P]") || item.text.contains("[US"));
+    if !has_tool_marks && is_annotated(lines, items) {
+        PlanFormat::Checklist
+    } else if count(is_t_number) > numbered.max(top_level / 10) {
         PlanFormat::SpecKit
     } else if is_in("openspec") {
         PlanFormat::OpenSpec
@@ -78,6 +85,59 @@ fn detect(file: &PlanSource, items: &[OutlineItem<'_>]) -> PlanFormat {
         PlanFormat::OpenSpec
     } else {
         PlanFormat::Checklist
+    }
+}
+
+/// Returns true if an item states its size or depends on another.
+fn is_annotated(lines: &[&str], items: &[OutlineItem<'_>]) -> bool {
+    let ids: BTreeSet<&str> = items.iter().map(|item| split_id(item.text).0).collect();
+    let is_task = |id: &str| !id.is_empty() && ids.contains(id);
+    items.iter().any(|item| {
+        sizes(item).iter().any(|(_, note)| !matches!(note, SizeNote::Doubtful))
+            || links(lines, item, item.text, &is_task, false)
+                .iter()
+                .any(|(link, _)| is_task(&link.id) || is_t_number(&link.id))
+    })
+}
+
+/// Returns the sizes that an item states, with their lines.
+fn sizes(item: &OutlineItem<'_>) -> Vec<(u32, SizeNote)> {
+    let below = item.body.iter().filter_map(|&(line, text)| Some((line, size_notes::on_line(text)?)));
+    size_notes::in_brackets(item.text).map(|note| (item.line, note)).chain(below).collect()
+}
+
+/// Returns the references in an item's `text` and body, each with true if the other task is the one that waits.
+fn links(
+    lines: &[&str],
+    item: &OutlineItem<'_>,
+    text: &str,
+    is_task: &dyn Fn(&str) -> bool,
+    is_plain: bool,
+) -> Vec<(Link, bool)> {
+    let body = item.body.iter().map(|&(line, text)| (line, lines.get(line as usize - 1).copied().unwrap_or(text)));
+    let own: Vec<(u32, &str)> = std::iter::once((item.line, text)).chain(body).collect();
+    let mut links = Vec::new();
+    for (index, &(line, text)) in own.iter().enumerate() {
+        let mut mentions = annotations::dependencies(text.trim(), is_task, is_plain);
+        if index > 0 {
+            mentions.extend(annotations::nested_dependencies(text, &own[index + 1..], is_task));
+        }
+        links.extend(mentions.iter().map(|other| (Link { id: other.id.to_owned(), line }, other.is_reversed)));
+    }
+    links
+}
+
+fn set_sizes(draft: &mut Draft, entry: &mut PlanEntry, item: &OutlineItem<'_>) {
+    for (line, note) in sizes(item) {
+        let warning = match (note, draft.format) {
+            (SizeNote::Explicit(size), _) | (SizeNote::Likely(size), PlanFormat::Checklist) => {
+                entry.set_size(size).then_some("a task states several sizes; the last one is used")
+            }
+            _ => Some("a possible task size is not used; write an agent's time as (time: 20 min)"),
+        };
+        if let Some(warning) = warning.filter(|_| draft.counts(entry)) {
+            draft.warn_once(&entry.file, line, warning.to_owned());
+        }
     }
 }
 
@@ -96,7 +156,7 @@ fn select_tasks<'a>(draft: &mut Draft, file: &str, items: Vec<OutlineItem<'a>>) 
     tasks
 }
 
-fn add_entries(draft: &mut Draft, file: &str, items: &[OutlineItem<'_>]) {
+fn add_entries(draft: &mut Draft, file: &str, lines: &[&str], items: &[OutlineItem<'_>]) {
     let mut uses: BTreeMap<&str, usize> = BTreeMap::new();
     for item in items {
         *uses.entry(split_id(item.text).0).or_default() += 1;
@@ -123,12 +183,12 @@ fn add_entries(draft: &mut Draft, file: &str, items: &[OutlineItem<'_>]) {
             parent: parent.map(|parent| parent.id.clone()),
             ..PlanEntry::default()
         };
-        for size in annotations::sizes(text).filter(|_| is_plain || text.contains("time:") || text.contains("calls:")) {
-            entry.set_size(size);
+        set_sizes(draft, &mut entry, item);
+        for (link, is_reversed) in links(lines, item, text, &|id| !id.is_empty() && uses.contains_key(id), is_plain) {
+            let list = if is_reversed { &mut entry.blocks } else { &mut entry.depends_on };
+            list.push(link);
         }
-        for &(line, text) in [(item.line, text)].iter().chain(&item.body) {
-            let ids = annotations::dependencies(text, &|id| uses.contains_key(id) || is_number(id));
-            entry.depends_on.extend(ids.into_iter().map(|id| Link { id: id.to_owned(), line }));
+        for &(_, text) in [(item.line, text)].iter().chain(&item.body) {
             entry.files.extend(annotations::files(text));
         }
         draft.entries.push(entry);
@@ -185,10 +245,12 @@ fn waves(draft: &mut Draft, file: &str, outline: &Outline<'_>, leaves: &[usize])
 
 fn assume_order(draft: &mut Draft, items: &[OutlineItem<'_>], leaves: &[usize]) {
     let (format, reading) = (draft.format, draft.options.reading);
-    let names_a_task = |link: &Link| draft.entries.iter().any(|entry| entry.id.eq_ignore_ascii_case(&link.id));
+    let names_a_task = |link: &Link| {
+        is_t_number(&link.id) || draft.entries.iter().any(|entry| entry.id.eq_ignore_ascii_case(&link.id))
+    };
     if format == PlanFormat::Checklist
         && reading != Reading::Sections
-        && draft.entries.iter().flat_map(|entry| &entry.depends_on).any(names_a_task)
+        && draft.entries.iter().flat_map(|entry| entry.depends_on.iter().chain(&entry.blocks)).any(names_a_task)
     {
         return;
     }

@@ -133,7 +133,18 @@ pub(super) fn split_list(text: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the unit in the name of a time field: `min` for `time (min)`, empty for `time`. None for other fields.
 pub(super) fn time_unit(key: &str) -> Option<&'static str> {
-    let stems = ["estimatedtime", "timeestimate", "estimated", "estimate", "duration", "effort", "time"];
+    let stems = [
+        "estimatedtime",
+        "timeestimate",
+        "estimated",
+        "estimate",
+        "originalestimate",
+        "esttime",
+        "est",
+        "duration",
+        "effort",
+        "time",
+    ];
     let rest = stems.iter().find_map(|stem| key.strip_prefix(stem));
     match (rest.is_some(), rest.unwrap_or(key).trim_start_matches("in")) {
         (true, "") => Some(""),
@@ -147,11 +158,18 @@ pub(super) fn time_unit(key: &str) -> Option<&'static str> {
 fn size(draft: &mut Draft, file: &str, field: &TreeField) -> Option<PlannedSize> {
     let (name, text) = (&field.name, field.value.text());
     let is_calls = field.key == "calls";
-    let unit = if is_calls { "" } else { time_unit(&field.key)? };
     if is_blank(text) {
         return None;
     }
-    let is_estimate = field.key.starts_with('e');
+    let Some(unit) = is_calls.then_some("").or(time_unit(&field.key)) else {
+        let is_hinted = ["estimat", "duration", "effort", "days", "weeks"].iter().any(|hint| field.key.contains(hint));
+        if is_hinted && draft.format == PlanFormat::Table {
+            let message = format!("\"{name}\" is not used; give an agent's time as \"time\", such as 20 min");
+            draft.warn_once(file, field.line, message);
+        }
+        return None;
+    };
+    let is_estimate = field.key.starts_with('e') || field.key.starts_with("original");
     if is_estimate && !matches!(draft.format, PlanFormat::Table | PlanFormat::Beads) {
         draft.warn_once(file, field.line, format!("\"{name}\" is not used; call it \"time\" if it is an agent's time"));
         return None;

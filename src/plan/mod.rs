@@ -28,6 +28,7 @@ mod model;
 mod ralph;
 mod read;
 mod resolve;
+mod size_notes;
 mod task_master;
 mod task_table;
 mod tree;

@@ -39,6 +39,7 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         _ => {}
     }
 
+    warn_of_container_size(&mut draft, &ancestors, &counted);
     let edges =
         stated_edges(&mut draft, &index, &ancestors, &counted).filter(|_| draft.assumed.len() <= MAX_DEPENDENCIES);
     let mut edges =
@@ -65,6 +66,16 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         warnings: draft.warnings,
         alternative: None,
     })
+}
+
+/// Warns once if a task gets the default size although its container states one.
+fn warn_of_container_size(draft: &mut Draft, ancestors: &[Vec<usize>], counted: &[usize]) {
+    let has_size = |entry: &PlanEntry| entry.seconds.or(entry.calls).is_some();
+    let containers = counted.iter().filter(|&&task| !has_size(&draft.entries[task])).flat_map(|&task| &ancestors[task]);
+    if let Some(entry) = containers.map(|&index| &draft.entries[index]).find(|entry| has_size(entry)) {
+        let message = format!("the size of \"{}\" is not used because it has subtasks; give each its own", entry.id);
+        draft.warnings.push(problem(&entry.file, entry.line, message, ""));
+    }
 }
 
 fn task(entry: &PlanEntry, depends_on: Vec<usize>) -> PlanTask {

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::architecture;
 use crate::engine::Time;
+use crate::experiment::advice::AdviceGoal;
 use crate::experiment::sweep::Sweep;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, PointResult};
@@ -129,10 +130,17 @@ impl WhatIfReport<'_> {
         }
     }
 
-    /// Weighs time against cost, as a sweep does.
+    /// Weighs time against cost, as a sweep does, if a team saves enough time. Smaller contexts alone do not justify one.
     fn advice(&self) -> Option<String> {
         if !self.what_if.has_tool_loops() {
             return None;
+        }
+        let tolerance = AdviceGoal::default().time_tolerance;
+        let teams = self.answer.result.rows.iter().filter(|row| row.agents > 1);
+        let best = teams.filter_map(|row| Some(row.speedup?.estimate)).reduce(f64::max);
+        if best.is_some_and(|speedup| speedup * (1.0 - tolerance) <= 1.0) {
+            let share = number::percent_of(tolerance);
+            return Some(format!("Use 1 agent: no simulated team saves more than {share} of the time."));
         }
         SweepAnswer::new(&self.answer.result, &Sweep::new(&self.what_if.file, 1).focus()).headline().into_iter().next()
     }
@@ -225,7 +233,9 @@ impl WhatIfReport<'_> {
         let Some((row, (mean, range))) = self.fastest(curve).and_then(|row| Some((row, self.makespan(row)?))) else {
             return format!("{label}no run completed");
         };
-        let mut text = format!("{label}fastest with {}: {}", plural(row.agents, "agent"), seconds(mean, range));
+        let is_slower = row.agents > 1 && row.speedup.is_some_and(|speedup| speedup.estimate < 1.0);
+        let rank = if is_slower { "slower than alone" } else { "fastest" };
+        let mut text = format!("{label}{rank} with {}: {}", plural(row.agents, "agent"), seconds(mean, range));
         if let Some(cost) = row.metric("cost").filter(|cost| cost.mean > 0.0) {
             let _ = write!(text, " for {}", number::money(cost.mean));
         }

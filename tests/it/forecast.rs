@@ -4,6 +4,8 @@ use std::fmt::Write as _;
 use std::fs;
 use std::process::Command;
 
+use brooks::experiment::advice::{AdviceGoal, Candidate, choose};
+use brooks::report::advice::reason;
 use serde_json::Value;
 
 use crate::binary::brooks;
@@ -194,5 +196,62 @@ fn the_example_and_a_new_scenario_fit_one_screen() {
     for plan in ["shop.md", "2027.yaml"] {
         let ran = brooks(&format!("forecast {plan} -r 10")).within(&folder).run().exits(0);
         assert!(ran.stdout.starts_with("Use ") && ran.stdout.lines().count() <= 24 && ran.stderr.is_empty(), "{ran:?}");
+    }
+}
+
+#[test]
+fn outputs_do_not_overwrite_inputs() {
+    let files = [("p.yaml", "- id: a\n"), ("prices.yaml", "models: {m: {input: 5, output: 25}}")];
+    let folder = project(&files);
+    let run =
+        |options: &str| brooks(&format!("forecast p.yaml -r 10 --prices prices.yaml {options}")).within(&folder).run();
+    for (name, text) in files {
+        run(&format!("--save ./{name}")).fails(2, "would overwrite");
+        assert_eq!(fs::read_to_string(folder.path().join(name)).expect("the input"), text);
+    }
+    run("--save new.yaml --deadline 1h").fails(0, "are not saved");
+}
+
+#[test]
+fn gaps_in_prices_are_stated() {
+    let prices = "models: {m: {input: 5, output: 25, tiers: [{above: 200000, input: 10, output: 50}]}}";
+    let folder = project(&[("p.csv", "id\na\n"), ("prices.yaml", prices)]);
+    let text = brooks("forecast p.csv -r 10 --prices prices.yaml").within(&folder).run().done();
+    assert!(text.contains("no cache price") && text.contains("long-context prices"), "{text}");
+    assert!(forecast("id\na\n", "--model unknown --deadline 9h")["verdict"].to_string().contains("fewest tokens"));
+}
+
+#[test]
+fn setups_are_named_without_parameters() {
+    let text = brooks("forecast hello -r 10").run().done();
+    assert!(text.contains("self_claim") && !text.contains('{'), "{text}");
+}
+
+#[test]
+fn only_the_cheapest_team_is_called_cheapest() {
+    let teams = [(1, 105.0, 10.1), (2, 104.0, 10.0), (3, 100.0, 12.0)]
+        .map(|(agents, time, cost)| Candidate::new(agents, time, time, cost));
+    let mut goal = AdviceGoal::default();
+    assert!(reason(&goal, &choose(&teams, &goal).expect("a choice")).contains("smallest team"));
+    goal.budget = Some(1.0);
+    assert_eq!(choose(&teams, &goal).expect("a choice").team, 1);
+}
+
+#[test]
+#[ignore = "needs BROOKS_DATA"]
+fn a_bad_session_log_is_skipped() {
+    let folder = project(&[("p.csv", "id\na\n"), ("bad.steps.jsonl", "{\"type\": \n")]);
+    let logs = crate::data("teams/cooperbench/solo");
+    let words = ["forecast", "p.csv", "-r", "10", "--sessions", "bad.steps.jsonl", logs.to_str().expect("UTF-8")];
+    brooks(&words).within(&folder).run().fails(0, "bad.steps.jsonl");
+}
+
+#[test]
+#[ignore = "needs BROOKS_DATA"]
+fn replay_advises_one_agent_if_teams_save_little() {
+    let logs = crate::data("teams/claude_subagents/project-0");
+    for sizes in ["1,2", "4 -a peers"] {
+        let text = brooks(&format!("replay s044.jsonl.gz -n {sizes}")).within(&logs).run().done();
+        assert!(text.starts_with("Use 1 agent") && !text.contains("fastest with 4"), "{text}");
     }
 }

@@ -265,3 +265,52 @@ fn public_plans_match_an_independent_reader() {
         }
     }
 }
+
+#[test]
+fn annotated_numbered_checklists_are_plain() {
+    let text = "- [ ] T1 A\n- [ ] T2 B (1h, depends on T1)\n- [ ] T3 C (after: T1; 20m)\n";
+    for prefix in ["T", "1."] {
+        let plan = read("t.md", &text.replace('T', prefix));
+        assert_eq!(shape(&plan), "T1 T2<T1 T3<T1".replace('T', prefix));
+        assert_eq!((plan.format(), plan.tasks()[2].seconds), (PlanFormat::Checklist, Some(1200.0)));
+    }
+    let marked = read("t.md", &text.replace(" A", " [P] A"));
+    assert_eq!((marked.format(), marked.warnings().len()), (PlanFormat::SpecKit, 1));
+}
+
+#[test]
+fn markdown_dependencies_are_read_or_reported() {
+    let with = |note: &str| read("t.md", &format!("- [ ] a: A\n- [ ] b: B\n- [ ] c: C {note}\n"));
+    for (note, expected) in [
+        ("(blocks: a)", "a<c b c"),
+        ("(after: a, blocks: b)", "a b<c c<a"),
+        ("(waits for: b)", "a b c<b"),
+        ("(dependsOn: b)", "a b c<b"),
+        ("(prerequisite: a)", "a b c<a"),
+        ("(after a & b)", "a b c<a,b"),
+        ("(after: a; b; keep it short)", "a b c<a,b"),
+        ("[after: a] [20 min]", "a b c<a"),
+        ("\n  - Depends on:\n    - a\n    - b (its types)\n  - Add tests", "a b c<a,b"),
+    ] {
+        let plan = with(note);
+        assert_eq!((shape(&plan).as_str(), warnings(&plan)), (expected, Vec::new()), "{note}");
+    }
+    assert!(warnings(&with("(after shema)"))[0].contains("unknown dependency \"shema\""));
+}
+
+#[test]
+fn sizes_are_read_or_reported() {
+    let outcome = |plan: Plan| (plan.tasks()[0].seconds, plan.warnings().len());
+    let with = |note: &str| outcome(read("t.md", &format!("- [ ] a: A {note}\n")));
+    for note in ["(est. 20 min)", "[20 min]", "(10-30 min)", "(Time: 20m)", "(estimate: 20m)", "\n  - **Time:** 20m"] {
+        assert_eq!(with(note), (Some(1200.0), 0), "{note}");
+    }
+    for note in ["(10h)", "(45s)", "(time: soon)", "(1h)\n  - [ ] child"] {
+        assert_eq!(with(note), (None, 1), "{note}");
+    }
+    assert_eq!(with("timeout (30 s) and delay (300 ms)"), (None, 0));
+    for column in ["Original Estimate", "Est"] {
+        assert_eq!(outcome(read("t.csv", &format!("id,{column}\na,20m\n"))), (Some(1200.0), 0));
+    }
+    assert_eq!(outcome(read("t.csv", "id,Estimate (days)\na,1\nb,2\n")), (None, 1));
+}

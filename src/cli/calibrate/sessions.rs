@@ -59,14 +59,14 @@ impl Logs {
     }
 }
 
-/// Learns a profile from the logs in these files and folders.
+/// Learns a profile from the logs in these files and folders. Invalid logs are reported and skipped.
 pub(in crate::cli) fn learn(
     console: &Console,
     paths: &[PathBuf],
     prices: &PriceFile,
 ) -> Result<LoopCalibration, Failure> {
     let mut logs = Logs::default();
-    traces::each(console, &TraceArgs { traces: paths.to_vec(), ..TraceArgs::default() }, |trace| {
+    traces::each(console, &TraceArgs { traces: paths.to_vec(), skip_bad: true, ..TraceArgs::default() }, |trace| {
         logs.add(&trace, None);
         Ok(())
     })?;

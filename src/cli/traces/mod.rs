@@ -87,7 +87,7 @@ pub(super) fn read_all(
         return Err(Failure::Problems(intake.skipped));
     }
     if !intake.skipped.is_empty() {
-        console.status(&format!("skipped under --skip-bad:\n{}", intake.skipped));
+        console.status(&format!("skipped as invalid:\n{}", intake.skipped));
     }
     if count == 0 && intake.skipped.is_empty() {
         let paths: Vec<String> = args.traces.iter().map(|path| path.display().to_string()).collect();

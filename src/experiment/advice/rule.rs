@@ -101,7 +101,7 @@ pub struct TeamChoice {
     pub misses_deadline: bool,
     /// True if no team meets the budget. The advised one is the cheapest.
     pub misses_budget: bool,
-    /// True if the fastest team costs slightly less, and the advised one wins that tie by its size.
+    /// True if another team that is fast enough costs slightly less, and the advised one wins that tie by its size.
     pub(crate) wins_by_size: bool,
 }
 
@@ -121,12 +121,15 @@ pub fn choose(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
     let is_usable = |team: &Candidate| team.is_eligible && team.time.is_finite() && team.cost.is_finite();
     let mut field = Field(teams.iter().enumerate().filter(|(_, team)| is_usable(team)).collect());
     let fastest = field.with_good_quality().least(|team| team.time)?.0;
-    let misses_budget = goal.budget.is_some_and(|budget| !field.limit(|team| team.cost, budget));
-    let misses_deadline = goal.deadline.is_some_and(|deadline| !field.limit(|team| team.time_p90, deadline));
+    let misses_budget = goal.budget.is_some_and(|budget| !field.limit(|team| team.cost, budget, 0.0));
+    let misses_deadline =
+        goal.deadline.is_some_and(|deadline| !field.limit(|team| team.time_p90, deadline, INDIFFERENCE));
     let good = field.with_good_quality();
     let lower_quality = field.winner(goal).filter(|winner| good.0.iter().all(|(index, _)| index != winner));
+    let mut fast_enough = Field(good.0.clone());
+    fast_enough.keep_near_least(|team| team.time, goal.time_tolerance);
     let team = good.winner(goal)?;
-    let wins_by_size = teams[fastest].cost < teams[team].cost;
+    let wins_by_size = fast_enough.0.iter().any(|(_, other)| other.cost < teams[team].cost);
     Some(TeamChoice { team, fastest, lower_quality, misses_deadline, misses_budget, wins_by_size })
 }
 
@@ -145,13 +148,13 @@ impl<'a> Field<'a> {
         self.0.retain(|(_, team)| figure(team) <= limit);
     }
 
-    /// Keeps the teams within a limit. If there is none, keeps the closest ones and returns false.
-    fn limit(&mut self, figure: fn(&Candidate) -> f64, limit: f64) -> bool {
+    /// Keeps the teams within a limit. If there is none, keeps those within `tolerance` of the closest and returns false.
+    fn limit(&mut self, figure: fn(&Candidate) -> f64, limit: f64, tolerance: f64) -> bool {
         let is_met = self.0.iter().any(|(_, team)| figure(team) <= limit);
         if is_met {
             self.0.retain(|(_, team)| figure(team) <= limit);
         } else {
-            self.keep_near_least(figure, INDIFFERENCE);
+            self.keep_near_least(figure, tolerance);
         }
         is_met
     }

@@ -133,10 +133,12 @@ pub(super) fn simulate(file: &ScenarioFile, teams: &[(u32, Node)]) -> Result<Vec
     };
     let scenarios = teams.iter().map(at).collect::<Result<Vec<_>, _>>()?;
     let runs = runner::run(&scenarios.iter().collect::<Vec<_>>(), file.replications(), &|_| ());
-    // Parameters are spelt out only where the sweep compares architectures.
-    let has_axis = file.axes().iter().any(|axis| axis.path == "architecture");
+    // Parameters are spelt out only where they tell two setups apart.
+    let kind = |node: &Node| node.entries().first().map_or_else(|| node.to_string(), |(key, _)| key.name.clone());
     let name = |node: &Node| {
-        node.entries().first().filter(|_| !has_axis).map_or_else(|| node.to_string(), |(key, _)| key.name.clone())
+        let (short, full) = (kind(node), node.to_string());
+        let mut namesakes = teams.iter().filter(|(_, other)| kind(other) == short).map(|(_, other)| other.to_string());
+        if namesakes.all(|other| other == full) { short } else { full }
     };
     let all = teams.iter().zip(&scenarios).zip(&runs);
     Ok(all.filter_map(|((team, scenario), runs)| TeamForecast::new(name(&team.1), scenario, runs)).collect())

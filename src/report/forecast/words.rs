@@ -61,14 +61,23 @@ pub fn headline(forecast: &Forecast) -> Vec<String> {
     let cost = team.cost.map_or("; the cost is unknown".to_owned(), |cost| {
         format!(" and cost {} to {}", rough_money(cost.p10), rough_money(cost.p90))
     });
+    let reason = reason_with_rival(&forecast.goal, &forecast.choice, &|index| {
+        let rival = &forecast.teams()[index];
+        format!("{}: {}", label(rival), time_and_cost(rival))
+    });
     vec![
         format!("Use {}: {}.", phrase(team), time_and_cost(team)),
         format!("8 in 10 such jobs take {} to {}{cost}.", rough_time(team.time_s.p10), rough_time(team.time_s.p90)),
-        reason_with_rival(&forecast.goal, &forecast.choice, &|index| {
-            let rival = &forecast.teams()[index];
-            format!("{}: {}", label(rival), time_and_cost(rival))
-        }),
+        if team.cost.is_some() { reason } else { in_tokens(&reason) },
     ]
+}
+
+/// Rewords a reason for teams that have no price and were compared by tokens.
+fn in_tokens(reason: &str) -> String {
+    reason
+        .replace("cheapest team", "team with the fewest tokens")
+        .replace("same cost", "same token use")
+        .replace("is clearly cheaper", "uses clearly fewer tokens")
 }
 
 /// Returns what limits the job, where to start, which files may collide, and what another reading would change.

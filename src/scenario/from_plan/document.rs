@@ -175,6 +175,14 @@ impl PlanScenario {
         self.assumptions
             .push(about + if is_borrowed { ", with the speed and token use of the built-in agent" } else { "" });
         self.assumptions.extend(table.prefix_note(model));
+        if base.input > 0.0 && base.cached_input >= base.input {
+            self.assumptions.push(
+                "no cache price, so all input costs the full price; with caching it would cost far less".to_owned(),
+            );
+        }
+        if let Some(tokens) = found.prices.long_context_above().filter(|_| settings.recorded_prices.is_none()) {
+            self.assumptions.push(format!("the model's long-context prices, above {tokens} tokens, are not applied"));
+        }
     }
 
     fn conflicts(&mut self, plan: &Plan, settings: &PlanSettings) {

@@ -1,0 +1,66 @@
+//! Task sizes in Markdown: `(20 min)`, `[est. 20-30 min]`, or a line such as `Time: 1h`.
+
+use crate::plan::draft::PlannedSize;
+use crate::problem::quantity;
+
+/// A label comes before its prefixes.
+const LABELS: &[&str] =
+    &["estimated time", "time estimate", "est. time", "estimated", "estimate", "est", "duration", "effort", "time"];
+
+#[derive(Clone, Copy)]
+pub(super) enum SizeNote {
+    /// Labelled `time` or `calls`.
+    Explicit(PlannedSize),
+    /// A size in a plain checklist. In a tool's plan it may be a person's time, or describe the feature.
+    Likely(PlannedSize),
+    /// Unreadable, or unusual for a task: "(30 days)".
+    Doubtful,
+}
+
+/// Finds sizes in brackets. A doubtful one counts only at the end of the text.
+pub(super) fn in_brackets(text: &str) -> impl Iterator<Item = SizeNote> {
+    let brackets = text.split(['(', '[']).skip(1).filter_map(|rest| rest.split_once([')', ']']));
+    brackets.flat_map(|(inside, after)| {
+        let notes = inside.split(';').flat_map(|part| part.split(", ")).filter_map(parse);
+        notes.filter(move |note| !matches!(note, SizeNote::Doubtful) || !after.contains(char::is_alphanumeric))
+    })
+}
+
+/// Reads a line that holds a label and a size.
+pub(super) fn on_line(line: &str) -> Option<SizeNote> {
+    let line = line.trim_start_matches(['-', '+', '*', '_', ' ']);
+    if line.starts_with(char::is_alphabetic) && line.contains(':') { parse(line) } else { None }
+}
+
+pub(super) fn parse(text: &str) -> Option<SizeNote> {
+    let text = text.to_lowercase().replace(['*', '_', '`'], "");
+    let text = text.trim();
+    if let Some(calls) = text.strip_suffix("calls").or(text.strip_prefix("calls:")) {
+        let size = quantity::number(calls.trim()).ok().filter(|calls| *calls > 0.0).map(PlannedSize::Calls)?;
+        return Some(if text.starts_with("calls:") { SizeNote::Explicit(size) } else { SizeNote::Likely(size) });
+    }
+    let labelled = LABELS.iter().find_map(|&label| Some((label, text.strip_prefix(label)?)));
+    let value = labelled.map_or(text, |(_, rest)| rest.trim_start_matches(['.', ':']));
+    let Some(seconds) = mean_seconds(value.trim_start_matches([' ', '~'])).filter(|&seconds| seconds > 0.0) else {
+        return labelled.filter(|(_, rest)| rest.starts_with(':')).map(|_| SizeNote::Doubtful);
+    };
+    let size = PlannedSize::Seconds(seconds);
+    match labelled {
+        Some(("time", _)) => Some(SizeNote::Explicit(size)),
+        _ if seconds < 1.0 => None,
+        Some((label, _)) if label.contains("est") && seconds < 24.0 * 3600.0 => Some(SizeNote::Likely(size)),
+        _ if (60.0..=8.0 * 3600.0).contains(&seconds) => Some(SizeNote::Likely(size)),
+        _ => Some(SizeNote::Doubtful),
+    }
+}
+
+/// Parses a duration, or the middle of a range such as `20-30 min`.
+fn mean_seconds(text: &str) -> Option<f64> {
+    let Some((low, high)) = text.split_once(['-', '–']).or(text.split_once(" to ")) else {
+        return quantity::duration(text).ok();
+    };
+    let (low, high) = (low.trim(), high.trim());
+    let unit = high.trim_start_matches(|c: char| !c.is_alphabetic());
+    let low = quantity::duration(low).or_else(|_| quantity::duration(&format!("{low}{unit}"))).ok()?;
+    Some(f64::midpoint(low, quantity::duration(high).ok()?))
+}
