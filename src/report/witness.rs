@@ -73,6 +73,8 @@ fn missing_messages(log: &Log) -> String {
 /// Describes what went wrong most often, if a run ends with a long series of attempts that complete nothing.
 fn livelock(log: &Log) -> Option<String> {
     let (mut attempts, mut reasons) = (0_u64, BTreeMap::new());
+    let suspects_falsely =
+        log.entries.iter().any(|entry| matches!(entry, Entry::Incident(it) if it.kind == IncidentKind::FalseSuspicion));
     for entry in log.entries.iter().rev() {
         let reason = match entry {
             Entry::Step(step) => {
@@ -88,7 +90,9 @@ fn livelock(log: &Log) -> Option<String> {
                 _ => continue,
             },
             Entry::Incident(incident) => match incident.kind {
-                IncidentKind::FalseSuspicion => "the detector's timeout is shorter than a call",
+                IncidentKind::Reassignment if suspects_falsely => {
+                    "the detector takes tasks from agents that are still working"
+                }
                 IncidentKind::LeaseExpired => "the lease is shorter than a call",
                 IncidentKind::Deadlocked => "agents deadlock, time out and deadlock again",
                 _ => continue,

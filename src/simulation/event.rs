@@ -184,6 +184,11 @@ impl Agenda {
         }
     }
 
+    /// Returns true if the earliest event belongs to an agent at work.
+    pub(crate) fn is_call_next(&self) -> bool {
+        self.queue.peek().is_some_and(|next| matches!(self.slots[next.slot() as usize], Some((_, Activity::Call))))
+    }
+
     /// Returns the number of pending events of one kind.
     pub(crate) fn count(&self, activity: Activity) -> u32 {
         self.counts[activity as usize]

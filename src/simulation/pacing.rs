@@ -209,6 +209,9 @@ pub(super) fn is_at_rest(model: &Model<'_>, world: &World) -> bool {
     let (agenda, progress) = (&world.agenda, &world.progress);
     agenda.count(Activity::Background) > 0
         && agenda.count(Activity::Timer) == 0
+        && !agenda.is_call_next()
+        // However long an idle call holds up a round, the next one may bring work.
+        && (!model.has_rounds() || agenda.count(Activity::Call) == 0 || progress.talks_in_vain(model.agents()))
         && !world.attempts.iter().any(|(_, it)| it.is_live() && !it.is_blocked() && progress.counts(it.kind))
         && progress.is_quiet(world.team.now, model.agents(), model.spec().handlers == Some(RunBy::Agents))
 }

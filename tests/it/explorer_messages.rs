@@ -108,7 +108,8 @@ fn known_weaknesses_are_found() {
     profile.fallibility.recovery = Dist::Constant(f64::INFINITY);
     scenario.team = worlds::team(3, &profile);
     let violation = explored(&scenario, CRASH).violation.expect("a deadlock");
-    assert_eq!((violation.property, violation.choices.len()), (Property::Deadlock, 7));
+    // The crash, two proposals, and their delivery to the other survivor. Nothing reaches a crashed member.
+    assert_eq!((violation.property, violation.choices.len()), (Property::Deadlock, 5));
     assert_eq!(violation.choices.iter().filter(|choice| matches!(choice, Choice::Crash { .. })).count(), 1);
 }
 

@@ -13,8 +13,8 @@ workload: { tasks: [{ id: schema }, { id: docs }, { id: logo }, { id: api }, { i
 team:
   members: [{ name: lead, role: lead, profile: { latency: 8s, crash_rate: 1, recovery: never } }, { name: ann }, { name: bo }]
   profile: { latency: { task: 20s, idle: 8s } }
-architecture: lead_dynamic
-failure: { detector: { heartbeat: 10s, timeout: 30s }, failover: true }
+architecture: lead_assigned
+failure: { detector: { heartbeat: 2s, timeout: 30s }, failover: true }
 network: { loss: 0.3, delivery: at_most_once, delay: 1s }
 seed: 5
 ";

@@ -180,6 +180,9 @@ fn waits_have_their_causes(scenario: &Scenario, log: &Log, world: &str) {
     let mechanisms = &scenario.mechanisms;
     let reads_messages = scenario.architecture.spec().handlers.is_some() || mechanisms.knowledge != Knowledge::Shared;
     let is_replicated = matches!(scenario.consistency, Consistency::Eventual { .. });
+    // Assignments, reviews and votes are messages too.
+    let has_late_messages =
+        !mechanisms.network.is_perfect() || scenario.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);
     let may_crash = scenario.team[..agents].iter().any(|agent| agent.profile.fallibility.crash_rate > 0.0);
     let waits = log.entries.iter().filter_map(|entry| if let Entry::Wait(wait) = entry { Some(wait) } else { None });
     for wait in waits {
@@ -190,7 +193,7 @@ fn waits_have_their_causes(scenario: &Scenario, log: &Log, world: &str) {
             WaitCause::Barrier => scenario.pacing != Pacing::Async,
             WaitCause::Down => may_crash,
             // At the end, replicas are exchanged until they agree.
-            WaitCause::Messages => is_lead || reads_messages || is_replicated,
+            WaitCause::Messages => is_lead || reads_messages || is_replicated || has_late_messages,
             WaitCause::Backoff => mechanisms.failure.breaker.is_some() || mechanisms.provider.can_fail(),
             // A learned policy waits for the tests of others, which are no resource of the scenario.
             WaitCause::Queue(index) => (index as usize) < scenario.resources.len() || is_learned(scenario, wait.agent),

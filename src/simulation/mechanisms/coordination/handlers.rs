@@ -45,9 +45,12 @@ pub(super) struct Handlers {
 impl Handlers {
     pub(super) fn new(model: &Model<'_>) -> Option<Handlers> {
         let desks = if model.spec().handlers? == RunBy::Agents { model.agents() } else { 0 };
+        // Room for the usual backlog, so that a warm run does not allocate.
+        let room = (4 * (model.agents() + 1)).min(64);
+        let desk = |_| Desk { inbox: Vec::with_capacity(room), reading: Vec::with_capacity(room), ..Desk::default() };
         Some(Handlers {
             locals: vec![LocalState::default(); model.agents() + 1],
-            desks: vec![Desk::default(); desks],
+            desks: (0..desks).map(desk).collect(),
             events: VecDeque::new(),
             postponed: Vec::new(),
             outbox: Outbox::default(),
