@@ -24,12 +24,9 @@ pub(in crate::report) fn range(team: &TeamOutcome) -> String {
     if time.n == 1 {
         return "These figures are from a single run; --reps 100 shows how much runs vary.".to_owned();
     }
-    // A table read from CSV has quantiles, but no extremes.
-    if time.n < RUNS_FOR_RANGE && time.min.is_nan() {
-        return format!("Most of the {} runs took {}.", time.n, between(time.p10, time.p90, number::seconds));
-    }
     if time.n < RUNS_FOR_RANGE {
-        return format!("The {} runs took {}.", time.n, between(time.min, time.max, number::seconds));
+        // Quantiles rather than extremes, which a table read from CSV does not have.
+        return format!("The {} runs took roughly {}.", time.n, between(time.p10, time.p90, number::seconds));
     }
     let cost =
         team.cost.map_or(String::new(), |cost| format!(" and cost {}", between(cost.p10, cost.p90, number::money)));

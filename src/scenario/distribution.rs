@@ -290,7 +290,7 @@ mod tests {
             ("lognormal(mean=-3s, cv=1)", "mean: -3s is negative"),
             ("lognormal(mean=0s, cv=1)", "mean: 0s is not above 0"),
             ("lognormal(mean=3, cv=1)", "mean: 3 has no unit; write \"3s\""),
-            ("lognormal(mean=3s, cv=NaN)", "cv: NaN is not from 0 to 10"),
+            ("lognormal(mean=3s, cv=NaN)", "cv: \"NaN\" is not a number"),
             ("lognorml(mean=3s, cv=1)", "\"lognorml\" is not a distribution; did you mean \"lognormal\"?"),
             ("lognormal(mean=3s", "\"lognormal(mean=3s\" has no closing parenthesis; inside { } it needs quotes"),
             (

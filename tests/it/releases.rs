@@ -123,7 +123,11 @@ fn merging_old_shards_reproduces_every_cell() {
         for name in ["finished", "shards", "merged"] {
             let report = brooks(&format!("report {name} --format json")).within(&folder).run();
             assert!(report.stderr.contains(&format!("from model {model}")), "{}", report.stderr);
-            assert!(report.stdout.contains("Most of the 5 runs took"), "{}", report.stdout);
+            assert!(
+                report.stdout.contains("The 5 runs took roughly ") && !report.stdout.contains("roughly –"),
+                "{}",
+                report.stdout
+            );
             assert_eq!(report.json()["model_version"], model);
         }
     }

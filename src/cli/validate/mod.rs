@@ -15,8 +15,8 @@ use crate::cli::traces;
 use crate::prediction::calibration::Options;
 use crate::prediction::cross_validation;
 use crate::prediction::validation::{
-    self, Case, CellScenario, Holdout, Model, Validation, ValidationCell, ValidationPlan, conditions, unseen,
-    validate as run,
+    self, Case, CellScenario, Holdout, Model as CellModel, Validation, ValidationCell, ValidationPlan, conditions,
+    unseen, validate as run,
 };
 use crate::problem::quantity;
 use crate::report;
@@ -136,7 +136,8 @@ fn simulate(
 ) -> Result<Validation, Failure> {
     let cells = validation::cells(cases, plan).len() as u64;
     let progress = Progress::new(console, cells * plan.replications);
-    let validation = on_threads(args.threads, || run(cases, plan, model as &Model<'_>, &|runs| progress.add(runs)))?;
+    let validation =
+        on_threads(args.threads, || run(cases, plan, model as &CellModel<'_>, &|runs| progress.add(runs)))?;
     let took = progress.finish().as_secs_f64();
     console.verbose(&format!("simulated in {took:.2} s"));
     Ok(validation)

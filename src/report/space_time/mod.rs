@@ -96,7 +96,7 @@ impl<'a> SpaceTime<'a> {
     }
 
     /// Returns the partitions and cut links. A counterexample has no times to place them by.
-    fn outages(&self) -> Vec<Outage> {
+    fn outages(&self) -> Vec<Interruption> {
         let names = |group: &[u32]| {
             group.iter().map(|&agent| self.facts.agent(AgentId::new(agent))).collect::<Vec<_>>().join(", ")
         };
@@ -104,11 +104,11 @@ impl<'a> SpaceTime<'a> {
             let side = |agent: u32| groups.iter().position(|group| group.contains(&agent));
             let gaps = (1..self.log.agents() as u32).filter(|&agent| side(agent - 1) != side(agent)).collect();
             let sides: Vec<String> = groups.iter().map(|group| names(group)).collect();
-            Outage { from: *from, to: *to, gaps, name: format!("partition ({})", sides.join(" | ")) }
+            Interruption { from: *from, to: *to, gaps, name: format!("partition ({})", sides.join(" | ")) }
         });
         let cuts = self.scenario.extensions().cuts.iter().map(|link| {
             let [a, b] = link.between;
-            Outage {
+            Interruption {
                 from: link.from,
                 to: link.to,
                 gaps: vec![a.max(b)],
@@ -121,7 +121,7 @@ impl<'a> SpaceTime<'a> {
     /// Returns the lines below the diagram, each with its class.
     fn notes(&self, events: &Events) -> Vec<(&'static str, String)> {
         let mut notes = Vec::new();
-        for Outage { from, to, name, .. } in self.outages() {
+        for Interruption { from, to, name, .. } in self.outages() {
             let end = if to < Time::LONGEST { format!("to {to}") } else { "on".to_owned() };
             notes.push(("faint", format!("Shaded: {name} from {from} {end}")));
         }
@@ -133,7 +133,7 @@ impl<'a> SpaceTime<'a> {
     }
 }
 
-struct Outage {
+struct Interruption {
     from: Time,
     to: Time,
     /// The agents whose gap to the left is shaded.
@@ -156,7 +156,7 @@ impl Layout<'_> {
         110.0 + self.pitch * f64::from(agent.get())
     }
 
-    fn outage(&self, svg: &mut Svg, outage: &Outage) {
+    fn outage(&self, svg: &mut Svg, outage: &Interruption) {
         let edge = |time| y(self.events.rows.iter().take_while(|row| row.at < time).count()) - ROW / 2.0;
         let (top, bottom) = (edge(outage.from), edge(outage.to) + 2.0);
         for &agent in &outage.gaps {

@@ -93,7 +93,8 @@ fn planted_faults_are_found() {
     assert_eq!(explore(&race, wrong(1), None).violation, None);
     let discarded = found(&race, wrong(1), PlantedFault::RejectionRaisesVersion);
     assert_eq!((discarded.property, discarded.choices.len()), (Property::DiscardedReply, 2));
-    let replies = [(0, ReplyContent::Wrong), (1, ReplyContent::Right)];
+    // The fault is planted after the step, when agent 0 has already started again, so its retry is the first victim.
+    let replies = [(0, ReplyContent::Wrong), (0, ReplyContent::Right)];
     let expected = replies.map(|(agent, reply)| Choice::Commit { agent: AgentId::new(agent), reply });
     assert_eq!(discarded.choices, expected);
 }
