@@ -1,7 +1,7 @@
 //! What holds between any two events. Debug builds check it after every step.
 
 use crate::simulation::attempt::AttemptState;
-use crate::simulation::event::Event;
+use crate::simulation::event::{Activity, Event};
 use crate::simulation::mechanisms::Mechanisms;
 use crate::simulation::world::World;
 use crate::team::Status;
@@ -12,8 +12,8 @@ const ALWAYS_CHECKED: usize = 64;
 
 /// Panics unless every agent, timer, claim, lock and seat belongs to an attempt that still exists.
 pub(super) fn check(world: &World, m: &Mechanisms) {
-    let size = world.tasks.len() + world.agents.len();
-    if size > ALWAYS_CHECKED && world.totals.calls % size as u64 != 1 {
+    let size = world.tasks.len() + world.agents.len() + world.agenda.count(Activity::Background) as usize;
+    if size > ALWAYS_CHECKED && !world.totals.events.is_multiple_of(size.next_power_of_two() as u64) {
         return;
     }
     let (mut running, mut detached) = (0, 0);

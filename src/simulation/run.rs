@@ -131,6 +131,7 @@ impl<'s> Simulator<'s> {
     ) -> Option<Ending> {
         let State { world, mechanisms, pacing } = &mut self.state;
         let cx = &mut Context { model: &self.model, architecture, world, observer };
+        cx.world.totals.events += 1;
         lifecycle::fire(cx, mechanisms, event);
         lifecycle::apply_effects(cx, mechanisms);
         let ending = pacing.proceed(cx, mechanisms);

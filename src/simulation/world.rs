@@ -115,6 +115,7 @@ pub(crate) struct Totals {
     pub(crate) defects: u32,
     /// Tasks that nobody has discovered yet.
     pub(crate) hidden: u32,
+    pub(crate) events: u64,
     pub(crate) calls: u64,
     pub(crate) tokens: u64,
     /// Only kept if the cost has a limit.
