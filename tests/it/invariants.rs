@@ -284,8 +284,11 @@ fn the_ending_has_a_reason(scenario: &Scenario, log: &Log, metrics: &Metrics, wo
             let by_skill = promises::lacks_a_skill(scenario, metrics.agents as usize);
             let disagrees = promises::may_disagree(scenario, metrics.agents as usize);
             let is_deadlocked = metrics.incidents.of(IncidentKind::Deadlocked) > 0;
+            // Nobody sends an omitted assignment or report again.
+            let is_untold =
+                scenario.architecture.spec().has_lead && metrics.incidents.of(IncidentKind::MessageOmitted) > 0;
             assert!(
-                by_skill || leaves_a_forgotten_task(log) || is_deadlocked || disagrees,
+                by_skill || is_untold || leaves_a_forgotten_task(log) || is_deadlocked || disagrees,
                 "{world}: stalled without a reason: {metrics:?}"
             );
         }
