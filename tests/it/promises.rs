@@ -280,6 +280,10 @@ fn there_is_progress(scenario: &Scenario, metrics: &Metrics, replication: u64, w
     if metrics.ending == Ending::Completed || has_permanent_fault(scenario, metrics.agents as usize) {
         return;
     }
+    // An omitted assignment or report is a permanent fault: nobody sends it again.
+    if scenario.architecture.spec().has_lead && metrics.incidents.of(brooks::record::IncidentKind::MessageOmitted) > 0 {
+        return;
+    }
     assert_ne!(metrics.ending, Ending::Stalled, "{world}: stalled without a permanent fault");
     if u64::from(metrics.llm_calls) < scenario.limits.calls {
         return;
