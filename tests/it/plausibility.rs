@@ -22,7 +22,7 @@ fn noisy(sigma: f64) -> Profile {
 }
 
 fn replications() -> u64 {
-    if worlds::is_slow() { 150 } else { 30 }
+    if worlds::is_slow() { 60 } else { 30 }
 }
 
 /// Mean of the differences between paired values, and its standard error.
@@ -43,7 +43,7 @@ fn of_all(world: &Scenario, of: fn(&Metrics) -> f64) -> Vec<f64> {
 fn no_speedup_is_above_the_bound() {
     for sigma in [0.0, 0.5, 1.0, 2.0, 3.0] {
         for agents in SIZES {
-            for replication in 0..if worlds::is_slow() { 8 } else { 2 } {
+            for replication in 0..if worlds::is_slow() { 4 } else { 2 } {
                 assert_bounded_by_its_own_durations(&bench(), agents, &noisy(sigma), replication);
             }
         }

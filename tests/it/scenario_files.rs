@@ -147,15 +147,16 @@ impl Maker {
             | "overhead"
             | "briefing"
             | "cache_lifetime" => self.has_policy(),
-            // Keys of tool loops exclude many others, and have a test of their own below.
-            "tool_loop" | "teamwork" | "uncertainty" | "scale" => true,
             "behaviour" => !self.has_policy(),
             "part" => !self.locks_writes(),
             "when_locked" => self.locks_writes(),
             // The name of a profile of the team; and what depends on the architecture, see tests/it/network.rs and agreement.rs.
             // Keys of tasks name other tasks or exclude each other, see tests/it/discovery.rs; a lease must outlast its call.
-            "model" | "knowledge" | "omission" | "equivocation" | "repeats" | "discovered_by" | "one_of"
-            | "found_late" | "renew" | "release_after" => true,
+            // Keys of tool loops exclude many others, and have a test of their own below.
+            "tool_loop" | "teamwork" | "uncertainty" | "scale" | "model" | "knowledge" | "omission"
+            | "equivocation" | "repeats" | "discovered_by" | "one_of" | "found_late" | "renew" | "release_after" => {
+                true
+            }
             _ => false,
         }
     }
