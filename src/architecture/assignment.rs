@@ -22,7 +22,12 @@ impl Assigner {
     pub fn assign(&mut self, rule: AssignmentRule, view: &View<'_>) -> &[(TaskId, AgentId)] {
         self.assigned.clear();
         self.workers.clear();
-        self.workers.extend(view.workers());
+        let only_free = matches!(rule, AssignmentRule::ToFree | AssignmentRule::OneToFree);
+        for agent in AgentId::all(view.agents() as usize) {
+            if (!only_free || view.is_free(agent)) && view.is_worker(agent) {
+                self.workers.push(agent);
+            }
+        }
         match rule {
             AssignmentRule::ChainAffine => self.in_turn(view, true),
             AssignmentRule::RoundRobin => self.in_turn(view, false),
@@ -39,6 +44,7 @@ impl Assigner {
 
     /// Topological order, one to each worker in turn. With `affine`, the first dependent of a task goes to the owner of the
     /// task, if the task is its last dependency; further dependents go on in turn.
+    #[inline(never)]
     fn in_turn(&mut self, view: &View<'_>, affine: bool) {
         self.owner_of.clear();
         self.owner_of.extend(TaskId::all(view.graph().len()).map(|task| owner(view, task)));
@@ -68,6 +74,7 @@ impl Assigner {
 
     /// Each task to the worker of its stage: its greatest distance from a task without dependencies. A worker without the
     /// skill is passed over.
+    #[inline(never)]
     fn by_stage(&mut self, view: &View<'_>) {
         let graph = view.graph();
         let workers = &self.workers;
@@ -88,6 +95,7 @@ impl Assigner {
 
     /// Longest expected time first (ties in list order), each to the able worker that has least so far. Times are those of
     /// the first worker.
+    #[inline(never)]
     fn longest_first(&mut self, view: &View<'_>) {
         let graph = view.graph();
         let workers = &self.workers;
@@ -109,6 +117,7 @@ impl Assigner {
     }
 
     /// By upward rank, each to the worker that is expected to finish it first.
+    #[inline(never)]
     fn earliest_finish(&mut self, view: &View<'_>) {
         let placed = heft::schedule(view.graph(), self.workers.len(), &ExpectedCosts { view, workers: &self.workers });
         let workers = &self.workers;
@@ -119,7 +128,6 @@ impl Assigner {
     /// Each ready task in list order to the first free worker that can do it, `most` tasks in all. A worker whose attempt
     /// on the task was rejected last comes after the others.
     fn each_free(&mut self, view: &View<'_>, most: usize) {
-        self.workers.retain(|&worker| view.is_free(worker));
         for task in view.ready_for_anyone().iter() {
             if self.assigned.len() == most || self.workers.is_empty() {
                 break;

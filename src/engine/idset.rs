@@ -1,5 +1,6 @@
 //! Bitsets of ids (tasks, agents), iterated in ascending order.
 
+use std::hint::cold_path;
 use std::marker::PhantomData;
 
 use crate::engine::{Id, InlineVec};
@@ -50,9 +51,14 @@ impl<'a> Sparse<'a> {
         self.more.is_empty()
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn word(self, word: usize) -> u64 {
-        if word == 0 { self.first } else { self.more[word - 1] }
+        if word == 0 {
+            self.first
+        } else {
+            cold_path();
+            self.more[word - 1]
+        }
     }
 
     #[inline]
@@ -60,20 +66,10 @@ impl<'a> Sparse<'a> {
         Words { first: self.first, more: &self.more[..index_start(self.more)] }
     }
 
-    /// Returns the number and bits of the first word after `after` in which the two sets intersect.
-    fn next_common(self, other: Sparse<'_>, after: usize) -> Option<(usize, u64)> {
-        let (start, mut mask) = (index_start(self.more), u64::MAX << (after % 64));
-        for group in start + after / 64..self.more.len() {
-            let mut candidates = self.more[group] & other.more[group] & std::mem::replace(&mut mask, u64::MAX);
-            while candidates != 0 {
-                let at = (group - start) * 64 + candidates.trailing_zeros() as usize;
-                if self.more[at] & other.more[at] != 0 {
-                    return Some((at + 1, self.more[at] & other.more[at]));
-                }
-                candidates &= candidates - 1;
-            }
-        }
-        None
+    /// Returns the least id above 63 that is in both sets.
+    #[inline(always)]
+    pub(crate) fn first_common_beyond(self, other: Sparse<'_>) -> Option<u32> {
+        next_common(self.more, other.more, 0).map(|(word, bits)| word as u32 * 64 + bits.trailing_zeros())
     }
 
     /// Returns the words of the intersection with a set of the same capacity, with their numbers. Only the first can be zero.
@@ -81,7 +77,9 @@ impl<'a> Sparse<'a> {
     pub(crate) fn common_words(self, other: Sparse<'a>) -> impl Iterator<Item = (usize, u64)> {
         let mut last = None;
         std::iter::from_fn(move || {
-            let next = last.map_or(Some((0, self.first & other.first)), |last| self.next_common(other, last))?;
+            let next = last.map_or(Some((0, self.first & other.first)), |last| {
+                (!self.is_narrow()).then(|| next_common(self.more, other.more, last))?
+            })?;
             last = Some(next.0);
             Some(next)
         })
@@ -93,7 +91,7 @@ impl<'a> Sparse<'a> {
         let (mut word, mut bits) = (0, self.first & other.first);
         std::iter::from_fn(move || {
             if bits == 0 {
-                (word, bits) = (!self.is_narrow()).then(|| self.next_common(other, word))??;
+                (word, bits) = (!self.is_narrow()).then(|| next_common(self.more, other.more, word))??;
             }
             let bit = bits.trailing_zeros();
             bits &= bits - 1;
@@ -102,17 +100,36 @@ impl<'a> Sparse<'a> {
     }
 }
 
+/// Returns the number and bits of the first word after `after` in which the two sets intersect.
+#[cold]
+fn next_common(more: &[u64], other: &[u64], after: usize) -> Option<(usize, u64)> {
+    let (start, mut mask) = (index_start(more), u64::MAX << (after % 64));
+    for group in start + after / 64..more.len() {
+        let mut candidates = more[group] & other[group] & std::mem::replace(&mut mask, u64::MAX);
+        while candidates != 0 {
+            let at = (group - start) * 64 + candidates.trailing_zeros() as usize;
+            if more[at] & other[at] != 0 {
+                return Some((at + 1, more[at] & other[at]));
+            }
+            candidates &= candidates - 1;
+        }
+    }
+    None
+}
+
 /// Returns the number of further words and index words of a set.
 fn indexed_len(capacity: usize) -> usize {
     let words = capacity.div_ceil(64).saturating_sub(1);
     words + words.div_ceil(64)
 }
 
+#[inline]
 fn index_start(more: &[u64]) -> usize {
     more.len() - more.len().div_ceil(65)
 }
 
 /// Sets and clears bits of a word after the first, and updates the index.
+#[cold]
 fn change(more: &mut [u64], word: usize, set: u64, clear: u64) {
     let ((words, index), at) = (more.split_at_mut(index_start(more)), word - 1);
     words[at] = words[at] & !clear | set;
@@ -140,31 +157,36 @@ impl<K: Id> IdSet<K> {
         self.sparse().dense()
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn sparse(&self) -> Sparse<'_> {
         Sparse { first: self.first, more: &self.more }
     }
 
     /// Returns a word of the set.
-    #[inline]
+    #[inline(always)]
     pub fn word(&self, word: usize) -> u64 {
-        if word == 0 { self.first } else { self.more[word - 1] }
+        if word == 0 {
+            self.first
+        } else {
+            cold_path();
+            self.more[word - 1]
+        }
     }
 
     /// Adds `id`.
-    #[inline]
+    #[inline(always)]
     pub fn insert(&mut self, id: K) {
         self.insert_all(id.word(), 1 << id.bit());
     }
 
     /// Adds the ids of a word whose bits are set in `bits`.
-    #[inline]
+    #[inline(always)]
     pub fn insert_all(&mut self, word: usize, bits: u64) {
         if word == 0 { self.first |= bits } else { change(&mut self.more, word, bits, 0) }
     }
 
     /// Removes `id`.
-    #[inline]
+    #[inline(always)]
     pub fn remove(&mut self, id: K) {
         if id.word() == 0 {
             self.first &= !(1 << id.bit());
@@ -174,14 +196,19 @@ impl<K: Id> IdSet<K> {
     }
 
     /// Returns true if the set contains `id`.
-    #[inline]
+    #[inline(always)]
     pub fn contains(&self, id: K) -> bool {
-        let word = if id.word() == 0 { Some(&self.first) } else { self.words().more.get(id.word() - 1) };
+        let word = if id.word() == 0 {
+            Some(&self.first)
+        } else {
+            cold_path();
+            self.words().more.get(id.word() - 1)
+        };
         word.is_some_and(|word| word >> id.bit() & 1 == 1)
     }
 
     /// Returns true if the set is empty.
-    #[inline]
+    #[inline(always)]
     pub fn is_empty(&self) -> bool {
         self.first == 0 && (self.more.is_empty() || self.more[index_start(&self.more)..].iter().all(|&word| word == 0))
     }
@@ -202,14 +229,18 @@ impl<K: Id> IdSet<K> {
     #[inline]
     pub fn clear(&mut self) {
         self.first = 0;
-        self.more.fill(0);
+        if !self.more.is_empty() {
+            self.more.fill(0);
+        }
     }
 
     /// Copies `other`, which has the same capacity.
     #[inline]
     pub fn copy_from(&mut self, other: &IdSet<K>) {
         self.first = other.first;
-        self.more.copy_from_slice(&other.more);
+        if !self.more.is_empty() {
+            self.more.copy_from_slice(&other.more);
+        }
     }
 
     /// Adds every element of `other`, which has the same capacity.
@@ -258,14 +289,19 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
         self.sparse(row).dense()
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn sparse(&self, row: R) -> Sparse<'_> {
         let start = row.index() * self.width;
-        let more = if self.width == 0 { &[][..] } else { &self.more[start..start + self.width] };
+        let more = if self.width == 0 {
+            &[][..]
+        } else {
+            cold_path();
+            &self.more[start..start + self.width]
+        };
         Sparse { first: self.first[row], more }
     }
 
-    #[inline]
+    #[inline(always)]
     fn change(&mut self, row: R, word: usize, set: u64, clear: u64) {
         if word == 0 {
             self.first[row] = self.first[row] & !clear | set;
@@ -275,21 +311,26 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
     }
 
     /// Adds `id` to a row.
-    #[inline]
+    #[inline(always)]
     pub fn insert(&mut self, row: R, id: K) {
         self.change(row, id.word(), 1 << id.bit(), 0);
     }
 
     /// Removes `id` from a row.
-    #[inline]
+    #[inline(always)]
     pub fn remove(&mut self, row: R, id: K) {
         self.change(row, id.word(), 0, 1 << id.bit());
     }
 
     /// Returns true if a row contains `id`.
-    #[inline]
+    #[inline(always)]
     pub fn contains(&self, row: R, id: K) -> bool {
-        let word = if id.word() == 0 { self.first[row] } else { self.more[row.index() * self.width + id.word() - 1] };
+        let word = if id.word() == 0 {
+            self.first[row]
+        } else {
+            cold_path();
+            self.more[row.index() * self.width + id.word() - 1]
+        };
         word >> id.bit() & 1 == 1
     }
 
@@ -312,7 +353,9 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
     #[inline]
     pub fn copy_from(&mut self, other: &BitMatrix<R, K>) {
         self.first.copy_from(&other.first);
-        self.more.copy_from_slice(&other.more);
+        if !self.more.is_empty() {
+            self.more.copy_from_slice(&other.more);
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 //! An element that the event loop reads at every step is then at a fixed offset from its owner. No pointer or length is
 //! read first.
 
+use std::hint::cold_path;
 use std::marker::PhantomData;
 use std::ops::{Index, IndexMut};
 
@@ -90,20 +91,30 @@ impl<K, T: Copy> InlineVec<K, T> {
 
 impl<K: Id, T> Index<K> for InlineVec<K, T> {
     type Output = T;
-    #[inline]
+    #[inline(always)]
     fn index(&self, id: K) -> &T {
         let at = id.index();
         debug_assert!(at < self.len, "index {at} of {}", self.len);
-        if at < INLINE_LEN { &self.inline[at] } else { &self.more[at - INLINE_LEN] }
+        if at < INLINE_LEN {
+            &self.inline[at]
+        } else {
+            cold_path();
+            &self.more[at - INLINE_LEN]
+        }
     }
 }
 
 impl<K: Id, T> IndexMut<K> for InlineVec<K, T> {
-    #[inline]
+    #[inline(always)]
     fn index_mut(&mut self, id: K) -> &mut T {
         let at = id.index();
         debug_assert!(at < self.len, "index {at} of {}", self.len);
-        if at < INLINE_LEN { &mut self.inline[at] } else { &mut self.more[at - INLINE_LEN] }
+        if at < INLINE_LEN {
+            &mut self.inline[at]
+        } else {
+            cold_path();
+            &mut self.more[at - INLINE_LEN]
+        }
     }
 }
 

@@ -1,5 +1,7 @@
 //! L0: time, the event queue, keyed random streams and distributions. Independent of agents and tasks.
 
+#![expect(clippy::inline_always, reason = "these run many times in every step of a simulation")]
+
 pub mod digest;
 pub mod dist;
 pub mod id;
@@ -10,6 +12,7 @@ pub mod math;
 pub mod queue;
 pub mod rng;
 pub mod sampler;
+mod slab;
 pub mod time;
 
 pub use digest::Digest;
@@ -22,6 +25,7 @@ pub use inline_vec::InlineVec;
 pub use queue::EventQueue;
 pub use rng::{Keys, Purpose, Stream, key_of};
 pub use sampler::{Sampler, Samplers};
+pub(crate) use slab::Slab;
 pub use time::Time;
 
 #[doc(hidden)]

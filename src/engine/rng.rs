@@ -191,6 +191,7 @@ pub struct Bernoulli(u64);
 
 impl Bernoulli {
     /// Returns the distribution with probability `p`, clamped to [0, 1].
+    #[inline]
     pub fn new(p: f64) -> Bernoulli {
         // 2^63 is "always": bits are compared without their lowest one.
         Bernoulli((p.clamp(0.0, 1.0) * (1u64 << 63) as f64) as u64)

@@ -59,7 +59,7 @@ impl Sampler {
     }
 
     /// Returns the variate of these random bits.
-    #[inline]
+    #[inline(always)]
     pub fn at(&self, bits: u64) -> f64 {
         match &self.0 {
             SamplerForm::Constant(value) => *value,
@@ -111,7 +111,7 @@ impl QuantileTable {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn at(&self, bits: u64) -> f64 {
         let cell = (bits >> (64 - CELL_BITS)) as usize;
         if cell.wrapping_sub(TAIL) >= CELLS - 2 * TAIL {

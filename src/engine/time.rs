@@ -32,11 +32,16 @@ impl Time {
     }
 
     /// Returns the nearest whole microsecond to `us`, within the same limits as [`Time::from_secs`].
-    #[inline]
+    #[inline(always)]
     pub fn from_us_f64(us: f64) -> Time {
-        // A cast from float saturates and maps NaN to 0; the cast to a signed number is faster.
-        let us = us + 0.5;
-        Time(if us < 9e18 { (us as i64).max(0) as u64 } else { us as u64 })
+        // From 1 to 2^64, shifting the mantissa is the same as the saturating cast, and much shorter.
+        let bits = (us + 0.5).to_bits();
+        let shift = (1023 + 63_u64).wrapping_sub(bits >> 52);
+        if shift < 64 {
+            return Time((bits << 11 | 1 << 63) >> shift);
+        }
+        std::hint::cold_path();
+        Time((us + 0.5) as u64)
     }
 
     /// Returns the microseconds.

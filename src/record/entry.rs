@@ -9,7 +9,7 @@ use crate::workload::{ArtifactId, TaskId};
 pub use crate::compat::paths::record_entry::*;
 
 /// Purpose of a step.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum StepKind {
     /// Working on tasks.
     Work,
@@ -26,6 +26,7 @@ pub enum StepKind {
     /// Merging a branch.
     Merge,
     /// A call with nothing to do, as idle members of a round are called all the same.
+    #[default]
     Idle,
     /// A tool at work, which is no call of a model. Only in recorded runs: a simulated call includes its tools.
     Tool,

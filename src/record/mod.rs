@@ -10,6 +10,7 @@ pub mod incident;
 pub mod log;
 pub mod metrics;
 pub mod observer;
+mod sink;
 pub mod snapshot;
 pub mod stats;
 mod transmission;
@@ -26,6 +27,7 @@ pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRo
 pub use log::Log;
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
+pub(crate) use sink::Sink;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
 pub use stats::Stats;
 pub use transmission::{MessageStage, Transmission};

@@ -13,6 +13,7 @@ pub trait Observer {
         let _ = (agents, tasks, artifacts);
     }
     /// An agent has decided.
+    #[inline]
     fn start(&mut self, _start: &Start) {}
     /// A task changed.
     fn task(&mut self, _event: &TaskEvent) {}
@@ -23,6 +24,7 @@ pub trait Observer {
     /// A message was sent.
     fn message(&mut self, _message: &Message) {}
     /// A message was sent to one recipient, delivered or lost, or a protocol's timer fired.
+    #[inline]
     fn transmission(&mut self, _transmission: &Transmission) {}
     /// The protocol broke one of its own invariants, or its handler failed. The run ends.
     fn violation(&mut self, _description: &str) {}
@@ -31,6 +33,7 @@ pub trait Observer {
     /// An agent has waited.
     fn wait(&mut self, _wait: &Wait) {}
     /// A reply was served by a shared resource.
+    #[inline]
     fn service(&mut self, _service: &Service) {}
     /// Parts of the input of the call whose step ends next.
     fn input(&mut self, _agent: AgentId, _parts: &InputParts) {}

@@ -3,6 +3,8 @@
 #![expect(clippy::inline_always, reason = "told once a step or more, from one place")]
 #![expect(clippy::needless_bitwise_bool, reason = "a branch on what cannot be foreseen costs more")]
 
+use std::hint::cold_path;
+
 use crate::engine::{InlineVec, Time};
 use crate::record::budget::{TimeBudget, WaitingByCause};
 use crate::record::entry::{
@@ -193,14 +195,16 @@ impl Observer for Stats {
     #[inline(always)]
     fn write(&mut self, write: &Write) {
         let artifact = &mut self.artifacts[write.artifact];
-        // Whether an artifact was written before is hard to foresee, so nothing branches on it.
         let is_rewrite = artifact.last_writer != NOBODY;
         let is_other = is_rewrite & (artifact.last_writer != write.agent);
         if write.round == 0 {
-            self.metrics.rewrites_any += u32::from(is_rewrite);
-            self.metrics.rewrites_cross_agent += u32::from(is_other);
-            if artifact.last_at > write.start {
-                self.metrics.concurrent_writes += overlaps(&self.landings, *write);
+            if is_rewrite {
+                self.metrics.rewrites_any += 1;
+                self.metrics.rewrites_cross_agent += u32::from(is_other);
+                if artifact.last_at > write.start {
+                    self.metrics.concurrent_writes +=
+                        overlaps(&self.landings, write.start, write.artifact, write.agent);
+                }
             }
             artifact.last_at = write.at;
             self.landings.push(Landing { at: write.at, artifact: write.artifact, agent: write.agent });
@@ -243,9 +247,10 @@ impl Observer for Stats {
         self.waiting.add(wait.cause, wait.end - wait.start);
     }
 
-    #[inline]
+    #[inline(always)]
     fn input(&mut self, agent: AgentId, parts: &InputParts) {
         if !self.prices.by_agent.is_empty() {
+            cold_path();
             // The step counts these tokens as ordinary input.
             let prices = self.prices.of(agent.index());
             self.cost_by_agent += f64::from(parts.cache_write) * (prices.cache_write - prices.input) * 1e-6;
@@ -324,12 +329,18 @@ impl Observer for Stats {
     }
 }
 
-/// Number of writes of the same artifact by others that were committed while the step of `write` was under way.
+/// Counts the writes of an artifact that other agents have committed after `start`.
 #[cold]
 #[inline(never)]
-fn overlaps(landings: &[Landing], write: Write) -> u32 {
-    let meanwhile = landings.iter().rev().take_while(|other| other.at > write.start);
-    meanwhile.filter(|other| other.artifact == write.artifact && other.agent != write.agent).count() as u32
+fn overlaps(landings: &[Landing], start: Time, artifact: ArtifactId, agent: AgentId) -> u32 {
+    let mut count = 0;
+    for other in landings.iter().rev() {
+        if other.at <= start {
+            break;
+        }
+        count += u32::from(other.artifact == artifact && other.agent != agent);
+    }
+    count
 }
 
 #[cfg(test)]

@@ -6,17 +6,19 @@
 //!            `-> Crashed  -> Free     billed, but holding its claims and locks until the agent returns
 //! ```
 
-use std::ops::{ControlFlow, Index, IndexMut};
+use std::hint::cold_path;
+use std::ops::ControlFlow;
 
-use crate::engine::{IdVec, Time};
+use crate::engine::{Slab, Time};
 use crate::record::{InputParts, Service, StepKind, Wait, WaitCause};
 use crate::simulation::event::{Activity, Agenda, AttemptId, Event, Handle, Timer};
 use crate::team::AgentId;
 use crate::workload::TaskId;
 
 /// The relation between an attempt and its agent; see the diagram above.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum AttemptState {
+    #[default]
     Free,
     Running,
     Detached,
@@ -24,9 +26,10 @@ pub(crate) enum AttemptState {
 }
 
 /// How far an attempt has come.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Stage {
     /// The provider has not accepted the call yet.
+    #[default]
     Sending,
     /// The model is working.
     Calling,
@@ -35,9 +38,10 @@ pub(crate) enum Stage {
 }
 
 /// How an attempt ends.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Outcome {
     /// The reply is committed, and each of its tasks gets a [`AttemptVerdict`].
+    #[default]
     Replied,
     /// The reply changes nothing.
     NoProgress,
@@ -139,7 +143,7 @@ pub(crate) struct AttemptBill {
 }
 
 /// One attempt. A mechanism keeps its own data on attempts in an `IdVec<AttemptId, _>`.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Attempt {
     pub(crate) agent: AgentId,
     pub(crate) kind: StepKind,
@@ -147,8 +151,6 @@ pub(crate) struct Attempt {
     pub(crate) stage: Stage,
     /// The outcome if nothing interrupts the attempt.
     pub(crate) fate: Outcome,
-    /// How far into its call the agent crashes, or `Time::MAX`.
-    pub(crate) crashes_after: Time,
     /// The first task that it works on, answers or reviews.
     pub(crate) task: TaskId,
     /// The number of earlier starts on `task`. Keys the draws that belong to the task.
@@ -180,10 +182,12 @@ impl Attempt {
     }
 
     /// Returns the tasks that it writes or completes.
+    #[inline]
     pub(crate) fn acted_on(&self) -> impl Iterator<Item = TaskId> + Clone {
         self.tasks.iter().filter(|planned| planned.intent.acts()).map(|planned| planned.task)
     }
 
+    #[inline]
     pub(crate) fn includes(&self, task: TaskId) -> bool {
         self.tasks.iter().any(|planned| planned.task == task)
     }
@@ -210,6 +214,7 @@ impl Attempt {
 
     /// Records that the agent waits within the attempt. Pass `Time::MAX` if the end is unknown, and call
     /// [`Attempt::end_waits`] later.
+    #[inline]
     pub(crate) fn wait(&mut self, cause: WaitCause, start: Time, end: Time) {
         if start < end && self.state == AttemptState::Running {
             self.waits.push(Wait { agent: self.agent, cause, start, end });
@@ -227,9 +232,14 @@ impl Attempt {
     /// Returns how long the agent has waited within the attempt, and how long it has been served.
     #[inline(always)]
     pub(crate) fn held_up(&self, now: Time) -> (Time, Time) {
-        let end = self.left.min(now);
-        let held = self.services.iter().filter(|service| service.is_held);
-        (self.waits.iter().map(|it| it.end.min(end) - it.start).sum(), held.map(|it| it.end.min(end) - it.start).sum())
+        let (end, mut waited, mut served) = (self.left.min(now), Time::ZERO, Time::ZERO);
+        for wait in &self.waits {
+            waited += wait.end.min(end) - wait.start;
+        }
+        for service in &self.services {
+            served += if service.is_held { service.end.min(end) - service.start } else { Time::ZERO };
+        }
+        (waited, served)
     }
 
     /// Stops the call at `now`. The input stays on the bill, and the output as far as it was written.
@@ -255,123 +265,63 @@ impl Attempt {
             bill.calls = begun as u32;
         }
     }
-}
 
-impl Default for Attempt {
-    fn default() -> Attempt {
-        Attempt {
-            agent: AgentId::default(),
-            kind: StepKind::Idle,
-            state: AttemptState::Free,
-            stage: Stage::Sending,
-            fate: Outcome::Replied,
-            crashes_after: Time::MAX,
-            task: TaskId::default(),
-            ordinal: 0,
-            entity: 0,
-            client: None,
-            start: Time::ZERO,
-            read: Time::ZERO,
-            left: Time::MAX,
-            bill: AttemptBill::default(),
-            tasks: Vec::new(),
-            assignments: Vec::new(),
-            waits: Vec::new(),
-            services: Vec::new(),
-            armed: 0,
-            timers: [Handle::default(); Timer::COUNT],
+    /// Sets a timer, replacing a pending one of the same kind.
+    #[inline(always)]
+    pub(crate) fn set_timer(&mut self, id: AttemptId, timer: Timer, at: Time, tie: u64, agenda: &mut Agenda) {
+        self.cancel_timer(timer, agenda);
+        let activity = if timer == Timer::Stage { Activity::Call } else { Activity::Timer };
+        self.armed |= 1 << timer as u8;
+        self.timers[timer as usize] = agenda.push(at, Event::Attempt(id, timer), activity, tie);
+    }
+
+    #[inline(always)]
+    pub(crate) fn cancel_timer(&mut self, timer: Timer, agenda: &mut Agenda) {
+        if self.has_timer(timer) {
+            cold_path();
+            self.disarm(timer);
+            agenda.cancel(self.timers[timer as usize]);
         }
     }
+
+    /// Forgets a timer that is no longer on the agenda.
+    pub(crate) fn disarm(&mut self, timer: Timer) {
+        self.armed &= !(1 << timer as u8);
+    }
 }
 
-/// The arena of attempts. A free slot keeps its buffers, so a warm run does not allocate.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Attempts {
-    slots: IdVec<AttemptId, Attempt>,
-    /// The number of slots that this run has used.
-    used: usize,
-    free: Vec<AttemptId>,
-}
+pub(crate) type Attempts = Slab<AttemptId, Attempt>;
 
 impl Attempts {
-    pub(crate) fn clear(&mut self) {
-        self.used = 0;
-        self.free.clear();
-    }
-
     /// Returns a blank running attempt.
     #[inline(always)]
-    pub(crate) fn open(&mut self, agent: AgentId, kind: StepKind, entity: u64, now: Time) -> AttemptId {
-        let id = self.free.pop().unwrap_or_else(|| {
-            self.used += 1;
-            AttemptId::at(self.used - 1)
-        });
-        let it = self.slots.entry(id);
+    pub(crate) fn open(&mut self, agent: AgentId, kind: StepKind, entity: u64, now: Time) -> (AttemptId, &mut Attempt) {
+        let (id, it) = self.acquire();
         (it.agent, it.kind, it.entity, it.client) = (agent, kind, entity, None);
         (it.state, it.stage, it.fate) = (AttemptState::Running, Stage::Sending, Outcome::Replied);
-        (it.task, it.ordinal, it.armed, it.crashes_after) = (TaskId::default(), 0, 0, Time::MAX);
+        (it.task, it.ordinal, it.armed) = (TaskId::default(), 0, 0);
         (it.start, it.read, it.left, it.bill) = (now, now, Time::MAX, AttemptBill::default());
         it.tasks.clear();
         it.assignments.clear();
         it.waits.clear();
         it.services.clear();
-        id
+        (id, it)
     }
 
     /// Frees the slot of an attempt and cancels its timers.
     #[inline(always)]
     pub(crate) fn close(&mut self, id: AttemptId, agenda: &mut Agenda) {
-        let attempt = &mut self.slots[id];
+        let attempt = self.release(id);
         attempt.state = AttemptState::Free;
         while attempt.armed != 0 {
+            cold_path();
             agenda.cancel(attempt.timers[attempt.armed.trailing_zeros() as usize]);
             attempt.armed &= attempt.armed - 1;
         }
-        self.free.push(id);
-    }
-
-    /// Sets a timer, replacing a pending one of the same kind.
-    #[inline(always)]
-    pub(crate) fn set_timer(&mut self, id: AttemptId, timer: Timer, at: Time, tie: u64, agenda: &mut Agenda) {
-        self.cancel_timer(id, timer, agenda);
-        let activity = if timer == Timer::Stage { Activity::Call } else { Activity::Timer };
-        let attempt = &mut self.slots[id];
-        attempt.armed |= 1 << timer as u8;
-        attempt.timers[timer as usize] = agenda.push(at, Event::Attempt(id, timer), activity, tie);
-    }
-
-    /// Cancels a timer if it is set. A timer that fires must be cancelled before anything else is scheduled.
-    #[inline(always)]
-    pub(crate) fn cancel_timer(&mut self, id: AttemptId, timer: Timer, agenda: &mut Agenda) {
-        let attempt = &mut self.slots[id];
-        if attempt.has_timer(timer) {
-            attempt.armed &= !(1 << timer as u8);
-            agenda.cancel(attempt.timers[timer as usize]);
-        }
-    }
-
-    /// Returns the ids of all slots in use or used earlier in this run.
-    pub(crate) fn ids(&self) -> impl Iterator<Item = AttemptId> + use<> {
-        AttemptId::all(self.used)
     }
 
     /// Returns the running, detached and crashed attempts.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (AttemptId, &Attempt)> {
-        self.ids().zip(self.slots.iter()).filter(|(_, attempt)| attempt.state != AttemptState::Free)
-    }
-}
-
-impl Index<AttemptId> for Attempts {
-    type Output = Attempt;
-    #[inline]
-    fn index(&self, id: AttemptId) -> &Attempt {
-        &self.slots[id]
-    }
-}
-
-impl IndexMut<AttemptId> for Attempts {
-    #[inline]
-    fn index_mut(&mut self, id: AttemptId) -> &mut Attempt {
-        &mut self.slots[id]
+        self.ids().map(|id| (id, &self[id])).filter(|(_, attempt)| attempt.state != AttemptState::Free)
     }
 }

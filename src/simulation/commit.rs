@@ -3,9 +3,11 @@
 //! All writes come first, then all claims, then all completions. Only an accepted task changes versions and artifacts;
 //! a rejected one just costs its time and tokens.
 
+use std::hint::cold_path;
+
 use crate::engine::Time;
 use crate::record::{IncidentKind, StepKind, TaskEventKind, TimeSplit};
-use crate::simulation::attempt::{AttemptVerdict, Conflict, PlannedTask};
+use crate::simulation::attempt::{Attempt, AttemptBill, AttemptVerdict, Conflict, PlannedTask};
 use crate::simulation::context::{Context, draw};
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::{Mechanisms, faults};
@@ -16,17 +18,24 @@ use crate::workload::TaskId;
 /// Commits a reply and returns what became of its `busy` time.
 #[inline(always)]
 pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> TimeSplit {
-    let (kind, repaired) = (cx.world.attempts[id].kind, cx.world.attempts[id].bill.repaired);
     if m.is_recorded(cx, id) {
+        cold_path();
         m.learned.iter_mut().for_each(|learned| learned.before_commit(cx, id));
         let (spent, accepted) = batch(cx, m, id, busy);
         return m.learned.as_mut().map_or(spent, |learned| learned.after_commit(cx, id, accepted, busy));
     }
+    let attempt @ &Attempt { agent, kind, bill: AttemptBill { repaired, start_up, .. }, .. } = &cx.world.attempts[id];
     if kind == StepKind::Work {
-        let coordination = cx.world.attempts[id].bill.start_up.min(busy - repaired);
-        // With a constant count the compiler drops the loops for the usual single task.
-        let (count, own) = (cx.world.attempts[id].tasks.len(), busy - repaired - coordination);
-        let (spent, _) = if count == 1 { tasks(cx, m, id, 1, own) } else { batch(cx, m, id, own) };
+        let coordination = start_up.min(busy - repaired);
+        let own = busy - repaired - coordination;
+        let mut spent = TimeSplit::default();
+        if let [mut planned] = attempt.tasks[..] {
+            planned.conflict = write(cx, m, id, 0, planned);
+            planned.intent.completes &= claim(cx, m, agent, planned);
+            complete(cx, m, (id, 0), agent, planned, own, &mut spent);
+        } else {
+            spent = batch(cx, m, id, own).0;
+        }
         return TimeSplit { coordination, rework: spent.rework + repaired, ..spent };
     }
     if matches!(kind, StepKind::Assign | StepKind::Discuss) {
@@ -35,52 +44,65 @@ pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, bus
     TimeSplit { coordination: busy, ..TimeSplit::default() }
 }
 
-#[inline(never)]
+/// Commits any number of tasks. Returns the split of their time and the number of accepted ones.
+#[cold]
 fn batch(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> (TimeSplit, u32) {
-    tasks(cx, m, id, cx.world.attempts[id].tasks.len(), busy)
-}
-
-/// Commits the `count` tasks of a reply. Returns the split of its time and the number of accepted tasks.
-#[inline(always)]
-fn tasks(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, count: usize, busy: Time) -> (TimeSplit, u32) {
-    let (agent, graph) = (cx.world.attempts[id].agent, cx.graph());
-    let mut size = 0.0;
+    let (agent, count) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks.len());
+    let size: f64 = cx.world.attempts[id].tasks.iter().map(|planned| cx.graph()[planned.task].size).sum();
     for index in 0..count {
-        let conflict = m.conflict(cx, id, index);
-        let planned = &mut cx.world.attempts[id].tasks[index];
-        let task = &graph[planned.task];
-        (planned.conflict, size) = (conflict, size + task.size);
-        if planned.intent.writes && conflict != Some(Conflict::Stale) {
-            task.writes.iter().for_each(|&artifact| cx.emit_write(id, artifact));
-        }
+        cx.world.attempts[id].tasks[index].conflict = write(cx, m, id, index, cx.world.attempts[id].tasks[index]);
     }
     for index in 0..count {
-        let planned = cx.world.attempts[id].tasks[index];
-        if planned.intent.claims && !claim(cx, m, agent, planned) {
-            cx.world.attempts[id].tasks[index].intent.completes = false;
-        }
+        cx.world.attempts[id].tasks[index].intent.completes &= claim(cx, m, agent, cx.world.attempts[id].tasks[index]);
     }
     let (mut spent, mut left, mut accepted) = (TimeSplit::default(), busy, 0);
     for index in 0..count {
         let planned = cx.world.attempts[id].tasks[index];
         // Time is shared by size, and the last task takes what rounding leaves.
-        let share = || Time::from_us_f64(busy.as_us() as f64 * graph[planned.task].size / size);
-        let part = if index + 1 == count { left } else { left.min(share()) };
+        let share = Time::from_us_f64(busy.as_us() as f64 * cx.graph()[planned.task].size / size);
+        let part = if index + 1 == count { left } else { left.min(share) };
         left = left - part;
-        let verdict = if planned.intent.completes {
-            judge(cx, m, id, index, part)
-        } else {
-            faults::test_lost_claim(cx, id, planned);
-            AttemptVerdict::Lost
-        };
-        match verdict {
-            AttemptVerdict::Accepted => (spent.work, accepted) = (spent.work + part, accepted + 1),
-            AttemptVerdict::Rejected => spent.rework += part,
-            AttemptVerdict::Lost => spent.lost += part,
-        }
-        m.on_verdict(cx, agent, planned.task, verdict);
+        accepted += u32::from(complete(cx, m, (id, index), agent, planned, part, &mut spent));
     }
     (spent, accepted)
+}
+
+/// Records the writes of a task unless they are stale, and returns its conflict.
+#[inline(always)]
+fn write(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, it: PlannedTask) -> Option<Conflict> {
+    let conflict = m.conflict(cx, id, index);
+    if it.intent.writes && conflict != Some(Conflict::Stale) {
+        for &artifact in &cx.graph()[it.task].writes {
+            cx.emit_write(id, artifact);
+        }
+    }
+    conflict
+}
+
+/// Gives a task its verdict and books its `time`. Returns true if it is accepted.
+#[inline(always)]
+fn complete(
+    cx: &mut Context<'_>,
+    m: &mut Mechanisms,
+    (id, index): (AttemptId, usize),
+    agent: AgentId,
+    planned: PlannedTask,
+    time: Time,
+    spent: &mut TimeSplit,
+) -> bool {
+    let verdict = if planned.intent.completes {
+        judge(cx, m, (id, index), agent, planned, time)
+    } else {
+        faults::test_lost_claim(cx, id, index);
+        AttemptVerdict::Lost
+    };
+    match verdict {
+        AttemptVerdict::Accepted => spent.work += time,
+        AttemptVerdict::Rejected => spent.rework += time,
+        AttemptVerdict::Lost => spent.lost += time,
+    }
+    m.on_verdict(cx, agent, planned.task, verdict);
+    verdict == AttemptVerdict::Accepted
 }
 
 /// Claims a task at the version seen at the decision. Returns true if the agent may complete it.
@@ -88,7 +110,10 @@ fn tasks(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, count: usize, 
 fn claim(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId, planned: PlannedTask) -> bool {
     let (board, PlannedTask { task, seen, .. }) = (&mut cx.world.team.board, planned);
     let is_held = board.status(task) == Status::Claimed(agent) && board.version(task) == seen;
-    if is_held || m.hedging.as_ref().is_some_and(|hedging| hedging.needs_no_claim(board, agent, planned)) {
+    if is_held
+        || !planned.intent.claims
+        || m.hedging.as_ref().is_some_and(|hedging| hedging.needs_no_claim(board, agent, task, seen))
+    {
         return true;
     }
     let kind = match board.claim(task, agent, seen, cx.model.checks_claims()) {
@@ -102,8 +127,14 @@ fn claim(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId, planned: PlannedT
 
 /// Accepts or rejects one task whose claim was granted.
 #[inline(always)]
-fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, spent: Time) -> AttemptVerdict {
-    let (agent, PlannedTask { task, conflict, .. }) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index]);
+fn judge(
+    cx: &mut Context<'_>,
+    m: &mut Mechanisms,
+    (id, index): (AttemptId, usize),
+    agent: AgentId,
+    PlannedTask { task, conflict, .. }: PlannedTask,
+    spent: Time,
+) -> AttemptVerdict {
     let check = cx.model.scenario().dependency_check;
     let is_early = check == DependencyCheck::Complete && !cx.world.team.board.is_startable(task);
     if is_early || m.finds_dependency(cx, task, agent) {
@@ -121,7 +152,7 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, 
         return reject(cx, task, agent, TaskEventKind::Rejected);
     }
     let voted_right = m.panels.as_ref().and_then(|panels| panels.voted_right(id, index));
-    let mut right = conflict.is_none() && voted_right.unwrap_or_else(|| !odds.error.sample_at(draws, draw::ERROR));
+    let mut right = conflict.is_none() && voted_right.unwrap_or(!odds.error.sample_at(draws, draw::ERROR));
     if !right && (conflict == Some(Conflict::Stale) || notices(draw::DETECTION))
         || m.panels.as_ref().is_some_and(|panels| panels.sends_back(cx, id, index, right))
     {
@@ -136,6 +167,7 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, 
     right &= !m.panels.as_mut().is_some_and(|panels| panels.inherits_error(cx, task, agent, right));
     let world = &mut *cx.world;
     if world.team.board.status(task) != Status::Claimed(agent) {
+        cold_path();
         // A second attempt has won, so the task changes hands.
         world.team.board.revoke(task);
         world.team.board.claim(task, agent, world.team.board.version(task), false);
@@ -145,10 +177,11 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, 
     let state = &mut world.tasks[task];
     (state.spent, state.is_right, state.is_premature, state.missing) = (state.spent + spent, right, is_premature, 0);
     cx.emit(task, agent, TaskEventKind::Completed { right });
-    m.on_accept(cx, id, index);
+    m.on_accept(cx, id, index, agent, task);
     AttemptVerdict::Accepted
 }
 
+#[cold]
 fn reject(cx: &mut Context<'_>, task: TaskId, agent: AgentId, reason: TaskEventKind) -> AttemptVerdict {
     cx.emit(task, agent, reason);
     cx.emit_failed_test(agent);
@@ -163,6 +196,7 @@ fn reject(cx: &mut Context<'_>, task: TaskId, agent: AgentId, reason: TaskEventK
 }
 
 /// Releases a task that is not done, unless another agent holds it. `to_lead` returns it to a lead that wants it back.
+#[cold]
 fn give_back(cx: &mut Context<'_>, task: TaskId, agent: AgentId, to_lead: bool) {
     let board = &mut cx.world.team.board;
     if board.status(task) == Status::Claimed(agent) {

@@ -4,7 +4,7 @@ use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, IdVec, Sampler, Samplers, Time};
 use crate::simulation::compiled_policy::CompiledPolicy;
 use crate::team::{BatchSize, Fallibility, Latency, Profile, SpreadOf, Tokens};
-use crate::workload::{Task, TaskGraph, TaskId};
+use crate::workload::{TaskGraph, TaskId};
 
 /// Compiled form of a profile.
 #[derive(Clone, Debug)]
@@ -21,18 +21,30 @@ pub(crate) struct CompiledProfile {
     pub(crate) fixed_input: u32,
     /// Cached input in 1/65536 of the input.
     pub(crate) cached_65536: u64,
-    /// Output tokens of a call on each task, the overhead of the call included.
-    pub(crate) task_tokens: IdVec<TaskId, u32>,
-    /// Input tokens of a call on each task, if those were recorded; else empty.
-    pub(crate) task_input: Vec<u32>,
+    pub(crate) tasks: IdVec<TaskId, TaskCost>,
     pub(crate) batch: Batch,
     pub(crate) batch_unowned: Batch,
     pub(crate) ahead: Bernoulli,
     pub(crate) step_faults: StepFaults,
     pub(crate) attempt_faults: AttemptFaults,
+    /// The same if the explorer makes a reply right, wrong or forgotten.
+    pub(crate) dictated_faults: [AttemptFaults; 3],
     pub(crate) message_faults: MessageFaultRates,
     /// Learned policy, in place of all of the above.
     pub(crate) policy: Option<CompiledPolicy>,
+}
+
+/// A call on one task.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct TaskCost {
+    /// The key of the task's draws.
+    pub(crate) key: u64,
+    /// Its size relative to the reference, or its recorded microseconds.
+    pub(crate) weight: f64,
+    /// Includes the overhead of the call.
+    pub(crate) output: u32,
+    /// Zero unless it was recorded.
+    pub(crate) input: u32,
 }
 
 /// Microseconds of a call.
@@ -40,7 +52,7 @@ pub(crate) struct CompiledProfile {
 pub(crate) enum CallTime {
     PerTask { task: Sampler, idle: Sampler },
     Tokens { ttft_us: f64, us_per_token: f64 },
-    Recorded { task_us: Vec<f64> },
+    Recorded,
 }
 
 /// Lognormal factors of mean 1; none where the standard deviation is 0.
@@ -64,6 +76,7 @@ pub(crate) enum Batch {
 /// Faults of a step, whatever it works on.
 #[derive(Clone, Debug)]
 pub(crate) struct StepFaults {
+    /// Set if any fault other than a crash is possible.
     pub(crate) any: bool,
     pub(crate) no_progress: Bernoulli,
     pub(crate) crash: Bernoulli,
@@ -124,7 +137,7 @@ impl StepFaults {
     fn new(fallibility: &Fallibility, samplers: &Samplers) -> StepFaults {
         let us = |dist: &Dist| samplers.get(&dist.scaled(1e6));
         StepFaults {
-            any: [fallibility.no_progress, fallibility.crash_rate, fallibility.stall_rate, fallibility.duplicate_spawn]
+            any: [fallibility.no_progress, fallibility.stall_rate, fallibility.duplicate_spawn]
                 .iter()
                 .any(|&rate| rate > 0.0),
             no_progress: Bernoulli::new(fallibility.no_progress),
@@ -186,14 +199,12 @@ impl CompiledProfile {
             |sigma: f64| (sigma > 0.0).then(|| samplers.get(&Dist::Lognormal { mu: -0.5 * sigma * sigma, sigma }));
         let variation = profile.variation;
         let tokens = profile.tokens;
-        let recorded = |task: &Task| task.recorded.unwrap_or_default();
-        let is_recorded = profile.latency == Latency::Recorded;
-        CompiledProfile {
+        let faults = AttemptFaults::new(&profile.fallibility);
+        let (never, always) = (Bernoulli::new(0.0), Bernoulli::new(1.0));
+        let mut compiled = CompiledProfile {
             latency: match &profile.latency {
                 Latency::PerTask { task, idle } => CallTime::PerTask { task: us(task), idle: us(idle) },
-                Latency::Recorded => CallTime::Recorded {
-                    task_us: graph.tasks().iter().map(|task| recorded(task).time.as_us() as f64).collect(),
-                },
+                Latency::Recorded => CallTime::Recorded,
                 Latency::Tokens { ttft, tokens_per_second } => {
                     CallTime::Tokens { ttft_us: ttft * 1e6, us_per_token: 1e6 / tokens_per_second }
                 }
@@ -212,39 +223,42 @@ impl CompiledProfile {
             tokens,
             fixed_input: tokens.fixed_input(graph.len()),
             cached_65536: (tokens.cached_share * 65536.0) as u64,
-            task_tokens: if is_recorded {
-                graph.tasks().iter().map(|task| recorded(task).output_tokens).collect()
-            } else {
-                graph.tasks().iter().map(|task| tokens.output_of(task)).collect()
-            },
-            task_input: if is_recorded {
-                graph.tasks().iter().map(|task| recorded(task).input_tokens).collect()
-            } else {
-                Vec::new()
-            },
+            tasks: IdVec::new(graph.len()),
             batch: Batch::new(&profile.batching.tasks, samplers),
             batch_unowned: Batch::new(&profile.batching.unowned, samplers),
             ahead: Bernoulli::new(profile.batching.ahead),
             step_faults: StepFaults::new(&profile.fallibility, samplers),
-            attempt_faults: AttemptFaults::new(&profile.fallibility),
+            attempt_faults: faults,
+            dictated_faults: [
+                AttemptFaults { error: never, orphan: never, ..faults },
+                AttemptFaults { error: always, detection: always, orphan: never, ..faults },
+                AttemptFaults { error: never, orphan: always, ..faults },
+            ],
             message_faults: MessageFaultRates::new(&profile.fallibility),
             policy: profile
                 .learned_policy
                 .as_deref()
                 .and_then(|it| CompiledPolicy::new(it, graph, has_assignment, agents)),
-        }
+        };
+        compiled.resize(graph);
+        compiled
     }
 
     /// Takes the sizes and recorded costs of a graph that is otherwise the same.
     pub(crate) fn resize(&mut self, graph: &TaskGraph) {
-        if let CallTime::Recorded { task_us } = &mut self.latency {
-            let costs = || graph.tasks().iter().map(|task| task.recorded.unwrap_or_default());
-            task_us.iter_mut().zip(costs()).for_each(|(us, cost)| *us = cost.time.as_us() as f64);
-            self.task_tokens.iter_mut().zip(costs()).for_each(|(tokens, cost)| *tokens = cost.output_tokens);
-            self.task_input.iter_mut().zip(costs()).for_each(|(tokens, cost)| *tokens = cost.input_tokens);
-        } else {
-            let tokens = self.tokens;
-            self.task_tokens.iter_mut().zip(graph.tasks()).for_each(|(output, task)| *output = tokens.output_of(task));
+        for (cost, task) in self.tasks.iter_mut().zip(graph.tasks()) {
+            let (key, recorded) = (task.key, task.recorded.unwrap_or_default());
+            *cost = if let CallTime::Recorded = self.latency {
+                let weight = recorded.time.as_us() as f64;
+                TaskCost { key, weight, output: recorded.output_tokens, input: recorded.input_tokens }
+            } else {
+                TaskCost {
+                    key,
+                    weight: task.size / graph.reference_size(),
+                    output: self.tokens.output_of(task),
+                    input: 0,
+                }
+            };
         }
     }
 }

@@ -1,14 +1,13 @@
 //! All that a mechanism can reach: the model, the world and the observer, but no other mechanism and not the simulator.
 
 use crate::architecture::Architecture;
-use crate::engine::rng::Bernoulli;
 use crate::engine::{Purpose, Stream, Time};
-use crate::record::{Incident, IncidentKind, Observer, TaskEvent, TaskEventKind, TestRun, Write};
-use crate::simulation::attempt::AttemptState;
+use crate::record::{Incident, IncidentKind, Sink, TaskEvent, TaskEventKind, TestRun, Write};
+use crate::simulation::attempt::{Attempt, AttemptState};
 use crate::simulation::compiled_profile::AttemptFaults;
 use crate::simulation::event::{Activity, AttemptId, Event, Handle, Timer};
 use crate::simulation::model::Model;
-use crate::simulation::world::{Dictated, KernelEffect, World};
+use crate::simulation::world::{KernelEffect, World};
 use crate::team::AgentId;
 use crate::workload::{ArtifactId, TaskGraph, TaskId};
 
@@ -30,7 +29,7 @@ pub(crate) struct Context<'a> {
     pub(crate) model: &'a Model<'a>,
     pub(crate) architecture: &'a dyn Architecture,
     pub(crate) world: &'a mut World,
-    pub(crate) observer: &'a mut dyn Observer,
+    pub(crate) observer: Sink<'a>,
 }
 
 impl<'a> Context<'a> {
@@ -62,26 +61,28 @@ impl<'a> Context<'a> {
     }
 
     pub(crate) fn set_timer(&mut self, id: AttemptId, timer: Timer, at: Time) {
-        self.world.attempts.set_timer(id, timer, at, 0, &mut self.world.agenda);
+        self.world.attempts[id].set_timer(id, timer, at, 0, &mut self.world.agenda);
     }
 
     #[inline]
     pub(crate) fn cancel_timer(&mut self, id: AttemptId, timer: Timer) {
-        self.world.attempts.cancel_timer(id, timer, &mut self.world.agenda);
+        self.world.attempts[id].cancel_timer(timer, &mut self.world.agenda);
     }
 
     /// Lets an attempt move on at a given time. Simultaneous replies arrive in random order.
     #[inline(always)]
     pub(crate) fn resume_at(&mut self, id: AttemptId, at: Time) {
         let World { attempts, agents, agenda, .. } = self.world;
-        if attempts[id].state == AttemptState::Running {
-            attempts.set_timer(id, Timer::Stage, at, agents[attempts[id].agent].choice.tag(), agenda);
+        let attempt = &mut attempts[id];
+        if attempt.state == AttemptState::Running {
+            attempt.set_timer(id, Timer::Stage, at, agents[attempt.agent].choice.tag(), agenda);
         } else {
-            self.set_timer(id, Timer::DetachedStage, at);
+            attempt.set_timer(id, Timer::DetachedStage, at, 0, agenda);
         }
     }
 
     /// Frees the agent of an attempt, which goes on without it. Its tasks are hidden so that nobody starts them again.
+    #[inline]
     pub(crate) fn detach(&mut self, id: AttemptId) {
         let world = &mut *self.world;
         let attempt = &mut world.attempts[id];
@@ -93,11 +94,8 @@ impl<'a> Context<'a> {
             world.team.board.bar(task);
             world.tasks[task].handed_in += 1;
         }
-        world.agents[attempt.agent].running = None;
-        world.totals.running -= 1;
         world.totals.detached += 1;
-        world.wait_sets.free(attempt.agent);
-        world.wait_sets.change_signalled = true;
+        world.free(world.attempts[id].agent);
     }
 
     /// Keeps an agent from starting anything for a while.
@@ -152,25 +150,20 @@ impl<'a> Context<'a> {
     }
 
     /// Returns draws that belong to an agent's attempt, whatever it works on.
+    #[inline]
     pub(crate) fn attempt_draws(&self, purpose: Purpose, id: AttemptId) -> Stream {
         self.world.keys.stream(purpose, self.world.attempts[id].entity)
     }
 
     /// Returns the probabilities of faults in an agent's replies.
     #[inline(always)]
-    pub(crate) fn faults_of(&self, agent: AgentId) -> AttemptFaults {
-        let usual = self.model.profile(agent).attempt_faults;
-        let (never, always) = (Bernoulli::new(0.0), Bernoulli::new(1.0));
-        match self.world.dictated {
-            None => usual,
-            Some(Dictated::Right) => AttemptFaults { error: never, orphan: never, ..usual },
-            Some(Dictated::Wrong) => AttemptFaults { error: always, detection: always, orphan: never, ..usual },
-            Some(Dictated::Forgotten) => AttemptFaults { error: never, orphan: always, ..usual },
-        }
+    pub(crate) fn faults_of(&self, agent: AgentId) -> &'a AttemptFaults {
+        let profile = self.model.profile(agent);
+        self.world.dictated.map_or(&profile.attempt_faults, |reply| &profile.dictated_faults[reply as usize])
     }
 
     /// Records an event of a task.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn emit(&mut self, task: TaskId, agent: AgentId, kind: TaskEventKind) {
         self.observer.task(&TaskEvent { task, agent, at: self.world.team.now, kind });
     }
@@ -184,15 +177,9 @@ impl<'a> Context<'a> {
         self.observer.test(&TestRun { agent, start: now, end: now, has_failed: true });
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn emit_write(&mut self, id: AttemptId, artifact: ArtifactId) {
-        let (attempt, at) = (&self.world.attempts[id], self.now());
-        self.observer.write(&Write {
-            artifact,
-            agent: attempt.agent,
-            start: attempt.start,
-            at,
-            round: self.world.round,
-        });
+        let Attempt { agent, start, .. } = self.world.attempts[id];
+        self.observer.write(&Write { artifact, agent, start, at: self.world.team.now, round: self.world.round });
     }
 }

@@ -1,6 +1,6 @@
 //! Everything that can happen at a point in time, and the one queue that orders it.
 
-use crate::engine::{EventQueue, Time, id};
+use crate::engine::{EventQueue, Slab, Time, id};
 use crate::team::AgentId;
 use crate::workload::TaskId;
 
@@ -10,9 +10,11 @@ id! {
 }
 
 /// The input of one step of the simulator.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[repr(u8)]
 pub(crate) enum Event {
     /// The run begins.
+    #[default]
     Begin,
     /// A timer of an attempt expires.
     Attempt(AttemptId, Timer),
@@ -87,7 +89,7 @@ impl CoordinationEvent {
 
 impl Event {
     /// Simultaneous events fire in ascending rank, which is below 16.
-    #[inline]
+    #[inline(always)]
     fn rank(self) -> u8 {
         match self {
             Event::Begin | Event::Release(_) => 0,
@@ -115,18 +117,18 @@ pub(crate) enum Activity {
     Background,
 }
 
-/// Refers to a pending event. It must not be used once the event has fired.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Handle(u32);
+id! {
+    /// Refers to a pending event. It must not be used once the event has fired.
+    Handle
+}
 
 /// The pending events.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Agenda {
-    /// Orders the indices of `slots`.
+    /// Orders the handles.
     queue: EventQueue,
-    /// A cancelled event leaves its slot empty until the queue reaches it.
-    slots: Vec<Option<(Event, Activity)>>,
-    free: Vec<u32>,
+    /// A cancelled event has no activity, and keeps its slot until the queue reaches it.
+    slots: Slab<Handle, (Event, Option<Activity>)>,
     counts: [u32; 3],
 }
 
@@ -134,7 +136,6 @@ impl Agenda {
     pub(crate) fn clear(&mut self) {
         self.queue.clear();
         self.slots.clear();
-        self.free.clear();
         self.counts = [0; 3];
     }
 
@@ -142,22 +143,18 @@ impl Agenda {
     /// first out.
     #[inline(always)]
     pub(crate) fn push(&mut self, at: Time, event: Event, activity: Activity, tie: u64) -> Handle {
-        let slot = self.free.pop().unwrap_or_else(|| {
-            self.slots.push(None);
-            self.slots.len() as u32 - 1
-        });
-        self.slots[slot as usize] = Some((event, activity));
+        let (handle, slot) = self.slots.acquire();
+        *slot = (event, Some(activity));
         self.counts[activity as usize] += 1;
-        self.queue.push_tied(at, event.rank(), tie, slot);
-        Handle(slot)
+        self.queue.push_tied(at, event.rank(), tie, handle.0);
+        handle
     }
 
     /// Removes a pending event and returns it.
-    #[inline(always)]
     pub(crate) fn cancel(&mut self, handle: Handle) -> Option<Event> {
-        let (event, activity) = self.slots[handle.0 as usize].take()?;
-        self.counts[activity as usize] -= 1;
-        Some(event)
+        let (event, activity) = &mut self.slots[handle];
+        self.counts[activity.take()? as usize] -= 1;
+        Some(*event)
     }
 
     /// Removes the earliest event and returns it with its time.
@@ -165,8 +162,8 @@ impl Agenda {
     pub(crate) fn pop(&mut self) -> Option<(Time, Event)> {
         loop {
             let next = self.queue.pop()?;
-            self.free.push(next.slot());
-            if let Some(event) = self.cancel(Handle(next.slot())) {
+            if let (event, Some(activity)) = *self.slots.release(Handle(next.slot())) {
+                self.counts[activity as usize] -= 1;
                 return Some((next.time(), event));
             }
         }
@@ -174,19 +171,15 @@ impl Agenda {
 
     /// Returns the time of the earliest event.
     pub(crate) fn next_time(&mut self) -> Option<Time> {
-        loop {
-            let next = self.queue.peek()?;
-            if self.slots[next.slot() as usize].is_some() {
-                return Some(next.time());
-            }
-            self.queue.pop();
-            self.free.push(next.slot());
+        while self.slots[Handle(self.queue.peek()?.slot())].1.is_none() {
+            self.slots.release(Handle(self.queue.pop()?.slot()));
         }
+        self.queue.next_time()
     }
 
     /// Returns true if the earliest event belongs to an agent at work.
     pub(crate) fn is_call_next(&self) -> bool {
-        self.queue.peek().is_some_and(|next| matches!(self.slots[next.slot() as usize], Some((_, Activity::Call))))
+        self.queue.peek().is_some_and(|next| self.slots[Handle(next.slot())].1 == Some(Activity::Call))
     }
 
     /// Returns the number of pending events of one kind.
@@ -196,6 +189,7 @@ impl Agenda {
 
     /// Returns the pending events in no particular order.
     pub(crate) fn pending(&self) -> impl Iterator<Item = (Handle, Time, Event)> {
-        self.queue.events().filter_map(|it| Some((Handle(it.slot()), it.time(), self.slots[it.slot() as usize]?.0)))
+        let queued = self.queue.events().map(|it| (Handle(it.slot()), it.time()));
+        queued.filter_map(|(handle, at)| self.slots[handle].1.map(|_| (handle, at, self.slots[handle].0)))
     }
 }

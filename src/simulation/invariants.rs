@@ -11,7 +11,8 @@ use crate::workload::TaskId;
 const ALWAYS_CHECKED: usize = 64;
 
 /// Panics unless every agent, timer, claim, lock and seat belongs to an attempt that still exists.
-pub(super) fn check(world: &World, m: &Mechanisms) {
+pub(super) fn check(world: &mut World, m: &Mechanisms) {
+    world.totals.events += 1;
     let size = world.tasks.len() + world.agents.len() + world.agenda.count(Activity::Background) as usize;
     if size > ALWAYS_CHECKED && !world.totals.events.is_multiple_of(size.next_power_of_two() as u64) {
         return;

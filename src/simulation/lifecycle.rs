@@ -1,10 +1,11 @@
 //! The life of an attempt after its start. [`finish`] is the only way for it to end.
 
+use std::hint::cold_path;
 use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::Time;
-use crate::record::{InputParts, Service, Step, StepKind, TimeSplit};
-use crate::simulation::attempt::{AttemptState, Gate, Hold, Outcome, Stage};
+use crate::record::{Ending, InputParts, Service, Step, StepKind, TimeSplit};
+use crate::simulation::attempt::{AttemptState, Hold, Outcome, Stage};
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::mechanisms::{Mechanisms, faults};
@@ -22,11 +23,11 @@ pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
             crash(cx, m, AgentId::new(script.agent), None, script.recovery);
         }
         Event::Attempt(id, timer) => {
-            cx.cancel_timer(id, timer);
+            cx.world.attempts[id].disarm(timer);
             match timer {
                 Timer::Stage | Timer::DetachedStage => advance(cx, m, id),
                 Timer::Hedge => m.hedging.iter_mut().for_each(|hedging| hedging.note_late(cx, id)),
-                Timer::LockTimeout => finish(cx, m, id, Outcome::Cancelled),
+                Timer::LockTimeout => abort(cx, m, id, Outcome::Cancelled),
                 Timer::Lease => m.locks.iter_mut().for_each(|locks| locks.expire(cx, id)),
                 Timer::Crash => crash(cx, m, cx.world.attempts[id].agent, None, None),
             }
@@ -42,11 +43,14 @@ pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
 /// Applies the queued effects, and those that they cause. Returns false if there were none.
 #[inline(always)]
 pub(super) fn apply_effects(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
-    let any = !cx.world.effects.is_empty();
+    if cx.world.effects.is_empty() {
+        return false;
+    }
+    cold_path();
     while let Some(effect) = cx.world.effects.pop_front() {
         apply(cx, m, effect);
     }
-    any
+    true
 }
 
 #[inline(never)]
@@ -54,7 +58,7 @@ fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: KernelEffect) {
     match effect {
         KernelEffect::Cancel(id) | KernelEffect::Resume(id) | KernelEffect::CutShort(id)
             if !cx.world.attempts[id].is_live() => {}
-        KernelEffect::Cancel(id) => finish(cx, m, id, Outcome::Cancelled),
+        KernelEffect::Cancel(id) => abort(cx, m, id, Outcome::Cancelled),
         KernelEffect::Resume(id) => advance(cx, m, id),
         KernelEffect::CutShort(id) => {
             interrupt(cx, m, id);
@@ -93,46 +97,52 @@ pub(super) fn send(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
 /// Moves an attempt on until a mechanism holds it or it ends.
 fn advance(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     if cx.world.attempts[id].stage == Stage::Sending {
+        cold_path();
         return send(cx, m, id);
     }
-    match land(cx, m, id) {
-        Continue(()) => finish(cx, m, id, cx.world.attempts[id].fate),
+    match m.land(cx, id) {
+        Continue(()) if cx.world.attempts[id].fate == Outcome::Replied => finish(cx, m, id, Outcome::Replied),
+        Continue(()) => abort(cx, m, id, cx.world.attempts[id].fate),
         Break(reason) => hold(cx, m, id, reason),
     }
-}
-
-#[inline(always)]
-fn land(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> Gate {
-    m.during_call(cx, id)?;
-    cx.world.attempts[id].stage = Stage::Landing;
-    m.before_commit(cx, id)
 }
 
 fn hold(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, reason: Hold) {
     match reason {
         Hold::Until(at) => cx.resume_at(id, at),
         Hold::Blocked => {}
-        Hold::Finish(outcome) => finish(cx, m, id, outcome),
+        Hold::Finish(outcome) => abort(cx, m, id, outcome),
     }
 }
 
+/// Ends an attempt without a reply.
+#[cold]
+fn abort(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outcome) {
+    finish(cx, m, id, outcome);
+}
+
 /// Ends an attempt: frees its agent, commits or drops its work, bills it and releases what it holds.
+#[inline(always)]
 fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outcome) {
     if matches!(outcome, Outcome::Crashed | Outcome::Cancelled | Outcome::CutOff) {
         interrupt(cx, m, id);
     }
     let (attempt, now) = (&cx.world.attempts[id], cx.now());
-    let (waited, served) = attempt.held_up(now);
-    let busy = attempt.left.min(now) - attempt.start - waited - served - attempt.bill.failed;
-    let is_work = attempt.kind == StepKind::Work;
-    // Outages and rate limits pass by themselves.
-    if (is_work || attempt.kind == StepKind::Assign) && outcome != Outcome::Unanswered {
-        cx.world.progress.note_effort(now);
+    let (kind, is_detached, end) = (attempt.kind, attempt.state == AttemptState::Detached, attempt.left.min(now));
+    let (mut busy, mut held_up) = (end - attempt.start - attempt.bill.failed, None);
+    if attempt.waits.len() | attempt.services.len() > 0 {
+        cold_path();
+        let (waited, served) = *held_up.insert(attempt.held_up(now));
+        busy = busy - waited - served;
     }
     vacate(cx, id);
+    // Outages and rate limits pass by themselves.
+    if matches!(kind, StepKind::Work | StepKind::Assign) && outcome != Outcome::Unanswered {
+        cx.world.progress.note_effort(now);
+    }
     let spent = match outcome {
         Outcome::Replied => commit::reply(cx, m, id, busy),
-        Outcome::NoProgress if !is_work && !m.is_recorded(cx, id) => {
+        Outcome::NoProgress if kind != StepKind::Work && !m.is_recorded(cx, id) => {
             TimeSplit { coordination: busy, ..TimeSplit::default() }
         }
         Outcome::Crashed => {
@@ -145,15 +155,15 @@ fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outc
             TimeSplit { lost: busy, ..TimeSplit::default() }
         }
     };
-    let (attempt, is_open) = (&cx.world.attempts[id], |task| cx.world.team.board.status(task) != Status::Done);
-    if attempt.state == AttemptState::Detached && (m.coordination.has_copies() || attempt.acted_on().any(is_open)) {
+    let is_open = |task| cx.world.team.board.status(task) != Status::Done;
+    if is_detached && (m.coordination.has_copies() || cx.world.attempts[id].acted_on().any(is_open)) {
         // Its tasks are no longer hidden.
         (cx.world.wait_sets.ready_signalled, cx.world.causes_changed) = (true, true);
     }
     if outcome != Outcome::CutOff {
         m.on_finish(cx, id, outcome);
     }
-    bill(cx, id, spent, (waited, served), outcome == Outcome::CutOff);
+    bill(cx, id, spent, held_up, outcome == Outcome::CutOff);
     if outcome == Outcome::Crashed {
         // Nobody knows of the crash yet, so claims and locks stay.
         cx.world.attempts[id].state = AttemptState::Crashed;
@@ -183,13 +193,11 @@ fn interrupt(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
 fn vacate(cx: &mut Context<'_>, id: AttemptId) {
     let world = &mut *cx.world;
     let attempt = &world.attempts[id];
-    world.wait_sets.change_signalled = true;
     if attempt.state == AttemptState::Running {
-        world.agents[attempt.agent].running = None;
-        world.totals.running -= 1;
-        world.wait_sets.free(attempt.agent);
-        return;
+        return world.free(attempt.agent);
     }
+    cold_path();
+    world.wait_sets.change_signalled = true;
     for task in attempt.acted_on() {
         world.team.board.unbar(task);
         world.tasks[task].handed_in -= 1;
@@ -218,21 +226,27 @@ fn dispose(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
 
 /// Records an attempt that has ended, and counts it toward the limits.
 #[inline(always)]
-fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, service): (Time, Time), is_cut: bool) {
+fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, held_up: Option<(Time, Time)>, is_cut: bool) {
     let (world, scenario) = (&mut *cx.world, cx.model.scenario());
     let (attempt, now) = (&world.attempts[id], world.team.now);
     let (agent, bill) = (attempt.agent, &attempt.bill);
-    attempt.waits.iter().for_each(|wait| cx.observer.wait(wait));
-    for service in attempt.services.iter().filter(|service| service.start < now) {
-        cx.observer.service(&Service { end: service.end.min(now), ..*service });
+    if held_up.is_some() {
+        cold_path();
+        for wait in &attempt.waits {
+            cx.observer.wait(wait);
+        }
+        for service in attempt.services.iter().filter(|service| service.start < now) {
+            cx.observer.service(&Service { end: service.end.min(now), ..*service });
+        }
     }
     if bill.parts != InputParts::default() {
         cx.observer.input(agent, &bill.parts);
     }
     world.progress.note_step(attempt.kind, now);
-    world.totals.calls += u64::from(bill.calls.max(1));
+    world.totals.calls += 1;
     world.totals.tokens += u64::from(bill.input_tokens) + u64::from(bill.output_tokens);
     if scenario.limits.cost < f64::INFINITY {
+        cold_path();
         world.totals.cost +=
             scenario.team[agent.index()].profile.prices.unwrap_or(scenario.prices).cost(BilledTokens {
                 input: bill.input_tokens.into(),
@@ -242,14 +256,17 @@ fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, serv
             });
     }
     if bill.calls > 1 {
-        cx.observer.calls(bill.calls);
+        cold_path();
+        world.totals.calls += u64::from(bill.calls - 1);
+        cx.observer.as_dyn().calls(bill.calls);
     }
     spent.lost += bill.failed;
-    cx.observer.step(&Step {
+    let (waited, service) = held_up.unwrap_or_default();
+    let step = Step {
         agent,
         kind: attempt.kind,
         task: attempt.work(),
-        tasks: attempt.acted_on().count() as u32,
+        tasks: 0,
         round: world.round,
         start: attempt.start,
         read: attempt.read,
@@ -262,7 +279,8 @@ fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, (waited, serv
         cached_tokens: bill.cached_tokens,
         output_tokens: bill.output_tokens,
         is_cut,
-    });
+    };
+    cx.observer.step(&step, || attempt.acted_on().count() as u32);
 }
 
 /// Takes an agent offline. The number of its effects that are `kept` and its `downtime` are drawn unless given.
@@ -275,7 +293,7 @@ fn crash(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kept: Option<
     let is_noticed = m.breaker.as_mut().is_some_and(|breaker| breaker.count_failure(cx, agent));
     if let Some(id) = cx.world.agents[agent].running {
         commit::leave_effects(cx, m, id, kept.unwrap_or_else(|| faults::effects_kept(cx, id)));
-        finish(cx, m, id, Outcome::Crashed);
+        abort(cx, m, id, Outcome::Crashed);
         if is_noticed {
             release_claims(cx, m, id);
         }
@@ -301,18 +319,21 @@ fn recover(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) {
     m.coordination.on_recover(cx, agent);
 }
 
-/// Ends all waits and attempts at the end of a run.
-pub(super) fn cut_off(cx: &mut Context<'_>, m: &mut Mechanisms) {
-    cx.agents().for_each(|agent| waits::close(cx, agent));
+/// Ends all waits and attempts at the end of a run, and closes the record.
+pub(super) fn cut_off(cx: &mut Context<'_>, m: &mut Mechanisms, ending: Ending) {
+    for (agent, state) in cx.agents().zip(cx.world.agents.iter_mut()) {
+        waits::close(&mut cx.observer, agent, state, cx.world.team.now);
+    }
     for id in cx.world.attempts.ids() {
         if cx.world.attempts[id].state == AttemptState::Detached {
-            finish(cx, m, id, Outcome::CutOff);
+            abort(cx, m, id, Outcome::CutOff);
         }
     }
     for agent in cx.agents() {
         if let Some(id) = cx.world.agents[agent].running {
-            finish(cx, m, id, Outcome::CutOff);
+            abort(cx, m, id, Outcome::CutOff);
         }
     }
     m.on_end(cx);
+    cx.observer.as_dyn().end(ending, cx.world.team.now);
 }

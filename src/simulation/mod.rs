@@ -38,7 +38,5 @@ use crate::record::{Metrics, Stats};
 /// Runs one replication of a scenario under its own architecture and returns its metrics.
 pub fn simulate(scenario: &Scenario, replication: u64) -> Metrics {
     let scenario = &*scenario.of_replication(replication);
-    let mut stats = Stats::new(scenario.team_prices());
-    Simulator::new(scenario).run(&*scenario.architecture, replication, &mut stats);
-    stats.metrics()
+    Simulator::new(scenario).measure(replication, &mut Stats::new(scenario.team_prices()))
 }

@@ -6,7 +6,7 @@ use crate::architecture::ProtocolSpec;
 use crate::engine::{IdVec, Samplers};
 use crate::simulation::compiled_profile::CompiledProfile;
 use crate::simulation::scenario::{DependencyCheck, Pacing, Scenario};
-use crate::team::{Agent, AgentId, AssignmentRule, Claims};
+use crate::team::{Agent, AgentId, AssignmentRule, Claims, Reports, RunBy};
 use crate::workload::{TaskGraph, TaskId};
 
 /// The immutable part of a simulation.
@@ -15,6 +15,7 @@ pub(crate) struct Model<'s> {
     scenario: &'s Scenario,
     graph: Arc<TaskGraph>,
     spec: ProtocolSpec,
+    reads_mail: bool,
     /// Each distinct profile once.
     profiles: Vec<CompiledProfile>,
     profile_of: IdVec<AgentId, usize>,
@@ -42,7 +43,8 @@ impl<'s> Model<'s> {
         let compile =
             |agent: &Agent| CompiledProfile::new(&agent.profile, &scenario.graph, assigns, team.len(), samplers);
         let profiles = distinct.into_iter().map(compile).collect();
-        Model { scenario, graph: scenario.graph.clone(), spec, profiles, profile_of }
+        let reads_mail = spec.has_lead || spec.reports == Reports::Team || spec.handlers == Some(RunBy::Agents);
+        Model { scenario, graph: scenario.graph.clone(), spec, reads_mail, profiles, profile_of }
     }
 
     /// Switches, between two runs, to a graph that differs only in sizes and recorded costs.
@@ -96,9 +98,18 @@ impl<'s> Model<'s> {
         self.profile_of[agent]
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn profile(&self, agent: AgentId) -> &CompiledProfile {
-        if let [only] = &self.profiles[..] { only } else { &self.profiles[self.profile_of[agent]] }
+        if let [only] = &self.profiles[..] {
+            return only;
+        }
+        std::hint::cold_path();
+        &self.profiles[self.profile_of[agent]]
+    }
+
+    /// Returns true if agents pay for reading messages. Those that only the harness handles are free.
+    pub(crate) fn reads_mail(&self) -> bool {
+        self.reads_mail
     }
 
     /// Returns true if a lead or the harness assigns tasks.

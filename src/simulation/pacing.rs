@@ -1,6 +1,8 @@
 //! Pacing decides who may start an attempt, and when the run is over. It never decides which event fires.
 
-use crate::engine::{Id, Time};
+use std::hint::cold_path;
+
+use crate::engine::Time;
 use crate::record::{Ending, Round, StepKind, WaitCause};
 use crate::simulation::context::Context;
 use crate::simulation::event::Activity;
@@ -9,6 +11,7 @@ use crate::simulation::mechanisms::{Completion, Mechanisms};
 use crate::simulation::model::Model;
 use crate::simulation::scenario::Pacing;
 use crate::simulation::start;
+use crate::simulation::wait_sets::Signals;
 use crate::simulation::waits::{self, Phase};
 use crate::simulation::world::World;
 use crate::team::{AgentId, RunBy};
@@ -110,33 +113,37 @@ fn settle(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
 fn ask_due_agents(cx: &mut Context<'_>, m: &mut Mechanisms) {
     let (signals, last) = (cx.world.wait_sets.take_signals(), cx.world.wait_sets.take_last());
     for _ in 0..m.locks.as_ref().map_or(0, |locks| locks.line_len()) {
+        cold_path();
         if let Some(agent) = m.locks.as_mut().and_then(|locks| locks.next_in_line(cx.world, Some(signals))) {
             ask(cx, m, agent);
         }
     }
-    let mut is_last_due = false;
-    for group in 0..cx.world.wait_sets.groups() {
-        let (mut due, want_task) = cx.world.wait_sets.due(group, signals);
-        if last.word() == group {
-            is_last_due = due >> last.bit() & 1 == 1;
-            due &= !(1 << last.bit());
-        }
-        while due != 0 {
-            if due & want_task != 0 && cx.world.team.board.ready().is_empty() && m.works_from_pool(cx.model) {
-                cx.world.wait_sets.wait_on(group, due & want_task);
-                due &= !want_task;
-                continue;
-            }
-            ask(cx, m, AgentId::new(group as u32 * 64 + due.trailing_zeros()));
-            due &= due - 1;
-        }
+    let is_last_due = last != AgentId::MAX && cx.world.wait_sets.take_due(last, signals);
+    ask_group(cx, m, 0, signals);
+    for group in 1..cx.world.wait_sets.groups() {
+        cold_path();
+        ask_group(cx, m, group, signals);
     }
     if is_last_due {
         ask(cx, m, last);
     }
 }
 
-#[inline]
+#[inline(always)]
+fn ask_group(cx: &mut Context<'_>, m: &mut Mechanisms, group: usize, signals: Signals) {
+    let (mut due, want_task) = cx.world.wait_sets.due(group, signals);
+    while due != 0 {
+        if due & want_task != 0 && cx.world.team.board.ready().is_empty() && m.works_from_pool(cx.model) {
+            cx.world.wait_sets.wait_on(group, due & want_task);
+            due &= !want_task;
+            continue;
+        }
+        ask(cx, m, AgentId::new(group as u32 * 64 + due.trailing_zeros()));
+        due &= due - 1;
+    }
+}
+
+#[inline(always)]
 fn ask(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) {
     if !start::offer(cx, m, agent) {
         waits::note(cx, m, agent);
@@ -182,7 +189,7 @@ fn open_round(cx: &mut Context<'_>, m: &mut Mechanisms, idle_calls: bool) -> boo
 fn close_round(cx: &mut Context<'_>, start: Time) {
     for agent in cx.agents() {
         if matches!(cx.world.agents[agent].wait, Some((WaitCause::Barrier, _))) {
-            waits::close(cx, agent);
+            waits::close(&mut cx.observer, agent, &mut cx.world.agents[agent], cx.world.team.now);
         }
     }
     cx.observer.round(&Round { number: cx.world.round, start, end: cx.world.team.now });
@@ -194,7 +201,7 @@ fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
     let is_over = totals.calls >= limits.calls
         || totals.tokens > limits.tokens
         || totals.cost > limits.cost
-        || cx.world.round >= limits.rounds.max(1);
+        || cx.world.round > 0 && cx.world.round >= limits.rounds;
     // A long call may yet end the livelock of the others.
     let has_hope = |since| cx.world.attempts.iter().any(|(_, it)| it.is_live() && !it.is_blocked() && it.start < since);
     let is_livelock =

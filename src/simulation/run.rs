@@ -6,7 +6,7 @@ use crate::architecture::Architecture;
 use crate::architecture::assignment::Assigner;
 use crate::engine::Samplers;
 use crate::engine::rng::KeySource;
-use crate::record::{Ending, Observer};
+use crate::record::{Ending, Metrics, Observer, Sink, Stats};
 use crate::simulation::context::Context;
 use crate::simulation::event::Event;
 use crate::simulation::mechanisms::Mechanisms;
@@ -89,56 +89,35 @@ impl<'s> Simulator<'s> {
         replication: u64,
         observer: &mut O,
     ) -> Ending {
-        self.run_to_end(&super::compat::Borrowed(architecture), replication, observer)
+        self.run_to_end(&super::compat::Borrowed(architecture), replication, Sink::Other(observer))
     }
 
-    fn run_to_end(&mut self, architecture: &dyn Architecture, replication: u64, observer: &mut dyn Observer) -> Ending {
-        self.begin(architecture, replication, observer);
+    /// Runs one replication under the scenario's architecture and returns its metrics.
+    pub(crate) fn measure(&mut self, replication: u64, stats: &mut Stats) -> Metrics {
+        self.run_to_end(&*self.model.scenario().architecture, replication, Sink::Stats(stats));
+        stats.metrics()
+    }
+
+    fn run_to_end<'a>(
+        &'a mut self,
+        architecture: &'a dyn Architecture,
+        replication: u64,
+        mut sink: Sink<'a>,
+    ) -> Ending {
+        self.begin(architecture, replication, sink.as_dyn());
+        let (ref mut cx, m, pacing) = self.parts(architecture, sink);
         let mut event = Event::Begin;
         let ending = loop {
-            if let Some(ending) = self.step(event, architecture, observer) {
+            if let Some(ending) = step(cx, m, pacing, event) {
                 break ending;
             }
-            match self.next_event() {
+            match next_event(cx) {
                 Ok(next) => event = next,
                 Err(ending) => break ending,
             }
         };
-        self.end(ending, architecture, observer);
+        lifecycle::cut_off(cx, m, ending);
         ending
-    }
-
-    /// Takes the earliest event and moves the clock to it.
-    #[inline(always)]
-    fn next_event(&mut self) -> Result<Event, Ending> {
-        let (world, limit) = (&mut self.state.world, self.model.scenario().limits.time);
-        if pacing::is_at_rest(&self.model, world) {
-            return Err(Ending::Stalled);
-        }
-        let (at, event) = world.agenda.pop().ok_or(Ending::Stalled)?;
-        debug_assert!(at >= world.team.now, "{event:?} was scheduled in the past");
-        world.team.now = at.min(limit);
-        if at > limit { Err(Ending::OutOfTime) } else { Ok(event) }
-    }
-
-    /// Fires an event that has been taken off the agenda, applies its effects and lets agents decide. Returns the
-    /// ending if the run is over.
-    pub(super) fn step(
-        &mut self,
-        event: Event,
-        architecture: &dyn Architecture,
-        observer: &mut dyn Observer,
-    ) -> Option<Ending> {
-        let State { world, mechanisms, pacing } = &mut self.state;
-        let cx = &mut Context { model: &self.model, architecture, world, observer };
-        cx.world.totals.events += 1;
-        lifecycle::fire(cx, mechanisms, event);
-        lifecycle::apply_effects(cx, mechanisms);
-        let ending = pacing.proceed(cx, mechanisms);
-        if cfg!(debug_assertions) {
-            invariants::check(cx.world, mechanisms);
-        }
-        if mechanisms.coordination.is_violated() { Some(Ending::Stalled) } else { ending }
     }
 
     /// Resets all state. The first event is [`Event::Begin`].
@@ -148,27 +127,19 @@ impl<'s> Simulator<'s> {
         self.state.pacing = Pacer::default();
         // The initial state is not part of the record.
         let nobody = &mut ();
-        let (mut cx, mechanisms) = self.context(architecture, nobody);
-        mechanisms.reset(&mut cx);
+        let (cx, mechanisms, _) = &mut self.parts(architecture, Sink::Other(nobody));
+        mechanisms.reset(cx);
         observer.begin(self.model.agents(), self.model.graph().len(), self.artifacts);
     }
 
-    /// Cuts off whatever is still under way and closes the record.
-    pub(super) fn end(&mut self, ending: Ending, architecture: &dyn Architecture, observer: &mut dyn Observer) {
-        let (mut cx, mechanisms) = self.context(architecture, observer);
-        lifecycle::cut_off(&mut cx, mechanisms);
-        cx.observer.end(ending, cx.world.team.now);
-    }
-
-    pub(super) fn context<'a>(
+    /// Returns the arguments of [`step`].
+    pub(super) fn parts<'a>(
         &'a mut self,
         architecture: &'a dyn Architecture,
-        observer: &'a mut dyn Observer,
-    ) -> (Context<'a>, &'a mut Mechanisms) {
-        (
-            Context { model: &self.model, architecture, world: &mut self.state.world, observer },
-            &mut self.state.mechanisms,
-        )
+        observer: Sink<'a>,
+    ) -> (Context<'a>, &'a mut Mechanisms, &'a mut Pacer) {
+        let State { world, mechanisms, pacing } = &mut self.state;
+        (Context { model: &self.model, architecture, world, observer }, mechanisms, pacing)
     }
 
     pub(super) fn model(&self) -> &Model<'s> {
@@ -182,4 +153,31 @@ impl<'s> Simulator<'s> {
     pub(super) fn state_mut(&mut self) -> &mut State {
         &mut self.state
     }
+}
+
+/// Fires an event that has been taken off the agenda, applies its effects and lets agents decide. Returns the ending if
+/// the run is over.
+#[inline(always)]
+pub(super) fn step(cx: &mut Context<'_>, m: &mut Mechanisms, pacing: &mut Pacer, event: Event) -> Option<Ending> {
+    m.on_event(cx);
+    lifecycle::fire(cx, m, event);
+    lifecycle::apply_effects(cx, m);
+    let ending = pacing.proceed(cx, m);
+    if cfg!(debug_assertions) {
+        invariants::check(cx.world, m);
+    }
+    if m.coordination.is_violated() { Some(Ending::Stalled) } else { ending }
+}
+
+/// Takes the earliest event and moves the clock to it.
+#[inline(always)]
+fn next_event(cx: &mut Context<'_>) -> Result<Event, Ending> {
+    let (world, limit) = (&mut *cx.world, cx.model.scenario().limits.time);
+    if pacing::is_at_rest(cx.model, world) {
+        return Err(Ending::Stalled);
+    }
+    let (at, event) = world.agenda.pop().ok_or(Ending::Stalled)?;
+    debug_assert!(at >= world.team.now, "{event:?} was scheduled in the past");
+    world.team.now = at.min(limit);
+    if at > limit { Err(Ending::OutOfTime) } else { Ok(event) }
 }

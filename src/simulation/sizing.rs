@@ -1,8 +1,10 @@
 //! The time and output of one call, as the agent's profile gives them.
 
-use crate::engine::Purpose;
+use std::hint::cold_path;
+
+use crate::engine::{Purpose, Stream};
 use crate::simulation::attempt::PlannedTask;
-use crate::simulation::compiled_profile::CallTime;
+use crate::simulation::compiled_profile::{CallTime, TaskCost};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::team::{AgentId, Reports};
@@ -17,6 +19,8 @@ pub(crate) struct Size {
     /// The agent's own tools, after the call.
     pub(crate) tool_us: f64,
     pub(crate) output_tokens: u32,
+    /// The input of a recorded task.
+    pub(crate) input_tokens: u32,
 }
 
 /// Sizes a call in which `agent` does the share `left` of some tasks and writes some messages. `ordinal` counts the
@@ -32,48 +36,54 @@ pub(crate) fn work(
     left: f64,
     messages: u32,
 ) -> Size {
-    let (profile, graph) = (cx.model.profile(agent), cx.graph());
-    let (first, rest) = (tasks[0].task, tasks[1..].iter().map(|planned| planned.task));
-    let draws =
-        |task, nth| cx.task_draws(Purpose::Latency, task, 0, if profile.is_drawn_per_attempt { nth } else { 0 });
+    let profile = cx.model.profile(agent);
+    let draws = |cost: &TaskCost, nth: u32| {
+        cx.world.keys.stream_nth(Purpose::Latency, cost.key, if profile.is_drawn_per_attempt { nth.into() } else { 0 })
+    };
+    let first = &profile.tasks[tasks[0].task];
     let own = draws(first, ordinal);
-    // The overhead of the call is written once.
-    let more = rest.clone().map(|task| profile.task_tokens[task].saturating_sub(profile.tokens.overhead));
-    let mut output = more.fold(profile.task_tokens[first], u32::saturating_add);
+    let (mut call_us, mut output, mut input_tokens) =
+        (task_us(&profile.latency, first, own), first.output, first.input);
+    for planned in &tasks[1..] {
+        cold_path();
+        let cost = &profile.tasks[planned.task];
+        call_us += task_us(&profile.latency, cost, draws(cost, cx.world.tasks[planned.task].attempts));
+        // The overhead of the call is written once.
+        output = output.saturating_add(cost.output.saturating_sub(profile.tokens.overhead));
+        input_tokens = input_tokens.saturating_add(cost.input);
+    }
     if left < 1.0 {
-        output = (f64::from(output) * left).round() as u32;
+        cold_path();
+        (call_us, output) = (call_us * left, (f64::from(output) * left).round() as u32);
     }
     let output_tokens = output.saturating_add(messages.saturating_mul(profile.tokens.per_message));
-    let call_us = match &profile.latency {
-        CallTime::PerTask { task: time, .. } => {
-            let us = |task, nth| time.at(draws(task, nth).nth(LATENCY)) * (graph[task].size / graph.reference_size());
-            rest.fold(time.at(own.nth(LATENCY)) * (graph[first].size / graph.reference_size()), |sum, task| {
-                sum + us(task, cx.world.tasks[task].attempts)
-            }) * left
-        }
-        CallTime::Tokens { ttft_us, us_per_token } => ttft_us + f64::from(output_tokens) * us_per_token,
-        CallTime::Recorded { task_us } => {
-            rest.fold(task_us[first.index()], |sum, task| sum + task_us[task.index()]) * left
-        }
-    };
-    let tool_us = profile.tool.as_ref().map_or(0.0, |tool| tool.at(own.nth(TOOL)));
-    Size { call_us, tool_us, output_tokens }
+    if let CallTime::Tokens { ttft_us, us_per_token } = profile.latency {
+        call_us = ttft_us + f64::from(output_tokens) * us_per_token;
+    }
+    let tool_us = if let Some(tool) = &profile.tool { tool.at(own.nth(TOOL)) } else { 0.0 };
+    Size { call_us, tool_us, output_tokens, input_tokens }
+}
+
+#[inline(always)]
+fn task_us(latency: &CallTime, cost: &TaskCost, draws: Stream) -> f64 {
+    if let CallTime::PerTask { task, .. } = latency { task.at(draws.nth(LATENCY)) * cost.weight } else { cost.weight }
 }
 
 /// Sizes a call that only reads and writes messages.
+#[inline(always)]
 pub(crate) fn talk(cx: &Context<'_>, id: AttemptId, messages: u32) -> Size {
     let profile = cx.model.profile(cx.world.attempts[id].agent);
     let output_tokens = profile.tokens.overhead.saturating_add(messages.saturating_mul(profile.tokens.per_message));
     let call_us = match &profile.latency {
         CallTime::PerTask { idle, .. } => idle.at(cx.attempt_draws(Purpose::Idle, id).nth(LATENCY)),
         CallTime::Tokens { ttft_us, us_per_token } => ttft_us + f64::from(output_tokens) * us_per_token,
-        CallTime::Recorded { .. } => 0.0,
+        CallTime::Recorded => 0.0,
     };
-    Size { call_us, tool_us: 0.0, output_tokens }
+    Size { call_us, output_tokens, ..Size::default() }
 }
 
 /// Returns true if an agent writes a report for each task.
-#[inline]
+#[inline(always)]
 pub(crate) fn reports(cx: &Context<'_>, agent: AgentId) -> bool {
     match cx.model.spec().reports {
         Reports::Nobody => false,

@@ -1,88 +1,74 @@
 //! From a decision to a running attempt.
 
+use std::hint::cold_path;
+
 use crate::engine::Purpose;
-use crate::record::{Incident, IncidentKind, Start, StepKind, TaskEventKind};
-use crate::simulation::attempt::PlannedTask;
+use crate::record::{Incident, IncidentKind, Start, StepKind, TaskEvent, TaskEventKind};
+use crate::simulation::attempt::{Attempt, PlannedTask};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
-use crate::simulation::mechanisms::Mechanisms;
-use crate::simulation::world::step_entity;
+use crate::simulation::mechanisms::{Chore, Mechanisms};
+use crate::simulation::world::{World, step_entity};
 use crate::simulation::{lifecycle, waits};
 use crate::team::{Action, AgentId, AssignmentRule, ClaimOutcome, Status, WaitFor};
 use crate::workload::TaskId;
 
 /// Lets an idle agent decide. Returns true if it starts an attempt; otherwise it waits.
+#[inline(always)]
 pub(super) fn offer(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
     if cx.world.agents[agent].is_down() {
         return false;
     }
-    let mut until = WaitFor::Change;
-    let has_started = if m.is_learned(cx, agent) {
-        recorded_call(cx, m, agent)
-    } else if let Some(messages) = m.coordination.begin_discussion(cx, agent) {
-        call(cx, m, agent, StepKind::Discuss, messages)
-    } else if join_panel(cx, m, agent) {
-        true
-    } else if m.loops.as_ref().is_some_and(|loops| loops.has_duty(agent)) {
-        call(cx, m, agent, StepKind::Merge, 0)
-    } else {
-        match m.coordination.decide(cx, agent) {
-            Action::Work(task) => work(cx, m, agent, task),
-            Action::Take(task) => steal(cx, m, agent, task) && work(cx, m, agent, task),
-            Action::Assign(rule) => assign(cx, m, agent, rule),
-            // Monitoring alone does not open a round.
-            Action::Monitor => !cx.model.has_rounds() && call(cx, m, agent, StepKind::Monitor, 0),
-            Action::Wait(wanted) => {
-                until = wanted;
-                m.hedging.as_ref().and_then(|it| it.late_task(cx, agent)).is_some_and(|task| hedge(cx, m, agent, task))
-            }
+    if let Some(chore) = m.chore(cx, agent) {
+        return do_chore(cx, m, agent, chore) || idle(cx, agent, WaitFor::Change);
+    }
+    let has_started = match m.coordination.decide(cx, agent) {
+        Action::Work(task) => work(cx, m, agent, task, false),
+        Action::Take(task) => steal(cx, m, agent, task) && work(cx, m, agent, task, false),
+        Action::Assign(rule) => assign(cx, m, agent, rule),
+        // Monitoring alone does not open a round.
+        Action::Monitor => !cx.model.has_rounds() && call(cx, m, agent, StepKind::Monitor, 0),
+        Action::Wait(until) => {
+            let late = m.hedging.as_ref().and_then(|hedging| hedging.late_task(cx, agent));
+            return late.is_some_and(|task| work(cx, m, agent, task, true)) || idle(cx, agent, until);
         }
     };
-    if !has_started {
-        cx.world.wait_sets.wait(agent, until);
-    }
-    has_started
+    has_started || idle(cx, agent, WaitFor::Change)
+}
+
+#[inline(always)]
+fn idle(cx: &mut Context<'_>, agent: AgentId, until: WaitFor) -> bool {
+    cx.world.wait_sets.wait(agent, until);
+    false
 }
 
 /// Starts an attempt on `task` and the rest of its batch. Returns false if it is not admitted.
-#[inline(always)]
-fn work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
-    let Some(id) = plan_work(cx, m, agent, task) else { return false };
-    launch(cx, m, id, 0)
-}
-
-#[inline(never)]
-fn hedge(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> bool {
-    let Some(id) = plan_work(cx, m, agent, task) else { return false };
-    m.hedging.iter_mut().for_each(|hedging| hedging.note_second(cx, id));
-    launch(cx, m, id, 0)
-}
-
-#[inline(always)]
-fn plan_work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId) -> Option<AttemptId> {
-    let id = open(cx, agent, StepKind::Work);
+fn work(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId, is_hedge: bool) -> bool {
     let seen = m.coordination.view(cx.world, agent).version(task);
-    let attempt = &mut cx.world.attempts[id];
+    let (id, attempt) = open(cx.world, agent, StepKind::Work);
     attempt.task = task;
     attempt.tasks.push(PlannedTask { task, seen, ..PlannedTask::default() });
-    m.extend_batch(cx, id);
-    if !admit(cx, m, id) {
-        return None;
+    if !m.admit(cx, id, agent) {
+        return discard(cx, id);
     }
-    let (version, ordinal) = cx.world.team.board.start(task);
-    cx.world.attempts[id].ordinal = ordinal;
+    let (attempt, board, at) = (&mut cx.world.attempts[id], &mut cx.world.team.board, cx.world.team.now);
+    let (version, ordinal) = board.start(task);
+    attempt.ordinal = ordinal;
     if cx.model.claims_at_decision() {
-        for index in 0..cx.world.attempts[id].tasks.len() {
-            let planned = &mut cx.world.attempts[id].tasks[index];
+        for planned in &mut attempt.tasks {
             // The board answers the first claim with the current version, however old the agent's copy is.
-            let (task, seen) = (planned.task, if index == 0 { version } else { planned.seen });
-            if cx.world.team.board.claim(task, agent, seen, true) == ClaimOutcome::Granted {
+            let (task, seen) = (planned.task, if planned.task == task { version } else { planned.seen });
+            if board.claim(task, agent, seen, true) == ClaimOutcome::Granted {
                 planned.seen = seen;
-                cx.emit(task, agent, TaskEventKind::Claimed);
+                cx.observer.task(&TaskEvent { task, agent, at, kind: TaskEventKind::Claimed });
             }
         }
     }
-    Some(id)
+    if is_hedge {
+        cold_path();
+        m.hedging.iter_mut().for_each(|hedging| hedging.note_second(cx, id));
+    }
+    launch(cx, m, id, 0)
 }
 
 /// Takes a task from an owner that has not started it. Returns false if it is too late for that.
@@ -107,41 +93,45 @@ fn assign(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, rule: Assign
     if assignments.is_empty() {
         return false;
     }
-    let id = open(cx, agent, StepKind::Assign);
-    cx.world.attempts[id].assignments.extend_from_slice(assignments);
+    let (id, attempt) = open(cx.world, agent, StepKind::Assign);
+    attempt.assignments.extend_from_slice(assignments);
     launch(cx, m, id, recipients)
 }
 
 /// Starts a call that works on no task and writes some messages.
 pub(super) fn call(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kind: StepKind, messages: u32) -> bool {
-    let id = open(cx, agent, kind);
+    let (id, _) = open(cx.world, agent, kind);
     launch(cx, m, id, messages)
 }
 
-#[inline(never)]
-fn recorded_call(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
-    let id = open(cx, agent, StepKind::Monitor);
-    m.learned.iter_mut().for_each(|learned| learned.plan(cx, id));
-    admit(cx, m, id) && launch(cx, m, id, 0)
-}
-
-/// Starts a review or an answer for the oldest panel that wants the agent, if there is one.
-#[inline(always)]
-fn join_panel(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) -> bool {
-    let Some(panels) = &mut m.panels else { return false };
-    let Some(panel) = panels.seat_for(cx.world, agent) else { return false };
-    let id = open(cx, agent, StepKind::Review);
-    panels.join(cx, panel, id);
-    launch(cx, m, id, 0)
+fn do_chore(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, chore: Chore) -> bool {
+    let (id, attempt) = open(cx.world, agent, StepKind::Monitor);
+    let mut messages = 0;
+    match chore {
+        Chore::Discuss(answers) => (attempt.kind, messages) = (StepKind::Discuss, answers),
+        Chore::Merge => attempt.kind = StepKind::Merge,
+        Chore::Panel(panel) => m.panels.iter_mut().for_each(|panels| panels.join(cx, panel, id)),
+        Chore::Recorded => {
+            m.learned.iter_mut().for_each(|learned| learned.plan(cx, id));
+            if m.locks.as_mut().is_some_and(|locks| !locks.admit(cx, id)) {
+                return discard(cx, id);
+            }
+        }
+    }
+    launch(cx, m, id, messages)
 }
 
 /// Offers the open seats of panels to all idle agents.
-#[inline]
+#[inline(always)]
 pub(super) fn fill_panels(cx: &mut Context<'_>, m: &mut Mechanisms) {
-    if m.panels.as_ref().is_some_and(|panels| panels.has_vacancy()) {
+    if let Some(panels) = &m.panels
+        && panels.has_vacancy()
+    {
+        cold_path();
         for agent in cx.agents() {
-            if cx.world.agents[agent].is_available() {
-                join_panel(cx, m, agent);
+            let panels = m.panels.as_ref().filter(|_| cx.world.agents[agent].is_available());
+            if let Some(panel) = panels.and_then(|panels| panels.seat_for(cx.world, agent)) {
+                do_chore(cx, m, agent, Chore::Panel(panel));
             }
         }
         m.preempt_for_panels(cx);
@@ -149,35 +139,30 @@ pub(super) fn fill_panels(cx: &mut Context<'_>, m: &mut Mechanisms) {
 }
 
 #[inline(always)]
-fn open(cx: &mut Context<'_>, agent: AgentId, kind: StepKind) -> AttemptId {
-    cx.world.attempts.open(agent, kind, step_entity(agent, cx.world.agents[agent].steps), cx.world.team.now)
+fn open(world: &mut World, agent: AgentId, kind: StepKind) -> (AttemptId, &mut Attempt) {
+    world.attempts.open(agent, kind, step_entity(agent, world.agents[agent].steps), world.team.now)
 }
 
-/// Returns true if a planned attempt may start, and discards it otherwise.
-#[inline(always)]
-fn admit(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) -> bool {
-    let is_admitted = m.locks.as_mut().is_none_or(|locks| locks.admit(cx, id));
-    if !is_admitted {
-        cx.world.attempts.close(id, &mut cx.world.agenda);
-    }
-    is_admitted
+/// Drops an attempt that may not start. Always returns false.
+fn discard(cx: &mut Context<'_>, id: AttemptId) -> bool {
+    cx.world.attempts.close(id, &mut cx.world.agenda);
+    false
 }
 
 /// Sizes a planned attempt, makes its agent busy and sends the call. Always returns true.
+#[inline(always)]
 fn launch(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, messages: u32) -> bool {
     m.size(cx, id, messages);
-    let attempt = &cx.world.attempts[id];
-    let (agent, about) = (attempt.agent, attempt.client.map(|_| attempt.task));
-    let start = Start { agent, kind: attempt.kind, task: attempt.work(), about, at: attempt.start };
-    waits::close(cx, agent);
     let world = &mut *cx.world;
+    let attempt @ &Attempt { agent, kind, start: at, entity, .. } = &world.attempts[id];
     let state = &mut world.agents[agent];
+    waits::close(&mut cx.observer, agent, state, at);
     (state.running, state.steps) = (Some(id), state.steps + 1);
-    state.choice = world.keys.stream(Purpose::Choice, step_entity(agent, state.steps));
+    state.choice = world.keys.stream(Purpose::Choice, entity + 1);
     world.totals.running += 1;
     world.wait_sets.remove(agent);
-    world.progress.note_step(start.kind, start.at);
-    cx.observer.start(&start);
+    world.progress.note_step(kind, at);
+    cx.observer.start(&Start { agent, kind, task: attempt.work(), about: attempt.client.map(|_| attempt.task), at });
     m.on_start(cx, id);
     lifecycle::send(cx, m, id);
     true

@@ -88,9 +88,14 @@ impl WaitSets {
         1 + self.others.len()
     }
 
-    #[inline]
+    #[inline(always)]
     fn group(&mut self, number: usize) -> &mut AgentSet {
-        if number == 0 { &mut self.first } else { &mut self.others[number - 1] }
+        if number == 0 {
+            &mut self.first
+        } else {
+            std::hint::cold_path();
+            &mut self.others[number - 1]
+        }
     }
 
     /// Returns the changes since the last call, and clears them.
@@ -104,7 +109,7 @@ impl WaitSets {
     }
 
     /// Takes those of a group who are to be asked now; and returns also which of them wait for a task to be ready.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn due(&mut self, group: usize, signals: Signals) -> (u64, u64) {
         let group = self.group(group);
         let waiting = group.ready & signals.ready;
@@ -144,7 +149,7 @@ impl WaitSets {
     }
 
     /// An agent that was asked has nothing to do.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn wait(&mut self, agent: AgentId, until: WaitFor) {
         let group = self.group(agent.word());
         match until {
@@ -155,12 +160,13 @@ impl WaitSets {
     }
 
     /// An agent is free again.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn free(&mut self, agent: AgentId) {
         self.group(agent.word()).fresh |= bit(agent);
     }
 
     /// Takes an agent out of all sets.
+    #[inline(always)]
     pub(crate) fn remove(&mut self, agent: AgentId) {
         let group = self.group(agent.word());
         for waiting in [&mut group.fresh, &mut group.message, &mut group.ready, &mut group.change] {
@@ -169,6 +175,7 @@ impl WaitSets {
     }
 
     /// Asks an agent again if it waits, whatever it waits for.
+    #[inline]
     pub(crate) fn ask_again(&mut self, agent: AgentId) {
         if agent.index() < self.agents {
             let group = self.group(agent.word());
@@ -181,6 +188,7 @@ impl WaitSets {
     }
 
     /// Returns true if an agent waits for a message.
+    #[inline]
     pub(crate) fn awaits_message(&self, agent: AgentId) -> bool {
         let number = agent.word();
         let group = if number == 0 { &self.first } else { &self.others[number - 1] };
@@ -188,6 +196,7 @@ impl WaitSets {
     }
 
     /// A message came for an agent.
+    #[inline(always)]
     pub(crate) fn signal_message(&mut self, agent: AgentId) {
         let group = self.group(agent.word());
         group.fresh |= group.message & bit(agent);

@@ -1,17 +1,19 @@
 //! Attributes idle time: at every moment an idle agent waits for exactly one cause. This never changes a run.
 
 use std::cell::OnceCell;
+use std::hint::cold_path;
 
 use crate::engine::Time;
 use crate::engine::idset::ones;
-use crate::record::{Wait, WaitCause};
+use crate::record::{Sink, Wait, WaitCause};
 use crate::simulation::context::Context;
 use crate::simulation::mechanisms::Mechanisms;
+use crate::simulation::world::AgentState;
 use crate::team::{AgentId, Status, View};
 use crate::workload::TaskId;
 
 /// The facts about the whole team that causes depend on. They are attributed anew when one changes.
-pub(super) type Phase = [bool; 5];
+pub(super) type Phase = u8;
 
 /// Answers that are the same for all agents, computed at most once per update.
 #[derive(Default)]
@@ -22,15 +24,19 @@ struct Shared {
 
 /// Ends and records the wait of an agent, if it has one.
 #[inline(always)]
-pub(super) fn close(cx: &mut Context<'_>, agent: AgentId) {
-    let (state, now) = (&mut cx.world.agents[agent], cx.world.team.now);
-    let Some((cause, start)) = state.wait.take() else { return };
-    let middle = (start + std::mem::take(&mut state.behind_lock)).min(now);
-    if start < middle {
-        cx.observer.wait(&Wait { agent, cause: WaitCause::Lock, start, end: middle });
+pub(super) fn close(observer: &mut Sink<'_>, agent: AgentId, state: &mut AgentState, now: Time) {
+    let Some((cause, mut start)) = state.wait else { return };
+    state.wait = None;
+    if state.behind_lock > Time::ZERO {
+        cold_path();
+        let end = (start + std::mem::take(&mut state.behind_lock)).min(now);
+        if start < end {
+            observer.wait(&Wait { agent, cause: WaitCause::Lock, start, end });
+        }
+        start = end;
     }
-    if middle < now {
-        cx.observer.wait(&Wait { agent, cause, start: middle, end: now });
+    if start < now {
+        observer.wait(&Wait { agent, cause, start, end: now });
     }
 }
 
@@ -48,13 +54,21 @@ pub(super) fn update(cx: &mut Context<'_>, m: &Mechanisms, last: &mut Option<Pha
         return;
     }
     let is_winding_down = totals.running == 0 || board.all_done();
-    let phase = [board.pending() == 0, board.ready().is_empty(), totals.hidden == 0, is_winding_down, board.all_done()];
-    if std::mem::take(&mut cx.world.causes_changed) | (last.replace(phase) != Some(phase)) {
-        let shared = Shared::default();
-        for agent in cx.agents() {
-            if cx.world.agents[agent].running.is_none() {
-                set(cx, agent, cause(cx, m, agent, &shared));
-            }
+    let tasks =
+        u8::from(board.pending() == 0) + 2 * u8::from(board.ready().is_empty()) + 4 * u8::from(totals.hidden == 0);
+    let phase = tasks + 8 * (u8::from(is_winding_down) + u8::from(board.all_done()));
+    if cx.world.causes_changed || *last != Some(phase) {
+        (cx.world.causes_changed, *last) = (false, Some(phase));
+        note_all(cx, m);
+    }
+}
+
+#[inline(never)]
+fn note_all(cx: &mut Context<'_>, m: &Mechanisms) {
+    let shared = Shared::default();
+    for agent in cx.agents() {
+        if cx.world.agents[agent].running.is_none() {
+            set(cx, agent, cause(cx, m, agent, &shared));
         }
     }
 }
@@ -80,24 +94,23 @@ fn set(cx: &mut Context<'_>, agent: AgentId, cause: WaitCause) {
     if before.is_some_and(|(before, _)| before == cause) {
         return;
     }
-    close(cx, agent);
     let state = &mut cx.world.agents[agent];
+    close(&mut cx.observer, agent, state, now);
     state.wait = Some((cause, now));
     // Another agent took the last task. Without the lock that task, and so this wait, would end that much earlier.
-    state.behind_lock = if let (Some((WaitCause::Lock, since)), WaitCause::Nothing) = (before, cause) {
-        now - since
-    } else {
-        Time::ZERO
-    };
+    if let (Some((WaitCause::Lock, since)), WaitCause::Nothing) = (before, cause) {
+        state.behind_lock = now - since;
+    }
 }
 
 /// Returns why an agent is idle.
+#[inline(always)]
 fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, shared: &Shared) -> WaitCause {
     let (world, board, spec) = (&*cx.world, &cx.world.team.board, cx.model.spec());
     if world.agents[agent].is_down() {
         return if world.agents[agent].is_paused { WaitCause::Backoff } else { WaitCause::Down };
     }
-    if board.all_done() && !m.coordination.is_converged() || m.coordination.awaits_message(world, agent) {
+    if m.coordination.is_active() && m.coordination.awaits_message(world, agent) {
         return WaitCause::Messages;
     }
     if world.team.lead == Some(agent) || spec.handlers.is_some() && world.wait_sets.awaits_message(agent) {

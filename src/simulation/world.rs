@@ -115,6 +115,7 @@ pub(crate) struct Totals {
     pub(crate) defects: u32,
     /// Tasks that nobody has discovered yet.
     pub(crate) hidden: u32,
+    /// Only kept in debug builds.
     pub(crate) events: u64,
     pub(crate) calls: u64,
     pub(crate) tokens: u64,
@@ -213,6 +214,15 @@ impl World {
         self.agenda.clear();
         self.effects.clear();
         self.wait_sets.begin();
+    }
+
+    /// Makes a busy agent idle.
+    #[inline(always)]
+    pub(crate) fn free(&mut self, agent: AgentId) {
+        self.agents[agent].running = None;
+        self.totals.running -= 1;
+        self.wait_sets.free(agent);
+        self.wait_sets.change_signalled = true;
     }
 
     /// Returns true if an agent works on a task, or has a detached attempt on it.

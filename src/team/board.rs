@@ -193,9 +193,10 @@ impl Board {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn record(&mut self, task: TaskId) {
         if let Some(journal) = &mut self.journal {
+            std::hint::cold_path();
             journal.push(task);
         }
     }
@@ -239,6 +240,7 @@ impl Board {
     }
 
     /// The agent whose attempt on the task was rejected last.
+    #[inline]
     pub fn rejected(&self, task: TaskId) -> Option<AgentId> {
         Some(self.tasks[task].rejected).filter(|&agent| agent != NOBODY)
     }
@@ -249,29 +251,30 @@ impl Board {
     }
 
     /// Status of a task.
-    #[inline]
+    #[inline(always)]
     pub fn status(&self, task: TaskId) -> Status {
         self.tasks[task].status
     }
 
     /// Version of a task, which a step remembers.
-    #[inline]
+    #[inline(always)]
     pub fn version(&self, task: TaskId) -> u32 {
         self.tasks[task].version
     }
 
     /// Returns true if a task waits for nothing.
-    #[inline]
+    #[inline(always)]
     pub fn is_startable(&self, task: TaskId) -> bool {
         self.tasks[task].waits_for == 0
     }
 
     /// Returns the number of things that a task still waits for.
+    #[inline]
     pub(crate) fn waits_for(&self, task: TaskId) -> u32 {
         self.tasks[task].waits_for
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn owned_sparse(&self, agent: AgentId) -> Sparse<'_> {
         self.owned.sparse(agent)
     }
@@ -287,6 +290,7 @@ impl Board {
     }
 
     /// Returns the tasks that are hidden for now.
+    #[inline]
     pub(crate) fn barred(&self) -> &IdSet<TaskId> {
         &self.barred
     }
@@ -316,6 +320,7 @@ impl Board {
     }
 
     /// Gives a pending task to an agent; says whether it was pending.
+    #[inline]
     pub fn assign(&mut self, task: TaskId, agent: AgentId) -> bool {
         self.record(task);
         let entry = &mut self.tasks[task];
@@ -332,7 +337,7 @@ impl Board {
     }
 
     /// A step begins on a task; returns the task's version, and how many steps have begun on it before.
-    #[inline]
+    #[inline(always)]
     pub fn start(&mut self, task: TaskId) -> (u32, u32) {
         self.tasks[task].start()
     }
@@ -348,7 +353,7 @@ impl Board {
 
     /// `agent`, which has seen the task at version `seen`, asks for it. A task that it owns is its own even while
     /// dependencies are open; an unowned one is blocked then, if `check` is set.
-    #[inline]
+    #[inline(always)]
     pub fn claim(&mut self, task: TaskId, agent: AgentId, seen: u32, check: bool) -> ClaimOutcome {
         self.record(task);
         let entry = &mut self.tasks[task];
@@ -393,6 +398,7 @@ impl Board {
     }
 
     /// Hides a task from all agents while its artifacts are locked.
+    #[inline]
     pub fn bar(&mut self, task: TaskId) {
         self.record(task);
         self.barred.insert(task);
@@ -401,6 +407,7 @@ impl Board {
     }
 
     /// Shows a task again whose artifacts are no longer locked.
+    #[inline]
     pub fn unbar(&mut self, task: TaskId) {
         self.record(task);
         self.barred.remove(task);
@@ -415,6 +422,7 @@ impl Board {
     }
 
     /// Returns true if a task is hidden because its artifacts are locked.
+    #[inline]
     pub fn is_barred(&self, task: TaskId) -> bool {
         self.barred.contains(task)
     }
@@ -488,7 +496,7 @@ impl Board {
         woke
     }
 
-    #[inline]
+    #[inline(always)]
     fn open(&mut self, word: usize, opened: Opened) {
         let shown = !self.barred.word(word);
         self.startable.insert_all(word, opened.startable & shown);
@@ -497,6 +505,7 @@ impl Board {
     }
 
     /// Returns true if a task is visible: it has been released.
+    #[inline]
     pub fn is_visible(&self, task: TaskId) -> bool {
         self.visible.contains(task)
     }

@@ -32,6 +32,7 @@ impl Mail {
     }
 
     /// A message to one agent.
+    #[inline]
     pub fn send(&mut self, to: AgentId) {
         self.inboxes[to.index()].direct += 1;
     }

@@ -79,7 +79,7 @@ impl TaskEntry {
     }
 
     /// Asks for the task as it is now.
-    #[inline]
+    #[inline(always)]
     pub(in crate::team) fn claim(
         &mut self,
         (ready, pending): (&mut IdSet<TaskId>, &mut u32),

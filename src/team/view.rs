@@ -1,6 +1,8 @@
 //! View of an agent at its decision: the true board at this moment, or the agent's copy of it. Calls under way do not show,
 //! which is the first cause of staleness.
 
+#![expect(clippy::inline_always, reason = "used in every decision")]
+
 use std::sync::Arc;
 
 use crate::engine::idset::{Sparse, select};
@@ -40,7 +42,7 @@ pub struct View<'a> {
 
 impl<'a> View<'a> {
     /// View of an agent that reads the true board, under a protocol without handlers.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn of_all(me: AgentId, team: &'a SharedState) -> View<'a> {
         View { me, team, board: &team.board, local: &NO_STATE }
     }
@@ -51,6 +53,7 @@ impl<'a> View<'a> {
     }
 
     /// Version of a task: the fence of claims on it.
+    #[inline]
     pub fn version(&self, task: TaskId) -> u32 {
         self.board.version(task)
     }
@@ -85,10 +88,15 @@ impl<'a> View<'a> {
     }
 
     /// The agents that work on tasks: all but a lead, and those that are suspected to have crashed.
+    #[inline]
     pub fn workers(&self) -> impl Iterator<Item = AgentId> + use<'a> {
-        let team = self.team;
-        AgentId::all(self.team.agents as usize)
-            .filter(move |&agent| Some(agent) != team.lead && !team.suspects.contains(agent))
+        let view = *self;
+        AgentId::all(self.team.agents as usize).filter(move |&agent| view.is_worker(agent))
+    }
+
+    #[inline(always)]
+    pub(crate) fn is_worker(&self, agent: AgentId) -> bool {
+        Some(agent) != self.team.lead && !self.team.suspects.contains(agent)
     }
 
     /// Returns true if an agent is suspected to have crashed.
@@ -102,25 +110,26 @@ impl<'a> View<'a> {
     }
 
     /// Status of a task on the board.
+    #[inline]
     pub fn status(&self, task: TaskId) -> Status {
         self.board.status(task)
     }
 
     /// The tasks that nobody has, that wait for nothing, and that I have the skill for.
-    #[inline]
+    #[inline(always)]
     pub fn ready(&self) -> TaskList<'a> {
         TaskList { tasks: self.board.ready().sparse(), among: self.team.able.sparse(self.me) }
     }
 
     /// The tasks that I own, whether or not they can be started.
-    #[inline]
+    #[inline(always)]
     pub fn mine(&self) -> TaskList<'a> {
         let mine = self.board.owned_sparse(self.me);
         TaskList { tasks: mine, among: mine }
     }
 
     /// The tasks that I own and that wait for nothing.
-    #[inline]
+    #[inline(always)]
     pub fn mine_ready(&self) -> TaskList<'a> {
         TaskList { tasks: self.board.owned_sparse(self.me), among: self.board.startable().sparse() }
     }
@@ -163,6 +172,7 @@ impl<'a> View<'a> {
 
     /// Returns true if an agent owns nothing that it could work on. Its tasks may wait for one that was reopened, and
     /// somebody must be free to take that one.
+    #[inline(always)]
     pub fn is_free(&self, agent: AgentId) -> bool {
         TaskList { tasks: self.board.owned_sparse(agent), among: self.board.startable().sparse() }.is_empty()
     }
@@ -170,23 +180,24 @@ impl<'a> View<'a> {
     /// Number of workers that answer a message of the lead soon: all, if the harness answers for them, else those that are free,
     /// or the first one that will be.
     pub fn expected_answers(&self, run_by: RunBy) -> u32 {
-        let free = self.workers().filter(|&worker| self.is_free(worker)).count() as u32;
-        if run_by == RunBy::Agents { free.max(1) } else { self.agents() - 1 }
+        let free = || self.workers().filter(|&worker| self.is_free(worker)).count() as u32;
+        if run_by == RunBy::Agents { free().max(1) } else { self.agents() - 1 }
     }
 
     /// Returns true if an agent has the skill for a task.
+    #[inline]
     pub fn is_able(&self, agent: AgentId, task: TaskId) -> bool {
         self.team.able.contains(agent, task)
     }
 
     /// Returns true if there is a ready task that some free worker could take.
     pub fn can_hand_out(&self) -> bool {
-        let ready = self.board.ready().sparse();
-        !self.board.ready().is_empty()
-            && self.workers().any(|worker| {
-                let able = self.team.able.sparse(worker);
-                self.is_free(worker) && !TaskList { tasks: ready, among: able }.is_empty()
-            })
+        for agent in AgentId::all(if self.board.ready().is_empty() { 0 } else { self.team.agents as usize }) {
+            if self.is_free(agent) && self.is_worker(agent) && !(View { me: agent, ..*self }).ready().is_empty() {
+                return true;
+            }
+        }
+        false
     }
 
     /// Expected seconds of an attempt of an agent on a task.
@@ -203,6 +214,7 @@ impl<'a> View<'a> {
     }
 
     /// The agent whose attempt on a task was rejected last.
+    #[inline]
     pub fn rejected(&self, task: TaskId) -> Option<AgentId> {
         self.board.rejected(task)
     }
@@ -213,6 +225,7 @@ impl<'a> View<'a> {
     }
 
     /// The tasks that nobody has and that wait for nothing, whatever skill they need.
+    #[inline]
     pub fn ready_for_anyone(&self) -> TaskList<'a> {
         TaskList { tasks: self.board.ready().sparse(), among: self.board.ready().sparse() }
     }
@@ -249,12 +262,12 @@ impl TaskList<'_> {
     }
 
     /// The first of the list.
-    #[inline]
+    #[inline(always)]
     pub fn first(&self) -> Option<TaskId> {
-        match self.only_word() {
-            Some(0) => None,
-            Some(word) => Some(TaskId::new(word.trailing_zeros())),
-            None => self.iter().next(),
+        match self.tasks.first & self.among.first {
+            0 if self.tasks.is_narrow() => None,
+            0 => self.tasks.first_common_beyond(self.among).map(TaskId::new),
+            word => Some(TaskId::new(word.trailing_zeros())),
         }
     }
 
@@ -275,12 +288,13 @@ impl TaskList<'_> {
     }
 
     /// Returns true if there is none.
-    #[inline]
+    #[inline(always)]
     pub fn is_empty(&self) -> bool {
-        self.only_word().map_or_else(|| self.iter().next().is_none(), |word| word == 0)
+        self.first().is_none()
     }
 
     /// Returns true if `set` contains all of them.
+    #[inline]
     pub(crate) fn is_within(&self, set: &IdSet<TaskId>) -> bool {
         self.words().all(|(at, bits)| bits & !set.word(at) == 0)
     }

@@ -66,8 +66,7 @@ impl Replications {
         };
         let replications = replications.take_while(|_| !stop());
         let mut take = |simulator: &mut Simulator<'_>, sample: &mut Replications, replication| {
-            simulator.run(&*scenario.architecture, replication, &mut stats);
-            let metrics = stats.metrics();
+            let metrics = simulator.measure(replication, &mut stats);
             each(&metrics);
             sample.add(&metrics);
         };

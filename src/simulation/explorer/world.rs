@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::idset::ones;
 use crate::engine::{Stream, Time};
+use crate::record::Sink;
 use crate::record::{Ending, Incident, IncidentKind, Observer, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::explorer::choice::{Allowance, Choice, ReplyContent};
@@ -14,7 +15,9 @@ use crate::simulation::explorer::declarations::Declarations;
 use crate::simulation::explorer::moves::{Move, Moves};
 use crate::simulation::explorer::pending::{Pending, has_letters};
 use crate::simulation::explorer::property::Situation;
+use crate::simulation::lifecycle::cut_off;
 use crate::simulation::model::Model;
+use crate::simulation::run::step;
 use crate::simulation::run::{Simulator, State};
 use crate::simulation::scenario::Scenario;
 use crate::simulation::world::Dictated;
@@ -223,8 +226,9 @@ impl<'s> World<'s> {
     /// Takes a step of the simulator. A reminder for the same instant is no choice, and follows at once.
     fn step(&mut self, mut event: Event, transition: &mut Transition, observer: &mut dyn Observer) {
         for left in (0..MAX_INSTANT_REMINDERS).rev() {
-            let ending = self.simulator.step(event, &self.architecture, &mut (&mut *transition, &mut *observer));
-            self.is_completed = ending == Some(Ending::Completed);
+            let both = &mut (&mut *transition, &mut *observer);
+            let (cx, mechanisms, pacing) = &mut self.simulator.parts(&self.architecture, Sink::Other(both));
+            self.is_completed = step(cx, mechanisms, pacing, event) == Some(Ending::Completed);
             #[cfg(test)]
             self.plant(transition);
             self.pending.collect(self.simulator.model(), self.simulator.state());
@@ -294,7 +298,8 @@ impl<'s> World<'s> {
         self.left = Allowance::default();
         if self.has_ended() || self.outlook() != NextChoices::Open {
             let ending = if self.is_completed { Ending::Completed } else { Ending::Stalled };
-            self.simulator.end(ending, &self.architecture, observer);
+            let (cx, mechanisms, _) = &mut self.simulator.parts(&self.architecture, Sink::Other(observer));
+            cut_off(cx, mechanisms, ending);
         }
     }
 
@@ -337,7 +342,7 @@ impl<'s> World<'s> {
         let mut nobody = ();
         let observer: &mut dyn Observer =
             if planted == PlantedFault::ReopensSilently { &mut nobody } else { transition };
-        let (mut cx, _) = self.simulator.context(&self.architecture, observer);
+        let (mut cx, ..) = self.simulator.parts(&self.architecture, Sink::Other(observer));
         if planted == PlantedFault::StaysDown {
             for handle in cx.world.agents.iter_mut().filter_map(|agent| agent.recovery.take()) {
                 cx.world.agenda.cancel(handle);

@@ -47,13 +47,16 @@ impl Dispatch {
     }
 
     /// Returns the assignments that a lead with this view makes, and the number of agents that get any.
+    #[inline]
     pub(crate) fn plan(&mut self, rule: AssignmentRule, view: &View<'_>) -> (&[(TaskId, AgentId)], u32) {
         let assignments = self.assigner.assign(rule, view);
         self.recipients.clear();
+        let mut recipients = 0;
         for &(_, agent) in assignments {
+            recipients += u32::from(!self.recipients.contains(agent));
             self.recipients.insert(agent);
         }
-        (assignments, self.recipients.len() as u32)
+        (assignments, recipients)
     }
 
     /// Puts an arriving task on the board.
@@ -111,6 +114,7 @@ impl Dispatch {
     #[inline(always)]
     pub(crate) fn count(&mut self, world: &World, task: TaskId, is_open: bool) {
         if let Some(&Some(agent)) = self.queued_at.get(task.index()) {
+            std::hint::cold_path();
             let ((tasks, time), more) = (self.queues[agent], expected(world, agent, task));
             self.queues[agent] = if is_open { (tasks + 1, time + more) } else { (tasks - 1, time - more) };
         }

@@ -1,11 +1,12 @@
-//! Faults of agents: stalls, crashes, empty replies, forgotten claims and premature completions. They need no state of
-//! their own, because every draw is keyed by the attempt or the task.
+//! Faults of agents: stalls, crashes, empty replies, forgotten claims and premature completions. Every draw is keyed
+//! by the attempt or the task.
 
-use crate::engine::{Purpose, Time, math, rng};
+use crate::engine::{IdVec, Purpose, Samplers, Time, math, rng};
 use crate::record::{IncidentKind, StepKind, TaskEventKind};
-use crate::simulation::attempt::{Outcome, PlannedTask};
+use crate::simulation::attempt::Outcome;
 use crate::simulation::context::{Context, draw};
 use crate::simulation::event::{AttemptId, Event, Timer};
+use crate::simulation::model::Model;
 use crate::simulation::world::step_entity;
 use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
@@ -23,14 +24,15 @@ const IS_DUPLICATE: u64 = 12;
 #[inline(always)]
 pub(crate) fn settle_latency(cx: &mut Context<'_>, id: AttemptId, call_us: f64, tool_us: f64) {
     let attempt = &mut cx.world.attempts[id];
+    let has_faults = cx.model.profile(attempt.agent).step_faults.any;
     attempt.bill.call = Time::from_us_f64(call_us);
     attempt.bill.latency = if tool_us > 0.0 { Time::from_us_f64(call_us + tool_us) } else { attempt.bill.call };
-    if cx.model.profile(attempt.agent).step_faults.any && cx.world.dictated.is_none() {
+    if has_faults && cx.world.dictated.is_none() {
         draw_faults(cx, id, call_us + tool_us);
     }
 }
 
-#[inline(never)]
+#[cold]
 fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
     let draws = cx.attempt_draws(Purpose::Mishap, id);
     let attempt = &mut cx.world.attempts[id];
@@ -53,32 +55,42 @@ fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
     }
 }
 
-/// Draws the moment at which an attempt crashes, if it does.
-///
-/// The hazard is constant, and such that a call of the `full` duration crashes with the profile's probability. A call
-/// that resumes from a checkpoint is shorter and therefore safer. A certain crash comes at a uniform moment.
-#[inline]
-pub(crate) fn draw_crash(cx: &mut Context<'_>, id: AttemptId, full: Time) {
-    let agent = cx.world.attempts[id].agent;
-    if !cx.model.profile(agent).step_faults.crash.is_possible() || cx.world.dictated.is_some() {
-        return;
-    }
-    let rate = cx.model.team()[agent.index()].profile.fallibility.crash_rate;
-    let draw = rng::unit(cx.attempt_draws(Purpose::Mishap, id).nth(CRASH));
-    let attempt = &mut cx.world.attempts[id];
-    let [latency_us, full_us] = [attempt.bill.latency, full].map(|time| time.as_us().max(1) as f64);
-    let after_us = if rate < 1.0 { full_us * math::ln_1p(-draw) / math::ln_1p(-rate) } else { latency_us * draw };
-    if after_us < latency_us {
-        attempt.crashes_after = Time::from_us(after_us as u64);
-    }
-}
+/// How far into its call each attempt crashes, if it does.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Crashes(IdVec<AttemptId, Option<Time>>);
 
-/// Sets the timer of a drawn crash, once it is known when the call begins.
-#[inline]
-pub(crate) fn on_sent(cx: &mut Context<'_>, id: AttemptId, begin: Time) {
-    let after = cx.world.attempts[id].crashes_after;
-    if after < Time::MAX {
-        cx.set_timer(id, Timer::Crash, cx.now().max(begin + after));
+impl Crashes {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        model.profiles().iter().any(|profile| profile.step_faults.crash.is_possible()).then(Crashes::default)
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.0.fill(None);
+    }
+
+    /// Draws the moment at which an attempt crashes, if it does.
+    ///
+    /// The hazard is constant, and such that a call of the `full` duration crashes with the profile's probability. A call
+    /// that resumes from a checkpoint is shorter and therefore safer. A certain crash comes at a uniform moment.
+    pub(crate) fn draw(&mut self, cx: &Context<'_>, id: AttemptId, full: Option<Time>) {
+        let (agent, latency) = (cx.world.attempts[id].agent, cx.world.attempts[id].bill.latency);
+        let rate = cx.model.team()[agent.index()].profile.fallibility.crash_rate;
+        let (draw, full) = (rng::unit(cx.attempt_draws(Purpose::Mishap, id).nth(CRASH)), full.unwrap_or(latency));
+        *self.0.entry(id) = None;
+        if (draw < rate || latency > full && rate > 0.0) && cx.world.dictated.is_none() {
+            let [latency_us, full_us] = [latency, full].map(|time| time.as_us().max(1) as f64);
+            let after_us =
+                if rate < 1.0 { full_us * math::ln_1p(-draw) / math::ln_1p(-rate) } else { latency_us * draw };
+            self.0[id] = (after_us < latency_us).then_some(Time::from_us(after_us as u64));
+        }
+    }
+
+    /// Sets the timer of a drawn crash, once it is known when the call begins.
+    #[inline(always)]
+    pub(crate) fn on_sent(&self, cx: &mut Context<'_>, id: AttemptId, begin: Time) {
+        if let Some(after) = self.0[id] {
+            cx.set_timer(id, Timer::Crash, cx.now().max(begin + after));
+        }
     }
 }
 
@@ -130,7 +142,7 @@ pub(crate) fn reclaim(cx: &mut Context<'_>, task: TaskId) {
 }
 
 /// Reopens the dependencies of a task that were completed prematurely. Returns false if there are none.
-#[inline(never)]
+#[cold]
 pub(crate) fn reopen_premature_inputs(cx: &mut Context<'_>, task: TaskId) -> bool {
     let defects = cx.world.totals.defects;
     for &on in &cx.graph()[task].depends_on {
@@ -142,9 +154,10 @@ pub(crate) fn reopen_premature_inputs(cx: &mut Context<'_>, task: TaskId) -> boo
 }
 
 /// A reply that lost its claim has still been through the test runner, where it may have failed.
-#[inline(never)]
-pub(crate) fn test_lost_claim(cx: &mut Context<'_>, id: AttemptId, planned: PlannedTask) {
-    let (attempt, agent) = (&cx.world.attempts[id], cx.world.attempts[id].agent);
+#[cold]
+pub(crate) fn test_lost_claim(cx: &mut Context<'_>, id: AttemptId, index: usize) {
+    let attempt = &cx.world.attempts[id];
+    let (agent, planned) = (attempt.agent, attempt.tasks[index]);
     if !attempt.services.is_empty()
         && planned.intent.claims
         && cx.world.team.board.status(planned.task) != Status::Claimed(agent)

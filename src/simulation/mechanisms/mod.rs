@@ -18,17 +18,18 @@ mod resources;
 mod tool_loop;
 mod variation;
 
+use std::hint::cold_path;
 use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{AttemptVerdict, Conflict, Gate, Hold, Outcome};
+use crate::simulation::attempt::{AttemptVerdict, Conflict, Gate, Hold, Outcome, Stage};
 use crate::simulation::context::Context;
 use crate::simulation::event::{Activity, AttemptId};
 use crate::simulation::model::Model;
 use crate::simulation::sizing;
 use crate::simulation::world::{KernelEffect, World};
-use crate::team::AgentId;
+use crate::team::{AgentId, Reports};
 use crate::workload::{ArtifactId, TaskId};
 
 /// Declares the optional mechanisms. Each has `new(&Model, &Samplers) -> Option<Self>` and `reset(&mut Context)`.
@@ -36,22 +37,27 @@ macro_rules! mechanisms {
     ($($name:ident: $type:ty,)*) => {
         #[derive(Clone)]
         pub(super) struct Mechanisms {
+            /// The [`Bit`] of each mechanism whose hooks run.
+            active: u32,
             pub(super) coordination: coordination::Coordination,
             pub(super) dispatch: dispatch::Dispatch,
             $(pub(super) $name: Option<Box<$type>>,)*
         }
 
+        #[expect(non_camel_case_types, reason = "named like the fields")]
+        enum Bit { coordination, $($name,)* }
+
         impl Mechanisms {
             pub(super) fn new(model: &Model<'_>, world: &World, samplers: &Samplers) -> Mechanisms {
-                Mechanisms {
-                    coordination: coordination::Coordination::new(model, world, samplers),
-                    dispatch: dispatch::Dispatch::new(model),
-                    $($name: <$type>::new(model, samplers).map(Box::new),)*
-                }
+                let coordination = coordination::Coordination::new(model, world, samplers);
+                $(let $name = <$type>::new(model, samplers).map(Box::new);)*
+                let active = $(u32::from($name.is_some()) << Bit::$name as u32)|*;
+                Mechanisms { active, coordination, dispatch: dispatch::Dispatch::new(model), $($name,)* }
             }
 
             /// A run begins.
             pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
+                self.active &= !(1 << Bit::coordination as u32);
                 self.coordination.reset(cx);
                 self.dispatch.reset(cx);
                 faults::reset(cx);
@@ -61,21 +67,18 @@ macro_rules! mechanisms {
     };
 }
 
-/// Calls hooks in order, skipping absent mechanisms.
+/// Calls hooks in order, skipping absent mechanisms. One branch skips them all. A hook is `name.method(arguments)`, or
+/// `name => expression` with `name` bound to the mechanism.
 macro_rules! each {
-    ($all:ident: $($name:ident.$hook:ident($($argument:expr),*)),+) => {
-        $(if let Some(it) = &mut $all.$name {
-            it.$hook($($argument),*);
-        })+
-    };
-}
-
-/// Like `each`, but returns as soon as a mechanism holds the attempt.
-macro_rules! gates {
-    ($all:ident: $($name:ident.$hook:ident($($argument:expr),*)),+) => {
-        $(if let Some(it) = &mut $all.$name {
-            it.$hook($($argument),*)?;
-        })+
+    (@get $all:ident.coordination) => { $all.coordination.is_active().then_some(&mut $all.coordination) };
+    (@get $all:ident.$name:ident) => { $all.$name.as_deref_mut() };
+    ($all:ident: $($name:ident $(.$hook:ident $arguments:tt)? $(=> $body:expr)?),+ $(,)?) => {
+        if $all.active & ($(1 << Bit::$name as u32)|+) != 0 {
+            cold_path();
+            $(#[allow(unused_variables)] if let Some($name) = each!(@get $all.$name) {
+                $($name.$hook $arguments)? $($body)?;
+            })+
+        }
     };
 }
 
@@ -84,6 +87,7 @@ mechanisms! {
     breaker: failure::Breaker,
     checkpoints: failure::Checkpoints,
     contents: consistency::Contents,
+    crashes: faults::Crashes,
     discovery: discovery::Discoveries,
     hedging: failure::Hedging,
     history: consistency::History,
@@ -94,6 +98,7 @@ mechanisms! {
     provider: provider::ProviderState,
     reading: reading::InputReading,
     resources: resources::Resources,
+    sessions: reading::Sessions,
     variation: variation::LatencyVariation,
 }
 
@@ -106,129 +111,175 @@ pub(super) enum Completion {
     Complete,
 }
 
+/// A call that a mechanism asks of an idle agent.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Chore {
+    Recorded,
+    /// Answer the inbox with so many messages.
+    Discuss(u32),
+    Panel(panels::PanelId),
+    Merge,
+}
+
 /// The hooks, in the order of an attempt's life.
 impl Mechanisms {
+    /// Coordination has nothing to do until the network is imperfect for the first time.
+    #[inline(always)]
+    pub(super) fn on_event(&mut self, cx: &Context<'_>) {
+        if self.coordination.activate(cx.now()) {
+            cold_path();
+            self.active |= 1 << Bit::coordination as u32;
+        }
+    }
+
     pub(super) fn on_round(&mut self, cx: &mut Context<'_>) {
         self.coordination.begin_round(cx);
         each!(self: variation.on_round(cx));
     }
 
-    /// Adds further tasks to a planned attempt.
-    #[inline]
-    pub(super) fn extend_batch(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        if let Some(batching) = &mut self.batching {
-            let more = batching.gather(cx, id, &self.coordination.view(cx.world, cx.world.attempts[id].agent));
-            cx.world.attempts[id].tasks.extend_from_slice(more);
-        }
+    /// Returns what an idle agent must do before its protocol is asked.
+    #[inline(always)]
+    pub(super) fn chore(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<Chore> {
+        let mut chore = None;
+        each!(self:
+            learned => chore = learned::controls(cx, agent).then_some(Chore::Recorded),
+            coordination => chore = chore.or_else(|| coordination.begin_discussion(cx, agent).map(Chore::Discuss)),
+            panels => chore = chore.or_else(|| panels.seat_for(cx.world, agent).map(Chore::Panel)),
+            loops => chore = chore.or_else(|| loops.has_duty(agent).then_some(Chore::Merge)),
+        );
+        chore
+    }
+
+    /// Adds further tasks to a planned attempt. Returns false if it may not start.
+    #[inline(always)]
+    pub(super) fn admit(&mut self, cx: &mut Context<'_>, id: AttemptId, agent: AgentId) -> bool {
+        each!(self:
+            batching => {
+                let more = batching.gather(cx, id, &self.coordination.view(cx.world, agent));
+                cx.world.attempts[id].tasks.extend_from_slice(more);
+            },
+            locks => return locks.admit(cx, id),
+        );
+        true
     }
 
     /// Writes the bill of an attempt that starts, and draws its fate.
     #[inline(always)]
     pub(super) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, messages: u32) {
-        if let Some(call_us) = self.learned.as_mut().and_then(|learned| learned.size(cx, id)) {
-            return faults::settle_latency(cx, id, call_us, 0.0);
-        }
+        let mut left = 1.0;
+        each!(self:
+            learned => if let Some(call_us) = learned.size(cx, id) {
+                return faults::settle_latency(cx, id, call_us, 0.0);
+            },
+            checkpoints => left = checkpoints.left(cx.world.attempts[id].task),
+            loops => {
+                let call_us = loops.size(cx, id, left);
+                return faults::settle_latency(cx, id, call_us, 0.0);
+            },
+        );
         let attempt = &cx.world.attempts[id];
-        let left = self.checkpoints.as_ref().map_or(1.0, |checkpoints| checkpoints.left(attempt.task));
-        if let Some(loops) = &mut self.loops {
-            let call_us = loops.size(cx, id, left);
-            return faults::settle_latency(cx, id, call_us, 0.0);
-        }
+        let profile = cx.model.profile(attempt.agent);
         let mut size = if attempt.tasks.is_empty() {
             sizing::talk(cx, id, messages)
         } else {
             let reports = if sizing::reports(cx, attempt.agent) { attempt.tasks.len() as u32 } else { 0 };
             sizing::work(cx, attempt.agent, &attempt.tasks, attempt.ordinal, left, reports)
         };
-
-        each!(self: panels.resize(cx, id, &mut size));
-        reading::bill_prompt(cx, id, size.output_tokens);
-        each!(self: reading.resize(cx, id, &mut size), variation.resize(cx, id, &mut size));
+        each!(self: panels => size = panels.resize(cx, id, size));
+        reading::bill_prompt(cx, id, &size);
+        each!(self:
+            reading.read(cx, id),
+            sessions.extend(cx, id),
+            reading => size.call_us += reading::reading_us(profile, &cx.world.attempts[id].bill),
+            variation => size.call_us *= variation.factor(cx, id),
+        );
         faults::settle_latency(cx, id, size.call_us, size.tool_us);
     }
 
     #[inline(always)]
     pub(super) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        let latency = cx.world.attempts[id].bill.latency;
-        let full = self.checkpoints.as_mut().map_or(latency, |checkpoints| checkpoints.plan(cx, id));
-        faults::draw_crash(cx, id, full);
+        let mut full = None;
+        each!(self: checkpoints => full = Some(checkpoints.plan(cx, id)), crashes.draw(cx, id, full));
         each!(self: contents.read(cx, id), history.on_start(id), locks.on_start(id), resources.on_start(id));
-        each!(self: hedging.on_start(cx, id), panels.on_start(cx, id), provider.on_start(cx, id));
-        self.coordination.on_start(cx, id);
+        each!(self: hedging.on_start(cx, id), panels.on_start(cx, id), provider.on_start(id), coordination.on_start(cx, id));
     }
 
     /// Sends the call. Continues with the time of its reply, or of the first lock that it needs.
     #[inline(always)]
     pub(super) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
-        if self.coordination.has_gates() {
-            self.coordination.before_call(cx, id)?;
-        }
-        let mut begin = cx.now();
-        if let Some(provider) = &mut self.provider {
-            each!(self: reading.expire_cache(cx, id, begin));
-            begin = provider.send(cx, id)?;
-        }
-        each!(self: reading.on_sent(cx, id, begin));
-        faults::on_sent(cx, id, begin);
-        let under_locks = self.locks.as_mut().map_or(Time::ZERO, |locks| locks.plan(cx, id, begin));
-        let time = cx.world.attempts[id].bill.latency - under_locks;
-        Continue(begin + self.provider.as_mut().map_or(time, |provider| provider.first_call(cx, id, time)))
-    }
-
-    #[inline(always)]
-    pub(super) fn during_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        gates!(self: provider.next_call(cx, id), locks.take_next(cx, id));
-        Continue(())
+        let (mut begin, mut later) = (cx.now(), Time::ZERO);
+        each!(self:
+            coordination => coordination.before_call(cx, id)?,
+            sessions.expire_cache(cx, id, begin),
+            provider => begin = provider.send(cx, id)?,
+            sessions.on_sent(cx, id, begin),
+            crashes.on_sent(cx, id, begin),
+            locks => later = locks.plan(cx, id, begin),
+            provider => later += provider.later_calls(cx, id, later),
+        );
+        Continue(begin + (cx.world.attempts[id].bill.latency - later))
     }
 
     /// The way from the reply to the commit. An attempt that resumes starts over, and passes the gates behind it at once.
     #[inline(always)]
-    pub(super) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        if let Some(Break(Hold::Until(end))) = self.loops.as_mut().map(|loops| loops.merge(cx, id)) {
-            gates!(self: provider.resume_loop(cx, id, end));
-            return Break(Hold::Until(end));
-        }
-        gates!(self: learned.run_tests(cx, id), resources.serve(cx, id));
-        if self.panels.is_some() && !self.is_recorded(cx, id) {
-            let is_hedged = self.hedging.as_ref().is_some_and(|hedging| hedging.is_hedged(cx.world.attempts[id].task));
-            gates!(self: panels.hand_in(cx, id, is_hedged));
-        }
-        gates!(self: locks.take_for_write(cx, id));
-        if let Some(until) = self.contents.as_mut().and_then(|contents| contents.repair(cx, id)) {
-            each!(self: history.catch_up(id));
-            return Break(Hold::Until(until));
-        }
-        if let Some(until) = self.history.as_mut().and_then(|history| history.rebase(cx, id)) {
-            each!(self: resources.repeat_last(id));
-            return Break(Hold::Until(until));
-        }
-        if self.coordination.has_gates() { self.coordination.before_commit(cx, id) } else { Continue(()) }
+    pub(super) fn land(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        each!(self: provider => provider.next_call(cx, id)?, locks => locks.take_next(cx, id)?);
+        cx.world.attempts[id].stage = Stage::Landing;
+        each!(self:
+            loops => if let Break(Hold::Until(end)) = loops.merge(cx, id) {
+                each!(self: provider => provider.resume_loop(cx, id, end)?);
+                return Break(Hold::Until(end));
+            },
+            learned => learned.run_tests(cx, id)?,
+            resources => resources.serve(cx, id)?,
+            panels => if !self.learned.as_ref().is_some_and(|learned| learned.has_planned(cx, id)) {
+                panels.hand_in(cx, id, self.hedging.as_ref().is_some_and(|it| it.is_hedged(cx.world.attempts[id].task)))?;
+            },
+            locks => locks.take_for_write(cx, id)?,
+            contents => if let Some(until) = contents.repair(cx, id) {
+                each!(self: history.catch_up(id));
+                return Break(Hold::Until(until));
+            },
+            history => if let Some(until) = history.rebase(cx, id) {
+                each!(self: resources.repeat_last(id));
+                return Break(Hold::Until(until));
+            },
+            coordination => coordination.before_commit(cx, id)?,
+        );
+        Continue(())
     }
 
     /// Returns the conflict of a planned task with the work accepted since the attempt read its artifacts.
     #[inline(always)]
-    pub(super) fn conflict(&self, cx: &Context<'_>, id: AttemptId, index: usize) -> Option<Conflict> {
-        if self.contents.as_ref().is_some_and(|contents| contents.rejects(cx, id, index))
-            || self.locks.as_ref().is_some_and(|locks| locks.has_expired(id))
-        {
-            return Some(Conflict::Stale);
-        }
-        self.history.as_ref()?.conflict(cx, id, index, |other| self.coordination.has_seen(id, other))
+    pub(super) fn conflict(&mut self, cx: &Context<'_>, id: AttemptId, index: usize) -> Option<Conflict> {
+        each!(self:
+            contents => if contents.rejects(cx, id, index) { return Some(Conflict::Stale) },
+            locks => if locks.has_expired(id) { return Some(Conflict::Stale) },
+            history => return history.conflict(cx, id, index, |other| self.coordination.has_seen(id, other)),
+        );
+        None
     }
 
     /// Returns true if a task turns out to depend on one that is not done.
-    #[inline]
-    pub(super) fn finds_dependency(&self, cx: &mut Context<'_>, task: TaskId, agent: AgentId) -> bool {
-        self.discovery.is_some() && discovery::finds_dependency(cx, task, agent)
+    #[inline(always)]
+    pub(super) fn finds_dependency(&mut self, cx: &mut Context<'_>, task: TaskId, agent: AgentId) -> bool {
+        each!(self: discovery => return discovery::finds_dependency(cx, task, agent));
+        false
     }
 
     #[inline(always)]
-    pub(super) fn on_accept(&mut self, cx: &mut Context<'_>, id: AttemptId, index: usize) {
-        let (agent, task) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index].task);
+    pub(super) fn on_accept(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: AttemptId,
+        index: usize,
+        agent: AgentId,
+        task: TaskId,
+    ) {
         self.on_done(cx, task, agent);
         each!(self: hedging.on_accept(cx, id, task), history.on_accept(cx, task), contents.write(cx, id, index, None));
-        each!(self: reading.on_write(agent, &cx.graph()[task].writes), loops.on_accept(agent, task));
-        self.coordination.on_write(cx, agent, task, false);
+        each!(self: reading.on_write(agent, &cx.graph()[task].writes));
+        each!(self: loops.on_accept(agent, task), coordination.on_write(cx, agent, task, false));
     }
 
     /// A task is done, through an attempt or by a protocol's decision.
@@ -249,7 +300,10 @@ impl Mechanisms {
     #[inline(always)]
     pub(super) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId, verdict: AttemptVerdict) {
         each!(self: checkpoints.on_verdict(task, verdict), breaker.on_verdict(cx, agent, verdict));
-        self.coordination.on_verdict(cx, agent, task, verdict);
+        each!(self: coordination.on_verdict(cx, agent, task, verdict));
+        if verdict == AttemptVerdict::Accepted && cx.model.spec().reports != Reports::Nobody {
+            self.coordination.report(cx, agent, task);
+        }
     }
 
     /// An attempt is stopped before its time.
@@ -263,19 +317,18 @@ impl Mechanisms {
         if outcome == Outcome::NoProgress && cx.world.attempts[id].kind == StepKind::Work {
             each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, AttemptVerdict::Rejected));
         }
-        each!(self: learned.on_finish(cx, id, outcome), reading.on_finish(cx, id, outcome));
-        each!(self: hedging.on_finish(cx, id), panels.on_finish(cx, id, outcome), loops.on_finish(cx, id));
-        self.coordination.on_finish(cx, id, outcome);
+        each!(self: learned.on_finish(cx, id, outcome), sessions.on_finish(cx, id, outcome), hedging.on_finish(cx, id));
+        each!(self: panels.on_finish(cx, id, outcome), loops.on_finish(cx, id), coordination.on_finish(cx, id));
     }
 
     /// An attempt ceases to exist, and must hold nothing afterwards.
-    #[inline]
+    #[inline(always)]
     pub(super) fn on_dispose(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         each!(self: locks.release(cx, id), hedging.forget(id));
     }
 
     pub(super) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
-        each!(self: locks.on_crash(cx, agent), reading.forget(agent), loops.on_crash(agent));
+        each!(self: locks.on_crash(cx, agent), reading.forget(agent), sessions.forget(agent), loops.on_crash(agent));
         self.coordination.on_crash(cx, agent);
     }
 
@@ -285,6 +338,7 @@ impl Mechanisms {
         if !cx.world.team.board.all_done() {
             return Completion::Open;
         }
+        cold_path();
         if cx.world.totals.defects > 0 && cx.world.agenda.count(Activity::Call) + cx.world.totals.detached > 0 {
             return Completion::Draining;
         }
@@ -309,14 +363,8 @@ impl Mechanisms {
         }
     }
 
-    /// Returns true if an agent follows a learned policy. A lead follows its protocol.
-    #[inline]
-    pub(super) fn is_learned(&self, cx: &Context<'_>, agent: AgentId) -> bool {
-        self.learned.is_some() && cx.world.team.lead != Some(agent) && cx.model.profile(agent).policy.is_some()
-    }
-
     /// Returns true if a learned policy planned this attempt.
-    #[inline]
+    #[inline(always)]
     pub(super) fn is_recorded(&self, cx: &Context<'_>, id: AttemptId) -> bool {
         self.learned.as_ref().is_some_and(|learned| learned.has_planned(cx, id))
     }

@@ -5,6 +5,8 @@
 //! context = briefing (first call) + unread outputs of dependencies + artifacts without a current copy + history
 //! ```
 
+use std::hint::cold_path;
+
 use crate::engine::{BitMatrix, IdVec, Samplers, Time};
 use crate::record::{InputParts, StepKind};
 use crate::simulation::attempt::{Attempt, AttemptBill, Outcome};
@@ -13,36 +15,116 @@ use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
 use crate::simulation::sizing::Size;
-use crate::team::{AgentId, Reports, RunBy, Status};
+use crate::team::{AgentId, Status};
 use crate::workload::{ArtifactId, TaskId};
 
 /// Bills the output, and the input that every call has: the system prompt, the board and unread messages.
-#[inline]
-pub(crate) fn bill_prompt(cx: &mut Context<'_>, id: AttemptId, output_tokens: u32) {
-    let Attempt { agent, kind, bill, tasks, .. } = &mut cx.world.attempts[id];
-    let profile = cx.model.profile(*agent);
-    let spec = cx.model.spec();
-    // Messages that only the harness handles cost no tokens.
-    if spec.has_lead || spec.reports == Reports::Team || spec.handlers == Some(RunBy::Agents) {
-        bill.parts.messages = cx.world.team.mail.read(*agent).saturating_mul(profile.tokens.per_message);
+#[inline(always)]
+pub(crate) fn bill_prompt(cx: &mut Context<'_>, id: AttemptId, size: &Size) {
+    let (world, model) = (&mut *cx.world, cx.model);
+    let Attempt { agent, kind, bill, .. } = &mut world.attempts[id];
+    let profile = model.profile(*agent);
+    let mut input = profile.fixed_input;
+    if world.totals.hidden | size.input_tokens > 0 {
+        cold_path();
+        input = input.saturating_sub(profile.tokens.board_per_task.saturating_mul(world.totals.hidden));
+        input = input.saturating_add(if *kind == StepKind::Work { size.input_tokens } else { 0 });
     }
-    let undiscovered = profile.tokens.board_per_task.saturating_mul(cx.world.totals.hidden);
-    let mut input = profile.fixed_input.saturating_sub(undiscovered).saturating_add(bill.parts.messages);
-    if !profile.task_input.is_empty() && *kind == StepKind::Work {
-        input = tasks.iter().map(|planned| profile.task_input[planned.task.index()]).fold(input, u32::saturating_add);
+    if model.reads_mail() {
+        bill.parts.messages = world.team.mail.read(*agent).saturating_mul(profile.tokens.per_message);
+        input = input.saturating_add(bill.parts.messages);
     }
-    (bill.input_tokens, bill.cached_tokens, bill.output_tokens) = (input, profile.cached(input), output_tokens);
+    (bill.input_tokens, bill.cached_tokens, bill.output_tokens) = (input, profile.cached(input), size.output_tokens);
 }
 
-/// What each agent has in its context.
+/// The outputs and artifacts that each agent has seen.
 #[derive(Clone, Debug)]
 pub(crate) struct InputReading {
-    sessions: IdVec<AgentId, Session>,
     outputs: BitMatrix<AgentId, TaskId>,
     copies: BitMatrix<AgentId, ArtifactId>,
     /// Whether an artifact exists before the run: a file that one task writes and none reads is new. Empty if artifacts
     /// are free to read.
     exists: IdVec<ArtifactId, bool>,
+}
+
+impl InputReading {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        if !model.profiles().iter().any(CompiledProfile::reads) {
+            return None;
+        }
+        let (graph, agents, mut exists) = (model.graph(), model.agents(), IdVec::default());
+        if model.profiles().iter().any(|profile| profile.tokens.per_artifact > 0) {
+            exists = IdVec::new(graph.artifacts().len());
+            let mut is_written = exists.clone();
+            for task in graph.tasks() {
+                task.reads.iter().for_each(|&artifact| exists[artifact] = true);
+                task.writes.iter().for_each(|&it| exists[it] |= std::mem::replace(&mut is_written[it], true));
+            }
+        }
+        let (outputs, copies) = (BitMatrix::empty(agents, graph.len()), BitMatrix::empty(agents, exists.len()));
+        Some(InputReading { outputs, copies, exists })
+    }
+
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.outputs.clear();
+        self.copies.clear();
+    }
+
+    /// Drops all that an agent knows, because a new process takes its place.
+    pub(crate) fn forget(&mut self, agent: AgentId) {
+        self.outputs.clear_row(agent);
+        self.copies.clear_row(agent);
+    }
+
+    /// Makes all copies of some artifacts outdated, except the writer's.
+    #[inline(always)]
+    pub(crate) fn on_write(&mut self, writer: AgentId, artifacts: &[ArtifactId]) {
+        for &artifact in if self.exists.is_empty() { &[] } else { artifacts } {
+            AgentId::all(self.copies.rows()).for_each(|agent| self.copies.remove(agent, artifact));
+            self.copies.insert(writer, artifact);
+        }
+    }
+
+    /// Bills the outputs and artifacts that an attempt needs and its agent does not know yet.
+    #[inline(always)]
+    pub(crate) fn read(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let (graph, board) = (cx.graph(), &cx.world.team.board);
+        let Attempt { agent, kind, ref tasks, ref mut bill, .. } = cx.world.attempts[id];
+        let (profile, mut tokens) = (cx.model.profile(agent), 0_u32);
+        for planned in tasks {
+            let task = &graph[planned.task];
+            self.outputs.insert(agent, planned.task);
+            for &on in &task.depends_on {
+                if self.outputs.contains(agent, on) || !profile.tokens.reads_dependencies {
+                    continue;
+                }
+                let is_unwritten = task.found_late.contains(&on) && board.status(on) != Status::Done;
+                if !is_unwritten && tasks.iter().all(|it| it.task != on) {
+                    self.outputs.insert(agent, on);
+                    tokens = tokens.saturating_add(profile.tasks[on].output.saturating_sub(profile.tokens.overhead));
+                }
+            }
+            if profile.tokens.per_artifact > 0 && kind == StepKind::Work {
+                cold_path();
+                for &artifact in task.reads.iter().chain(&task.writes) {
+                    if self.exists[artifact] && !self.copies.contains(agent, artifact) {
+                        self.copies.insert(agent, artifact);
+                        tokens = tokens.saturating_add(profile.tokens.per_artifact);
+                    }
+                }
+            }
+        }
+        if tokens > 0 {
+            (bill.parts.reading, bill.input_tokens) = (tokens, bill.input_tokens.saturating_add(tokens));
+            bill.cached_tokens = profile.cached(bill.input_tokens);
+        }
+    }
+}
+
+/// What each agent carries from call to call: its history, its prompt cache and any input that was never answered.
+#[derive(Clone, Debug)]
+pub(crate) struct Sessions {
+    sessions: IdVec<AgentId, Session>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -58,59 +140,37 @@ struct Session {
     unread: InputParts,
 }
 
-impl InputReading {
+impl Sessions {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        if !model.profiles().iter().any(CompiledProfile::reads) && !model.scenario().mechanisms.provider.can_fail() {
-            return None;
-        }
-        let (graph, agents, mut exists) = (model.graph(), model.agents(), IdVec::default());
-        if model.profiles().iter().any(|profile| profile.tokens.per_artifact > 0) {
-            exists = IdVec::new(graph.artifacts().len());
-            let mut is_written = exists.clone();
-            for task in graph.tasks() {
-                task.reads.iter().for_each(|&artifact| exists[artifact] = true);
-                task.writes.iter().for_each(|&it| exists[it] |= std::mem::replace(&mut is_written[it], true));
-            }
-        }
-        let (outputs, copies) = (BitMatrix::empty(agents, graph.len()), BitMatrix::empty(agents, exists.len()));
-        Some(InputReading { sessions: IdVec::new(agents), outputs, copies, exists })
+        let is_used = model
+            .profiles()
+            .iter()
+            .any(|it| it.tokens.briefing > 0 || it.tokens.history_limit > 0 || it.tokens.cache_lifetime.is_some());
+        (is_used || model.scenario().mechanisms.provider.can_fail())
+            .then(|| Sessions { sessions: IdVec::new(model.agents()) })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
         self.sessions.fill(Session::default());
-        self.outputs.clear();
-        self.copies.clear();
     }
 
-    /// Drops all that an agent knows, because a new process takes its place.
     pub(crate) fn forget(&mut self, agent: AgentId) {
         self.sessions[agent] = Session::default();
-        self.outputs.clear_row(agent);
-        self.copies.clear_row(agent);
     }
 
-    /// Makes all copies of some artifacts outdated, except the writer's.
-    #[inline]
-    pub(crate) fn on_write(&mut self, writer: AgentId, artifacts: &[ArtifactId]) {
-        for &artifact in if self.exists.is_empty() { &[] } else { artifacts } {
-            AgentId::all(self.sessions.len()).for_each(|agent| self.copies.remove(agent, artifact));
-            self.copies.insert(writer, artifact);
-        }
-    }
-
-    /// Adds the context to the input of a call, and the time to read it to `size`.
-    pub(crate) fn resize(&mut self, cx: &mut Context<'_>, id: AttemptId, size: &mut Size) {
-        let reading = self.read_inputs(cx, &cx.world.attempts[id]);
+    /// Adds the session to the input of a call.
+    pub(crate) fn extend(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let Attempt { agent, bill, start, .. } = &mut cx.world.attempts[id];
         let (profile, session, parts) = (cx.model.profile(*agent), &mut self.sessions[*agent], &mut bill.parts);
         let (tokens, unread) = (&profile.tokens, std::mem::take(&mut session.unread));
         parts.history = session.history;
         parts.briefing =
             if std::mem::replace(&mut session.is_briefed, true) { unread.briefing } else { tokens.briefing };
-        parts.reading = reading.saturating_add(unread.reading);
+        let without_reading = bill.input_tokens - parts.reading;
+        parts.reading = parts.reading.saturating_add(unread.reading);
         parts.messages = parts.messages.saturating_add(unread.messages);
         let context = parts.history.saturating_add(parts.briefing).saturating_add(parts.reading);
-        bill.input_tokens = bill.input_tokens.saturating_add(context).saturating_add(unread.messages);
+        bill.input_tokens = without_reading.saturating_add(context).saturating_add(unread.messages);
         let sent = context.saturating_add(parts.messages);
         session.history = sent.saturating_add(bill.output_tokens).min(tokens.history_limit);
         if tokens.cache_lifetime.is_some() {
@@ -123,35 +183,6 @@ impl InputReading {
         } else {
             bill.cached_tokens = profile.cached(bill.input_tokens);
         }
-        size.call_us += reading_us(profile, bill);
-    }
-
-    /// Returns the tokens of the outputs and artifacts that an attempt needs and its agent does not know yet.
-    #[inline]
-    fn read_inputs(&mut self, cx: &Context<'_>, attempt: &Attempt) -> u32 {
-        let (agent, profile, mut tokens) = (attempt.agent, cx.model.profile(attempt.agent), 0_u32);
-        if attempt.tasks.is_empty() {
-            return 0;
-        }
-        attempt.tasks.iter().for_each(|planned| self.outputs.insert(agent, planned.task));
-        for task in attempt.tasks.iter().map(|planned| &cx.graph()[planned.task]) {
-            for &on in if profile.tokens.reads_dependencies { &task.depends_on[..] } else { &[] } {
-                let is_hidden = || task.found_late.contains(&on) && cx.world.team.board.status(on) != Status::Done;
-                if !self.outputs.contains(agent, on) && !is_hidden() {
-                    self.outputs.insert(agent, on);
-                    tokens = tokens.saturating_add(profile.task_tokens[on].saturating_sub(profile.tokens.overhead));
-                }
-            }
-            if profile.tokens.per_artifact > 0 && attempt.kind == StepKind::Work {
-                for &artifact in task.reads.iter().chain(&task.writes) {
-                    if self.exists[artifact] && !self.copies.contains(agent, artifact) {
-                        self.copies.insert(agent, artifact);
-                        tokens = tokens.saturating_add(profile.tokens.per_artifact);
-                    }
-                }
-            }
-        }
-        tokens
     }
 
     /// Bills the cached input of a call in full if the cache has expired by the time `at` which it is sent.
@@ -193,13 +224,11 @@ impl InputReading {
 
 /// Returns the time to read an input. Without a prompt cache the history takes none, as providers keep the prefix of a
 /// conversation. A recorded time already includes its recorded input.
-#[inline]
-fn reading_us(profile: &CompiledProfile, bill: &AttemptBill) -> f64 {
+#[inline(always)]
+pub(crate) fn reading_us(profile: &CompiledProfile, bill: &AttemptBill) -> f64 {
     let parts = &bill.parts;
     let (fresh, cached) = match (&profile.latency, profile.tokens.cache_lifetime) {
-        (CallTime::Recorded { .. }, _) => {
-            (parts.reading.saturating_add(parts.briefing).saturating_add(parts.messages), 0)
-        }
+        (CallTime::Recorded, _) => (parts.reading.saturating_add(parts.briefing).saturating_add(parts.messages), 0),
         (_, Some(_)) => (bill.input_tokens - bill.cached_tokens, bill.cached_tokens),
         (_, None) => {
             let new = bill.input_tokens - parts.history;

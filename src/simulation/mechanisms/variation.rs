@@ -4,7 +4,6 @@ use crate::engine::{IdVec, Purpose, Sampler, Samplers};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
-use crate::simulation::sizing::Size;
 use crate::team::AgentId;
 
 const RUN_ENTITY: u64 = 0;
@@ -44,7 +43,7 @@ impl LatencyVariation {
     }
 
     #[inline]
-    pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, size: &mut Size) {
+    pub(crate) fn factor(&self, cx: &Context<'_>, id: AttemptId) -> f64 {
         let attempt = &cx.world.attempts[id];
         let own = cx.model.profile(attempt.agent).effects.call.as_ref().map_or(1.0, |sampler| {
             let draws = if attempt.tasks.is_empty() {
@@ -54,7 +53,7 @@ impl LatencyVariation {
             };
             sampler.at(draws.nth(CALL_EFFECT))
         });
-        size.call_us *= self.of_agent[attempt.agent] * self.of_round[cx.model.profile_index(attempt.agent)] * own;
+        self.of_agent[attempt.agent] * self.of_round[cx.model.profile_index(attempt.agent)] * own
     }
 }
 

@@ -129,7 +129,7 @@ impl Handlers {
         let view = View { me, team, board: copy.unwrap_or(&team.board), local: &before };
         cx.architecture.on(&view, &mut self.locals[me.index()], event, &mut self.outbox);
         if let Some(description) = cx.architecture.violation(&view, &self.locals[..cx.model.agents()]) {
-            cx.observer.violation(&description);
+            cx.observer.as_dyn().violation(&description);
             self.is_violated = true;
         }
         if self.local(me).term != before.term {

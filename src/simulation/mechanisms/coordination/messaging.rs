@@ -2,9 +2,9 @@
 
 use std::ops::ControlFlow::{Break, Continue};
 
-use crate::record::MessageStage;
 use crate::record::{Incident, IncidentKind};
 use crate::record::{Message, StepKind, TaskEventKind};
+use crate::record::{MessageStage, Transmission};
 use crate::simulation::attempt::{Gate, Hold};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
@@ -60,6 +60,7 @@ impl Coordination {
     }
 
     /// Sends a message about tasks that the sender has just changed on the board.
+    #[inline(always)]
     fn announce(
         &mut self,
         cx: &mut Context<'_>,
@@ -68,9 +69,18 @@ impl Coordination {
         tasks: &[TaskId],
     ) {
         let message = ProtocolMessage { from, ..ProtocolMessage::new(topic).about(tasks[0]) };
-        if self.is_trivial(cx.world) {
-            return hand_deliver(cx, to, message);
-        }
+        if self.is_active { self.announce_remotely(cx, to, message, tasks) } else { hand_deliver(cx, to, message) }
+    }
+
+    #[cold]
+    fn announce_remotely(
+        &mut self,
+        cx: &mut Context<'_>,
+        to: Option<AgentId>,
+        message: ProtocolMessage,
+        tasks: &[TaskId],
+    ) {
+        let from = message.from;
         self.boards.publish(cx, Some(from));
         if let Some(copies) = &mut self.boards.copies {
             for &task in tasks {
@@ -111,16 +121,17 @@ impl Coordination {
     /// Commits a lead's assignments. Tasks that are still unowned change hands, and each new owner gets one message.
     pub(super) fn assign(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let lead = cx.world.attempts[id].agent;
-        let mut assignments = std::mem::take(&mut cx.world.attempts[id].assignments);
-        assignments.retain(|&(task, to)| self.give(cx, lead, task, to));
+        let assignments = std::mem::take(&mut cx.world.attempts[id].assignments);
+
         let mut granted = std::mem::take(&mut self.granted);
-        granted.resize(cx.model.agents(), Vec::new());
         for &(task, to) in &assignments {
-            granted[to.index()].push(task);
+            if self.give(cx, lead, task, to) {
+                granted[to.index()].push(task);
+            }
         }
-        for &(_, to) in &assignments {
+        for &(task, to) in &assignments {
             let tasks = &mut granted[to.index()];
-            if !tasks.is_empty() {
+            if tasks.first() == Some(&task) {
                 self.announce(cx, (lead, Some(to)), Topic::Assignment, tasks);
                 tasks.clear();
             }
@@ -129,7 +140,7 @@ impl Coordination {
     }
 
     /// Reports the outcome of a task to whoever the protocol names.
-    pub(super) fn report(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+    pub(crate) fn report(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
         let to = match (cx.model.spec().reports, self.view(cx.world, agent).team.lead) {
             (Reports::Lead, Some(lead)) if lead != agent => Some(lead),
             (Reports::Team, _) if cx.model.agents() > 1 => None,
@@ -204,6 +215,7 @@ impl Coordination {
     }
 
     /// Lets the members of the protocol handle events until none is left. Returns true if there were any.
+    #[cold]
     pub(super) fn handle_events(&mut self, cx: &mut Context<'_>) -> bool {
         self.boards.publish(cx, None);
         if !self.is_board_placed {
@@ -258,6 +270,7 @@ impl Coordination {
     }
 
     /// Assigns a task. Returns false if somebody has it, or if the agent leads by now.
+    #[inline(always)]
     fn give(&mut self, cx: &mut Context<'_>, by: AgentId, task: TaskId, to: AgentId) -> bool {
         if cx.world.team.lead == Some(to) {
             return false;
@@ -286,20 +299,21 @@ impl Coordination {
     }
 }
 
+#[inline(always)]
 fn put_in_inbox(cx: &mut Context<'_>, agent: AgentId) {
     cx.world.team.mail.send(agent);
     cx.world.wait_sets.signal_message(agent);
 }
 
 /// Does what the transport does with a message that arrives at once and only needs to be counted.
+#[inline(always)]
 fn hand_deliver(cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMessage) {
     let (from, at, agents) = (message.from, cx.now(), cx.model.agents() as u32);
     cx.observer.message(&Message { from, to, deliveries: if to.is_some() { 1 } else { agents - 1 }, at });
     let recipients = to.map_or(0..agents, |to| to.get()..to.get() + 1).map(AgentId::new);
     for to in recipients.filter(|&other| to.is_some() || other != from) {
-        let letter = Letter::new(LetterKind::Mail, to, message, at);
-        letter.record(cx, MessageStage::Sent);
-        letter.record(cx, MessageStage::Delivered);
+        cx.observer.transmission(&Transmission { stage: MessageStage::Sent, message, to, sent: at, at });
+        cx.observer.transmission(&Transmission { stage: MessageStage::Delivered, message, to, sent: at, at });
         put_in_inbox(cx, to);
     }
 }

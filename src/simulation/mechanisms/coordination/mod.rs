@@ -33,13 +33,13 @@ use std::hash::{Hash, Hasher};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{AttemptVerdict, Gate, Outcome};
+use crate::simulation::attempt::{AttemptVerdict, Gate};
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, CoordinationEvent};
 use crate::simulation::model::Model;
 use crate::simulation::world::World;
 use crate::team::network::BoardPlacement;
-use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Reports, Status, View, WaitFor};
+use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Status, View, WaitFor};
 use crate::workload::TaskId;
 use boards::Boards;
 use detector::Detector;
@@ -66,6 +66,8 @@ pub(in crate::simulation) struct Coordination {
     replicas: Option<Replicas>,
     /// Until then every message arrives at once, and no optional part has anything to do.
     trivial_until: Time,
+    /// Set from then on.
+    is_active: bool,
     /// Until then no message is late, lost or omitted.
     reliable_until: Time,
     // Buffers, which are empty between hooks.
@@ -93,18 +95,27 @@ impl Coordination {
             placement: model.scenario().extensions().board,
             contacts: Contacts::default(),
             is_board_placed: false,
+            is_active: false,
             handlers,
             detector,
             replicas,
 
             commands: Vec::new(),
-            granted: Vec::new(),
+            granted: vec![Vec::new(); model.agents()],
         }
     }
 
-    #[inline]
-    fn is_trivial(&self, world: &World) -> bool {
-        world.team.now < self.trivial_until
+    /// Returns true if the hooks have to run from now on.
+    pub(crate) fn activate(&mut self, now: Time) -> bool {
+        let is_due = now >= self.trivial_until;
+        if is_due {
+            self.is_active = true;
+        }
+        is_due
+    }
+
+    pub(crate) fn is_active(&self) -> bool {
+        self.is_active
     }
 
     /// Adopts the assignments that runs start with.
@@ -117,6 +128,7 @@ impl Coordination {
             // The explorer may suspect anybody.
             self.trivial_until = Time::ZERO;
         }
+        self.is_active = false;
         if self.trivial_until == Time::MAX {
             return;
         }
@@ -191,7 +203,7 @@ impl Coordination {
     /// Spreads the harness's changes and lets the protocol handle its events. Returns true if there were any events.
     #[inline(always)]
     pub(in crate::simulation) fn settle(&mut self, cx: &mut Context<'_>) -> bool {
-        !self.is_trivial(cx.world) && self.handle_events(cx)
+        self.is_active && self.handle_events(cx)
     }
 
     pub(in crate::simulation) fn begin_round(&mut self, cx: &mut Context<'_>) {
@@ -203,7 +215,8 @@ impl Coordination {
     #[inline(always)]
     pub(in crate::simulation) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
         let mut view = View::of_all(member, &world.team);
-        if !self.is_trivial(world) {
+        if self.is_active {
+            std::hint::cold_path();
             view.team = self.boards.split.team(member).unwrap_or(view.team);
             view.board = self.boards.of(world, member).unwrap_or(view.board);
             view.local = self.handlers.as_ref().map_or(view.local, |handlers| handlers.local(member));
@@ -212,14 +225,16 @@ impl Coordination {
     }
 
     /// Returns true if agents may see another board than the true one.
+    #[inline]
     pub(in crate::simulation) fn has_copies(&self) -> bool {
         self.boards.copies.is_some() || self.placement == BoardPlacement::Available
     }
 
-    /// Returns true if an idle agent could work once a message arrives.
+    /// Returns true if an idle agent could work, or the run could end, once a message arrives.
     pub(in crate::simulation) fn awaits_message(&self, world: &World, agent: AgentId) -> bool {
-        if world.team.now < self.reliable_until {
-            return false;
+        let is_diverged = world.team.board.all_done() && !self.is_converged();
+        if is_diverged || world.team.now < self.reliable_until {
+            return is_diverged;
         }
         let view = self.view(world, agent);
         self.contacts.of(agent).is_none()
@@ -232,29 +247,29 @@ impl Coordination {
     }
 
     /// Returns true once the protocol has broken one of its own invariants, which ends the run.
+    #[inline]
     pub(in crate::simulation) fn is_violated(&self) -> bool {
-        self.handlers.as_ref().is_some_and(Handlers::is_violated)
+        self.is_active && self.handlers.as_ref().is_some_and(Handlers::is_violated)
     }
 
     /// Lets a free agent read the protocol's messages. If that takes a call, returns how many messages the call writes.
-    #[inline]
     pub(in crate::simulation) fn begin_discussion(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<u32> {
         self.handlers.as_mut()?.begin_discussion(cx, agent, self.boards.of(cx.world, agent))
     }
 
     /// Asks the protocol what a free agent does next.
-    #[inline]
+    #[inline(always)]
     pub(in crate::simulation) fn decide(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
-        if self.is_trivial(cx.world) { self.ask(cx, agent) } else { self.decide_remotely(cx, agent) }
+        if self.is_active { self.decide_remotely(cx, agent) } else { self.ask(cx, agent) }
     }
 
-    #[inline]
+    #[inline(always)]
     fn ask(&self, cx: &Context<'_>, agent: AgentId) -> Action {
         let mut draws = cx.world.agents[agent].choice;
         cx.architecture.decide(&self.view(cx.world, agent), &mut draws)
     }
 
-    #[inline(never)]
+    #[cold]
     fn decide_remotely(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
         self.boards.publish(cx, None);
         if self.contacts.of(agent).is_none() {
@@ -283,11 +298,7 @@ impl Coordination {
         }
     }
 
-    #[inline]
     pub(in crate::simulation) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        if self.is_trivial(cx.world) {
-            return;
-        }
         let agent = cx.world.attempts[id].agent;
         self.handlers.iter_mut().for_each(Handlers::note_step);
         if let Some(task) = cx.world.attempts[id].work() {
@@ -299,11 +310,11 @@ impl Coordination {
     }
 
     /// Returns whether an attempt has read the update of a task, or `None` if there are no replicas.
+    #[inline]
     pub(in crate::simulation) fn has_seen(&self, id: AttemptId, task: TaskId) -> Option<bool> {
         self.replicas.as_ref().map(|replicas| replicas.has_seen(id, task))
     }
 
-    #[inline]
     pub(in crate::simulation) fn on_write(
         &mut self,
         cx: &mut Context<'_>,
@@ -314,17 +325,10 @@ impl Coordination {
         self.replicas.iter_mut().for_each(|replicas| replicas.write(cx, agent, task, is_partial));
     }
 
-    /// Returns true if attempts may have to wait for messages.
-    pub(in crate::simulation) fn has_gates(&self) -> bool {
-        self.reliable_until < Time::MAX
-    }
-
-    #[inline]
     pub(in crate::simulation) fn before_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         self.run_errand(cx, id, Leg::Request)
     }
 
-    #[inline]
     pub(in crate::simulation) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         self.run_errand(cx, id, Leg::Result)?;
         self.boards.split.before_commit(cx, id);
@@ -344,7 +348,6 @@ impl Coordination {
         }
     }
 
-    #[inline]
     pub(in crate::simulation) fn on_verdict(
         &mut self,
         cx: &mut Context<'_>,
@@ -352,7 +355,7 @@ impl Coordination {
         task: TaskId,
         verdict: AttemptVerdict,
     ) {
-        if verdict == AttemptVerdict::Rejected && !self.is_trivial(cx.world) {
+        if verdict == AttemptVerdict::Rejected {
             self.report_rejection(cx, agent, task);
         }
         if verdict == AttemptVerdict::Lost {
@@ -365,16 +368,9 @@ impl Coordination {
         }
         let is_accepted = verdict == AttemptVerdict::Accepted;
         self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
-        if is_accepted && cx.model.spec().reports != Reports::Nobody {
-            self.report(cx, agent, task);
-        }
     }
 
-    #[inline]
-    pub(in crate::simulation) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, _outcome: Outcome) {
-        if self.is_trivial(cx.world) {
-            return;
-        }
+    pub(in crate::simulation) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let agent = cx.world.attempts[id].agent;
         if let Some(handlers) = &mut self.handlers {
             handlers.note_step();
@@ -396,7 +392,7 @@ impl Coordination {
     pub(in crate::simulation) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         self.detector.iter_mut().for_each(|detector| detector.on_recover(cx, agent));
         self.handlers.iter_mut().for_each(|handlers| handlers.on_recover(agent));
-        if !self.is_trivial(cx.world) {
+        if self.is_active {
             cx.world.progress.note_timer(cx.world.team.now);
         }
     }

@@ -61,10 +61,12 @@ impl BoardSplit {
     }
 
     /// Returns the team as a member's side sees it.
+    #[inline]
     pub(super) fn team(&self, member: AgentId) -> Option<&SharedState> {
         self.side_of.get(member.index()).map(|&side| &self.sides[side])
     }
 
+    #[inline]
     pub(super) fn replica(&mut self, member: AgentId) -> Option<&mut Board> {
         self.side_of.get(member.index()).map(|&side| &mut self.sides[side].board)
     }

@@ -3,7 +3,6 @@
 
 use crate::engine::{IdSet, IdVec, Samplers, Time};
 use crate::record::IncidentKind;
-use crate::simulation::attempt::PlannedTask;
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, Timer};
 use crate::simulation::model::Model;
@@ -89,10 +88,10 @@ impl Hedging {
     }
 
     /// Returns true for a second attempt on a task that another agent holds.
-    pub(crate) fn needs_no_claim(&self, board: &Board, agent: AgentId, planned: PlannedTask) -> bool {
-        self.is_hedged(planned.task)
-            && board.version(planned.task) == planned.seen
-            && matches!(board.status(planned.task), Status::Claimed(other) | Status::Assigned(other) if other != agent)
+    pub(crate) fn needs_no_claim(&self, board: &Board, agent: AgentId, task: TaskId, seen: u32) -> bool {
+        self.is_hedged(task)
+            && board.version(task) == seen
+            && matches!(board.status(task), Status::Claimed(other) | Status::Assigned(other) if other != agent)
     }
 
     /// Cancels the rivals of a hedged attempt. Agents that merely race for a task know nothing of each other.

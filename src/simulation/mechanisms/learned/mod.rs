@@ -308,3 +308,8 @@ fn latency_ratio(recorded: &RecordedCall, call_model: &CallModel, files: f64, is
     let once = f64::from(recorded.files).max(1.0) / f64::from(distinct);
     call_model.typical_s(files * once.max(1.0)) / call_model.typical_s(f64::from(recorded.files))
 }
+
+/// Returns true if an agent follows a learned policy. A lead follows its protocol.
+pub(super) fn controls(cx: &Context<'_>, agent: AgentId) -> bool {
+    cx.world.team.lead != Some(agent) && cx.model.profile(agent).policy.is_some()
+}

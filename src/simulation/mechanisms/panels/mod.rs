@@ -21,7 +21,8 @@ use crate::simulation::world::{KernelEffect, World};
 use crate::team::{AgentId, Agreement, QualityControl, Status, Verification, VerifiedAt, Verifier};
 use crate::workload::TaskId;
 use quality::QualityState;
-use seats::{Duty, Eligible, PanelId, Request, Seats};
+pub(crate) use seats::PanelId;
+use seats::{Duty, Eligible, Request, Seats};
 use tally::Tally;
 
 #[derive(Clone, Debug)]
@@ -59,10 +60,12 @@ impl Panels {
         self.quality.iter_mut().for_each(QualityState::reset);
     }
 
+    #[inline]
     pub(crate) fn has_vacancy(&self) -> bool {
         self.seats.iter().rev().any(|panel| (panel.members.len() as u32) < panel.request.seats)
     }
 
+    #[inline]
     pub(crate) fn seat_for(&self, world: &World, agent: AgentId) -> Option<PanelId> {
         self.seats.find(world, agent)
     }
@@ -72,7 +75,7 @@ impl Panels {
         let (attempt, Request { duty, task, author, .. }) = (&mut cx.world.attempts[id], self.seats[panel].request);
         self.seats[panel].members.push((attempt.agent, Some(id)));
         *self.roles.entry(id) = PanelRole { panel: Some(panel), ..PanelRole::default() };
-        (attempt.task, attempt.client) = (task, Some(author));
+        (attempt.kind, attempt.task, attempt.client) = (StepKind::Review, task, Some(author));
         if duty == Duty::Answer {
             let (seen, ordinal) = cx.world.team.board.start(task);
             let intent = Intent { writes: false, claims: false, completes: false };
@@ -83,8 +86,8 @@ impl Panels {
 
     /// Sizes a review, or adds the author's own check to its work.
     #[inline(never)]
-    pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, size: &mut Size) {
-        let Some(rules) = &cx.model.scenario().mechanisms.quality.verification else { return };
+    pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, mut size: Size) -> Size {
+        let Some(rules) = &cx.model.scenario().mechanisms.quality.verification else { return size };
         let (attempt, share) = (&cx.world.attempts[id], |tokens: u32| (f64::from(tokens) * rules.cost) as u32);
         if attempt.kind == StepKind::Work && rules.by == Verifier::Author && rules.at == VerifiedAt::Each {
             size.call_us *= 1.0 + rules.cost;
@@ -97,12 +100,10 @@ impl Panels {
                 (subject.map(|id| &cx.world.attempts[id]), [PlannedTask { task, ..PlannedTask::default() }]);
             let (tasks, ordinal) = subject.map_or((&alone[..], 0), |subject| (&subject.tasks[..], subject.ordinal));
             let work = sizing::work(cx, attempt.agent, tasks, ordinal, 1.0, 0);
-            *size = Size {
-                call_us: work.call_us * rules.cost,
-                tool_us: work.tool_us * rules.cost,
-                output_tokens: share(work.output_tokens),
-            };
+            (size.call_us, size.tool_us) = (work.call_us * rules.cost, work.tool_us * rules.cost);
+            size.output_tokens = share(work.output_tokens);
         }
+        size
     }
 
     /// Opens the vote on work that starts. Its author takes the first seat.
@@ -212,6 +213,7 @@ impl Panels {
     }
 
     /// Returns whether a vote chose the right answer, if there was one. It covers the first task of an attempt.
+    #[inline]
     pub(crate) fn voted_right(&self, id: AttemptId, index: usize) -> Option<bool> {
         self.roles[id].vote.filter(|_| index == 0).map(|vote| vote == Tally::Decided(0))
     }
@@ -221,7 +223,7 @@ impl Panels {
     }
 
     /// Returns true if a vote or a review rejects a task whose output is `right` or not.
-    #[inline(never)]
+    #[cold]
     pub(crate) fn sends_back(&self, cx: &Context<'_>, id: AttemptId, index: usize, right: bool) -> bool {
         let task = cx.world.attempts[id].tasks[index].task;
         index == 0 && self.roles[id].vote == Some(Tally::Undecided)
@@ -229,7 +231,7 @@ impl Panels {
     }
 
     /// Notes an accepted output. Returns true if one of its inputs makes it wrong.
-    #[inline(never)]
+    #[cold]
     pub(crate) fn inherits_error(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId, right: bool) -> bool {
         self.quality.as_mut().is_some_and(|quality| quality.accept(cx, task, author, right))
     }

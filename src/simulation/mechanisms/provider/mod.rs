@@ -155,7 +155,8 @@ impl ProviderState {
         self.budget.clear();
     }
 
-    pub(in crate::simulation) fn on_start(&mut self, _cx: &mut Context<'_>, id: AttemptId) {
+    #[inline(always)]
+    pub(in crate::simulation) fn on_start(&mut self, id: AttemptId) {
         *self.calls.entry(id) = Call::default();
     }
 
@@ -178,10 +179,16 @@ impl ProviderState {
         if allowed == now { self.submit(cx, id) } else { Break(self.back_off(cx, id, allowed, Phase::Held(request))) }
     }
 
-    /// Returns how long the first call of an attempt takes, if all its calls take `time`.
-    pub(in crate::simulation) fn first_call(&mut self, cx: &Context<'_>, id: AttemptId, time: Time) -> Time {
-        self.calls[id].time_left = time;
-        self.calls[id].take_time(cx.world.attempts[id].bill.calls)
+    /// Returns the time of the calls of a tool loop after the first, apart from the time `under_locks`.
+    #[inline(always)]
+    pub(crate) fn later_calls(&mut self, cx: &Context<'_>, id: AttemptId, under_locks: Time) -> Time {
+        let bill = &cx.world.attempts[id].bill;
+        if bill.calls <= 1 {
+            return Time::ZERO;
+        }
+        self.calls[id].time_left = bill.latency - under_locks;
+        self.calls[id].take_time(bill.calls);
+        self.calls[id].time_left
     }
 
     /// Sends the next call of a tool loop, and holds the attempt while that takes.

@@ -1,0 +1,96 @@
+//! An arena that reuses its slots.
+
+use std::ops::{Index, IndexMut};
+
+use crate::engine::{Id, IdVec};
+
+const NONE: u32 = u32::MAX;
+
+/// Values with ids of type `K`. Unlike in the `slab` crate, a released slot keeps its value, so the next user inherits
+/// its buffers and a warm run does not allocate.
+#[derive(Clone, Debug)]
+pub(crate) struct Slab<K, T> {
+    /// Each value, and if it is released, the slot that was released before it.
+    slots: IdVec<K, (T, u32)>,
+    last_released: u32,
+    /// The number of slots acquired since [`Slab::clear`].
+    used: u32,
+}
+
+impl<K, T> Default for Slab<K, T> {
+    fn default() -> Slab<K, T> {
+        Slab { slots: IdVec::default(), last_released: NONE, used: 0 }
+    }
+}
+
+impl<K: Id, T: Clone + Default> Slab<K, T> {
+    pub(crate) fn clear(&mut self) {
+        (self.last_released, self.used) = (NONE, 0);
+    }
+
+    /// Returns a free slot with whatever it last held.
+    #[inline(always)]
+    pub(crate) fn acquire(&mut self) -> (K, &mut T) {
+        let id = K::new(self.last_released);
+        if id.index() >= self.slots.len() {
+            std::hint::cold_path();
+            let id = K::new(self.used);
+            self.used += 1;
+            return (id, &mut self.slots.entry(id).0);
+        }
+        let (value, earlier) = &mut self.slots[id];
+        self.last_released = *earlier;
+        (id, value)
+    }
+
+    /// Frees a slot that is in use, and returns its value.
+    #[inline(always)]
+    pub(crate) fn release(&mut self, id: K) -> &mut T {
+        let (value, earlier) = &mut self.slots[id];
+        *earlier = std::mem::replace(&mut self.last_released, id.get());
+        value
+    }
+
+    /// Returns the ids acquired since [`Slab::clear`], including released ones.
+    #[inline]
+    pub(crate) fn ids(&self) -> impl Iterator<Item = K> + use<K, T> {
+        (0..self.used).map(K::new)
+    }
+}
+
+impl<K: Id, T> Index<K> for Slab<K, T> {
+    type Output = T;
+    #[inline(always)]
+    fn index(&self, id: K) -> &T {
+        &self.slots[id].0
+    }
+}
+
+impl<K: Id, T> IndexMut<K> for Slab<K, T> {
+    #[inline(always)]
+    fn index_mut(&mut self, id: K) -> &mut T {
+        &mut self.slots[id].0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    crate::engine::id! {
+        #[allow(dead_code, unreachable_pub)]
+        SlotId
+    }
+
+    #[test]
+    fn reuses_the_latest_released_slot_with_its_value() {
+        let mut slab = Slab::<SlotId, u32>::default();
+        (10..13).for_each(|value| *slab.acquire().1 = value);
+        assert_eq!([0, 2].map(|id| *slab.release(SlotId::new(id))), [10, 12]);
+        assert_eq!([(); 3].map(|()| *slab.acquire().1), [12, 10, 0]);
+        assert_eq!(slab.ids().count(), 4);
+        slab.release(SlotId::new(1));
+        slab.clear();
+        assert_eq!(slab.acquire(), (SlotId::new(0), &mut 10));
+    }
+}

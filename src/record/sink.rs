@@ -1,0 +1,58 @@
+//! Where the simulator sends its entries.
+
+#![expect(clippy::inline_always, reason = "lets the compiler drop the parts of an entry that `Stats` ignores")]
+
+use crate::record::entry::{InputParts, Message, Round, Service, Start, Step, TaskEvent, TestRun, Wait, Write};
+use crate::record::incident::Incident;
+use crate::record::observer::Observer;
+use crate::record::stats::Stats;
+use crate::record::transmission::Transmission;
+use crate::team::AgentId;
+
+/// An observer. Sweeps and forecasts only use [`Stats`], which is therefore called without dynamic dispatch.
+pub(crate) enum Sink<'a> {
+    Stats(&'a mut Stats),
+    Other(&'a mut dyn Observer),
+}
+
+/// Forwards methods of [`Observer`]. Only the copy for a trait object needs a place in memory.
+macro_rules! forward {
+    ($($method:ident($($agent:ident,)? &$entry:ty)),*) => {
+        $(#[inline(always)]
+        pub(crate) fn $method(&mut self, $($agent: AgentId,)? entry: &$entry) {
+            match self {
+                Sink::Stats(stats) => stats.$method($($agent,)? entry),
+                Sink::Other(other) => {
+                    std::hint::cold_path();
+                    other.$method($($agent,)? &{ *entry });
+                }
+            }
+        })*
+    };
+}
+
+impl Sink<'_> {
+    forward!(start(&Start), task(&TaskEvent), write(&Write), test(&TestRun), input(agent, &InputParts));
+    forward!(message(&Message), transmission(&Transmission), incident(&Incident));
+    forward!(wait(&Wait), service(&Service), round(&Round));
+
+    /// Records a step. `tasks` gives the field of that name, which [`Stats`] ignores.
+    #[inline(always)]
+    pub(crate) fn step(&mut self, step: &Step, tasks: impl FnOnce() -> u32) {
+        match self {
+            Sink::Stats(stats) => stats.step(step),
+            Sink::Other(other) => {
+                std::hint::cold_path();
+                other.step(&Step { tasks: tasks(), ..*step });
+            }
+        }
+    }
+
+    /// Returns the observer, for rare entries.
+    pub(crate) fn as_dyn(&mut self) -> &mut dyn Observer {
+        match self {
+            Sink::Stats(stats) => *stats,
+            Sink::Other(other) => *other,
+        }
+    }
+}
