@@ -127,6 +127,7 @@ impl Assigner {
 
     /// Each ready task in list order to the first free worker that can do it, `most` tasks in all. A worker whose attempt
     /// on the task was rejected last comes after the others.
+    #[inline]
     fn each_free(&mut self, view: &View<'_>, most: usize) {
         for task in view.ready_for_anyone().iter() {
             if self.assigned.len() == most || self.workers.is_empty() {

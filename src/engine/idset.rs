@@ -182,7 +182,23 @@ impl<K: Id> IdSet<K> {
     /// Adds the ids of a word whose bits are set in `bits`.
     #[inline(always)]
     pub fn insert_all(&mut self, word: usize, bits: u64) {
-        if word == 0 { self.first |= bits } else { change(&mut self.more, word, bits, 0) }
+        if word == 0 {
+            self.first |= bits;
+        } else if bits != 0 {
+            change(&mut self.more, word, bits, 0);
+        }
+    }
+
+    /// Removes the ids of a word whose bits are set in `bits`, and returns those that were in the set.
+    #[inline(always)]
+    pub(crate) fn take_all(&mut self, word: usize, bits: u64) -> u64 {
+        let taken = self.word(word) & bits;
+        if word == 0 {
+            self.first ^= taken;
+        } else if taken != 0 {
+            change(&mut self.more, word, 0, taken);
+        }
+        taken
     }
 
     /// Removes `id`.
@@ -210,7 +226,7 @@ impl<K: Id> IdSet<K> {
     /// Returns true if the set is empty.
     #[inline(always)]
     pub fn is_empty(&self) -> bool {
-        self.first == 0 && (self.more.is_empty() || self.more[index_start(&self.more)..].iter().all(|&word| word == 0))
+        self.first == 0 && (self.more.is_empty() || next_common(&self.more, &self.more, 0).is_none())
     }
 
     /// Returns the number of elements.
@@ -334,11 +350,20 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
         word >> id.bit() & 1 == 1
     }
 
+    /// Returns true if a row has an element of `set`, which has the same capacity.
+    #[inline(always)]
+    pub(crate) fn meets(&self, row: R, set: &IdSet<K>) -> bool {
+        self.first[row] & set.first != 0
+            || self.width > 0 && self.sparse(row).first_common_beyond(set.sparse()).is_some()
+    }
+
     /// Removes all elements of a row.
+    #[inline]
     pub fn clear_row(&mut self, row: R) {
         self.first[row] = 0;
-        let start = row.index() * self.width;
-        self.more[start..start + self.width].fill(0);
+        if self.width > 0 {
+            self.more[row.index() * self.width..][..self.width].fill(0);
+        }
     }
 
     /// Removes all elements of all rows.

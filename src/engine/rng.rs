@@ -53,14 +53,17 @@ const fn fold(a: u64, b: u64) -> u64 {
 }
 
 /// Returns a 64-bit key for a name, the same on every platform and in every version.
-pub fn key_of(name: &str) -> u64 {
+pub const fn key_of(name: &str) -> u64 {
     let bytes = name.as_bytes();
-    let seed = fold(MIX[0] ^ bytes.len() as u64, MIX[1]);
-    bytes.chunks(8).fold(seed, |state, chunk| {
-        let mut word = [0; 8];
-        word[..chunk.len()].copy_from_slice(chunk);
-        fold(state ^ u64::from_le_bytes(word) ^ MIX[2], STEP ^ state)
-    })
+    let (mut state, mut word, mut at) = (fold(MIX[0] ^ bytes.len() as u64, MIX[1]), 0, 0);
+    while at < bytes.len() {
+        word |= (bytes[at] as u64) << (at % 8 * 8);
+        at += 1;
+        if at % 8 == 0 || at == bytes.len() {
+            (state, word) = (fold(state ^ word ^ MIX[2], STEP ^ state), 0);
+        }
+    }
+    state
 }
 
 /// Keys of one replication, one a purpose.
@@ -201,6 +204,10 @@ impl Bernoulli {
     #[inline]
     pub const fn is_possible(self) -> bool {
         self.0 != 0
+    }
+
+    pub(crate) const fn is_certain(self) -> bool {
+        self.0 == 1 << 63
     }
 
     /// Returns the outcome for these random bits.

@@ -370,9 +370,11 @@ impl Metrics {
         ]);
         self.add_rare(&mut digest);
         // By name, so that a new kind of incident changes no digest.
-        for (row, &count) in INCIDENTS.iter().zip(self.incidents.all()).filter(|(_, count)| **count > 0) {
-            digest.add_text(row.name);
-            digest.add(u64::from(count));
+        if self.incidents != IncidentCounts::default() {
+            for (row, &count) in INCIDENTS.iter().zip(self.incidents.all()).filter(|(_, count)| **count > 0) {
+                digest.add_text(row.name);
+                digest.add(u64::from(count));
+            }
         }
         if self.staleness_s > 0.0 || self.convergence_s > 0.0 {
             digest.add_all([self.staleness_s.to_bits(), self.convergence_s.to_bits()]);

@@ -46,6 +46,7 @@ impl<'a> Context<'a> {
     }
 
     /// Queues an effect.
+    #[inline(always)]
     pub(crate) fn defer(&mut self, effect: KernelEffect) {
         self.world.effects.push_back(effect);
     }

@@ -9,6 +9,11 @@ id! {
     AttemptId
 }
 
+id! {
+    /// Identity of a message in flight.
+    LetterId
+}
+
 /// The input of one step of the simulator.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[repr(u8)]
@@ -59,10 +64,10 @@ impl Timer {
 /// Events of the network and of everything that runs over it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum CoordinationEvent {
-    Delivery(u32),
-    Loss(u32),
-    Duplication(u32),
-    Lie(u32),
+    Delivery(LetterId),
+    Loss(LetterId),
+    Duplication(LetterId),
+    Lie(LetterId),
     Judgement { agent: AgentId, is_silent: bool },
     NetworkChange,
     Renewal(AgentId),

@@ -89,6 +89,7 @@ pub(super) fn send(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
         Continue(reply_at) => {
             cx.world.attempts[id].stage = Stage::Calling;
             cx.resume_at(id, reply_at);
+            m.on_wait(cx, id, reply_at);
         }
         Break(reason) => hold(cx, m, id, reason),
     }
@@ -107,10 +108,14 @@ fn advance(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     }
 }
 
+#[inline(always)]
 fn hold(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, reason: Hold) {
     match reason {
-        Hold::Until(at) => cx.resume_at(id, at),
-        Hold::Blocked => {}
+        Hold::Until(at) => {
+            cx.resume_at(id, at);
+            m.on_wait(cx, id, at);
+        }
+        Hold::Blocked => m.on_wait(cx, id, Time::MAX),
         Hold::Finish(outcome) => abort(cx, m, id, outcome),
     }
 }
@@ -239,7 +244,8 @@ fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, held_up: Opti
             cx.observer.service(&Service { end: service.end.min(now), ..*service });
         }
     }
-    if bill.parts != InputParts::default() {
+    let InputParts { reading, briefing, messages, history, cache_write } = bill.parts;
+    if reading | briefing | messages | history | cache_write != 0 {
         cx.observer.input(agent, &bill.parts);
     }
     world.progress.note_step(attempt.kind, now);

@@ -1,6 +1,5 @@
 //! Attributes idle time: at every moment an idle agent waits for exactly one cause. This never changes a run.
 
-use std::cell::OnceCell;
 use std::hint::cold_path;
 
 use crate::engine::Time;
@@ -14,13 +13,6 @@ use crate::workload::TaskId;
 
 /// The facts about the whole team that causes depend on. They are attributed anew when one changes.
 pub(super) type Phase = u8;
-
-/// Answers that are the same for all agents, computed at most once per update.
-#[derive(Default)]
-struct Shared {
-    bottleneck: OnceCell<Option<(u32, bool)>>,
-    is_locked_out: OnceCell<bool>,
-}
 
 /// Ends and records the wait of an agent, if it has one.
 #[inline(always)]
@@ -42,7 +34,7 @@ pub(super) fn close(observer: &mut Sink<'_>, agent: AgentId, state: &mut AgentSt
 
 /// Attributes the wait of one idle agent from now on.
 pub(super) fn note(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId) {
-    set(cx, agent, cause(cx, m, agent, &Shared::default()));
+    set(cx, agent, cause(cx, m, agent));
 }
 
 /// Attributes the waits of all idle agents, if the situation differs from the `last` one.
@@ -65,10 +57,18 @@ pub(super) fn update(cx: &mut Context<'_>, m: &Mechanisms, last: &mut Option<Pha
 
 #[inline(never)]
 fn note_all(cx: &mut Context<'_>, m: &Mechanisms) {
-    let shared = Shared::default();
+    // Workers that own nothing, and see and can do the same, all wait for the same thing.
+    let (are_alike, mut common) = (!m.coordination.is_active() && cx.graph().skills().is_empty(), None);
     for agent in cx.agents() {
-        if cx.world.agents[agent].running.is_none() {
-            set(cx, agent, cause(cx, m, agent, &shared));
+        let (state, team) = (&cx.world.agents[agent], &cx.world.team);
+        if state.running.is_some() {
+            continue;
+        }
+        if are_alike && !state.is_down() && team.lead != Some(agent) && View::of_all(agent, team).mine().is_empty() {
+            let cause = *common.get_or_insert_with(|| behind_queue(cx, m, cause_in_pool(cx, m, agent)));
+            set(cx, agent, cause);
+        } else {
+            note(cx, m, agent);
         }
     }
 }
@@ -105,7 +105,7 @@ fn set(cx: &mut Context<'_>, agent: AgentId, cause: WaitCause) {
 
 /// Returns why an agent is idle.
 #[inline(always)]
-fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, shared: &Shared) -> WaitCause {
+fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause {
     let (world, board, spec) = (&*cx.world, &cx.world.team.board, cx.model.spec());
     if world.agents[agent].is_down() {
         return if world.agents[agent].is_paused { WaitCause::Backoff } else { WaitCause::Down };
@@ -116,36 +116,45 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, shared: &Shared) -> W
     if world.team.lead == Some(agent) || spec.handlers.is_some() && world.wait_sets.awaits_message(agent) {
         return if board.all_done() { WaitCause::Nothing } else { WaitCause::Messages };
     }
-    let own = m.coordination.view(world, agent).mine();
-    if m.locks.is_some() && own.iter().any(|task| board.is_startable(task)) {
-        return WaitCause::Lock;
+    let (own, mut cause) = (m.coordination.view(world, agent).mine(), cause_in_pool(cx, m, agent));
+    if !own.is_empty() {
+        if m.locks.is_some() && (own.meets(board.startable()) || own.meets(board.barred_startable())) {
+            return WaitCause::Lock;
+        }
+        if cause == WaitCause::Nothing && (m.locks.is_some() || !own.is_within(board.barred())) {
+            cause = WaitCause::Dependencies;
+        }
     }
-    let mut cause = if spec.assigned.is_none() { cause_in_pool(cx, m, agent, shared) } else { WaitCause::Nothing };
-    if cause == WaitCause::Nothing && !own.is_empty() && (m.locks.is_some() || !own.is_within(board.barred())) {
-        cause = WaitCause::Dependencies;
-    }
-    if world.totals.detached > 0
-        && matches!(cause, WaitCause::Dependencies | WaitCause::Nothing)
-        && let Some((resource, blocks_a_task)) =
-            *shared.bottleneck.get_or_init(|| m.resources.as_ref()?.bottleneck(world))
-        && (world.totals.running == 0 || cause == WaitCause::Dependencies && blocks_a_task)
-    {
-        return WaitCause::Queue(resource);
-    }
-    cause
+    behind_queue(cx, m, cause)
+}
+
+/// Blames a resource instead of `cause`, if replies in its queue hold up the team.
+#[inline(always)]
+fn behind_queue(cx: &Context<'_>, m: &Mechanisms, cause: WaitCause) -> WaitCause {
+    let Some(resources) = m.resources.as_ref().filter(|_| cx.world.totals.detached > 0) else { return cause };
+    let is_held_up = match cause {
+        WaitCause::Dependencies => cx.world.totals.running == 0 || resources.holds_up_a_task(cx.world),
+        _ => cause == WaitCause::Nothing && cx.world.totals.running == 0,
+    };
+    is_held_up.then(|| resources.busiest()).flatten().map_or(cause, WaitCause::Queue)
 }
 
 /// Returns why an agent takes no unowned task.
 #[inline(always)]
-fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, shared: &Shared) -> WaitCause {
+fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause {
     let (team, board) = (&cx.world.team, &cx.world.team.board);
+    if cx.model.spec().assigned.is_some() {
+        return WaitCause::Nothing;
+    }
     if board.pending() == 0 {
         // Undiscovered work waits for the tasks that reveal it.
         return if cx.world.totals.hidden > 0 { WaitCause::Dependencies } else { WaitCause::Nothing };
     }
-    if !board.ready().is_empty() && !View::of_all(agent, team).ready().is_empty() {
+    if team.able.meets(agent, board.ready()) {
         return match team.lead {
-            _ if m.coordination.view(cx.world, agent).ready().is_empty() => WaitCause::Messages,
+            _ if m.coordination.is_active() && m.coordination.view(cx.world, agent).ready().is_empty() => {
+                WaitCause::Messages
+            }
             Some(_) => WaitCause::Lead,
             None if m.locks.is_some() => WaitCause::Lock,
             // The protocol leaves the task to another agent.
@@ -154,12 +163,9 @@ fn cause_in_pool(cx: &Context<'_>, m: &Mechanisms, agent: AgentId, shared: &Shar
     }
     let can_do =
         |task| board.status(task) == Status::Pending && board.is_visible(task) && team.able.contains(agent, task);
-    let is_locked_out = || board.barred().iter().any(|task| can_do(task) && board.is_startable(task));
-    let are_alike = cx.graph().skills().is_empty();
-    if m.locks.is_some() && (if are_alike { *shared.is_locked_out.get_or_init(is_locked_out) } else { is_locked_out() })
-    {
+    if m.locks.is_some() && team.able.meets(agent, board.barred_ready()) {
         WaitCause::Lock
-    } else if are_alike || TaskId::all(board.len()).any(can_do) {
+    } else if cx.graph().skills().is_empty() || TaskId::all(board.len()).any(can_do) {
         WaitCause::Dependencies
     } else {
         WaitCause::Nothing

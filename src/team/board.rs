@@ -27,7 +27,7 @@ pub use copy::TaskCell;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use crate::engine::idset::{Sparse, Words};
+use crate::engine::idset::{Sparse, Words, ones};
 use crate::engine::{BitMatrix, Id, IdSet, InlineVec, Time};
 use crate::team::AgentId;
 use crate::team::task_entry::{NOBODY, Opened, TaskEntry};
@@ -63,6 +63,9 @@ pub struct Board {
     found: Vec<(TaskId, TaskId)>,
     /// Hidden for now, as its artifacts are locked.
     barred: IdSet<TaskId>,
+    /// The barred tasks that would otherwise be ready, and startable.
+    barred_ready: IdSet<TaskId>,
+    barred_startable: IdSet<TaskId>,
     /// Set once no agent was found to have a backlog, until a task is assigned or becomes startable.
     no_backlog: OnceLock<()>,
     done: u32,
@@ -131,6 +134,8 @@ impl Board {
             latent,
             found: Vec::new(),
             barred: IdSet::empty(graph.len()),
+            barred_ready: IdSet::empty(graph.len()),
+            barred_startable: IdSet::empty(graph.len()),
             no_backlog: OnceLock::new(),
             done: 0,
             is_narrow: graph.len() <= 64,
@@ -167,6 +172,8 @@ impl Board {
         self.visible.copy_from(&self.fresh_visible);
         self.owned.copy_from(&self.fresh_owned);
         self.barred.clear();
+        self.barred_ready.clear();
+        self.barred_startable.clear();
         self.found.clear();
         self.journal.iter_mut().for_each(Vec::clear);
         self.done = 0;
@@ -279,6 +286,10 @@ impl Board {
         self.owned.sparse(agent)
     }
 
+    pub(crate) fn owners(&self) -> &BitMatrix<AgentId, TaskId> {
+        &self.owned
+    }
+
     /// Returns true if some agent owns more than one startable task. Every idle agent may ask, so "no" is cached.
     pub(crate) fn has_backlog(&self) -> bool {
         let has_two = |agent| self.owned.sparse(agent).common(self.startable.sparse()).nth(1).is_some();
@@ -320,7 +331,7 @@ impl Board {
     }
 
     /// Gives a pending task to an agent; says whether it was pending.
-    #[inline]
+    #[inline(always)]
     pub fn assign(&mut self, task: TaskId, agent: AgentId) -> bool {
         self.record(task);
         let entry = &mut self.tasks[task];
@@ -330,7 +341,7 @@ impl Board {
         entry.status = Status::Assigned(agent);
         entry.owner = agent;
         self.pending -= 1;
-        self.ready.remove(task);
+        self.pool_of(task).remove(task);
         self.owned.insert(agent, task);
         self.no_backlog = OnceLock::new();
         true
@@ -343,12 +354,9 @@ impl Board {
     }
 
     /// A step begins on a task and asks for it at once: [`Board::start`] and [`Board::claim`] in one.
-    #[inline]
     pub fn start_claiming(&mut self, task: TaskId, agent: AgentId) -> ((u32, u32), ClaimOutcome) {
-        self.record(task);
-        let entry = &mut self.tasks[task];
-        let started = entry.start();
-        (started, entry.claim((&mut self.ready, &mut self.pending), task, agent, true))
+        let started = self.start(task);
+        (started, self.claim(task, agent, started.0, true))
     }
 
     /// `agent`, which has seen the task at version `seen`, asks for it. A task that it owns is its own even while
@@ -357,12 +365,20 @@ impl Board {
     pub fn claim(&mut self, task: TaskId, agent: AgentId, seen: u32, check: bool) -> ClaimOutcome {
         self.record(task);
         let entry = &mut self.tasks[task];
-        // What changed since the decision surfaces here.
-        if entry.version == seen {
-            entry.claim((&mut self.ready, &mut self.pending), task, agent, check)
-        } else {
-            ClaimOutcome::Lost
+        match entry.status {
+            // What changed since the decision surfaces here.
+            _ if entry.version != seen => return ClaimOutcome::Lost,
+            Status::Pending if check && entry.waits_for > 0 => return ClaimOutcome::Blocked,
+            Status::Pending => {
+                self.ready.remove(task);
+                self.barred_ready.remove(task);
+                self.pending -= 1;
+            }
+            Status::Assigned(owner) | Status::Claimed(owner) if owner == agent => {}
+            _ => return ClaimOutcome::Lost,
         }
+        entry.status = Status::Claimed(agent);
+        ClaimOutcome::Granted
     }
 
     /// A claimed task is not finished: it stays with the agent it was assigned to, or goes back to the pool.
@@ -375,8 +391,8 @@ impl Board {
         } else {
             entry.status = Status::Pending;
             self.pending += 1;
-            if entry.waits_for == 0 && !self.barred.contains(task) {
-                self.ready.insert(task);
+            if entry.waits_for == 0 {
+                self.pool_of(task).insert(task);
             }
         }
     }
@@ -400,25 +416,55 @@ impl Board {
     /// Hides a task from all agents while its artifacts are locked.
     #[inline]
     pub fn bar(&mut self, task: TaskId) {
-        self.record(task);
-        self.barred.insert(task);
-        self.ready.remove(task);
-        self.startable.remove(task);
+        self.bar_all(task.word(), 1 << task.bit());
+    }
+
+    /// Hides the tasks whose `bits` are set in one word of a set.
+    #[inline(always)]
+    pub(crate) fn bar_all(&mut self, word: usize, bits: u64) {
+        self.record_all(word, bits);
+        self.barred.insert_all(word, bits);
+        self.barred_ready.insert_all(word, self.ready.take_all(word, bits));
+        self.barred_startable.insert_all(word, self.startable.take_all(word, bits));
     }
 
     /// Shows a task again whose artifacts are no longer locked.
     #[inline]
     pub fn unbar(&mut self, task: TaskId) {
-        self.record(task);
-        self.barred.remove(task);
-        let entry = &self.tasks[task];
-        if entry.waits_for == 0 {
-            self.startable.insert(task);
-            self.no_backlog = OnceLock::new();
-            if entry.status == Status::Pending {
-                self.ready.insert(task);
-            }
+        self.unbar_all(task.word(), 1 << task.bit());
+    }
+
+    #[inline(always)]
+    pub(crate) fn unbar_all(&mut self, word: usize, bits: u64) {
+        self.record_all(word, bits);
+        self.barred.take_all(word, bits);
+        self.ready.insert_all(word, self.barred_ready.take_all(word, bits));
+        self.startable.insert_all(word, self.barred_startable.take_all(word, bits));
+        self.no_backlog = OnceLock::new();
+    }
+
+    #[inline(always)]
+    fn record_all(&mut self, word: usize, bits: u64) {
+        if let Some(journal) = &mut self.journal {
+            std::hint::cold_path();
+            journal.extend(ones(std::iter::once(bits)).map(|bit| TaskId::new(word as u32 * 64 + bit)));
         }
+    }
+
+    /// Returns the set in which a task belongs while it is pending and waits for nothing.
+    #[inline(always)]
+    fn pool_of(&mut self, task: TaskId) -> &mut IdSet<TaskId> {
+        if self.barred.contains(task) { &mut self.barred_ready } else { &mut self.ready }
+    }
+
+    /// Returns the barred tasks that would otherwise be ready.
+    pub(crate) fn barred_ready(&self) -> &IdSet<TaskId> {
+        &self.barred_ready
+    }
+
+    /// Returns the barred tasks that would otherwise be startable.
+    pub(crate) fn barred_startable(&self) -> &IdSet<TaskId> {
+        &self.barred_startable
     }
 
     /// Returns true if a task is hidden because its artifacts are locked.
@@ -485,8 +531,9 @@ impl Board {
     /// A task waits for one more dependency, which has just been found or has reopened.
     fn waits_for_one_more(&mut self, task: TaskId) {
         self.tasks[task].waits_for += 1;
-        self.ready.remove(task);
+        self.pool_of(task).remove(task);
         self.startable.remove(task);
+        self.barred_startable.remove(task);
     }
 
     fn waits_for_one_less(&mut self, task: TaskId) -> bool {
@@ -498,10 +545,15 @@ impl Board {
 
     #[inline(always)]
     fn open(&mut self, word: usize, opened: Opened) {
-        let shown = !self.barred.word(word);
-        self.startable.insert_all(word, opened.startable & shown);
+        if opened.startable == 0 {
+            return;
+        }
+        let barred = self.barred.word(word);
+        self.startable.insert_all(word, opened.startable & !barred);
+        self.ready.insert_all(word, opened.ready & !barred);
+        self.barred_startable.insert_all(word, opened.startable & barred);
+        self.barred_ready.insert_all(word, opened.ready & barred);
         self.no_backlog = OnceLock::new();
-        self.ready.insert_all(word, opened.ready & shown);
     }
 
     /// Returns true if a task is visible: it has been released.
@@ -544,8 +596,8 @@ impl Board {
             self.no_backlog = OnceLock::new();
         } else {
             self.pending += 1;
-            if entry.waits_for == 0 && !self.barred.contains(task) {
-                self.ready.insert(task);
+            if entry.waits_for == 0 {
+                self.pool_of(task).insert(task);
             }
         }
     }

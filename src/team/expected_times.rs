@@ -15,11 +15,12 @@ pub(crate) struct ExpectedTimes {
     seconds: Vec<f64>,
     /// By profile.
     longest: Vec<f64>,
+    tasks: usize,
 }
 
 impl ExpectedTimes {
     pub(crate) fn new(team: &[Agent], graph: &TaskGraph) -> ExpectedTimes {
-        let mut times = ExpectedTimes::default();
+        let mut times = ExpectedTimes { tasks: graph.len(), ..ExpectedTimes::default() };
         for agent in team {
             // The profile of the agent before is the usual case.
             let known = times.profiles.iter().rposition(|profile| Arc::ptr_eq(profile, &agent.profile));
@@ -50,9 +51,9 @@ impl ExpectedTimes {
     }
 
     /// Expected seconds of an attempt of an agent on a task.
+    #[inline]
     pub(crate) fn seconds(&self, agent: AgentId, task: TaskId) -> f64 {
-        let tasks = self.seconds.len() / self.profiles.len();
-        self.seconds[self.profile_of[agent.index()] as usize * tasks + task.index()]
+        self.seconds[self.profile_of[agent.index()] as usize * self.tasks + task.index()]
     }
 
     /// Profile of an agent.

@@ -2,9 +2,7 @@
 
 #![expect(clippy::inline_always, reason = "once a step, from one place")]
 
-use crate::engine::IdSet;
 use crate::team::AgentId;
-use crate::workload::TaskId;
 
 /// Status of a task on the board.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -76,27 +74,5 @@ impl TaskEntry {
     pub(in crate::team) fn start(&mut self) -> (u32, u32) {
         self.starts += 1;
         (self.version, self.starts - 1)
-    }
-
-    /// Asks for the task as it is now.
-    #[inline(always)]
-    pub(in crate::team) fn claim(
-        &mut self,
-        (ready, pending): (&mut IdSet<TaskId>, &mut u32),
-        task: TaskId,
-        agent: AgentId,
-        check: bool,
-    ) -> ClaimOutcome {
-        match self.status {
-            Status::Pending if check && self.waits_for > 0 => return ClaimOutcome::Blocked,
-            Status::Pending => {
-                ready.remove(task);
-                *pending -= 1;
-            }
-            Status::Assigned(owner) | Status::Claimed(owner) if owner == agent => {}
-            _ => return ClaimOutcome::Lost,
-        }
-        self.status = Status::Claimed(agent);
-        ClaimOutcome::Granted
     }
 }

@@ -174,7 +174,7 @@ impl<'a> View<'a> {
     /// somebody must be free to take that one.
     #[inline(always)]
     pub fn is_free(&self, agent: AgentId) -> bool {
-        TaskList { tasks: self.board.owned_sparse(agent), among: self.board.startable().sparse() }.is_empty()
+        !self.board.owners().meets(agent, self.board.startable())
     }
 
     /// Number of workers that answer a message of the lead soon: all, if the harness answers for them, else those that are free,
@@ -193,7 +193,7 @@ impl<'a> View<'a> {
     /// Returns true if there is a ready task that some free worker could take.
     pub fn can_hand_out(&self) -> bool {
         for agent in AgentId::all(if self.board.ready().is_empty() { 0 } else { self.team.agents as usize }) {
-            if self.is_free(agent) && self.is_worker(agent) && !(View { me: agent, ..*self }).ready().is_empty() {
+            if self.is_free(agent) && self.is_worker(agent) && self.team.able.meets(agent, self.board.ready()) {
                 return true;
             }
         }
@@ -250,12 +250,6 @@ pub struct TaskList<'a> {
 }
 
 impl TaskList<'_> {
-    /// The list as one word, if there are at most 64 tasks: the common case, and a much shorter way.
-    #[inline]
-    fn only_word(&self) -> Option<u64> {
-        if self.tasks.is_narrow() { Some(self.tasks.first & self.among.first) } else { None }
-    }
-
     #[inline]
     fn words(&self) -> impl Iterator<Item = (usize, u64)> {
         self.tasks.common_words(self.among)
@@ -274,11 +268,11 @@ impl TaskList<'_> {
     /// Any of the list, each as likely.
     #[inline]
     pub fn random(&self, rng: &mut Stream) -> Option<TaskId> {
-        match self.only_word() {
-            Some(0) => None,
-            Some(word) => Some(TaskId::new(select(word, rng.below(word.count_ones())))),
-            None => random_of_many(*self, rng),
+        let word = self.tasks.first & self.among.first;
+        if !self.tasks.is_narrow() {
+            return random_of_many(*self, rng);
         }
+        (word != 0).then(|| TaskId::new(select(word, rng.below(word.count_ones()))))
     }
 
     /// Number of there are.
@@ -291,6 +285,11 @@ impl TaskList<'_> {
     #[inline(always)]
     pub fn is_empty(&self) -> bool {
         self.first().is_none()
+    }
+
+    /// Returns true if `set` contains any of them.
+    pub(crate) fn meets(&self, set: &IdSet<TaskId>) -> bool {
+        self.tasks.common_words(set.sparse()).any(|(at, bits)| bits & self.among.word(at) != 0)
     }
 
     /// Returns true if `set` contains all of them.

@@ -76,7 +76,7 @@ pub(super) fn faults_of_state(world: &World<'_>) -> Vec<(Property, Option<TaskId
     let mut faults: Vec<_> = of_protocol.map(|property| (property, None)).collect();
     let Some(contents) = &state.mechanisms.contents else { return faults };
     for task in TaskId::all(graph.len()).filter(|&task| state.world.team.board.status(task) == Status::Done) {
-        let lacking = graph[task].writes.iter().filter(|&&artifact| !contents.contains(artifact, task)).count() as u32;
+        let lacking = contents.lacking(task);
         if world.is_completed && lacking > 0 {
             faults.push((Property::LostUpdate, Some(task)));
         }

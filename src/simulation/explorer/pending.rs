@@ -3,6 +3,7 @@
 use std::hash::{Hash, Hasher};
 
 use crate::engine::Time;
+use crate::simulation::event::LetterId;
 use crate::simulation::event::{AttemptId, CoordinationEvent, Event, Handle, Timer};
 use crate::simulation::explorer::choice::{Choice, Disturbance};
 use crate::simulation::mechanisms::coordination::LetterKind;
@@ -50,7 +51,7 @@ pub(super) struct InFlight {
     pub(super) kind: LetterKind,
     pub(super) to: AgentId,
     pub(super) message: ProtocolMessage,
-    pub(super) slot: u32,
+    pub(super) slot: LetterId,
     pub(super) handle: Handle,
     /// Set if it cannot overtake earlier letters between the same members.
     is_ordered: bool,

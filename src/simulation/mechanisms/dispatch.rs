@@ -102,7 +102,7 @@ impl Dispatch {
             // All of them are suspected.
             self.candidates.extend(cx.agents().filter(is_able));
         }
-        let mut draws = cx.task_draws(Purpose::Choice, task, key_of("dispatcher"), 0);
+        let mut draws = cx.task_draws(Purpose::Choice, task, const { key_of("dispatcher") }, 0);
         let arrival = Arrival { dispatch: self, world: cx.world, task };
         let Some(agent) = dispatcher::choose(rule, &self.candidates, &arrival, &mut draws) else { return };
         (self.queued_at[task], self.last, cx.world.tasks[task].home) = (Some(agent), Some(agent), Some(agent));

@@ -4,6 +4,7 @@
 //! between two of them passes through this file or is an [`KernelEffect`]. A mechanism that the scenario does not use is `None`.
 
 mod batching;
+mod cache;
 mod consistency;
 pub(super) mod coordination;
 mod discovery;
@@ -12,6 +13,7 @@ mod failure;
 pub(super) mod faults;
 mod learned;
 mod panels;
+mod pool;
 mod provider;
 mod reading;
 mod resources;
@@ -75,7 +77,8 @@ macro_rules! each {
     ($all:ident: $($name:ident $(.$hook:ident $arguments:tt)? $(=> $body:expr)?),+ $(,)?) => {
         if $all.active & ($(1 << Bit::$name as u32)|+) != 0 {
             cold_path();
-            $(#[allow(unused_variables)] if let Some($name) = each!(@get $all.$name) {
+            $(#[allow(unused_variables)]
+            if let Some($name) = each!(@get $all.$name) {
                 $($name.$hook $arguments)? $($body)?;
             })+
         }
@@ -85,6 +88,7 @@ macro_rules! each {
 mechanisms! {
     batching: batching::Batcher,
     breaker: failure::Breaker,
+    cache: cache::PromptCache,
     checkpoints: failure::Checkpoints,
     contents: consistency::Contents,
     crashes: faults::Crashes,
@@ -98,7 +102,6 @@ mechanisms! {
     provider: provider::ProviderState,
     reading: reading::InputReading,
     resources: resources::Resources,
-    sessions: reading::Sessions,
     variation: variation::LatencyVariation,
 }
 
@@ -186,11 +189,10 @@ impl Mechanisms {
             sizing::work(cx, attempt.agent, &attempt.tasks, attempt.ordinal, left, reports)
         };
         each!(self: panels => size = panels.resize(cx, id, size));
-        reading::bill_prompt(cx, id, &size);
+        reading::bill_prompt(cx, id, profile, &size);
         each!(self:
-            reading.read(cx, id),
-            sessions.extend(cx, id),
-            reading => size.call_us += reading::reading_us(profile, &cx.world.attempts[id].bill),
+            reading => size.call_us += reading.read(cx, id),
+            cache => size.call_us += cache.look_up(cx, id),
             variation => size.call_us *= variation.factor(cx, id),
         );
         faults::settle_latency(cx, id, size.call_us, size.tool_us);
@@ -210,14 +212,20 @@ impl Mechanisms {
         let (mut begin, mut later) = (cx.now(), Time::ZERO);
         each!(self:
             coordination => coordination.before_call(cx, id)?,
-            sessions.expire_cache(cx, id, begin),
+            cache.expire(cx, id, begin),
             provider => begin = provider.send(cx, id)?,
-            sessions.on_sent(cx, id, begin),
+            cache.on_sent(cx, id, begin),
             crashes.on_sent(cx, id, begin),
             locks => later = locks.plan(cx, id, begin),
             provider => later += provider.later_calls(cx, id, later),
         );
         Continue(begin + (cx.world.attempts[id].bill.latency - later))
+    }
+
+    /// Nothing happens to an attempt before `until`, unless it is interrupted.
+    #[inline(always)]
+    pub(super) fn on_wait(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) {
+        each!(self: hedging.on_wait(cx, id, until));
     }
 
     /// The way from the reply to the commit. An attempt that resumes starts over, and passes the gates behind it at once.
@@ -278,7 +286,7 @@ impl Mechanisms {
     ) {
         self.on_done(cx, task, agent);
         each!(self: hedging.on_accept(cx, id, task), history.on_accept(cx, task), contents.write(cx, id, index, None));
-        each!(self: reading.on_write(agent, &cx.graph()[task].writes));
+        each!(self: reading.on_write(agent, || &cx.graph()[task].writes));
         each!(self: loops.on_accept(agent, task), coordination.on_write(cx, agent, task, false));
     }
 
@@ -293,7 +301,7 @@ impl Mechanisms {
     /// An attempt that crashes leaves part of an update in an artifact.
     pub(super) fn on_partial_write(&mut self, cx: &mut Context<'_>, id: AttemptId, index: usize, artifact: ArtifactId) {
         let (agent, task) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index].task);
-        each!(self: contents.write(cx, id, index, Some(artifact)), reading.on_write(agent, &[artifact]));
+        each!(self: contents.write(cx, id, index, Some(artifact)), reading.on_write(agent, || std::slice::from_ref(&artifact)));
         self.coordination.on_write(cx, agent, task, true);
     }
 
@@ -317,8 +325,11 @@ impl Mechanisms {
         if outcome == Outcome::NoProgress && cx.world.attempts[id].kind == StepKind::Work {
             each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, AttemptVerdict::Rejected));
         }
-        each!(self: learned.on_finish(cx, id, outcome), sessions.on_finish(cx, id, outcome), hedging.on_finish(cx, id));
-        each!(self: panels.on_finish(cx, id, outcome), loops.on_finish(cx, id), coordination.on_finish(cx, id));
+        if outcome == Outcome::Unanswered {
+            each!(self: cache.on_unanswered(cx.world.attempts[id].agent), reading.on_unanswered(&mut cx.world.attempts[id]));
+        }
+        each!(self: learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome), loops.on_finish(cx, id));
+        each!(self: panels.on_finish(cx, id, outcome), coordination.on_finish(cx, id));
     }
 
     /// An attempt ceases to exist, and must hold nothing afterwards.
@@ -328,7 +339,7 @@ impl Mechanisms {
     }
 
     pub(super) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
-        each!(self: locks.on_crash(cx, agent), reading.forget(agent), sessions.forget(agent), loops.on_crash(agent));
+        each!(self: locks.on_crash(cx, agent), reading.forget(cx, agent), cache.forget(agent), loops.on_crash(agent));
         self.coordination.on_crash(cx, agent);
     }
 
@@ -355,6 +366,7 @@ impl Mechanisms {
 
     /// Breaks the cycle in which work holds its locks while it awaits a panel, and everyone who could sit on that panel
     /// waits for such locks. One of them gives up its attempt.
+    #[inline(always)]
     pub(super) fn preempt_for_panels(&self, cx: &mut Context<'_>) {
         let (Some(locks), Some(panels)) = (&self.locks, &self.panels) else { return };
         let is_stuck = |id| locks.blockers(id).any(|holder| panels.holds(holder));

@@ -1,24 +1,19 @@
 //! Shared resources that serve a reply before its commit, such as a test runner or a merge queue.
-//!
-//! Replies arrive in order of time, so each service can be booked on arrival and no queue has to be kept.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
 use std::ops::ControlFlow::{Break, Continue};
 
-use crate::engine::rng::Bernoulli;
-use crate::engine::{IdSet, IdVec, Purpose, Sampler, Samplers, Time, key_of};
+use crate::engine::{IdSet, IdVec, Purpose, Sampler, Samplers, Time};
 use crate::record::{Service, StepKind, WaitCause};
 use crate::simulation::attempt::{AttemptState, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::pool::{Pool, SHARE};
 use crate::simulation::model::Model;
 use crate::simulation::world::World;
 use crate::team::{Blocks, Resource, Status};
 use crate::workload::TaskId;
 
 const SERVICE: u64 = 0;
-const SHARE: u64 = 1;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Resources {
@@ -31,14 +26,9 @@ pub(crate) struct Resources {
 
 #[derive(Clone, Debug)]
 struct Server {
-    /// The position of the resource in the scenario.
-    index: u32,
+    pool: Pool,
     service: Sampler,
     blocks: Blocks,
-    share: Bernoulli,
-    key: u64,
-    capacity: usize,
-    busy_until: BinaryHeap<Reverse<Time>>,
     detached: u32,
 }
 
@@ -53,16 +43,8 @@ struct Visit {
 impl Resources {
     pub(crate) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<Self> {
         let server = |(index, resource): (u32, &Resource)| {
-            Some(Server {
-                index,
-                service: samplers.get(&resource.service.as_ref()?.scaled(1e6)),
-                blocks: resource.blocks,
-                share: Bernoulli::new(resource.share),
-                key: key_of(&resource.name).rotate_left(index),
-                capacity: resource.capacity.max(1) as usize,
-                busy_until: BinaryHeap::new(),
-                detached: 0,
-            })
+            let service = samplers.get(&resource.service.as_ref()?.scaled(1e6));
+            Some(Server { pool: Pool::new(index, resource), service, blocks: resource.blocks, detached: 0 })
         };
         let servers: Vec<Server> = (0..).zip(&model.scenario().resources).filter_map(server).collect();
         let (tasks, visits) = (model.graph().len(), IdVec::default());
@@ -76,13 +58,14 @@ impl Resources {
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
         for server in &mut self.servers {
-            server.busy_until.clear();
+            server.pool.clear();
             server.detached = 0;
         }
         self.inputs_queued.fill(0);
         self.behind.clear();
     }
 
+    #[inline(always)]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
         *self.visits.entry(id) = Visit::default();
     }
@@ -103,6 +86,7 @@ impl Resources {
         Continue(())
     }
 
+    #[inline(always)]
     pub(crate) fn leave(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         if self.visits[id].is_queued {
             self.count(cx, id, -1);
@@ -119,52 +103,59 @@ impl Resources {
         self.visits[id].is_queued
     }
 
+    #[inline(always)]
     fn count(&mut self, cx: &mut Context<'_>, id: AttemptId, change: i32) {
         let (graph, server) = (cx.graph(), &mut self.servers[self.visits[id].reached - 1]);
         (self.visits[id].is_queued, cx.world.causes_changed) = (change > 0, true);
         server.detached = server.detached.wrapping_add_signed(change);
-        for &task in cx.world.attempts[id].tasks.iter().flat_map(|planned| &graph[planned.task].dependents) {
-            self.inputs_queued[task] = self.inputs_queued[task].wrapping_add_signed(change);
-            if self.inputs_queued[task] > 0 { self.behind.insert(task) } else { self.behind.remove(task) }
+        for planned in &cx.world.attempts[id].tasks {
+            for &task in &graph[planned.task].dependents {
+                self.inputs_queued[task] = self.inputs_queued[task].wrapping_add_signed(change);
+                if self.inputs_queued[task] > 0 { self.behind.insert(task) } else { self.behind.remove(task) }
+            }
         }
     }
 
-    /// Returns the resource with the most detached replies, and whether some task waits for nothing but such replies.
-    pub(crate) fn bottleneck(&self, world: &World) -> Option<(u32, bool)> {
-        let server = self.servers.iter().filter(|server| server.detached > 0).max_by_key(|server| server.detached)?;
+    /// Returns the resource with the most detached replies.
+    #[inline]
+    pub(crate) fn busiest(&self) -> Option<u32> {
+        self.servers.iter().max_by_key(|it| it.detached).filter(|it| it.detached > 0).map(|it| it.pool.index)
+    }
+
+    /// Returns true if some task waits for nothing but detached replies.
+    pub(crate) fn holds_up_a_task(&self, world: &World) -> bool {
         let board = &world.team.board;
-        let is_held_up =
-            |task| board.status(task) == Status::Pending && board.waits_for(task) == self.inputs_queued[task];
-        Some((server.index, self.behind.iter().any(is_held_up)))
+        self.behind
+            .iter()
+            .any(|it| board.status(it) == Status::Pending && board.waits_for(it) == self.inputs_queued[it])
     }
 }
 
 impl Server {
     /// Books the service of a reply. Returns its end, or `None` if the reply passes at once.
+    #[inline(always)]
     fn book(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
         let (attempt, now) = (&cx.world.attempts[id], cx.now());
-        let draws = cx.task_draws(Purpose::Service, attempt.task, self.key, attempt.ordinal);
-        let is_used = attempt.kind == StepKind::Work && self.share.happens(draws.nth(SHARE));
+        let draws =
+            cx.task_draws(Purpose::Service, attempt.task, self.pool.key.rotate_left(self.pool.index), attempt.ordinal);
+        let is_used = attempt.kind == StepKind::Work && self.pool.share.happens(draws.nth(SHARE));
         // A resource that blocks everyone also holds up replies that do not use it. An empty reply is not handed in.
         if !is_used && self.blocks != Blocks::Everyone
             || self.blocks == Blocks::Nobody && attempt.fate != Outcome::Replied
         {
             return None;
         }
-        while self.busy_until.peek().is_some_and(|&Reverse(end)| end <= now) {
-            self.busy_until.pop();
-        }
-        let start = if self.busy_until.len() < self.capacity { now } else { self.busy_until.pop()?.0 };
+        let start = self.pool.free_at(now);
         let end = if is_used { start + Time::from_us_f64(self.service.at(draws.nth(SERVICE))) } else { start };
-        self.busy_until.push(Reverse(end));
+        self.pool.hold(end);
         if self.blocks == Blocks::Nobody {
             cx.detach(id);
         }
         let attempt = &mut cx.world.attempts[id];
         let is_held = attempt.state == AttemptState::Running;
-        attempt.wait(WaitCause::Queue(self.index), now, start);
+        attempt.wait(WaitCause::Queue(self.pool.index), now, start);
         if is_used {
-            attempt.services.push(Service { agent: attempt.agent, resource: self.index, start, end, is_held });
+            attempt.services.push(Service { agent: attempt.agent, resource: self.pool.index, start, end, is_held });
         }
         (end > now || !is_held).then_some(end)
     }

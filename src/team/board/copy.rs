@@ -90,7 +90,7 @@ impl Board {
         }
         if was == Status::Pending {
             self.pending -= is_visible;
-            self.ready.remove(task);
+            self.pool_of(task).remove(task);
         }
         if cell.owner != NOBODY {
             self.owned.insert(cell.owner, task);
@@ -98,8 +98,8 @@ impl Board {
         }
         if cell.status == Status::Pending {
             self.pending += is_visible;
-            if self.tasks[task].waits_for == 0 && !self.barred.contains(task) {
-                self.ready.insert(task);
+            if self.tasks[task].waits_for == 0 {
+                self.pool_of(task).insert(task);
             }
         }
         self.learn_completion(task, was == Status::Done, cell.status == Status::Done);

@@ -8,7 +8,6 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::engine::idset::ones;
 use crate::engine::{IdVec, Purpose, Samplers, Time};
 use crate::record::{IncidentKind, TaskEventKind};
 use crate::simulation::attempt::{AttemptState, Outcome};
@@ -19,12 +18,21 @@ use crate::simulation::world::World;
 use crate::team::{AgentId, Consistency, Status};
 use crate::workload::{ArtifactId, TaskId};
 
-/// The writers of an artifact, and its place in [`Contents::words`].
-type Layout = (Vec<TaskId>, Range<usize>);
+/// One task's use of an artifact.
+#[derive(Clone, Debug)]
+struct Access {
+    artifact: ArtifactId,
+    /// The place of the artifact in [`Contents::words`].
+    words: Range<usize>,
+    /// The task's bit in those words, if it writes.
+    bit: Option<usize>,
+}
 
 #[derive(Clone, Debug)]
 pub(crate) struct Contents {
-    layout: Arc<IdVec<ArtifactId, Layout>>,
+    writers: Arc<[Vec<TaskId>]>,
+    /// By task: the artifacts that it writes, then those that it reads and has to validate.
+    accesses: Arc<[Vec<Access>]>,
     /// One bit for each writer, followed by one for each partial update if half-crashes can leave any.
     words: Vec<u64>,
     snapshots: IdVec<AttemptId, ContentSnapshot>,
@@ -34,36 +42,46 @@ pub(crate) struct Contents {
     restored: Vec<TaskId>,
 }
 
-/// What an attempt has read: for each task, the artifacts that it writes and then those that it reads.
+/// What an attempt has read: the words of every access of its tasks.
 #[derive(Clone, Debug, Default)]
 struct ContentSnapshot {
     words: Vec<u64>,
     /// The first word of each task.
     offsets: Vec<usize>,
-    /// The bits that its commit has set so far.
-    own: Vec<usize>,
+    /// The word and bit of each update that its commit has made so far.
+    own: Vec<(usize, u64)>,
 }
 
 impl Contents {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let (graph, policy) = (model.graph(), model.scenario().consistency);
         let has_partial = model.profiles().iter().any(|profile| profile.step_faults.half_crash.is_possible());
-        let is_read = policy.validates() && graph.tasks().iter().any(|task| !task.reads.is_empty());
-        let mut is_written = vec![false; graph.artifacts().len()];
-        let mut writes = graph.tasks().iter().flat_map(|task| &task.writes);
-        let is_shared = writes.any(|artifact| std::mem::replace(&mut is_written[artifact.index()], true));
-        if policy.merges() || !(is_shared || has_partial || is_read) {
+        let mut users = vec![0_u32; graph.artifacts().len()];
+        for task in graph.tasks() {
+            task.writes.iter().for_each(|it| users[it.index()] += 1 + u32::from(has_partial));
+            task.reads.iter().for_each(|it| users[it.index()] += 2 * u32::from(policy.validates()));
+        }
+        if policy.merges() || users.iter().all(|&users| users < 2) {
             return None;
         }
-        let mut end = 0;
-        let place = |writers: Vec<TaskId>| {
-            let start = end;
-            end += (writers.len() << usize::from(has_partial)).div_ceil(64);
-            (writers, start..end)
+        let (writers, mut starts) = (model.writers(), vec![0]);
+        for (index, writers) in writers.iter().enumerate() {
+            starts.push(starts[index] + (writers.len() << usize::from(has_partial)).div_ceil(64));
+        }
+        let of_task = |task| {
+            let access = |artifact: ArtifactId, bit| Access {
+                artifact,
+                words: starts[artifact.index()]..starts[artifact.index() + 1],
+                bit,
+            };
+            // A file with one user can lose nothing, but validation must notice that a rival has done the task.
+            let writes = graph[task].writes.iter().filter(|it| users[it.index()] > 1 || policy.validates());
+            let reads = graph[task].reads.iter().filter(|_| policy.validates()).map(|&it| access(it, None));
+            writes.map(|&it| access(it, writers[it.index()].binary_search(&task).ok())).chain(reads).collect()
         };
-        let layout = Arc::new(model.writers().into_iter().map(place).collect());
-        let (snapshots, lost, restored) = Default::default();
-        Some(Contents { layout, words: vec![0; end], snapshots, losses: IdVec::new(graph.len()), lost, restored })
+        let (accesses, words) = (TaskId::all(graph.len()).map(of_task).collect(), vec![0; starts[writers.len()]]);
+        let ((snapshots, lost, restored), losses) = (Default::default(), IdVec::new(graph.len()));
+        Some(Contents { writers: writers.into(), accesses, words, snapshots, losses, lost, restored })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
@@ -72,16 +90,19 @@ impl Contents {
     }
 
     /// Has an attempt read the artifacts of its tasks.
+    #[inline(always)]
     pub(crate) fn read(&mut self, cx: &Context<'_>, id: AttemptId) {
         let snapshot = self.snapshots.entry(id);
         snapshot.words.clear();
         snapshot.offsets.clear();
         snapshot.own.clear();
         for planned in &cx.world.attempts[id].tasks {
-            let task = &cx.graph()[planned.task];
             snapshot.offsets.push(snapshot.words.len());
-            for &artifact in task.writes.iter().chain(&task.reads) {
-                snapshot.words.extend_from_slice(&self.words[self.layout[artifact].1.clone()]);
+            for access in &self.accesses[planned.task.index()] {
+                match &self.words[access.words.clone()] {
+                    &[word] => snapshot.words.push(word),
+                    words => snapshot.words.extend_from_slice(words),
+                }
             }
         }
     }
@@ -89,19 +110,24 @@ impl Contents {
     /// Returns true if an artifact of a planned task has changed since the attempt read it.
     pub(crate) fn is_stale(&self, world: &World, id: AttemptId, index: usize) -> bool {
         let (snapshot, planned) = (&self.snapshots[id], world.attempts[id].tasks[index]);
-        let (task, mut then) = (&world.team.graph[planned.task], snapshot.words[snapshot.offsets[index]..].iter());
-        let differs =
-            |&it: &ArtifactId| self.words[self.layout[it].1.clone()].iter().any(|now| Some(now) != then.next());
-        planned.intent.acts() && task.writes.iter().chain(&task.reads).any(differs)
+        let mut then = snapshot.words[snapshot.offsets[index]..].iter();
+        for access in &self.accesses[planned.task.index()] {
+            if access.words.clone().any(|word| Some(&self.words[word]) != then.next()) {
+                return planned.intent.acts();
+            }
+        }
+        false
     }
 
     /// Optimistic validation (Kung and Robinson 1981).
+    #[inline(always)]
     pub(crate) fn rejects(&self, cx: &Context<'_>, id: AttemptId, index: usize) -> bool {
         cx.model.scenario().consistency.validates() && self.is_stale(cx.world, id, index)
     }
 
     /// Under `advisory`, starts to repair stale work for a share of the call's time and tokens, and returns when that
     /// ends (`CoAgent`, arXiv 2606.15376). Nobody repairs a detached reply.
+    #[inline(always)]
     pub(crate) fn repair(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
         let Consistency::Advisory { repair } = cx.model.scenario().consistency else { return None };
         let (attempt, now) = (&cx.world.attempts[id], cx.now());
@@ -134,25 +160,33 @@ impl Contents {
         let (agent, task) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index].task);
         let snapshot = &mut self.snapshots[id];
         let mut offset = snapshot.offsets[index];
-        for &artifact in &cx.graph()[task].writes {
-            let (writers, range) = &self.layout[artifact];
-            if partial.is_none_or(|only| only == artifact) {
-                let place = writers.binary_search(&task).unwrap_or(0) + partial.map_or(0, |_| writers.len());
-                snapshot.own.push(range.start * 64 + place);
-                for (nth, word) in range.clone().enumerate() {
-                    let own =
-                        snapshot.own.iter().filter(|&bit| bit / 64 == word).fold(0, |own, bit| own | 1 << (bit % 64));
-                    let new = snapshot.words[offset + nth] | own;
-                    let old = std::mem::replace(&mut self.words[word], new);
-                    if old | own != new {
-                        let tasks =
-                            |bits| ones(std::iter::once(bits)).filter_map(|bit| writers.get(nth * 64 + bit as usize));
-                        self.lost.extend(tasks(old & !new));
-                        self.restored.extend(tasks(new & !old & !own));
-                    }
+        for Access { artifact, words, bit } in &self.accesses[task.index()] {
+            let (Some(bit), read) = (bit, offset) else { break };
+            offset += words.end - words.start;
+            let writers = || &self.writers[artifact.index()];
+            let bit = match partial {
+                None => *bit,
+                Some(only) if only == *artifact => bit + writers().len(),
+                Some(_) => continue,
+            };
+            snapshot.own.push((words.start + bit / 64, 1 << (bit % 64)));
+            for &(word, own) in &snapshot.own {
+                if words.contains(&word) {
+                    self.words[word] |= own;
+                    snapshot.words[read + word - words.start] |= own;
                 }
             }
-            offset += range.len();
+            for nth in 0..offset - read {
+                let new = snapshot.words[read + nth];
+                let mut changed = std::mem::replace(&mut self.words[words.start + nth], new) ^ new;
+                while changed != 0 {
+                    let (bit, rest) = (changed.trailing_zeros() as usize, changed & (changed - 1));
+                    if let Some(&other) = writers().get(nth * 64 + bit) {
+                        if new >> bit & 1 == 0 { self.lost.push(other) } else { self.restored.push(other) }
+                    }
+                    changed = rest;
+                }
+            }
         }
         while let Some(lost) = self.lost.pop() {
             self.lose(cx, lost, agent);
@@ -181,10 +215,11 @@ impl Contents {
         }
     }
 
-    /// Returns true if an artifact holds the update of a task.
-    pub(crate) fn contains(&self, artifact: ArtifactId, task: TaskId) -> bool {
-        let (writers, range) = &self.layout[artifact];
-        writers.binary_search(&task).is_ok_and(|place| self.words[range.start + place / 64] >> (place % 64) & 1 == 1)
+    /// Counts the artifacts that lack the update of a task that is done.
+    pub(crate) fn lacking(&self, task: TaskId) -> u32 {
+        let lacks =
+            |it: &&Access| it.bit.is_some_and(|bit| self.words[it.words.start + bit / 64] >> (bit % 64) & 1 == 0);
+        self.accesses[task.index()].iter().filter(lacks).count() as u32
     }
 
     pub(crate) fn words(&self) -> &[u64] {

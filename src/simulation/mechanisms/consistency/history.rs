@@ -57,6 +57,7 @@ impl History {
         self.last_write.fill(0);
     }
 
+    #[inline(always)]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
         *self.branches.entry(id) = Branch { base: self.accepted.len(), rebases: 0 };
     }
@@ -66,13 +67,14 @@ impl History {
         self.branches[id].base = self.accepted.len();
     }
 
+    #[inline(always)]
     pub(crate) fn on_accept(&mut self, cx: &Context<'_>, task: TaskId) {
         self.accepted.push(task);
         cx.graph()[task].writes.iter().for_each(|&artifact| self.last_write[artifact] = self.accepted.len());
     }
 
     /// Draws the conflict of a planned task. With replicas, `has_seen` says whether the attempt read a task's update.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn conflict(
         &self,
         cx: &Context<'_>,
@@ -115,7 +117,7 @@ impl History {
     }
 
     /// Starts to rebase a reply whose merge conflicts, and returns when that ends. The harness does it, without tokens.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn rebase(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
         let Consistency::Worktree { resolve: MergeConflict::Rebase(share), .. } = self.policy else { return None };
         let (attempt, now) = (&cx.world.attempts[id], cx.now());

@@ -8,13 +8,13 @@
 //!
 //! A lease is a lock for the call that expires (Gray and Cheriton 1989). The late holder's write is then rejected.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::ops::ControlFlow::{Break, Continue};
 use std::sync::Arc;
 
-use crate::engine::{IdVec, Purpose, Samplers, Time, key_of};
+use crate::engine::{Id, IdVec, Purpose, Samplers, Time, key_of};
 use crate::record::{Incident, IncidentKind, StepKind, WaitCause};
-use crate::simulation::attempt::{AttemptState, Gate, Hold, Stage};
+use crate::simulation::attempt::{AttemptState, Gate, Hold, PlannedTask, Stage};
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::model::Model;
@@ -29,13 +29,32 @@ pub(crate) struct Locks {
     /// The length of a lease, and whether it is renewed while its holder works.
     lease: Option<(Time, bool)>,
     /// The writers of each artifact, if tasks are hidden while one of their artifacts is locked.
-    hides: Option<Arc<[Vec<TaskId>]>>,
+    hides: Option<Arc<[Vec<Writers>]>>,
     holders: IdVec<ArtifactId, Option<AttemptId>>,
     users: IdVec<AttemptId, User>,
     /// Blocked attempts, oldest first.
     queue: Vec<AttemptId>,
     /// Agents that were not admitted, oldest first. They are asked before all others.
     line: VecDeque<AgentId>,
+}
+
+/// Up to 64 tasks that write the same shared artifacts, so they are hidden together: one of them, and their bits.
+type Writers = (TaskId, u64);
+
+fn group_writers(model: &Model<'_>) -> Arc<[Vec<Writers>]> {
+    let writers = model.writers();
+    let group = |tasks: &Vec<TaskId>| {
+        let mut groups = BTreeMap::new();
+        for &task in tasks {
+            let shared: Vec<_> = model.graph()[task].writes.iter().filter(|it| writers[it.index()].len() > 1).collect();
+            // Whoever holds a task's own file holds its shared ones too.
+            if tasks.len() > 1 || shared.is_empty() {
+                groups.entry((task.word(), shared)).or_insert((task, 0)).1 |= 1 << task.bit();
+            }
+        }
+        groups.into_values().collect()
+    };
+    writers.iter().map(group).collect()
 }
 
 #[derive(Clone, Debug, Default)]
@@ -56,8 +75,8 @@ impl Locks {
             Consistency::Lease { length, renew } => (Locking::default(), Some((length, renew))),
             _ => return None,
         };
-        let hides = (rules.held == LockHeld::Call && rules.when_locked == WhenLocked::OtherWork)
-            .then(|| model.writers().into());
+        let hides =
+            (rules.held == LockHeld::Call && rules.when_locked == WhenLocked::OtherWork).then(|| group_writers(model));
         let (users, queue, line) = Default::default();
         Some(Locks {
             held: rules.held,
@@ -78,7 +97,7 @@ impl Locks {
     }
 
     /// Takes the locks that are held for the whole call. Returns false if one is busy.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn admit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> bool {
         self.on_start(id);
         let (is_admitted, agent) = (self.held != LockHeld::Call || self.try_lock(cx, id), cx.world.attempts[id].agent);
@@ -102,6 +121,7 @@ impl Locks {
         None
     }
 
+    #[inline(always)]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
         let user = self.users.entry(id);
         user.wanted.clear();
@@ -123,7 +143,8 @@ impl Locks {
                         user.wanted.push(artifact);
                     }
                 }
-                let draws = cx.task_draws(Purpose::Choice, attempt.task, key_of("order of locks"), attempt.ordinal);
+                let draws =
+                    cx.task_draws(Purpose::Choice, attempt.task, const { key_of("order of locks") }, attempt.ordinal);
                 match order {
                     LockOrder::Global => user.wanted.sort_unstable(),
                     LockOrder::Listed => {}
@@ -152,14 +173,17 @@ impl Locks {
         cx.world.attempts[id].bill.latency += self.users[id].rest.unwrap_or_default();
     }
 
+    #[inline(always)]
     pub(crate) fn take_next(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         if self.users[id].wanted.is_empty() { Continue(()) } else { self.take_for_write(cx, id) }
     }
 
+    #[inline(always)]
     pub(crate) fn take_for_write(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        if self.users[id].rest.is_none() {
-            return Continue(());
-        }
+        if self.users[id].rest.is_none() { Continue(()) } else { self.take_or_queue(cx, id) }
+    }
+
+    fn take_or_queue(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         if self.try_lock(cx, id) {
             return Break(Hold::Until(self.begin_part(cx, id)));
         }
@@ -176,12 +200,17 @@ impl Locks {
     }
 
     /// Takes the next wanted lock, or else the locks of all that an attempt writes. Takes none unless all are free.
+    #[inline(never)]
     fn try_lock(&mut self, cx: &mut Context<'_>, id: AttemptId) -> bool {
         let (graph, attempt, user) = (cx.graph(), &cx.world.attempts[id], &mut self.users[id]);
         let had = user.locked.len();
         match user.wanted.last() {
             Some(&next) => user.locked.push(next),
-            None => user.locked.extend(attempt.acted_on().flat_map(|task| &graph[task].writes)),
+            None => {
+                for task in attempt.acted_on() {
+                    graph[task].writes.iter().for_each(|&artifact| user.locked.push(artifact));
+                }
+            }
         }
         if user.locked[had..].iter().any(|&artifact| self.holders[artifact].is_some()) {
             user.locked.truncate(had);
@@ -190,11 +219,15 @@ impl Locks {
         user.wanted.pop();
         for &artifact in &user.locked[had..] {
             self.holders[artifact] = Some(id);
-            for &task in self.hides.iter().flat_map(|writers| &writers[artifact.index()]) {
+            let Some(hides) = &self.hides else { continue };
+            for &(first, mut bits) in &hides[artifact.index()] {
                 // An assigned task in progress stays visible, or a lead would think its owner is free.
-                if !(cx.world.team.board.is_owned(task, attempt.agent) && attempt.includes(task)) {
-                    cx.world.team.board.bar(task);
+                for &PlannedTask { task, .. } in &attempt.tasks {
+                    bits &=
+                        !(u64::from(cx.world.team.board.is_owned(task, attempt.agent) && task.word() == first.word())
+                            << task.bit());
                 }
+                cx.world.team.board.bar_all(first.word(), bits);
             }
         }
         cx.world.causes_changed = true;
@@ -225,11 +258,15 @@ impl Locks {
         if !self.holds_any(id) {
             return;
         }
-        while let Some(artifact) = self.users[id].locked.pop() {
+        let locked = &mut self.users[id].locked;
+        for &artifact in &*locked {
             self.holders[artifact] = None;
-            for &task in self.hides.iter().flat_map(|writers| &writers[artifact.index()]) {
+        }
+        while let Some(artifact) = locked.pop() {
+            let Some(hides) = &self.hides else { continue };
+            for &(task, bits) in &hides[artifact.index()] {
                 if cx.graph()[task].writes.iter().all(|&other| self.holders[other].is_none()) {
-                    cx.world.team.board.unbar(task);
+                    cx.world.team.board.unbar_all(task.word(), bits);
                 }
             }
         }
@@ -288,10 +325,12 @@ impl Locks {
         self.holders[artifact]
     }
 
+    #[inline(always)]
     pub(crate) fn holds_any(&self, id: AttemptId) -> bool {
         !self.users[id].locked.is_empty()
     }
 
+    #[inline(always)]
     pub(crate) fn has_expired(&self, id: AttemptId) -> bool {
         self.users[id].has_expired
     }

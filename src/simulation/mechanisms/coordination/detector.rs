@@ -251,7 +251,7 @@ fn arrival(
     if sent < routes.perfect_until() {
         return Some(sent);
     }
-    let draws = cx.world.keys.stream_nth(Purpose::Service, key_of("heartbeat") ^ u64::from(agent), number);
+    let draws = cx.world.keys.stream_nth(Purpose::Service, const { key_of("heartbeat") } ^ u64::from(agent), number);
     routes.arrival((agent, cx.model.harness()), sent, delivery, draws)
 }
 

@@ -191,7 +191,8 @@ impl Copies {
         let round = self.gossip_rounds;
         let is_mesh = cx.model.scenario().mechanisms.network.topology == Topology::Mesh;
         let letter = |from: AgentId| {
-            let mut draws = cx.world.keys.stream_nth(Purpose::Choice, key_of("gossip") ^ u64::from(from), round.into());
+            let mut draws =
+                cx.world.keys.stream_nth(Purpose::Choice, const { key_of("gossip") } ^ u64::from(from), round.into());
             let to = if is_mesh && cx.model.agents() > 1 {
                 let rank = draws.below(cx.model.agents() as u32 - 1);
                 AgentId::new(rank + u32::from(rank >= from.get()))

@@ -68,8 +68,8 @@ impl Coordination {
         topic: Topic,
         tasks: &[TaskId],
     ) {
-        let message = ProtocolMessage { from, ..ProtocolMessage::new(topic).about(tasks[0]) };
-        if self.is_active { self.announce_remotely(cx, to, message, tasks) } else { hand_deliver(cx, to, message) }
+        let message = || ProtocolMessage { from, ..ProtocolMessage::new(topic).about(tasks[0]) };
+        if self.is_active { self.announce_remotely(cx, to, message(), tasks) } else { hand_deliver(cx, to, message()) }
     }
 
     #[cold]
@@ -121,6 +121,12 @@ impl Coordination {
     /// Commits a lead's assignments. Tasks that are still unowned change hands, and each new owner gets one message.
     pub(super) fn assign(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let lead = cx.world.attempts[id].agent;
+        if let [(task, to)] = cx.world.attempts[id].assignments[..] {
+            if self.give(cx, lead, task, to) {
+                self.announce(cx, (lead, Some(to)), Topic::Assignment, &[task]);
+            }
+            return;
+        }
         let assignments = std::mem::take(&mut cx.world.attempts[id].assignments);
 
         let mut granted = std::mem::take(&mut self.granted);
@@ -308,14 +314,20 @@ fn put_in_inbox(cx: &mut Context<'_>, agent: AgentId) {
 /// Does what the transport does with a message that arrives at once and only needs to be counted.
 #[inline(always)]
 fn hand_deliver(cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMessage) {
-    let (from, at, agents) = (message.from, cx.now(), cx.model.agents() as u32);
-    cx.observer.message(&Message { from, to, deliveries: if to.is_some() { 1 } else { agents - 1 }, at });
-    let recipients = to.map_or(0..agents, |to| to.get()..to.get() + 1).map(AgentId::new);
-    for to in recipients.filter(|&other| to.is_some() || other != from) {
-        cx.observer.transmission(&Transmission { stage: MessageStage::Sent, message, to, sent: at, at });
-        cx.observer.transmission(&Transmission { stage: MessageStage::Delivered, message, to, sent: at, at });
-        put_in_inbox(cx, to);
+    let (from, at, agents) = (message.from, cx.now(), cx.agents());
+    cx.observer.message(&Message { from, to, deliveries: to.map_or(cx.model.agents() as u32 - 1, |_| 1), at });
+    match to {
+        Some(to) => hand_to(cx, to, message),
+        None => agents.filter(|&to| to != from).for_each(|to| hand_to(cx, to, message)),
     }
+}
+
+#[inline(always)]
+fn hand_to(cx: &mut Context<'_>, to: AgentId, message: ProtocolMessage) {
+    let at = cx.now();
+    cx.observer.transmission(&Transmission { stage: MessageStage::Sent, message, to, sent: at, at });
+    cx.observer.transmission(&Transmission { stage: MessageStage::Delivered, message, to, sent: at, at });
+    put_in_inbox(cx, to);
 }
 
 /// Marks a task as done without an attempt.

@@ -128,7 +128,7 @@ impl Replicas {
 
     /// Returns the agent that `agent` exchanges updates with now.
     pub(super) fn partner(cx: &Context<'_>, agent: AgentId) -> AgentId {
-        let (key, agents) = (key_of("anti-entropy") ^ u64::from(agent) << 32, cx.model.agents() as u32);
+        let (key, agents) = (const { key_of("anti-entropy") } ^ u64::from(agent) << 32, cx.model.agents() as u32);
         let mut draws = cx.world.keys.stream_nth(Purpose::Choice, key, cx.now().as_us());
         AgentId::new((agent.get() + 1 + draws.below(agents - 1)) % agents)
     }

@@ -7,11 +7,11 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use crate::engine::{Digest, Purpose, Samplers, Stream, Time, key_of};
+use crate::engine::{Digest, Purpose, Samplers, Slab, Stream, Time, key_of};
 use crate::record::MessageStage;
 use crate::record::{IncidentKind, Message};
 use crate::simulation::context::Context;
-use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::event::{CoordinationEvent, Event, LetterId};
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::model::Model;
@@ -40,12 +40,10 @@ pub(in crate::simulation) struct Transport {
     order: MessageOrder,
     /// The scenario's time of the latest [`CoordinationEvent::NetworkChange`]. In an explored run it is not the clock's.
     epoch: Time,
-    /// Indexed by the slot of a [`CoordinationEvent::Delivery`].
-    in_flight: Vec<Option<Letter>>,
-    free: Vec<u32>,
+    in_flight: Slab<LetterId, Option<Letter>>,
     serial: u64,
     /// Under causal order, the slots of the message that is being sent.
-    fresh: Vec<u32>,
+    fresh: Vec<LetterId>,
     /// Letters that have arrived and are not yet handed to their recipients.
     arrived: VecDeque<Letter>,
     /// How often equal messages were sent, so that each has its own draws.
@@ -71,8 +69,7 @@ impl Transport {
             timing: if is_instant { Timing::Instant } else { Timing::Routes },
             order: network.order,
             epoch: Time::ZERO,
-            in_flight: Vec::new(),
-            free: Vec::new(),
+            in_flight: Slab::default(),
             serial: 0,
             fresh: Vec::new(),
             arrived: VecDeque::new(),
@@ -84,7 +81,7 @@ impl Transport {
 
     pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
         self.in_flight.clear();
-        self.free.clear();
+
         self.repeats.clear();
         self.horizons.fill(Time::ZERO);
         self.epoch = Time::ZERO;
@@ -124,8 +121,8 @@ impl Transport {
         &self.routes
     }
 
-    pub(in crate::simulation) fn letter(&self, slot: u32) -> Option<&Letter> {
-        self.in_flight[slot as usize].as_ref()
+    pub(in crate::simulation) fn letter(&self, slot: LetterId) -> Option<&Letter> {
+        self.in_flight[slot].as_ref()
     }
 
     /// Sends a message to one member, or to all other agents.
@@ -191,7 +188,7 @@ impl Transport {
             let past: Arc<[Time]> = self.horizons[sender.index() * self.members..][..self.members].into();
             self.arrived.range_mut(earlier..).for_each(|letter| letter.past = Some(past.clone()));
             for &slot in &self.fresh {
-                self.in_flight[slot as usize].iter_mut().for_each(|letter| letter.past = Some(past.clone()));
+                self.in_flight[slot].iter_mut().for_each(|letter| letter.past = Some(past.clone()));
             }
         }
     }
@@ -252,10 +249,7 @@ impl Transport {
     }
 
     fn schedule(&mut self, cx: &mut Context<'_>, at: Time, letter: Letter) {
-        let slot = self.free.pop().unwrap_or_else(|| {
-            self.in_flight.push(None);
-            self.in_flight.len() as u32 - 1
-        });
+        let (slot, _) = self.in_flight.acquire();
         let event = Event::Coordination(CoordinationEvent::Delivery(slot));
         if matches!(letter.kind, LetterKind::Reminder { renews: false } | LetterKind::Notice(Guarantee::Reliable)) {
             cx.schedule(at, event);
@@ -266,22 +260,16 @@ impl Transport {
             self.fresh.push(slot);
         }
         self.serial += 1;
-        self.in_flight[slot as usize] = Some(Letter { serial: self.serial, ..letter });
-    }
-
-    fn take(&mut self, slot: u32) -> Option<Letter> {
-        self.free.push(slot);
-        self.in_flight[slot as usize].take()
+        self.in_flight[slot] = Some(Letter { serial: self.serial, ..letter });
     }
 
     /// A letter reaches the end of its route.
-    pub(super) fn arrive(&mut self, slot: u32) {
-        let letter = self.take(slot);
-        self.arrived.extend(letter);
+    pub(super) fn arrive(&mut self, slot: LetterId) {
+        self.arrived.extend(self.in_flight.release(slot).take());
     }
 
     /// A copy of a letter arrives, while the letter itself stays in flight.
-    pub(super) fn duplicate(&mut self, cx: &mut Context<'_>, slot: u32) {
+    pub(super) fn duplicate(&mut self, cx: &mut Context<'_>, slot: LetterId) {
         if let Some(letter) = self.letter(slot).cloned() {
             letter.report(cx, IncidentKind::MessageRepeated, 0);
             self.arrived.push_back(letter);
@@ -289,13 +277,13 @@ impl Transport {
     }
 
     /// A letter arrives, and turns out to carry another value than its sender's protocol gave it.
-    pub(super) fn arrive_falsified(&mut self, cx: &mut Context<'_>, slot: u32) {
-        self.in_flight[slot as usize].iter_mut().for_each(|letter| letter.falsify(cx));
+    pub(super) fn arrive_falsified(&mut self, cx: &mut Context<'_>, slot: LetterId) {
+        self.in_flight[slot].iter_mut().for_each(|letter| letter.falsify(cx));
         self.arrive(slot);
     }
 
-    pub(super) fn lose(&mut self, cx: &mut Context<'_>, slot: u32) {
-        if let Some(letter) = self.take(slot) {
+    pub(super) fn lose(&mut self, cx: &mut Context<'_>, slot: LetterId) {
+        if let Some(letter) = self.in_flight.release(slot).take() {
             letter.lose(cx);
         }
     }
@@ -326,7 +314,7 @@ impl Transport {
         let faults = cx.model.profile(message.from).message_faults;
         let rate = if fault == Fault::Omission { faults.omission } else { faults.equivocation };
         rate.is_possible()
-            && rate.sample_at(self.draws(cx, AgentId::MAX, message, key_of("message fault")), fault as u64)
+            && rate.sample_at(self.draws(cx, AgentId::MAX, message, const { key_of("message fault") }), fault as u64)
     }
 
     /// Returns draws that are keyed by a message, its recipient, and the number of equal messages before it.

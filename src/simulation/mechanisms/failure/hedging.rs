@@ -3,6 +3,7 @@
 
 use crate::engine::{IdSet, IdVec, Samplers, Time};
 use crate::record::IncidentKind;
+use crate::simulation::attempt::Outcome;
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, Timer};
 use crate::simulation::model::Model;
@@ -14,6 +15,10 @@ use crate::workload::TaskId;
 pub(crate) struct Hedging {
     /// An attempt is late after this multiple of its expected time.
     multiple: f64,
+    /// When each attempt will be late, until its timer is set. Most attempts end without one.
+    deadlines: IdVec<AttemptId, Option<(Time, u64)>>,
+    /// Orders simultaneous timers as their attempts started.
+    tie: u64,
     late: Vec<AttemptId>,
     hedged: IdSet<TaskId>,
     /// The number of unfinished attempts on each task.
@@ -25,6 +30,8 @@ impl Hedging {
         let multiple = model.scenario().mechanisms.failure.hedge.filter(|_| !model.has_rounds())?;
         Some(Hedging {
             multiple,
+            deadlines: IdVec::default(),
+            tie: 0,
             late: Vec::new(),
             active: IdVec::new(model.graph().len()),
             hedged: IdSet::empty(model.graph().len()),
@@ -32,18 +39,28 @@ impl Hedging {
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
+        self.tie = 0;
         self.late.clear();
         self.hedged.clear();
         self.active.fill(0);
     }
 
-    #[inline(never)]
-    pub(crate) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+    pub(crate) fn on_start(&mut self, cx: &Context<'_>, id: AttemptId) {
         let attempt = &cx.world.attempts[id];
-        attempt.tasks.iter().for_each(|planned| self.active[planned.task] += 1);
-        if let Some(task) = attempt.work().filter(|_| attempt.tasks.len() == 1) {
-            let expected = cx.world.team.expected.seconds(attempt.agent, task);
-            cx.set_timer(id, Timer::Hedge, cx.now() + Time::from_secs(self.multiple * expected));
+        for planned in &attempt.tasks {
+            self.active[planned.task] += 1;
+        }
+        let deadline =
+            |task| cx.now() + Time::from_secs(self.multiple * cx.world.team.expected.seconds(attempt.agent, task));
+        self.tie = self.tie.wrapping_add(1 << 52);
+        *self.deadlines.entry(id) =
+            attempt.work().filter(|_| attempt.tasks.len() == 1).map(|it| (deadline(it), self.tie));
+    }
+
+    #[inline(always)]
+    pub(crate) fn on_wait(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) {
+        if let Some((at, tie)) = self.deadlines[id].take_if(|it| it.0 <= until) {
+            cx.world.attempts[id].set_timer(id, Timer::Hedge, at, tie, &mut cx.world.agenda);
         }
     }
 
@@ -55,16 +72,25 @@ impl Hedging {
         }
     }
 
-    pub(crate) fn on_finish(&mut self, cx: &Context<'_>, id: AttemptId) {
-        cx.world.attempts[id].tasks.iter().for_each(|planned| self.active[planned.task] -= 1);
+    #[inline(always)]
+    pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
+        for planned in &cx.world.attempts[id].tasks {
+            self.active[planned.task] -= 1;
+        }
+        if outcome == Outcome::Crashed {
+            self.on_wait(cx, id, Time::MAX);
+        }
     }
 
+    #[inline(always)]
     pub(crate) fn forget(&mut self, id: AttemptId) {
-        self.late.retain(|&late| late != id);
+        if !self.late.is_empty() {
+            self.late.retain(|&late| late != id);
+        }
     }
 
     /// Returns a task on which an idle agent should make a second attempt.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn late_task(&self, cx: &Context<'_>, idle: AgentId) -> Option<TaskId> {
         let (world, team) = (&*cx.world, &cx.world.team);
         self.late.iter().map(|&id| world.attempts[id].task).find(|&task| {
@@ -83,6 +109,7 @@ impl Hedging {
         cx.emit_incident(IncidentKind::Hedge, agent, Some(task));
     }
 
+    #[inline(always)]
     pub(crate) fn is_hedged(&self, task: TaskId) -> bool {
         self.hedged.contains(task)
     }
@@ -95,7 +122,7 @@ impl Hedging {
     }
 
     /// Cancels the rivals of a hedged attempt. Agents that merely race for a task know nothing of each other.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn on_accept(&mut self, cx: &mut Context<'_>, winner: AttemptId, task: TaskId) {
         if self.is_hedged(task) {
             self.hedged.remove(task);

@@ -12,7 +12,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{IdVec, Samplers};
 use crate::record::{IncidentKind, StepKind};
-use crate::simulation::attempt::{Gate, Hold, Intent, Outcome, PlannedTask, Stage};
+use crate::simulation::attempt::{Attempt, Gate, Hold, Intent, Outcome, PlannedTask, Stage};
 use crate::simulation::context::{Context, draw};
 use crate::simulation::event::AttemptId;
 use crate::simulation::model::Model;
@@ -55,25 +55,27 @@ impl Panels {
         (has_votes || quality.is_some()).then_some(Panels { seats, roles, quality, has_votes, votes, outvoted: None })
     }
 
-    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
-        self.seats.clear();
+    pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
+        self.seats.reset(cx.model.agents());
         self.quality.iter_mut().for_each(QualityState::reset);
     }
 
     #[inline]
     pub(crate) fn has_vacancy(&self) -> bool {
-        self.seats.iter().rev().any(|panel| (panel.members.len() as u32) < panel.request.seats)
+        self.seats.vacant > 0
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn seat_for(&self, world: &World, agent: AgentId) -> Option<PanelId> {
-        self.seats.find(world, agent)
+        if self.has_vacancy() { self.seats.find(world, agent) } else { None }
     }
 
     /// Turns a blank attempt into a call for a panel.
+    #[inline(always)]
     pub(crate) fn join(&mut self, cx: &mut Context<'_>, panel: PanelId, id: AttemptId) {
         let (attempt, Request { duty, task, author, .. }) = (&mut cx.world.attempts[id], self.seats[panel].request);
         self.seats[panel].members.push((attempt.agent, Some(id)));
+        self.seats.vacant -= 1;
         *self.roles.entry(id) = PanelRole { panel: Some(panel), ..PanelRole::default() };
         (attempt.kind, attempt.task, attempt.client) = (StepKind::Review, task, Some(author));
         if duty == Duty::Answer {
@@ -85,7 +87,7 @@ impl Panels {
     }
 
     /// Sizes a review, or adds the author's own check to its work.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, mut size: Size) -> Size {
         let Some(rules) = &cx.model.scenario().mechanisms.quality.verification else { return size };
         let (attempt, share) = (&cx.world.attempts[id], |tokens: u32| (f64::from(tokens) * rules.cost) as u32);
@@ -107,35 +109,31 @@ impl Panels {
     }
 
     /// Opens the vote on work that starts. Its author takes the first seat.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn on_start(&mut self, cx: &Context<'_>, id: AttemptId) {
-        let attempt = &cx.world.attempts[id];
-        if attempt.client.is_none() {
-            let panel = attempt.work().filter(|_| self.has_votes).map(|task| {
-                let (author, seats) = (attempt.agent, cx.model.scenario().mechanisms.agreement.of);
-                let panel = self.seats.open(Request {
-                    duty: Duty::Answer,
-                    task,
-                    author,
-                    subject: Some(id),
-                    eligible: Eligible::Able,
-                    seats,
-                });
-                self.seats[panel].members.push((author, None));
-                panel
-            });
-            *self.roles.entry(id) = PanelRole { panel, ..PanelRole::default() };
+        let Attempt { agent: author, task, kind, client: None, .. } = cx.world.attempts[id] else { return };
+        *self.roles.entry(id) = PanelRole::default();
+        if self.has_votes && kind == StepKind::Work {
+            let (seats, eligible) = (cx.model.scenario().mechanisms.agreement.of, Eligible::Able);
+            let panel =
+                self.seats.open(Request { duty: Duty::Answer, task, author, subject: Some(id), eligible, seats });
+            self.seats[panel].members.push((author, None));
+            self.seats.vacant -= 1;
+            self.roles[id].panel = Some(panel);
         }
     }
 
     /// Submits a reply to its vote or review, and holds it until that is over.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn hand_in(&mut self, cx: &mut Context<'_>, id: AttemptId, is_hedged: bool) -> Gate {
         let attempt = &cx.world.attempts[id];
         let is_reply = attempt.kind == StepKind::Work && attempt.fate == Outcome::Replied;
-        if !is_reply || std::mem::replace(&mut self.roles[id].is_handed_in, true) {
-            return Continue(());
-        }
+        let is_new = is_reply && !std::mem::replace(&mut self.roles[id].is_handed_in, true);
+        if is_new { self.submit(cx, id, is_hedged) } else { Continue(()) }
+    }
+
+    fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId, is_hedged: bool) -> Gate {
+        let attempt = &cx.world.attempts[id];
         if let Some(panel) = self.roles[id].panel {
             self.hear(cx, panel, id);
         } else if let Some(rules) =
@@ -152,7 +150,7 @@ impl Panels {
         Break(Hold::Blocked)
     }
 
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         if let Some(is_right) = self.voted_right(id, 0) {
             self.outvoted = (!is_right).then_some(cx.world.attempts[id].task);
@@ -166,7 +164,10 @@ impl Panels {
                 members[seat].1 = None;
                 self.hear(cx, panel, id);
             }
-            Some(seat) => _ = members.remove(seat),
+            Some(seat) => {
+                members.remove(seat);
+                self.seats.vacant += 1;
+            }
         }
     }
 
@@ -184,6 +185,7 @@ impl Panels {
             Some(Tally::Open) => return,
             Some(Tally::ToJudge) => {
                 (panel.request.duty, panel.request.seats) = (Duty::Judge, seats + 1);
+                self.seats.vacant += 1;
                 return;
             }
             Some(Tally::Undecided) => cx.emit_incident(IncidentKind::VoteUndecided, agent, Some(task)),
@@ -213,7 +215,7 @@ impl Panels {
     }
 
     /// Returns whether a vote chose the right answer, if there was one. It covers the first task of an attempt.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn voted_right(&self, id: AttemptId, index: usize) -> Option<bool> {
         self.roles[id].vote.filter(|_| index == 0).map(|vote| vote == Tally::Decided(0))
     }
@@ -223,7 +225,7 @@ impl Panels {
     }
 
     /// Returns true if a vote or a review rejects a task whose output is `right` or not.
-    #[cold]
+    #[inline(always)]
     pub(crate) fn sends_back(&self, cx: &Context<'_>, id: AttemptId, index: usize, right: bool) -> bool {
         let task = cx.world.attempts[id].tasks[index].task;
         index == 0 && self.roles[id].vote == Some(Tally::Undecided)
@@ -231,7 +233,7 @@ impl Panels {
     }
 
     /// Notes an accepted output. Returns true if one of its inputs makes it wrong.
-    #[cold]
+    #[inline(always)]
     pub(crate) fn inherits_error(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId, right: bool) -> bool {
         self.quality.as_mut().is_some_and(|quality| quality.accept(cx, task, author, right))
     }
@@ -240,7 +242,7 @@ impl Panels {
     #[inline(never)]
     pub(crate) fn verify_all(&mut self, cx: &mut Context<'_>) -> bool {
         let (Some(rules), Some(quality)) = (verification(cx, VerifiedAt::End), &mut self.quality) else { return true };
-        if self.seats.iter().len() > 0 {
+        if self.seats.iter().next().is_some() {
             return false;
         }
         quality.end_checks(cx, rules);
@@ -252,7 +254,7 @@ impl Panels {
                 self.seats.open(review(cx, rules, task, author, None));
             }
         }
-        self.seats.iter().len() == 0
+        !self.has_vacancy()
     }
 
     pub(crate) fn report_errors(&self, cx: &mut Context<'_>) {
@@ -281,6 +283,10 @@ impl Panels {
 
     /// Panics if a panel refers to an attempt that is gone.
     pub(crate) fn check(&self, world: &World) {
+        assert_eq!(
+            self.seats.vacant,
+            self.seats.iter().map(|it| it.request.seats - it.members.len() as u32).sum::<u32>()
+        );
         for panel in self.seats.iter() {
             for id in panel.members.iter().filter_map(|member| member.1).chain(panel.request.subject) {
                 assert!(world.attempts[id].is_live() && self.roles[id].panel.is_some(), "{panel:?} has outlived {id}");
@@ -295,8 +301,10 @@ impl Panels {
     }
 
     pub(crate) fn fingerprint(&self, world: &World, key: &mut Vec<u64>) {
-        key.push(self.seats.iter().len() as u64);
-        for panel in self.seats.iter() {
+        let mut panels: Vec<_> = self.seats.iter().collect();
+        panels.sort_by_key(|panel| panel.serial);
+        key.push(panels.len() as u64);
+        for panel in panels {
             let right = panel.answers.iter().filter(|answer| answer.1 == 0).count();
             key.push(panel.request.subject.map_or(panel.request.task.into(), |id| world.attempts[id].name()));
             key.push((right as u64) << 32 | (panel.answers.len() as u64) << 16 | panel.members.len() as u64);
@@ -305,10 +313,12 @@ impl Panels {
     }
 }
 
+#[inline(always)]
 fn verification<'a>(cx: &Context<'a>, at: VerifiedAt) -> Option<&'a Verification> {
     cx.model.scenario().mechanisms.quality.verification.as_ref().filter(|rules| rules.at == at)
 }
 
+#[inline(always)]
 fn review(
     cx: &Context<'_>,
     rules: &Verification,
@@ -328,6 +338,7 @@ fn review(
 }
 
 /// Returns true if a planned task can still be completed, and the author's own tests find nothing.
+#[inline(always)]
 fn is_worth_a_review(cx: &Context<'_>, author: AgentId, planned: PlannedTask, is_hedged: bool) -> bool {
     let (board, draws, odds) = (&cx.world.team.board, cx.commit_draws(planned.task), cx.faults_of(author));
     let is_open = match board.status(planned.task) {

@@ -48,6 +48,7 @@ impl QualityState {
     }
 
     /// Notes an accepted output. Returns true if one of its inputs makes it wrong.
+    #[inline(always)]
     pub(super) fn accept(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId, right: bool) -> bool {
         let is_misled = cx.graph()[task].depends_on.iter().any(|&on| is_wrong(cx, on) && spreads(cx, on, task));
         self.outputs[task] = Output { author, has_own_error: !right, is_misled, check: FinalCheck::Due };
@@ -101,10 +102,11 @@ impl QualityState {
 /// Returns true if most reviewers reject an output, `distance` tasks after it was made.
 pub(super) fn fails_review(cx: &Context<'_>, rules: &Verification, task: TaskId, right: bool, distance: u32) -> bool {
     let rate = Bernoulli::new(if right { rules.false_positives } else { rules.recall_at(distance) });
-    let draws = cx.task_draws(Purpose::Fault, task, key_of("verification"), cx.world.tasks[task].attempts);
+    let draws = cx.task_draws(Purpose::Fault, task, const { key_of("verification") }, cx.world.tasks[task].attempts);
     (0..rules.calls()).filter(|&vote| rate.sample_at(draws, u64::from(vote))).count() as u32 * 2 > rules.calls()
 }
 
+#[inline(always)]
 fn is_wrong(cx: &Context<'_>, task: TaskId) -> bool {
     let state = &cx.world.tasks[task];
     (!state.is_right || state.missing > 0) && cx.world.team.board.status(task) == Status::Done
@@ -112,7 +114,7 @@ fn is_wrong(cx: &Context<'_>, task: TaskId) -> bool {
 
 /// Returns true if an error in one output reaches the latest attempt on a dependent task.
 fn spreads(cx: &Context<'_>, from: TaskId, to: TaskId) -> bool {
-    let salt = cx.graph()[from].key.rotate_left(1) ^ key_of("propagation");
+    let salt = cx.graph()[from].key.rotate_left(1) ^ const { key_of("propagation") };
     let draws = cx.task_draws(Purpose::Fault, to, salt, cx.world.tasks[to].attempts);
     Bernoulli::new(cx.model.scenario().mechanisms.quality.propagation).sample_at(draws, 0)
 }

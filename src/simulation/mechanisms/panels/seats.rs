@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::ops::{Index, IndexMut};
 
-use crate::engine::{IdVec, id};
+use crate::engine::{Slab, id};
 use crate::simulation::event::AttemptId;
 use crate::simulation::world::World;
 use crate::team::AgentId;
@@ -49,6 +49,15 @@ pub(super) struct Request {
 }
 
 impl Request {
+    fn lane(&self) -> usize {
+        match self.eligible {
+            Eligible::Others | Eligible::Able => 0,
+            Eligible::Lead => 1,
+            Eligible::Author => 2 + self.author.index(),
+        }
+    }
+
+    #[inline(always)]
     pub(super) fn admits(&self, world: &World, agent: AgentId) -> bool {
         let is_lead = world.team.lead == Some(agent);
         match self.eligible {
@@ -63,6 +72,8 @@ impl Request {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Panel {
     pub(super) request: Request,
+    /// Counts the panels in the order in which they opened.
+    pub(super) serial: u64,
     /// The agent in each seat taken, and its attempt until that returns.
     pub(super) members: Vec<(AgentId, Option<AttemptId>)>,
     /// The profile of each answering agent, and its answer. 0 is right.
@@ -70,6 +81,7 @@ pub(super) struct Panel {
 }
 
 impl Panel {
+    #[inline(always)]
     pub(super) fn wants(&self, world: &World, agent: AgentId) -> bool {
         let (request, suspects) = (&self.request, &world.team.suspects);
         if self.members.len() as u32 >= request.seats || suspects.contains(agent) {
@@ -78,11 +90,13 @@ impl Panel {
         let trusted = || AgentId::all(world.agents.len()).filter(|&other| !suspects.contains(other));
         let eligible = || trusted().filter(|&other| request.admits(world, other));
         if !request.admits(world, agent) {
+            if suspects.is_empty() && world.agents.len() > 1 && agent == request.author {
+                return false;
+            }
             // Others stand in if nobody is eligible, and the author if there are no others.
-            let has_nobody = if request.eligible == Eligible::Author {
-                suspects.contains(request.author)
-            } else {
-                eligible().next().is_none()
+            let has_nobody = match request.eligible {
+                Eligible::Author => suspects.contains(request.author),
+                _ => eligible().next().is_none(),
             };
             return has_nobody && (agent != request.author || trusted().nth(1).is_none());
         }
@@ -95,89 +109,80 @@ impl Panel {
     }
 }
 
-/// The open panels. A closed one keeps its buffers.
+/// The open panels.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seats {
-    panels: IdVec<PanelId, Panel>,
-    /// Oldest first.
-    open: VecDeque<PanelId>,
-    closed: Vec<PanelId>,
-    /// The number of open panels that only the lead may join, only their author, and only each agent.
-    for_lead: usize,
-    for_authors: usize,
-    for_agent: IdVec<AgentId, usize>,
+    panels: Slab<PanelId, Panel>,
+    /// Oldest first: the panels for anybody, for the lead, and for each author. Nobody looks through another's backlog.
+    lanes: Vec<VecDeque<PanelId>>,
+    opened: u64,
+    /// The number of seats that nobody has taken.
+    pub(super) vacant: u32,
 }
 
 impl Seats {
-    pub(super) fn clear(&mut self) {
-        self.open.clear();
-        self.closed.clear();
-        self.closed.extend(PanelId::all(self.panels.len()).rev());
-        (self.for_lead, self.for_authors) = (0, 0);
-        self.for_agent.fill(0);
-    }
-
-    pub(super) fn open(&mut self, request: Request) -> PanelId {
-        let id = self.closed.pop().unwrap_or(PanelId::at(self.panels.len()));
-        let panel = self.panels.entry(id);
-        panel.request = request;
-        panel.members.clear();
-        panel.answers.clear();
-        self.count(request, 1);
-        self.open.push_back(id);
-        id
-    }
-
-    pub(super) fn close(&mut self, id: PanelId) {
-        if let Some(place) = self.open.iter().position(|&open| open == id) {
-            self.open.remove(place);
-            self.closed.push(id);
-            self.count(self.panels[id].request, -1);
-        }
-    }
-
-    fn count(&mut self, request: Request, change: isize) {
-        let add = |count: &mut usize| *count = count.wrapping_add_signed(change);
-        match request.eligible {
-            Eligible::Lead => add(&mut self.for_lead),
-            Eligible::Author => {
-                add(&mut self.for_authors);
-                add(self.for_agent.entry(request.author));
-            }
-            Eligible::Others | Eligible::Able => {}
-        }
-    }
-
-    /// Returns the open panels, oldest first.
-    pub(super) fn iter(&self) -> impl DoubleEndedIterator<Item = &Panel> + ExactSizeIterator {
-        self.open.iter().map(|&id| &self.panels[id])
+    pub(super) fn reset(&mut self, agents: usize) {
+        self.panels.clear();
+        self.lanes.resize(agents + 2, VecDeque::new());
+        self.lanes.iter_mut().for_each(VecDeque::clear);
+        self.vacant = 0;
     }
 
     #[inline]
+    pub(super) fn open(&mut self, request: Request) -> PanelId {
+        let (id, panel) = self.panels.acquire();
+        (panel.request, panel.serial, self.opened) = (request, self.opened, self.opened + 1);
+        panel.members.clear();
+        panel.answers.clear();
+        self.vacant += request.seats;
+        self.lanes[request.lane()].push_back(id);
+        id
+    }
+
+    #[inline]
+    pub(super) fn close(&mut self, id: PanelId) {
+        let panel = self.panels.release(id);
+        self.vacant -= panel.request.seats - panel.members.len() as u32;
+        let lane = &mut self.lanes[panel.request.lane()];
+        (0..lane.len()).find(|&place| lane[place] == id).map(|place| lane.remove(place));
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Panel> {
+        self.lanes.iter().flatten().map(|&id| &self.panels[id])
+    }
+
     pub(super) fn find(&self, world: &World, agent: AgentId) -> Option<PanelId> {
-        // An agent need not look through the backlog of others.
-        let has_other_lead =
-            || world.team.lead.is_some_and(|lead| lead != agent && !world.team.suspects.contains(lead));
-        let has_none =
-            || self.for_agent.get(agent.index()).is_none_or(|&own| own == 0) && world.team.suspects.is_empty();
-        if self.open.is_empty()
-            || self.for_lead == self.open.len() && has_other_lead()
-            || self.for_authors == self.open.len() && has_none()
-        {
-            return None;
+        let (team, mut oldest) = (&world.team, None);
+        self.search(world, agent, 0, &mut oldest);
+        if team.lead.is_some_and(|lead| lead == agent || team.suspects.contains(lead)) {
+            self.search(world, agent, 1, &mut oldest);
         }
-        self.open.iter().copied().find(|&id| self.panels[id].wants(world, agent))
+        self.search(world, agent, 2 + agent.index(), &mut oldest);
+        team.suspects.iter().for_each(|author| self.search(world, agent, 2 + author.index(), &mut oldest));
+        oldest
+    }
+
+    #[inline(always)]
+    fn search(&self, world: &World, agent: AgentId, lane: usize, oldest: &mut Option<PanelId>) {
+        for place in 0..self.lanes[lane].len() {
+            let id = self.lanes[lane][place];
+            if self[id].wants(world, agent) {
+                return *oldest = oldest.filter(|&other| self[other].serial < self[id].serial).or(Some(id));
+            }
+        }
     }
 }
 
 impl Index<PanelId> for Seats {
     type Output = Panel;
+    #[inline(always)]
     fn index(&self, id: PanelId) -> &Panel {
         &self.panels[id]
     }
 }
 
 impl IndexMut<PanelId> for Seats {
+    #[inline(always)]
     fn index_mut(&mut self, id: PanelId) -> &mut Panel {
         &mut self.panels[id]
     }

@@ -38,7 +38,7 @@ pub(super) fn judge(cx: &Context<'_>, panel: &Panel, judge: AgentId) -> Tally {
 }
 
 fn vote_draws(cx: &Context<'_>, task: TaskId) -> Stream {
-    cx.task_draws(Purpose::Fault, task, key_of("vote"), cx.world.tasks[task].attempts)
+    cx.task_draws(Purpose::Fault, task, const { key_of("vote") }, cx.world.tasks[task].attempts)
 }
 
 fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
@@ -48,8 +48,8 @@ fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
     let (rules, attempt, task) =
         (&cx.model.scenario().mechanisms.agreement, &cx.world.attempts[id], panel.request.task);
     let (p, profile) = (accuracy(cx, task, attempt.agent), cx.model.profile_index(attempt.agent));
-    let own = cx.task_draws(Purpose::Fault, task, key_of("answer"), attempt.ordinal);
-    let salt = key_of("common answer") ^ (profile as u64).rotate_left(32);
+    let own = cx.task_draws(Purpose::Fault, task, const { key_of("answer") }, attempt.ordinal);
+    let salt = const { key_of("common answer") } ^ (profile as u64).rotate_left(32);
     let common = cx.task_draws(Purpose::Fault, task, salt, cx.world.tasks[task].attempts);
     let (draws, p) = match rules.correlation {
         Some(ErrorCorrelation { rho, by: CorrelatedBy::CommonCause }) if unit(common.nth(IS_COMMON)) < rho => {
@@ -70,7 +70,9 @@ fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
 /// Returns the probability that an agent answers a task correctly.
 fn accuracy(cx: &Context<'_>, task: TaskId, agent: AgentId) -> f64 {
     match cx.model.scenario().mechanisms.agreement.difficulty {
-        Some(mix) if unit(cx.task_draws(Purpose::Fault, task, key_of("difficulty"), 0).nth(0)) < mix.easy => mix.p_easy,
+        Some(mix) if unit(cx.task_draws(Purpose::Fault, task, const { key_of("difficulty") }, 0).nth(0)) < mix.easy => {
+            mix.p_easy
+        }
         Some(mix) => mix.p_hard,
         None => 1.0 - cx.model.team()[agent.index()].profile.fallibility.error_rate,
     }

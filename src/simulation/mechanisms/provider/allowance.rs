@@ -31,6 +31,7 @@ impl Allowance {
     }
 
     /// Returns true if a call that needs so much may pass now.
+    #[inline(always)]
     pub(super) fn admits(&mut self, now: Time, need: u64) -> bool {
         match self {
             Allowance::Bucket(bucket) => bucket.missing(now, need) <= 0,
@@ -42,10 +43,20 @@ impl Allowance {
     }
 
     /// Takes what a call needs; returns the time from which the allowance covers it, and all that was taken before.
+    #[inline(always)]
     pub(super) fn take(&mut self, now: Time, need: u64) -> Time {
         match self {
             Allowance::Bucket(bucket) => bucket.take(now, need),
             Allowance::Window(window) => window.take(now, need),
+        }
+    }
+
+    /// Takes what [`Allowance::admits`] has just admitted.
+    #[inline(always)]
+    pub(super) fn charge(&mut self, need: u64) {
+        match self {
+            Allowance::Bucket(bucket) => bucket.content -= i128::from(need) * UNITS,
+            Allowance::Window(window) => window.used = window.used.saturating_add(need),
         }
     }
 
@@ -68,7 +79,7 @@ impl Allowance {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TokenBucket {
     /// Units a microsecond.
-    rate: i128,
+    rate: u64,
     capacity: i128,
     /// Negative while calls wait that have taken theirs in advance.
     content: i128,
@@ -81,20 +92,25 @@ const UNITS: i128 = 60_000_000;
 impl TokenBucket {
     fn new(a_minute: u64, burst: u64) -> TokenBucket {
         let capacity = i128::from(burst) * UNITS;
-        TokenBucket { rate: i128::from(a_minute.max(1)), capacity, content: capacity, at: Time::ZERO }
+        TokenBucket { rate: a_minute.max(1), capacity, content: capacity, at: Time::ZERO }
     }
 
     /// Fills the bucket up to now; returns the units that it lacks for a call.
+    #[inline(always)]
     fn missing(&mut self, now: Time, need: u64) -> i128 {
-        let filled = self.content + self.rate * i128::from(now.since(self.at).as_us());
+        let filled = self.content + i128::from(self.rate) * i128::from(now.since(self.at).as_us());
         (self.content, self.at) = (filled.min(self.capacity), now.max(self.at));
         (i128::from(need) * UNITS).min(self.capacity) - self.content
     }
 
+    #[inline(always)]
     fn take(&mut self, now: Time, need: u64) -> Time {
-        let missing = self.missing(now, need).max(0);
+        let missing = self.missing(now, need);
         self.content -= i128::from(need) * UNITS;
-        let wait = (missing + self.rate - 1) / self.rate;
+        if missing <= 0 {
+            return now;
+        }
+        let wait = missing.unsigned_abs().div_ceil(self.rate.into());
         now + Time::from_us(u64::try_from(wait).unwrap_or(u64::MAX))
     }
 }

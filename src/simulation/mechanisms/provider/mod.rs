@@ -13,7 +13,6 @@ mod allowance;
 mod limits;
 mod outages;
 mod retry_budget;
-mod slots;
 
 use std::mem::take;
 use std::ops::ControlFlow::{Break, Continue};
@@ -24,12 +23,12 @@ use crate::record::{Incident, IncidentKind, WaitCause};
 use crate::simulation::attempt::{Attempt, AttemptBill, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::pool::{Pool, SHARE};
 use crate::simulation::model::Model;
-use crate::team::{Jitter, RetryPolicy};
-use limits::{RateLimits, Reception, Request};
+use crate::team::{ApiErrors, Jitter, RetryPolicy};
+use limits::{RateLimits, Request};
 use outages::Outages;
 use retry_budget::RetryBudget;
-use slots::CallSlots;
 
 /// Indices into the draws of a request.
 const ERROR: u64 = 0;
@@ -74,8 +73,13 @@ struct Call {
 
 impl Call {
     /// Returns the next request: an equal share of what is left of the bill.
+    #[inline(always)]
     fn request(&self, attempt: &Attempt) -> Request {
         let (bill, [input, cached, output]) = (&attempt.bill, self.served);
+        if bill.calls == 0 {
+            let AttemptBill { input_tokens: input, cached_tokens: cached, output_tokens: output, .. } = *bill;
+            return Request { agent: attempt.agent, input, cached, output };
+        }
         let share = |all: u32, served| all.saturating_sub(served) / bill.calls.saturating_sub(self.answered).max(1);
         let cached_share = share(bill.cached_tokens, cached);
         Request {
@@ -87,13 +91,16 @@ impl Call {
     }
 
     /// Books an answered request, and adds the input of its failed tries to the bill.
+    #[inline(always)]
     fn answer(&mut self, request: Request, bill: &mut AttemptBill) {
-        let (input, cached) = (take(&mut self.wasted_input), take(&mut self.wasted_cached));
-        bill.input_tokens = bill.input_tokens.saturating_add(input);
-        bill.cached_tokens = bill.cached_tokens.saturating_add(cached);
-        let tokens = [request.input.saturating_add(input), request.cached.saturating_add(cached), request.output];
-        self.served.iter_mut().zip(tokens).for_each(|(served, more)| *served = served.saturating_add(more));
         (self.phase, self.answered) = (Phase::Answered, self.answered + 1);
+        if bill.calls | self.wasted_input > 0 {
+            let (input, cached) = (take(&mut self.wasted_input), take(&mut self.wasted_cached));
+            bill.input_tokens = bill.input_tokens.saturating_add(input);
+            bill.cached_tokens = bill.cached_tokens.saturating_add(cached);
+            let tokens = [request.input.saturating_add(input), request.cached.saturating_add(cached), request.output];
+            self.served = [0, 1, 2].map(|kind| self.served[kind].saturating_add(tokens[kind]));
+        }
     }
 
     /// Takes the time of the call just answered from that of the rest of its loop.
@@ -118,7 +125,10 @@ impl Call {
 #[derive(Clone, Debug)]
 pub(in crate::simulation) struct ProviderState {
     limits: RateLimits,
-    slots: CallSlots,
+    /// Set if a request that passes the limits is always answered at once.
+    has_only_limits: bool,
+    /// Limits on concurrent calls: the resources without a service time, which a call holds while it runs.
+    slots: Vec<Pool>,
     error: Bernoulli,
     no_answer: Bernoulli,
     timeout: Time,
@@ -133,9 +143,11 @@ impl ProviderState {
     /// Returns `None` if every call is answered at once.
     pub(in crate::simulation) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ProviderState> {
         let rules = &model.scenario().mechanisms.provider;
-        let slots = CallSlots::new(&model.scenario().resources);
+        let slots = (0..).zip(&model.scenario().resources).filter(|(_, resource)| resource.service.is_none());
+        let slots: Vec<Pool> = slots.map(|(index, resource)| Pool::new(index, resource)).collect();
         (rules.can_fail() || !slots.is_empty()).then(|| ProviderState {
             limits: RateLimits::new(model),
+            has_only_limits: slots.is_empty() && rules.errors == ApiErrors::default(),
             slots,
             error: Bernoulli::new(rules.errors.rate),
             no_answer: Bernoulli::new(rules.errors.timeout_rate),
@@ -143,14 +155,14 @@ impl ProviderState {
             outages: rules.errors.outage.as_ref().map(|outage| Outages::new(outage, samplers)),
             retry: rules.retry,
             budget: RetryBudget::new(rules.retry.budget),
-            salt: key_of("provider"),
+            salt: const { key_of("provider") },
             calls: IdVec::default(),
         })
     }
 
     pub(in crate::simulation) fn reset(&mut self, _: &mut Context<'_>) {
         self.limits.reset();
-        self.slots.reset();
+        self.slots.iter_mut().for_each(Pool::clear);
         self.outages.iter_mut().for_each(Outages::clear);
         self.budget.clear();
     }
@@ -161,22 +173,31 @@ impl ProviderState {
     }
 
     /// Moves a call on. Once the provider accepts it, returns the time at which the model begins.
-    pub(in crate::simulation) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
-        let now = cx.now();
-        match self.calls[id].phase {
+    pub(crate) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
+        let (call, now) = (&mut self.calls[id], cx.now());
+        let request = call.request(&cx.world.attempts[id]);
+        match call.phase {
             Phase::New => self.budget.add_call(),
-            Phase::Retrying => report(cx, id, IncidentKind::CallRetried, self.calls[id].tries + 1),
-            Phase::Held(reserved) => {
-                // The cache may have expired meanwhile. Later requests wait for the difference.
-                self.limits.top_up(now, reserved, self.calls[id].request(&cx.world.attempts[id]));
-                return self.submit(cx, id);
-            }
+            Phase::Retrying => report(cx, id, IncidentKind::CallRetried, call.tries + 1),
+            // The cache may have expired meanwhile. Later requests wait for the difference.
+            Phase::Held(reserved) => self.limits.top_up(now, reserved, request),
             Phase::Failing(failure) => return Break(self.fail(cx, id, failure)),
             Phase::Answered => return Continue(now),
         }
-        let request = self.calls[id].request(&cx.world.attempts[id]);
-        let allowed = self.limits.reserve(now, request);
-        if allowed == now { self.submit(cx, id) } else { Break(self.back_off(cx, id, allowed, Phase::Held(request))) }
+        let mut begin = if let Phase::Held(_) = call.phase { now } else { self.limits.reserve(now, request) };
+        if begin > now {
+            return Break(self.back_off(cx, id, begin, Phase::Held(request)));
+        }
+        call.tries += 1;
+        if !self.limits.admit(now, request) {
+            call.phase = Phase::Failing(Failure::Refused);
+            return Break(Hold::Until(now));
+        }
+        if !self.has_only_limits {
+            begin = self.submit(cx, id)?;
+        }
+        self.calls[id].answer(request, &mut cx.world.attempts[id].bill);
+        Continue(begin)
     }
 
     /// Returns the time of the calls of a tool loop after the first, apart from the time `under_locks`.
@@ -192,6 +213,7 @@ impl ProviderState {
     }
 
     /// Sends the next call of a tool loop, and holds the attempt while that takes.
+    #[inline(always)]
     pub(in crate::simulation) fn next_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let (call, calls) = (&mut self.calls[id], cx.world.attempts[id].bill.calls);
         if call.answered >= calls {
@@ -217,34 +239,39 @@ impl ProviderState {
         }
     }
 
+    #[cold]
     fn back_off(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time, then: Phase) -> Hold {
         self.calls[id].phase = then;
         cx.world.attempts[id].wait(WaitCause::Backoff, cx.world.team.now, until);
         Hold::Until(until)
     }
 
-    /// Sends one request.
+    /// Gives an admitted request its slots and its fate. Returns when the model begins, unless the request fails.
+    #[inline(never)]
     fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
-        let (now, request) = (cx.now(), self.calls[id].request(&cx.world.attempts[id]));
-        self.calls[id].tries += 1;
-        if !self.limits.admit(now, request) {
-            self.limits.settle(now, request, Reception::Refused);
-            self.calls[id].phase = Phase::Failing(Failure::Refused);
-            return Break(Hold::Until(now));
+        let (keys, entity, mut begin) = (&cx.world.keys, cx.world.attempts[id].entity, cx.now());
+        let uses = |it: &Pool| {
+            it.share.is_certain() || it.share.sample_at(keys.stream_nth(Purpose::Service, it.key, entity + 1), SHARE)
+        };
+        for pool in &self.slots {
+            if pool.free_at(begin) > begin && uses(pool) {
+                cx.world.attempts[id].wait(WaitCause::Queue(pool.index), begin, pool.free_at(begin));
+                begin = pool.free_at(begin);
+            }
         }
-        let begin = self.slots.take(&cx.world.keys, &mut cx.world.attempts[id], now);
         let (failure, end) = self.fate(cx, id, begin);
-        let is_read = matches!(failure, None | Some(Failure::TimedOut));
-        self.limits.settle(now, request, if is_read { Reception::Read } else { Reception::Accepted });
-        self.slots.hold(&cx.world.keys, &cx.world.attempts[id], end);
-        let (call, bill) = (&mut self.calls[id], &mut cx.world.attempts[id].bill);
-        if let Some(failure) = failure {
-            call.phase = Phase::Failing(failure);
-            bill.failed += end - begin;
-            return Break(Hold::Until(end));
+        for pool in &mut self.slots {
+            if uses(pool) {
+                pool.hold(end);
+            }
         }
-        call.answer(request, bill);
-        Continue(begin)
+        let Some(failure) = failure else { return Continue(begin) };
+        if failure != Failure::TimedOut {
+            self.limits.refund(cx.now(), self.calls[id].request(&cx.world.attempts[id]));
+        }
+        self.calls[id].phase = Phase::Failing(failure);
+        cx.world.attempts[id].bill.failed += end - begin;
+        Break(Hold::Until(end))
     }
 
     /// Returns how an accepted request fails, if it does, and when it ends.
@@ -265,6 +292,7 @@ impl ProviderState {
     }
 
     /// The client sees a request fail. It retries after a pause, or gives up.
+    #[cold]
     fn fail(&mut self, cx: &mut Context<'_>, id: AttemptId, failure: Failure) -> Hold {
         let (now, request) = (cx.now(), self.calls[id].request(&cx.world.attempts[id]));
         let call = &mut self.calls[id];

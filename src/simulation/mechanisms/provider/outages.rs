@@ -26,7 +26,7 @@ impl Outages {
         Outages {
             every: samplers.get(&outage.every.scaled(1e6)),
             lasts: samplers.get(&outage.lasts.scaled(1e6)),
-            key: key_of("outage"),
+            key: const { key_of("outage") },
             drawn: Vec::new(),
             met_until: Time::ZERO,
         }

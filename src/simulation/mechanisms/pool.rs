@@ -1,0 +1,49 @@
+//! The servers of a resource. Customers arrive in order of time, so each is booked on arrival and no queue is kept.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use crate::engine::rng::Bernoulli;
+use crate::engine::{Time, key_of};
+use crate::team::Resource;
+
+/// The draw that decides whether a customer uses a resource.
+pub(super) const SHARE: u64 = 1;
+
+#[derive(Clone, Debug)]
+pub(super) struct Pool {
+    /// The position of the resource in the scenario.
+    pub(super) index: u32,
+    pub(super) key: u64,
+    pub(super) share: Bernoulli,
+    capacity: usize,
+    /// When the latest services end. There is at most one for each server.
+    ends: BinaryHeap<Reverse<Time>>,
+}
+
+impl Pool {
+    pub(super) fn new(index: u32, resource: &Resource) -> Pool {
+        let (key, share) = (key_of(&resource.name), Bernoulli::new(resource.share));
+        Pool { index, key, share, capacity: resource.capacity.max(1) as usize, ends: BinaryHeap::new() }
+    }
+
+    pub(super) fn clear(&mut self) {
+        self.ends.clear();
+    }
+
+    /// Returns when a customer that arrives `now` gets a server.
+    #[inline]
+    pub(super) fn free_at(&self, now: Time) -> Time {
+        self.ends.peek().filter(|_| self.ends.len() == self.capacity).map_or(now, |first| first.0.max(now))
+    }
+
+    /// Keeps that server busy until `end`.
+    #[inline]
+    pub(super) fn hold(&mut self, end: Time) {
+        if self.ends.len() < self.capacity {
+            self.ends.push(Reverse(end));
+        } else if let Some(mut first) = self.ends.peek_mut() {
+            first.0 = end;
+        }
+    }
+}
