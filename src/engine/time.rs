@@ -145,6 +145,15 @@ mod tests {
     }
 
     #[test]
+    fn conversion_equals_the_saturating_cast() {
+        let mut us = 0.01_f64;
+        while us < 1e21 {
+            assert_eq!(Time::from_us_f64(us).as_us(), (us + 0.5) as u64, "{us}");
+            us *= 1.01;
+        }
+    }
+
+    #[test]
     fn conversion_is_total() {
         assert_eq!(Time::from_secs(-1.0), Time::ZERO);
         assert_eq!(Time::from_secs(f64::NAN), Time::ZERO);

@@ -3,8 +3,7 @@
 use std::hash::{Hash, Hasher};
 
 use crate::engine::Time;
-use crate::simulation::event::LetterId;
-use crate::simulation::event::{AttemptId, CoordinationEvent, Event, Handle, Timer};
+use crate::simulation::event::{AttemptId, CoordinationEvent, Event, Handle, LetterId, Timer};
 use crate::simulation::explorer::choice::{Choice, Disturbance};
 use crate::simulation::mechanisms::coordination::LetterKind;
 use crate::simulation::model::Model;

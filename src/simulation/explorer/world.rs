@@ -7,8 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::idset::ones;
 use crate::engine::{Stream, Time};
-use crate::record::Sink;
-use crate::record::{Ending, Incident, IncidentKind, Observer, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
+use crate::record::{Ending, Incident, IncidentKind, Observer, Sink, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::explorer::choice::{Allowance, Choice, ReplyContent};
 use crate::simulation::explorer::declarations::Declarations;
@@ -17,8 +16,7 @@ use crate::simulation::explorer::pending::{Pending, has_letters};
 use crate::simulation::explorer::property::Situation;
 use crate::simulation::lifecycle::cut_off;
 use crate::simulation::model::Model;
-use crate::simulation::run::step;
-use crate::simulation::run::{Simulator, State};
+use crate::simulation::run::{Simulator, State, step};
 use crate::simulation::scenario::Scenario;
 use crate::simulation::world::Dictated;
 use crate::team::{Action, Agreement, LocalState, Outbox, ProtocolEvent, Status, View};
@@ -342,7 +340,7 @@ impl<'s> World<'s> {
         let mut nobody = ();
         let observer: &mut dyn Observer =
             if planted == PlantedFault::ReopensSilently { &mut nobody } else { transition };
-        let (mut cx, ..) = self.simulator.parts(&self.architecture, Sink::Other(observer));
+        let (mut cx, mechanisms, pacing) = self.simulator.parts(&self.architecture, Sink::Other(observer));
         if planted == PlantedFault::StaysDown {
             for handle in cx.world.agents.iter_mut().filter_map(|agent| agent.recovery.take()) {
                 cx.world.agenda.cancel(handle);
@@ -362,7 +360,7 @@ impl<'s> World<'s> {
             }
         }
         // Lets the agents decide on what has changed.
-        self.simulator.step(Event::Begin, &self.architecture, observer);
+        step(&mut cx, mechanisms, pacing, Event::Begin);
     }
 
     fn note_settled(&mut self, transition: &Transition) {

@@ -1,7 +1,7 @@
 //! The optional parts of a simulation, and the order in which their hooks run.
 //!
 //! A mechanism keeps its state private, sees only a [`Context`], and never calls another mechanism. Whatever passes
-//! between two of them passes through this file or is an [`KernelEffect`]. A mechanism that the scenario does not use is `None`.
+//! between two of them passes through this file or is a [`KernelEffect`]. A mechanism that the scenario does not use is `None`.
 
 mod batching;
 mod cache;

@@ -31,7 +31,7 @@ struct Access {
 #[derive(Clone, Debug)]
 pub(crate) struct Contents {
     writers: Arc<[Vec<TaskId>]>,
-    /// By task: the artifacts that it writes, then those that it reads and has to validate.
+    /// By task: the artifacts that it writes, then those that it reads.
     accesses: Arc<[Vec<Access>]>,
     /// One bit for each writer, followed by one for each partial update if half-crashes can leave any.
     words: Vec<u64>,
@@ -59,11 +59,13 @@ impl Contents {
         let mut users = vec![0_u32; graph.artifacts().len()];
         for task in graph.tasks() {
             task.writes.iter().for_each(|it| users[it.index()] += 1 + u32::from(has_partial));
-            task.reads.iter().for_each(|it| users[it.index()] += 2 * u32::from(policy.validates()));
         }
-        if policy.merges() || users.iter().all(|&users| users < 2) {
+        let reads = || graph.tasks().iter().flat_map(|task| &task.reads);
+        let is_read = policy.validates() && reads().next().is_some();
+        if policy.merges() || !is_read && users.iter().all(|&users| users < 2) {
             return None;
         }
+        reads().for_each(|it| users[it.index()] += 1);
         let (writers, mut starts) = (model.writers(), vec![0]);
         for (index, writers) in writers.iter().enumerate() {
             starts.push(starts[index] + (writers.len() << usize::from(has_partial)).div_ceil(64));
@@ -76,7 +78,7 @@ impl Contents {
             };
             // A file with one user can lose nothing, but validation must notice that a rival has done the task.
             let writes = graph[task].writes.iter().filter(|it| users[it.index()] > 1 || policy.validates());
-            let reads = graph[task].reads.iter().filter(|_| policy.validates()).map(|&it| access(it, None));
+            let reads = graph[task].reads.iter().map(|&it| access(it, None));
             writes.map(|&it| access(it, writers[it.index()].binary_search(&task).ok())).chain(reads).collect()
         };
         let (accesses, words) = (TaskId::all(graph.len()).map(of_task).collect(), vec![0; starts[writers.len()]]);
