@@ -78,6 +78,10 @@ impl Architecture for ContractNet {
             }
             return;
         };
+        if !view.am_lead() {
+            // A lead that has been replaced drops its tender.
+            local.numbers[OPEN] = 0;
+        }
         let is_current = message.number == local.value_term && local.numbers[OPEN] == 1;
         match (message.topic, message.task) {
             (Topic::Tender, Some(task)) => {

@@ -9,13 +9,15 @@
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
+use crate::engine::Time;
 use crate::simulation::context::Context;
 use crate::simulation::event::Activity;
 use crate::simulation::model::Model;
 use crate::team::{AgentId, Board, LocalState, Outbox, ProtocolCommand, ProtocolEvent, ProtocolMessage, RunBy, View};
 
-/// Events that may be handled without any call, and how many more per pair of agents. Beyond that they lead nowhere.
-const IDLE_EVENTS: (u64, u64) = (10_000, 100);
+/// Events that may be handled without any call or at one instant, and how many more per pair of agents and per agent
+/// and task. Beyond that they lead nowhere.
+const IDLE_EVENTS: (u64, u64, u64) = (10_000, 100, 10);
 
 /// The messages of an agent that runs the protocol itself.
 #[derive(Clone, Debug, Default, Hash)]
@@ -39,6 +41,7 @@ pub(super) struct Handlers {
     postponed: Vec<(AgentId, ProtocolEvent)>,
     outbox: Outbox,
     idle_events: u64,
+    last_event: Time,
     is_violated: bool,
 }
 
@@ -55,6 +58,7 @@ impl Handlers {
             postponed: Vec::new(),
             outbox: Outbox::default(),
             idle_events: 0,
+            last_event: Time::ZERO,
             is_violated: false,
         })
     }
@@ -70,7 +74,7 @@ impl Handlers {
         self.events.clear();
         self.postponed.clear();
         self.events.extend(AgentId::all(self.locals.len()).map(|member| (member, ProtocolEvent::Begin)));
-        (self.idle_events, self.is_violated) = (0, false);
+        (self.idle_events, self.last_event, self.is_violated) = (0, Time::ZERO, false);
     }
 
     pub(super) fn local(&self, member: AgentId) -> &LocalState {
@@ -111,8 +115,12 @@ impl Handlers {
             self.postponed.extend(agent.recovery.map(|_| next));
             next = self.events.pop_front()?;
         }
-        self.idle_events += u64::from(cx.world.agenda.count(Activity::Call) == 0);
-        if self.idle_events > IDLE_EVENTS.0 + IDLE_EVENTS.1 * (cx.model.agents() as u64).pow(2) {
+        if std::mem::replace(&mut self.last_event, cx.now()) < cx.now() && cx.world.agenda.count(Activity::Call) > 0 {
+            self.idle_events = 0;
+        }
+        self.idle_events += 1;
+        let (agents, tasks) = (cx.model.agents() as u64, cx.graph().len() as u64);
+        if self.idle_events > IDLE_EVENTS.0 + agents * (IDLE_EVENTS.1 * agents + IDLE_EVENTS.2 * tasks) {
             self.events.clear();
             return None;
         }
