@@ -14,7 +14,7 @@ use crate::simulation::mechanisms::coordination::errands::Leg;
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::replicas::Replicas;
 use crate::simulation::world::KernelEffect;
-use crate::team::{AgentId, ClaimOutcome, Knowledge, ProtocolCommand, ProtocolMessage, Reports, Topic};
+use crate::team::{AgentId, ClaimOutcome, Knowledge, ProtocolCommand, ProtocolMessage, Reports, Status, Topic};
 use crate::workload::TaskId;
 
 impl Coordination {
@@ -153,6 +153,23 @@ impl Coordination {
             _ => return,
         };
         self.announce(cx, (agent, to), Topic::Report, &[task]);
+    }
+
+    /// Tells the owners of dependent tasks that a task is done, if only the lead would hear of it. They got their tasks
+    /// before the dependency was found or reopened.
+    pub(super) fn tell_dependents(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+        if cx.model.scenario().mechanisms.knowledge == Knowledge::MessagesOnly
+            && cx.model.spec().reports == Reports::Lead
+        {
+            for &next in &cx.graph()[task].dependents {
+                if let Status::Assigned(owner) = cx.world.team.board.status(next)
+                    && owner != agent
+                    && !self.view(cx.world, owner).board.is_startable(next)
+                {
+                    self.send_notice(cx, (agent, owner), Topic::Report, task);
+                }
+            }
+        }
     }
 
     /// Tells those who wait for reports that a task is free again.

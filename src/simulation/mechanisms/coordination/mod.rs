@@ -368,6 +368,9 @@ impl Coordination {
         }
         let is_accepted = verdict == AttemptVerdict::Accepted;
         self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
+        if is_accepted {
+            self.tell_dependents(cx, agent, task);
+        }
     }
 
     pub(in crate::simulation) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId) {
