@@ -94,6 +94,7 @@ fn livelock(log: &Log) -> Option<String> {
                     "the detector takes tasks from agents that are still working"
                 }
                 IncidentKind::LeaseExpired => "the lease is shorter than a call",
+                IncidentKind::RetriesExhausted => "the provider does not answer",
                 IncidentKind::Deadlocked => "agents deadlock, time out and deadlock again",
                 _ => continue,
             },

@@ -141,7 +141,7 @@ fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outc
         busy = busy - waited - served;
     }
     vacate(cx, id);
-    // Outages and rate limits pass by themselves.
+    // The provider decides whether an unanswered call counts.
     if matches!(kind, StepKind::Work | StepKind::Assign) && outcome != Outcome::Unanswered {
         cx.world.progress.note_effort(now);
     }

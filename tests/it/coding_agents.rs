@@ -251,3 +251,20 @@ fn validate_matches_the_logs_of_peers_with_the_solo_log_of_their_job() {
     assert_eq!((calls["no_change"].as_f64(), calls["covered"].as_f64()), (Some(0.5), Some(1.0)), "{answer}");
     brooks("validate coding-agent . --holdout n").within(&folder).run().fails(2, "this one has a tool loop");
 }
+
+#[test]
+fn refused_loop_resumes_at_the_refused_call() {
+    let free = exact(ONE, "team.agents=1");
+    let limited =
+        exact(ONE, "team.agents=1; retry.attempts=2; rate_limits=[{ requests_per_minute: 1, when_limited: error }]");
+    assert_eq!((limited.llm_calls, limited.input_tokens), (10, free.input_tokens));
+    assert!(limited.makespan.as_secs() > 540.0, "{}", limited.makespan);
+}
+
+#[test]
+fn cache_expires_while_a_loop_waits() {
+    let limited = "team.agents=1; rate_limits=[{ requests_per_minute: 1, when_limited: wait }]; loop.cache_lifetime=";
+    let [kept, expired] = ["5m", "30s"].map(|lifetime| exact(ONE, &format!("{limited}{lifetime}")));
+    assert_eq!(expired.input_tokens, kept.input_tokens);
+    assert_eq!(expired.cached_tokens, kept.cached_tokens / 10, "only the first call does not wait");
+}

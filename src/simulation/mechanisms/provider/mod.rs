@@ -69,6 +69,8 @@ struct Call {
     served: [u32; 3],
     /// The time of the calls of a tool loop that are still to come.
     time_left: Time,
+    /// When the prompt cache of a tool loop expires, unless the call is answered first.
+    cached_until: Time,
 }
 
 impl Call {
@@ -90,14 +92,15 @@ impl Call {
         }
     }
 
-    /// Books an answered request, and adds the input of its failed tries to the bill.
+    /// Books an answered request, and adds the input of its failed tries to the bill. `missed` tokens had left the cache.
     #[inline(always)]
-    fn answer(&mut self, request: Request, bill: &mut AttemptBill) {
+    fn answer(&mut self, request: Request, missed: u32, bill: &mut AttemptBill) {
         (self.phase, self.answered) = (Phase::Answered, self.answered + 1);
         if bill.calls | self.wasted_input > 0 {
             let (input, cached) = (take(&mut self.wasted_input), take(&mut self.wasted_cached));
             bill.input_tokens = bill.input_tokens.saturating_add(input);
-            bill.cached_tokens = bill.cached_tokens.saturating_add(cached);
+            bill.cached_tokens = (bill.cached_tokens - missed).saturating_add(cached);
+            bill.parts.cache_write = bill.parts.cache_write.saturating_add(missed);
             let tokens = [request.input.saturating_add(input), request.cached.saturating_add(cached), request.output];
             self.served = [0, 1, 2].map(|kind| self.served[kind].saturating_add(tokens[kind]));
         }
@@ -135,7 +138,8 @@ pub(in crate::simulation) struct ProviderState {
     outages: Option<Outages>,
     retry: RetryPolicy,
     budget: RetryBudget,
-    salt: u64,
+    /// By agent, if agents run tool loops.
+    cache_lifetimes: Vec<Time>,
     calls: IdVec<AttemptId, Call>,
 }
 
@@ -145,6 +149,8 @@ impl ProviderState {
         let rules = &model.scenario().mechanisms.provider;
         let slots = (0..).zip(&model.scenario().resources).filter(|(_, resource)| resource.service.is_none());
         let slots: Vec<Pool> = slots.map(|(index, resource)| Pool::new(index, resource)).collect();
+        let loops = model.scenario().extensions().tool_loops.as_ref();
+        let lifetime = |agent| Some(Time::from_secs(loops?.agent(agent).cache_lifetime));
         (rules.can_fail() || !slots.is_empty()).then(|| ProviderState {
             limits: RateLimits::new(model),
             has_only_limits: slots.is_empty() && rules.errors == ApiErrors::default(),
@@ -155,7 +161,7 @@ impl ProviderState {
             outages: rules.errors.outage.as_ref().map(|outage| Outages::new(outage, samplers)),
             retry: rules.retry,
             budget: RetryBudget::new(rules.retry.budget),
-            salt: const { key_of("provider") },
+            cache_lifetimes: (0..model.agents()).filter_map(lifetime).collect(),
             calls: IdVec::default(),
         })
     }
@@ -175,7 +181,14 @@ impl ProviderState {
     /// Moves a call on. Once the provider accepts it, returns the time at which the model begins.
     pub(crate) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
         let (call, now) = (&mut self.calls[id], cx.now());
-        let request = call.request(&cx.world.attempts[id]);
+        let mut request = call.request(&cx.world.attempts[id]);
+        let mut missed = 0;
+        if let Some(&lifetime) = self.cache_lifetimes.get(request.agent.index()) {
+            if call.phase == Phase::New {
+                call.cached_until = now + lifetime;
+            }
+            missed = if now > call.cached_until { take(&mut request.cached) } else { 0 };
+        }
         match call.phase {
             Phase::New => self.budget.add_call(),
             Phase::Retrying => report(cx, id, IncidentKind::CallRetried, call.tries + 1),
@@ -194,9 +207,9 @@ impl ProviderState {
             return Break(Hold::Until(now));
         }
         if !self.has_only_limits {
-            begin = self.submit(cx, id)?;
+            begin = self.submit(cx, id, request)?;
         }
-        self.calls[id].answer(request, &mut cx.world.attempts[id].bill);
+        self.calls[id].answer(request, missed, &mut cx.world.attempts[id].bill);
         Continue(begin)
     }
 
@@ -248,7 +261,7 @@ impl ProviderState {
 
     /// Gives an admitted request its slots and its fate. Returns when the model begins, unless the request fails.
     #[inline(never)]
-    fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
+    fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId, request: Request) -> Gate<Time> {
         let (keys, entity, mut begin) = (&cx.world.keys, cx.world.attempts[id].entity, cx.now());
         let uses = |it: &Pool| {
             it.share.is_certain() || it.share.sample_at(keys.stream_nth(Purpose::Service, it.key, entity + 1), SHARE)
@@ -267,7 +280,7 @@ impl ProviderState {
         }
         let Some(failure) = failure else { return Continue(begin) };
         if failure != Failure::TimedOut {
-            self.limits.refund(cx.now(), self.calls[id].request(&cx.world.attempts[id]));
+            self.limits.refund(cx.now(), request);
         }
         self.calls[id].phase = Phase::Failing(failure);
         cx.world.attempts[id].bill.failed += end - begin;
@@ -303,14 +316,21 @@ impl ProviderState {
         }
         if failure == Failure::Outage && self.outages.as_mut().is_some_and(|it| it.meet(&cx.world.keys, now)) {
             report(cx, id, IncidentKind::Outage, 0);
+            cx.world.progress.note_effort(now);
         }
         let kind = if failure == Failure::Refused { IncidentKind::CallRefused } else { IncidentKind::CallFailed };
         report(cx, id, kind, tries);
         let pause = self.pause(cx, id);
-        if tries < self.retry.attempts && self.budget.take_retry() {
+        // A session that is refused midway keeps its conversation, and goes on once the limit allows.
+        let resumes = failure == Failure::Refused && self.calls[id].answered > 0;
+        if resumes || tries < self.retry.attempts && self.budget.take_retry() {
             return self.back_off(cx, id, now + pause, Phase::Retrying);
         }
         report(cx, id, IncidentKind::RetriesExhausted, tries);
+        // Rate limits pass by themselves, and an outage has been counted once.
+        if matches!(failure, Failure::Error | Failure::TimedOut) {
+            cx.world.progress.note_effort(now);
+        }
         let attempt = &mut cx.world.attempts[id];
         self.calls[id].bill_unanswered(&mut attempt.bill);
         attempt.bill.latency = now - attempt.start - attempt.held_up(now).0 - attempt.bill.failed;
@@ -337,7 +357,7 @@ impl ProviderState {
             Some(task) => (cx.graph()[task].key, u64::from(attempt.ordinal)),
             None => (attempt.entity + 1, 0),
         };
-        let key = key ^ self.salt.wrapping_mul(2 * u64::from(call.answered) + 1);
+        let key = key ^ const { key_of("provider") }.wrapping_mul(2 * u64::from(call.answered) + 1);
         cx.world.keys.stream_nth(Purpose::Mishap, key, ordinal << 32 | u64::from(call.tries))
     }
 }
