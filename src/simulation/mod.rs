@@ -38,5 +38,5 @@ use crate::record::{Metrics, Stats};
 /// Runs one replication of a scenario under its own architecture and returns its metrics.
 pub fn simulate(scenario: &Scenario, replication: u64) -> Metrics {
     let scenario = &*scenario.of_replication(replication);
-    Simulator::new(scenario).measure(replication, &mut Stats::new(scenario.team_prices()))
+    Simulator::new(scenario).measure(replication, &mut Stats::new(scenario.team_prices()), &|| false)
 }

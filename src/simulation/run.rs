@@ -89,12 +89,13 @@ impl<'s> Simulator<'s> {
         replication: u64,
         observer: &mut O,
     ) -> Ending {
-        self.run_to_end(&super::compat::Borrowed(architecture), replication, Sink::Other(observer))
+        self.run_to_end(&super::compat::Borrowed(architecture), replication, Sink::Other(observer), &|| false)
     }
 
-    /// Runs one replication under the scenario's architecture and returns its metrics.
-    pub(crate) fn measure(&mut self, replication: u64, stats: &mut Stats) -> Metrics {
-        self.run_to_end(&*self.model.scenario().architecture, replication, Sink::Stats(stats));
+    /// Runs one replication under the scenario's architecture and returns its metrics. Once `stop` returns
+    /// true, the run is cut off.
+    pub(crate) fn measure(&mut self, replication: u64, stats: &mut Stats, stop: &dyn Fn() -> bool) -> Metrics {
+        self.run_to_end(&*self.model.scenario().architecture, replication, Sink::Stats(stats), stop);
         stats.metrics()
     }
 
@@ -103,15 +104,18 @@ impl<'s> Simulator<'s> {
         architecture: &'a dyn Architecture,
         replication: u64,
         mut sink: Sink<'a>,
+        stop: &dyn Fn() -> bool,
     ) -> Ending {
         self.begin(architecture, replication, sink.as_dyn());
         let (ref mut cx, m, pacing) = self.parts(architecture, sink);
-        let mut event = Event::Begin;
+        let (mut event, mut until_poll) = (Event::Begin, 0_u8);
         let ending = loop {
             if let Some(ending) = step(cx, m, pacing, event) {
                 break ending;
             }
+            until_poll = until_poll.wrapping_sub(1);
             match next_event(cx) {
+                Ok(_) if until_poll == 0 && stop() => break Ending::OutOfTime,
                 Ok(next) => event = next,
                 Err(ending) => break ending,
             }

@@ -2,6 +2,7 @@
 
 #![expect(clippy::float_cmp, reason = "times are whole seconds")]
 
+mod progress;
 mod random;
 mod timing;
 

@@ -46,7 +46,7 @@ impl Replications {
         Replications::run_until(scenario, replications, samplers, digest, &mut each, &|| false)
     }
 
-    /// Like [`Replications::run_on`], but starts no further replication once `stop` returns true.
+    /// Like [`Replications::run_on`], but gives up once `stop` returns true. The result must then be discarded.
     pub(crate) fn run_until(
         scenario: &Scenario,
         replications: Range<u64>,
@@ -66,7 +66,7 @@ impl Replications {
         };
         let replications = replications.take_while(|_| !stop());
         let mut take = |simulator: &mut Simulator<'_>, sample: &mut Replications, replication| {
-            let metrics = simulator.measure(replication, &mut stats);
+            let metrics = simulator.measure(replication, &mut stats, stop);
             each(&metrics);
             sample.add(&metrics);
         };
