@@ -167,9 +167,10 @@ impl Agenda {
     pub(crate) fn pop(&mut self) -> Option<(Time, Event)> {
         loop {
             let next = self.queue.pop()?;
-            if let (event, Some(activity)) = *self.slots.release(Handle(next.slot())) {
+            let (event, activity) = self.slots.release(Handle(next.slot()));
+            if let Some(activity) = activity.take() {
                 self.counts[activity as usize] -= 1;
-                return Some((next.time(), event));
+                return Some((next.time(), *event));
             }
         }
     }

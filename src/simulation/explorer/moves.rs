@@ -139,7 +139,9 @@ impl Moves<'_> {
             let is_early = world.attempts[id].state != AttemptState::Crashed;
             if locks.holds_any(id) && !locks.has_expired(id) && !(is_early && renew) {
                 let fault = is_early.then_some(Fault::EarlyTimeOut);
-                self.add(Choice::Unlock { agent, is_early }, Event::Attempt(id, Timer::Lease), None, fault);
+                let event = Event::Attempt(id, Timer::Lease);
+                let timer = world.agenda.pending().find(|it| it.2 == event).map(|it| it.0);
+                self.add(Choice::Unlock { agent, is_early }, event, timer, fault);
             }
         }
     }
