@@ -87,9 +87,8 @@ impl Architecture for ContractNet {
             (Topic::Tender, Some(task)) => {
                 // All bid with the times of the first worker.
                 let first = view.workers().next().unwrap_or_default();
-                let ahead =
-                    view.mine().iter().chain([task]).map(|task| view.expected_seconds(first, task)).sum::<f64>();
-                let bid = if view.is_able(view.me(), task) { (ahead * 1e3) as u64 } else { NO_BID };
+                let ahead = view.my_backlog(first) + Time::from_secs(view.expected_seconds(first, task));
+                let bid = if view.is_able(view.me(), task) { ahead.as_us() / 1_000 } else { NO_BID };
                 out.send(message.from, ProtocolMessage { topic: Topic::Bid, value: bid, ..*message });
             }
             (Topic::Bid, Some(task)) if is_current => {

@@ -116,12 +116,13 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause {
     if world.team.lead == Some(agent) || spec.handlers.is_some() && world.wait_sets.awaits_message(agent) {
         return if board.all_done() { WaitCause::Nothing } else { WaitCause::Messages };
     }
-    let (own, mut cause) = (m.coordination.view(world, agent).mine(), cause_in_pool(cx, m, agent));
+    let view = m.coordination.view(world, agent);
+    let (own, mut cause) = (view.mine(), cause_in_pool(cx, m, agent));
     if !own.is_empty() {
         if m.locks.is_some() && (own.meets(board.startable()) || own.meets(board.barred_startable())) {
             return WaitCause::Lock;
         }
-        if cause == WaitCause::Nothing && (m.locks.is_some() || !own.is_within(board.barred())) {
+        if cause == WaitCause::Nothing && (m.locks.is_some() || view.board.owns_any_outside(agent, board.barred())) {
             cause = WaitCause::Dependencies;
         }
     }

@@ -203,6 +203,10 @@ impl World {
         self.team.lead = model.spec().has_lead.then_some(AgentId::new(0));
         self.team.suspects.clear();
         self.team.board.clear();
+        if model.spec().has_lead && model.spec().handlers.is_some() {
+            // Workers may be asked to bid.
+            self.team.board.track_backlogs(&self.team.expected, AgentId::new(1));
+        }
         self.team.mail.clear();
         self.team.memory = ProtocolMemory::default();
         for (agent, state) in AgentId::all(model.agents()).zip(self.agents.iter_mut()) {

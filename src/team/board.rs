@@ -20,6 +20,7 @@
 
 mod copy;
 mod found;
+mod owners;
 
 pub(crate) use copy::NO_STATE;
 pub use copy::TaskCell;
@@ -29,8 +30,9 @@ use std::sync::{Arc, OnceLock};
 
 use crate::engine::idset::{Sparse, Words, ones};
 use crate::engine::{BitMatrix, Id, IdSet, InlineVec, Time};
-use crate::team::AgentId;
+use crate::team::board::owners::Owners;
 use crate::team::task_entry::{NOBODY, Opened, TaskEntry};
+use crate::team::{AgentId, ExpectedTimes};
 use crate::workload::{Task, TaskGraph, TaskId};
 
 #[doc(hidden)]
@@ -52,7 +54,7 @@ pub struct Board {
     /// Waiting for nothing, whoever has it, done or not.
     startable: IdSet<TaskId>,
     /// By agent: assigned to it, and not done.
-    owned: BitMatrix<AgentId, TaskId>,
+    owned: Owners,
     fresh_owned: BitMatrix<AgentId, TaskId>,
     /// Released: it may be seen.
     visible: IdSet<TaskId>,
@@ -126,7 +128,7 @@ impl Board {
             fresh,
             fresh_pending: visible.len() as u32,
             fresh_ready,
-            owned: BitMatrix::empty(agents, graph.len()),
+            owned: Owners::new(agents, graph.len()),
             fresh_owned: BitMatrix::empty(agents, graph.len()),
             fresh_visible: visible.clone(),
             pending: visible.len() as u32,
@@ -170,7 +172,7 @@ impl Board {
         self.startable.copy_from(&self.fresh_startable);
         self.no_backlog = OnceLock::new();
         self.visible.copy_from(&self.fresh_visible);
-        self.owned.copy_from(&self.fresh_owned);
+        self.owned.reset_to(&self.fresh_owned);
         self.barred.clear();
         self.barred_ready.clear();
         self.barred_startable.clear();
@@ -283,17 +285,33 @@ impl Board {
 
     #[inline(always)]
     pub(crate) fn owned_sparse(&self, agent: AgentId) -> Sparse<'_> {
-        self.owned.sparse(agent)
+        self.owners().sparse(agent)
     }
 
     pub(crate) fn owners(&self) -> &BitMatrix<AgentId, TaskId> {
-        &self.owned
+        self.owned.tasks()
+    }
+
+    /// Keeps the expected time of each agent's tasks until the end of the run, at the pace of the agent `like`.
+    pub(crate) fn track_backlogs(&mut self, expected: &ExpectedTimes, like: AgentId) {
+        self.owned.track_backlogs(expected, like, self.tasks.len());
+    }
+
+    /// Returns the expected time of an agent's tasks, if it is tracked for this profile.
+    pub(crate) fn backlog(&self, agent: AgentId, profile: u32) -> Option<Time> {
+        self.owned.backlog(agent, profile)
+    }
+
+    /// Returns true if an agent owns a task that is not in `set`. Looks at its last tasks first.
+    pub(crate) fn owns_any_outside(&self, agent: AgentId, set: &IdSet<TaskId>) -> bool {
+        let (own, set) = (self.owned(agent), set.words());
+        own.first & !set.first != 0 || own.more.iter().zip(set.more).rev().any(|(own, set)| own & !set != 0)
     }
 
     /// Returns true if some agent owns more than one startable task. Every idle agent may ask, so "no" is cached.
     pub(crate) fn has_backlog(&self) -> bool {
-        let has_two = |agent| self.owned.sparse(agent).common(self.startable.sparse()).nth(1).is_some();
-        let has_backlog = self.no_backlog.get().is_none() && AgentId::all(self.owned.rows()).any(has_two);
+        let has_two = |agent| self.owners().sparse(agent).common(self.startable.sparse()).nth(1).is_some();
+        let has_backlog = self.no_backlog.get().is_none() && AgentId::all(self.owners().rows()).any(has_two);
         if !has_backlog {
             self.no_backlog.get_or_init(|| ());
         }
@@ -321,7 +339,7 @@ impl Board {
     /// Tasks that were assigned to `agent` and are not done, as words of a bitset.
     #[inline]
     pub fn owned(&self, agent: AgentId) -> Words<'_> {
-        self.owned.row(agent)
+        self.owners().row(agent)
     }
 
     /// Returns true if a task is assigned to `agent` or, having been assigned to it, claimed by it.

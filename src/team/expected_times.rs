@@ -50,6 +50,11 @@ impl ExpectedTimes {
         self.longest[self.profile_of[agent.index()] as usize]
     }
 
+    /// Returns a number that is equal for agents with the same expected times.
+    pub(crate) fn profile_index(&self, agent: AgentId) -> u32 {
+        self.profile_of[agent.index()]
+    }
+
     /// Expected seconds of an attempt of an agent on a task.
     #[inline]
     pub(crate) fn seconds(&self, agent: AgentId, task: TaskId) -> f64 {

@@ -205,6 +205,12 @@ impl<'a> View<'a> {
         self.team.expected.seconds(agent, task)
     }
 
+    /// Returns how long `agent` is expected to take for all tasks that I own.
+    pub(crate) fn my_backlog(&self, agent: AgentId) -> Time {
+        let sum = || self.mine().iter().map(|task| Time::from_secs(self.expected_seconds(agent, task))).sum();
+        self.board.backlog(self.me, self.team.expected.profile_index(agent)).unwrap_or_else(sum)
+    }
+
     /// Expected seconds in which an agent reads the output of a task that another agent did.
     pub fn expected_reading(&self, agent: AgentId, task: TaskId) -> f64 {
         let profile = self.team.expected.profile(agent);
@@ -290,12 +296,6 @@ impl TaskList<'_> {
     /// Returns true if `set` contains any of them.
     pub(crate) fn meets(&self, set: &IdSet<TaskId>) -> bool {
         self.tasks.common_words(set.sparse()).any(|(at, bits)| bits & self.among.word(at) != 0)
-    }
-
-    /// Returns true if `set` contains all of them.
-    #[inline]
-    pub(crate) fn is_within(&self, set: &IdSet<TaskId>) -> bool {
-        self.words().all(|(at, bits)| bits & !set.word(at) == 0)
     }
 
     /// All of them, in list order.
