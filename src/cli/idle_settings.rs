@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::cli::args::ScenarioArgs;
 use crate::cli::console::Failure;
 use crate::engine::{Digest, Samplers};
-use crate::experiment::{Replications, Variant};
+use crate::experiment::{Replications, Variant, oversized_calls};
 use crate::record::Metrics;
 use crate::report::listed;
 use crate::scenario::{Node, ScenarioFile};
@@ -141,6 +141,11 @@ fn model_limits(question: &Question) -> Vec<String> {
     if scenarios.iter().all(never_crashes) && scenarios.iter().any(|it| it.mechanisms.failure.checkpoint.is_some()) {
         notes.push("failure.checkpoint: saves nothing, because no agent crashes".to_owned());
     }
+    let has_victim = |it: &Scenario| is_team(it) || it.extensions().crashes.iter().all(|crash| crash.agent == 0);
+    if !scenarios.is_empty() && !scenarios.iter().any(has_victim) {
+        notes.push("failure.crashes: only those of agent 0 apply, because it works alone".to_owned());
+    }
+    notes.extend(scenarios.first().and_then(oversized_calls::note));
     for scenario in scenarios.into_iter().filter(is_team) {
         let omits = scenario.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);
         let of_omission = (omits && !waits_for_messages(&scenario))

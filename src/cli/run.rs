@@ -59,6 +59,9 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
         Format::Csv => console.print(&report.to_csv()),
         Format::Markdown => console.print(&report.to_markdown()),
     }
+    if let Some(note) = witness::disagreement(&facts, &log) {
+        console.note(&note);
+    }
     let context = report.run.input_tokens as f64 / f64::from(report.run.llm_calls.max(1));
     if let Some(outside) = extrapolation::outside(&[&scenario], Some(context)) {
         console.note(&outside);

@@ -1,10 +1,10 @@
 //! A single run with everything that narration and diagrams need.
 
+use crate::architecture::agreement::two_phase_commit::ABORTED;
 use crate::engine::Time;
-use crate::record::{Facts, Log};
-use crate::simulation::explorer::{self, Choice, Disturbance, Violation};
+use crate::record::{Entry, Facts, Log};
+use crate::simulation::explorer::{self, Disturbance, Violation};
 use crate::simulation::{Scenario, Simulator};
-use crate::team::AgentId;
 
 /// The log of a run, with the protocol's descriptions of its messages.
 #[derive(Clone, Debug)]
@@ -28,26 +28,39 @@ impl LoggedRun {
     pub fn counterexample(scenario: &Scenario, violation: &Violation) -> LoggedRun {
         let mut log = Log::default();
         explorer::replay(scenario, &violation.choices, &mut log);
-        let mut faults = Vec::new();
+
         for (&choice, at) in violation.choices.iter().zip((1..).map(Time::from_us)) {
-            match (choice, choice.disturbance()) {
-                (Choice::Crash { agent, .. }, _) if !log.steps().any(|step| (step.agent, step.end) == (agent, at)) => {
-                    faults.push((at, agent, "crashes"));
-                }
-                (_, Some(Disturbance::NetworkChange)) => {
-                    faults.push((at, AgentId::at(log.agents()), "starts or ends a partition"));
-                }
-                (_, Some(Disturbance::Lie { .. })) => log.backdate_lie(at),
+            match choice.disturbance() {
+                Some(Disturbance::NetworkChange) => log.add_fault(at, "starts or ends a partition"),
+                Some(Disturbance::Lie { .. }) => log.backdate_lie(at),
                 _ => {}
             }
         }
-        log.mark_counterexample(faults);
+        log.mark_counterexample();
         LoggedRun::new(scenario, log)
     }
 
     /// Completes the log of a run of `scenario`.
     pub fn new(scenario: &Scenario, mut log: Log) -> LoggedRun {
         log.describe_messages(&|message| scenario.architecture.describe(message));
+        if let Some(&Entry::End(_, end)) = log.entries.last().filter(|_| !log.is_untimed()) {
+            add_network_faults(scenario, &mut log, end);
+        }
+        if scenario.architecture_name == "consensus" && log.decisions().any(|(_, value)| u64::from(value) == ABORTED) {
+            log.add_circumstance("the agreement was aborted");
+        }
         LoggedRun { facts: Facts::new(&scenario.team, &scenario.graph, &scenario.resources), log }
+    }
+}
+
+/// Adds the faults of the network that last until the `end` of a run.
+fn add_network_faults(scenario: &Scenario, log: &mut Log, end: Time) {
+    let agents = log.agents();
+
+    if agents > 1 && scenario.mechanisms.network.partitions.iter().any(|it| (it.from..it.to).contains(&end)) {
+        log.add_circumstance("the network is still partitioned");
+    }
+    if agents > 1 && scenario.extensions().cuts.iter().any(|it| (it.from..it.to).contains(&end)) {
+        log.add_circumstance("a link is still cut");
     }
 }

@@ -26,6 +26,7 @@ pub mod measured_curves;
 pub mod mixed_teams;
 pub mod named_architecture;
 pub mod optimal;
+pub(crate) mod oversized_calls;
 pub mod refused;
 pub mod replication;
 pub mod result;

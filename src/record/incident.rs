@@ -257,7 +257,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
     IncidentRow {
         kind: IncidentKind::LeaseExpired,
         name: "expired_leases",
-        story: "works on {task} although its lease has expired: its write will be rejected",
+        story: "loses its lease on {task}: a late write will be rejected",
         about: "leases that expired before their step was done",
     },
     IncidentRow {

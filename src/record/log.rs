@@ -1,6 +1,6 @@
 //! Keeps every entry of a run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::engine::Time;
 use crate::problem::one_line;
@@ -22,13 +22,17 @@ pub struct Log {
     violation: Option<String>,
     descriptions: BTreeMap<ProtocolMessage, Option<String>>,
     is_untimed: bool,
+    /// Agents that crashed for good.
+    gone: BTreeSet<AgentId>,
     faults: Vec<InjectedFault>,
+    /// What the scenario says about the end of the run, beyond the entries.
+    circumstances: Vec<&'static str>,
     /// Calls of the steps that are tool loops, by the index of their entry.
     loops: Vec<(usize, u32)>,
 }
 
-/// A fault in a counterexample that has no entry: its time, its agent and its description.
-pub(crate) type InjectedFault = (Time, AgentId, &'static str);
+/// A fault that has no entry: the numbers of entries and transmissions before it, its time, agent and description.
+pub(crate) type InjectedFault = ((usize, usize), Time, AgentId, &'static str);
 
 impl Entry {
     /// Returns the time at which the entry was made; none for the parts of an input, which belong to the step that follows.
@@ -144,8 +148,35 @@ impl Log {
     }
 
     /// Marks a counterexample, whose microseconds only count events.
-    pub(crate) fn mark_counterexample(&mut self, faults: Vec<InjectedFault>) {
-        (self.is_untimed, self.faults) = (true, faults);
+    pub(crate) fn mark_counterexample(&mut self) {
+        self.is_untimed = true;
+    }
+
+    /// Adds a fault of the harness before everything else that happens `at` that time.
+    pub(crate) fn add_fault(&mut self, at: Time, text: &'static str) {
+        let entries = self.entries.iter().take_while(|entry| entry.time() < Some(at)).count();
+        let transmissions = self.transmissions.partition_point(|(_, it)| it.at < at);
+        self.faults.push(((entries, transmissions), at, AgentId::at(self.agents()), text));
+    }
+
+    pub(crate) fn gone(&self) -> &BTreeSet<AgentId> {
+        &self.gone
+    }
+
+    pub(crate) fn add_circumstance(&mut self, text: &'static str) {
+        self.circumstances.push(text);
+    }
+
+    pub(crate) fn circumstances(&self) -> &[&'static str] {
+        &self.circumstances
+    }
+
+    /// Returns who decided on which value in an agreement.
+    pub(crate) fn decisions(&self) -> impl Iterator<Item = (AgentId, u32)> {
+        self.entries.iter().filter_map(|entry| match entry {
+            Entry::Incident(it) if it.kind == IncidentKind::Decided => Some((it.agent, it.number)),
+            _ => None,
+        })
     }
 
     pub(crate) fn injected_faults(&self) -> &[InjectedFault] {
@@ -186,6 +217,8 @@ impl Observer for Log {
         self.transmissions.clear();
         self.descriptions.clear();
         self.faults.clear();
+        self.gone.clear();
+        self.circumstances.clear();
         (self.violation, self.is_untimed) = (None, false);
         self.loops.clear();
         self.shape = (agents, tasks, artifacts);
@@ -210,6 +243,10 @@ impl Observer for Log {
     }
     fn violation(&mut self, description: &str) {
         self.violation.get_or_insert_with(|| one_line(description).into_owned());
+    }
+    fn crash(&mut self, agent: AgentId, at: Time, until: Time) {
+        self.faults.push(((self.entries.len(), self.transmissions.len()), at, agent, "crashes"));
+        self.gone.extend((until == Time::MAX).then_some(agent));
     }
     fn incident(&mut self, incident: &Incident) {
         self.entries.push(Entry::Incident(*incident));

@@ -28,6 +28,8 @@ pub trait Observer {
     fn transmission(&mut self, _transmission: &Transmission) {}
     /// The protocol broke one of its own invariants, or its handler failed. The run ends.
     fn violation(&mut self, _description: &str) {}
+    /// An agent crashes, and will be back at `until`.
+    fn crash(&mut self, _agent: AgentId, _at: Time, _until: Time) {}
     /// A mechanism has an incident.
     fn incident(&mut self, _incident: &Incident) {}
     /// An agent has waited.
@@ -83,6 +85,10 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn violation(&mut self, description: &str) {
         self.0.violation(description);
         self.1.violation(description);
+    }
+    fn crash(&mut self, agent: AgentId, at: Time, until: Time) {
+        self.0.crash(agent, at, until);
+        self.1.crash(agent, at, until);
     }
     fn incident(&mut self, incident: &Incident) {
         self.0.incident(incident);

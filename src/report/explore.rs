@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::report::footer;
 use crate::report::render::number;
@@ -123,7 +124,17 @@ impl Findings<'_> {
         ];
         let name = |&(most, one, many): &(u32, &str, &str)| format!("{most} {}", if most == 1 { one } else { many });
         let used: Vec<String> = kinds.iter().filter(|kind| kind.0 > 0).map(name).collect();
-        if used.is_empty() { "no faults injected".to_owned() } else { format!("at most {}", super::listed(&used)) }
+        if used.is_empty() {
+            return "no faults injected".to_owned();
+        }
+        let mut ends =
+            network.partitions.iter().map(|it| it.to).chain(self.scenario.extensions().cuts.iter().map(|it| it.to));
+        let repair = match early_time_outs {
+            _ if spec.handlers.is_none() || ends.all(|end| end == Time::MAX) => "",
+            0 => "; the network heals before any time-out",
+            _ => "; the network heals before any other time-out",
+        };
+        format!("at most {}{repair}", super::listed(&used))
     }
 
     fn violation(&self, violation: &Violation) -> String {
@@ -132,7 +143,8 @@ impl Findings<'_> {
         let events = |count: usize| plural(count, "event");
         let after = match cycle_from {
             Some(start) => {
-                format!("after {} the next {} can repeat for ever", events(*start), choices.len() - start)
+                let from = if *start == 0 { "from the start".to_owned() } else { format!("after {}", events(*start)) };
+                format!("{from}, with a cycle of {}", events(choices.len() - start))
             }
             None if choices.is_empty() => "at the start".to_owned(),
             None => format!("after {}", events(choices.len())),

@@ -44,16 +44,16 @@ pub(super) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageLine> {
         let agent = if stage == MessageStage::Sent { message.from } else { to };
         MessageLine { entries, transmissions: position + 1, at, agent, text, is_fault: false }
     });
-    let faults = log.injected_faults().iter().map(|&(at, agent, text)| MessageLine {
-        entries: log.entries.iter().take_while(|entry| entry.time() < Some(at)).count(),
-        transmissions: log.transmissions().partition_point(|(_, it)| it.at < at),
+    let faults = log.injected_faults().iter().map(|&((entries, transmissions), at, agent, text)| MessageLine {
+        entries,
+        transmissions,
         at,
         agent,
         text: text.to_owned(),
         is_fault: true,
     });
-    let mut lines: Vec<MessageLine> = faults.chain(lines).collect();
-    lines.sort_by_key(|line| line.at);
+    let mut lines: Vec<MessageLine> = lines.chain(faults).collect();
+    lines.sort_by_key(|line| (line.entries, line.transmissions));
     lines
 }
 

@@ -266,6 +266,7 @@ impl Narrator<'_> {
             }
             // The incident has a line.
             TaskEventKind::Reclaimed if self.is_taken_away(index, event) => return,
+            TaskEventKind::Reclaimed if !self.is_forgotten(index, event.task) => format!("has to give up {task}"),
             TaskEventKind::Reclaimed => {
                 let line = line(event.at, &format!("the forgotten claim on {task} runs out"));
                 self.text.push_str(&line);
@@ -348,7 +349,9 @@ impl Narrator<'_> {
     fn step(&mut self, index: usize, step: &Step) {
         let is_last = self.log.entries[index..].iter().all(|entry| matches!(entry, Entry::Step(_) | Entry::End(..)));
         if step.spent.lost > Time::ZERO && !self.has_line[step.agent.index()] {
+            let is_injected = |&(_, at, agent, _): &_| (at, agent) == (step.end, step.agent);
             let what = match () {
+                () if self.log.injected_faults().iter().any(is_injected) => return,
                 () if step.is_cut || is_last => "is cut off",
                 () if self.has_crashed(index, step) => "crashes",
                 () => "comes back with nothing",
@@ -426,6 +429,16 @@ impl Narrator<'_> {
             _ => false,
         };
         index.checked_sub(1).and_then(|before| self.log.entries.get(before)).is_some_and(is_reassignment)
+    }
+
+    /// Returns true if the latest claim on a task was forgotten.
+    fn is_forgotten(&self, index: usize, task: TaskId) -> bool {
+        let mut kinds = self.log.entries[..index].iter().rev().filter_map(|entry| match entry {
+            Entry::Task(event) if event.task == task => Some(event.kind),
+            _ => None,
+        });
+        kinds.find(|kind| !matches!(kind, TaskEventKind::LostClaim | TaskEventKind::BlockedClaim))
+            == Some(TaskEventKind::Orphaned)
     }
 
     fn task(&self, task: TaskId) -> String {

@@ -53,10 +53,10 @@ static CERTAIN: [(OfFaults, &str); 3] = [
     (|of| of.no_progress >= 1.0, "a no_progress below 1: no attempt can succeed"),
 ];
 
-/// Returns the change without which no attempt succeeds, for a run that reached a limit before one did. None if an agent
+/// Returns the change without which no attempt succeeds, for a run that ended before one did. None if an agent
 /// that does tasks can succeed.
 pub(in crate::report) fn certain_failure(scenario: &Scenario, run: &Metrics) -> Option<&'static str> {
-    if run.ending != Ending::OutOfTime || run.budget.work > Time::ZERO {
+    if run.ending == Ending::Completed || run.budget.work > Time::ZERO {
         return None;
     }
     let leads = usize::from(scenario.architecture.spec().has_lead && scenario.team.len() > 1);

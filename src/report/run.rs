@@ -152,9 +152,9 @@ impl RunReport {
     }
 
     /// Returns one line: the change that would help against the largest cause of time that is not work. None for a stalled
-    /// run, whose verdict names the cause.
+    /// run, whose verdict names the cause, unless no attempt can succeed.
     pub fn advice(&self) -> Option<String> {
-        if self.run.ending == Ending::Stalled {
+        if self.run.ending == Ending::Stalled && self.certain_failure.is_none() {
             return None;
         }
         if let Some(advice) = self.certain_failure.or(self.limit.as_ref().map(|limit| limit.advice)) {

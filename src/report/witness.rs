@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use crate::problem::plural;
 use crate::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, StepKind, TaskEventKind, WaitCause};
+use crate::report::listed;
 use crate::report::render::number;
 use crate::team::AgentId;
 use crate::workload::{ArtifactId, TaskId};
@@ -56,9 +57,31 @@ pub fn cause(facts: &Facts, log: &Log, ending: Ending) -> String {
     let witness = Witness::from_log(facts, log);
     match livelock(log).filter(|_| ending == Ending::Stalled) {
         Some(livelock) => format!("{}; {livelock}", witness.describe(facts, Ending::OutOfTime)),
-        None if ending == Ending::Stalled => witness.describe(facts, ending) + &missing_messages(log),
-        None => witness.describe(facts, ending),
+        None if ending == Ending::Stalled => {
+            witness.describe(facts, ending) + &lasting_faults(facts, log) + &missing_messages(log)
+        }
+        None => witness.describe(facts, ending) + &lasting_faults(facts, log),
     }
+}
+
+/// Returns a clause for each fault that lasts until the end of a run.
+fn lasting_faults(facts: &Facts, log: &Log) -> String {
+    let mut clauses: Vec<String> = log.circumstances().iter().map(|&text| text.to_owned()).collect();
+    let down: Vec<String> = log.gone().iter().map(|&agent| facts.agent(agent).to_owned()).collect();
+    match down.len() {
+        0 => {}
+        1..=MAX_NAMED => clauses.push(format!("{} crashed and never came back", listed(&down))),
+        count => clauses.push(format!("{count} agents crashed and never came back")),
+    }
+    clauses.iter().flat_map(|clause| ["; ", clause]).collect()
+}
+
+/// Names two members that decided differently, if there are any.
+pub(crate) fn disagreement(facts: &Facts, log: &Log) -> Option<String> {
+    let (one, first) = log.decisions().next()?;
+    let (other, second) = log.decisions().find(|&(_, value)| value != first)?;
+    let (one, other) = (facts.agent(one), facts.agent(other));
+    Some(format!("the agreement failed: {one} decided on value {first}, but {other} on value {second}"))
 }
 
 /// Returns a clause on the messages that never arrived, or an empty string if all did.
@@ -180,7 +203,8 @@ impl Witness {
         }
         let named: Vec<String> = self.culprits.iter().take(MAX_NAMED).map(|culprit| name(facts, *culprit)).collect();
         if named.is_empty() {
-            return text;
+            let is_unsettled = ending == Ending::Stalled && self.done == self.tasks;
+            return text + if is_unsettled { ", but not merged or checked" } else { "" };
         }
         let (verb, and) = match ending {
             Ending::Stalled => ("everybody waits for ", ", and for "),

@@ -129,8 +129,8 @@ pub(crate) struct AttemptBill {
     pub(crate) stalled: Time,
     /// The part of `latency` spent adapting to the changes of others.
     pub(crate) repaired: Time,
-    /// The part of `latency` that a tool loop spends on starting its session and reporting.
-    pub(crate) start_up: Time,
+    /// The part of `latency` spent on checkpoints, or on starting a session and reporting.
+    pub(crate) overhead: Time,
     /// Time in requests that failed, in addition to `latency`.
     pub(crate) failed: Time,
     /// The number of calls of a tool loop; 0 for a single call.
@@ -212,8 +212,7 @@ impl Attempt {
         self.armed >> timer as u8 & 1 == 1
     }
 
-    /// Records that the agent waits within the attempt. Pass `Time::MAX` if the end is unknown, and call
-    /// [`Attempt::end_waits`] later.
+    /// Records that the agent waits within the attempt.
     #[inline]
     pub(crate) fn wait(&mut self, cause: WaitCause, start: Time, end: Time) {
         if start < end && self.state == AttemptState::Running {
@@ -221,12 +220,11 @@ impl Attempt {
         }
     }
 
-    /// Drops the part of the waits that lies after `now`.
+    /// Drops the part of the current wait that lies after `now`.
     pub(crate) fn end_waits(&mut self, now: Time) {
-        self.waits.retain_mut(|wait| {
-            wait.end = wait.end.min(now);
-            wait.start < wait.end
-        });
+        if let Some(wait) = self.waits.pop_if(|wait| wait.end > now).filter(|wait| wait.start < now) {
+            self.waits.push(Wait { end: now, ..wait });
+        }
     }
 
     /// Returns how long the agent has waited within the attempt, and how long it has been served.
@@ -240,6 +238,17 @@ impl Attempt {
             served += if service.is_held { service.end.min(end) - service.start } else { Time::ZERO };
         }
         (waited, served)
+    }
+
+    /// Returns when the call began that is under way or awaited at `now`. The calls of a tool loop are equally long.
+    pub(crate) fn call_start(&self, now: Time) -> Time {
+        if self.bill.calls <= 1 {
+            return self.start;
+        }
+        let busy = (now - self.start - self.held_up(now).0 - self.bill.failed).as_us();
+        let each = ((self.bill.latency - self.bill.stalled).as_us() / u64::from(self.bill.calls)).max(1);
+        let until = self.waits.last().filter(|wait| wait.end >= now).map_or(now, |wait| wait.start);
+        until - Time::from_us(busy - (busy / each).min(self.bill.calls.into()) * each)
     }
 
     /// Stops the call at `now`. The input stays on the bill, and the output as far as it was written.

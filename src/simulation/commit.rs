@@ -24,9 +24,9 @@ pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, bus
         let (spent, accepted) = batch(cx, m, id, busy);
         return m.learned.as_mut().map_or(spent, |learned| learned.after_commit(cx, id, accepted, busy));
     }
-    let attempt @ &Attempt { agent, kind, bill: AttemptBill { repaired, start_up, .. }, .. } = &cx.world.attempts[id];
+    let attempt @ &Attempt { agent, kind, bill: AttemptBill { repaired, overhead, .. }, .. } = &cx.world.attempts[id];
     if kind == StepKind::Work {
-        let coordination = start_up.min(busy - repaired);
+        let coordination = overhead.min(busy - repaired);
         let own = busy - repaired - coordination;
         let mut spent = TimeSplit::default();
         if let [mut planned] = attempt.tasks[..] {

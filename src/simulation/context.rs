@@ -2,7 +2,7 @@
 
 use crate::architecture::Architecture;
 use crate::engine::{Purpose, Stream, Time};
-use crate::record::{Incident, IncidentKind, Sink, TaskEvent, TaskEventKind, TestRun, Write};
+use crate::record::{Incident, IncidentKind, Sink, TaskEvent, TaskEventKind, TestRun, WaitCause, Write};
 use crate::simulation::attempt::{Attempt, AttemptState};
 use crate::simulation::compiled_profile::AttemptFaults;
 use crate::simulation::event::{Activity, AttemptId, Event, Handle, Timer};
@@ -79,6 +79,17 @@ impl<'a> Context<'a> {
             attempt.set_timer(id, Timer::Stage, at, agents[attempt.agent].choice.tag(), agenda);
         } else {
             attempt.set_timer(id, Timer::DetachedStage, at, 0, agenda);
+        }
+    }
+
+    /// Says what the agent of an attempt waits for from now on, if anything.
+    pub(crate) fn set_wait(&mut self, id: AttemptId, cause: Option<WaitCause>) {
+        let (attempt, now) = (&mut self.world.attempts[id], self.world.team.now);
+        if attempt.waits.last().filter(|wait| wait.end > now).map(|wait| wait.cause) != cause {
+            attempt.end_waits(now);
+            if let Some(cause) = cause {
+                attempt.wait(cause, now, Time::MAX);
+            }
         }
     }
 

@@ -145,19 +145,17 @@ fn finish(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, outcome: Outc
     if matches!(kind, StepKind::Work | StepKind::Assign) && outcome != Outcome::Unanswered {
         cx.world.progress.note_effort(now);
     }
+    let lost = TimeSplit { lost: busy, ..TimeSplit::default() };
     let spent = match outcome {
         Outcome::Replied => commit::reply(cx, m, id, busy),
         Outcome::NoProgress if kind != StepKind::Work && !m.is_recorded(cx, id) => {
             TimeSplit { coordination: busy, ..TimeSplit::default() }
         }
-        Outcome::Crashed => {
-            let kept = m.checkpoints.as_mut().map_or(Time::ZERO, |checkpoints| checkpoints.keep(cx, id, busy));
-            TimeSplit { work: kept, lost: busy - kept, ..TimeSplit::default() }
-        }
-        Outcome::CutOff => TimeSplit { lost: busy, ..TimeSplit::default() },
+        Outcome::Crashed => m.checkpoints.as_mut().and_then(|it| it.keep(cx, id, busy)).unwrap_or(lost),
+        Outcome::CutOff => lost,
         Outcome::NoProgress | Outcome::Unanswered | Outcome::Cancelled => {
             release_claims(cx, m, id);
-            TimeSplit { lost: busy, ..TimeSplit::default() }
+            lost
         }
     };
     let is_open = |task| cx.world.team.board.status(task) != Status::Done;
@@ -293,6 +291,7 @@ fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, held_up: Opti
 #[inline(never)]
 fn crash(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, kept: Option<usize>, downtime: Option<Time>) {
     cx.keep_away(agent, downtime.unwrap_or_else(|| faults::downtime(cx, agent)));
+    cx.observer.as_dyn().crash(agent, cx.world.team.now, cx.world.agents[agent].back_at);
     if std::mem::replace(&mut cx.world.agents[agent].is_crashed, true) {
         return;
     }

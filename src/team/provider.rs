@@ -66,6 +66,13 @@ pub(crate) struct CountedTokens {
 impl CountedTokens {
     /// What [`CountedUse::Tokens`] counts unless the scenario says otherwise.
     pub(crate) const DEFAULT: CountedTokens = CountedTokens { input: true, cached: false, output: true };
+
+    /// Returns how many tokens of a call count. `input` includes `cached`.
+    pub(crate) fn count(self, input: u32, cached: u32, output: u32) -> u64 {
+        u64::from(self.input) * u64::from(input.saturating_sub(cached))
+            + u64::from(self.cached) * u64::from(cached)
+            + u64::from(self.output) * u64::from(output)
+    }
 }
 
 /// The allowances that do not count [`CountedTokens::DEFAULT`], by their index in [`Provider::limits`] and

@@ -2,8 +2,11 @@
 
 #![expect(clippy::float_cmp, reason = "times are whole seconds")]
 
+mod causes;
+mod limits;
 mod progress;
 mod random;
+mod suspicion;
 mod timing;
 
 use brooks::record::{Ending, IncidentKind, Metrics};

@@ -2,6 +2,7 @@
 
 use crate::architecture::Registry;
 use crate::experiment::advice::{AdviceGoal, TeamChoice, choose};
+use crate::experiment::oversized_calls;
 use crate::plan::{Plan, Reading, RepoHistory};
 use crate::prediction::forecast::schedule::TaskSchedule;
 use crate::prediction::forecast::teams::{self, TeamForecast};
@@ -110,6 +111,7 @@ impl Forecast {
         if teams[choice.team].agents > LARGEST_RECORDED_TEAM && scenario.extensions().tool_loops.is_some() {
             assumptions.push(format!("overheads recorded for up to {LARGEST_RECORDED_TEAM} agents also hold for more"));
         }
+        assumptions.extend(oversized_calls::note(&scenario));
         let schedule = TaskSchedule::new(&scenario, file.plan());
         Ok(Forecast {
             file,

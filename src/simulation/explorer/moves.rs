@@ -121,7 +121,7 @@ impl Moves<'_> {
                 && world.team.expected.seconds(agent, task) >= detector.timeout.as_secs()
         };
         let is_silent = world.agents[agent].is_crashed
-            || self.state.mechanisms.coordination.is_inaudible(agent)
+            || self.state.mechanisms.coordination.is_inaudible(world, agent)
             || detector.run_by == RunBy::Agents && would_lose_task && work.is_some_and(is_overdue);
         if !is_suspected || is_silent && would_lose_task {
             let fault = (!is_silent).then_some(Fault::EarlyTimeOut);

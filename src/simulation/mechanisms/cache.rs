@@ -47,11 +47,11 @@ impl PromptCache {
         reading_us(profile, bill)
     }
 
-    /// Bills the cached input of a call in full if it has expired by the time `at` which the call is sent.
-    pub(crate) fn expire(&mut self, cx: &mut Context<'_>, id: AttemptId, at: Time) {
+    /// Bills the cached input of a call in full if it has expired while the call waited.
+    pub(crate) fn expire(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let Attempt { agent, bill, .. } = &mut cx.world.attempts[id];
         let prefix = &mut self.0[*agent];
-        if prefix.hit > 0 && at > prefix.until {
+        if prefix.hit > 0 && cx.world.team.now > prefix.until {
             let (profile, before) = (cx.model.profile(*agent), *bill);
             let missed = std::mem::take(&mut prefix.hit).min(bill.cached_tokens);
             bill.cached_tokens -= missed;
@@ -62,10 +62,10 @@ impl PromptCache {
     }
 
     /// The lifetime counts from the moment at which the provider reads the prompt.
-    pub(crate) fn on_sent(&mut self, cx: &mut Context<'_>, id: AttemptId, begin: Time) {
+    pub(crate) fn on_sent(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let agent = cx.world.attempts[id].agent;
-        self.expire(cx, id, begin);
-        self.0[agent].until = begin + cx.model.profile(agent).tokens.cache_lifetime.unwrap_or_default();
+
+        self.0[agent].until = cx.now() + cx.model.profile(agent).tokens.cache_lifetime.unwrap_or_default();
     }
 
     pub(crate) fn on_unanswered(&mut self, agent: AgentId) {

@@ -85,11 +85,11 @@ impl Crashes {
         }
     }
 
-    /// Sets the timer of a drawn crash, once it is known when the call begins.
+    /// Sets the timer of a drawn crash when the call begins.
     #[inline(always)]
-    pub(crate) fn on_sent(&self, cx: &mut Context<'_>, id: AttemptId, begin: Time) {
+    pub(crate) fn on_sent(&self, cx: &mut Context<'_>, id: AttemptId) {
         if let Some(after) = self.0[id] {
-            cx.set_timer(id, Timer::Crash, cx.now().max(begin + after));
+            cx.set_timer(id, Timer::Crash, cx.now() + after);
         }
     }
 }

@@ -209,17 +209,17 @@ impl Mechanisms {
     /// Sends the call. Continues with the time of its reply, or of the first lock that it needs.
     #[inline(always)]
     pub(super) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
-        let (mut begin, mut later) = (cx.now(), Time::ZERO);
+        let mut later = Time::ZERO;
         each!(self:
             coordination => coordination.before_call(cx, id)?,
-            cache.expire(cx, id, begin),
-            provider => begin = provider.send(cx, id)?,
-            cache.on_sent(cx, id, begin),
-            crashes.on_sent(cx, id, begin),
-            locks => later = locks.plan(cx, id, begin),
+            cache.expire(cx, id),
+            provider => provider.send(cx, id)?,
+            cache.on_sent(cx, id),
+            crashes.on_sent(cx, id),
+            locks => later = locks.plan(cx, id),
             provider => later += provider.later_calls(cx, id, later),
         );
-        Continue(begin + (cx.world.attempts[id].bill.latency - later))
+        Continue(cx.now() + (cx.world.attempts[id].bill.latency - later))
     }
 
     /// Nothing happens to an attempt before `until`, unless it is interrupted.

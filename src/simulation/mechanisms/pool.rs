@@ -1,4 +1,4 @@
-//! The servers of a resource. Customers arrive in order of time, so each is booked on arrival and no queue is kept.
+//! The servers of a resource, and how long each is busy.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -45,5 +45,11 @@ impl Pool {
         } else if let Some(mut first) = self.ends.peek_mut() {
             first.0 = end;
         }
+    }
+
+    /// Frees the server that was busy until `end`.
+    pub(super) fn release(&mut self, end: Time) {
+        let mut is_found = false;
+        self.ends.retain(|other| other.0 != end || std::mem::replace(&mut is_found, true));
     }
 }

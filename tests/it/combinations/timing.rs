@@ -117,3 +117,10 @@ fn work_that_holds_locks_gets_its_review() {
         assert_eq!(run(&text, 0).ending, Ending::Completed, "{pacing}");
     }
 }
+
+#[test]
+fn checkpoints_are_not_work() {
+    let failure = "failure: { checkpoint: 4s, checkpoint_cost: 1s, crashes: [{ agent: 0, at: 6s, recovery: 1s }] }";
+    let budget = run(&format!("{ONE_TASK}team: {{ agents: 1, profile: {{ latency: 10s }} }}\n{failure}"), 0).budget;
+    assert_eq!([budget.work, budget.coordination, budget.lost].map(brooks::Time::as_secs), [10.0, 2.0, 1.0]);
+}

@@ -114,7 +114,7 @@ fn the_detector_suspects_agents_that_it_cannot_hear() {
     let partition = "partitions: [{ from: 25s, to: 100s, groups: [[0]] }]";
     // The last heartbeat that arrives is sent at 20 s.
     assert_eq!(incidents(&watched(partition), IncidentKind::FalseSuspicion), [(50, 0)]);
-    assert_eq!(incidents(&watched(partition), IncidentKind::Rehabilitation), [(110, 0)]);
+    assert_eq!(incidents(&watched(partition), IncidentKind::Rehabilitation), [(100, 0)]);
     let with_board = watched(&format!("{partition}, board: {{ with: 0 }}"));
     assert_eq!(incidents(&with_board, IncidentKind::FalseSuspicion), [(50, 1), (50, 2)]);
     assert_eq!(incidents(&watched("delay: 5s"), IncidentKind::FalseSuspicion), []);

@@ -128,9 +128,9 @@ impl Locks {
         (user.rest, user.is_queued, user.has_expired) = (None, false, false);
     }
 
-    /// Starts the lease of a call that begins at `begin`, and returns the part of the call that has to wait for locks.
+    /// Starts the lease of a call that is sent, and returns the part of the call that has to wait for locks.
     #[inline(never)]
-    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId, begin: Time) -> Time {
+    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Time {
         let (attempt, user) = (&cx.world.attempts[id], &mut self.users[id]);
         let (latency, stalled) = (attempt.bill.latency, attempt.bill.stalled);
         match self.held {
@@ -158,7 +158,7 @@ impl Locks {
             Some((length, false)) => cx.set_timer(id, Timer::Lease, cx.now() + length),
             // Renewals stop during a stall.
             Some((length, true)) if stalled > length => {
-                cx.set_timer(id, Timer::Lease, begin + (latency - stalled) + length);
+                cx.set_timer(id, Timer::Lease, cx.now() + (latency - stalled) + length);
             }
             _ => {}
         }
@@ -168,7 +168,7 @@ impl Locks {
     /// A call that is stopped early still has to write under its locks.
     pub(crate) fn on_cut_short(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         if cx.world.attempts[id].stage == Stage::Sending {
-            self.plan(cx, id, cx.now());
+            self.plan(cx, id);
         }
         cx.world.attempts[id].bill.latency += self.users[id].rest.unwrap_or_default();
     }
@@ -189,7 +189,7 @@ impl Locks {
         }
         self.queue.push(id);
         self.users[id].is_queued = true;
-        cx.world.attempts[id].wait(WaitCause::Lock, cx.world.team.now, Time::MAX);
+        cx.set_wait(id, Some(WaitCause::Lock));
         self.report_deadlock(cx, id);
         if let LockHeld::Incremental { release_after: Some(after), .. } = self.held
             && self.holds_any(id)
@@ -248,7 +248,7 @@ impl Locks {
     pub(crate) fn leave_queue(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         if std::mem::take(&mut self.users[id].is_queued) {
             self.queue.retain(|&other| other != id);
-            cx.world.attempts[id].end_waits(cx.world.team.now);
+            cx.set_wait(id, None);
             cx.cancel_timer(id, Timer::LockTimeout);
         }
     }

@@ -35,6 +35,8 @@ struct Liveness {
     arrivals: Vec<Time>,
     /// Looks before this time have been superseded.
     next_look: Time,
+    /// A look before this time can only restore trust.
+    next_suspicion: Time,
 }
 
 #[derive(Clone, Debug)]
@@ -94,10 +96,11 @@ impl Detector {
     /// Looks at a suspected agent that is back when its next heartbeat is due.
     pub(super) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         let end = &mut self.agents[agent].offline.1;
-        *end = cx.now().min(*end);
-        if cx.world.team.suspects.contains(agent) {
-            let every = self.rules.heartbeat.as_us();
-            self.look_again(cx, agent, Time::from_us((cx.now().as_us() / every + 1) * every));
+        let was_offline = std::mem::replace(end, cx.now().min(*end)) == Time::MAX;
+        if was_offline && cx.world.team.suspects.contains(agent) {
+            let beat = self.beat_after(cx.now());
+            self.agents[agent].next_suspicion = beat + self.rules.timeout;
+            self.look_again(cx, agent, beat);
         }
     }
 
@@ -110,7 +113,11 @@ impl Detector {
         }
     }
 
-    /// Returns whether an agent has been silent for too long, or `None` if this look has been superseded.
+    fn beat_after(&self, time: Time) -> Time {
+        Time::from_us(time.as_us() - time.as_us() % self.rules.heartbeat.as_us()) + self.rules.heartbeat
+    }
+
+    /// Returns whether an agent has been silent for too long, or `None` if this look settles nothing.
     pub(super) fn look(&mut self, cx: &mut Context<'_>, routes: &Routes, agent: AgentId) -> Option<bool> {
         let (now, timeout) = (cx.now(), self.rules.timeout);
         if now < self.agents[agent].next_look {
@@ -120,12 +127,20 @@ impl Detector {
             RunBy::Agents => self.last_word(cx, routes, agent),
             RunBy::Harness => self.last_heartbeat(cx, routes, agent),
         };
-        let heard = heard.max(self.agents[agent].heard);
-        expect_repair(cx, self.cut_off(routes, agent, now).map(|(_, end)| end));
-        self.agents[agent].heard = heard;
-        let is_silent = now >= heard + timeout;
-        self.look_again(cx, agent, if is_silent { now } else { heard } + timeout);
-        Some(is_silent)
+        let repair = self.cut_off(routes, agent, now).map(|(_, end)| end);
+        expect_repair(cx, repair);
+        let beat = self.beat_after(repair.map_or(now, |end| end - Time::from_us(1)).max(self.agents[agent].offline.1));
+        let life = &mut self.agents[agent];
+        life.heard = life.heard.max(heard);
+        let (is_silent, is_due) = (now >= life.heard + timeout, now >= life.next_suspicion);
+        if is_due || !is_silent {
+            life.next_suspicion = if is_silent { now } else { life.heard } + timeout;
+        }
+        // A suspect is trusted again as soon as it is heard.
+        let signs_of_life = life.arrivals.iter().copied().chain([beat]).filter(|_| is_silent);
+        let next = signs_of_life.fold(life.next_suspicion, Time::min);
+        self.look_again(cx, agent, next);
+        (is_due || !is_silent).then_some(is_silent)
     }
 
     /// If an agent is cut off from the detector at a given time, returns an interval around it in which that is so.
@@ -137,8 +152,8 @@ impl Detector {
     /// Returns when an agent that speaks for itself was last heard. It does so whenever it is not in a call.
     fn last_word(&self, cx: &Context<'_>, routes: &Routes, agent: AgentId) -> Time {
         let (life, state) = (&self.agents[agent], &cx.world.agents[agent]);
-        let in_call = state.running.or(state.crashed_in).map(|id| cx.world.attempts[id].start);
-        let mut sent = in_call.or(state.is_crashed.then_some(life.offline.0)).unwrap_or(cx.now());
+        let until = if state.is_crashed { life.offline.0 } else { cx.now() };
+        let mut sent = state.running.or(state.crashed_in).map_or(until, |id| cx.world.attempts[id].call_start(until));
         while let Some((since, _)) = self.cut_off(routes, agent, sent).filter(|_| sent > Time::ZERO) {
             sent = since - Time::from_us(1);
         }

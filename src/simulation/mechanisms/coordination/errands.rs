@@ -3,7 +3,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use crate::engine::{IdVec, Time};
+use crate::engine::IdVec;
 use crate::record::WaitCause;
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
@@ -54,7 +54,7 @@ impl Errands {
         let errand = self.of(cx.world, id);
         let has_arrived = errand.arrived >= Some(leg);
         if !has_arrived && !std::mem::replace(&mut errand.is_blocked, true) {
-            cx.world.attempts[id].wait(WaitCause::Messages, cx.world.team.now, Time::MAX);
+            cx.set_wait(id, Some(WaitCause::Messages));
         }
         has_arrived
     }
@@ -69,7 +69,7 @@ impl Errands {
     /// Lets an attempt try again, if it is blocked here.
     pub(super) fn wake(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         if std::mem::take(&mut self.of(cx.world, id).is_blocked) && cx.world.attempts[id].is_live() {
-            cx.world.attempts[id].end_waits(cx.world.team.now);
+            cx.set_wait(id, None);
             cx.defer(KernelEffect::Resume(id));
         }
     }

@@ -33,11 +33,11 @@ use std::hash::{Hash, Hasher};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{AttemptVerdict, Gate};
+use crate::simulation::attempt::{AttemptVerdict, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::{AttemptId, CoordinationEvent};
 use crate::simulation::model::Model;
-use crate::simulation::world::World;
+use crate::simulation::world::{KernelEffect, World};
 use crate::team::network::BoardPlacement;
 use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Status, View, WaitFor};
 use crate::workload::TaskId;
@@ -198,6 +198,22 @@ impl Coordination {
             self.boards.publish(cx, None);
             self.boards.copies.iter_mut().for_each(|copies| copies.catch_up(cx, lead));
         }
+        for id in cx.world.attempts.ids().filter(|_| is_silent) {
+            let attempt = &cx.world.attempts[id];
+            let is_stuck = attempt.is_blocked() || attempt.client.is_some();
+            if attempt.agent == agent && is_stuck && self.is_written_off(cx, id) {
+                cx.defer(KernelEffect::Cancel(id));
+            }
+        }
+    }
+
+    /// Returns true if the team goes on without an attempt, because its agent is suspected and cut off. The attempt ends
+    /// instead of waiting, so that it holds no lock, seat or round until the network heals.
+    fn is_written_off(&self, cx: &Context<'_>, id: AttemptId) -> bool {
+        let attempt = &cx.world.attempts[id];
+        cx.world.team.suspects.contains(attempt.agent)
+            && self.is_inaudible(cx.world, attempt.agent)
+            && (attempt.client.is_some() || cx.model.scenario().mechanisms.failure.reassign)
     }
 
     /// Spreads the harness's changes and lets the protocol handle its events. Returns true if there were any events.
@@ -330,7 +346,9 @@ impl Coordination {
     }
 
     pub(in crate::simulation) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        self.run_errand(cx, id, Leg::Result)?;
+        let give_up = Hold::Finish(Outcome::Cancelled);
+        self.run_errand(cx, id, Leg::Result)
+            .map_break(|hold| if self.is_written_off(cx, id) { give_up } else { hold })?;
         self.boards.split.before_commit(cx, id);
         Gate::Continue(())
     }
@@ -429,12 +447,10 @@ impl Coordination {
         &self.transport
     }
 
-    /// Returns true if the network of an explored run keeps an agent's heartbeats from the detector.
-    pub(in crate::simulation) fn is_inaudible(&self, agent: AgentId) -> bool {
-        self.detector
-            .as_ref()
-            .and_then(|it| it.cut_off(self.transport.routes(), agent, self.transport.epoch()))
-            .is_some()
+    /// Returns true if the network keeps an agent's heartbeats from the detector.
+    pub(crate) fn is_inaudible(&self, world: &World, agent: AgentId) -> bool {
+        let at = if world.dictated.is_some() { self.transport.epoch() } else { world.team.now };
+        self.detector.as_ref().and_then(|it| it.cut_off(self.transport.routes(), agent, at)).is_some()
     }
 
     /// Writes what decides the future of an explored run, except for the letters in flight.

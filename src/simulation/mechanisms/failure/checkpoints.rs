@@ -1,6 +1,7 @@
 //! Checkpoints: the next attempt on a task resumes where a crashed one last saved its work.
 
 use crate::engine::{IdVec, Samplers, Time};
+use crate::record::TimeSplit;
 use crate::simulation::attempt::AttemptVerdict;
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
@@ -48,7 +49,9 @@ impl Checkpoints {
             self.full[task] = attempt.bill.latency;
         }
         *self.work.entry(id) = attempt.bill.latency - attempt.bill.stalled;
-        attempt.bill.latency += Time::from_us(self.count(id).saturating_mul(self.cost.as_us()));
+        let cost = Time::from_us(self.count(id).saturating_mul(self.cost.as_us()));
+        attempt.bill.latency += cost;
+        attempt.bill.overhead += cost;
         self.full[task]
     }
 
@@ -57,20 +60,19 @@ impl Checkpoints {
         self.work[id].as_us().saturating_sub(2) / self.every.as_us()
     }
 
-    /// Saves a crashed attempt up to its last checkpoint, and returns how much of its `busy` time that is.
-    pub(crate) fn keep(&mut self, cx: &mut Context<'_>, id: AttemptId, busy: Time) -> Time {
+    /// Saves a crashed attempt up to its last checkpoint, and books its `busy` time.
+    pub(crate) fn keep(&mut self, cx: &mut Context<'_>, id: AttemptId, busy: Time) -> Option<TimeSplit> {
         let is_open = |&task: &TaskId| cx.world.team.board.status(task) != Status::Done;
-        let Some(task) = cx.world.attempts[id].work().filter(is_open) else { return Time::ZERO };
+        let task = cx.world.attempts[id].work().filter(is_open)?;
         let period = (self.every + self.cost).as_us();
         let written = (busy.as_us() / period).min(self.count(id));
-        let kept = Time::from_us(written * period);
-        self.saved[task] +=
-            self.left(task) * (written * self.every.as_us()) as f64 / self.work[id].as_us().max(1) as f64;
+        let [work, coordination] = [self.every, self.cost].map(|time| Time::from_us(written * time.as_us()));
+        self.saved[task] += self.left(task) * work.as_us() as f64 / self.work[id].as_us().max(1) as f64;
         if written > 0 {
             cx.world.progress.note_success(cx.world.tasks[task].attempts);
         }
-        cx.world.tasks[task].spent += kept;
-        kept
+        cx.world.tasks[task].spent += work;
+        Some(TimeSplit { work, coordination, lost: busy - work - coordination, ..TimeSplit::default() })
     }
 
     pub(crate) fn on_verdict(&mut self, task: TaskId, verdict: AttemptVerdict) {

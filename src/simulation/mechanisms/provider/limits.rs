@@ -1,119 +1,173 @@
-//! Rate limits and quotas: which requests they apply to, and what a request takes from them.
+//! Limits on requests, and the calls that queue for them.
+//!
+//! A call is charged to all limits of a set at the moment it passes them. Until then it takes its turn at each of them,
+//! narrowest first, and keeps the turns it has. So an agent that is out of its own quota holds up nobody else.
 
-use crate::engine::Time;
+use std::collections::VecDeque;
+use std::ops::ControlFlow::{Break, Continue};
+
+use crate::engine::{IdVec, Purpose, Time};
+use crate::record::WaitCause;
+use crate::simulation::attempt::{Gate, Hold};
+use crate::simulation::context::Context;
+use crate::simulation::event::AttemptId;
+use crate::simulation::mechanisms::pool::{Pool, SHARE};
 use crate::simulation::mechanisms::provider::allowance::Allowance;
 use crate::simulation::model::Model;
 use crate::team::provider::CountedTokens;
-use crate::team::{Agent, AgentId, CountedUse, LimitScope, WhenLimited};
+use crate::team::{AgentId, CountedUse, LimitScope, WhenLimited};
 
 /// One request to the provider.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Request {
+    pub(super) id: AttemptId,
     pub(super) agent: AgentId,
     /// Includes `cached`.
     pub(super) input: u32,
     pub(super) cached: u32,
     pub(super) output: u32,
+    /// Zero until the provider has accepted it.
+    pub(super) duration: Time,
 }
 
 #[derive(Clone, Debug)]
 struct Limiter {
-    /// `None` if it counts requests.
+    allowance: Allowance,
     tokens: Option<CountedTokens>,
-
-    /// For each agent, the index of its allowance, or `None` if the limit is for another model.
-    allowance_of: Vec<Option<usize>>,
-    allowances: Vec<Allowance>,
+    queue: VecDeque<AttemptId>,
 }
 
 impl Limiter {
-    /// Returns the allowance that applies to a request, and how much of it the request needs.
+    /// Returns how much a request needs, or `None` if it is not among those that need a slot.
     #[inline(always)]
-    fn meter(&mut self, request: Request) -> Option<(&mut Allowance, u64)> {
-        let need = self.tokens.map_or(1, |counted| {
-            u64::from(counted.input) * u64::from(request.input.saturating_sub(request.cached))
-                + u64::from(counted.cached) * u64::from(request.cached)
-                + u64::from(counted.output) * u64::from(request.output)
-        });
-        Some((&mut self.allowances[self.allowance_of[request.agent.index()]?], need))
+    fn need(&self, cx: &Context<'_>, request: &Request) -> Option<u64> {
+        let Allowance::Slots(Pool { key, share, .. }) = self.allowance else {
+            return Some(self.tokens.map_or(1, |it| it.count(request.input, request.cached, request.output)));
+        };
+        let draws = || cx.world.keys.stream_nth(Purpose::Service, key, cx.world.attempts[request.id].entity + 1);
+        (share.is_certain() || share.sample_at(draws(), SHARE)).then_some(request.duration.as_us())
+    }
+
+    fn wake_first(&self, cx: &mut Context<'_>) {
+        self.queue.front().into_iter().for_each(|&first| cx.resume_at(first, cx.now()));
     }
 }
 
-/// All limits of a scenario. A request must pass each one that applies to its agent.
 #[derive(Clone, Debug)]
-pub(super) struct RateLimits {
-    /// The limits that the client waits for, and those at which the provider answers with 429.
-    awaited: Vec<Limiter>,
-    enforced: Vec<Limiter>,
+pub(super) struct LimitSet {
+    limiters: Vec<Limiter>,
+    /// The limiters of each agent, and at how many of them its call stands in line.
+    of_agent: IdVec<AgentId, (Vec<usize>, usize)>,
 }
 
-impl RateLimits {
-    pub(super) fn new(model: &Model<'_>) -> RateLimits {
-        let counting = &model.scenario().extensions().token_counting;
-        let (mut awaited, mut enforced) = (Vec::new(), Vec::new());
-        for (index, limit) in model.scenario().mechanisms.provider.limits.iter().enumerate() {
-            let accounts = if limit.scope == LimitScope::Agent { model.agents() } else { 1 };
-            let account = |(place, agent): (usize, &Agent)| {
-                limit.model.as_ref().is_none_or(|name| *name == agent.profile.name).then_some(place % accounts)
-            };
-            let limiters = if limit.when_limited == WhenLimited::Wait { &mut awaited } else { &mut enforced };
-            limiters.extend(limit.allows.iter().enumerate().map(|(place, &allowed)| Limiter {
-                tokens: (allowed.counts == CountedUse::Tokens).then(|| counting.get(index, place)),
-
-                allowance_of: model.team().iter().enumerate().map(account).collect(),
-                allowances: vec![Allowance::new(allowed); accounts],
-            }));
+impl LimitSet {
+    /// Returns the rate limits and quotas that the client waits for, or those that the provider enforces with a 429.
+    pub(super) fn rates(model: &Model<'_>, kind: WhenLimited) -> Option<LimitSet> {
+        let mut set = LimitSet { limiters: Vec::new(), of_agent: IdVec::new(model.agents()) };
+        let mut limits: Vec<_> = model.scenario().mechanisms.provider.limits.iter().enumerate().collect();
+        limits.sort_by_key(|(_, limit)| (limit.scope != LimitScope::Agent, limit.model.is_none()));
+        for (index, limit) in limits.into_iter().filter(|(_, limit)| limit.when_limited == kind) {
+            let is_counted = |&at: &usize| limit.model.as_ref().is_none_or(|it| *it == model.team()[at].profile.name);
+            let agents: Vec<_> = (0..model.agents()).filter(is_counted).map(AgentId::at).collect();
+            for (place, &allowed) in limit.allows.iter().enumerate() {
+                let counted = model.scenario().extensions().token_counting.get(index, place);
+                let tokens = (allowed.counts == CountedUse::Tokens).then_some(counted);
+                for group in agents.chunks(if limit.scope == LimitScope::Agent { 1 } else { model.agents() }) {
+                    set.add(group.iter().copied(), Allowance::new(allowed), tokens);
+                }
+            }
         }
-        RateLimits { awaited, enforced }
+        (!set.limiters.is_empty()).then_some(set)
+    }
+
+    /// Returns the limits on concurrent calls, which are the resources without a service time.
+    pub(super) fn slots(model: &Model<'_>) -> Option<LimitSet> {
+        let mut set = LimitSet { limiters: Vec::new(), of_agent: IdVec::new(model.agents()) };
+        for (index, resource) in (0..).zip(&model.scenario().resources).filter(|(_, it)| it.service.is_none()) {
+            set.add(AgentId::all(model.agents()), Allowance::Slots(Pool::new(index, resource)), None);
+        }
+        (!set.limiters.is_empty()).then_some(set)
+    }
+
+    fn add(&mut self, agents: impl Iterator<Item = AgentId>, allowance: Allowance, tokens: Option<CountedTokens>) {
+        agents.for_each(|agent| self.of_agent[agent].0.push(self.limiters.len()));
+        self.limiters.push(Limiter { allowance, tokens, queue: VecDeque::new() });
     }
 
     pub(super) fn reset(&mut self) {
-        self.awaited.iter_mut().chain(&mut self.enforced).flat_map(|it| &mut it.allowances).for_each(Allowance::clear);
+        self.of_agent.iter_mut().for_each(|(_, joined)| *joined = 0);
+        for limiter in &mut self.limiters {
+            limiter.allowance.clear();
+            limiter.queue.clear();
+        }
     }
 
-    /// Reserves a request at the limits that the client waits for, and returns when it may be sent.
+    /// Returns the position of the first limit that holds a request back, and for how long.
     #[inline(always)]
-    pub(super) fn reserve(&mut self, now: Time, request: Request) -> Time {
-        let mut allowed = now;
-        for limiter in &mut self.awaited {
-            if let Some((allowance, need)) = limiter.meter(request) {
-                allowed = allowed.max(allowance.take(now, need));
+    pub(super) fn obstacle(&self, cx: &Context<'_>, request: &Request) -> Option<(usize, Hold)> {
+        for (position, &index) in self.of_agent[request.agent].0.iter().enumerate() {
+            let limiter = &self.limiters[index];
+            let Some(need) = limiter.need(cx, request) else { continue };
+            if limiter.queue.front().is_some_and(|&first| first != request.id) {
+                return Some((position, Hold::Blocked));
+            } else if let Some(at) = limiter.allowance.blocks_until(cx.now(), need) {
+                return Some((position, Hold::Until(at)));
             }
         }
-        allowed
+        None
     }
 
-    /// Takes what a request needs beyond its reservation.
-    pub(super) fn top_up(&mut self, now: Time, reserved: Request, request: Request) {
-        for limiter in &mut self.awaited {
-            let taken = limiter.meter(reserved).map_or(0, |(_, need)| need);
-            if let Some((allowance, need)) = limiter.meter(request).filter(|(_, need)| *need > taken) {
-                allowance.take(now, need - taken);
-            }
-        }
-    }
-
-    /// Charges a request to the limits that the provider enforces. Returns false, and charges none, if one refuses.
+    /// Holds a request until it is first in line and all limits allow it.
     #[inline(always)]
-    pub(super) fn admit(&mut self, now: Time, request: Request) -> bool {
-        for (passed, limiter) in self.enforced.iter_mut().enumerate() {
-            let Some((allowance, need)) = limiter.meter(request) else { continue };
-            if !allowance.admits(now, need) {
-                give_back(self.enforced[..passed].iter_mut().chain(&mut self.awaited), now, request);
-                return false;
-            }
-            allowance.charge(need);
+    pub(super) fn await_turn(&mut self, cx: &mut Context<'_>, request: &Request) -> Gate {
+        let obstacle = self.obstacle(cx, request);
+        let count = obstacle.map_or(0, |(position, _)| position + 1);
+        if count != self.of_agent[request.agent].1 {
+            self.stand_in_line(cx, request, count);
         }
-        true
+        obstacle.map_or(Continue(()), |(_, hold)| Break(hold))
     }
 
-    /// Gives back the tokens of a request that failed before they were read. It still counts as a request.
-    pub(super) fn refund(&mut self, now: Time, request: Request) {
-        give_back(self.enforced.iter_mut().chain(&mut self.awaited).filter(|it| it.tokens.is_some()), now, request);
+    /// Puts a request in line for the first `count` of its limits, and takes it out of line for the others.
+    pub(super) fn stand_in_line(&mut self, cx: &mut Context<'_>, request: &Request, count: usize) {
+        let ((indices, joined), id, mut cause) = (&mut self.of_agent[request.agent], request.id, None);
+        for (position, &index) in indices.iter().enumerate().take(count.max(*joined)) {
+            let limiter = &mut self.limiters[index];
+            if position < count {
+                limiter.queue.extend(limiter.need(cx, request).filter(|_| position >= *joined).map(|_| id));
+                cause = Some(match &limiter.allowance {
+                    Allowance::Slots(pool) => WaitCause::Queue(pool.index),
+                    _ => WaitCause::Backoff,
+                });
+            } else if limiter.queue.pop_front_if(|first| *first == id).is_some() {
+                limiter.wake_first(cx);
+            } else {
+                limiter.queue.retain(|&other| other != id);
+            }
+        }
+        *joined = count;
+        cx.set_wait(id, cause);
     }
-}
 
-#[cold]
-fn give_back<'a>(limiters: impl Iterator<Item = &'a mut Limiter>, now: Time, request: Request) {
-    limiters.filter_map(|it| it.meter(request)).for_each(|(allowance, need)| allowance.give_back(now, need));
+    #[inline(always)]
+    pub(super) fn charge(&mut self, cx: &Context<'_>, request: &Request) {
+        for &index in &self.of_agent[request.agent].0 {
+            let limiter = &mut self.limiters[index];
+            if let Some(need) = limiter.need(cx, request) {
+                limiter.allowance.charge(cx.now(), need);
+            }
+        }
+    }
+
+    /// Gives back the tokens or the time that a request did not use. It still counts as a request.
+    pub(super) fn refund(&mut self, cx: &mut Context<'_>, request: &Request) {
+        for &index in &self.of_agent[request.agent].0 {
+            let limiter = &mut self.limiters[index];
+            let is_refundable = limiter.tokens.is_some() || matches!(limiter.allowance, Allowance::Slots(_));
+            if let Some(need) = limiter.need(cx, request).filter(|_| is_refundable) {
+                limiter.allowance.refund(cx.now(), need);
+                limiter.wake_first(cx);
+            }
+        }
+    }
 }

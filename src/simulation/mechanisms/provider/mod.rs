@@ -1,7 +1,7 @@
 //! The model provider: rate limits, failed requests and retries.
 //!
 //! ```text
-//! send -> held back -> send            the client waits for a rate limit or a quota
+//! send -> held back -> send            the client waits for a rate limit, a quota or a slot
 //!      -> refused   -> pause -> send   429: over a rate limit
 //!      -> fails     -> pause -> send   an error, a timeout or an outage
 //!      -> answered
@@ -23,10 +23,10 @@ use crate::record::{Incident, IncidentKind, WaitCause};
 use crate::simulation::attempt::{Attempt, AttemptBill, Gate, Hold, Outcome};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
-use crate::simulation::mechanisms::pool::{Pool, SHARE};
+
 use crate::simulation::model::Model;
-use crate::team::{ApiErrors, Jitter, RetryPolicy};
-use limits::{RateLimits, Request};
+use crate::team::{ApiErrors, Jitter, RetryPolicy, WhenLimited};
+use limits::{LimitSet, Request};
 use outages::Outages;
 use retry_budget::RetryBudget;
 
@@ -41,8 +41,10 @@ enum Phase {
     #[default]
     New,
     Retrying,
-    /// The client has waited for its reservation.
-    Held(Request),
+    /// It waits for a rate limit.
+    Held,
+    /// It has been charged to the rate limits, and waits for a slot.
+    Admitted,
     Failing(Failure),
     Answered,
 }
@@ -59,6 +61,9 @@ enum Failure {
 #[derive(Clone, Copy, Debug, Default)]
 struct Call {
     phase: Phase,
+    /// The request as the rate limits have counted it, and when its slots are free again.
+    charged: Request,
+    busy_until: Time,
     /// The number of requests sent for it.
     tries: u32,
     /// The input of requests that timed out. The provider has read it and bills it.
@@ -76,20 +81,16 @@ struct Call {
 impl Call {
     /// Returns the next request: an equal share of what is left of the bill.
     #[inline(always)]
-    fn request(&self, attempt: &Attempt) -> Request {
-        let (bill, [input, cached, output]) = (&attempt.bill, self.served);
-        if bill.calls == 0 {
-            let AttemptBill { input_tokens: input, cached_tokens: cached, output_tokens: output, .. } = *bill;
-            return Request { agent: attempt.agent, input, cached, output };
+    fn request(&self, cx: &Context<'_>, id: AttemptId) -> Request {
+        let Attempt { agent, ref bill, .. } = cx.world.attempts[id];
+        let AttemptBill { input_tokens: mut input, cached_tokens: mut cached, output_tokens: mut output, .. } = *bill;
+        if bill.calls > 0 {
+            let share = |all: u32, served| all.saturating_sub(served) / bill.calls.saturating_sub(self.answered).max(1);
+            let fresh = share(input.saturating_sub(cached), self.served[0] - self.served[1]);
+            (cached, output) = (share(cached, self.served[1]), share(output, self.served[2]));
+            input = cached + fresh;
         }
-        let share = |all: u32, served| all.saturating_sub(served) / bill.calls.saturating_sub(self.answered).max(1);
-        let cached_share = share(bill.cached_tokens, cached);
-        Request {
-            agent: attempt.agent,
-            input: cached_share + share(bill.input_tokens.saturating_sub(bill.cached_tokens), input - cached),
-            cached: cached_share,
-            output: share(bill.output_tokens, output),
-        }
+        Request { id, agent, input, cached, output, duration: Time::ZERO }
     }
 
     /// Books an answered request, and adds the input of its failed tries to the bill. `missed` tokens had left the cache.
@@ -127,11 +128,10 @@ impl Call {
 
 #[derive(Clone, Debug)]
 pub(in crate::simulation) struct ProviderState {
-    limits: RateLimits,
-    /// Set if a request that passes the limits is always answered at once.
-    has_only_limits: bool,
-    /// Limits on concurrent calls: the resources without a service time, which a call holds while it runs.
-    slots: Vec<Pool>,
+    awaited: Option<LimitSet>,
+    enforced: Option<LimitSet>,
+    slots: Option<LimitSet>,
+    has_errors: bool,
     error: Bernoulli,
     no_answer: Bernoulli,
     timeout: Time,
@@ -147,13 +147,13 @@ impl ProviderState {
     /// Returns `None` if every call is answered at once.
     pub(in crate::simulation) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ProviderState> {
         let rules = &model.scenario().mechanisms.provider;
-        let slots = (0..).zip(&model.scenario().resources).filter(|(_, resource)| resource.service.is_none());
-        let slots: Vec<Pool> = slots.map(|(index, resource)| Pool::new(index, resource)).collect();
+        let slots = LimitSet::slots(model);
         let loops = model.scenario().extensions().tool_loops.as_ref();
         let lifetime = |agent| Some(Time::from_secs(loops?.agent(agent).cache_lifetime));
-        (rules.can_fail() || !slots.is_empty()).then(|| ProviderState {
-            limits: RateLimits::new(model),
-            has_only_limits: slots.is_empty() && rules.errors == ApiErrors::default(),
+        (rules.can_fail() || slots.is_some()).then(|| ProviderState {
+            awaited: LimitSet::rates(model, WhenLimited::Wait),
+            enforced: LimitSet::rates(model, WhenLimited::Error),
+            has_errors: rules.errors != ApiErrors::default(),
             slots,
             error: Bernoulli::new(rules.errors.rate),
             no_answer: Bernoulli::new(rules.errors.timeout_rate),
@@ -167,8 +167,7 @@ impl ProviderState {
     }
 
     pub(in crate::simulation) fn reset(&mut self, _: &mut Context<'_>) {
-        self.limits.reset();
-        self.slots.iter_mut().for_each(Pool::clear);
+        [&mut self.awaited, &mut self.enforced, &mut self.slots].into_iter().flatten().for_each(LimitSet::reset);
         self.outages.iter_mut().for_each(Outages::clear);
         self.budget.clear();
     }
@@ -178,10 +177,10 @@ impl ProviderState {
         *self.calls.entry(id) = Call::default();
     }
 
-    /// Moves a call on. Once the provider accepts it, returns the time at which the model begins.
-    pub(crate) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate<Time> {
+    /// Holds a call until the model begins to answer it.
+    pub(crate) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let (call, now) = (&mut self.calls[id], cx.now());
-        let mut request = call.request(&cx.world.attempts[id]);
+        let mut request = call.request(cx, id);
         let mut missed = 0;
         if let Some(&lifetime) = self.cache_lifetimes.get(request.agent.index()) {
             if call.phase == Phase::New {
@@ -192,25 +191,28 @@ impl ProviderState {
         match call.phase {
             Phase::New => self.budget.add_call(),
             Phase::Retrying => report(cx, id, IncidentKind::CallRetried, call.tries + 1),
-            // The cache may have expired meanwhile. Later requests wait for the difference.
-            Phase::Held(reserved) => self.limits.top_up(now, reserved, request),
+            Phase::Held | Phase::Admitted => {}
             Phase::Failing(failure) => return Break(self.fail(cx, id, failure)),
-            Phase::Answered => return Continue(now),
+            Phase::Answered => return Continue(()),
         }
-        let mut begin = if let Phase::Held(_) = call.phase { now } else { self.limits.reserve(now, request) };
-        if begin > now {
-            return Break(self.back_off(cx, id, begin, Phase::Held(request)));
+        if call.phase != Phase::Admitted {
+            call.phase = Phase::Held;
+            self.awaited.as_mut().map_or(Continue(()), |limits| limits.await_turn(cx, &request))?;
+            call.tries += 1;
+            if let Some(limits) = &mut self.enforced {
+                if limits.obstacle(cx, &request).is_some() {
+                    call.phase = Phase::Failing(Failure::Refused);
+                    return Break(Hold::Until(now));
+                }
+                limits.charge(cx, &request);
+            }
+            self.awaited.iter_mut().for_each(|limits| limits.charge(cx, &request));
         }
-        call.tries += 1;
-        if !self.limits.admit(now, request) {
-            call.phase = Phase::Failing(Failure::Refused);
-            return Break(Hold::Until(now));
-        }
-        if !self.has_only_limits {
-            begin = self.submit(cx, id, request)?;
+        if self.has_errors || self.slots.is_some() {
+            self.submit(cx, id, request)?;
         }
         self.calls[id].answer(request, missed, &mut cx.world.attempts[id].bill);
-        Continue(begin)
+        Continue(())
     }
 
     /// Returns the time of the calls of a tool loop after the first, apart from the time `under_locks`.
@@ -235,8 +237,8 @@ impl ProviderState {
         if call.phase == Phase::Answered {
             (call.phase, call.tries) = (Phase::New, 0);
         }
-        let begin = self.send(cx, id)?;
-        Break(Hold::Until(begin + self.calls[id].take_time(calls)))
+        self.send(cx, id)?;
+        Break(Hold::Until(cx.now() + self.calls[id].take_time(calls)))
     }
 
     /// Begins calls that were added to a finished loop, and that would last `until` then without any limit.
@@ -245,45 +247,40 @@ impl ProviderState {
         self.next_call(cx, id)
     }
 
-    /// Corrects the bill of an attempt that is stopped before the provider has answered.
-    pub(in crate::simulation) fn on_interrupt(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        if self.calls[id].phase != Phase::Answered || self.calls[id].answered < cx.world.attempts[id].bill.calls {
-            self.calls[id].bill_unanswered(&mut cx.world.attempts[id].bill);
+    /// Gives up the place in line or the slots of an attempt that is stopped, and corrects its bill.
+    pub(crate) fn on_interrupt(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let call = &mut self.calls[id];
+        let request = Request { duration: take(&mut call.busy_until) - cx.now(), ..call.request(cx, id) };
+        if call.phase != Phase::Answered {
+            self.awaited.iter_mut().chain(&mut self.slots).for_each(|limits| limits.stand_in_line(cx, &request, 0));
         }
+        if let Some(slots) = self.slots.as_mut().filter(|_| request.duration > Time::ZERO) {
+            slots.refund(cx, &request);
+        }
+        if call.phase != Phase::Answered || call.answered < cx.world.attempts[id].bill.calls {
+            call.bill_unanswered(&mut cx.world.attempts[id].bill);
+        }
+        call.phase = Phase::Answered;
     }
 
-    #[cold]
-    fn back_off(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time, then: Phase) -> Hold {
-        self.calls[id].phase = then;
-        cx.world.attempts[id].wait(WaitCause::Backoff, cx.world.team.now, until);
-        Hold::Until(until)
-    }
-
-    /// Gives an admitted request its slots and its fate. Returns when the model begins, unless the request fails.
+    /// Gives a request that has passed the rate limits its slots and its fate.
     #[inline(never)]
-    fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId, request: Request) -> Gate<Time> {
-        let (keys, entity, mut begin) = (&cx.world.keys, cx.world.attempts[id].entity, cx.now());
-        let uses = |it: &Pool| {
-            it.share.is_certain() || it.share.sample_at(keys.stream_nth(Purpose::Service, it.key, entity + 1), SHARE)
-        };
-        for pool in &self.slots {
-            if pool.free_at(begin) > begin && uses(pool) {
-                cx.world.attempts[id].wait(WaitCause::Queue(pool.index), begin, pool.free_at(begin));
-                begin = pool.free_at(begin);
-            }
+    fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId, request: Request) -> Gate {
+        let call = &mut self.calls[id];
+        if call.phase != Phase::Admitted {
+            (call.phase, call.charged) = (Phase::Admitted, request);
         }
-        let (failure, end) = self.fate(cx, id, begin);
-        for pool in &mut self.slots {
-            if uses(pool) {
-                pool.hold(end);
-            }
-        }
-        let Some(failure) = failure else { return Continue(begin) };
+        self.slots.as_mut().map_or(Continue(()), |slots| slots.await_turn(cx, &request))?;
+        let (failure, end) = self.fate(cx, id, cx.now());
+        let (call, duration) = (&mut self.calls[id], end - cx.now());
+        self.slots.iter_mut().for_each(|slots| slots.charge(cx, &Request { duration, ..request }));
+        call.busy_until = end;
+        let Some(failure) = failure else { return Continue(()) };
         if failure != Failure::TimedOut {
-            self.limits.refund(cx.now(), request);
+            self.awaited.iter_mut().chain(&mut self.enforced).for_each(|limits| limits.refund(cx, &call.charged));
         }
-        self.calls[id].phase = Phase::Failing(failure);
-        cx.world.attempts[id].bill.failed += end - begin;
+        call.phase = Phase::Failing(failure);
+        cx.world.attempts[id].bill.failed += duration;
         Break(Hold::Until(end))
     }
 
@@ -307,7 +304,7 @@ impl ProviderState {
     /// The client sees a request fail. It retries after a pause, or gives up.
     #[cold]
     fn fail(&mut self, cx: &mut Context<'_>, id: AttemptId, failure: Failure) -> Hold {
-        let (now, request) = (cx.now(), self.calls[id].request(&cx.world.attempts[id]));
+        let (now, request) = (cx.now(), self.calls[id].request(cx, id));
         let call = &mut self.calls[id];
         let tries = call.tries;
         if failure == Failure::TimedOut {
@@ -324,7 +321,9 @@ impl ProviderState {
         // A session that is refused midway keeps its conversation, and goes on once the limit allows.
         let resumes = failure == Failure::Refused && self.calls[id].answered > 0;
         if resumes || tries < self.retry.attempts && self.budget.take_retry() {
-            return self.back_off(cx, id, now + pause, Phase::Retrying);
+            self.calls[id].phase = Phase::Retrying;
+            cx.world.attempts[id].wait(WaitCause::Backoff, now, now + pause);
+            return Hold::Until(now + pause);
         }
         report(cx, id, IncidentKind::RetriesExhausted, tries);
         // Rate limits pass by themselves, and an outage has been counted once.

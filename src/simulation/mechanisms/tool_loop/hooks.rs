@@ -41,7 +41,7 @@ impl Loops {
         };
         let cost =
             self.loops.start(it.agent, it.kind, share.map(|share| (it.task, share)), it.assignments.len(), it.start);
-        it.bill.start_up = cost.coordination;
+        it.bill.overhead = cost.coordination;
         *self.needs_merge.entry(id) = it.kind == StepKind::Work;
         add(&mut it.bill, &cost);
         cost.time.as_us() as f64

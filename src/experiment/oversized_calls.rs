@@ -1,0 +1,60 @@
+//! Detects calls that are larger than a whole rate limit. The simulator lets them pass, but a provider would not.
+
+use crate::engine::Time;
+use crate::record::{Observer, Step};
+use crate::simulation::{Limits, Scenario, Simulator};
+use crate::team::{AgentId, CountedUse};
+
+/// The number of calls that are looked at.
+const SAMPLE: u64 = 2_000;
+
+/// The agent of each attempt, and the mean input, cached and output tokens of its calls.
+#[derive(Default)]
+struct CallSizes {
+    in_loop: Option<u32>,
+    sizes: Vec<(AgentId, [u32; 3])>,
+}
+
+impl Observer for CallSizes {
+    fn calls(&mut self, count: u32) {
+        self.in_loop = Some(count);
+    }
+
+    fn step(&mut self, step: &Step) {
+        let calls = self.in_loop.take().unwrap_or(1);
+        // The bill of a call that failed or was repaired covers more than one request.
+        if step.spent.lost + step.spent.rework == Time::ZERO {
+            let tokens = [step.input_tokens, step.cached_tokens, step.output_tokens];
+            self.sizes.push((step.agent, tokens.map(|all| all / calls)));
+        }
+    }
+}
+
+/// Returns a warning if a call early in the first replication exceeds a limit by itself.
+pub(crate) fn note(scenario: &Scenario) -> Option<String> {
+    let mut sample = None;
+    for (index, limit) in scenario.mechanisms.provider.limits.iter().enumerate() {
+        let is_counted =
+            |agent: AgentId| limit.model.as_ref().is_none_or(|it| *it == scenario.team[agent.index()].profile.name);
+        for (place, allowed) in limit.allows.iter().enumerate().filter(|(_, it)| it.counts == CountedUse::Tokens) {
+            let counted = scenario.extensions().token_counting.get(index, place);
+            let calls =
+                sample.get_or_insert_with(|| call_sizes(scenario)).sizes.iter().filter(|call| is_counted(call.0));
+            let largest = calls.map(|&(_, [input, cached, output])| counted.count(input, cached, output)).max();
+            if let Some(largest) = largest.filter(|&largest| largest > allowed.amount) {
+                let most = allowed.amount;
+                return Some(format!(
+                    "a call of {largest} tokens passes a rate limit of {most}, though a provider may refuse it"
+                ));
+            }
+        }
+    }
+    None
+}
+
+fn call_sizes(scenario: &Scenario) -> CallSizes {
+    let limits = Limits { calls: scenario.limits.calls.min(SAMPLE), ..scenario.limits };
+    let (scenario, mut sizes) = (Scenario { limits, ..scenario.clone() }, CallSizes::default());
+    Simulator::new(&scenario).run(&*scenario.architecture, 0, &mut sizes);
+    sizes
+}

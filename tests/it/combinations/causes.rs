@@ -1,0 +1,64 @@
+//! What `run` and `explore` say about faults and stalls.
+
+use crate::binary::brooks;
+
+const TWO_TASKS: &str = "workload: { tasks: [{ id: a, size: 1000 }, { id: b, size: 1000 }] }";
+const TEAM: &str = "team: { agents: 3, profile: { latency: 10s } }";
+
+#[track_caller]
+fn assert_says(command: &str, settings: &[&str], expected: &str) {
+    let ran = brooks(command).stdin(format!("{TWO_TASKS}\n{}", settings.join("\n")).as_bytes()).run();
+    let output = ran.stdout + &ran.stderr;
+    assert_eq!(output.matches(expected).count(), 1, "{expected:?} in\n{output}");
+}
+
+#[test]
+fn stall_names_a_dead_lead() {
+    let crash = "failure: { crashes: [{ agent: 0, at: 0.1s, recovery: never }] }";
+    assert_says("run -", &[TEAM, "architecture: lead_dynamic", crash], "crashed and never came back");
+}
+
+#[test]
+fn stall_names_a_lasting_partition() {
+    let network = "network: { board: quorum, partitions: [{ from: 1s, groups: [[0]] }] }";
+    assert_says("run -", &[TEAM, network], "the network is still partitioned");
+}
+
+#[test]
+fn long_partition_aborts_a_commit_and_is_beyond_the_bounds_of_a_search() {
+    let protocol = "architecture: { consensus: { algorithm: two_phase_commit, run_by: harness } }";
+    let settings = [TEAM, protocol, "network: { partitions: [{ from: 0s, to: 3h, groups: [[2]] }] }"];
+    assert_says("run -", &settings, "the agreement was aborted");
+    assert_says("explore -", &settings, "the network heals before any time-out");
+}
+
+#[test]
+fn certain_failure_gets_advice() {
+    assert_says("run -", &["team: { agents: 2, profile: { error_rate: 1 } }"], "an error_rate below 1");
+}
+
+#[test]
+fn crash_is_narrated_once_whether_the_agent_is_busy_or_idle() {
+    for agent in [0, 2] {
+        let crash = format!("failure: {{ crashes: [{{ agent: {agent}, at: 4s, recovery: 1s }}] }}");
+        assert_says("run - --narrate", &[TEAM, &crash], &format!("4.0 s  agent {}  crashes", agent + 1));
+    }
+}
+
+#[test]
+fn crash_of_an_absent_agent_is_noted() {
+    assert_says("run - -n 1", &[TEAM, "failure: { crashes: [{ agent: 2, at: 4s }] }"], "only those of agent 0 apply");
+}
+
+#[test]
+fn call_above_a_whole_limit_is_noted() {
+    let limit = "rate_limits: [{ output_tokens_per_minute: 500, when_limited: wait }]";
+    assert_says("run -", &[TEAM, limit], "a call of 1000 tokens passes a rate limit of 500");
+}
+
+#[test]
+fn disagreement_is_noted() {
+    let team = "team: { members: [{ profile: { equivocation: 1 } }, { profile: plain }, { profile: plain }] }";
+    let protocol = "architecture: { consensus: { algorithm: two_phase_commit, run_by: harness } }";
+    assert_says("run -", &[team, protocol], "the agreement failed");
+}

@@ -1,0 +1,65 @@
+//! What a suspicion frees, and when it ends.
+
+use brooks::record::{Entry, IncidentKind};
+use brooks::{LoggedRun, ScenarioFile, no_files};
+
+use super::seconds;
+
+const DETECTOR: &str = "detector: { heartbeat: 10s, timeout: 30s }, reassign: true";
+
+/// Three agents, of which one is cut off for an hour.
+fn cut_off(agent: u32, tasks: &str, settings: &str) -> String {
+    format!(
+        "workload: {{ tasks: [{tasks}] }}\nteam: {{ agents: 3, profile: {{ latency: {{ task: 20s, idle: 1s }} }} }}\n\
+         network: {{ board: quorum, partitions: [{{ from: 5s, to: 1h, groups: [[{agent}]] }}] }}\n\
+         failure: {{ {DETECTOR} }}\n{settings}"
+    )
+}
+
+fn times_of(kind: IncidentKind, text: &str) -> Vec<f64> {
+    let scenario =
+        ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files()).and_then(|it| it.scenario()).expect("valid");
+    let time = |entry: &Entry| match entry {
+        Entry::Incident(it) if it.kind == kind => Some(it.at.as_secs()),
+        _ => None,
+    };
+    LoggedRun::simulate(&scenario, 0).log.entries.iter().filter_map(time).collect()
+}
+
+#[test]
+fn majority_does_not_wait_at_the_barrier_for_a_suspect() {
+    let text = cut_off(0, "{id: a}", "pacing: rounds");
+    assert_eq!((seconds(&text), seconds(&text.replace("20s", "40s"))), (50.0, 80.0));
+}
+
+#[test]
+fn suspect_behind_a_partition_loses_its_locks() {
+    assert_eq!(seconds(&cut_off(0, "{id: a, writes: [x]}, {id: b, writes: [x]}", "consistency: lock")), 70.0);
+}
+
+#[test]
+fn review_goes_on_without_a_suspect() {
+    let review = "verification: { by: peer, cost: 0.5, false_positives: 0 }";
+    assert_eq!(seconds(&cut_off(1, "{id: a}", review)), 40.0, "another agent reviews");
+    assert_eq!(seconds(&cut_off(0, "{id: a}", review)), 60.0, "another agent does the task");
+}
+
+#[test]
+fn trust_returns_with_the_first_heartbeat() {
+    let job = "workload: { tasks: [{id: a}] }\nteam: { agents: 3, profile: { latency: 300s } }";
+    let crash = "crashes: [{ agent: 2, at: 5s, recovery: 60s }]";
+    let delayed = format!("{job}\nnetwork: {{ delay: 1s }}\nfailure: {{ {DETECTOR}, {crash} }}");
+    assert_eq!(times_of(IncidentKind::Rehabilitation, &delayed), [71.0]);
+    let network = "network: { partitions: [{ from: 5s, to: 65s, groups: [[2]] }] }";
+    assert_eq!(times_of(IncidentKind::Rehabilitation, &format!("{job}\n{network}\nfailure: {{ {DETECTOR} }}")), [70.0]);
+}
+
+#[test]
+fn coding_agent_is_heard_between_its_calls() {
+    let suspicions = |timeout: &str| {
+        let job = "workload: { tasks: [{id: a, size: 20000}] }\nteam: { agents: 2, profile: coding-agent }";
+        let failure = format!("failure: {{ detector: {{ heartbeat: 0.5s, timeout: {timeout}, run_by: agents }} }}");
+        times_of(IncidentKind::FalseSuspicion, &format!("{job}\n{failure}")).len()
+    };
+    assert!(suspicions("2m") == 0 && suspicions("1s") > 0);
+}
