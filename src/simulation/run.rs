@@ -14,7 +14,7 @@ use crate::simulation::model::Model;
 use crate::simulation::pacing::{self, Pacer};
 use crate::simulation::scenario::Scenario;
 use crate::simulation::world::World;
-use crate::simulation::{fingerprint, invariants, lifecycle};
+use crate::simulation::{invariants, lifecycle};
 use crate::team::{AssignmentRule, common_files};
 use crate::workload::TaskGraph;
 
@@ -35,14 +35,6 @@ pub(super) struct State {
     pub(super) world: World,
     pub(super) mechanisms: Mechanisms,
     pub(super) pacing: Pacer,
-}
-
-impl State {
-    /// Appends what decides the future of the run, apart from the agenda and the network.
-    pub(super) fn fingerprint(&self, model: &Model<'_>, key: &mut Vec<u64>) {
-        key.push(u64::from(self.pacing.is_in_round()));
-        fingerprint::write(model, &self.world, &self.mechanisms, key);
-    }
 }
 
 impl<'s> Simulator<'s> {

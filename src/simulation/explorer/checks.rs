@@ -30,17 +30,14 @@ pub(super) fn faults_of_event(world: &World<'_>, choice: Choice, transition: &Tr
             }
             TaskEventKind::Reopened { .. } => done &= !bit,
             TaskEventKind::Overwritten { .. } => faults.push((Property::Overwrite, task)),
-            TaskEventKind::LostClaim if is_right_reply && is_open_to(transition, task, event.agent) => {
-                faults.push((Property::DiscardedReply, task));
-            }
-            TaskEventKind::Rejected if is_right_reply && !is_outvoted(world, task) => {
-                faults.push((Property::DiscardedReply, task));
-            }
-            TaskEventKind::Conflicted if is_right_reply && transition.stale & bit == 0 => {
-                faults.push((Property::DiscardedReply, task));
-            }
             _ => {}
         }
+        let is_discarded = match event.kind {
+            TaskEventKind::LostClaim => is_open_to(transition, task, event.agent),
+            TaskEventKind::Rejected => !world.state().mechanisms.panels.as_ref().is_some_and(|it| it.is_outvoted(task)),
+            kind => kind == TaskEventKind::Conflicted && transition.stale & bit == 0,
+        };
+        faults.extend((is_right_reply && is_discarded).then_some((Property::DiscardedReply, task)));
     }
     let board = &world.state().world.team.board;
     for task in TaskId::all(board.len()) {
@@ -51,11 +48,6 @@ pub(super) fn faults_of_event(world: &World<'_>, choice: Choice, transition: &Tr
         }
     }
     faults
-}
-
-/// Returns true if the vote on a task was not for the right answer.
-fn is_outvoted(world: &World<'_>, task: TaskId) -> bool {
-    world.state().mechanisms.panels.as_ref().is_some_and(|panels| panels.is_outvoted(task))
 }
 
 /// Returns true if a task was open to an agent at its commit: nobody has settled it, and no other agent has it.
@@ -71,9 +63,15 @@ fn is_open_to(transition: &Transition, task: TaskId, agent: AgentId) -> bool {
 /// Returns the faults of a state, with the tasks that they concern.
 pub(super) fn faults_of_state(world: &World<'_>) -> Vec<(Property, Option<TaskId>)> {
     let (state, graph) = (world.state(), world.model().graph());
-    let broken = state.mechanisms.coordination.is_violated().then_some(Property::InvalidDecision);
-    let of_protocol = broken.into_iter().chain(world.declarations.faults(world.model().agents()));
-    let mut faults: Vec<_> = of_protocol.map(|property| (property, None)).collect();
+    let (values, terms) = (|| world.decisions.iter().map(|it| it.1), || world.leads.iter().map(|it| it.0));
+    let of_protocol = [
+        (Property::InvalidDecision, state.mechanisms.coordination.is_violated()),
+        (Property::Disagreement, values().min() != values().max()),
+        // The agents' plans are numbered from 1, and 0 is none.
+        (Property::InvalidDecision, values().any(|value| value as usize > world.model().agents())),
+        (Property::TwoLeads, terms().zip(terms().skip(1)).any(|(one, next)| one == next)),
+    ];
+    let mut faults: Vec<_> = of_protocol.iter().filter(|it| it.1).map(|it| (it.0, None)).collect();
     let Some(contents) = &state.mechanisms.contents else { return faults };
     for task in TaskId::all(graph.len()).filter(|&task| state.world.team.board.status(task) == Status::Done) {
         let lacking = contents.lacking(task);

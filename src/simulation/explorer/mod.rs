@@ -12,9 +12,8 @@
 //! |---|---|
 //! | `choice` | choices of the adversary, and its budget of faults |
 //! | `pending`, `moves` | the pending events of a run, and those that may happen next |
-//! | `declarations` | decisions and leads, as the members declare them |
 //! | `world` | one run, which takes the simulator's own steps in the adversary's order |
-//! | `state_key`, `state_set` | keys of states, and the set of the known ones |
+//! | `state_key` | the hash by which a state is recognised |
 //! | `property`, `checks` | faults, and situations that show that the faults were looked for |
 //! | `search` | the search |
 //! | `state_graph` | shortest ways, states without an end, orders without an end |
@@ -23,7 +22,6 @@
 
 mod checks;
 mod choice;
-mod declarations;
 mod moves;
 mod pending;
 mod property;
@@ -32,7 +30,6 @@ mod result;
 mod search;
 mod state_graph;
 mod state_key;
-mod state_set;
 mod world;
 
 #[cfg(test)]
@@ -41,8 +38,7 @@ mod tests;
 use crate::record::Observer;
 use crate::simulation::Scenario;
 use crate::simulation::explorer::choice::Allowance;
-use crate::simulation::explorer::search::StateSearch;
-use crate::simulation::explorer::world::{Transition, World};
+use crate::simulation::explorer::world::World;
 
 pub use choice::{Choice, Disturbance, FaultBudget, MessageFaults, ReplyContent};
 pub use pending::{has_letters, loses_messages};
@@ -78,18 +74,17 @@ pub fn explore_with(
     if !refused.is_empty() {
         return Err(Unexplorable::Refused(refused));
     }
-    StateSearch::new(World::new(scenario), bounds).run(Allowance::new(bounds.faults, messages), progress)
+    search::search(World::new(scenario), bounds, Allowance::new(bounds.faults, messages), progress)
 }
 
 /// Runs a scenario under an order of events. An observer gets the entries of an ordinary run, with a microsecond for each
 /// event; the last entry is an end only if the run is completed or stalled. The run stops at a choice that is not possible.
 pub fn replay<O: Observer>(scenario: &Scenario, choices: &[Choice], observer: &mut O) {
     let mut world = World::new(scenario);
-    let mut transition = Transition::default();
     world.begin(Allowance::UNLIMITED, observer);
     for &choice in choices {
         let Some(chosen) = world.find(choice) else { break };
-        world.apply(&chosen, &mut transition, observer);
+        world.apply(&chosen, observer);
     }
     world.end(observer);
 }

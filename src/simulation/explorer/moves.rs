@@ -43,11 +43,11 @@ pub(super) struct Moves<'a> {
     pub(super) model: &'a Model<'a>,
     pub(super) state: &'a State,
     pub(super) left: Allowance,
-    pub(super) list: &'a mut Vec<Move>,
+    pub(super) list: Vec<Move>,
 }
 
 impl Moves<'_> {
-    pub(super) fn add_all(&mut self, pending: &Pending) {
+    pub(super) fn collect(mut self, pending: &Pending) -> Vec<Move> {
         for call in &pending.calls {
             self.add_replies(call);
             self.add_crashes(call.agent);
@@ -72,6 +72,7 @@ impl Moves<'_> {
             self.add_lease(agent);
         }
         self.add_letters(&pending.letters);
+        self.list
     }
 
     fn add(&mut self, choice: Choice, event: Event, consumes: Option<Handle>, fault: Option<Fault>) {
@@ -99,12 +100,8 @@ impl Moves<'_> {
             world.agents[agent].running.map(|id| &world.attempts[id]).filter(|it| is_half && it.work().is_some());
         let effects = work.map_or(0, |it| it.tasks.iter().map(|planned| graph[planned.task].writes.len() + 1).sum());
         for kept in 0..=effects as u16 {
-            self.add(
-                Choice::Crash { agent, stay: kept.into() },
-                Event::Crash { agent, kept },
-                None,
-                Some(Fault::Crash),
-            );
+            let choice = Choice::Crash { agent, stay: kept.into() };
+            self.add(choice, Event::Crash { agent, kept }, None, Some(Fault::Crash));
         }
     }
 

@@ -83,23 +83,20 @@ pub(super) struct Pending {
 }
 
 impl Pending {
-    pub(super) fn collect(&mut self, model: &Model<'_>, state: &State) {
-        self.calls.clear();
-        self.merges.clear();
-        self.alarms.clear();
-        self.letters.clear();
+    pub(super) fn of(model: &Model<'_>, state: &State) -> Pending {
+        let mut all = Pending::default();
         let is_fifo = model.scenario().mechanisms.network.order != MessageOrder::None;
         for (handle, at, event) in state.world.agenda.pending() {
             let reply = |id: AttemptId, queued| {
                 let attempt = &state.world.attempts[id];
                 Reply { id, handle, agent: attempt.agent, task: attempt.task, queued }
             };
-            let mut alarm = |choice, scripted| self.alarms.push(Alarm { choice, event, handle, scripted });
+            let mut alarm = |choice, scripted| all.alarms.push(Alarm { choice, event, handle, scripted });
             match event {
-                Event::Attempt(id, Timer::Stage) => self.calls.push(reply(id, None)),
+                Event::Attempt(id, Timer::Stage) => all.calls.push(reply(id, None)),
                 Event::Attempt(id, Timer::DetachedStage) => {
                     let is_queued = state.mechanisms.resources.as_ref().is_some_and(|it| it.is_serving(id));
-                    self.merges.push(reply(id, is_queued.then_some(at)));
+                    all.merges.push(reply(id, is_queued.then_some(at)));
                 }
                 Event::Release(task) => alarm(Choice::Release { task }, Some(at)),
                 Event::Fault(index) => alarm(Disturbance::ScriptedFault.choice(index), Some(at)),
@@ -109,7 +106,7 @@ impl Pending {
                     alarm(Disturbance::NetworkChange.choice(0), Some(at));
                 }
                 Event::Coordination(CoordinationEvent::Delivery(slot)) => {
-                    self.letters.extend(state.mechanisms.coordination.transport().letter(slot).map(|letter| {
+                    all.letters.extend(state.mechanisms.coordination.transport().letter(slot).map(|letter| {
                         let (kind, to, message, serial) = (letter.kind, letter.to, letter.message, letter.serial);
                         let is_reminder = matches!(kind, LetterKind::Reminder { .. });
                         let (is_ordered, is_due) = (is_fifo && !is_reminder, is_reminder && at == letter.sent);
@@ -120,10 +117,11 @@ impl Pending {
                 Event::Attempt(..) | Event::Begin | Event::Crash { .. } | Event::Coordination(_) => {}
             }
         }
-        self.calls.sort_unstable_by_key(|it| it.agent);
-        self.merges.sort_unstable_by_key(|it| (it.queued.unwrap_or(Time::MAX), it.agent, it.task));
-        self.alarms.sort_unstable_by_key(|it| (it.scripted.unwrap_or(Time::MAX), it.choice));
-        self.letters.sort_unstable_by_key(|it| (it.channel(), it.serial));
+        all.calls.sort_unstable_by_key(|it| it.agent);
+        all.merges.sort_unstable_by_key(|it| (it.queued.unwrap_or(Time::MAX), it.agent, it.task));
+        all.alarms.sort_unstable_by_key(|it| (it.scripted.unwrap_or(Time::MAX), it.choice));
+        all.letters.sort_unstable_by_key(|it| (it.channel(), it.serial));
+        all
     }
 
     /// Returns the oldest reminder without a delay.

@@ -5,106 +5,49 @@ use crate::simulation::Scenario;
 use crate::simulation::explorer::pending::has_letters;
 use crate::team::{Consistency, MergeConflict};
 
-/// Fault of coordination that the explorer looks for.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Property {
-    /// No event is pending, and tasks are left.
-    Deadlock,
-    /// No order of events leads to the end any more.
-    Livelock,
-    /// Some order of events never ends: the same state comes back.
-    Endless,
-    /// An attempt is accepted on a task that is done, or a task that was accepted does not count as done.
-    DoneTwice,
-    /// A task counts as done without an accepted attempt.
-    NeverDone,
-    /// The run is completed, and an artifact lacks the update of a task that is done.
-    LostUpdate,
-    /// A task counts the artifacts that lack its update wrongly.
-    MiscountedLoss,
-    /// An attempt is accepted although an artifact that it reads or writes has changed since its decision.
-    StaleAcceptance,
-    /// An accepted attempt removes the update of another task.
-    Overwrite,
-    /// A right reply is discarded although no other event has settled its task.
-    DiscardedReply,
-    /// Two members of an agreement decide differently.
-    Disagreement,
-    /// A member decides on a plan that is none of the members'.
-    InvalidDecision,
-    /// Two members lead in one term.
-    TwoLeads,
+/// Declares an enum with its list `ALL`, and a name and an optional description for each variant.
+macro_rules! named_enum {
+    ($(#[$doc:meta])* $enum:ident { $($variant:ident: $name:literal $(=> $about:literal)?,)* }) => {
+        $(#[$doc])*
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+        pub enum $enum { $(#[doc = concat!($name, $(": ", $about)?)] $variant,)* }
+
+        impl $enum {
+            /// All variants.
+            pub const ALL: [$enum; [$($name),*].len()] = [$($enum::$variant),*];
+            const WORDS: &[&[&str]] = &[$(&[$name, $($about)?]),*];
+
+            /// Returns the name that reports use.
+            pub fn name(self) -> &'static str {
+                Self::WORDS[self as usize][0]
+            }
+        }
+    };
+}
+
+named_enum! {
+    /// A fault of coordination that the explorer looks for.
+    Property {
+        Deadlock: "deadlock" => "nothing can happen any more, and tasks are left",
+        Livelock: "livelock" => "events go on, but no order of them leads to the end",
+        Endless: "endless order" => "a state comes back: events can go on for ever",
+        DoneTwice: "done twice" => "a task that is done is accepted again",
+        NeverDone: "never done" => "a task counts as done without an accepted attempt",
+        LostUpdate: "lost update" => "all tasks are done, and a file lacks the update of one",
+        MiscountedLoss: "miscounted loss" => "the files that lack a task's update are counted wrongly",
+        StaleAcceptance: "stale acceptance" => "an attempt is accepted on files that have changed since it began",
+        Overwrite: "overwrite" => "an accepted attempt removes the update of another task",
+        DiscardedReply: "discarded reply" => "a right reply is discarded, and nothing else has settled its task",
+        Disagreement: "disagreement" => "two members of an agreement decide differently",
+        InvalidDecision: "invalid decision" => "a member decides on a plan that is nobody's",
+        TwoLeads: "two leads" => "two members lead in one term",
+    }
 }
 
 impl Property {
-    /// All faults.
-    pub const ALL: [Property; 13] = [
-        Property::Deadlock,
-        Property::Livelock,
-        Property::Endless,
-        Property::DoneTwice,
-        Property::NeverDone,
-        Property::LostUpdate,
-        Property::MiscountedLoss,
-        Property::StaleAcceptance,
-        Property::Overwrite,
-        Property::DiscardedReply,
-        Property::Disagreement,
-        Property::InvalidDecision,
-        Property::TwoLeads,
-    ];
-
-    /// Faults that every policy excludes.
-    pub(in crate::simulation) const ALWAYS: [Property; 11] = [
-        Property::Deadlock,
-        Property::Livelock,
-        Property::Endless,
-        Property::DoneTwice,
-        Property::NeverDone,
-        Property::LostUpdate,
-        Property::MiscountedLoss,
-        Property::DiscardedReply,
-        Property::Disagreement,
-        Property::InvalidDecision,
-        Property::TwoLeads,
-    ];
-
-    /// Name of the fault.
-    pub fn name(self) -> &'static str {
-        match self {
-            Property::Deadlock => "deadlock",
-            Property::Livelock => "livelock",
-            Property::Endless => "endless order",
-            Property::DoneTwice => "done twice",
-            Property::NeverDone => "never done",
-            Property::LostUpdate => "lost update",
-            Property::MiscountedLoss => "miscounted loss",
-            Property::StaleAcceptance => "stale acceptance",
-            Property::Overwrite => "overwrite",
-            Property::DiscardedReply => "discarded reply",
-            Property::Disagreement => "disagreement",
-            Property::InvalidDecision => "invalid decision",
-            Property::TwoLeads => "two leads",
-        }
-    }
-
     /// Description of the fault.
     pub fn about(self) -> &'static str {
-        match self {
-            Property::Deadlock => "nothing can happen any more, and tasks are left",
-            Property::Livelock => "events go on, but no order of them leads to the end",
-            Property::Endless => "a state comes back: events can go on for ever",
-            Property::DoneTwice => "a task that is done is accepted again",
-            Property::NeverDone => "a task counts as done without an accepted attempt",
-            Property::LostUpdate => "all tasks are done, and a file lacks the update of one",
-            Property::MiscountedLoss => "the files that lack a task's update are counted wrongly",
-            Property::StaleAcceptance => "an attempt is accepted on files that have changed since it began",
-            Property::Overwrite => "an accepted attempt removes the update of another task",
-            Property::DiscardedReply => "a right reply is discarded, and nothing else has settled its task",
-            Property::Disagreement => "two members of an agreement decide differently",
-            Property::InvalidDecision => "a member decides on a plan that is nobody's",
-            Property::TwoLeads => "two members lead in one term",
-        }
+        Self::WORDS[self as usize][1]
     }
 
     /// Returns true if only a world with messages can have the fault.
@@ -119,88 +62,37 @@ impl Property {
     }
 }
 
-/// Situation that an exploration has reached: evidence that its properties were put to the test.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Situation {
-    /// Two agents have a step in flight on one task.
-    SharedTask,
-    /// A claim is lost.
-    LostClaim,
-    /// A claim is blocked by an open dependency.
-    BlockedClaim,
-    /// A wrong reply is rejected.
-    Rejection,
-    /// A stale attempt is rejected.
-    Conflict,
-    /// Work is overwritten.
-    Overwrite,
-    /// Overwritten work is back.
-    Restoration,
-    /// A task reopens at the audit.
-    Reopening,
-    /// The audit waits for steps in flight.
-    Draining,
-    /// A step waits for a lock, or an agent for the lock of its next task.
-    LockWait,
-    /// An agent is offline after a crash while others go on.
-    Outage,
-    /// A claim is forgotten.
-    ForgottenClaim,
-    /// The lease of a forgotten claim runs out.
-    ExpiredLease,
-    /// An agent works while a message is on its way.
-    MessageUnderWay,
-    /// A message is lost for good.
-    LostMessage,
-    /// A time-out runs out while something else could still happen.
-    EarlyTimeOut,
-    /// A vote ends before all answers are there.
-    StoppedAnswer,
-    /// Finished work is brought up to date with that of others.
-    Repair,
-    /// A crashed agent is suspected.
-    Suspicion,
-    /// An agent that has not crashed is suspected.
-    FalseSuspicion,
-    /// A task of a suspected agent is given to another.
-    Reassignment,
-    /// Another agent takes over from a suspected lead.
-    Failover,
-    /// The lease of a lock runs out.
-    LostLock,
-    /// A crashed step has written to an artifact.
-    HalfCrash,
+named_enum! {
+    /// A situation that a search has reached, as evidence that the properties were put to the test.
+    Situation {
+        SharedTask: "two agents work on one task",
+        LostClaim: "a claim is lost",
+        BlockedClaim: "a claim is blocked by a dependency",
+        Rejection: "a wrong reply is rejected",
+        Conflict: "a stale attempt is rejected",
+        Overwrite: "work is overwritten",
+        Restoration: "overwritten work comes back",
+        Reopening: "a task reopens at the audit",
+        Draining: "the audit waits for steps in flight",
+        LockWait: "an agent waits for a lock",
+        Outage: "the others go on while an agent is offline",
+        ForgottenClaim: "a claim is forgotten",
+        ExpiredLease: "the lease of a forgotten claim runs out",
+        MessageUnderWay: "an agent works while a message is on its way",
+        LostMessage: "a message is lost",
+        EarlyTimeOut: "a time-out runs out early",
+        StoppedAnswer: "a vote ends before all answers are there",
+        Repair: "finished work is brought up to date",
+        Suspicion: "a crashed agent is suspected",
+        FalseSuspicion: "an agent is suspected wrongly",
+        Reassignment: "a task of a suspected agent goes to others",
+        Failover: "another agent takes over the lead",
+        LostLock: "the lease of a lock runs out",
+        HalfCrash: "a crashed step leaves a write",
+    }
 }
 
 impl Situation {
-    /// All situations.
-    pub const ALL: [Situation; 24] = [
-        Situation::SharedTask,
-        Situation::LostClaim,
-        Situation::BlockedClaim,
-        Situation::Rejection,
-        Situation::Conflict,
-        Situation::Overwrite,
-        Situation::Restoration,
-        Situation::Reopening,
-        Situation::Draining,
-        Situation::LockWait,
-        Situation::Outage,
-        Situation::ForgottenClaim,
-        Situation::ExpiredLease,
-        Situation::MessageUnderWay,
-        Situation::LostMessage,
-        Situation::EarlyTimeOut,
-        Situation::StoppedAnswer,
-        Situation::Repair,
-        Situation::Suspicion,
-        Situation::FalseSuspicion,
-        Situation::Reassignment,
-        Situation::Failover,
-        Situation::LostLock,
-        Situation::HalfCrash,
-    ];
-
     /// Returns the bit of the situation in a set.
     pub(super) fn bit(self) -> u32 {
         1 << self as u32
@@ -243,45 +135,13 @@ impl Situation {
             _ => return None,
         })
     }
-
-    /// Description of the situation.
-    pub fn name(self) -> &'static str {
-        match self {
-            Situation::SharedTask => "two agents work on one task",
-            Situation::LostClaim => "a claim is lost",
-            Situation::BlockedClaim => "a claim is blocked by a dependency",
-            Situation::Rejection => "a wrong reply is rejected",
-            Situation::Conflict => "a stale attempt is rejected",
-            Situation::Overwrite => "work is overwritten",
-            Situation::Restoration => "overwritten work comes back",
-            Situation::Reopening => "a task reopens at the audit",
-            Situation::Draining => "the audit waits for steps in flight",
-            Situation::LockWait => "an agent waits for a lock",
-            Situation::Outage => "the others go on while an agent is offline",
-            Situation::ForgottenClaim => "a claim is forgotten",
-            Situation::ExpiredLease => "the lease of a forgotten claim runs out",
-            Situation::MessageUnderWay => "an agent works while a message is on its way",
-            Situation::LostMessage => "a message is lost",
-            Situation::EarlyTimeOut => "a time-out runs out early",
-            Situation::StoppedAnswer => "a vote ends before all answers are there",
-            Situation::Repair => "finished work is brought up to date",
-            Situation::Suspicion => "a crashed agent is suspected",
-            Situation::FalseSuspicion => "an agent is suspected wrongly",
-            Situation::Reassignment => "a task of a suspected agent goes to others",
-            Situation::Failover => "another agent takes over the lead",
-            Situation::LostLock => "the lease of a lock runs out",
-            Situation::HalfCrash => "a crashed step leaves a write",
-        }
-    }
 }
 
-/// Returns the faults that a consistency policy excludes, beyond [`Property::ALWAYS`].
-pub(super) fn excluded_by(policy: Consistency) -> &'static [Property] {
-    match policy {
-        Consistency::LastWriterWins => &[],
-        Consistency::Optimistic => &[Property::Overwrite, Property::StaleAcceptance],
-        _ => &[Property::Overwrite],
-    }
+/// Returns the faults that a consistency policy excludes.
+pub(super) fn excluded_by(policy: Consistency) -> Vec<Property> {
+    let optional = [Property::Overwrite, Property::StaleAcceptance];
+    let count = usize::from(policy != Consistency::LastWriterWins) + usize::from(policy == Consistency::Optimistic);
+    Property::ALL.iter().filter(|it| !optional.contains(it)).chain(&optional[..count]).copied().collect()
 }
 
 /// Returns the situation that puts a consistency policy to the test, if tasks share artifacts.

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use crate::simulation::Scenario;
-
 use crate::simulation::explorer::choice::{Allowance, Choice, FaultBudget};
 use crate::simulation::explorer::property::{Property, Situation, excluded_by};
 use crate::simulation::explorer::refusal::{UncoveredKey, refusals};
@@ -29,12 +28,11 @@ impl ExplorationBounds {
     /// Bounds for the faults that the policy of a scenario excludes, with an adversary that may cause one fault of each kind
     /// that has a rate, and one early time-out if agents watch each other for signs of life.
     pub fn of(scenario: &Scenario) -> ExplorationBounds {
-        let of_policy = excluded_by(scenario.consistency);
         ExplorationBounds {
             faults: FaultBudget { early_time_outs: relies_on_time_outs(scenario).into(), ..FaultBudget::of(scenario) },
             states: 10_000_000,
             memory: 1 << 30,
-            excluded: Property::ALWAYS.iter().chain(of_policy).copied().collect(),
+            excluded: excluded_by(scenario.consistency),
         }
     }
 }

@@ -1,48 +1,34 @@
-//! The key of a state: everything that decides the future of a world. Two states with one key have the same futures.
-//!
-//! Each owner of state writes its own part. Times, counters and tokens stay out, as no decision depends on them.
+//! The key of a state: 128 bits of the SHA-256 of everything that decides its future. Each owner of state writes its own
+//! part. Two of a million different states share a key with a probability below 1.5e-27.
 
 use std::hash::{Hash, Hasher};
 
-use crate::simulation::explorer::world::World;
+use sha2::{Digest as _, Sha256};
 
-/// Writes the key of the present state of a world.
-pub(super) fn write_key(world: &World<'_>, key: &mut Vec<u64>) {
-    let state = world.state();
-    key.clear();
-    state.fingerprint(world.model(), key);
+use crate::simulation::explorer::world::World;
+use crate::simulation::fingerprint;
+
+pub(super) fn key_of_state(world: &World<'_>) -> u128 {
+    let (state, mut words, mut key) = (world.state(), Vec::with_capacity(128), KeyHasher(Sha256::new()));
+    fingerprint::write(world.model(), &state.world, &state.mechanisms, &mut words);
     for (agent, settled) in state.world.agents.iter().zip(&world.settled) {
         let planned = agent.running.iter().flat_map(|&id| &state.world.attempts[id].tasks);
-        key.push(planned.fold(0, |tasks, planned| tasks | 1 << planned.task.get()) & settled);
+        words.push(planned.fold(0, |tasks, planned| tasks | 1 << planned.task.get()) & settled);
     }
-    let key = &mut KeyWriter(key);
-    (world.is_completed, world.left, &world.declarations).hash(key);
-    world.pending.fingerprint(key);
-    state.mechanisms.coordination.fingerprint(&state.world, key);
+    (words, state.pacing.is_in_round(), world.is_completed, world.left, &world.decisions, &world.leads).hash(&mut key);
+    world.pending.fingerprint(&mut key);
+    state.mechanisms.coordination.fingerprint(&state.world, &mut key);
+    key.0.finalize()[..16].iter().fold(0, |hash, &byte| hash << 8 | u128::from(byte))
 }
 
-/// Writes the fields of plain data into a key.
-struct KeyWriter<'a>(&'a mut Vec<u64>);
+struct KeyHasher(Sha256);
 
-impl Hasher for KeyWriter<'_> {
+impl Hasher for KeyHasher {
     fn write(&mut self, bytes: &[u8]) {
-        let word = |part: &[u8]| part.iter().fold(0, |word, &byte| word << 8 | u64::from(byte));
-        self.0.extend(bytes.chunks(size_of::<u64>()).map(word));
-    }
-
-    fn write_u32(&mut self, value: u32) {
-        self.0.push(value.into());
-    }
-
-    fn write_u64(&mut self, value: u64) {
-        self.0.push(value);
-    }
-
-    fn write_usize(&mut self, value: usize) {
-        self.0.push(value as u64);
+        self.0.update(bytes);
     }
 
     fn finish(&self) -> u64 {
-        0
+        unreachable!("a key has 128 bits")
     }
 }

@@ -5,18 +5,19 @@ use std::sync::Arc;
 
 use super::MessageFaults;
 use super::choice::Allowance;
-use super::search::StateSearch;
-use super::state_key::write_key;
-use super::world::{PlantedFault, Transition, World};
+use super::search::search;
+use super::state_key::key_of_state;
+use super::world::{PlantedFault, World};
 use super::{Choice, Exploration, ExplorationBounds, FaultBudget, Property, ReplyContent, Situation, Violation};
 use crate::architecture::{ARCHITECTURES, Architecture, ArchitectureEntry, Choices, Preassigned, SelfClaim};
 use crate::engine::{Dist, Time};
+use crate::record::TaskEventKind;
 use crate::simulation::{DependencyCheck, Limits, Pacing, Scenario};
 use crate::team::failure::FailureDetector;
 use crate::team::{
     Agent, AgentId, AssignmentRule, Blocks, Claims, Consistency, Delivery, FailureHandling, LockHeld, Locking,
-    Mechanisms, MergeConflict, MessageOrder, Network, Prices, Profile, Resource, Role, RunBy, Verification, VerifiedAt,
-    Verifier, WhenLocked,
+    Mechanisms, MergeConflict, MessageOrder, Network, Prices, Profile, Resource, Role, RunBy, Status, Verification,
+    VerifiedAt, Verifier, WhenLocked,
 };
 use crate::workload::{TaskGraph, TaskSpec};
 
@@ -60,38 +61,52 @@ fn explore(scenario: &Scenario, faults: FaultBudget, planted: Option<PlantedFaul
     let bounds = ExplorationBounds { faults, ..ExplorationBounds::of(scenario) };
     let mut world = World::new(scenario);
     world.planted = planted;
-    StateSearch::new(world, &bounds)
-        .run(Allowance::new(faults, MessageFaults::default()), &mut |_| {})
-        .expect("a small world")
+    search(world, &bounds, Allowance::new(faults, MessageFaults::default()), &mut |_| {}).expect("a small world")
 }
 
 fn found(scenario: &Scenario, faults: FaultBudget, planted: PlantedFault) -> Violation {
-    explore(scenario, faults, Some(planted)).violation.unwrap_or_else(|| panic!("{planted:?} is found"))
+    explore(scenario, faults, Some(planted)).violation.expect("the planted fault is found")
 }
 
 #[test]
 fn planted_faults_are_found() {
     let scenario = scenario();
     assert_eq!(explore(&scenario, wrong(1), None).violation, None);
-    // Two agents go on for ever: after four commits the same state comes back.
-    let endless = found(&scenario, wrong(0), PlantedFault::ReopensAtOnce);
+    // If overwritten work reopens at once, the same state comes back after four commits.
+    let endless = found(&scenario, wrong(0), |cx, task, _| {
+        if cx.world.tasks[task].is_loss_noticed {
+            cx.reopen(task);
+        }
+    });
     assert_eq!(endless.property, Property::Endless);
     let start = endless.cycle_from.expect("a cycle");
     assert_eq!((start, endless.choices.len()), (4, 8));
     let turns = [0, 1, 0, 1].map(|agent| Choice::commit(AgentId::new(agent)));
     assert_eq!(endless.choices[start..], turns);
-    let uncounted = found(&scenario, wrong(0), PlantedFault::ForgetsLosses);
+    let uncounted = found(&scenario, wrong(0), |cx, task, _| cx.world.tasks[task].missing = 0);
     assert_eq!((uncounted.property, uncounted.choices.len()), (Property::MiscountedLoss, 2));
-    let unsaid = found(&scenario, wrong(0), PlantedFault::ReopensSilently);
+    let unsaid = found(&scenario, wrong(0), |cx, task, _| {
+        if cx.world.team.board.status(task) == Status::Done {
+            cx.world.team.board.reopen(task, None);
+        }
+    });
     assert_eq!((unsaid.property, unsaid.choices.len()), (Property::DoneTwice, 1));
     // An agent that crashes and never comes back leaves the tasks that were assigned to it.
     let crash = FaultBudget { crashes: 1, ..FaultBudget::default() };
     assert_eq!(explore(&scenario, crash, None).violation, None);
-    assert_eq!(found(&scenario, crash, PlantedFault::StaysDown).property, Property::Deadlock);
+    let stuck = found(&scenario, crash, |cx, _, _| {
+        cx.world.agents.iter_mut().filter_map(|it| it.recovery.take()).for_each(|it| _ = cx.world.agenda.cancel(it));
+    });
+    assert_eq!(stuck.property, Property::Deadlock);
     // Two agents want the first task; a wrong reply comes first, and the right one is discarded for it.
     let race = Scenario { architecture: Arc::new(SelfClaim::default()), ..scenario };
     assert_eq!(explore(&race, wrong(1), None).violation, None);
-    let discarded = found(&race, wrong(1), PlantedFault::RejectionRaisesVersion);
+    let discarded = found(&race, wrong(1), |cx, task, events| {
+        if let Some(event) = events.iter().find(|it| (it.task, it.kind) == (task, TaskEventKind::Rejected)) {
+            cx.world.team.board.claim(task, event.agent, cx.world.team.board.version(task), false);
+            cx.world.team.board.revoke(task);
+        }
+    });
     assert_eq!((discarded.property, discarded.choices.len()), (Property::DiscardedReply, 2));
     // The fault is planted after the step, when agent 0 has already started again, so its retry is the first victim.
     let replies = [(0, ReplyContent::Wrong), (0, ReplyContent::Right)];
@@ -99,47 +114,21 @@ fn planted_faults_are_found() {
     assert_eq!(discarded.choices, expected);
 }
 
-/// Choices at the end of a path, each with the key of the state after it.
-fn successors(world: &mut World<'_>, faults: FaultBudget, path: &[Choice]) -> Vec<(Choice, Vec<u64>)> {
-    let mut transition = Transition::default();
-    world.begin(Allowance::new(faults, MessageFaults::default()), &mut ());
-    for &choice in path {
-        world.apply(&world.find(choice).expect("a possible choice"), &mut transition, &mut ());
-    }
-    if world.is_completed {
-        return Vec::new();
-    }
-    let here = world.clone();
-    let mut choices = Vec::new();
-    here.list_moves(&mut choices);
-    let after = choices.into_iter().map(|chosen| {
-        world.copy_from(&here);
-        world.apply(&chosen, &mut transition, &mut ());
-        let mut key = Vec::new();
-        write_key(world, &mut key);
-        (chosen.choice, key)
-    });
-    after.collect()
-}
-
-/// Two ways to one key: the states after them have the same keys. Returns the number of such pairs.
+/// Checks that worlds with one key have successors with the same keys. Returns the number of such pairs.
 fn compare_ways(scenario: &Scenario, faults: FaultBudget) -> usize {
-    let mut world = World::new(scenario);
-    let mut known: BTreeMap<Vec<u64>, Vec<(Choice, Vec<u64>)>> = BTreeMap::new();
-    let mut next = vec![Vec::new()];
-    let mut pairs = 0;
-    while let Some(path) = next.pop() {
-        for (choice, key) in successors(&mut world, faults, &path) {
-            let mut longer = path.clone();
-            longer.push(choice);
-            let after = successors(&mut world, faults, &longer);
-            if let Some(first) = known.get(&key) {
-                pairs += 1;
-                assert_eq!(*first, after, "{} {:?}", scenario.architecture_name, scenario.consistency);
-            } else {
-                known.insert(key, after);
-                next.push(longer);
-            }
+    let (mut next, mut known, mut pairs) = (vec![World::new(scenario)], BTreeMap::new(), 0);
+    next[0].begin(Allowance::new(faults, MessageFaults::default()), &mut ());
+    while let Some(world) = next.pop() {
+        let (key, mut successors) = (key_of_state(&world), Vec::new());
+        for chosen in world.moves() {
+            let mut after = world.clone();
+            after.apply(&chosen, &mut ());
+            successors.push((chosen.choice, key_of_state(&after)));
+            next.extend((!known.contains_key(&key)).then_some(after));
+        }
+        if let Some(first) = known.insert(key, successors) {
+            pairs += 1;
+            assert_eq!(first, known[&key], "{} {:?}", scenario.architecture_name, scenario.consistency);
         }
     }
     pairs
@@ -218,14 +207,7 @@ fn a_key_decides_the_future_of_reviews() {
             (FaultBudget { wrong_replies: 1, ..none }, Consistency::LastWriterWins),
             (FaultBudget { crashes: 1, ..none }, Consistency::Optimistic),
         ] {
-            let mut scenario = Scenario {
-                architecture: Arc::new(SelfClaim { claims: Claims::AtDecision, ..SelfClaim::default() }),
-                architecture_name: "peer_review".to_owned(),
-                consistency,
-                graph: Arc::new(small_graph(if agents == 2 { 3 } else { 2 })),
-                ..scenario()
-            };
-            scenario.team.resize(agents, scenario.team[1].clone());
+            let mut scenario = Scenario { consistency, ..race(agents) };
             scenario.mechanisms.quality.verification = Some(verification(by));
             assert!(compare_ways(&scenario, faults) > 0, "{by:?}");
             assert_eq!(explore(&scenario, faults, None).violation, None, "{by:?} {faults:?}");
@@ -237,18 +219,7 @@ fn a_key_decides_the_future_of_reviews() {
 #[test]
 fn a_key_decides_the_future_of_clocks() {
     let none = FaultBudget::default();
-    let race = |agents: usize| {
-        let mut scenario = Scenario {
-            architecture: Arc::new(SelfClaim { claims: Claims::AtDecision, ..SelfClaim::default() }),
-            architecture_name: "self_claim".to_owned(),
-            graph: Arc::new(small_graph(3)),
-            ..scenario()
-        };
-        scenario.team.resize(agents, scenario.team[1].clone());
-        scenario
-    };
     let mut voters = race(3);
-    voters.graph = Arc::new(small_graph(2));
     voters.mechanisms.agreement.of = 3;
     let queue = Resource {
         name: "merge queue".to_owned(),
@@ -288,8 +259,11 @@ fn a_key_decides_the_future_of_clocks() {
     }
 }
 
-/// Tasks that write one file.
-fn small_graph(tasks: usize) -> TaskGraph {
+/// Two agents claim three tasks that write one file, or three agents claim two.
+fn race(agents: usize) -> Scenario {
     let task = |number| TaskSpec { writes: vec!["a".to_owned()], ..TaskSpec::new(format!("task-{number}"), 1.0) };
-    TaskGraph::new(&(0..tasks).map(task).collect::<Vec<_>>()).expect("a graph")
+    let graph = Arc::new(TaskGraph::new(&(0..5 - agents).map(task).collect::<Vec<_>>()).expect("a graph"));
+    let architecture = Arc::new(SelfClaim { claims: Claims::AtDecision, ..SelfClaim::default() });
+    let team = vec![scenario().team[0].clone(); agents];
+    Scenario { architecture, architecture_name: "self_claim".to_owned(), graph, team, ..scenario() }
 }

@@ -1,16 +1,15 @@
 //! World: one run of a small scenario, with an adversary in place of the clock. The adversary chooses the event that happens
 //! next, and its faults. Time is order only: every event takes a microsecond.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::architecture::{Architecture, ProtocolSpec};
-use crate::engine::idset::ones;
 use crate::engine::{Stream, Time};
 use crate::record::{Ending, Incident, IncidentKind, Observer, Sink, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::explorer::choice::{Allowance, Choice, ReplyContent};
-use crate::simulation::explorer::declarations::Declarations;
 use crate::simulation::explorer::moves::{Move, Moves};
 use crate::simulation::explorer::pending::{Pending, has_letters};
 use crate::simulation::explorer::property::Situation;
@@ -19,7 +18,7 @@ use crate::simulation::model::Model;
 use crate::simulation::run::{Simulator, State, step};
 use crate::simulation::scenario::Scenario;
 use crate::simulation::world::Dictated;
-use crate::team::{Action, Agreement, LocalState, Outbox, ProtocolEvent, Status, View};
+use crate::team::{Action, AgentId, Agreement, LocalState, Outbox, ProtocolEvent, Status, View};
 use crate::workload::TaskId;
 
 /// After this many reminders in one instant, the next one is an event of its own.
@@ -37,32 +36,25 @@ pub(super) struct Transition {
     pub(super) stale: u64,
     /// Tasks of the step that another event has settled since its decision.
     pub(super) settled: u64,
-    /// Tasks that an agent took over from their owners.
-    taken: u64,
     /// Situations that faults and incidents show, a bit each.
     pub(super) situations: u32,
     /// True if a reply is one of several answers: a wrong one counts, even if a test rejects nothing.
     has_votes: bool,
-    /// Decisions and leads that were declared.
-    declared: Vec<Incident>,
+    incidents: Vec<Incident>,
 }
 
 impl Transition {
-    /// Returns true if an event of this kind happened.
-    pub(super) fn has(&self, is_kind: impl Fn(&TaskEventKind) -> bool) -> bool {
-        self.events.iter().any(|event| is_kind(&event.kind))
-    }
-
     /// Number of accepted attempts.
-    pub(super) fn accepted(&self) -> u32 {
-        self.events.iter().filter(|event| matches!(event.kind, TaskEventKind::Completed { .. })).count() as u32
+    pub(super) fn accepted(&self) -> u16 {
+        self.events.iter().filter(|event| matches!(event.kind, TaskEventKind::Completed { .. })).count() as u16
     }
 
     /// Returns true if the fault of a choice has had an effect. Otherwise the outcome is that of a right reply.
     pub(super) fn shows(&self, choice: Choice) -> bool {
+        let has = |kind| self.events.iter().any(|event| event.kind == kind);
         match choice.reply() {
-            Some(ReplyContent::Wrong) => self.has_votes || self.has(|kind| *kind == TaskEventKind::Rejected),
-            Some(ReplyContent::Forgotten) => self.has(|kind| *kind == TaskEventKind::Orphaned),
+            Some(ReplyContent::Wrong) => self.has_votes || has(TaskEventKind::Rejected),
+            Some(ReplyContent::Forgotten) => has(TaskEventKind::Orphaned),
             _ => true,
         }
     }
@@ -82,12 +74,7 @@ impl Observer for Transition {
     }
 
     fn incident(&mut self, incident: &Incident) {
-        if incident.kind == IncidentKind::Theft {
-            self.taken |= incident.task.map_or(0, |task| 1 << task.get());
-        }
-        if matches!(incident.kind, IncidentKind::Decided | IncidentKind::Elected) {
-            self.declared.push(*incident);
-        }
+        self.incidents.push(*incident);
         self.situations |= Situation::of_incident(incident.kind).map_or(0, Situation::bit);
     }
 }
@@ -125,7 +112,8 @@ impl Architecture for Watched<'_> {
 /// Whether a run can go on without a fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum NextChoices {
-    /// It can, or it has ended.
+    Completed,
+    /// It can, or its protocol has ended it.
     Open,
     /// Only reminders that renew themselves are left, and the budget allows none of them.
     Cut,
@@ -138,7 +126,9 @@ pub(super) struct World<'s> {
     simulator: Simulator<'s>,
     architecture: Watched<'s>,
     pub(super) pending: Pending,
-    pub(super) declarations: Declarations,
+    /// What each member has decided, and who leads in each term.
+    pub(super) decisions: BTreeSet<(AgentId, u32)>,
+    pub(super) leads: BTreeSet<(u32, AgentId)>,
     /// Faults that the adversary may still cause.
     pub(super) left: Allowance,
     pub(super) is_completed: bool,
@@ -149,21 +139,9 @@ pub(super) struct World<'s> {
     pub(super) planted: Option<PlantedFault>,
 }
 
-/// Fault that a test plants, to see that the explorer finds it.
+/// Corrupts the state after each event, so that a test can see whether the explorer notices.
 #[cfg(test)]
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum PlantedFault {
-    /// Overwritten work reopens at once, and not at the audit.
-    ReopensAtOnce,
-    /// A rejected attempt raises the version of its task.
-    RejectionRaisesVersion,
-    /// Tasks do not count the artifacts that lack their update.
-    ForgetsLosses,
-    /// Tasks reopen without an entry.
-    ReopensSilently,
-    /// An agent that has crashed never recovers.
-    StaysDown,
-}
+pub(super) type PlantedFault = fn(&mut crate::simulation::context::Context<'_>, TaskId, &[TaskEvent]);
 
 impl<'s> World<'s> {
     pub(super) fn new(scenario: &'s Scenario) -> World<'s> {
@@ -174,7 +152,8 @@ impl<'s> World<'s> {
         World {
             settled: vec![0; simulator.model().agents()],
             pending: Pending::default(),
-            declarations: Declarations::default(),
+            decisions: BTreeSet::new(),
+            leads: BTreeSet::new(),
             simulator,
             architecture: Watched { inner: &*scenario.architecture, has_drawn: Arc::default() },
             left: Allowance::default(),
@@ -195,15 +174,9 @@ impl<'s> World<'s> {
     /// Takes over the state of another world of the same scenario. A move must follow, which renews `pending`.
     pub(super) fn rewind_to(&mut self, other: &World<'_>) {
         self.simulator.state_mut().clone_from(other.state());
-        self.declarations.copy_from(&other.declarations);
+        (self.decisions, self.leads) = (other.decisions.clone(), other.leads.clone());
         (self.left, self.is_completed) = (other.left, other.is_completed);
         self.settled.copy_from_slice(&other.settled);
-    }
-
-    /// Becomes equal to another world of the same scenario.
-    pub(super) fn copy_from(&mut self, other: &World<'_>) {
-        self.rewind_to(other);
-        self.pending.clone_from(&other.pending);
     }
 
     /// Returns true if the architecture has drawn random numbers: then one order of events has several outcomes.
@@ -211,11 +184,9 @@ impl<'s> World<'s> {
         self.architecture.has_drawn.load(Ordering::Relaxed)
     }
 
-    /// Goes back to the start, where all agents make their first decisions.
+    /// Starts a new world: all agents make their first decisions.
     pub(super) fn begin(&mut self, faults: Allowance, observer: &mut dyn Observer) {
         self.left = faults;
-        self.settled.fill(0);
-        self.declarations.clear();
         self.simulator.state_mut().world.dictated = Some(Dictated::Right);
         self.simulator.begin(&self.architecture, 0, observer);
         self.step(Event::Begin, &mut Transition::default(), observer);
@@ -228,16 +199,23 @@ impl<'s> World<'s> {
             let (cx, mechanisms, pacing) = &mut self.simulator.parts(&self.architecture, Sink::Other(both));
             self.is_completed = step(cx, mechanisms, pacing, event) == Some(Ending::Completed);
             #[cfg(test)]
-            self.plant(transition);
-            self.pending.collect(self.simulator.model(), self.simulator.state());
+            if let Some(planted) = self.planted {
+                let events = transition.events.clone();
+                let (cx, mechanisms, pacing) = &mut self.simulator.parts(&self.architecture, Sink::Other(transition));
+                TaskId::all(cx.graph().len()).for_each(|task| planted(cx, task, &events));
+                step(cx, mechanisms, pacing, Event::Begin);
+            }
+            self.pending = Pending::of(self.model(), self.state());
             let Some((handle, due)) = self.pending.due_reminder().filter(|_| left > 0 && !self.has_ended()) else {
                 break;
             };
             self.simulator.state_mut().world.agenda.cancel(handle);
             event = due;
         }
-        self.note_settled(transition);
-        transition.declared.iter().for_each(|incident| self.declarations.note(incident));
+        let of_kind = |kind| transition.incidents.iter().filter(move |it| it.kind == kind);
+        self.decisions.extend(of_kind(IncidentKind::Decided).map(|it| (it.agent, it.number)));
+        self.leads.extend(of_kind(IncidentKind::Elected).map(|it| (it.number, it.agent)));
+        self.note_settled(transition, of_kind(IncidentKind::Theft).filter_map(|it| it.task));
     }
 
     fn has_ended(&self) -> bool {
@@ -245,12 +223,10 @@ impl<'s> World<'s> {
     }
 
     pub(super) fn outlook(&self) -> NextChoices {
-        if self.has_ended() || !self.pending.calls.is_empty() {
-            return NextChoices::Open;
-        }
-        let mut moves = Vec::new();
-        self.list_moves(&mut moves);
-        if moves.iter().any(|it| it.fault.is_none() || matches!(it.choice, Choice::TimeOut { .. })) {
+        let leads_on = |it: &Move| it.fault.is_none() || matches!(it.choice, Choice::TimeOut { .. });
+        if self.is_completed {
+            NextChoices::Completed
+        } else if self.has_ended() || !self.pending.calls.is_empty() || self.moves().iter().any(leads_on) {
             NextChoices::Open
         } else if self.pending.has_renewal(self.state()) {
             NextChoices::Cut
@@ -260,23 +236,19 @@ impl<'s> World<'s> {
     }
 
     /// Lists the moves of the adversary, always in the same order.
-    pub(super) fn list_moves(&self, list: &mut Vec<Move>) {
-        list.clear();
-        if !self.has_ended() {
-            Moves { model: self.model(), state: self.state(), left: self.left, list }.add_all(&self.pending);
-        }
+    pub(super) fn moves(&self) -> Vec<Move> {
+        let moves = Moves { model: self.model(), state: self.state(), left: self.left, list: Vec::new() };
+        if self.has_ended() { Vec::new() } else { moves.collect(&self.pending) }
     }
 
     /// Returns the move of a choice, if it is possible now.
     pub(super) fn find(&self, choice: Choice) -> Option<Move> {
-        let mut moves = Vec::new();
-        self.list_moves(&mut moves);
-        moves.into_iter().find(|it| it.choice == choice)
+        self.moves().into_iter().find(|it| it.choice == choice)
     }
 
     /// Lets the chosen event happen.
-    pub(super) fn apply(&mut self, chosen: &Move, transition: &mut Transition, observer: &mut dyn Observer) {
-        self.note_before(chosen, transition);
+    pub(super) fn apply(&mut self, chosen: &Move, observer: &mut dyn Observer) -> Transition {
+        let mut transition = self.note_before(chosen);
         chosen.fault.into_iter().for_each(|fault| self.left.spend(fault));
         let world = &mut self.simulator.state_mut().world;
         world.team.now += Time::from_us(1);
@@ -288,7 +260,8 @@ impl<'s> World<'s> {
         if let Some(handle) = chosen.consumes {
             world.agenda.cancel(handle);
         }
-        self.step(chosen.event, transition, observer);
+        self.step(chosen.event, &mut transition, observer);
+        transition
     }
 
     /// Ends a run that is completed or stalled.
@@ -301,21 +274,20 @@ impl<'s> World<'s> {
         }
     }
 
-    fn note_before(&self, chosen: &Move, transition: &mut Transition) {
+    fn note_before(&self, chosen: &Move) -> Transition {
         let board = &self.state().world.team.board;
-        transition.events.clear();
-        transition.declared.clear();
-        (transition.started, transition.taken) = (0, 0);
-        transition.before.clear();
-        transition.before.extend(TaskId::all(board.len()).map(|task| board.status(task)));
-        transition.stale = if let Event::Attempt(id, Timer::Stage) = chosen.event { self.stale_tasks(id) } else { 0 };
-        transition.situations = match chosen.choice {
-            Choice::Lose { .. } => Situation::LostMessage.bit(),
-            Choice::TimeOut { is_early: true, .. } => Situation::EarlyTimeOut.bit(),
-            _ => 0,
-        };
-        transition.has_votes = self.model().scenario().mechanisms.agreement != Agreement::default();
-        transition.settled = chosen.choice.agent().map_or(0, |agent| self.settled[agent.index()]);
+        Transition {
+            before: TaskId::all(board.len()).map(|task| board.status(task)).collect(),
+            stale: if let Event::Attempt(id, Timer::Stage) = chosen.event { self.stale_tasks(id) } else { 0 },
+            situations: match chosen.choice {
+                Choice::Lose { .. } => Situation::LostMessage.bit(),
+                Choice::TimeOut { is_early: true, .. } => Situation::EarlyTimeOut.bit(),
+                _ => 0,
+            },
+            has_votes: self.model().scenario().mechanisms.agreement != Agreement::default(),
+            settled: chosen.choice.agent().map_or(0, |agent| self.settled[agent.index()]),
+            ..Transition::default()
+        }
     }
 
     /// Returns the tasks whose artifacts have changed since an attempt read them.
@@ -332,51 +304,14 @@ impl<'s> World<'s> {
         stale.fold(0, |tasks, (_, planned)| tasks | 1 << planned.task.get())
     }
 
-    /// Does what a planted fault does after an event.
-    #[cfg(test)]
-    fn plant(&mut self, transition: &mut Transition) {
-        let Some(planted) = self.planted else { return };
-        let rejected = transition.events.iter().find(|event| event.kind == TaskEventKind::Rejected).copied();
-        let mut nobody = ();
-        let observer: &mut dyn Observer =
-            if planted == PlantedFault::ReopensSilently { &mut nobody } else { transition };
-        let (mut cx, mechanisms, pacing) = self.simulator.parts(&self.architecture, Sink::Other(observer));
-        if planted == PlantedFault::StaysDown {
-            for handle in cx.world.agents.iter_mut().filter_map(|agent| agent.recovery.take()) {
-                cx.world.agenda.cancel(handle);
-            }
-        }
-        if let (PlantedFault::RejectionRaisesVersion, Some(TaskEvent { task, agent, .. })) = (planted, rejected) {
-            let board = &mut cx.world.team.board;
-            board.claim(task, agent, board.version(task), false);
-            board.revoke(task);
-        }
-        for task in TaskId::all(cx.graph().len()) {
-            match planted {
-                PlantedFault::ReopensAtOnce if cx.world.tasks[task].is_loss_noticed => cx.reopen(task),
-                PlantedFault::ReopensSilently if cx.world.team.board.status(task) == Status::Done => cx.reopen(task),
-                PlantedFault::ForgetsLosses => cx.world.tasks[task].missing = 0,
-                _ => {}
-            }
-        }
-        // Lets the agents decide on what has changed.
-        step(&mut cx, mechanisms, pacing, Event::Begin);
-    }
-
-    fn note_settled(&mut self, transition: &Transition) {
-        for event in &transition.events {
-            let is_accepted = matches!(event.kind, TaskEventKind::Completed { .. });
-            let has_moved = matches!(
-                event.kind,
-                TaskEventKind::Reopened { .. } | TaskEventKind::Assigned | TaskEventKind::Reclaimed
-            );
-            if is_accepted || has_moved {
-                self.settled.iter_mut().for_each(|tasks| *tasks |= 1 << event.task.get());
-            }
-        }
-        self.settled.iter_mut().for_each(|tasks| *tasks |= transition.taken);
-        for agent in ones(std::iter::once(transition.started)) {
-            self.settled[agent as usize] = 0;
+    fn note_settled(&mut self, transition: &Transition, stolen: impl Iterator<Item = TaskId>) {
+        use TaskEventKind::{Assigned, Completed, Reclaimed, Reopened};
+        let settles =
+            |event: &&TaskEvent| matches!(event.kind, Completed { .. } | Reopened { .. } | Assigned | Reclaimed);
+        let tasks = transition.events.iter().filter(settles).map(|event| event.task).chain(stolen);
+        let tasks = tasks.fold(0, |all, task| all | 1 << task.get());
+        for (agent, settled) in self.settled.iter_mut().enumerate() {
+            *settled = if transition.started >> agent & 1 == 1 { 0 } else { *settled | tasks };
         }
     }
 }
