@@ -142,6 +142,17 @@ pub(crate) struct AttemptBill {
     pub(crate) parts: InputParts,
 }
 
+impl AttemptBill {
+    /// Returns all input, cache reads, cache writes and output.
+    pub(crate) fn tokens_mut(&mut self) -> [&mut u32; 4] {
+        [&mut self.input_tokens, &mut self.cached_tokens, &mut self.parts.cache_write, &mut self.output_tokens]
+    }
+
+    pub(crate) fn add_repair(&mut self, time: Time) {
+        (self.latency, self.repaired) = (self.latency + time, self.repaired + time);
+    }
+}
+
 /// One attempt. A mechanism keeps its own data on attempts in an `IdVec<AttemptId, _>`.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Attempt {

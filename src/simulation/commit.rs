@@ -191,7 +191,7 @@ fn reject(cx: &mut Context<'_>, task: TaskId, agent: AgentId, reason: TaskEventK
     give_back(cx, task, agent, true);
     cx.world.tasks[task].spent = Time::ZERO;
     cx.world.agents[agent].is_rejected = true;
-    cx.world.wait_sets.ask_last(agent);
+    cx.world.wait_sets.last = Some(agent);
     AttemptVerdict::Rejected
 }
 

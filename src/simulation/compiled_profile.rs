@@ -2,7 +2,6 @@
 
 use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, IdVec, Sampler, Samplers, Time};
-use crate::simulation::compiled_policy::CompiledPolicy;
 use crate::team::{BatchSize, Fallibility, Latency, Profile, SpreadOf, Tokens};
 use crate::workload::{TaskGraph, TaskId};
 
@@ -15,7 +14,6 @@ pub(crate) struct CompiledProfile {
     /// Microseconds of reading a token.
     pub(crate) us_per_input_token: f64,
     pub(crate) us_per_cached_token: f64,
-    pub(crate) effects: LatencyEffects,
     pub(crate) tokens: Tokens,
     /// Input tokens of the prompt and the board.
     pub(crate) fixed_input: u32,
@@ -25,13 +23,16 @@ pub(crate) struct CompiledProfile {
     pub(crate) batch: Batch,
     pub(crate) batch_unowned: Batch,
     pub(crate) ahead: Bernoulli,
-    pub(crate) step_faults: StepFaults,
+    /// Set if a call can stall, change nothing or be made twice.
+    pub(crate) has_mishaps: bool,
+    pub(crate) stall: Bernoulli,
+    pub(crate) no_progress: Bernoulli,
+    pub(crate) duplicate: Bernoulli,
+    pub(crate) stall_time: Sampler,
+    pub(crate) recovery: Sampler,
     pub(crate) attempt_faults: AttemptFaults,
     /// The same if the explorer makes a reply right, wrong or forgotten.
     pub(crate) dictated_faults: [AttemptFaults; 3],
-    pub(crate) message_faults: MessageFaultRates,
-    /// Learned policy, in place of all of the above.
-    pub(crate) policy: Option<CompiledPolicy>,
 }
 
 /// A call on one task.
@@ -55,38 +56,12 @@ pub(crate) enum CallTime {
     Recorded,
 }
 
-/// Lognormal factors of mean 1; none where the standard deviation is 0.
-#[derive(Clone, Debug)]
-pub(crate) struct LatencyEffects {
-    pub(crate) run: Option<Sampler>,
-    pub(crate) agent: Option<Sampler>,
-    pub(crate) round: Option<Sampler>,
-    pub(crate) call: Option<Sampler>,
-    pub(crate) any: bool,
-}
-
 #[derive(Clone, Debug)]
 pub(crate) enum Batch {
     One,
     Fixed(u32),
     Guided,
     Drawn(Sampler),
-}
-
-/// Faults of a step, whatever it works on.
-#[derive(Clone, Debug)]
-pub(crate) struct StepFaults {
-    /// Set if any fault other than a crash is possible.
-    pub(crate) any: bool,
-    pub(crate) no_progress: Bernoulli,
-    pub(crate) crash: Bernoulli,
-    pub(crate) recovery: Sampler,
-    /// Probability that the first effects of a crashed step stay.
-    pub(crate) half_crash: Bernoulli,
-    /// Probability that an agent is started twice.
-    pub(crate) duplicate: Bernoulli,
-    pub(crate) stall: Bernoulli,
-    pub(crate) stall_time: Sampler,
 }
 
 /// Faults of an attempt on a task.
@@ -101,26 +76,6 @@ pub(crate) struct AttemptFaults {
     pub(crate) no_conflict_probability: f64,
 }
 
-/// Faults of a message.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct MessageFaultRates {
-    pub(crate) omission: Bernoulli,
-    pub(crate) equivocation: Bernoulli,
-}
-
-impl MessageFaultRates {
-    fn new(fallibility: &Fallibility) -> MessageFaultRates {
-        MessageFaultRates {
-            omission: Bernoulli::new(fallibility.omission),
-            equivocation: Bernoulli::new(fallibility.equivocation),
-        }
-    }
-
-    pub(crate) fn are_possible(self) -> bool {
-        self.omission.is_possible() || self.equivocation.is_possible()
-    }
-}
-
 impl Batch {
     fn new(size: &BatchSize, samplers: &Samplers) -> Batch {
         match size {
@@ -129,24 +84,6 @@ impl Batch {
             BatchSize::All => Batch::Fixed(u32::MAX),
             BatchSize::Guided => Batch::Guided,
             BatchSize::Drawn(dist) => Batch::Drawn(samplers.get(dist)),
-        }
-    }
-}
-
-impl StepFaults {
-    fn new(fallibility: &Fallibility, samplers: &Samplers) -> StepFaults {
-        let us = |dist: &Dist| samplers.get(&dist.scaled(1e6));
-        StepFaults {
-            any: [fallibility.no_progress, fallibility.stall_rate, fallibility.duplicate_spawn]
-                .iter()
-                .any(|&rate| rate > 0.0),
-            no_progress: Bernoulli::new(fallibility.no_progress),
-            crash: Bernoulli::new(fallibility.crash_rate),
-            recovery: us(&fallibility.recovery),
-            half_crash: Bernoulli::new(fallibility.half_crash),
-            duplicate: Bernoulli::new(fallibility.duplicate_spawn),
-            stall: Bernoulli::new(fallibility.stall_rate),
-            stall_time: us(&fallibility.stall),
         }
     }
 }
@@ -187,19 +124,10 @@ impl CompiledProfile {
             || self.us_per_input_token > 0.0
     }
 
-    pub(crate) fn new(
-        profile: &Profile,
-        graph: &TaskGraph,
-        has_assignment: bool,
-        agents: usize,
-        samplers: &Samplers,
-    ) -> CompiledProfile {
+    pub(crate) fn new(profile: &Profile, graph: &TaskGraph, samplers: &Samplers) -> CompiledProfile {
         let us = |dist: &Dist| samplers.get(&dist.scaled(1e6));
-        let effect =
-            |sigma: f64| (sigma > 0.0).then(|| samplers.get(&Dist::Lognormal { mu: -0.5 * sigma * sigma, sigma }));
-        let variation = profile.variation;
-        let tokens = profile.tokens;
-        let faults = AttemptFaults::new(&profile.fallibility);
+        let (tokens, rates) = (profile.tokens, &profile.fallibility);
+        let faults = AttemptFaults::new(rates);
         let (never, always) = (Bernoulli::new(0.0), Bernoulli::new(1.0));
         let mut compiled = CompiledProfile {
             latency: match &profile.latency {
@@ -213,13 +141,6 @@ impl CompiledProfile {
             tool: profile.tool.as_ref().map(us),
             us_per_input_token: 1e6 / profile.reading.input,
             us_per_cached_token: 1e6 / profile.reading.cached,
-            effects: LatencyEffects {
-                run: effect(variation.run),
-                agent: effect(variation.agent),
-                round: effect(variation.round),
-                call: effect(variation.call),
-                any: [variation.run, variation.agent, variation.round, variation.call].iter().any(|&s| s > 0.0),
-            },
             tokens,
             fixed_input: tokens.fixed_input(graph.len()),
             cached_65536: (tokens.cached_share * 65536.0) as u64,
@@ -227,18 +148,18 @@ impl CompiledProfile {
             batch: Batch::new(&profile.batching.tasks, samplers),
             batch_unowned: Batch::new(&profile.batching.unowned, samplers),
             ahead: Bernoulli::new(profile.batching.ahead),
-            step_faults: StepFaults::new(&profile.fallibility, samplers),
+            has_mishaps: rates.stall_rate + rates.no_progress + rates.duplicate_spawn > 0.0,
+            stall: Bernoulli::new(rates.stall_rate),
+            no_progress: Bernoulli::new(rates.no_progress),
+            duplicate: Bernoulli::new(rates.duplicate_spawn),
+            stall_time: us(&rates.stall),
+            recovery: us(&rates.recovery),
             attempt_faults: faults,
             dictated_faults: [
                 AttemptFaults { error: never, orphan: never, ..faults },
                 AttemptFaults { error: always, detection: always, orphan: never, ..faults },
                 AttemptFaults { error: never, orphan: always, ..faults },
             ],
-            message_faults: MessageFaultRates::new(&profile.fallibility),
-            policy: profile
-                .learned_policy
-                .as_deref()
-                .and_then(|it| CompiledPolicy::new(it, graph, has_assignment, agents)),
         };
         compiled.resize(graph);
         compiled
@@ -252,12 +173,8 @@ impl CompiledProfile {
                 let weight = recorded.time.as_us() as f64;
                 TaskCost { key, weight, output: recorded.output_tokens, input: recorded.input_tokens }
             } else {
-                TaskCost {
-                    key,
-                    weight: task.size / graph.reference_size(),
-                    output: self.tokens.output_of(task),
-                    input: 0,
-                }
+                let weight = task.size / graph.reference_size();
+                TaskCost { key, weight, output: self.tokens.output_of(task), input: 0 }
             };
         }
     }

@@ -75,7 +75,6 @@ fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: KernelEffect) {
         }
         KernelEffect::Redeal => m.dispatch.redeal(cx),
         KernelEffect::Inform(agent, task) => m.coordination.inform(cx, agent, task),
-        KernelEffect::TeamChanged => cx.world.causes_changed = true,
         KernelEffect::Closed(task, agent) => m.on_done(cx, task, agent),
         KernelEffect::Reopened(task) => m.dispatch.count(cx.world, task, true),
         KernelEffect::DependencyFound { task, on } => m.coordination.on_dependency_found(task, on),

@@ -7,10 +7,10 @@
 
 #![expect(clippy::inline_always, reason = "one step passes through many small functions")]
 
+mod api;
 mod attempt;
 mod commit;
 mod compat;
-mod compiled_policy;
 mod compiled_profile;
 mod context;
 mod event;

@@ -6,7 +6,7 @@ use crate::architecture::ProtocolSpec;
 use crate::engine::{IdVec, Samplers};
 use crate::simulation::compiled_profile::CompiledProfile;
 use crate::simulation::scenario::{DependencyCheck, Pacing, Scenario};
-use crate::team::{Agent, AgentId, AssignmentRule, Claims, Reports, RunBy};
+use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Profile, Reports, RunBy};
 use crate::workload::{TaskGraph, TaskId};
 
 /// The immutable part of a simulation.
@@ -18,6 +18,7 @@ pub(crate) struct Model<'s> {
     reads_mail: bool,
     /// Each distinct profile once.
     profiles: Vec<CompiledProfile>,
+    sources: Vec<&'s Profile>,
     profile_of: IdVec<AgentId, usize>,
 }
 
@@ -29,22 +30,19 @@ impl<'s> Model<'s> {
             spec.assigned = Some(AssignmentRule::RoundRobin);
         }
         spec.has_lead &= team.len() > 1;
-        let mut distinct: Vec<&Agent> = Vec::new();
-        let index_of = |agent: &'s Agent| {
-            let is_same =
-                |other: &&Agent| Arc::ptr_eq(&other.profile, &agent.profile) || other.profile == agent.profile;
-            distinct.iter().position(is_same).unwrap_or_else(|| {
-                distinct.push(agent);
-                distinct.len() - 1
-            })
+        let mut sources: Vec<&Profile> = Vec::new();
+        let index_of = |Agent { profile, .. }: &'s Agent| {
+            sources.iter().position(|&it| std::ptr::eq(it, &raw const **profile) || *it == **profile).unwrap_or_else(
+                || {
+                    sources.push(profile);
+                    sources.len() - 1
+                },
+            )
         };
         let profile_of = team.iter().map(index_of).collect();
-        let assigns = spec.has_lead || spec.assigned.is_some();
-        let compile =
-            |agent: &Agent| CompiledProfile::new(&agent.profile, &scenario.graph, assigns, team.len(), samplers);
-        let profiles = distinct.into_iter().map(compile).collect();
+        let profiles = sources.iter().map(|it| CompiledProfile::new(it, &scenario.graph, samplers)).collect();
         let reads_mail = spec.has_lead || spec.reports == Reports::Team || spec.handlers == Some(RunBy::Agents);
-        Model { scenario, graph: scenario.graph.clone(), spec, reads_mail, profiles, profile_of }
+        Model { scenario, graph: scenario.graph.clone(), spec, reads_mail, profiles, sources, profile_of }
     }
 
     /// Switches, between two runs, to a graph that differs only in sizes and recorded costs.
@@ -94,8 +92,27 @@ impl<'s> Model<'s> {
         &self.profiles
     }
 
+    pub(crate) fn sources(&self) -> impl Iterator<Item = &'s Profile> {
+        self.sources.iter().copied()
+    }
+
     pub(crate) fn profile_index(&self, agent: AgentId) -> usize {
         self.profile_of[agent]
+    }
+
+    /// Returns an agent's profile as the scenario gives it.
+    pub(crate) fn source(&self, agent: AgentId) -> &'s Profile {
+        &self.scenario.team[agent.index()].profile
+    }
+
+    /// Returns true if a kind of fault has a positive rate for any agent.
+    pub(crate) fn has_fault(&self, rate: impl Fn(&Fallibility) -> f64) -> bool {
+        self.sources().any(|profile| rate(&profile.fallibility) > 0.0)
+    }
+
+    /// The settings of the optional mechanisms.
+    pub(crate) fn rules(&self) -> &'s crate::team::Mechanisms {
+        &self.scenario.mechanisms
     }
 
     #[inline(always)]

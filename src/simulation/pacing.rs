@@ -111,20 +111,20 @@ fn settle(cx: &mut Context<'_>, m: &mut Mechanisms) -> bool {
 /// that was just rejected comes last, so its task is offered to the others first.
 #[inline(always)]
 fn ask_due_agents(cx: &mut Context<'_>, m: &mut Mechanisms) {
-    let (signals, last) = (cx.world.wait_sets.take_signals(), cx.world.wait_sets.take_last());
+    let (signals, last) = (cx.world.wait_sets.take_signals(), cx.world.wait_sets.last.take());
     for _ in 0..m.locks.as_ref().map_or(0, |locks| locks.line_len()) {
         cold_path();
         if let Some(agent) = m.locks.as_mut().and_then(|locks| locks.next_in_line(cx.world, Some(signals))) {
             ask(cx, m, agent);
         }
     }
-    let is_last_due = last != AgentId::MAX && cx.world.wait_sets.take_due(last, signals);
+    let last = last.filter(|&last| cx.world.wait_sets.take_due(last, signals));
     ask_group(cx, m, 0, signals);
     for group in 1..cx.world.wait_sets.groups() {
         cold_path();
         ask_group(cx, m, group, signals);
     }
-    if is_last_due {
+    if let Some(last) = last {
         ask(cx, m, last);
     }
 }

@@ -3,8 +3,8 @@
 use std::hint::cold_path;
 
 use crate::engine::{Purpose, Stream};
-use crate::simulation::attempt::PlannedTask;
-use crate::simulation::compiled_profile::{CallTime, TaskCost};
+use crate::simulation::attempt::{AttemptBill, PlannedTask};
+use crate::simulation::compiled_profile::{CallTime, CompiledProfile, TaskCost};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 use crate::team::{AgentId, Reports};
@@ -28,7 +28,7 @@ pub(crate) struct Size {
 ///
 /// Difficulty belongs to the task: all attempts share one draw, unless the profile draws per attempt.
 #[inline(always)]
-pub(crate) fn work(
+pub(crate) fn size_work(
     cx: &Context<'_>,
     agent: AgentId,
     tasks: &[PlannedTask],
@@ -71,7 +71,7 @@ fn task_us(latency: &CallTime, cost: &TaskCost, draws: Stream) -> f64 {
 
 /// Sizes a call that only reads and writes messages.
 #[inline(always)]
-pub(crate) fn talk(cx: &Context<'_>, id: AttemptId, messages: u32) -> Size {
+pub(crate) fn size_talk(cx: &Context<'_>, id: AttemptId, messages: u32) -> Size {
     let profile = cx.model.profile(cx.world.attempts[id].agent);
     let output_tokens = profile.tokens.overhead.saturating_add(messages.saturating_mul(profile.tokens.per_message));
     let call_us = match &profile.latency {
@@ -90,4 +90,20 @@ pub(crate) fn reports(cx: &Context<'_>, agent: AgentId) -> bool {
         Reports::Lead => cx.world.team.lead.is_some_and(|lead| lead != agent),
         Reports::Team => cx.model.agents() > 1,
     }
+}
+
+/// Returns the time to read an input. Without a prompt cache the history takes none, as providers keep the prefix of a
+/// conversation. A recorded time already includes its recorded input.
+#[inline(always)]
+pub(crate) fn reading_us(profile: &CompiledProfile, bill: &AttemptBill) -> f64 {
+    let parts = &bill.parts;
+    let (fresh, cached) = match (&profile.latency, profile.tokens.cache_lifetime) {
+        (CallTime::Recorded, _) => (parts.reading.saturating_add(parts.briefing).saturating_add(parts.messages), 0),
+        (_, Some(_)) => (bill.input_tokens - bill.cached_tokens, bill.cached_tokens),
+        (_, None) => {
+            let new = bill.input_tokens - parts.history;
+            (new - profile.cached(new), profile.cached(new))
+        }
+    };
+    f64::from(fresh) * profile.us_per_input_token + f64::from(cached) * profile.us_per_cached_token
 }

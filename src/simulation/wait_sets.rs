@@ -4,14 +4,14 @@ use crate::engine::Id;
 use crate::team::{AgentId, WaitFor};
 
 /// The agents that are not busy, by what they wait for.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct WaitSets {
     /// The first 64 agents, which is nearly always all.
     first: AgentSet,
     others: Vec<AgentSet>,
     agents: usize,
-    /// The agent that is asked after all others, as its attempt was just rejected; or `AgentId::MAX`.
-    last: AgentId,
+    /// The agent that is asked after all others, as its attempt was just rejected.
+    pub(crate) last: Option<AgentId>,
     /// Signals since agents were last asked.
     pub(crate) ready_signalled: bool,
     pub(crate) change_signalled: bool,
@@ -27,6 +27,14 @@ struct AgentSet {
     change: u64,
 }
 
+impl AgentSet {
+    fn remove(&mut self, agents: u64) {
+        for set in [&mut self.fresh, &mut self.message, &mut self.ready, &mut self.change] {
+            *set &= !agents;
+        }
+    }
+}
+
 /// Changes since agents were last asked: masks of ones or zeros, to be cut out of a set.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Signals {
@@ -37,14 +45,7 @@ pub(crate) struct Signals {
 impl WaitSets {
     pub(crate) fn new(agents: usize) -> WaitSets {
         let others = vec![AgentSet::default(); agents.div_ceil(64) - 1];
-        WaitSets {
-            first: AgentSet::default(),
-            others,
-            agents,
-            last: AgentId::MAX,
-            ready_signalled: false,
-            change_signalled: false,
-        }
+        WaitSets { others, agents, ..WaitSets::default() }
     }
 
     /// Starts a run: all agents are free.
@@ -55,9 +56,7 @@ impl WaitSets {
             *group = AgentSet { fresh: u64::MAX >> (64 - here), ..AgentSet::default() };
             left -= here;
         }
-        self.last = AgentId::MAX;
-        self.ready_signalled = false;
-        self.change_signalled = false;
+        (self.last, self.ready_signalled, self.change_signalled) = (None, false, false);
     }
 
     /// Wakes the agents that wait for a task or for any change.
@@ -67,7 +66,7 @@ impl WaitSets {
 
     /// Empties all sets.
     pub(crate) fn clear(&mut self) {
-        (self.first, self.last) = (AgentSet::default(), AgentId::MAX);
+        (self.first, self.last) = (AgentSet::default(), None);
         self.others.fill(AgentSet::default());
     }
 
@@ -79,7 +78,7 @@ impl WaitSets {
     /// Returns the sets of the first 64 agents and the agent that is asked last, for the key of a state.
     pub(crate) fn key(&self) -> [u64; 5] {
         let AgentSet { fresh, message, ready, change } = self.first;
-        [fresh, message, ready, change, u64::from(self.last)]
+        [fresh, message, ready, change, self.last.map_or(u64::MAX, u64::from)]
     }
 
     /// Number of groups of 64 agents.
@@ -101,11 +100,8 @@ impl WaitSets {
     /// Returns the changes since the last call, and clears them.
     #[inline]
     pub(crate) fn take_signals(&mut self) -> Signals {
-        let all_if = |happened: bool| if happened { u64::MAX } else { 0 };
-        let signals = Signals { ready: all_if(self.ready_signalled), change: all_if(self.change_signalled) };
-        self.ready_signalled = false;
-        self.change_signalled = false;
-        signals
+        let mask = |signal| if std::mem::take(signal) { u64::MAX } else { 0 };
+        Signals { ready: mask(&mut self.ready_signalled), change: mask(&mut self.change_signalled) }
     }
 
     /// Takes those of a group who are to be asked now; and returns also which of them wait for a task to be ready.
@@ -124,22 +120,8 @@ impl WaitSets {
     pub(crate) fn take_due(&mut self, agent: AgentId, signals: Signals) -> bool {
         let group = self.group(agent.word());
         let due = (group.fresh | group.ready & signals.ready | group.change & signals.change) & bit(agent);
-        group.fresh &= !due;
-        group.ready &= !due;
-        group.change &= !due;
+        group.remove(due);
         due != 0
-    }
-
-    /// Asks an agent after all others the next time, as its attempt was rejected: the task is offered to them first.
-    #[inline]
-    pub(crate) fn ask_last(&mut self, agent: AgentId) {
-        self.last = agent;
-    }
-
-    /// Returns the agent that is asked after all others, or `AgentId::MAX`.
-    #[inline]
-    pub(crate) fn take_last(&mut self) -> AgentId {
-        std::mem::replace(&mut self.last, AgentId::MAX)
     }
 
     /// Agents of a group that were due to be asked wait on for a task to be ready.
@@ -168,10 +150,7 @@ impl WaitSets {
     /// Takes an agent out of all sets.
     #[inline(always)]
     pub(crate) fn remove(&mut self, agent: AgentId) {
-        let group = self.group(agent.word());
-        for waiting in [&mut group.fresh, &mut group.message, &mut group.ready, &mut group.change] {
-            *waiting &= !bit(agent);
-        }
+        self.group(agent.word()).remove(bit(agent));
     }
 
     /// Asks an agent again if it waits, whatever it waits for.
@@ -180,10 +159,8 @@ impl WaitSets {
         if agent.index() < self.agents {
             let group = self.group(agent.word());
             let waiting = (group.message | group.ready | group.change) & bit(agent);
+            group.remove(waiting);
             group.fresh |= waiting;
-            group.message &= !waiting;
-            group.ready &= !waiting;
-            group.change &= !waiting;
         }
     }
 

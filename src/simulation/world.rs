@@ -34,8 +34,6 @@ pub(crate) enum KernelEffect {
     Redeal,
     /// Tells an agent the true state of a task.
     Inform(AgentId, TaskId),
-    /// The lead or the set of suspected agents has changed.
-    TeamChanged,
     /// A protocol has closed a task without an attempt.
     Closed(TaskId, AgentId),
     /// A task is no longer done.

@@ -20,6 +20,16 @@ pub enum Status {
     Done,
 }
 
+impl Status {
+    /// Returns the agent that has the task.
+    pub(crate) fn holder(self) -> Option<AgentId> {
+        match self {
+            Status::Assigned(agent) | Status::Claimed(agent) | Status::Orphaned(agent) => Some(agent),
+            Status::Pending | Status::Done => None,
+        }
+    }
+}
+
 /// Outcome of a claim.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ClaimOutcome {

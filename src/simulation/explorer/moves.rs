@@ -16,7 +16,7 @@ use crate::simulation::attempt::AttemptState;
 use crate::simulation::event::{CoordinationEvent, Event, Handle, Timer};
 use crate::simulation::explorer::choice::{Allowance, Choice, Disturbance, Fault, ReplyContent};
 use crate::simulation::explorer::pending::{InFlight, Pending, Reply, is_crashed};
-use crate::simulation::mechanisms::coordination::{LetterKind, holder};
+use crate::simulation::mechanisms::coordination::LetterKind;
 use crate::simulation::model::Model;
 use crate::simulation::run::State;
 use crate::team::{AgentId, Consistency, Delivery, RunBy};
@@ -95,7 +95,7 @@ impl Moves<'_> {
     /// Adds a crash for each number of writes and claims that it can leave behind.
     fn add_crashes(&mut self, agent: AgentId) {
         let (world, graph) = (&self.state.world, self.model.graph());
-        let is_half = self.model.team()[agent.index()].profile.fallibility.half_crash > 0.0;
+        let is_half = self.model.source(agent).fallibility.half_crash > 0.0;
         let work =
             world.agents[agent].running.map(|id| &world.attempts[id]).filter(|it| is_half && it.work().is_some());
         let effects = work.map_or(0, |it| it.tasks.iter().map(|planned| graph[planned.task].writes.len() + 1).sum());
@@ -106,15 +106,15 @@ impl Moves<'_> {
     }
 
     fn add_judgement(&mut self, agent: AgentId) {
-        let (world, rules) = (&self.state.world, &self.model.scenario().mechanisms.failure);
+        let (world, rules) = (&self.state.world, &self.model.rules().failure);
         let Some(detector) = rules.detector else { return };
         let event = |is_silent| Event::Coordination(CoordinationEvent::Judgement { agent, is_silent });
         let (board, is_suspected) = (&world.team.board, world.team.suspects.contains(agent));
-        let has_task = TaskId::all(board.len()).any(|task| holder(board.status(task)) == Some(agent));
+        let has_task = TaskId::all(board.len()).any(|task| board.status(task).holder() == Some(agent));
         let would_lose_task = has_task && rules.reassign && self.model.agents() > 1;
         let work = world.agents[agent].running.and_then(|id| world.attempts[id].work());
         let is_overdue = |task| {
-            holder(board.status(task)) == Some(agent)
+            board.status(task).holder() == Some(agent)
                 && world.team.expected.seconds(agent, task) >= detector.timeout.as_secs()
         };
         let is_silent = world.agents[agent].is_crashed
@@ -160,7 +160,7 @@ impl Moves<'_> {
 
     fn add_message(&mut self, letter: &InFlight, number: u32) {
         let InFlight { to, message, slot, handle, .. } = *letter;
-        let delivery = letter.kind.delivery(self.model.scenario().mechanisms.network.delivery);
+        let delivery = letter.kind.delivery(self.model.rules().network.delivery);
         let is_reachable = !self.state.mechanisms.coordination.transport().separates(message.from, to);
         if is_reachable {
             self.add(Choice::Deliver { to, message }, letter.delivery(), Some(handle), None);

@@ -85,7 +85,7 @@ pub(super) struct Pending {
 impl Pending {
     pub(super) fn of(model: &Model<'_>, state: &State) -> Pending {
         let mut all = Pending::default();
-        let is_fifo = model.scenario().mechanisms.network.order != MessageOrder::None;
+        let is_fifo = model.rules().network.order != MessageOrder::None;
         for (handle, at, event) in state.world.agenda.pending() {
             let reply = |id: AttemptId, queued| {
                 let attempt = &state.world.attempts[id];

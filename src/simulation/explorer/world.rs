@@ -284,7 +284,7 @@ impl<'s> World<'s> {
                 Choice::TimeOut { is_early: true, .. } => Situation::EarlyTimeOut.bit(),
                 _ => 0,
             },
-            has_votes: self.model().scenario().mechanisms.agreement != Agreement::default(),
+            has_votes: self.model().rules().agreement != Agreement::default(),
             settled: chosen.choice.agent().map_or(0, |agent| self.settled[agent.index()]),
             ..Transition::default()
         }

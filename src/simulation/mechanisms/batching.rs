@@ -4,11 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use crate::engine::{IdSet, IdVec, Purpose, Samplers};
-use crate::simulation::attempt::PlannedTask;
-use crate::simulation::compiled_profile::{Batch, CompiledProfile};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
-use crate::simulation::model::Model;
+use crate::simulation::api::{AttemptId, Batch, CompiledProfile, Context, Model, PlannedTask};
 use crate::team::{Status, View};
 use crate::workload::TaskId;
 

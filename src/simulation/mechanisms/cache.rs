@@ -1,11 +1,7 @@
 //! The provider's prompt cache: the prefix of an agent's last prompt is cheap to send again until it expires.
 
 use crate::engine::{IdVec, Samplers, Time};
-use crate::simulation::attempt::Attempt;
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
-use crate::simulation::mechanisms::reading::reading_us;
-use crate::simulation::model::Model;
+use crate::simulation::api::{Attempt, AttemptId, Context, Model, reading_us};
 use crate::team::AgentId;
 
 #[derive(Clone, Debug)]

@@ -4,10 +4,7 @@
 
 use crate::engine::{IdSet, Samplers};
 use crate::record::{Incident, IncidentKind, TaskEventKind};
-use crate::simulation::context::Context;
-use crate::simulation::model::Model;
-use crate::simulation::scenario::DependencyCheck;
-use crate::simulation::world::KernelEffect;
+use crate::simulation::api::{Context, DependencyCheck, KernelEffect, Model};
 use crate::team::{AgentId, Status};
 use crate::workload::{Task, TaskId};
 

@@ -4,10 +4,7 @@ use crate::architecture::assignment::Assigner;
 use crate::architecture::dispatcher::{self, AgentQueues};
 use crate::engine::{IdSet, IdVec, Purpose, Time, key_of};
 use crate::record::TaskEventKind;
-use crate::simulation::context::Context;
-use crate::simulation::event::Event;
-use crate::simulation::model::Model;
-use crate::simulation::world::{KernelEffect, World};
+use crate::simulation::api::{Context, Event, KernelEffect, Model, World};
 use crate::team::{AgentId, ArrivalRule, AssignmentRule, Status, View};
 use crate::workload::TaskId;
 

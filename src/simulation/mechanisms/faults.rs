@@ -3,11 +3,7 @@
 
 use crate::engine::{IdVec, Purpose, Samplers, Time, math, rng};
 use crate::record::{IncidentKind, StepKind, TaskEventKind};
-use crate::simulation::attempt::Outcome;
-use crate::simulation::context::{Context, draw};
-use crate::simulation::event::{AttemptId, Event, Timer};
-use crate::simulation::model::Model;
-use crate::simulation::world::step_entity;
+use crate::simulation::api::{AttemptId, Context, Event, Model, Outcome, Timer, draw, step_entity};
 use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
 
@@ -24,7 +20,7 @@ const IS_DUPLICATE: u64 = 12;
 #[inline(always)]
 pub(crate) fn settle_latency(cx: &mut Context<'_>, id: AttemptId, call_us: f64, tool_us: f64) {
     let attempt = &mut cx.world.attempts[id];
-    let has_faults = cx.model.profile(attempt.agent).step_faults.any;
+    let has_faults = cx.model.profile(attempt.agent).has_mishaps;
     attempt.bill.call = Time::from_us_f64(call_us);
     attempt.bill.latency = if tool_us > 0.0 { Time::from_us_f64(call_us + tool_us) } else { attempt.bill.call };
     if has_faults && cx.world.dictated.is_none() {
@@ -37,7 +33,7 @@ fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
     let draws = cx.attempt_draws(Purpose::Mishap, id);
     let attempt = &mut cx.world.attempts[id];
     let (agent, task, bill) = (attempt.agent, attempt.work(), &mut attempt.bill);
-    let faults = &cx.model.profile(agent).step_faults;
+    let faults = cx.model.profile(agent);
     if faults.stall.sample_at(draws, STALL) {
         let stall_us = faults.stall_time.at(draws.nth(STALL_TIME));
         (bill.latency, bill.stalled) = (Time::from_us_f64(latency_us + stall_us), Time::from_us_f64(stall_us));
@@ -48,7 +44,7 @@ fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
 
     if faults.duplicate.sample_at(draws, IS_DUPLICATE) {
         // The agent was spawned twice. Both calls are billed, and the second reply changes nothing.
-        for tokens in [&mut bill.input_tokens, &mut bill.cached_tokens, &mut bill.output_tokens] {
+        for tokens in bill.tokens_mut() {
             *tokens = tokens.saturating_mul(2);
         }
         cx.emit_incident(IncidentKind::DuplicateSpawn, agent, task);
@@ -61,7 +57,7 @@ pub(crate) struct Crashes(IdVec<AttemptId, Option<Time>>);
 
 impl Crashes {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        model.profiles().iter().any(|profile| profile.step_faults.crash.is_possible()).then(Crashes::default)
+        model.has_fault(|it| it.crash_rate).then(Crashes::default)
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
@@ -74,7 +70,7 @@ impl Crashes {
     /// that resumes from a checkpoint is shorter and therefore safer. A certain crash comes at a uniform moment.
     pub(crate) fn draw(&mut self, cx: &Context<'_>, id: AttemptId, full: Option<Time>) {
         let (agent, latency) = (cx.world.attempts[id].agent, cx.world.attempts[id].bill.latency);
-        let rate = cx.model.team()[agent.index()].profile.fallibility.crash_rate;
+        let rate = cx.model.source(agent).fallibility.crash_rate;
         let (draw, full) = (rng::unit(cx.attempt_draws(Purpose::Mishap, id).nth(CRASH)), full.unwrap_or(latency));
         *self.0.entry(id) = None;
         if (draw < rate || latency > full && rate > 0.0) && cx.world.dictated.is_none() {
@@ -106,13 +102,14 @@ pub(crate) fn reset(cx: &mut Context<'_>) {
 /// Draws how long an agent that crashes now stays offline.
 pub(crate) fn downtime(cx: &Context<'_>, agent: AgentId) -> Time {
     let draws = cx.world.keys.stream(Purpose::Mishap, step_entity(agent, cx.world.agents[agent].steps.wrapping_sub(1)));
-    Time::from_us_f64(cx.model.profile(agent).step_faults.recovery.at(draws.nth(RECOVERY_TIME)))
+    Time::from_us_f64(cx.model.profile(agent).recovery.at(draws.nth(RECOVERY_TIME)))
 }
 
 /// Draws how many writes and claims of a crashing attempt take effect. Only a half-crash keeps any.
 pub(crate) fn effects_kept(cx: &Context<'_>, id: AttemptId) -> usize {
     let (attempt, draws) = (&cx.world.attempts[id], cx.attempt_draws(Purpose::Mishap, id));
-    let is_half = cx.model.profile(attempt.agent).step_faults.half_crash.sample_at(draws, IS_HALF_CRASH);
+    let is_half =
+        rng::Bernoulli::new(cx.model.source(attempt.agent).fallibility.half_crash).sample_at(draws, IS_HALF_CRASH);
     let effects: u64 = attempt.tasks.iter().map(|planned| cx.graph()[planned.task].writes.len() as u64 + 1).sum();
     if is_half && attempt.kind == StepKind::Work { (draws.nth(EFFECTS_KEPT) % (effects + 1)) as usize } else { 0 }
 }

@@ -29,7 +29,7 @@ use crate::simulation::attempt::{AttemptVerdict, Conflict, Gate, Hold, Outcome, 
 use crate::simulation::context::Context;
 use crate::simulation::event::{Activity, AttemptId};
 use crate::simulation::model::Model;
-use crate::simulation::sizing;
+use crate::simulation::sizing::{self, size_talk, size_work};
 use crate::simulation::world::{KernelEffect, World};
 use crate::team::{AgentId, Reports};
 use crate::workload::{ArtifactId, TaskId};
@@ -97,7 +97,7 @@ mechanisms! {
     history: consistency::History,
     learned: learned::LearnedAgents,
     locks: consistency::Locks,
-    loops: tool_loop::hooks::Loops,
+    loops: tool_loop::ToolLoops,
     panels: panels::Panels,
     provider: provider::ProviderState,
     reading: reading::InputReading,
@@ -145,7 +145,7 @@ impl Mechanisms {
     pub(super) fn chore(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<Chore> {
         let mut chore = None;
         each!(self:
-            learned => chore = learned::controls(cx, agent).then_some(Chore::Recorded),
+            learned => chore = learned.controls(cx, agent).then_some(Chore::Recorded),
             coordination => chore = chore.or_else(|| coordination.begin_discussion(cx, agent).map(Chore::Discuss)),
             panels => chore = chore.or_else(|| panels.seat_for(cx.world, agent).map(Chore::Panel)),
             loops => chore = chore.or_else(|| loops.has_duty(agent).then_some(Chore::Merge)),
@@ -183,10 +183,10 @@ impl Mechanisms {
         let attempt = &cx.world.attempts[id];
         let profile = cx.model.profile(attempt.agent);
         let mut size = if attempt.tasks.is_empty() {
-            sizing::talk(cx, id, messages)
+            size_talk(cx, id, messages)
         } else {
             let reports = if sizing::reports(cx, attempt.agent) { attempt.tasks.len() as u32 } else { 0 };
-            sizing::work(cx, attempt.agent, &attempt.tasks, attempt.ordinal, left, reports)
+            size_work(cx, attempt.agent, &attempt.tasks, attempt.ordinal, left, reports)
         };
         each!(self: panels => size = panels.resize(cx, id, size));
         reading::bill_prompt(cx, id, profile, &size);
@@ -234,7 +234,7 @@ impl Mechanisms {
         each!(self: provider => provider.next_call(cx, id)?, locks => locks.take_next(cx, id)?);
         cx.world.attempts[id].stage = Stage::Landing;
         each!(self:
-            loops => if let Break(Hold::Until(end)) = loops.merge(cx, id) {
+            loops => if let Some(end) = loops.merge(cx, id) {
                 each!(self: provider => provider.resume_loop(cx, id, end)?);
                 return Break(Hold::Until(end));
             },

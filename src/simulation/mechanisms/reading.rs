@@ -9,12 +9,7 @@ use std::hint::cold_path;
 
 use crate::engine::{BitMatrix, IdVec, Samplers};
 use crate::record::{InputParts, StepKind};
-use crate::simulation::attempt::{Attempt, AttemptBill};
-use crate::simulation::compiled_profile::{CallTime, CompiledProfile};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
-use crate::simulation::model::Model;
-use crate::simulation::sizing::Size;
+use crate::simulation::api::{Attempt, AttemptId, CompiledProfile, Context, Model, Size, reading_us};
 use crate::team::{AgentId, Status};
 use crate::workload::{ArtifactId, TaskId};
 
@@ -58,7 +53,7 @@ struct Session {
 
 impl InputReading {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        let may_resend_mail = model.reads_mail() && model.scenario().mechanisms.provider.can_fail();
+        let may_resend_mail = model.reads_mail() && model.rules().provider.can_fail();
         if !model.profiles().iter().any(CompiledProfile::reads) && !may_resend_mail {
             return None;
         }
@@ -153,20 +148,4 @@ impl InputReading {
         let parts = std::mem::take(&mut attempt.bill.parts);
         self.sessions[attempt.agent] = Session { history: parts.history, unread: Some(parts) };
     }
-}
-
-/// Returns the time to read an input. Without a prompt cache the history takes none, as providers keep the prefix of a
-/// conversation. A recorded time already includes its recorded input.
-#[inline(always)]
-pub(crate) fn reading_us(profile: &CompiledProfile, bill: &AttemptBill) -> f64 {
-    let parts = &bill.parts;
-    let (fresh, cached) = match (&profile.latency, profile.tokens.cache_lifetime) {
-        (CallTime::Recorded, _) => (parts.reading.saturating_add(parts.briefing).saturating_add(parts.messages), 0),
-        (_, Some(_)) => (bill.input_tokens - bill.cached_tokens, bill.cached_tokens),
-        (_, None) => {
-            let new = bill.input_tokens - parts.history;
-            (new - profile.cached(new), profile.cached(new))
-        }
-    };
-    f64::from(fresh) * profile.us_per_input_token + f64::from(cached) * profile.us_per_cached_token
 }

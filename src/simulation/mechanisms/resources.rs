@@ -4,18 +4,14 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{IdSet, IdVec, Purpose, Sampler, Samplers, Time};
 use crate::record::{Service, StepKind, WaitCause};
-use crate::simulation::attempt::{AttemptState, Gate, Hold, Outcome};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
+use crate::simulation::api::{AttemptId, AttemptState, Context, Gate, Hold, Model, Outcome, World};
 use crate::simulation::mechanisms::pool::{Pool, SHARE};
-use crate::simulation::model::Model;
-use crate::simulation::world::World;
 use crate::team::{Blocks, Resource, Status};
 use crate::workload::TaskId;
 
 const SERVICE: u64 = 0;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Resources {
     servers: Vec<Server>,
     visits: IdVec<AttemptId, Visit>,
@@ -47,13 +43,8 @@ impl Resources {
             Some(Server { pool: Pool::new(index, resource), service, blocks: resource.blocks, detached: 0 })
         };
         let servers: Vec<Server> = (0..).zip(&model.scenario().resources).filter_map(server).collect();
-        let (tasks, visits) = (model.graph().len(), IdVec::default());
-        (!servers.is_empty()).then(|| Resources {
-            servers,
-            visits,
-            inputs_queued: IdVec::new(tasks),
-            behind: IdSet::empty(tasks),
-        })
+        let tasks = (!servers.is_empty()).then(|| model.graph().len())?;
+        Some(Resources { servers, inputs_queued: IdVec::new(tasks), behind: IdSet::empty(tasks), ..Self::default() })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {

@@ -124,9 +124,7 @@ impl Board {
 
     /// Takes a task away from its owner, or from an agent that works on it: nobody has it then. Returns false if nobody had it.
     pub fn revoke(&mut self, task: TaskId) -> bool {
-        let (Status::Assigned(agent) | Status::Claimed(agent) | Status::Orphaned(agent)) = self.status(task) else {
-            return false;
-        };
+        let Some(agent) = self.status(task).holder() else { return false };
         self.owned.remove(agent, task);
         let entry = &mut self.tasks[task];
         entry.version += 1;

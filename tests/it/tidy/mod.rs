@@ -118,3 +118,8 @@ fn no_circles_between_files() {
 fn type_names_are_unique_or_qualified() {
     assert_none(&rules::ambiguous_types(tree()));
 }
+
+#[test]
+fn mechanisms_know_only_the_kernels_api() {
+    assert_none(&rules::leaks_of_mechanisms(tree()));
+}

@@ -132,3 +132,25 @@ pub(super) fn ambiguous_types(tree: &Tree) -> Vec<String> {
     }
     offences
 }
+
+/// Paths by which a mechanism reaches another one, or the kernel other than through `simulation::api`.
+pub(super) fn leaks_of_mechanisms(tree: &Tree) -> Vec<String> {
+    let mut offences = Vec::new();
+    for (file, reference) in tree.references() {
+        let path = &tree.paths[file];
+        let Some(inside) = path.strip_prefix("src/simulation/mechanisms/").filter(|&it| it != "mod.rs") else {
+            continue;
+        };
+        let own = inside.split(['/', '.']).next().unwrap_or_default();
+        let is_allowed = match reference.path.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+            ["crate", "simulation", "mechanisms", other, ..] => other == own || other == "pool",
+            ["crate", "simulation", module, ..] => module == "api",
+            ["super", _, ..] => false,
+            _ => true,
+        };
+        if !is_allowed {
+            offences.push(format!("{path}:{}: {}", reference.line, reference.path.join("::")));
+        }
+    }
+    offences
+}

@@ -10,11 +10,7 @@ use std::sync::Arc;
 
 use crate::engine::{IdVec, Purpose, Samplers, Time};
 use crate::record::{IncidentKind, TaskEventKind};
-use crate::simulation::attempt::{AttemptState, Outcome};
-use crate::simulation::context::{Context, draw};
-use crate::simulation::event::AttemptId;
-use crate::simulation::model::Model;
-use crate::simulation::world::World;
+use crate::simulation::api::{AttemptId, AttemptState, Context, Model, Outcome, World, draw};
 use crate::team::{AgentId, Consistency, Status};
 use crate::workload::{ArtifactId, TaskId};
 
@@ -55,7 +51,7 @@ struct ContentSnapshot {
 impl Contents {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let (graph, policy) = (model.graph(), model.scenario().consistency);
-        let has_partial = model.profiles().iter().any(|profile| profile.step_faults.half_crash.is_possible());
+        let has_partial = model.has_fault(|it| it.half_crash);
         let mut users = vec![0_u32; graph.artifacts().len()];
         for task in graph.tasks() {
             task.writes.iter().for_each(|it| users[it.index()] += 1 + u32::from(has_partial));
@@ -71,11 +67,8 @@ impl Contents {
             starts.push(starts[index] + (writers.len() << usize::from(has_partial)).div_ceil(64));
         }
         let of_task = |task| {
-            let access = |artifact: ArtifactId, bit| Access {
-                artifact,
-                words: starts[artifact.index()]..starts[artifact.index() + 1],
-                bit,
-            };
+            let words = |artifact: ArtifactId| starts[artifact.index()]..starts[artifact.index() + 1];
+            let access = |artifact, bit| Access { artifact, words: words(artifact), bit };
             // A file with one user can lose nothing, but validation must notice that a rival has done the task.
             let writes = graph[task].writes.iter().filter(|it| users[it.index()] > 1 || policy.validates());
             let reads = graph[task].reads.iter().map(|&it| access(it, None));
@@ -146,14 +139,11 @@ impl Contents {
         let time_us = (bill.latency - bill.repaired).as_us() as f64 * repair;
         // Earlier repairs are part of both the latency and the tokens.
         let growth = 1.0 + time_us / bill.latency.as_us().max(1) as f64;
-        for tokens in
-            [&mut bill.input_tokens, &mut bill.cached_tokens, &mut bill.parts.cache_write, &mut bill.output_tokens]
-        {
+        for tokens in bill.tokens_mut() {
             *tokens = (f64::from(*tokens) * growth).round() as u32;
         }
         let time = Time::from_us_f64(time_us);
-        bill.latency += time;
-        bill.repaired += time;
+        bill.add_repair(time);
         Some(now + time)
     }
 

@@ -9,11 +9,7 @@
 use crate::engine::rng::unit;
 use crate::engine::{IdVec, Purpose, Samplers, Time};
 use crate::record::IncidentKind;
-use crate::simulation::attempt::{AttemptState, Conflict, Outcome, PlannedTask};
-use crate::simulation::context::{Context, draw};
-use crate::simulation::event::AttemptId;
-use crate::simulation::model::Model;
-use crate::simulation::world::World;
+use crate::simulation::api::{AttemptId, AttemptState, Conflict, Context, Model, Outcome, PlannedTask, World, draw};
 use crate::team::{Consistency, MergeConflict};
 use crate::workload::{ArtifactId, Task, TaskId};
 
@@ -39,8 +35,7 @@ struct Branch {
 impl History {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let (graph, policy) = (model.graph(), model.scenario().consistency);
-        let can_contradict =
-            model.profiles().iter().any(|profile| profile.attempt_faults.no_conflict_probability < 1.0);
+        let can_contradict = model.has_fault(|it| it.conflict_probability);
         let declares =
             |it: &Task| !it.reads.is_empty() || it.writes.len() > 1 || graph.artifacts()[it.writes[0].index()] != it.id;
         (can_contradict || matches!(policy, Consistency::Worktree { .. })).then(|| History {
@@ -132,8 +127,7 @@ impl History {
         let time = Time::from_us_f64((attempt.bill.latency - attempt.bill.repaired).as_us() as f64 * share);
         attempt.read = now;
         if attempt.state == AttemptState::Running {
-            attempt.bill.latency += time;
-            attempt.bill.repaired += time;
+            attempt.bill.add_repair(time);
         }
         Some(now + time)
     }

@@ -14,12 +14,9 @@ use std::sync::Arc;
 
 use crate::engine::{Id, IdVec, Purpose, Samplers, Time, key_of};
 use crate::record::{Incident, IncidentKind, StepKind, WaitCause};
-use crate::simulation::attempt::{AttemptState, Gate, Hold, PlannedTask, Stage};
-use crate::simulation::context::Context;
-use crate::simulation::event::{AttemptId, Event, Timer};
-use crate::simulation::model::Model;
-use crate::simulation::wait_sets::Signals;
-use crate::simulation::world::{KernelEffect, World};
+use crate::simulation::api::{
+    AttemptId, AttemptState, Context, Event, Gate, Hold, KernelEffect, Model, PlannedTask, Signals, Stage, Timer, World,
+};
 use crate::team::{AgentId, Consistency, LockHeld, LockOrder, Locking, WhenLocked};
 use crate::workload::{ArtifactId, TaskId};
 
@@ -77,16 +74,8 @@ impl Locks {
         };
         let hides =
             (rules.held == LockHeld::Call && rules.when_locked == WhenLocked::OtherWork).then(|| group_writers(model));
-        let (users, queue, line) = Default::default();
-        Some(Locks {
-            held: rules.held,
-            lease,
-            hides,
-            holders: IdVec::new(model.graph().artifacts().len()),
-            users,
-            queue,
-            line,
-        })
+        let (holders, (users, queue, line)) = (IdVec::new(model.graph().artifacts().len()), Default::default());
+        Some(Locks { held: rules.held, lease, hides, holders, users, queue, line })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {

@@ -1,10 +1,9 @@
 //! The boards that members see instead of the true one, which all follow its journal of changes.
 
-use crate::simulation::context::Context;
+use crate::simulation::api::{Context, World};
 use crate::simulation::mechanisms::coordination::handoffs::Handoffs;
 use crate::simulation::mechanisms::coordination::knowledge::Copies;
 use crate::simulation::mechanisms::coordination::split::BoardSplit;
-use crate::simulation::world::World;
 use crate::team::{AgentId, Board};
 use crate::workload::TaskId;
 

@@ -13,15 +13,12 @@
 
 use crate::engine::{IdVec, Purpose, Time, key_of};
 use crate::record::{Incident, IncidentKind, TaskEventKind};
-use crate::simulation::context::Context;
-use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::api::{Context, CoordinationEvent, Event, KernelEffect, Model};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::mechanisms::coordination::transport::expect_repair;
-use crate::simulation::model::Model;
-use crate::simulation::world::KernelEffect;
 use crate::team::failure::FailureDetector;
 use crate::team::network::BoardPlacement;
-use crate::team::{AgentId, Delivery, RunBy, Status};
+use crate::team::{AgentId, Delivery, RunBy};
 use crate::workload::TaskId;
 
 #[derive(Clone, Debug, Default)]
@@ -53,14 +50,9 @@ pub(super) struct Detector {
 
 impl Detector {
     pub(super) fn new(model: &Model<'_>, routes: &Routes) -> Option<Detector> {
-        let rules = model.scenario().mechanisms.failure.detector?;
-        Some(Detector {
-            rules,
-            seats: seats(model, routes),
-            agents: IdVec::new(model.agents()),
-            term: 0,
-            has_handover: false,
-        })
+        let rules = model.rules().failure.detector?;
+        let seats = seats(model, routes);
+        Some(Detector { rules, seats, agents: IdVec::new(model.agents()), term: 0, has_handover: false })
     }
 
     pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
@@ -75,7 +67,7 @@ impl Detector {
         self.rules.run_by == RunBy::Agents
             || self.rules.timeout <= self.rules.heartbeat
             || !model.scenario().extensions().crashes.is_empty()
-            || model.profiles().iter().any(|profile| profile.step_faults.crash.is_possible())
+            || model.has_fault(|it| it.crash_rate)
     }
 
     pub(super) fn has_handover(&self) -> bool {
@@ -163,7 +155,7 @@ impl Detector {
     /// Returns the latest arrival of a heartbeat since the previous look, or zero.
     fn last_heartbeat(&mut self, cx: &mut Context<'_>, routes: &Routes, agent: AgentId) -> Time {
         let (now, every, offline) = (cx.now(), self.rules.heartbeat.as_us(), self.agents[agent].offline);
-        let delivery = cx.model.scenario().mechanisms.network.delivery;
+        let delivery = cx.model.rules().network.delivery;
         let mut heard = self.agents[agent].arrivals.extract_if(.., |at| *at <= now).max().unwrap_or_default();
         let mut beat = now.as_us() / every;
         let considered = std::mem::replace(&mut self.agents[agent].beat, beat);
@@ -203,10 +195,10 @@ impl Detector {
             };
             let incident = Incident::new(kind, cx.model.harness(), cx.now());
             cx.observer.incident(&Incident { other: Some(agent), ..incident });
-            cx.defer(KernelEffect::TeamChanged);
+            cx.world.causes_changed = true;
         }
         // This happens at every look, because a task may have come back to a crashed agent.
-        let rules = cx.model.scenario().mechanisms.failure;
+        let rules = cx.model.rules().failure;
         let lacks_lead = is_silent && rules.failover && cx.world.team.lead == Some(agent);
         let successor = if lacks_lead { self.replace_lead(cx, agent) } else { None };
         if rules.reassign && cx.model.agents() > 1 {
@@ -216,7 +208,7 @@ impl Detector {
             }
             cx.defer(KernelEffect::Redeal);
         }
-        (cx.world.wait_sets.ready_signalled, cx.world.wait_sets.change_signalled) = (true, true);
+        cx.world.wait_sets.signal_all();
         successor
     }
 
@@ -230,7 +222,7 @@ impl Detector {
         take_tasks_of(cx, new);
         cx.world.wait_sets.ask_again(new);
         cx.world.wait_sets.ask_again(old);
-        cx.defer(KernelEffect::TeamChanged);
+        cx.world.causes_changed = true;
         Some(new)
     }
 }
@@ -273,8 +265,8 @@ fn arrival(
 /// Returns the first task numbered `from` or higher that an agent may hold.
 fn next_candidate(cx: &Context<'_>, agent: AgentId, from: u32) -> Option<TaskId> {
     // Claims belong to attempts, unless the agent forgets them or keeps them from call to call.
-    let profile = cx.model.profile(agent);
-    if profile.policy.is_some() || profile.attempt_faults.orphan.is_possible() || cx.world.dictated.is_some() {
+    let profile = cx.model.source(agent);
+    if profile.learned_policy.is_some() || profile.fallibility.orphan_rate > 0.0 || cx.world.dictated.is_some() {
         return ((from as usize) < cx.graph().len()).then_some(TaskId::new(from));
     }
     let owned = cx.world.team.board.owned_sparse(agent);
@@ -287,7 +279,7 @@ fn take_tasks_of(cx: &mut Context<'_>, agent: AgentId) {
     let mut from = 0;
     while let Some(task) = next_candidate(cx, agent, from) {
         from = task.get() + 1;
-        if holder(cx.world.team.board.status(task)) == Some(agent) {
+        if cx.world.team.board.status(task).holder() == Some(agent) {
             let incident = Incident::new(IncidentKind::Reassignment, cx.model.harness(), cx.now());
             cx.observer.incident(&Incident { task: Some(task), other: Some(agent), ..incident });
             revoke(cx, task);
@@ -297,17 +289,9 @@ fn take_tasks_of(cx: &mut Context<'_>, agent: AgentId) {
 
 /// Takes a task from its holder. Its version rises, so a reply that is still under way loses its claim.
 pub(super) fn revoke(cx: &mut Context<'_>, task: TaskId) {
-    if let Some(agent) = holder(cx.world.team.board.status(task)) {
+    if let Some(agent) = cx.world.team.board.status(task).holder() {
         cx.world.team.board.revoke(task);
-        (cx.world.wait_sets.ready_signalled, cx.world.wait_sets.change_signalled) = (true, true);
+        cx.world.wait_sets.signal_all();
         cx.emit(task, agent, TaskEventKind::Reclaimed);
-    }
-}
-
-/// Returns the agent that has a task.
-pub(in crate::simulation) fn holder(status: Status) -> Option<AgentId> {
-    match status {
-        Status::Assigned(agent) | Status::Claimed(agent) | Status::Orphaned(agent) => Some(agent),
-        Status::Pending | Status::Done => None,
     }
 }

@@ -5,9 +5,7 @@ use std::hash::{Hash, Hasher};
 
 use crate::engine::IdVec;
 use crate::record::WaitCause;
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
-use crate::simulation::world::{KernelEffect, World};
+use crate::simulation::api::{AttemptId, Context, KernelEffect, World};
 
 /// The messages of an attempt, in order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]

@@ -10,9 +10,7 @@ use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
 use crate::engine::Time;
-use crate::simulation::context::Context;
-use crate::simulation::event::Activity;
-use crate::simulation::model::Model;
+use crate::simulation::api::{Activity, Context, Model};
 use crate::team::{AgentId, Board, LocalState, Outbox, ProtocolCommand, ProtocolEvent, ProtocolMessage, RunBy, View};
 
 /// Events that may be handled without any call or at one instant, and how many more per pair of agents and per agent
@@ -30,7 +28,7 @@ struct Desk {
     before: Option<LocalState>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Handlers {
     /// The agents, then the harness.
     locals: Vec<LocalState>,
@@ -51,16 +49,8 @@ impl Handlers {
         // Room for the usual backlog, so that a warm run does not allocate.
         let room = (4 * (model.agents() + 1)).min(64);
         let desk = |_| Desk { inbox: Vec::with_capacity(room), reading: Vec::with_capacity(room), ..Desk::default() };
-        Some(Handlers {
-            locals: vec![LocalState::default(); model.agents() + 1],
-            desks: (0..desks).map(desk).collect(),
-            events: VecDeque::new(),
-            postponed: Vec::new(),
-            outbox: Outbox::default(),
-            idle_events: 0,
-            last_event: Time::ZERO,
-            is_violated: false,
-        })
+        let locals = vec![LocalState::default(); model.agents() + 1];
+        Some(Handlers { locals, desks: (0..desks).map(desk).collect(), ..Handlers::default() })
     }
 
     pub(super) fn reset(&mut self) {

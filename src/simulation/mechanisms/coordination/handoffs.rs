@@ -7,8 +7,7 @@ use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 
 use crate::engine::IdVec;
-use crate::simulation::context::Context;
-use crate::simulation::mechanisms::coordination::detector::holder;
+use crate::simulation::api::Context;
 use crate::simulation::mechanisms::coordination::knowledge::follower_of;
 use crate::team::{AgentId, Board, ProtocolMessage, Status, Topic};
 use crate::workload::TaskId;
@@ -95,7 +94,7 @@ impl Handoffs {
         }
         self.unreported.hash(key);
         if let Some(board) = self.lead_board() {
-            self.unreported.iter().for_each(|&task| holder(board.status(task)).hash(key));
+            self.unreported.iter().for_each(|&task| board.status(task).holder().hash(key));
         }
     }
 }

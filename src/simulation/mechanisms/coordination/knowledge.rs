@@ -15,11 +15,9 @@
 use std::collections::BTreeMap;
 
 use crate::engine::{IdVec, Purpose, Time, key_of};
-use crate::simulation::context::Context;
-use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::api::{Context, CoordinationEvent, Event, Model};
 use crate::simulation::mechanisms::coordination::letter::{Cargo, KnownCell};
 use crate::simulation::mechanisms::coordination::routes::Routes;
-use crate::simulation::model::Model;
 use crate::team::{AgentId, Board, Knowledge, ProtocolMessage, Topic, Topology};
 use crate::workload::TaskId;
 
@@ -31,7 +29,7 @@ struct BoardCopy {
     is_refresh_due: bool,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Copies {
     rule: Knowledge,
     of_agents: IdVec<AgentId, BoardCopy>,
@@ -45,7 +43,7 @@ pub(super) struct Copies {
 impl Copies {
     /// Returns `None` if everybody reads the true board.
     pub(super) fn new(model: &Model<'_>, board: &Board) -> Option<Copies> {
-        let rule = model.scenario().mechanisms.knowledge;
+        let rule = model.rules().knowledge;
         let copy = |_| BoardCopy {
             board: follower_of(board),
             stamps: IdVec::new(board.len()),
@@ -55,10 +53,7 @@ impl Copies {
         (rule != Knowledge::Shared).then(|| Copies {
             rule,
             of_agents: (0..model.agents()).map(copy).collect(),
-            truth: Vec::new(),
-            behind: BTreeMap::new(),
-            is_gossip_due: false,
-            gossip_rounds: 0,
+            ..Copies::default()
         })
     }
 
@@ -189,7 +184,7 @@ impl Copies {
     /// Returns the messages of a round of gossip: every agent's copy, for a random neighbour.
     pub(super) fn gossip(&self, cx: &Context<'_>, routes: &Routes) -> Vec<(AgentId, ProtocolMessage, Cargo)> {
         let round = self.gossip_rounds;
-        let is_mesh = cx.model.scenario().mechanisms.network.topology == Topology::Mesh;
+        let is_mesh = cx.model.rules().network.topology == Topology::Mesh;
         let letter = |from: AgentId| {
             let mut draws =
                 cx.world.keys.stream_nth(Purpose::Choice, const { key_of("gossip") } ^ u64::from(from), round.into());

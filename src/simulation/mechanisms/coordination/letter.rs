@@ -3,10 +3,8 @@
 use std::sync::Arc;
 
 use crate::engine::Time;
-use crate::record::{Incident, IncidentKind};
-use crate::record::{MessageStage, Transmission};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
+use crate::record::{Incident, IncidentKind, MessageStage, Transmission};
+use crate::simulation::api::{AttemptId, Context};
 use crate::team::{AgentId, Delivery, ProtocolMessage, TaskCell};
 use crate::workload::TaskId;
 
@@ -32,7 +30,7 @@ pub(super) enum Cargo {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(in crate::simulation) enum LetterKind {
+pub(crate) enum LetterKind {
     /// A message that its recipient reads.
     Mail,
     /// A message between the agents' processes. Nobody reads it, so it costs no tokens.
@@ -45,7 +43,7 @@ pub(in crate::simulation) enum LetterKind {
 
 /// How hard the sender of a notice tries.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(in crate::simulation) enum Guarantee {
+pub(crate) enum Guarantee {
     /// It is sent once, because the next one will replace it.
     BestEffort,
     /// It is sent until it arrives, and takes effect once.
@@ -54,7 +52,7 @@ pub(in crate::simulation) enum Guarantee {
 
 impl LetterKind {
     /// Returns the guarantee of such a letter, given that of the scenario.
-    pub(in crate::simulation) fn delivery(self, usual: Delivery) -> Delivery {
+    pub(crate) fn delivery(self, usual: Delivery) -> Delivery {
         match self {
             LetterKind::Notice(Guarantee::Reliable) => Delivery::ExactlyOnce,
             LetterKind::Notice(Guarantee::BestEffort) => Delivery::AtMostOnce,
@@ -64,13 +62,13 @@ impl LetterKind {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::simulation) struct Letter {
-    pub(in crate::simulation) kind: LetterKind,
-    pub(in crate::simulation) to: AgentId,
-    pub(in crate::simulation) message: ProtocolMessage,
-    pub(in crate::simulation) sent: Time,
+pub(crate) struct Letter {
+    pub(crate) kind: LetterKind,
+    pub(crate) to: AgentId,
+    pub(crate) message: ProtocolMessage,
+    pub(crate) sent: Time,
     /// Counts the letters in flight in the order in which they were sent.
-    pub(in crate::simulation) serial: u64,
+    pub(crate) serial: u64,
     pub(super) cargo: Cargo,
     /// For causal order: by recipient, the arrival of the last message that the sender knew of.
     pub(super) past: Option<Arc<[Time]>>,

@@ -2,18 +2,13 @@
 
 use std::ops::ControlFlow::{Break, Continue};
 
-use crate::record::{Incident, IncidentKind};
-use crate::record::{Message, StepKind, TaskEventKind};
-use crate::record::{MessageStage, Transmission};
-use crate::simulation::attempt::{Gate, Hold};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
+use crate::record::{Incident, IncidentKind, Message, MessageStage, StepKind, TaskEventKind, Transmission};
+use crate::simulation::api::{AttemptId, Context, Gate, Hold, KernelEffect};
 use crate::simulation::mechanisms::coordination::Coordination;
 use crate::simulation::mechanisms::coordination::detector::revoke;
 use crate::simulation::mechanisms::coordination::errands::Leg;
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::replicas::Replicas;
-use crate::simulation::world::KernelEffect;
 use crate::team::{AgentId, ClaimOutcome, Knowledge, ProtocolCommand, ProtocolMessage, Reports, Status, Topic};
 use crate::workload::TaskId;
 
@@ -95,7 +90,7 @@ impl Coordination {
 
     /// Makes the recipient of an assignment or a report wait for it, unless it hears everything by messages anyway.
     fn expect(&mut self, cx: &mut Context<'_>, to: AgentId, message: &ProtocolMessage, tasks: &[TaskId]) {
-        match (message.topic, cx.model.scenario().mechanisms.knowledge) {
+        match (message.topic, cx.model.rules().knowledge) {
             _ if cx.now() < self.reliable_until => {}
             (Topic::Assignment, Knowledge::Shared | Knowledge::Stale { .. } | Knowledge::Round) => {
                 self.boards.handoffs.expect_assignment(to, tasks);
@@ -158,9 +153,7 @@ impl Coordination {
     /// Tells the owners of dependent tasks that a task is done, if only the lead would hear of it. They got their tasks
     /// before the dependency was found or reopened.
     pub(super) fn tell_dependents(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
-        if cx.model.scenario().mechanisms.knowledge == Knowledge::MessagesOnly
-            && cx.model.spec().reports == Reports::Lead
-        {
+        if cx.model.rules().knowledge == Knowledge::MessagesOnly && cx.model.spec().reports == Reports::Lead {
             for &next in &cx.graph()[task].dependents {
                 if let Status::Assigned(owner) = cx.world.team.board.status(next)
                     && owner != agent

@@ -33,28 +33,25 @@ use std::hash::{Hash, Hasher};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{AttemptVerdict, Gate, Hold, Outcome};
-use crate::simulation::context::Context;
-use crate::simulation::event::{AttemptId, CoordinationEvent};
-use crate::simulation::model::Model;
-use crate::simulation::world::{KernelEffect, World};
+use crate::simulation::api::{
+    AttemptId, AttemptVerdict, Context, CoordinationEvent, Gate, Hold, KernelEffect, Model, Outcome, World,
+};
 use crate::team::network::BoardPlacement;
 use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Status, View, WaitFor};
 use crate::workload::TaskId;
 use boards::Boards;
 use detector::Detector;
-pub(in crate::simulation) use detector::holder;
 use errands::{Errands, Leg};
 use handlers::Handlers;
 use knowledge::Copies;
-pub(in crate::simulation) use letter::LetterKind;
+pub(crate) use letter::LetterKind;
 use placement::Contacts;
 use replicas::Replicas;
 use split::BoardSplit;
 use transport::Transport;
 
 #[derive(Clone)]
-pub(in crate::simulation) struct Coordination {
+pub(crate) struct Coordination {
     transport: Transport,
     boards: Boards,
     errands: Errands,
@@ -76,12 +73,12 @@ pub(in crate::simulation) struct Coordination {
 }
 
 impl Coordination {
-    pub(in crate::simulation) fn new(model: &Model<'_>, world: &World, samplers: &Samplers) -> Coordination {
+    pub(crate) fn new(model: &Model<'_>, world: &World, samplers: &Samplers) -> Coordination {
         let (transport, copies) = (Transport::new(model, samplers), Copies::new(model, &world.team.board));
         let (handlers, detector, replicas) =
             (Handlers::new(model), Detector::new(model, transport.routes()), Replicas::new(model));
 
-        let has_faults = model.profiles().iter().any(|profile| profile.message_faults.are_possible());
+        let has_faults = model.has_fault(|it| it.omission + it.equivocation);
         let reliable_until = if has_faults { Time::ZERO } else { transport.routes().perfect_until() };
         let may_suspect =
             detector.as_ref().is_some_and(|it| reliable_until < Time::MAX || it.may_miss_heartbeats(model));
@@ -99,7 +96,6 @@ impl Coordination {
             handlers,
             detector,
             replicas,
-
             commands: Vec::new(),
             granted: vec![Vec::new(); model.agents()],
         }
@@ -107,11 +103,8 @@ impl Coordination {
 
     /// Returns true if the hooks have to run from now on.
     pub(crate) fn activate(&mut self, now: Time) -> bool {
-        let is_due = now >= self.trivial_until;
-        if is_due {
-            self.is_active = true;
-        }
-        is_due
+        self.is_active = now >= self.trivial_until;
+        self.is_active
     }
 
     pub(crate) fn is_active(&self) -> bool {
@@ -119,11 +112,11 @@ impl Coordination {
     }
 
     /// Adopts the assignments that runs start with.
-    pub(in crate::simulation) fn on_deal(&mut self, world: &World) {
+    pub(crate) fn on_deal(&mut self, world: &World) {
         self.boards.copies.iter_mut().for_each(|copies| copies.on_deal(&world.team.board));
     }
 
-    pub(in crate::simulation) fn reset(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
         if cx.world.dictated.is_some() && self.detector.is_some() {
             // The explorer may suspect anybody.
             self.trivial_until = Time::ZERO;
@@ -161,7 +154,7 @@ impl Coordination {
     }
 
     #[inline(never)]
-    pub(in crate::simulation) fn fire(&mut self, cx: &mut Context<'_>, event: CoordinationEvent) {
+    pub(crate) fn fire(&mut self, cx: &mut Context<'_>, event: CoordinationEvent) {
         match event {
             CoordinationEvent::Delivery(slot) => self.transport.arrive(slot),
             CoordinationEvent::Loss(slot) => return self.transport.lose(cx, slot),
@@ -213,23 +206,23 @@ impl Coordination {
         let attempt = &cx.world.attempts[id];
         cx.world.team.suspects.contains(attempt.agent)
             && self.is_inaudible(cx.world, attempt.agent)
-            && (attempt.client.is_some() || cx.model.scenario().mechanisms.failure.reassign)
+            && (attempt.client.is_some() || cx.model.rules().failure.reassign)
     }
 
     /// Spreads the harness's changes and lets the protocol handle its events. Returns true if there were any events.
     #[inline(always)]
-    pub(in crate::simulation) fn settle(&mut self, cx: &mut Context<'_>) -> bool {
+    pub(crate) fn settle(&mut self, cx: &mut Context<'_>) -> bool {
         self.is_active && self.handle_events(cx)
     }
 
-    pub(in crate::simulation) fn begin_round(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn begin_round(&mut self, cx: &mut Context<'_>) {
         self.boards.publish(cx, None);
         self.boards.copies.iter_mut().for_each(|copies| copies.begin_round(cx));
     }
 
     /// Returns the team as a member sees it.
     #[inline(always)]
-    pub(in crate::simulation) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
+    pub(crate) fn view<'a>(&'a self, world: &'a World, member: AgentId) -> View<'a> {
         let mut view = View::of_all(member, &world.team);
         if self.is_active {
             std::hint::cold_path();
@@ -242,12 +235,12 @@ impl Coordination {
 
     /// Returns true if agents may see another board than the true one.
     #[inline]
-    pub(in crate::simulation) fn has_copies(&self) -> bool {
+    pub(crate) fn has_copies(&self) -> bool {
         self.boards.copies.is_some() || self.placement == BoardPlacement::Available
     }
 
     /// Returns true if an idle agent could work, or the run could end, once a message arrives.
-    pub(in crate::simulation) fn awaits_message(&self, world: &World, agent: AgentId) -> bool {
+    pub(crate) fn awaits_message(&self, world: &World, agent: AgentId) -> bool {
         let is_diverged = world.team.board.all_done() && !self.is_converged();
         if is_diverged || world.team.now < self.reliable_until {
             return is_diverged;
@@ -258,24 +251,24 @@ impl Coordination {
     }
 
     /// Returns true if all replicas agree.
-    pub(in crate::simulation) fn is_converged(&self) -> bool {
+    pub(crate) fn is_converged(&self) -> bool {
         self.replicas.as_ref().is_none_or(Replicas::is_converged) && self.boards.split.may_finish()
     }
 
     /// Returns true once the protocol has broken one of its own invariants, which ends the run.
     #[inline]
-    pub(in crate::simulation) fn is_violated(&self) -> bool {
+    pub(crate) fn is_violated(&self) -> bool {
         self.is_active && self.handlers.as_ref().is_some_and(Handlers::is_violated)
     }
 
     /// Lets a free agent read the protocol's messages. If that takes a call, returns how many messages the call writes.
-    pub(in crate::simulation) fn begin_discussion(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<u32> {
+    pub(crate) fn begin_discussion(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<u32> {
         self.handlers.as_mut()?.begin_discussion(cx, agent, self.boards.of(cx.world, agent))
     }
 
     /// Asks the protocol what a free agent does next.
     #[inline(always)]
-    pub(in crate::simulation) fn decide(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
+    pub(crate) fn decide(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Action {
         if self.is_active { self.decide_remotely(cx, agent) } else { self.ask(cx, agent) }
     }
 
@@ -314,7 +307,7 @@ impl Coordination {
         }
     }
 
-    pub(in crate::simulation) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+    pub(crate) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let agent = cx.world.attempts[id].agent;
         self.handlers.iter_mut().for_each(Handlers::note_step);
         if let Some(task) = cx.world.attempts[id].work() {
@@ -327,25 +320,19 @@ impl Coordination {
 
     /// Returns whether an attempt has read the update of a task, or `None` if there are no replicas.
     #[inline]
-    pub(in crate::simulation) fn has_seen(&self, id: AttemptId, task: TaskId) -> Option<bool> {
+    pub(crate) fn has_seen(&self, id: AttemptId, task: TaskId) -> Option<bool> {
         self.replicas.as_ref().map(|replicas| replicas.has_seen(id, task))
     }
 
-    pub(in crate::simulation) fn on_write(
-        &mut self,
-        cx: &mut Context<'_>,
-        agent: AgentId,
-        task: TaskId,
-        is_partial: bool,
-    ) {
+    pub(crate) fn on_write(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId, is_partial: bool) {
         self.replicas.iter_mut().for_each(|replicas| replicas.write(cx, agent, task, is_partial));
     }
 
-    pub(in crate::simulation) fn before_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+    pub(crate) fn before_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         self.run_errand(cx, id, Leg::Request)
     }
 
-    pub(in crate::simulation) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+    pub(crate) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let give_up = Hold::Finish(Outcome::Cancelled);
         self.run_errand(cx, id, Leg::Result)
             .map_break(|hold| if self.is_written_off(cx, id) { give_up } else { hold })?;
@@ -354,7 +341,7 @@ impl Coordination {
     }
 
     /// Commits an attempt that assigns tasks or answers messages.
-    pub(in crate::simulation) fn commit(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+    pub(crate) fn commit(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let agent = cx.world.attempts[id].agent;
         match (cx.world.attempts[id].kind, &mut self.handlers) {
             (StepKind::Assign, _) => self.assign(cx, id),
@@ -366,13 +353,7 @@ impl Coordination {
         }
     }
 
-    pub(in crate::simulation) fn on_verdict(
-        &mut self,
-        cx: &mut Context<'_>,
-        agent: AgentId,
-        task: TaskId,
-        verdict: AttemptVerdict,
-    ) {
+    pub(crate) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId, verdict: AttemptVerdict) {
         if verdict == AttemptVerdict::Rejected {
             self.report_rejection(cx, agent, task);
         }
@@ -380,7 +361,7 @@ impl Coordination {
             self.boards.split.on_lost(cx, agent, task);
             // A task that was given back stays taken in the eyes of those who only read messages.
             let is_free = cx.world.team.board.status(task) == Status::Pending;
-            if is_free && cx.model.scenario().mechanisms.knowledge == Knowledge::MessagesOnly {
+            if is_free && cx.model.rules().knowledge == Knowledge::MessagesOnly {
                 self.report(cx, agent, task);
             }
         }
@@ -391,7 +372,7 @@ impl Coordination {
         }
     }
 
-    pub(in crate::simulation) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+    pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let agent = cx.world.attempts[id].agent;
         if let Some(handlers) = &mut self.handlers {
             handlers.note_step();
@@ -406,11 +387,11 @@ impl Coordination {
         }
     }
 
-    pub(in crate::simulation) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+    pub(crate) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         self.detector.iter_mut().for_each(|detector| detector.on_crash(cx, agent));
     }
 
-    pub(in crate::simulation) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+    pub(crate) fn on_recover(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         self.detector.iter_mut().for_each(|detector| detector.on_recover(cx, agent));
         self.handlers.iter_mut().for_each(|handlers| handlers.on_recover(agent));
         if self.is_active {
@@ -419,16 +400,16 @@ impl Coordination {
     }
 
     /// Tells an agent the truth about a task and its dependencies.
-    pub(in crate::simulation) fn inform(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+    pub(crate) fn inform(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
         self.boards.publish(cx, None);
         self.boards.copies.iter_mut().for_each(|copies| copies.learn_about(cx, agent, task));
     }
 
-    pub(in crate::simulation) fn on_theft(&mut self, cx: &mut Context<'_>, thief: AgentId, _task: TaskId) {
+    pub(crate) fn on_theft(&mut self, cx: &mut Context<'_>, thief: AgentId) {
         self.boards.publish(cx, Some(thief));
     }
 
-    pub(in crate::simulation) fn on_dependency_found(&mut self, task: TaskId, on: TaskId) {
+    pub(crate) fn on_dependency_found(&mut self, task: TaskId, on: TaskId) {
         self.boards.copies.iter_mut().for_each(|copies| copies.find_dependency(task, on));
     }
 
@@ -438,12 +419,12 @@ impl Coordination {
     }
 
     /// Makes every message an event for the explorer to order.
-    pub(in crate::simulation) fn leave_to_explorer(&mut self) {
+    pub(crate) fn leave_to_explorer(&mut self) {
         self.transport.leave_to_explorer();
         (self.trivial_until, self.reliable_until) = (Time::ZERO, Time::ZERO);
     }
 
-    pub(in crate::simulation) fn transport(&self) -> &Transport {
+    pub(crate) fn transport(&self) -> &Transport {
         &self.transport
     }
 
@@ -454,7 +435,7 @@ impl Coordination {
     }
 
     /// Writes what decides the future of an explored run, except for the letters in flight.
-    pub(in crate::simulation) fn fingerprint(&self, world: &World, key: &mut impl Hasher) {
+    pub(crate) fn fingerprint(&self, world: &World, key: &mut impl Hasher) {
         self.errands.fingerprint(world, key);
         self.handlers.iter().for_each(|handlers| handlers.fingerprint(key));
         self.boards.handoffs.fingerprint(key);

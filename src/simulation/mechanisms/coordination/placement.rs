@@ -3,8 +3,8 @@
 //! Every attempt that changes the board waits for a message from it before the call, and sends one to commit. An agent
 //! that cannot reach the board starts nothing and commits nothing. The board stays consistent, and that agent stops.
 
+use crate::simulation::api::Model;
 use crate::simulation::mechanisms::coordination::transport::Transport;
-use crate::simulation::model::Model;
 use crate::team::AgentId;
 use crate::team::network::BoardPlacement;
 

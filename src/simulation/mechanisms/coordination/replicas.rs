@@ -5,9 +5,7 @@
 
 use crate::engine::{IdSet, IdVec, Purpose, Time, key_of};
 use crate::record::{Incident, IncidentKind};
-use crate::simulation::context::Context;
-use crate::simulation::event::{AttemptId, CoordinationEvent, Event};
-use crate::simulation::model::Model;
+use crate::simulation::api::{AttemptId, Context, CoordinationEvent, Event, Model};
 use crate::team::{AgentId, Consistency};
 use crate::workload::TaskId;
 
@@ -36,7 +34,7 @@ struct ReplicaSnapshot {
     missing: Vec<u32>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Replicas {
     every: Time,
     /// In ascending order of their serial numbers.
@@ -52,15 +50,7 @@ pub(super) struct Replicas {
 impl Replicas {
     pub(super) fn new(model: &Model<'_>) -> Option<Replicas> {
         let Consistency::Eventual { every } = model.scenario().consistency else { return None };
-        Some(Replicas {
-            every,
-            spreading: Vec::new(),
-            next: 0,
-            tasks: IdVec::new(model.graph().len()),
-            snapshots: IdVec::default(),
-            last_write: None,
-            is_exchange_due: false,
-        })
+        Some(Replicas { every, tasks: IdVec::new(model.graph().len()), ..Replicas::default() })
     }
 
     pub(super) fn reset(&mut self) {

@@ -6,7 +6,7 @@
 
 use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, Sampler, Samplers, Stream, Time};
-use crate::simulation::model::Model;
+use crate::simulation::api::Model;
 use crate::team::topology::Links;
 use crate::team::{AgentId, Delivery, Network};
 

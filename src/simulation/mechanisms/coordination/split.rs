@@ -5,9 +5,8 @@
 //! a later one on another side ends as a lost claim. Locks and review queues are not replicated.
 
 use crate::record::{Incident, IncidentKind};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
-use crate::simulation::mechanisms::coordination::detector::{holder, revoke};
+use crate::simulation::api::{AttemptId, Context};
+use crate::simulation::mechanisms::coordination::detector::revoke;
 use crate::simulation::mechanisms::coordination::transport::Transport;
 use crate::team::{AgentId, Board, SharedState, Status, TaskCell};
 use crate::workload::TaskId;
@@ -53,7 +52,7 @@ impl BoardSplit {
         }
         for task in TaskId::all(team.board.len()) {
             let gives_up = |agent| !is_here(&agent) || team.lead == Some(agent) && !cx.world.is_under_way(agent, task);
-            if holder(team.board.status(task)).is_some_and(gives_up) {
+            if team.board.status(task).holder().is_some_and(gives_up) {
                 set_status(&mut team.board, task, Status::Pending);
             }
         }
@@ -121,8 +120,8 @@ impl BoardSplit {
         let Some(replica) = self.replica(agent).filter(|_| cx.world.attempts[id].work().is_some()) else { return };
         for index in 0..cx.world.attempts[id].tasks.len() {
             let task = cx.world.attempts[id].tasks[index].task;
-            if replica.status(task) == Status::Pending || holder(replica.status(task)) == Some(agent) {
-                if holder(cx.world.team.board.status(task)) != Some(agent) {
+            if replica.status(task) == Status::Pending || replica.status(task).holder() == Some(agent) {
+                if cx.world.team.board.status(task).holder() != Some(agent) {
                     revoke(cx, task);
                 }
                 cx.world.attempts[id].tasks[index].seen = cx.world.team.board.version(task);

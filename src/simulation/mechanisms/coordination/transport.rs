@@ -7,14 +7,12 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use crate::engine::rng::Bernoulli;
 use crate::engine::{Digest, Purpose, Samplers, Slab, Stream, Time, key_of};
-use crate::record::MessageStage;
-use crate::record::{IncidentKind, Message};
-use crate::simulation::context::Context;
-use crate::simulation::event::{CoordinationEvent, Event, LetterId};
+use crate::record::{IncidentKind, Message, MessageStage};
+use crate::simulation::api::{Context, CoordinationEvent, Event, LetterId, Model};
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::routes::Routes;
-use crate::simulation::model::Model;
 use crate::team::network::BoardPlacement;
 use crate::team::{AgentId, MessageOrder, ProtocolMessage};
 
@@ -34,7 +32,7 @@ enum Timing {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::simulation) struct Transport {
+pub(crate) struct Transport {
     routes: Arc<Routes>,
     timing: Timing,
     order: MessageOrder,
@@ -55,7 +53,7 @@ pub(in crate::simulation) struct Transport {
 
 impl Transport {
     pub(super) fn new(model: &Model<'_>, samplers: &Samplers) -> Transport {
-        let (network, members) = (&model.scenario().mechanisms.network, model.agents() + 1);
+        let (network, members) = (&model.rules().network, model.agents() + 1);
         let routes = Routes::new(model, samplers);
         let is_intact = routes.is_intact();
         let is_instant = network.is_perfect() && is_intact;
@@ -104,7 +102,7 @@ impl Transport {
     }
 
     /// Returns true if two members cannot reach each other since the latest change of the network.
-    pub(in crate::simulation) fn separates(&self, one: AgentId, other: AgentId) -> bool {
+    pub(crate) fn separates(&self, one: AgentId, other: AgentId) -> bool {
         self.routes.separated_until(one, other, self.epoch).is_some()
     }
 
@@ -121,7 +119,7 @@ impl Transport {
         &self.routes
     }
 
-    pub(in crate::simulation) fn letter(&self, slot: LetterId) -> Option<&Letter> {
+    pub(crate) fn letter(&self, slot: LetterId) -> Option<&Letter> {
         self.in_flight[slot].as_ref()
     }
 
@@ -205,7 +203,7 @@ impl Transport {
             Timing::Explorer => return letter.lose(cx),
             Timing::Routes => {}
         }
-        let delivery = letter.kind.delivery(cx.model.scenario().mechanisms.network.delivery);
+        let delivery = letter.kind.delivery(cx.model.rules().network.delivery);
         let draws =
             if self.routes.is_random() { self.draws(cx, letter.to, &letter.message, 0) } else { Stream::default() };
         let Some(mut arrival) = self.routes.arrival(ends, now, delivery, draws) else {
@@ -311,8 +309,8 @@ impl Transport {
         if message.from == cx.model.harness() || self.timing == Timing::Explorer {
             return false;
         }
-        let faults = cx.model.profile(message.from).message_faults;
-        let rate = if fault == Fault::Omission { faults.omission } else { faults.equivocation };
+        let faults = &cx.model.source(message.from).fallibility;
+        let rate = Bernoulli::new(if fault == Fault::Omission { faults.omission } else { faults.equivocation });
         rate.is_possible()
             && rate.sample_at(self.draws(cx, AgentId::MAX, message, const { key_of("message fault") }), fault as u64)
     }
@@ -342,6 +340,6 @@ pub(super) fn expect_repair(cx: &mut Context<'_>, at: Option<Time>) {
 
 /// Equivocators all lie to the second half of the honest agents, which is the worst case for a vote.
 fn is_lied_to(cx: &Context<'_>, to: AgentId) -> bool {
-    let honest = cx.agents().filter(|&agent| !cx.model.profile(agent).message_faults.equivocation.is_possible());
+    let honest = cx.agents().filter(|&agent| cx.model.source(agent).fallibility.equivocation == 0.0);
     honest.clone().skip(honest.count() / 2).any(|agent| agent == to)
 }

@@ -2,9 +2,7 @@
 
 use crate::engine::{IdVec, Samplers};
 use crate::record::IncidentKind;
-use crate::simulation::attempt::AttemptVerdict;
-use crate::simulation::context::Context;
-use crate::simulation::model::Model;
+use crate::simulation::api::{AttemptVerdict, Context, Model};
 use crate::team::AgentId;
 use crate::team::failure::CircuitBreaker;
 
@@ -16,7 +14,7 @@ pub(crate) struct Breaker {
 
 impl Breaker {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        Some(Breaker { rules: model.scenario().mechanisms.failure.breaker?, failures: IdVec::new(model.agents()) })
+        Some(Breaker { rules: model.rules().failure.breaker?, failures: IdVec::new(model.agents()) })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {

@@ -2,10 +2,7 @@
 
 use crate::engine::{IdVec, Samplers, Time};
 use crate::record::TimeSplit;
-use crate::simulation::attempt::AttemptVerdict;
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
-use crate::simulation::model::Model;
+use crate::simulation::api::{AttemptId, AttemptVerdict, Context, Model};
 use crate::team::Status;
 use crate::workload::TaskId;
 
@@ -24,7 +21,7 @@ pub(crate) struct Checkpoints {
 impl Checkpoints {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         Some(Checkpoints {
-            every: model.scenario().mechanisms.failure.checkpoint?,
+            every: model.rules().failure.checkpoint?,
             cost: model.scenario().extensions().checkpoint_cost,
             saved: IdVec::new(model.graph().len()),
             full: IdVec::new(model.graph().len()),

@@ -3,15 +3,11 @@
 
 use crate::engine::{IdSet, IdVec, Samplers, Time};
 use crate::record::IncidentKind;
-use crate::simulation::attempt::Outcome;
-use crate::simulation::context::Context;
-use crate::simulation::event::{AttemptId, Timer};
-use crate::simulation::model::Model;
-use crate::simulation::world::KernelEffect;
+use crate::simulation::api::{AttemptId, Context, KernelEffect, Model, Outcome, Timer};
 use crate::team::{AgentId, Board, Status};
 use crate::workload::TaskId;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Hedging {
     /// An attempt is late after this multiple of its expected time.
     multiple: f64,
@@ -27,15 +23,9 @@ pub(crate) struct Hedging {
 
 impl Hedging {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        let multiple = model.scenario().mechanisms.failure.hedge.filter(|_| !model.has_rounds())?;
-        Some(Hedging {
-            multiple,
-            deadlines: IdVec::default(),
-            tie: 0,
-            late: Vec::new(),
-            active: IdVec::new(model.graph().len()),
-            hedged: IdSet::empty(model.graph().len()),
-        })
+        let multiple = model.rules().failure.hedge.filter(|_| !model.has_rounds())?;
+        let tasks = model.graph().len();
+        Some(Hedging { multiple, active: IdVec::new(tasks), hedged: IdSet::empty(tasks), ..Hedging::default() })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {

@@ -8,7 +8,7 @@ use crate::workload::TaskId;
 const REMEMBERED: usize = 64;
 
 /// Memory of an agent with a learned policy.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Memory {
     /// Tasks whose files it has written, that it has asked for, that it has finished.
     pub(super) begun: IdSet<TaskId>,
@@ -26,7 +26,7 @@ pub(super) struct Memory {
     pub(super) last: Option<u32>,
     pub(super) idle: u16,
     /// Tokens and messages of its latest calls, newest at `calls - 1`.
-    pub(super) window: [(u32, u16); REMEMBERED],
+    window: Vec<(u32, u16)>,
     /// Tokens of all its calls.
     pub(super) history: f64,
     pub(super) calls: usize,
@@ -34,33 +34,16 @@ pub(super) struct Memory {
 
 impl Memory {
     pub(super) fn new(tasks: usize) -> Memory {
-        Memory {
-            begun: IdSet::empty(tasks),
-            asked: IdSet::empty(tasks),
-            finished: IdSet::empty(tasks),
-            has_finished: 0,
-            trajectory: 0,
-            is_copy: false,
-            team_effect: 0.0,
-            run_deviation: 0.0,
-            last: None,
-            idle: 0,
-            window: [(0, 0); REMEMBERED],
-            history: 0.0,
-            calls: 0,
-        }
+        let [begun, asked, finished] = [tasks; 3].map(IdSet::empty);
+        Memory { begun, asked, finished, window: vec![(0, 0); REMEMBERED], ..Memory::default() }
     }
 
     pub(super) fn clear(&mut self, trajectory: u32) {
         self.begun.clear();
         self.asked.clear();
         self.finished.clear();
-        self.has_finished = 0;
-        self.trajectory = trajectory;
-        self.last = None;
-        self.idle = 0;
-        self.history = 0.0;
-        self.calls = 0;
+        (self.trajectory, self.last) = (trajectory, None);
+        (self.has_finished, self.idle, self.history, self.calls) = (0, 0, 0.0, 0);
     }
 
     /// Logarithm of the factor by which calls take longer than in the recorded run that this one is like. The factor has

@@ -2,19 +2,20 @@
 //! plans and sizes a call. It is committed like any other, so claims, consistency, resources and faults all apply.
 
 mod memory;
+mod plan;
+mod policy;
 
 use std::ops::ControlFlow::{Break, Continue};
+use std::sync::Arc;
 
 use crate::engine::{IdSet, IdVec, Purpose, Samplers, Time, math, rng};
 use crate::record::{StepKind, TaskEventKind, TestRun, TimeSplit, WaitCause};
-use crate::simulation::attempt::{Conflict, Gate, Hold, Outcome, PlannedTask};
-use crate::simulation::compiled_policy::{PlannedCall, completes_truncated, sum};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
-use crate::simulation::model::Model;
+use crate::simulation::api::{AttemptId, Conflict, Context, Gate, Hold, Model, Outcome, PlannedTask};
 use crate::team::{AgentId, CallModel, Observation, RecordedCall, Status, TASK_CLASSES, TaskClass};
 use crate::workload::{ArtifactId, TaskId};
 use memory::Memory;
+use plan::{PlannedCall, completes_truncated, sum};
+use policy::CompiledPolicy;
 
 /// Entities of [`Purpose::RandomEffect`]: an agent's trajectory, its team's, and what followers of one call share.
 const TRAJECTORY_ENTITY: u64 = 3 << 40;
@@ -25,8 +26,10 @@ const RESIDUAL: u64 = 0;
 const TESTS: u64 = 1;
 const OTHER_RESIDUAL: u64 = 2;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct LearnedAgents {
+    /// By profile.
+    policies: Arc<[Option<CompiledPolicy>]>,
     memories: IdVec<AgentId, Memory>,
     plans: IdVec<AttemptId, CallPlan>,
     /// No reply is processed while tests run.
@@ -52,13 +55,15 @@ struct CallPlan {
 impl LearnedAgents {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let graph = model.graph();
-        model.profiles().iter().any(|profile| profile.policy.is_some()).then(|| LearnedAgents {
+        let compile = |it| CompiledPolicy::new(it, graph, model.assigns_tasks(), model.agents());
+        let policies: Vec<_> = model.sources().map(|it| it.learned_policy.as_deref().and_then(compile)).collect();
+        policies.iter().any(Option::is_some).then(|| LearnedAgents {
+            policies: policies.into(),
             memories: (0..model.agents()).map(|_| Memory::new(graph.len())).collect(),
-            plans: IdVec::default(),
-            tests_until: Time::ZERO,
             written: IdSet::empty(graph.artifacts().len()),
             by_class: std::array::from_fn(|_| Vec::with_capacity(graph.len())),
             done: Vec::with_capacity(graph.len()),
+            ..Self::default()
         })
     }
 
@@ -69,7 +74,7 @@ impl LearnedAgents {
         self.plans.fill(CallPlan::default());
         let team = cx.world.keys.stream(Purpose::RandomEffect, TEAM_TRAJECTORY);
         for agent in cx.agents() {
-            let Some(policy) = &cx.model.profile(agent).policy else { continue };
+            let Some(policy) = &self.policies[cx.model.profile_index(agent)] else { continue };
             let own = cx.world.keys.stream(Purpose::RandomEffect, TRAJECTORY_ENTITY + u64::from(agent));
             let (of_team, members) = policy.member(team.nth(0), agent.get());
             // A recorded team is followed as a team. Of solo runs each agent follows one, in the style of the first.
@@ -82,6 +87,11 @@ impl LearnedAgents {
             memory.team_effect = policy.run_effect(of_team);
             memory.run_deviation = math::normal_quantile(rng::open_unit(team.nth(1)));
         }
+    }
+
+    /// Returns true if an agent follows a learned policy. A lead follows its protocol.
+    pub(crate) fn controls(&self, cx: &Context<'_>, agent: AgentId) -> bool {
+        cx.world.team.lead != Some(agent) && self.policies[cx.model.profile_index(agent)].is_some()
     }
 
     pub(crate) fn has_planned(&self, cx: &Context<'_>, id: AttemptId) -> bool {
@@ -118,21 +128,15 @@ impl LearnedAgents {
         }
         let count = |list: &Vec<TaskId>| u16::try_from(list.len()).unwrap_or(u16::MAX);
         let (tasks, done_begun) = (self.by_class.each_ref().map(count), count(&self.done));
-        Observation {
-            tasks,
-            done_begun,
-            total,
-            is_first: memory.calls == 0,
-            idle: memory.idle,
-            finished: memory.has_finished,
-        }
+        let Memory { idle, calls, has_finished: finished, .. } = *memory;
+        Observation { tasks, done_begun, total, is_first: calls == 0, idle, finished }
     }
 
     /// Selects the recorded call that fits best, and maps it to the tasks at hand.
     pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let (agent, draws) = (cx.world.attempts[id].agent, cx.attempt_draws(Purpose::Choice, id));
-        let Some(policy) = &cx.model.profile(agent).policy else { return };
         let observation = self.observe(cx, agent);
+        let Some(policy) = &self.policies[cx.model.profile_index(agent)] else { return };
         let memory = &self.memories[agent];
         let row = policy.select(&observation, (memory.trajectory, memory.last), cx.model.assigns_tasks(), draws);
         let recorded = &policy.rows[row].recorded_call;
@@ -161,7 +165,7 @@ impl LearnedAgents {
     #[inline(never)]
     pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<f64> {
         let (agent, draws, graph) = (cx.world.attempts[id].agent, cx.attempt_draws(Purpose::Choice, id), cx.graph());
-        let policy = cx.model.profile(agent).policy.as_ref().filter(|_| self.has_planned(cx, id))?;
+        let policy = self.policies[cx.model.profile_index(agent)].as_ref().filter(|_| self.has_planned(cx, id))?;
         let (attempt, plan, memory) = (&mut cx.world.attempts[id], &self.plans[id], &mut self.memories[agent]);
         attempt.ordinal = attempt.work().map_or(0, |task| cx.world.team.board.start(task).1);
         let (row, has_teammates) = (&policy.rows[plan.row], cx.model.agents() > 1);
@@ -189,10 +193,8 @@ impl LearnedAgents {
             (memory.input_tokens(call_model).round() as u32, output.round() as u32);
         bill.cached_tokens = cx.model.profile(agent).cached(bill.input_tokens);
         memory.last = Some(plan.row as u32);
-        memory.remember(
-            call_model.board_tokens + output + f64::from(recorded.tests) * call_model.test_tokens,
-            2 + recorded.tests,
-        );
+        let added = call_model.board_tokens + output + f64::from(recorded.tests) * call_model.test_tokens;
+        memory.remember(added, 2 + recorded.tests);
         let latency_s = expected_s * math::exp(log_residual + run_effect);
         // A latency that was recorded is always possible.
         Some(call_model.possible_s(latency_s).max(latency_s.min(recorded.latency_s)) * 1e6)
@@ -245,12 +247,8 @@ impl LearnedAgents {
             cx.emit_write(id, ArtifactId::new(cx.graph().artifacts().len() as u32 + file));
         }
         if call.tests > Time::ZERO {
-            cx.observer.test(&TestRun {
-                agent,
-                start: call.taken_up.unwrap_or(now),
-                end: now,
-                has_failed: call.has_failed,
-            });
+            let start = call.taken_up.unwrap_or(now);
+            cx.observer.test(&TestRun { agent, start, end: now, has_failed: call.has_failed });
         }
         let (attempt, memory, mut creates) = (&cx.world.attempts[id], &mut self.memories[agent], false);
         for planned in &attempt.tasks {
@@ -307,9 +305,4 @@ fn latency_ratio(recorded: &RecordedCall, call_model: &CallModel, files: f64, is
     let distinct = (sum(&recorded.writes) + recorded.rewrites + recorded.other_files).max(1);
     let once = f64::from(recorded.files).max(1.0) / f64::from(distinct);
     call_model.typical_s(files * once.max(1.0)) / call_model.typical_s(f64::from(recorded.files))
-}
-
-/// Returns true if an agent follows a learned policy. A lead follows its protocol.
-pub(super) fn controls(cx: &Context<'_>, agent: AgentId) -> bool {
-    cx.world.team.lead != Some(agent) && cx.model.profile(agent).policy.is_some()
 }

@@ -12,12 +12,10 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{IdVec, Samplers};
 use crate::record::{IncidentKind, StepKind};
-use crate::simulation::attempt::{Attempt, Gate, Hold, Intent, Outcome, PlannedTask, Stage};
-use crate::simulation::context::{Context, draw};
-use crate::simulation::event::AttemptId;
-use crate::simulation::model::Model;
-use crate::simulation::sizing::{self, Size};
-use crate::simulation::world::{KernelEffect, World};
+use crate::simulation::api::{
+    Attempt, AttemptId, Context, Gate, Hold, Intent, KernelEffect, Model, Outcome, PlannedTask, Size, Stage, World,
+    draw, size_work,
+};
 use crate::team::{AgentId, Agreement, QualityControl, Status, Verification, VerifiedAt, Verifier};
 use crate::workload::TaskId;
 use quality::QualityState;
@@ -48,7 +46,7 @@ struct PanelRole {
 
 impl Panels {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        let rules = &model.scenario().mechanisms;
+        let rules = model.rules();
         let quality = (rules.quality != QualityControl::default()).then(|| QualityState::new(model.graph()));
         let has_votes = rules.agreement != Agreement::default();
         let (seats, roles, votes) = Default::default();
@@ -73,8 +71,9 @@ impl Panels {
     /// Turns a blank attempt into a call for a panel.
     #[inline(always)]
     pub(crate) fn join(&mut self, cx: &mut Context<'_>, panel: PanelId, id: AttemptId) {
-        let (attempt, Request { duty, task, author, .. }) = (&mut cx.world.attempts[id], self.seats[panel].request);
-        self.seats[panel].members.push((attempt.agent, Some(id)));
+        let (attempt, Request { duty, task, author, .. }) =
+            (&mut cx.world.attempts[id], self.seats.panels[panel].request);
+        self.seats.panels[panel].members.push((attempt.agent, Some(id)));
         self.seats.vacant -= 1;
         *self.roles.entry(id) = PanelRole { panel: Some(panel), ..PanelRole::default() };
         (attempt.kind, attempt.task, attempt.client) = (StepKind::Review, task, Some(author));
@@ -89,19 +88,19 @@ impl Panels {
     /// Sizes a review, or adds the author's own check to its work.
     #[inline(always)]
     pub(crate) fn resize(&self, cx: &Context<'_>, id: AttemptId, mut size: Size) -> Size {
-        let Some(rules) = &cx.model.scenario().mechanisms.quality.verification else { return size };
+        let Some(rules) = &cx.model.rules().quality.verification else { return size };
         let (attempt, share) = (&cx.world.attempts[id], |tokens: u32| (f64::from(tokens) * rules.cost) as u32);
         if attempt.kind == StepKind::Work && rules.by == Verifier::Author && rules.at == VerifiedAt::Each {
             size.call_us *= 1.0 + rules.cost;
             size.output_tokens = size.output_tokens.saturating_add(share(size.output_tokens));
         } else if let Some(panel) = attempt.client.and_then(|_| self.roles[id].panel)
-            && let Request { duty: Duty::Review, task, subject, .. } = self.seats[panel].request
+            && let Request { duty: Duty::Review, task, subject, .. } = self.seats.panels[panel].request
         {
             // A review is a share of what the work would have cost the reviewer.
             let (subject, alone) =
                 (subject.map(|id| &cx.world.attempts[id]), [PlannedTask { task, ..PlannedTask::default() }]);
             let (tasks, ordinal) = subject.map_or((&alone[..], 0), |subject| (&subject.tasks[..], subject.ordinal));
-            let work = sizing::work(cx, attempt.agent, tasks, ordinal, 1.0, 0);
+            let work = size_work(cx, attempt.agent, tasks, ordinal, 1.0, 0);
             (size.call_us, size.tool_us) = (work.call_us * rules.cost, work.tool_us * rules.cost);
             size.output_tokens = share(work.output_tokens);
         }
@@ -114,10 +113,10 @@ impl Panels {
         let Attempt { agent: author, task, kind, client: None, .. } = cx.world.attempts[id] else { return };
         *self.roles.entry(id) = PanelRole::default();
         if self.has_votes && kind == StepKind::Work {
-            let (seats, eligible) = (cx.model.scenario().mechanisms.agreement.of, Eligible::Able);
+            let (seats, eligible) = (cx.model.rules().agreement.of, Eligible::Able);
             let panel =
                 self.seats.open(Request { duty: Duty::Answer, task, author, subject: Some(id), eligible, seats });
-            self.seats[panel].members.push((author, None));
+            self.seats.panels[panel].members.push((author, None));
             self.seats.vacant -= 1;
             self.roles[id].panel = Some(panel);
         }
@@ -156,7 +155,7 @@ impl Panels {
             self.outvoted = (!is_right).then_some(cx.world.attempts[id].task);
         }
         let Some(panel) = std::mem::take(&mut self.roles[id]).panel else { return };
-        let members = &mut self.seats[panel].members;
+        let members = &mut self.seats.panels[panel].members;
         match members.iter().position(|member| member.1 == Some(id)) {
             // The work under discussion is gone.
             None => self.dissolve(cx, panel),
@@ -173,7 +172,7 @@ impl Panels {
 
     /// Takes note of a member's reply, and lets the subject move on if that settles the matter.
     fn hear(&mut self, cx: &mut Context<'_>, number: PanelId, id: AttemptId) {
-        let (panel, agent) = (&mut self.seats[number], cx.world.attempts[id].agent);
+        let (panel, agent) = (&mut self.seats.panels[number], cx.world.attempts[id].agent);
         let Request { duty, task, subject, seats, .. } = panel.request;
         let vote = match duty {
             Duty::Review if panel.members.iter().filter(|member| member.1.is_none()).count() < seats as usize => return,
@@ -205,7 +204,7 @@ impl Panels {
     /// Closes a panel and stops the calls for it.
     fn dissolve(&mut self, cx: &mut Context<'_>, number: PanelId) {
         self.seats.close(number);
-        let panel = &mut self.seats[number];
+        let panel = &mut self.seats.panels[number];
         panel.members.sort_unstable();
         for (agent, id) in panel.members.iter().filter_map(|&(agent, id)| Some((agent, id?))) {
             self.roles[id].panel = None;
@@ -278,7 +277,7 @@ impl Panels {
 
     /// Returns the attempt whose fate a review or an answer helps to decide.
     pub(crate) fn subject(&self, id: AttemptId) -> Option<AttemptId> {
-        self.seats[self.roles[id].panel?].request.subject
+        self.seats.panels[self.roles[id].panel?].request.subject
     }
 
     /// Panics if a panel refers to an attempt that is gone.
@@ -315,7 +314,7 @@ impl Panels {
 
 #[inline(always)]
 fn verification<'a>(cx: &Context<'a>, at: VerifiedAt) -> Option<&'a Verification> {
-    cx.model.scenario().mechanisms.quality.verification.as_ref().filter(|rules| rules.at == at)
+    cx.model.rules().quality.verification.as_ref().filter(|rules| rules.at == at)
 }
 
 #[inline(always)]

@@ -5,7 +5,7 @@
 use crate::engine::rng::Bernoulli;
 use crate::engine::{IdVec, Purpose, key_of};
 use crate::record::IncidentKind;
-use crate::simulation::context::Context;
+use crate::simulation::api::Context;
 use crate::team::{AgentId, Status, Verification};
 use crate::workload::{TaskGraph, TaskId};
 
@@ -116,5 +116,5 @@ fn is_wrong(cx: &Context<'_>, task: TaskId) -> bool {
 fn spreads(cx: &Context<'_>, from: TaskId, to: TaskId) -> bool {
     let salt = cx.graph()[from].key.rotate_left(1) ^ const { key_of("propagation") };
     let draws = cx.task_draws(Purpose::Fault, to, salt, cx.world.tasks[to].attempts);
-    Bernoulli::new(cx.model.scenario().mechanisms.quality.propagation).sample_at(draws, 0)
+    Bernoulli::new(cx.model.rules().quality.propagation).sample_at(draws, 0)
 }

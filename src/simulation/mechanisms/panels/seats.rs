@@ -1,11 +1,9 @@
 //! Who may sit on which panel. An idle agent joins the oldest panel that wants it.
 
 use std::collections::VecDeque;
-use std::ops::{Index, IndexMut};
 
 use crate::engine::{Slab, id};
-use crate::simulation::event::AttemptId;
-use crate::simulation::world::World;
+use crate::simulation::api::{AttemptId, World};
 use crate::team::AgentId;
 use crate::workload::TaskId;
 
@@ -112,7 +110,7 @@ impl Panel {
 /// The open panels.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seats {
-    panels: Slab<PanelId, Panel>,
+    pub(super) panels: Slab<PanelId, Panel>,
     /// Oldest first: the panels for anybody, for the lead, and for each author. Nobody looks through another's backlog.
     lanes: Vec<VecDeque<PanelId>>,
     opened: u64,
@@ -166,24 +164,10 @@ impl Seats {
     fn search(&self, world: &World, agent: AgentId, lane: usize, oldest: &mut Option<PanelId>) {
         for place in 0..self.lanes[lane].len() {
             let id = self.lanes[lane][place];
-            if self[id].wants(world, agent) {
-                return *oldest = oldest.filter(|&other| self[other].serial < self[id].serial).or(Some(id));
+            if self.panels[id].wants(world, agent) {
+                return *oldest =
+                    oldest.filter(|&other| self.panels[other].serial < self.panels[id].serial).or(Some(id));
             }
         }
-    }
-}
-
-impl Index<PanelId> for Seats {
-    type Output = Panel;
-    #[inline(always)]
-    fn index(&self, id: PanelId) -> &Panel {
-        &self.panels[id]
-    }
-}
-
-impl IndexMut<PanelId> for Seats {
-    #[inline(always)]
-    fn index_mut(&mut self, id: PanelId) -> &mut Panel {
-        &mut self.panels[id]
     }
 }

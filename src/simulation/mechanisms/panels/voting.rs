@@ -3,11 +3,9 @@
 use crate::engine::rng::unit;
 use crate::engine::{Purpose, Stream, key_of};
 use crate::scaling::voting;
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
+use crate::simulation::api::{AttemptId, Context, Dictated};
 use crate::simulation::mechanisms::panels::seats::Panel;
 use crate::simulation::mechanisms::panels::tally::{Tally, tally};
-use crate::simulation::world::Dictated;
 use crate::team::{AgentId, CorrelatedBy, ErrorCorrelation};
 use crate::workload::TaskId;
 
@@ -21,7 +19,7 @@ const JUDGED: u64 = 1;
 
 /// Adds the answer of an attempt to a panel and counts the votes, using `votes` as a buffer.
 pub(super) fn cast(cx: &Context<'_>, panel: &mut Panel, id: AttemptId, votes: &mut Vec<u32>) -> Tally {
-    let rules = &cx.model.scenario().mechanisms.agreement;
+    let rules = &cx.model.rules().agreement;
     panel.answers.push((cx.model.profile_index(cx.world.attempts[id].agent), draw_answer(cx, panel, id)));
     votes.clear();
     votes.resize(rules.options as usize + 1, 0);
@@ -45,8 +43,7 @@ fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
     if let Some(dictated) = cx.world.dictated {
         return usize::from(dictated == Dictated::Wrong);
     }
-    let (rules, attempt, task) =
-        (&cx.model.scenario().mechanisms.agreement, &cx.world.attempts[id], panel.request.task);
+    let (rules, attempt, task) = (&cx.model.rules().agreement, &cx.world.attempts[id], panel.request.task);
     let (p, profile) = (accuracy(cx, task, attempt.agent), cx.model.profile_index(attempt.agent));
     let own = cx.task_draws(Purpose::Fault, task, const { key_of("answer") }, attempt.ordinal);
     let salt = const { key_of("common answer") } ^ (profile as u64).rotate_left(32);
@@ -69,11 +66,11 @@ fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
 
 /// Returns the probability that an agent answers a task correctly.
 fn accuracy(cx: &Context<'_>, task: TaskId, agent: AgentId) -> f64 {
-    match cx.model.scenario().mechanisms.agreement.difficulty {
+    match cx.model.rules().agreement.difficulty {
         Some(mix) if unit(cx.task_draws(Purpose::Fault, task, const { key_of("difficulty") }, 0).nth(0)) < mix.easy => {
             mix.p_easy
         }
         Some(mix) => mix.p_hard,
-        None => 1.0 - cx.model.team()[agent.index()].profile.fallibility.error_rate,
+        None => 1.0 - cx.model.source(agent).fallibility.error_rate,
     }
 }

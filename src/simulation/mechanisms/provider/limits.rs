@@ -8,12 +8,9 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{IdVec, Purpose, Time};
 use crate::record::WaitCause;
-use crate::simulation::attempt::{Gate, Hold};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
+use crate::simulation::api::{AttemptId, Context, Gate, Hold, Model};
 use crate::simulation::mechanisms::pool::{Pool, SHARE};
 use crate::simulation::mechanisms::provider::allowance::Allowance;
-use crate::simulation::model::Model;
 use crate::team::provider::CountedTokens;
 use crate::team::{AgentId, CountedUse, LimitScope, WhenLimited};
 
@@ -64,7 +61,7 @@ impl LimitSet {
     /// Returns the rate limits and quotas that the client waits for, or those that the provider enforces with a 429.
     pub(super) fn rates(model: &Model<'_>, kind: WhenLimited) -> Option<LimitSet> {
         let mut set = LimitSet { limiters: Vec::new(), of_agent: IdVec::new(model.agents()) };
-        let mut limits: Vec<_> = model.scenario().mechanisms.provider.limits.iter().enumerate().collect();
+        let mut limits: Vec<_> = model.rules().provider.limits.iter().enumerate().collect();
         limits.sort_by_key(|(_, limit)| (limit.scope != LimitScope::Agent, limit.model.is_none()));
         for (index, limit) in limits.into_iter().filter(|(_, limit)| limit.when_limited == kind) {
             let is_counted = |&at: &usize| limit.model.as_ref().is_none_or(|it| *it == model.team()[at].profile.name);

@@ -20,11 +20,8 @@ use std::ops::ControlFlow::{Break, Continue};
 use crate::engine::rng::{Bernoulli, unit};
 use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{Incident, IncidentKind, WaitCause};
-use crate::simulation::attempt::{Attempt, AttemptBill, Gate, Hold, Outcome};
-use crate::simulation::context::Context;
-use crate::simulation::event::AttemptId;
+use crate::simulation::api::{Attempt, AttemptBill, AttemptId, Context, Gate, Hold, Model, Outcome};
 
-use crate::simulation::model::Model;
 use crate::team::{ApiErrors, Jitter, RetryPolicy, WhenLimited};
 use limits::{LimitSet, Request};
 use outages::Outages;
@@ -127,7 +124,7 @@ impl Call {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::simulation) struct ProviderState {
+pub(crate) struct ProviderState {
     awaited: Option<LimitSet>,
     enforced: Option<LimitSet>,
     slots: Option<LimitSet>,
@@ -145,8 +142,8 @@ pub(in crate::simulation) struct ProviderState {
 
 impl ProviderState {
     /// Returns `None` if every call is answered at once.
-    pub(in crate::simulation) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ProviderState> {
-        let rules = &model.scenario().mechanisms.provider;
+    pub(crate) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ProviderState> {
+        let rules = &model.rules().provider;
         let slots = LimitSet::slots(model);
         let loops = model.scenario().extensions().tool_loops.as_ref();
         let lifetime = |agent| Some(Time::from_secs(loops?.agent(agent).cache_lifetime));
@@ -166,14 +163,14 @@ impl ProviderState {
         })
     }
 
-    pub(in crate::simulation) fn reset(&mut self, _: &mut Context<'_>) {
+    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
         [&mut self.awaited, &mut self.enforced, &mut self.slots].into_iter().flatten().for_each(LimitSet::reset);
         self.outages.iter_mut().for_each(Outages::clear);
         self.budget.clear();
     }
 
     #[inline(always)]
-    pub(in crate::simulation) fn on_start(&mut self, id: AttemptId) {
+    pub(crate) fn on_start(&mut self, id: AttemptId) {
         *self.calls.entry(id) = Call::default();
     }
 
@@ -229,7 +226,7 @@ impl ProviderState {
 
     /// Sends the next call of a tool loop, and holds the attempt while that takes.
     #[inline(always)]
-    pub(in crate::simulation) fn next_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+    pub(crate) fn next_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let (call, calls) = (&mut self.calls[id], cx.world.attempts[id].bill.calls);
         if call.answered >= calls {
             return Continue(());
@@ -242,7 +239,7 @@ impl ProviderState {
     }
 
     /// Begins calls that were added to a finished loop, and that would last `until` then without any limit.
-    pub(in crate::simulation) fn resume_loop(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) -> Gate {
+    pub(crate) fn resume_loop(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) -> Gate {
         self.calls[id].time_left = until - cx.now();
         self.next_call(cx, id)
     }

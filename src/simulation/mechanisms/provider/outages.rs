@@ -14,7 +14,6 @@ const SHORTEST_GAP: Time = Time::from_us(1_000);
 pub(super) struct Outages {
     every: Sampler,
     lasts: Sampler,
-    key: u64,
     /// Begin and end of each, in order.
     drawn: Vec<(Time, Time)>,
     /// End of the last outage that a call has met.
@@ -26,7 +25,6 @@ impl Outages {
         Outages {
             every: samplers.get(&outage.every.scaled(1e6)),
             lasts: samplers.get(&outage.lasts.scaled(1e6)),
-            key: const { key_of("outage") },
             drawn: Vec::new(),
             met_until: Time::ZERO,
         }
@@ -50,7 +48,7 @@ impl Outages {
     pub(super) fn next(&mut self, keys: &Keys, after: Time) -> (Time, Time) {
         let mut last = self.drawn.last().copied().unwrap_or_default();
         while last.1 <= after && last.1 < Time::MAX {
-            let draws = keys.stream_nth(Purpose::Mishap, self.key, self.drawn.len() as u64);
+            let draws = keys.stream_nth(Purpose::Mishap, const { key_of("outage") }, self.drawn.len() as u64);
             let begin = last.1 + Time::from_us_f64(self.every.at(draws.nth(GAP))).max(SHORTEST_GAP);
             last = (begin, begin + Time::from_us_f64(self.lasts.at(draws.nth(LENGTH))));
             self.drawn.push(last);

@@ -7,20 +7,17 @@
 //! | its calls end | its agent, or the lead | conflicts with the tasks that ended meanwhile |
 //! | it is accepted | those who worked beside it, or the lead | talk, integration, synthesis |
 
-mod cost;
-pub(super) mod hooks;
 mod member;
 
 use std::mem::take;
 use std::sync::Arc;
 
-use crate::engine::{Keys, Purpose, Stream, Time, key_of, math, rng};
+use crate::engine::{IdVec, Keys, Purpose, Samplers, Stream, Time, key_of, math, rng};
 use crate::record::StepKind;
-use crate::simulation::scenario::Scenario;
-use crate::team::AgentId;
+use crate::simulation::api::{AttemptBill, AttemptId, Context, Model, Outcome};
 use crate::team::tool_loop::{Contact, LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, lognormal_factor};
+use crate::team::{AgentId, VerifiedAt, Verifier};
 use crate::workload::{TaskGraph, TaskId};
-pub(crate) use cost::Cost;
 use member::{Activity, Member, Overhead};
 
 const LEAD: usize = 0;
@@ -63,18 +60,18 @@ pub(crate) struct ToolLoops {
     planned: f64,
     /// Subagents have returned results that the lead has not read.
     has_results: bool,
+    needs_merge: IdVec<AttemptId, bool>,
 }
 
 impl ToolLoops {
     /// Returns `None` unless the agents of the scenario loop.
-    pub(crate) fn new(scenario: &Scenario) -> Option<ToolLoops> {
+    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<ToolLoops> {
+        let (scenario, has_lead) = (model.scenario(), model.spec().has_lead);
         let settings = Arc::clone(scenario.extensions().tool_loops.as_ref()?);
-        let spec = scenario.architecture.spec();
-        let is_team = scenario.team.len() > 1 && !spec.alone;
-        let implied = if spec.has_lead { Setup::Teammates } else { Setup::Worktrees };
+        let implied = if has_lead { Setup::Teammates } else { Setup::Worktrees };
         Some(ToolLoops {
-            setup: is_team.then_some(settings.setup.unwrap_or(implied)),
-            has_lead: is_team && spec.has_lead,
+            setup: (model.agents() > 1).then_some(settings.setup.unwrap_or(implied)),
+            has_lead,
             settings,
             graph: Arc::clone(&scenario.graph),
             keys: Keys::default(),
@@ -86,12 +83,13 @@ impl ToolLoops {
             finished: Vec::new(),
             planned: 0.0,
             has_results: false,
+            needs_merge: IdVec::default(),
         })
     }
 
-    /// Prepares a run.
-    pub(crate) fn reset(&mut self, keys: Keys, replication: u64, graph: &Arc<TaskGraph>) {
-        let entity = key_of(ENTITY);
+    pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
+        let (entity, keys, replication, graph) =
+            (key_of(ENTITY), cx.world.keys, cx.world.replication, cx.model.graph());
         // These two factors dominate the variance. Each run's are random, but consecutive runs spread them evenly, so
         // that a few dozen runs give a stable forecast.
         let [job, friction] = [0, 1].map(|index| {
@@ -109,36 +107,45 @@ impl ToolLoops {
         (self.keys, self.graph, self.planned, self.has_results) = (keys, Arc::clone(graph), 0.0, false);
     }
 
-    /// Returns the cost of a step that starts now. `task` is the task that it works on, answers or reviews, with
-    /// the share of that task's calls that it makes.
-    pub(crate) fn start(
-        &mut self,
-        agent: AgentId,
-        kind: StepKind,
-        task: Option<(TaskId, f64)>,
-        assignments: usize,
-        now: Time,
-    ) -> Cost {
-        let index = agent.index();
+    /// Bills the calls of an attempt that does the share `left` of its task, and returns their time in microseconds.
+    pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, left: f64) -> f64 {
+        let (it, verification) = (&mut cx.world.attempts[id], cx.model.rules().quality.verification);
+        let (index, now) = (it.agent.index(), it.start);
+        cx.world.team.mail.read(it.agent);
+        *self.needs_merge.entry(id) = it.kind == StepKind::Work;
         let member = &mut self.members[index];
-        if member.activity == Activity::Working {
+        if take(&mut member.activity) == Activity::Working {
             // Its previous reply still waits in a queue.
             member.worked_until = now;
         }
-        member.activity = Activity::Idle;
         self.settings.agent(index).pause(now.since(member.idle_since).as_secs(), &mut member.context);
-        match (kind, task) {
-            (StepKind::Work, Some((task, share))) => self.work(index, task, share, now),
-            (_, Some((task, share))) => self.run_task(index, self.draw(index, task, share)).into(),
-            (StepKind::Assign, None) => self.hand_out(index, assignments).into(),
-            (StepKind::Merge, None) => self.integrate(index).into(),
-            (_, None) => self.pay(index, Overhead::new(1.0, self.settings.agent(index).model_seconds())).into(),
-        }
+        let usage = match (it.kind, verification) {
+            (StepKind::Work, _) => {
+                let own_check =
+                    verification.filter(|rules| rules.by == Verifier::Author && rules.at == VerifiedAt::Each);
+                let draw = self.draw(index, it.task, left * (1.0 + own_check.map_or(0.0, |rules| rules.cost)));
+                self.branches[it.task.index()] = Branch { draw, start: now, base: self.finished.len(), diverged: 0.0 };
+                let mut usage = self.start_up(index, draw);
+                // The orientation of an agent that works alone is part of the work.
+                it.bill.overhead = self.setup.map_or(Time::ZERO, |_| Time::from_secs(usage.seconds));
+                (self.members[index].activity, self.members[index].task) = (Activity::Working, Some(it.task));
+                usage += self.run_task(index, draw);
+                usage
+            }
+            (StepKind::Answer, _) => self.run_task(index, self.draw(index, it.task, 1.0)),
+            (StepKind::Review, Some(rules)) => self.run_task(index, self.draw(index, it.task, rules.cost)),
+            (StepKind::Assign, _) => self.hand_out(index, it.assignments.len()),
+            (StepKind::Merge, _) => self.integrate(index),
+            _ => self.pay(index, Overhead::new(1.0, self.settings.agent(index).model_seconds())),
+        };
+        add_calls(&mut it.bill, usage).as_us() as f64
     }
 
-    /// Merges the task whose calls have just ended. Returns the cost of the conflicts that its agent has to resolve.
-    pub(crate) fn extend(&mut self, agent: AgentId, now: Time) -> Option<Cost> {
-        let index = agent.index();
+    /// Merges the task whose calls have just ended. If its agent has to resolve conflicts, returns when that ends.
+    pub(crate) fn merge(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
+        let (attempt, now) = (&mut cx.world.attempts[id], cx.world.team.now);
+        let index =
+            (take(&mut self.needs_merge[id]) && attempt.fate == Outcome::Replied).then_some(attempt.agent.index())?;
         self.members[index].idle_since = now;
         let task = self.members[index].task?;
         let meanwhile = &self.finished[self.branches[task.index()].base..];
@@ -162,12 +169,14 @@ impl ToolLoops {
             self.members[resolver].owed += overhead;
             return None;
         }
-        let cost = Cost::from(self.pay(index, overhead));
-        (cost.calls > 0).then_some(cost)
+        let usage = Some(self.pay(index, overhead)).filter(|usage| usage.calls > 0)?;
+        let time = add_calls(&mut attempt.bill, usage);
+        attempt.bill.add_repair(time);
+        Some(now + time)
     }
 
     /// Charges an accepted task to those who have to take it in.
-    pub(crate) fn completed(&mut self, agent: AgentId, task: TaskId) {
+    pub(crate) fn on_accept(&mut self, agent: AgentId, task: TaskId) {
         let Some(setup) = self.setup else { return };
         let Branch { start, diverged, .. } = self.branches[task.index()];
         let workers_integrate = !self.has_lead || self.settings.teamwork.all_integrate;
@@ -188,19 +197,18 @@ impl ToolLoops {
         }
     }
 
-    /// Notes the end of a step, whatever its outcome. `task` is the task of a working step.
-    pub(crate) fn ended(&mut self, agent: AgentId, task: Option<TaskId>, now: Time) {
-        let member = &mut self.members[agent.index()];
-        match member.activity {
-            Activity::Working if task == member.task => member.worked_until = now,
-            Activity::Integrating | Activity::Idle if task.is_none() => {}
-            _ => return,
+    pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let (member, task) = (&mut self.members[cx.world.attempts[id].agent.index()], cx.world.attempts[id].work());
+        if member.activity == Activity::Working && task == member.task {
+            (member.activity, member.idle_since, member.worked_until) = (Activity::Idle, cx.now(), cx.now());
+        } else if matches!(member.activity, Activity::Integrating | Activity::Idle) && task.is_none() {
+            (member.activity, member.idle_since) = (Activity::Idle, cx.now());
         }
-        (member.activity, member.idle_since) = (Activity::Idle, now);
+        cx.agents().filter(|&agent| self.has_duty(agent)).for_each(|agent| cx.world.wait_sets.ask_again(agent));
     }
 
     /// A crashed agent loses its context, and joins again when it is back.
-    pub(crate) fn crashed(&mut self, agent: AgentId) {
+    pub(crate) fn on_crash(&mut self, agent: AgentId) {
         let member = &mut self.members[agent.index()];
         *member = Member { activity: Activity::Down, rounding: member.rounding, ..Member::default() };
     }
@@ -221,18 +229,6 @@ impl ToolLoops {
     fn owes(&self, index: usize) -> bool {
         let member = &self.members[index];
         member.activity != Activity::Down && (member.owed.calls >= 1.0 || index == LEAD && self.has_results)
-    }
-
-    fn work(&mut self, index: usize, task: TaskId, left: f64, now: Time) -> Cost {
-        let draw = self.draw(index, task, left);
-        self.branches[task.index()] = Branch { draw, start: now, base: self.finished.len(), diverged: 0.0 };
-        let mut usage = self.start_up(index, draw);
-        // The orientation of an agent that works alone is part of the work.
-        let coordination = if self.setup.is_some() { Time::from_secs(usage.seconds) } else { Time::ZERO };
-        usage += self.run_task(index, draw);
-        let member = &mut self.members[index];
-        (member.activity, member.task) = (Activity::Working, Some(task));
-        Cost { coordination, ..usage.into() }
     }
 
     /// Chooses the context of the next task, and makes the calls that precede the task.
@@ -328,4 +324,14 @@ impl ToolLoops {
     fn contact(&self, a: TaskId, b: TaskId) -> Contact {
         self.settings.teamwork.between(&self.graph[a], &self.graph[b], &self.graph)
     }
+}
+
+/// Adds calls and their tokens to a bill, and returns their time.
+fn add_calls(bill: &mut AttemptBill, usage: LoopUsage) -> Time {
+    let [input, cached, written, output] =
+        [usage.input, usage.cached, usage.written, usage.output].map(|it| it.round() as u32);
+    let more = [input, cached.min(input), written.min(input.saturating_sub(cached)), output];
+    bill.tokens_mut().into_iter().zip(more).for_each(|(tokens, more)| *tokens = tokens.saturating_add(more));
+    bill.calls = bill.calls.saturating_add(usage.calls);
+    Time::from_secs(usage.seconds)
 }

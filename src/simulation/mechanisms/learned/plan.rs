@@ -1,0 +1,107 @@
+//! Maps a recorded call to the tasks at hand.
+
+use crate::engine::Time;
+use crate::simulation::api::{Intent, PlannedTask};
+use crate::team::{Observation, RecordedCall, TASK_CLASSES, TaskClass};
+use crate::workload::TaskId;
+
+/// Plan of the call in flight besides its tasks.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PlannedCall {
+    /// True if the recorded call was truncated and this one is not.
+    pub(crate) is_completed: bool,
+    pub(crate) other_files: u16,
+    /// Those of the other files that several agents may write, as bits.
+    pub(crate) common_files: u16,
+    pub(crate) tests: Time,
+    pub(crate) has_failed: bool,
+    /// Time at which the reply was processed and its tests began.
+    pub(crate) taken_up: Option<Time>,
+}
+
+impl PlannedCall {
+    /// Plan of a recorded call; `is_completed` if it was truncated and this one is not.
+    pub(crate) fn new(recorded: &RecordedCall, is_completed: bool) -> PlannedCall {
+        let (other_files, common_files) =
+            if is_completed { (0, 0) } else { (recorded.other_files, recorded.common_files) };
+        let (tests, has_failed) = (Time::from_secs(recorded.tests_s), recorded.has_failed);
+        PlannedCall { is_completed, other_files, common_files, tests, has_failed, taken_up: None }
+    }
+
+    /// Plans effects on the tasks at hand. For each class all tasks are taken if all were, else the recorded number.
+    pub(crate) fn plan_tasks(
+        &self,
+        recorded: &RecordedCall,
+        by_class: &[Vec<TaskId>; TASK_CLASSES],
+        done: &[TaskId],
+        planned: &mut Vec<PlannedTask>,
+    ) {
+        for (class, tasks) in by_class.iter().enumerate() {
+            let seen = recorded.observation.tasks[class];
+            let is_open = class < TaskClass::Held as usize;
+            let count = |taken: u16| if self.is_completed { tasks.len() } else { number(taken, seen, tasks.len()) };
+            let written = count(recorded.writes[class]);
+            let claimed = if is_open { count(recorded.claims[class]) } else { 0 };
+            let finished = count(recorded.completes[class]);
+            let finished = if recorded.finishes_claims { finished.max(claimed) } else { finished };
+            for (index, &task) in tasks.iter().enumerate().take(written.max(claimed).max(finished)) {
+                let intent = Intent { writes: index < written, claims: index < claimed, completes: index < finished };
+                planned.push(PlannedTask { task, intent, ..PlannedTask::default() });
+            }
+        }
+        if !self.is_completed {
+            let seen = recorded.observation.done_begun.max(recorded.rewrites);
+            let intent = Intent { writes: true, claims: false, completes: false };
+            let again = &done[..number(recorded.rewrites, seen, done.len())];
+            planned.extend(again.iter().map(|&task| PlannedTask { task, intent, ..PlannedTask::default() }));
+        }
+    }
+}
+
+/// Returns all if all were taken, else as many as were taken.
+fn number(taken: u16, seen: u16, there: usize) -> usize {
+    if taken == 0 || seen == 0 {
+        0
+    } else if taken >= seen {
+        there
+    } else {
+        there.min(usize::from(taken))
+    }
+}
+
+/// Returns true if a truncated reply is completed here: all of the agent's work fits into a reply, or
+/// less is left to do than then, as teammates have done some, and that fits.
+pub(crate) fn completes_truncated(recorded_call: &RecordedCall, observation: &Observation, files_a_reply: f64) -> bool {
+    let fits = |tasks: u16| f64::from(tasks) <= files_a_reply;
+    let to_do = sum(&observation.tasks);
+    let has_less = to_do < sum(&recorded_call.observation.tasks);
+    recorded_call.is_truncated && to_do > 0 && (fits(observation.total) || has_less && fits(to_do))
+}
+
+pub(crate) fn sum(counts: &[u16; TASK_CLASSES]) -> u16 {
+    counts.iter().fold(0, |sum: u16, &count| sum.saturating_add(count))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reply_that_was_cut_off_comes_to_its_end_with_less_to_write() {
+        let sees = |total: u16, ready: u16| {
+            let mut observation = Observation { total, ..Observation::default() };
+            observation.tasks[TaskClass::Ready as usize] = ready;
+            observation
+        };
+        let cut = RecordedCall { is_truncated: true, observation: sees(20, 12), ..RecordedCall::default() };
+        assert!(!completes_truncated(&cut, &sees(20, 12), 15.0), "as it was then");
+        assert!(!completes_truncated(&cut, &sees(20, 11), 10.0), "less, and too much still");
+        assert!(completes_truncated(&cut, &sees(20, 11), 15.0), "teammates have done one");
+        assert!(completes_truncated(&cut, &sees(10, 12), 15.0), "a share of the work that fits");
+        assert!(!completes_truncated(&cut, &sees(20, 0), 15.0), "nothing to do");
+        assert!(
+            !completes_truncated(&RecordedCall { is_truncated: false, ..cut }, &sees(20, 1), 15.0),
+            "it was not cut off"
+        );
+    }
+}
