@@ -1,7 +1,7 @@
 //! Limit of a scenario at which a run stopped, and what would help against it.
 
 use crate::engine::Time;
-use crate::record::{Ending, Metrics};
+use crate::record::{Ending, IncidentKind, Metrics};
 use crate::report::render::number;
 use crate::simulation::{Limits, Scenario};
 use crate::team::Fallibility;
@@ -35,12 +35,21 @@ impl ReachedLimit {
             ),
         ];
         let (_, key, value, advice) = all.into_iter().max_by(|a, b| a.0.total_cmp(&b.0))?;
+        let is_unanswered = run.incidents.of(IncidentKind::RetriesExhausted) > run.llm_calls / 2;
+        let is_refused = run.incidents.of(IncidentKind::CallRefused) > run.incidents.of(IncidentKind::CallFailed);
+        let advice = match (is_unanswered, is_refused) {
+            (false, _) => advice,
+            (true, true) => REFUSED,
+            (true, false) => FAILED,
+        };
         Some(ReachedLimit { name: format!("{key} ({value})"), advice })
     }
 }
 
 const CHEAPER: &str = "raise the limit, or choose a cheaper team (brooks optimal --objective cost)";
 const FEWER_CALLS: &str = "raise the limit, or avoid calls that come to nothing (--narrate shows them)";
+const REFUSED: &str = "most calls were refused by a rate limit or quota; raise it, or set when_limited: wait";
+const FAILED: &str = "most calls failed at the provider; check api_errors, or use a longer retry.backoff";
 const FEWER_ROUNDS: &str = "raise the limit, or use more agents, so that a round does more of the work";
 
 /// Condition on the fault rates of an agent.

@@ -71,6 +71,7 @@ pub(super) fn network_members(extensions: &Extensions, agents: usize, source: Do
 pub(super) fn check(
     mechanisms: &Mechanisms,
     calls: (Pacing, Consistency),
+    has_scripted_crashes: bool,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     source: Document<'_>,
@@ -117,7 +118,10 @@ pub(super) fn check(
         let message = "a learned policy decides on what was recorded, not on a copy of the board".to_owned();
         report("knowledge", message, "shared, or a profile without behaviour");
     }
-    if mechanisms.failure.hedge.is_some() && !team.iter().any(|agent| can_be_late(&agent.profile)) {
+    if mechanisms.failure.hedge.is_some()
+        && !has_scripted_crashes
+        && !team.iter().any(|agent| can_be_late(&agent.profile))
+    {
         let message =
             "a second attempt on a task takes as long as the first: the calls of this team have no noise".to_owned();
         report("failure.hedge", message, "variation.call, per: attempt, stall_rate or crash_rate in the profile");

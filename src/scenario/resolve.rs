@@ -211,7 +211,15 @@ impl Parts {
         team_checks::recorded(&graph, &team, source)?;
         team_checks::learned(&self.team, &team, protocol)?;
         consistency::check(self.consistency, &graph, &team, source)?;
-        mechanism_checks::check(&self.mechanisms, (self.pacing, self.consistency), &team, protocol, source)?;
+        let has_crashes = !self.extensions.crashes.is_empty();
+        mechanism_checks::check(
+            &self.mechanisms,
+            (self.pacing, self.consistency),
+            has_crashes,
+            &team,
+            protocol,
+            source,
+        )?;
         mechanism_checks::announcements(&self.mechanisms, (graph.len(), team.len()), protocol, source)?;
         failure::check_crashes(&self.extensions.crashes, team.len(), source)?;
         mechanism_checks::network_members(&self.extensions, team.len(), source)?;

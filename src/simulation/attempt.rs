@@ -140,6 +140,8 @@ pub(crate) struct AttemptBill {
     pub(crate) cached_tokens: u32,
     pub(crate) output_tokens: u32,
     pub(crate) parts: InputParts,
+    /// The calls, tokens and cost that already count toward the limits of the run.
+    pub(crate) counted: (u32, u64, f64),
 }
 
 impl AttemptBill {

@@ -1,5 +1,7 @@
 //! All that a mechanism can reach: the model, the world and the observer, but no other mechanism and not the simulator.
 
+use std::mem::replace;
+
 use crate::architecture::Architecture;
 use crate::engine::{Purpose, Stream, Time};
 use crate::record::{Incident, IncidentKind, Sink, TaskEvent, TaskEventKind, TestRun, WaitCause, Write};
@@ -8,7 +10,7 @@ use crate::simulation::compiled_profile::AttemptFaults;
 use crate::simulation::event::{Activity, AttemptId, Event, Handle, Timer};
 use crate::simulation::model::Model;
 use crate::simulation::world::{KernelEffect, World};
-use crate::team::AgentId;
+use crate::team::{AgentId, BilledTokens};
 use crate::workload::{ArtifactId, TaskGraph, TaskId};
 
 /// Indices into the stream of [`Context::commit_draws`].
@@ -90,6 +92,23 @@ impl<'a> Context<'a> {
             if let Some(cause) = cause {
                 attempt.wait(cause, now, Time::MAX);
             }
+        }
+    }
+
+    /// Counts the first `calls` calls of an attempt toward the limits of the run.
+    #[inline(always)]
+    pub(crate) fn count_spending(&mut self, id: AttemptId, calls: u32) {
+        let (Attempt { agent, bill, .. }, totals) = (&mut self.world.attempts[id], &mut self.world.totals);
+        let (all, scenario) = (bill.calls.max(1), self.model.scenario());
+        let share = |tokens: u64| if calls < all { tokens * u64::from(calls) / u64::from(all) } else { tokens };
+        let [input, cached_input, cache_write, output] = bill.tokens_mut().map(|tokens| share((*tokens).into()));
+        totals.calls =
+            totals.calls + u64::from(calls.min(all)) - u64::from(replace(&mut bill.counted.0, calls.min(all)));
+        totals.tokens = totals.tokens + input + output - replace(&mut bill.counted.1, input + output);
+        if scenario.limits.cost < f64::INFINITY {
+            let prices = self.model.source(*agent).prices.unwrap_or(scenario.prices);
+            let cost = prices.cost(BilledTokens { input, cache_write, cached_input, output });
+            totals.cost += cost - replace(&mut bill.counted.2, cost);
         }
     }
 

@@ -11,7 +11,7 @@ use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::mechanisms::{Mechanisms, faults};
 use crate::simulation::world::KernelEffect;
 use crate::simulation::{commit, waits};
-use crate::team::{AgentId, BilledTokens, Status};
+use crate::team::{AgentId, Status};
 
 /// Makes an event happen.
 #[inline(always)]
@@ -229,7 +229,8 @@ fn dispose(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
 /// Records an attempt that has ended, and counts it toward the limits.
 #[inline(always)]
 fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, held_up: Option<(Time, Time)>, is_cut: bool) {
-    let (world, scenario) = (&mut *cx.world, cx.model.scenario());
+    cx.count_spending(id, u32::MAX);
+    let world = &mut *cx.world;
     let (attempt, now) = (&world.attempts[id], world.team.now);
     let (agent, bill) = (attempt.agent, &attempt.bill);
     if held_up.is_some() {
@@ -246,21 +247,8 @@ fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, held_up: Opti
         cx.observer.input(agent, &bill.parts);
     }
     world.progress.note_step(attempt.kind, now);
-    world.totals.calls += 1;
-    world.totals.tokens += u64::from(bill.input_tokens) + u64::from(bill.output_tokens);
-    if scenario.limits.cost < f64::INFINITY {
-        cold_path();
-        world.totals.cost +=
-            scenario.team[agent.index()].profile.prices.unwrap_or(scenario.prices).cost(BilledTokens {
-                input: bill.input_tokens.into(),
-                cache_write: bill.parts.cache_write.into(),
-                cached_input: bill.cached_tokens.into(),
-                output: bill.output_tokens.into(),
-            });
-    }
     if bill.calls > 1 {
         cold_path();
-        world.totals.calls += u64::from(bill.calls - 1);
         cx.observer.as_dyn().calls(bill.calls);
     }
     spent.lost += bill.failed;

@@ -176,8 +176,8 @@ impl Mechanisms {
             },
             checkpoints => left = checkpoints.left(cx.world.attempts[id].task),
             loops => {
-                let call_us = loops.size(cx, id, left);
-                return faults::settle_latency(cx, id, call_us, 0.0);
+                let (all, call) = (loops.size(cx, id, left), cx.world.attempts[id].bill.call);
+                return faults::settle_latency(cx, id, call.as_us() as f64, (all - call).as_us() as f64);
             },
         );
         let attempt = &cx.world.attempts[id];
@@ -235,7 +235,7 @@ impl Mechanisms {
         cx.world.attempts[id].stage = Stage::Landing;
         each!(self:
             loops => if let Some(end) = loops.merge(cx, id) {
-                each!(self: provider => provider.resume_loop(cx, id, end)?);
+                each!(self: provider => provider.add_calls(cx, id, end)?);
                 return Break(Hold::Until(end));
             },
             learned => learned.run_tests(cx, id)?,
@@ -245,7 +245,7 @@ impl Mechanisms {
             },
             locks => locks.take_for_write(cx, id)?,
             contents => if let Some(until) = contents.repair(cx, id) {
-                each!(self: history.catch_up(id));
+                each!(self: history.catch_up(id), provider => provider.add_calls(cx, id, until)?);
                 return Break(Hold::Until(until));
             },
             history => if let Some(until) = history.rebase(cx, id) {

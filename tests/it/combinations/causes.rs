@@ -62,3 +62,9 @@ fn disagreement_is_noted() {
     let protocol = "architecture: { consensus: { algorithm: two_phase_commit, run_by: harness } }";
     assert_says("run -", &[team, protocol], "the agreement failed");
 }
+
+#[test]
+fn call_limit_blames_the_quota_that_refused_the_calls() {
+    let quota = "rate_limits: [{ tokens: 1000, every: 24h, when_limited: error }]";
+    assert_says("run -", &[TEAM, quota, "limits: { calls: 20 }"], "refused by a rate limit or quota");
+}

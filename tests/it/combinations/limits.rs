@@ -1,6 +1,9 @@
 //! Calls that queue for rate limits, quotas and slots.
 
+use brooks::record::{Ending, IncidentKind};
+
 use super::seconds;
+use crate::failures::run;
 
 const ONE_A_MINUTE: &str = "{ requests_per_minute: 1, burst: 1, when_limited: wait }";
 
@@ -56,4 +59,49 @@ fn crashed_call_frees_its_slot() {
         seconds(&job(2, 2, &format!("resources: {{ api: {{ capacity: 1 }} }}\n{crash}")))
     };
     assert_eq!([0, 1].map(with_crash_of), [22.0, 20.0]);
+}
+
+/// Each task is five calls of 1,100 tokens, with 2 s in the model and 8 s in tools.
+fn loops(agents: u32, settings: &str) -> String {
+    format!(
+        "workload: {{ amdahl: {{ tasks: {agents}, parallel_fraction: 1 }} }}
+team: {{ agents: {agents}, profile: {{ tool_loop: {{ calls: 5, call_time: 1s, tokens_per_second: 100, output: 100,
+  tool_time: 8s, pace_spread: 0, job_spread: 0, context: 1000, growth: 0, orientation: 0 }} }} }}
+teamwork: {{ join: 0, talk: 0, integrate: 0, dispatch: 0s, spread: 0, unknown_conflict: 0 }}\n{settings}"
+    )
+}
+
+#[test]
+fn tool_loop_frees_its_slot_while_tools_run() {
+    assert_eq!(seconds(&loops(4, "resources: { api: { capacity: 1 } }")), 56.0);
+}
+
+#[test]
+fn budget_runs_out_within_a_tool_loop() {
+    for limit in [
+        "limits: { tokens: 2000 }",
+        "limits: { calls: 2 }",
+        "limits: { cost: 0.15 }\nprices: { input: 0, output: 1000 }",
+    ] {
+        let run = run(&loops(1, limit), 0);
+        assert_eq!((run.ending, run.makespan.as_secs()), (Ending::OutOfTime, 20.0), "{limit}");
+    }
+    assert_eq!(seconds(&loops(1, "limits: { tokens: 6000 }")), 50.0);
+}
+
+const SHARED_FILE: &str = "workload: { tasks: [{ id: a, size: 100, writes: [f] }, { id: b, size: 100, writes: [f] }] }
+team: { agents: 2, profile: { latency: 10s } }";
+
+#[test]
+fn repair_waits_for_the_quota() {
+    let text = format!("{SHARED_FILE}\nconsistency: {{ advisory: {{ repair: 0.5 }} }}");
+    let with_quota = |tokens: u32| seconds(&format!("{text}\nrate_limits: [{{ tokens: {tokens}, every: 1h }}]"));
+    assert_eq!([249, 250].map(with_quota), [3_605.0, 15.0]);
+}
+
+#[test]
+fn lease_expires_while_its_call_waits() {
+    let lease = "consistency: { lease: { length: 15s, renew: false } }\nlimits: { time: 26s }";
+    let run = run(&format!("{SHARED_FILE}\n{lease}\nrate_limits: [{ONE_A_MINUTE}]"), 0);
+    assert_eq!(run.incidents.of(IncidentKind::LeaseExpired), 1);
 }

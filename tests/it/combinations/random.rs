@@ -51,6 +51,17 @@ const MECHANISMS: &[(&str, f64, &str)] = &[
     ("resource", 0.5, "resources: {ci: {service: 8s, blocks: <user|nobody>}}"),
     ("discovery", 0.8, "workload: {discovery: {probability: 0.3, children: 2, depth: 2, late_edges: <0|0.3>}}"),
     ("rounds", 0.7, "pacing: rounds"),
+    ("resource", 0.5, "resources: {api: {capacity: <1|2>}}"),
+    (
+        "limit",
+        0.4,
+        "rate_limits: [{tokens: 30000, every: 100s, scope: <team|agent>}, {requests_per_minute: 8, when_limited: wait}]",
+    ),
+    (
+        "partition",
+        0.5,
+        "network: {board: <quorum|available|{with: 1}>, resend: 2s, partitions: [{from: 40s, to: 300s, groups: [[<0|2>]]}]}",
+    ),
 ];
 
 /// Settings without effect, and the mechanisms or architectures under which they do have one.
@@ -198,6 +209,20 @@ fn renaming_files_changes_nothing() {
         let renamed = run(&case.scenario.to_string().replace("\"file", "\"renamed"), samplers).expect("still valid");
         (!is_same(base, &renamed.0, 1.0)).then(|| "renamed".to_owned())
     });
+}
+
+#[test]
+fn renaming_tasks_changes_nothing_without_random_draws() {
+    let samplers = Samplers::default();
+    for case in (0..100).map(|number| Case::new(number, 0.0)) {
+        if !case.has_any("peer_review planner_worker_judge adaptive_graph merge_queue") {
+            let text = case.scenario.to_string();
+            let renamed =
+                (0..10).fold(text.clone(), |text, it| text.replace(&format!("\"t{it}"), &format!("\"task{it}")));
+            let [base, renamed] = [&text, &renamed].map(|text| run(text, &samplers).expect("valid").0);
+            assert!(is_same(&base, &renamed, 1.0), "{text}");
+        }
+    }
 }
 
 #[test]

@@ -63,3 +63,42 @@ fn coding_agent_is_heard_between_its_calls() {
     };
     assert!(suspicions("2m") == 0 && suspicions("1s") > 0);
 }
+
+#[test]
+fn suspect_does_not_take_its_task_again() {
+    let text = cut_off(0, "{id: a}", "consistency: lock").replace("quorum", "everywhere").replace("20s", "40s");
+    assert_eq!(seconds(&text), 80.0);
+}
+
+#[test]
+fn tasks_of_a_new_lead_are_dealt_again() {
+    let text =
+        "workload: { tasks: [{id: a}] }\nteam: { agents: 3, profile: { latency: 40s } }\narchitecture: preassigned_lead
+failure: { detector: {}, failover: true, crashes: [{ agent: 0, at: 1s, recovery: 1h }] }";
+    assert_eq!(seconds(text), 70.0);
+}
+
+#[test]
+fn nobody_waits_for_the_messages_of_a_suspect() {
+    let led = |agent, tasks| cut_off(agent, tasks, "architecture: lead_dynamic").replace("quorum", "everywhere");
+    assert_eq!(seconds(&led(0, "{id: a}").replace("from: 5s", "from: 0s")), 50.0, "an assignment");
+    assert_eq!(seconds(&led(1, "{id: a}, {id: b, depends_on: [a]}")), 51.0, "a report");
+    let review = cut_off(0, "{id: a}", "verification: { by: peer, at: end, cost: 0.5, false_positives: 0 }");
+    assert_eq!(seconds(&review.replace("from: 5s", "from: 25s")), 50.0, "the answer to an author");
+}
+
+#[test]
+fn lead_of_a_split_board_assigns_only_to_its_own_side() {
+    let text = cut_off(1, "{id: a}", "architecture: lead_assigned").replace("quorum", "available");
+    assert_eq!(seconds(&text.replace("from: 5s", "from: 0.5s")), 22.0);
+}
+
+#[test]
+fn review_of_a_revoked_task_is_stopped() {
+    let text = format!(
+        "workload: {{ tasks: [{{id: a}}] }}\nteam: {{ agents: 3, profile: {{ latency: 100s }} }}
+verification: {{ by: peer, cost: 1, false_positives: 0 }}
+failure: {{ {DETECTOR}, crashes: [{{ agent: 0, at: 105s, recovery: never }}] }}"
+    );
+    assert_eq!(seconds(&text), 330.0);
+}

@@ -124,3 +124,15 @@ fn checkpoints_are_not_work() {
     let budget = run(&format!("{ONE_TASK}team: {{ agents: 1, profile: {{ latency: 10s }} }}\n{failure}"), 0).budget;
     assert_eq!([budget.work, budget.coordination, budget.lost].map(brooks::Time::as_secs), [10.0, 2.0, 1.0]);
 }
+
+#[test]
+fn hedge_covers_a_scripted_crash() {
+    let failure = "failure: { hedge: 2, crashes: [{ agent: 0, at: 5s, recovery: never }] }";
+    assert_eq!(seconds(&format!("{ONE_TASK}team: {{ agents: 2, profile: {{ latency: 10s }} }}\n{failure}")), 30.0);
+}
+
+#[test]
+fn duplicate_spawn_writes_the_cache_twice() {
+    let team = "team: { agents: 1, profile: { duplicate_spawn: 1, tokens: { system: 1000, cache_lifetime: 5m } } }";
+    assert_eq!(run(&format!("{ONE_TASK}{team}"), 0).cache_write_tokens, 2_000);
+}

@@ -93,6 +93,11 @@ impl Locks {
         if !is_admitted && self.hides.is_none() && !self.line.contains(&agent) {
             self.line.push_back(agent);
         }
+        if let Some((length, false)) = self.lease
+            && self.holds_any(id)
+        {
+            cx.set_timer(id, Timer::Lease, cx.now() + length);
+        }
         is_admitted
     }
 
@@ -117,7 +122,7 @@ impl Locks {
         (user.rest, user.is_queued, user.has_expired) = (None, false, false);
     }
 
-    /// Starts the lease of a call that is sent, and returns the part of the call that has to wait for locks.
+    /// Plans a call that is sent, and returns the part of it that has to wait for locks.
     #[inline(never)]
     pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Time {
         let (attempt, user) = (&cx.world.attempts[id], &mut self.users[id]);
@@ -143,13 +148,9 @@ impl Locks {
                 user.rest = Some(latency);
             }
         }
-        match self.lease {
-            Some((length, false)) => cx.set_timer(id, Timer::Lease, cx.now() + length),
-            // Renewals stop during a stall.
-            Some((length, true)) if stalled > length => {
-                cx.set_timer(id, Timer::Lease, cx.now() + (latency - stalled) + length);
-            }
-            _ => {}
+        // Renewals stop during a stall.
+        if let Some((length, true)) = self.lease.filter(|lease| stalled > lease.0) {
+            cx.set_timer(id, Timer::Lease, cx.now() + (latency - stalled) + length);
         }
         user.rest.unwrap_or_default()
     }

@@ -201,8 +201,8 @@ impl Detector {
         let rules = cx.model.rules().failure;
         let lacks_lead = is_silent && rules.failover && cx.world.team.lead == Some(agent);
         let successor = if lacks_lead { self.replace_lead(cx, agent) } else { None };
-        if rules.reassign && cx.model.agents() > 1 {
-            if is_silent {
+        if (rules.reassign || rules.failover) && cx.model.agents() > 1 {
+            if is_silent && rules.reassign {
                 take_tasks_of(cx, agent);
                 cx.defer(KernelEffect::BreakLocks(agent));
             }

@@ -1,9 +1,10 @@
 //! Assignments and reports that have not arrived.
 //!
 //! The board records both at once, but a worker starts a task only when it has the assignment, and a lead believes a
-//! worker to be busy until it has the report. A message that is lost for good is awaited for ever.
+//! worker to be busy until it has the report. A message that is lost for good is awaited until
+//! its sender is suspected.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
 use crate::engine::IdVec;
@@ -17,10 +18,11 @@ type Assignment = (AgentId, TaskId);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Handoffs {
-    assignments: BTreeSet<Assignment>,
+    /// Each with its sender.
+    assignments: BTreeMap<Assignment, AgentId>,
     /// The latest assignment that named each task.
     named_in: IdVec<TaskId, Option<Assignment>>,
-    unreported: BTreeSet<TaskId>,
+    unreported: BTreeMap<TaskId, AgentId>,
     /// The board without the unreported changes; made when a report is first late.
     lead_board: Option<Box<Board>>,
 }
@@ -38,8 +40,8 @@ impl Handoffs {
         self.lead_board = None;
     }
 
-    pub(super) fn expect_assignment(&mut self, to: AgentId, tasks: &[TaskId]) {
-        self.assignments.insert((to, tasks[0]));
+    pub(super) fn expect_assignment(&mut self, from: AgentId, to: AgentId, tasks: &[TaskId]) {
+        self.assignments.insert((to, tasks[0]), from);
         for &task in tasks {
             *self.named_in.entry(task) = Some((to, tasks[0]));
         }
@@ -51,13 +53,13 @@ impl Handoffs {
     }
 
     fn under_way(&self, task: TaskId) -> Option<Assignment> {
-        self.named_in.get(task.index())?.filter(|assignment| self.assignments.contains(assignment))
+        self.named_in.get(task.index())?.filter(|assignment| self.assignments.contains_key(assignment))
     }
 
     /// Hides from the lead that a worker is through with a task.
     pub(super) fn expect_report(&mut self, board: &mut Board, worker: AgentId, task: TaskId) {
         board.keep_journal(true);
-        self.unreported.insert(task);
+        self.unreported.insert(task, worker);
         let copy = self.lead_board.get_or_insert_with(|| Box::new(follower_of(board)));
         copy.learn(task, &board.cell(task).with_status(Status::Assigned(worker)));
     }
@@ -72,7 +74,7 @@ impl Handoffs {
         copy.follow_found(board);
         for &task in changes {
             copy.follow_bar(board, task);
-            if !self.unreported.contains(&task) {
+            if !self.unreported.contains_key(&task) {
                 copy.learn(task, &board.cell(task));
             }
         }
@@ -80,21 +82,30 @@ impl Handoffs {
 
     pub(super) fn receive(&mut self, cx: &mut Context<'_>, to: AgentId, message: &ProtocolMessage) {
         match (message.topic, message.task) {
-            (Topic::Assignment, Some(task)) if self.assignments.remove(&(to, task)) => {}
-            (Topic::Report, Some(task)) if self.unreported.remove(&task) => self.follow(&cx.world.team.board, &[task]),
+            (Topic::Assignment, Some(task)) if self.assignments.remove(&(to, task)).is_some() => {}
+            (Topic::Report, Some(task)) if self.unreported.remove(&task).is_some() => {
+                self.follow(&cx.world.team.board, &[task]);
+            }
             _ => return,
         }
         cx.world.wait_sets.ask_again(to);
         cx.world.causes_changed = true;
     }
 
+    /// Lets the team read on the board what a suspect has not managed to tell it.
+    pub(super) fn read_from_board(&mut self, cx: &mut Context<'_>, suspect: AgentId) {
+        let told = self.assignments.extract_if(.., |_, from| *from == suspect).map(|((to, _), _)| to);
+        told.chain(cx.world.team.lead).for_each(|agent| cx.world.wait_sets.ask_again(agent));
+        let tasks: Vec<_> = self.unreported.extract_if(.., |_, from| *from == suspect).map(|(task, _)| task).collect();
+        self.follow(&cx.world.team.board, &tasks);
+    }
+
     pub(super) fn fingerprint(&self, key: &mut impl Hasher) {
         for task in TaskId::all(self.named_in.len()) {
-            self.under_way(task).iter().for_each(|assignment| (task, assignment).hash(key));
+            self.under_way(task)
+                .iter()
+                .for_each(|assignment| (task, assignment, self.assignments[assignment]).hash(key));
         }
         self.unreported.hash(key);
-        if let Some(board) = self.lead_board() {
-            self.unreported.iter().for_each(|&task| board.status(task).holder().hash(key));
-        }
     }
 }

@@ -93,7 +93,7 @@ impl Coordination {
         match (message.topic, cx.model.rules().knowledge) {
             _ if cx.now() < self.reliable_until => {}
             (Topic::Assignment, Knowledge::Shared | Knowledge::Stale { .. } | Knowledge::Round) => {
-                self.boards.handoffs.expect_assignment(to, tasks);
+                self.boards.handoffs.expect_assignment(message.from, to, tasks);
             }
             (Topic::Report, Knowledge::Shared) => {
                 self.boards.handoffs.expect_report(&mut cx.world.team.board, message.from, tasks[0]);
@@ -182,6 +182,7 @@ impl Coordination {
         let attempt = &cx.world.attempts[id];
         let (peer, topics) = match attempt.client {
             _ if cx.now() < self.reliable_until => return Continue(()),
+            Some(author) if self.is_fenced(cx, author) => return Continue(()),
             Some(author) => (Some(author), [Topic::Question, Topic::Answer]),
             None if matches!(attempt.kind, StepKind::Work | StepKind::Assign) => {
                 (self.contacts.of(attempt.agent), [Topic::Board; 2])
@@ -285,10 +286,10 @@ impl Coordination {
         self.commands = commands;
     }
 
-    /// Assigns a task. Returns false if somebody has it, or if the agent leads by now.
+    /// Assigns a task. Returns false if somebody has it, or if the agent leads or is on another side by now.
     #[inline(always)]
     fn give(&mut self, cx: &mut Context<'_>, by: AgentId, task: TaskId, to: AgentId) -> bool {
-        if cx.world.team.lead == Some(to) {
+        if cx.world.team.lead == Some(to) || self.boards.split.divides(by, to) && cx.model.spec().handlers.is_none() {
             return false;
         }
         // One side of a split board may assign what another side has taken.

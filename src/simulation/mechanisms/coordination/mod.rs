@@ -34,7 +34,7 @@ use std::hash::{Hash, Hasher};
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
 use crate::simulation::api::{
-    AttemptId, AttemptVerdict, Context, CoordinationEvent, Gate, Hold, KernelEffect, Model, Outcome, World,
+    AttemptId, AttemptVerdict, Context, CoordinationEvent, Gate, Hold, KernelEffect, Model, Outcome, PlannedTask, World,
 };
 use crate::team::network::BoardPlacement;
 use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Status, View, WaitFor};
@@ -191,22 +191,40 @@ impl Coordination {
             self.boards.publish(cx, None);
             self.boards.copies.iter_mut().for_each(|copies| copies.catch_up(cx, lead));
         }
-        for id in cx.world.attempts.ids().filter(|_| is_silent) {
+        if is_silent {
+            self.go_on_without(cx, agent);
+        }
+    }
+
+    /// Ends the waits for a suspect, and its own attempts that would hold a lock, a seat or a round for nothing.
+    fn go_on_without(&mut self, cx: &mut Context<'_>, suspect: AgentId) {
+        if cx.model.rules().failure.reassign || cx.model.rules().failure.failover {
+            self.boards.handoffs.read_from_board(cx, suspect);
+        }
+        let is_fenced = self.is_fenced(cx, suspect);
+        for id in cx.world.attempts.ids() {
             let attempt = &cx.world.attempts[id];
-            let is_stuck = attempt.is_blocked() || attempt.client.is_some();
-            if attempt.agent == agent && is_stuck && self.is_written_off(cx, id) {
+            let is_revoked = |it: &PlannedTask| cx.world.team.board.version(it.task) != it.seen;
+            let is_futile = || match attempt.client {
+                Some(_) => self.is_inaudible(cx.world, suspect),
+                None => {
+                    attempt.is_blocked()
+                        && (is_fenced || attempt.left < Time::MAX && attempt.tasks.iter().all(is_revoked))
+                }
+            };
+            if attempt.agent == suspect && is_futile() {
                 cx.defer(KernelEffect::Cancel(id));
+            } else if attempt.client == Some(suspect) && is_fenced {
+                self.errands.wake(cx, id);
             }
         }
     }
 
-    /// Returns true if the team goes on without an attempt, because its agent is suspected and cut off. The attempt ends
-    /// instead of waiting, so that it holds no lock, seat or round until the network heals.
-    fn is_written_off(&self, cx: &Context<'_>, id: AttemptId) -> bool {
-        let attempt = &cx.world.attempts[id];
-        cx.world.team.suspects.contains(attempt.agent)
-            && self.is_inaudible(cx.world, attempt.agent)
-            && (attempt.client.is_some() || cx.model.rules().failure.reassign)
+    /// Returns true if an agent is cut off and has lost its tasks for that. It takes no others until it is heard again.
+    fn is_fenced(&self, cx: &Context<'_>, agent: AgentId) -> bool {
+        cx.model.rules().failure.reassign
+            && cx.world.team.suspects.contains(agent)
+            && self.is_inaudible(cx.world, agent)
     }
 
     /// Spreads the harness's changes and lets the protocol handle its events. Returns true if there were any events.
@@ -247,6 +265,7 @@ impl Coordination {
         }
         let view = self.view(world, agent);
         self.contacts.of(agent).is_none()
+            || world.team.suspects.contains(agent) && self.is_inaudible(world, agent)
             || view.mine_ready().first().is_some_and(|task| self.boards.handoffs.is_untold(view.board, agent, task))
     }
 
@@ -293,6 +312,9 @@ impl Coordination {
         let mut refused = None;
         loop {
             let action = self.ask(cx, agent);
+            if matches!(action, Action::Work(_) | Action::Take(_)) && self.is_fenced(cx, agent) {
+                return Action::Wait(WaitFor::Change);
+            }
             let Action::Work(task) = action else { return action };
             if self.boards.handoffs.is_untold(self.view(cx.world, agent).board, agent, task) {
                 return Action::Wait(WaitFor::Change);
@@ -333,9 +355,8 @@ impl Coordination {
     }
 
     pub(crate) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        let give_up = Hold::Finish(Outcome::Cancelled);
-        self.run_errand(cx, id, Leg::Result)
-            .map_break(|hold| if self.is_written_off(cx, id) { give_up } else { hold })?;
+        let give_up = self.is_fenced(cx, cx.world.attempts[id].agent).then_some(Hold::Finish(Outcome::Cancelled));
+        self.run_errand(cx, id, Leg::Result).map_break(|hold| give_up.unwrap_or(hold))?;
         self.boards.split.before_commit(cx, id);
         Gate::Continue(())
     }

@@ -70,6 +70,11 @@ impl BoardSplit {
         self.side_of.get(member.index()).map(|&side| &mut self.sides[side].board)
     }
 
+    /// Returns true if two agents use different replicas.
+    pub(super) fn divides(&self, one: AgentId, other: AgentId) -> bool {
+        self.side_of.get(one.index()).is_some_and(|&side| side != self.side_of[other.index()])
+    }
+
     /// Returns false while no side knows that all tasks are done.
     pub(super) fn may_finish(&self) -> bool {
         self.sides.is_empty() || self.sides.iter().any(|side| side.board.all_done())

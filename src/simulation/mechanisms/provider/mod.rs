@@ -69,6 +69,8 @@ struct Call {
     /// The number of calls of the attempt that were answered, and their input, cached and output tokens.
     answered: u32,
     served: [u32; 3],
+    /// The number of calls including repairs, once there are any.
+    with_repairs: u32,
     /// The time of the calls of a tool loop that are still to come.
     time_left: Time,
     /// When the prompt cache of a tool loop expires, unless the call is answered first.
@@ -76,13 +78,18 @@ struct Call {
 }
 
 impl Call {
+    /// Returns the number of calls of a tool loop or a repair that have not been answered.
+    fn left(&self, bill: &AttemptBill) -> u32 {
+        bill.calls.max(self.with_repairs).saturating_sub(self.answered)
+    }
+
     /// Returns the next request: an equal share of what is left of the bill.
     #[inline(always)]
     fn request(&self, cx: &Context<'_>, id: AttemptId) -> Request {
         let Attempt { agent, ref bill, .. } = cx.world.attempts[id];
         let AttemptBill { input_tokens: mut input, cached_tokens: mut cached, output_tokens: mut output, .. } = *bill;
-        if bill.calls > 0 {
-            let share = |all: u32, served| all.saturating_sub(served) / bill.calls.saturating_sub(self.answered).max(1);
+        if self.left(bill) > 0 {
+            let share = |all: u32, served| all.saturating_sub(served) / self.left(bill);
             let fresh = share(input.saturating_sub(cached), self.served[0] - self.served[1]);
             (cached, output) = (share(cached, self.served[1]), share(output, self.served[2]));
             input = cached + fresh;
@@ -94,7 +101,9 @@ impl Call {
     #[inline(always)]
     fn answer(&mut self, request: Request, missed: u32, bill: &mut AttemptBill) {
         (self.phase, self.answered) = (Phase::Answered, self.answered + 1);
-        if bill.calls | self.wasted_input > 0 {
+        if bill.calls | self.with_repairs | self.wasted_input == 0 {
+            self.served = [request.input, request.cached, request.output];
+        } else {
             let (input, cached) = (take(&mut self.wasted_input), take(&mut self.wasted_cached));
             bill.input_tokens = bill.input_tokens.saturating_add(input);
             bill.cached_tokens = (bill.cached_tokens - missed).saturating_add(cached);
@@ -105,8 +114,8 @@ impl Call {
     }
 
     /// Takes the time of the call just answered from that of the rest of its loop.
-    fn take_time(&mut self, calls: u32) -> Time {
-        let time = Time::from_us(self.time_left.as_us() / u64::from(calls.saturating_sub(self.answered) + 1));
+    fn take_time(&mut self, bill: &AttemptBill) -> Time {
+        let time = Time::from_us(self.time_left.as_us() / u64::from(self.left(bill) + 1));
         self.time_left = self.time_left - time;
         time
     }
@@ -141,13 +150,14 @@ pub(crate) struct ProviderState {
 }
 
 impl ProviderState {
-    /// Returns `None` if every call is answered at once.
+    /// Returns `None` if every call is answered at once, and no budget can run out within a tool loop.
     pub(crate) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ProviderState> {
         let rules = &model.rules().provider;
         let slots = LimitSet::slots(model);
         let loops = model.scenario().extensions().tool_loops.as_ref();
         let lifetime = |agent| Some(Time::from_secs(loops?.agent(agent).cache_lifetime));
-        (rules.can_fail() || slots.is_some()).then(|| ProviderState {
+        let has_budget = loops.is_some() && model.scenario().limits.bound_spending(model.graph().len());
+        (rules.can_fail() || slots.is_some() || has_budget).then(|| ProviderState {
             awaited: LimitSet::rates(model, WhenLimited::Wait),
             enforced: LimitSet::rates(model, WhenLimited::Error),
             has_errors: rules.errors != ApiErrors::default(),
@@ -220,27 +230,33 @@ impl ProviderState {
             return Time::ZERO;
         }
         self.calls[id].time_left = bill.latency - under_locks;
-        self.calls[id].take_time(bill.calls);
+        self.calls[id].take_time(bill);
         self.calls[id].time_left
     }
 
     /// Sends the next call of a tool loop, and holds the attempt while that takes.
     #[inline(always)]
     pub(crate) fn next_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
-        let (call, calls) = (&mut self.calls[id], cx.world.attempts[id].bill.calls);
-        if call.answered >= calls {
+        let call = &mut self.calls[id];
+        if call.left(&cx.world.attempts[id].bill) == 0 {
             return Continue(());
         }
         if call.phase == Phase::Answered {
             (call.phase, call.tries) = (Phase::New, 0);
+            cx.count_spending(id, call.answered);
         }
         self.send(cx, id)?;
-        Break(Hold::Until(cx.now() + self.calls[id].take_time(calls)))
+        Break(Hold::Until(cx.now() + self.calls[id].take_time(&cx.world.attempts[id].bill)))
     }
 
-    /// Begins calls that were added to a finished loop, and that would last `until` then without any limit.
-    pub(crate) fn resume_loop(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) -> Gate {
-        self.calls[id].time_left = until - cx.now();
+    /// Begins the calls of a merge or a repair, which would last `until` then without any limit.
+    pub(crate) fn add_calls(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) -> Gate {
+        let (call, bill) = (&mut self.calls[id], &cx.world.attempts[id].bill);
+        call.time_left = until - cx.now();
+        if call.left(bill) == 0 {
+            let share = call.time_left.as_secs() / (bill.latency - bill.repaired).as_secs();
+            call.with_repairs = call.answered + ((f64::from(bill.calls) * share.min(1.0)) as u32).max(1);
+        }
         self.next_call(cx, id)
     }
 
@@ -254,10 +270,10 @@ impl ProviderState {
         if let Some(slots) = self.slots.as_mut().filter(|_| request.duration > Time::ZERO) {
             slots.refund(cx, &request);
         }
-        if call.phase != Phase::Answered || call.answered < cx.world.attempts[id].bill.calls {
+        if call.phase != Phase::Answered || call.left(&cx.world.attempts[id].bill) > 0 {
             call.bill_unanswered(&mut cx.world.attempts[id].bill);
         }
-        call.phase = Phase::Answered;
+        (call.phase, call.with_repairs) = (Phase::Answered, 0);
     }
 
     /// Gives a request that has passed the rate limits its slots and its fate.
@@ -289,8 +305,9 @@ impl ProviderState {
         } else if happens(self.no_answer, TIMEOUT) {
             (Some(Failure::TimedOut), begin + self.timeout)
         } else {
-            let bill = &cx.world.attempts[id].bill;
-            (None, begin + Time::from_us(bill.call.as_us() / u64::from(bill.calls.max(1))))
+            let (call, bill) = (&self.calls[id], &cx.world.attempts[id].bill);
+            let usual = Time::from_us(bill.call.as_us() / u64::from(bill.calls.max(1)));
+            (None, begin + if call.with_repairs > 0 { usual.min(call.time_left) } else { usual })
         };
         match self.outages.as_mut().map(|outages| outages.next(&cx.world.keys, begin).0.max(begin)) {
             Some(outage) if outage == begin || outage < end => (Some(Failure::Outage), outage),

@@ -15,7 +15,9 @@ use std::sync::Arc;
 use crate::engine::{IdVec, Keys, Purpose, Samplers, Stream, Time, key_of, math, rng};
 use crate::record::StepKind;
 use crate::simulation::api::{AttemptBill, AttemptId, Context, Model, Outcome};
-use crate::team::tool_loop::{Contact, LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, lognormal_factor};
+use crate::team::tool_loop::{
+    Contact, LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, ToolLoop, lognormal_factor,
+};
 use crate::team::{AgentId, VerifiedAt, Verifier};
 use crate::workload::{TaskGraph, TaskId};
 use member::{Activity, Member, Overhead};
@@ -107,8 +109,8 @@ impl ToolLoops {
         (self.keys, self.graph, self.planned, self.has_results) = (keys, Arc::clone(graph), 0.0, false);
     }
 
-    /// Bills the calls of an attempt that does the share `left` of its task, and returns their time in microseconds.
-    pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, left: f64) -> f64 {
+    /// Bills the calls of an attempt that does the share `left` of its task, and returns their time.
+    pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, left: f64) -> Time {
         let (it, verification) = (&mut cx.world.attempts[id], cx.model.rules().quality.verification);
         let (index, now) = (it.agent.index(), it.start);
         cx.world.team.mail.read(it.agent);
@@ -138,7 +140,7 @@ impl ToolLoops {
             (StepKind::Merge, _) => self.integrate(index),
             _ => self.pay(index, Overhead::new(1.0, self.settings.agent(index).model_seconds())),
         };
-        add_calls(&mut it.bill, usage).as_us() as f64
+        add_calls(&mut it.bill, usage, self.settings.agent(index))
     }
 
     /// Merges the task whose calls have just ended. If its agent has to resolve conflicts, returns when that ends.
@@ -170,7 +172,7 @@ impl ToolLoops {
             return None;
         }
         let usage = Some(self.pay(index, overhead)).filter(|usage| usage.calls > 0)?;
-        let time = add_calls(&mut attempt.bill, usage);
+        let time = add_calls(&mut attempt.bill, usage, self.settings.agent(index));
         attempt.bill.add_repair(time);
         Some(now + time)
     }
@@ -327,11 +329,12 @@ impl ToolLoops {
 }
 
 /// Adds calls and their tokens to a bill, and returns their time.
-fn add_calls(bill: &mut AttemptBill, usage: LoopUsage) -> Time {
+fn add_calls(bill: &mut AttemptBill, usage: LoopUsage, agent: &ToolLoop) -> Time {
     let [input, cached, written, output] =
         [usage.input, usage.cached, usage.written, usage.output].map(|it| it.round() as u32);
     let more = [input, cached.min(input), written.min(input.saturating_sub(cached)), output];
     bill.tokens_mut().into_iter().zip(more).for_each(|(tokens, more)| *tokens = tokens.saturating_add(more));
     bill.calls = bill.calls.saturating_add(usage.calls);
+    bill.call += Time::from_secs(usage.seconds.min(f64::from(usage.calls) * agent.model_seconds()));
     Time::from_secs(usage.seconds)
 }
