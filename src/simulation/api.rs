@@ -10,4 +10,4 @@ pub(super) use super::model::Model;
 pub(super) use super::scenario::DependencyCheck;
 pub(super) use super::sizing::{Size, reading_us, size_work};
 pub(super) use super::wait_sets::Signals;
-pub(super) use super::world::{Dictated, KernelEffect, World, step_entity};
+pub(super) use super::world::{KernelEffect, ReplyContent, World, step_entity};

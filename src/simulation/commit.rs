@@ -15,6 +15,16 @@ use crate::simulation::scenario::DependencyCheck;
 use crate::team::{AgentId, ClaimOutcome, Consistency, Status};
 use crate::workload::TaskId;
 
+/// One task of a reply, and its share of the time.
+#[derive(Clone, Copy)]
+struct Part {
+    id: AttemptId,
+    index: usize,
+    agent: AgentId,
+    planned: PlannedTask,
+    time: Time,
+}
+
 /// Commits a reply and returns what became of its `busy` time.
 #[inline(always)]
 pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) -> TimeSplit {
@@ -32,7 +42,7 @@ pub(super) fn reply(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, bus
         if let [mut planned] = attempt.tasks[..] {
             planned.conflict = write(cx, m, id, 0, planned);
             planned.intent.completes &= claim(cx, m, agent, planned);
-            complete(cx, m, (id, 0), agent, planned, own, &mut spent);
+            complete(cx, m, Part { id, index: 0, agent, planned, time: own }, &mut spent);
         } else {
             spent = batch(cx, m, id, own).0;
         }
@@ -62,7 +72,7 @@ fn batch(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, busy: Time) ->
         let share = Time::from_us_f64(busy.as_us() as f64 * cx.graph()[planned.task].size / size);
         let part = if index + 1 == count { left } else { left.min(share) };
         left = left - part;
-        accepted += u32::from(complete(cx, m, (id, index), agent, planned, part, &mut spent));
+        accepted += u32::from(complete(cx, m, Part { id, index, agent, planned, time: part }, &mut spent));
     }
     (spent, accepted)
 }
@@ -81,17 +91,10 @@ fn write(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId, index: usize, 
 
 /// Gives a task its verdict and books its `time`. Returns true if it is accepted.
 #[inline(always)]
-fn complete(
-    cx: &mut Context<'_>,
-    m: &mut Mechanisms,
-    (id, index): (AttemptId, usize),
-    agent: AgentId,
-    planned: PlannedTask,
-    time: Time,
-    spent: &mut TimeSplit,
-) -> bool {
+fn complete(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part, spent: &mut TimeSplit) -> bool {
+    let Part { id, index, agent, planned, time } = part;
     let verdict = if planned.intent.completes {
-        judge(cx, m, (id, index), agent, planned, time)
+        judge(cx, m, part)
     } else {
         faults::test_lost_claim(cx, id, index);
         AttemptVerdict::Lost
@@ -127,14 +130,8 @@ fn claim(cx: &mut Context<'_>, m: &Mechanisms, agent: AgentId, planned: PlannedT
 
 /// Accepts or rejects one task whose claim was granted.
 #[inline(always)]
-fn judge(
-    cx: &mut Context<'_>,
-    m: &mut Mechanisms,
-    (id, index): (AttemptId, usize),
-    agent: AgentId,
-    PlannedTask { task, conflict, .. }: PlannedTask,
-    spent: Time,
-) -> AttemptVerdict {
+fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part) -> AttemptVerdict {
+    let Part { id, index, agent, planned: PlannedTask { task, conflict, .. }, time: spent } = part;
     let check = cx.model.scenario().dependency_check;
     let is_early = check == DependencyCheck::Complete && !cx.world.team.board.is_startable(task);
     if is_early || m.finds_dependency(cx, task, agent) {

@@ -103,7 +103,6 @@ impl AttemptFaults {
 
 impl CompiledProfile {
     /// Returns the fixed share of `input` that is read from the cache.
-    #[inline]
     pub(crate) fn cached(&self, input: u32) -> u32 {
         ((u64::from(input) * self.cached_65536) >> 16) as u32
     }

@@ -79,15 +79,12 @@ pub(crate) enum CoordinationEvent {
 impl CoordinationEvent {
     fn rank(self) -> u8 {
         match self {
-            CoordinationEvent::NetworkChange => 0,
-            CoordinationEvent::Delivery(_)
-            | CoordinationEvent::Loss(_)
-            | CoordinationEvent::Duplication(_)
-            | CoordinationEvent::Lie(_) => 4,
-            CoordinationEvent::Renewal(_) => 5,
-            CoordinationEvent::Gossip => 6,
-            CoordinationEvent::Look(_) | CoordinationEvent::Judgement { .. } => 7,
-            CoordinationEvent::AntiEntropy => 14,
+            Self::NetworkChange => 0,
+            Self::Delivery(_) | Self::Loss(_) | Self::Duplication(_) | Self::Lie(_) => 4,
+            Self::Renewal(_) => 5,
+            Self::Gossip => 6,
+            Self::Look(_) | Self::Judgement { .. } => 7,
+            Self::AntiEntropy => 14,
         }
     }
 }

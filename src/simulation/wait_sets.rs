@@ -82,7 +82,6 @@ impl WaitSets {
     }
 
     /// Number of groups of 64 agents.
-    #[inline]
     pub(crate) fn groups(&self) -> usize {
         1 + self.others.len()
     }
@@ -181,7 +180,6 @@ impl WaitSets {
     }
 }
 
-#[inline]
 fn bit(agent: AgentId) -> u64 {
     1 << agent.bit()
 }

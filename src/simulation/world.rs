@@ -42,11 +42,15 @@ pub(crate) enum KernelEffect {
     DependencyFound { task: TaskId, on: TaskId },
 }
 
-/// The content of the replies that commit next, when the explorer chooses it instead of chance.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Dictated {
+/// The content of a reply, when the explorer chooses it instead of chance.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+pub enum ReplyContent {
+    /// All attempts are right.
+    #[default]
     Right,
+    /// All attempts are wrong, and a test finds them.
     Wrong,
+    /// The claims are granted and then forgotten: the tasks look taken, and nobody works on them.
     Forgotten,
 }
 
@@ -140,7 +144,7 @@ pub(crate) struct World {
     pub(crate) totals: Totals,
     pub(crate) progress: Progress,
     /// While this is set, no fault is drawn at random.
-    pub(crate) dictated: Option<Dictated>,
+    pub(crate) dictated: Option<ReplyContent>,
 }
 
 impl World {

@@ -28,6 +28,11 @@ impl Status {
             Status::Pending | Status::Done => None,
         }
     }
+
+    /// Returns true if the task is free, or this agent's to finish.
+    pub(crate) fn is_open_to(self, agent: AgentId) -> bool {
+        [Status::Pending, Status::Assigned(agent), Status::Claimed(agent)].contains(&self)
+    }
 }
 
 /// Outcome of a claim.

@@ -85,7 +85,7 @@ fn a_search_that_meets_its_bound_is_inconclusive() {
     assert_eq!(code, 4);
     assert!(text.starts_with("no violation in the first 50 states; there are more\n"), "{text}");
     assert!(err.contains("raise --states and --memory, or explore a smaller world"), "{err}");
-    assert_eq!(ends("explore forgotten-claim --memory 5kB").0, 4);
+    assert_eq!(ends("explore forgotten-claim --memory 1kB").0, 4);
 }
 
 /// All keys at once, and a command that works.

@@ -329,7 +329,7 @@ fn a_bound_ends_the_search() {
         assert_eq!((part.states, part.bound, part.violation), (states, bound, None));
         assert_eq!(part.most_events.is_some(), bound.is_none());
     }
-    let bounds = ExplorationBounds { memory: 4_500, ..ExplorationBounds::of(&scenario) };
+    let bounds = ExplorationBounds { memory: all.memory / 2, ..ExplorationBounds::of(&scenario) };
     let part = explore(&scenario, &bounds, &mut |_| {}).expect("a small world");
     assert!(part.bound == Some(Bound::Memory) && part.states < all.states, "{part:?}");
 }

@@ -6,7 +6,7 @@ use crate::simulation::explorer::choice::{Choice, ReplyContent};
 use crate::simulation::explorer::property::{Property, Situation};
 use crate::simulation::explorer::world::{Transition, World};
 use crate::simulation::world::AgentState;
-use crate::team::{AgentId, Status};
+use crate::team::Status;
 use crate::workload::TaskId;
 
 /// Returns the faults of an event, with the tasks that they concern.
@@ -32,8 +32,9 @@ pub(super) fn faults_of_event(world: &World<'_>, choice: Choice, transition: &Tr
             TaskEventKind::Overwritten { .. } => faults.push((Property::Overwrite, task)),
             _ => {}
         }
+        let was_open = transition.before[task.index()].is_open_to(event.agent) && transition.settled & bit == 0;
         let is_discarded = match event.kind {
-            TaskEventKind::LostClaim => is_open_to(transition, task, event.agent),
+            TaskEventKind::LostClaim => was_open,
             TaskEventKind::Rejected => !world.state().mechanisms.panels.as_ref().is_some_and(|it| it.is_outvoted(task)),
             kind => kind == TaskEventKind::Conflicted && transition.stale & bit == 0,
         };
@@ -48,16 +49,6 @@ pub(super) fn faults_of_event(world: &World<'_>, choice: Choice, transition: &Tr
         }
     }
     faults
-}
-
-/// Returns true if a task was open to an agent at its commit: nobody has settled it, and no other agent has it.
-fn is_open_to(transition: &Transition, task: TaskId, agent: AgentId) -> bool {
-    let is_free = match transition.before[task.index()] {
-        Status::Pending => true,
-        Status::Assigned(owner) | Status::Claimed(owner) => owner == agent,
-        Status::Orphaned(_) | Status::Done => false,
-    };
-    is_free && transition.settled >> task.get() & 1 == 0
 }
 
 /// Returns the faults of a state, with the tasks that they concern.

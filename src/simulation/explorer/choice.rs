@@ -1,6 +1,7 @@
 //! Choices of the adversary: the event that happens next, and its faults.
 
 use crate::simulation::Scenario;
+pub use crate::simulation::world::ReplyContent;
 use crate::team::{AgentId, Delivery, ProtocolMessage, Topic};
 use crate::workload::TaskId;
 
@@ -87,18 +88,6 @@ pub enum Choice {
         /// True if something else could still happen, or if the reminder renews itself.
         is_early: bool,
     },
-}
-
-/// Content of a reply.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub enum ReplyContent {
-    /// All attempts are right.
-    #[default]
-    Right,
-    /// All attempts are wrong, and a test finds them.
-    Wrong,
-    /// The claims are granted and then forgotten: the tasks look taken, and nobody works on them.
-    Forgotten,
 }
 
 /// An event that has no variant of its own in [`Choice`].

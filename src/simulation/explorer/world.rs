@@ -2,11 +2,9 @@
 //! next, and its faults. Time is order only: every event takes a microsecond.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::architecture::{Architecture, ProtocolSpec};
-use crate::engine::{Stream, Time};
+use crate::architecture::Architecture;
+use crate::engine::Time;
 use crate::record::{Ending, Incident, IncidentKind, Observer, Sink, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
 use crate::simulation::event::{AttemptId, Event, Timer};
 use crate::simulation::explorer::choice::{Allowance, Choice, ReplyContent};
@@ -17,8 +15,7 @@ use crate::simulation::lifecycle::cut_off;
 use crate::simulation::model::Model;
 use crate::simulation::run::{Simulator, State, step};
 use crate::simulation::scenario::Scenario;
-use crate::simulation::world::Dictated;
-use crate::team::{Action, AgentId, Agreement, LocalState, Outbox, ProtocolEvent, Status, View};
+use crate::team::{AgentId, Agreement, Status};
 use crate::workload::TaskId;
 
 /// After this many reminders in one instant, the next one is an event of its own.
@@ -79,36 +76,6 @@ impl Observer for Transition {
     }
 }
 
-/// An architecture that notes whether it has drawn random numbers.
-#[derive(Clone)]
-struct Watched<'s> {
-    inner: &'s dyn Architecture,
-    has_drawn: Arc<AtomicBool>,
-}
-
-impl Architecture for Watched<'_> {
-    fn decide(&self, view: &View<'_>, rng: &mut Stream) -> Action {
-        let before = rng.tag();
-        let action = self.inner.decide(view, rng);
-        if rng.tag() != before {
-            self.has_drawn.store(true, Ordering::Relaxed);
-        }
-        action
-    }
-
-    fn on(&self, view: &View<'_>, local: &mut LocalState, event: &ProtocolEvent, out: &mut Outbox) {
-        self.inner.on(view, local, event, out);
-    }
-
-    fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
-        self.inner.violation(view, locals)
-    }
-
-    fn spec(&self) -> ProtocolSpec {
-        self.inner.spec()
-    }
-}
-
 /// Whether a run can go on without a fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum NextChoices {
@@ -124,7 +91,7 @@ pub(super) enum NextChoices {
 #[derive(Clone)]
 pub(super) struct World<'s> {
     simulator: Simulator<'s>,
-    architecture: Watched<'s>,
+    architecture: &'s dyn Architecture,
     pub(super) pending: Pending,
     /// What each member has decided, and who leads in each term.
     pub(super) decisions: BTreeSet<(AgentId, u32)>,
@@ -155,7 +122,7 @@ impl<'s> World<'s> {
             decisions: BTreeSet::new(),
             leads: BTreeSet::new(),
             simulator,
-            architecture: Watched { inner: &*scenario.architecture, has_drawn: Arc::default() },
+            architecture: &*scenario.architecture,
             left: Allowance::default(),
             is_completed: false,
             #[cfg(test)]
@@ -181,14 +148,14 @@ impl<'s> World<'s> {
 
     /// Returns true if the architecture has drawn random numbers: then one order of events has several outcomes.
     pub(super) fn has_drawn(&self) -> bool {
-        self.architecture.has_drawn.load(Ordering::Relaxed)
+        self.state().mechanisms.coordination.has_drawn
     }
 
     /// Starts a new world: all agents make their first decisions.
     pub(super) fn begin(&mut self, faults: Allowance, observer: &mut dyn Observer) {
         self.left = faults;
-        self.simulator.state_mut().world.dictated = Some(Dictated::Right);
-        self.simulator.begin(&self.architecture, 0, observer);
+        self.simulator.state_mut().world.dictated = Some(ReplyContent::Right);
+        self.simulator.begin(self.architecture, 0, observer);
         self.step(Event::Begin, &mut Transition::default(), observer);
     }
 
@@ -196,12 +163,12 @@ impl<'s> World<'s> {
     fn step(&mut self, mut event: Event, transition: &mut Transition, observer: &mut dyn Observer) {
         for left in (0..MAX_INSTANT_REMINDERS).rev() {
             let both = &mut (&mut *transition, &mut *observer);
-            let (cx, mechanisms, pacing) = &mut self.simulator.parts(&self.architecture, Sink::Other(both));
+            let (cx, mechanisms, pacing) = &mut self.simulator.parts(self.architecture, Sink::Other(both));
             self.is_completed = step(cx, mechanisms, pacing, event) == Some(Ending::Completed);
             #[cfg(test)]
             if let Some(planted) = self.planted {
                 let events = transition.events.clone();
-                let (cx, mechanisms, pacing) = &mut self.simulator.parts(&self.architecture, Sink::Other(transition));
+                let (cx, mechanisms, pacing) = &mut self.simulator.parts(self.architecture, Sink::Other(transition));
                 TaskId::all(cx.graph().len()).for_each(|task| planted(cx, task, &events));
                 step(cx, mechanisms, pacing, Event::Begin);
             }
@@ -252,11 +219,7 @@ impl<'s> World<'s> {
         chosen.fault.into_iter().for_each(|fault| self.left.spend(fault));
         let world = &mut self.simulator.state_mut().world;
         world.team.now += Time::from_us(1);
-        world.dictated = Some(match chosen.choice.reply().unwrap_or_default() {
-            ReplyContent::Right => Dictated::Right,
-            ReplyContent::Wrong => Dictated::Wrong,
-            ReplyContent::Forgotten => Dictated::Forgotten,
-        });
+        world.dictated = Some(chosen.choice.reply().unwrap_or_default());
         if let Some(handle) = chosen.consumes {
             world.agenda.cancel(handle);
         }
@@ -269,7 +232,7 @@ impl<'s> World<'s> {
         self.left = Allowance::default();
         if self.has_ended() || self.outlook() != NextChoices::Open {
             let ending = if self.is_completed { Ending::Completed } else { Ending::Stalled };
-            let (cx, mechanisms, _) = &mut self.simulator.parts(&self.architecture, Sink::Other(observer));
+            let (cx, mechanisms, _) = &mut self.simulator.parts(self.architecture, Sink::Other(observer));
             cut_off(cx, mechanisms, ending);
         }
     }

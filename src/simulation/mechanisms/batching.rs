@@ -39,7 +39,6 @@ impl Batcher {
     }
 
     /// Returns the tasks that join the first one: the agent's own after an own one, unowned ones after an unowned one.
-    #[inline(never)]
     pub(crate) fn gather(&mut self, cx: &Context<'_>, id: AttemptId, view: &View<'_>) -> &[PlannedTask] {
         let (agent, first, board) = (view.me(), cx.world.attempts[id].task, view.board);
         let (profile, draws) = (cx.model.profile(agent), cx.attempt_draws(Purpose::Mishap, id));

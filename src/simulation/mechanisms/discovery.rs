@@ -25,7 +25,6 @@ impl Discoveries {
         cx.world.totals.hidden = cx.graph().tasks().iter().filter(|task| task.discovered_by.is_some()).count() as u32;
     }
 
-    #[inline(never)]
     pub(crate) fn on_done(&mut self, cx: &mut Context<'_>, done: TaskId, by: AgentId) {
         cx.world.wait_sets.ready_signalled |= cx.world.team.board.open_found(done);
         if self.explored.contains(done) {
@@ -58,7 +57,6 @@ fn reveal(cx: &mut Context<'_>, task: TaskId, by: AgentId) {
 }
 
 /// Returns true if a task turns out to depend on one that is not done. It waits for that one from now on.
-#[inline(never)]
 pub(crate) fn finds_dependency(cx: &mut Context<'_>, task: TaskId, by: AgentId) -> bool {
     let mut any = false;
     for &on in &cx.graph()[task].found_late {

@@ -1,9 +1,9 @@
 //! Faults of agents: stalls, crashes, empty replies, forgotten claims and premature completions. Every draw is keyed
 //! by the attempt or the task.
 
-use crate::engine::{IdVec, Purpose, Samplers, Time, math, rng};
+use crate::engine::{Purpose, Time, math, rng};
 use crate::record::{IncidentKind, StepKind, TaskEventKind};
-use crate::simulation::api::{AttemptId, Context, Event, Model, Outcome, Timer, draw, step_entity};
+use crate::simulation::api::{AttemptId, Context, Event, Outcome, Timer, draw, step_entity};
 use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
 
@@ -51,41 +51,20 @@ fn draw_faults(cx: &mut Context<'_>, id: AttemptId, latency_us: f64) {
     }
 }
 
-/// How far into its call each attempt crashes, if it does.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Crashes(IdVec<AttemptId, Option<Time>>);
-
-impl Crashes {
-    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
-        model.has_fault(|it| it.crash_rate).then(Crashes::default)
-    }
-
-    pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
-        self.0.fill(None);
-    }
-
-    /// Draws the moment at which an attempt crashes, if it does.
-    ///
-    /// The hazard is constant, and such that a call of the `full` duration crashes with the profile's probability. A call
-    /// that resumes from a checkpoint is shorter and therefore safer. A certain crash comes at a uniform moment.
-    pub(crate) fn draw(&mut self, cx: &Context<'_>, id: AttemptId, full: Option<Time>) {
-        let (agent, latency) = (cx.world.attempts[id].agent, cx.world.attempts[id].bill.latency);
-        let rate = cx.model.source(agent).fallibility.crash_rate;
-        let (draw, full) = (rng::unit(cx.attempt_draws(Purpose::Mishap, id).nth(CRASH)), full.unwrap_or(latency));
-        *self.0.entry(id) = None;
-        if (draw < rate || latency > full && rate > 0.0) && cx.world.dictated.is_none() {
-            let [latency_us, full_us] = [latency, full].map(|time| time.as_us().max(1) as f64);
-            let after_us =
-                if rate < 1.0 { full_us * math::ln_1p(-draw) / math::ln_1p(-rate) } else { latency_us * draw };
-            self.0[id] = (after_us < latency_us).then_some(Time::from_us(after_us as u64));
-        }
-    }
-
-    /// Sets the timer of a drawn crash when the call begins.
-    #[inline(always)]
-    pub(crate) fn on_sent(&self, cx: &mut Context<'_>, id: AttemptId) {
-        if let Some(after) = self.0[id] {
-            cx.set_timer(id, Timer::Crash, cx.now() + after);
+/// Draws the moment at which a call that begins now crashes, if it does.
+///
+/// The hazard is constant, and such that a call of the `full` duration crashes with the profile's probability. A call
+/// that resumes from a checkpoint is shorter and therefore safer. A certain crash comes at a uniform moment.
+#[cold]
+pub(crate) fn draw_crash(cx: &mut Context<'_>, id: AttemptId, full: Option<Time>) {
+    let (agent, latency) = (cx.world.attempts[id].agent, cx.world.attempts[id].bill.latency);
+    let rate = cx.model.source(agent).fallibility.crash_rate;
+    let (draw, full) = (rng::unit(cx.attempt_draws(Purpose::Mishap, id).nth(CRASH)), full.unwrap_or(latency));
+    if (draw < rate || latency > full && rate > 0.0) && cx.world.dictated.is_none() {
+        let [latency_us, full_us] = [latency, full].map(|time| time.as_us().max(1) as f64);
+        let after_us = if rate < 1.0 { full_us * math::ln_1p(-draw) / math::ln_1p(-rate) } else { latency_us * draw };
+        if after_us < latency_us {
+            cx.set_timer(id, Timer::Crash, cx.now() + Time::from_us(after_us as u64));
         }
     }
 }
@@ -171,7 +150,6 @@ pub(crate) fn test_lost_claim(cx: &mut Context<'_>, id: AttemptId, index: usize)
 ///
 /// Overwritten work reopens here rather than at once, or two agents could overwrite each other forever. No attempt is
 /// under way, so the next ones all start from the same contents and each audit reopens fewer tasks than the last.
-#[inline(never)]
 pub(crate) fn audit(cx: &mut Context<'_>) -> bool {
     // In a mixed team the first agent audits.
     let detection = cx.model.profiles()[0].attempt_faults.detection;

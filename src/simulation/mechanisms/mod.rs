@@ -1,7 +1,7 @@
 //! The optional parts of a simulation, and the order in which their hooks run.
 //!
 //! A mechanism keeps its state private, sees only a [`Context`], and never calls another mechanism. Whatever passes
-//! between two of them passes through this file or is a [`KernelEffect`]. A mechanism that the scenario does not use is `None`.
+//! between two of them passes through this file or is a [`KernelEffect`]. An unused mechanism is `None`.
 
 mod batching;
 mod cache;
@@ -41,6 +41,7 @@ macro_rules! mechanisms {
         pub(super) struct Mechanisms {
             /// The [`Bit`] of each mechanism whose hooks run.
             active: u32,
+            can_crash: bool,
             pub(super) coordination: coordination::Coordination,
             pub(super) dispatch: dispatch::Dispatch,
             $(pub(super) $name: Option<Box<$type>>,)*
@@ -54,7 +55,8 @@ macro_rules! mechanisms {
                 let coordination = coordination::Coordination::new(model, world, samplers);
                 $(let $name = <$type>::new(model, samplers).map(Box::new);)*
                 let active = $(u32::from($name.is_some()) << Bit::$name as u32)|*;
-                Mechanisms { active, coordination, dispatch: dispatch::Dispatch::new(model), $($name,)* }
+                let can_crash = model.has_fault(|it| it.crash_rate);
+                Mechanisms { active, can_crash, coordination, dispatch: dispatch::Dispatch::new(model), $($name,)* }
             }
 
             /// A run begins.
@@ -91,7 +93,6 @@ mechanisms! {
     cache: cache::PromptCache,
     checkpoints: failure::Checkpoints,
     contents: consistency::Contents,
-    crashes: faults::Crashes,
     discovery: discovery::Discoveries,
     hedging: failure::Hedging,
     history: consistency::History,
@@ -200,10 +201,9 @@ impl Mechanisms {
 
     #[inline(always)]
     pub(super) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        let mut full = None;
-        each!(self: checkpoints => full = Some(checkpoints.plan(cx, id)), crashes.draw(cx, id, full));
+        each!(self: checkpoints.plan(cx, id), hedging.on_start(cx, id), panels.on_start(cx, id), provider.on_start(id));
         each!(self: contents.read(cx, id), history.on_start(id), locks.on_start(id), resources.on_start(id));
-        each!(self: hedging.on_start(cx, id), panels.on_start(cx, id), provider.on_start(id), coordination.on_start(cx, id));
+        each!(self: coordination.on_start(cx, id));
     }
 
     /// Sends the call. Continues with the time of its reply, or of the first lock that it needs.
@@ -215,10 +215,12 @@ impl Mechanisms {
             cache.expire(cx, id),
             provider => provider.send(cx, id)?,
             cache.on_sent(cx, id),
-            crashes.on_sent(cx, id),
             locks => later = locks.plan(cx, id),
             provider => later += provider.later_calls(cx, id, later),
         );
+        if self.can_crash {
+            faults::draw_crash(cx, id, self.checkpoints.as_ref().and_then(|it| it.full_duration(cx, id)));
+        }
         Continue(cx.now() + (cx.world.attempts[id].bill.latency - later))
     }
 
@@ -301,7 +303,8 @@ impl Mechanisms {
     /// An attempt that crashes leaves part of an update in an artifact.
     pub(super) fn on_partial_write(&mut self, cx: &mut Context<'_>, id: AttemptId, index: usize, artifact: ArtifactId) {
         let (agent, task) = (cx.world.attempts[id].agent, cx.world.attempts[id].tasks[index].task);
-        each!(self: contents.write(cx, id, index, Some(artifact)), reading.on_write(agent, || std::slice::from_ref(&artifact)));
+        each!(self: contents.write(cx, id, index, Some(artifact)));
+        each!(self: reading.on_write(agent, || std::slice::from_ref(&artifact)));
         self.coordination.on_write(cx, agent, task, true);
     }
 
@@ -326,7 +329,8 @@ impl Mechanisms {
             each!(self: breaker.on_verdict(cx, cx.world.attempts[id].agent, AttemptVerdict::Rejected));
         }
         if outcome == Outcome::Unanswered {
-            each!(self: cache.on_unanswered(cx.world.attempts[id].agent), reading.on_unanswered(&mut cx.world.attempts[id]));
+            each!(self: cache.on_unanswered(cx.world.attempts[id].agent));
+            each!(self: reading.on_unanswered(&mut cx.world.attempts[id]));
         }
         each!(self: learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome), loops.on_finish(cx, id));
         each!(self: panels.on_finish(cx, id, outcome), coordination.on_finish(cx, id));
@@ -382,7 +386,6 @@ impl Mechanisms {
     }
 
     /// Returns true if agents get work only from the ready tasks of the true board.
-    #[inline]
     pub(super) fn works_from_pool(&self, model: &Model<'_>) -> bool {
         !model.assigns_tasks() && model.spec().handlers.is_none() && !self.coordination.has_copies()
     }

@@ -62,7 +62,6 @@ impl Resources {
     }
 
     /// Takes a reply through the remaining servers.
-    #[inline(never)]
     pub(crate) fn serve(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         self.leave(cx, id);
         while let Some(server) = self.servers.get_mut(self.visits[id].reached) {

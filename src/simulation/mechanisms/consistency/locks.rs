@@ -123,7 +123,6 @@ impl Locks {
     }
 
     /// Plans a call that is sent, and returns the part of it that has to wait for locks.
-    #[inline(never)]
     pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Time {
         let (attempt, user) = (&cx.world.attempts[id], &mut self.users[id]);
         let (latency, stalled) = (attempt.bill.latency, attempt.bill.stalled);
@@ -190,7 +189,6 @@ impl Locks {
     }
 
     /// Takes the next wanted lock, or else the locks of all that an attempt writes. Takes none unless all are free.
-    #[inline(never)]
     fn try_lock(&mut self, cx: &mut Context<'_>, id: AttemptId) -> bool {
         let (graph, attempt, user) = (cx.graph(), &cx.world.attempts[id], &mut self.users[id]);
         let had = user.locked.len();

@@ -34,28 +34,22 @@ pub(crate) enum LetterKind {
     /// A message that its recipient reads.
     Mail,
     /// A message between the agents' processes. Nobody reads it, so it costs no tokens.
-    Notice(Guarantee),
+    /// It is sent until it arrives, and takes effect once.
+    Notice,
+    /// A notice that is sent only once, because the next one will replace it.
+    Update,
     /// A message that the sequencer will pass on to one agent, or to all.
     ToSequencer(Option<AgentId>),
     /// A timer of a protocol: a message of a member to itself.
     Reminder { renews: bool },
 }
 
-/// How hard the sender of a notice tries.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) enum Guarantee {
-    /// It is sent once, because the next one will replace it.
-    BestEffort,
-    /// It is sent until it arrives, and takes effect once.
-    Reliable,
-}
-
 impl LetterKind {
     /// Returns the guarantee of such a letter, given that of the scenario.
     pub(crate) fn delivery(self, usual: Delivery) -> Delivery {
         match self {
-            LetterKind::Notice(Guarantee::Reliable) => Delivery::ExactlyOnce,
-            LetterKind::Notice(Guarantee::BestEffort) => Delivery::AtMostOnce,
+            LetterKind::Notice => Delivery::ExactlyOnce,
+            LetterKind::Update => Delivery::AtMostOnce,
             _ => usual,
         }
     }
@@ -75,8 +69,8 @@ pub(crate) struct Letter {
 }
 
 impl Letter {
-    pub(super) fn new(kind: LetterKind, to: AgentId, message: ProtocolMessage, sent: Time) -> Letter {
-        Letter { kind, to, message, sent, serial: 0, cargo: Cargo::None, past: None }
+    pub(super) fn new(kind: LetterKind, to: AgentId, message: ProtocolMessage, cargo: Cargo, sent: Time) -> Letter {
+        Letter { kind, to, message, sent, serial: 0, cargo, past: None }
     }
 
     pub(super) fn record(&self, cx: &mut Context<'_>, stage: MessageStage) {

@@ -7,7 +7,7 @@ use crate::simulation::api::{AttemptId, Context, Gate, Hold, KernelEffect};
 use crate::simulation::mechanisms::coordination::Coordination;
 use crate::simulation::mechanisms::coordination::detector::revoke;
 use crate::simulation::mechanisms::coordination::errands::Leg;
-use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
+use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::replicas::Replicas;
 use crate::team::{AgentId, ClaimOutcome, Knowledge, ProtocolCommand, ProtocolMessage, Reports, Status, Topic};
 use crate::workload::TaskId;
@@ -44,7 +44,7 @@ impl Coordination {
             }
             self.boards.handoffs.receive(cx, to, &message);
             // These take effect without a call.
-            if matches!(kind, LetterKind::Notice(_)) || message.topic == Topic::Board {
+            if matches!(kind, LetterKind::Notice | LetterKind::Update) || message.topic == Topic::Board {
                 continue;
             }
             if kind == LetterKind::Mail && to != cx.model.harness() {
@@ -56,26 +56,12 @@ impl Coordination {
 
     /// Sends a message about tasks that the sender has just changed on the board.
     #[inline(always)]
-    fn announce(
-        &mut self,
-        cx: &mut Context<'_>,
-        (from, to): (AgentId, Option<AgentId>),
-        topic: Topic,
-        tasks: &[TaskId],
-    ) {
-        let message = || ProtocolMessage { from, ..ProtocolMessage::new(topic).about(tasks[0]) };
-        if self.is_active { self.announce_remotely(cx, to, message(), tasks) } else { hand_deliver(cx, to, message()) }
-    }
-
-    #[cold]
-    fn announce_remotely(
-        &mut self,
-        cx: &mut Context<'_>,
-        to: Option<AgentId>,
-        message: ProtocolMessage,
-        tasks: &[TaskId],
-    ) {
-        let from = message.from;
+    fn announce(&mut self, cx: &mut Context<'_>, from: AgentId, to: Option<AgentId>, topic: Topic, tasks: &[TaskId]) {
+        let message = ProtocolMessage { from, ..ProtocolMessage::new(topic).about(tasks[0]) };
+        if !self.is_active {
+            return hand_deliver(cx, to, message);
+        }
+        std::hint::cold_path();
         self.boards.publish(cx, Some(from));
         if let Some(copies) = &mut self.boards.copies {
             for &task in tasks {
@@ -109,7 +95,7 @@ impl Coordination {
         self.expect(cx, to, &message, &[task]);
         let cargo =
             self.boards.copies.as_ref().map_or(Cargo::None, |copies| copies.excerpt(cx, cx.model.harness(), &[task]));
-        self.transport.notify(cx, (to, Guarantee::Reliable), message, cargo);
+        self.transport.notify(cx, Letter::new(LetterKind::Notice, to, message, cargo, cx.now()));
         self.deliver(cx);
     }
 
@@ -118,12 +104,11 @@ impl Coordination {
         let lead = cx.world.attempts[id].agent;
         if let [(task, to)] = cx.world.attempts[id].assignments[..] {
             if self.give(cx, lead, task, to) {
-                self.announce(cx, (lead, Some(to)), Topic::Assignment, &[task]);
+                self.announce(cx, lead, Some(to), Topic::Assignment, &[task]);
             }
             return;
         }
         let assignments = std::mem::take(&mut cx.world.attempts[id].assignments);
-
         let mut granted = std::mem::take(&mut self.granted);
         for &(task, to) in &assignments {
             if self.give(cx, lead, task, to) {
@@ -133,7 +118,7 @@ impl Coordination {
         for &(task, to) in &assignments {
             let tasks = &mut granted[to.index()];
             if tasks.first() == Some(&task) {
-                self.announce(cx, (lead, Some(to)), Topic::Assignment, tasks);
+                self.announce(cx, lead, Some(to), Topic::Assignment, tasks);
                 tasks.clear();
             }
         }
@@ -147,7 +132,7 @@ impl Coordination {
             (Reports::Team, _) if cx.model.agents() > 1 => None,
             _ => return,
         };
-        self.announce(cx, (agent, to), Topic::Report, &[task]);
+        self.announce(cx, agent, to, Topic::Report, &[task]);
     }
 
     /// Tells the owners of dependent tasks that a task is done, if only the lead would hear of it. They got their tasks
@@ -198,7 +183,8 @@ impl Coordination {
             let (from, to) = if leg == Leg::Request { (peer, attempt.agent) } else { (attempt.agent, peer) };
             let task = attempt.work().or(attempt.client.map(|_| attempt.task));
             let message = ProtocolMessage { from, task, ..ProtocolMessage::new(topics[leg as usize]) };
-            self.transport.notify(cx, (to, Guarantee::Reliable), message, Cargo::Errand(id, attempt.entity));
+            let cargo = Cargo::Errand(id, attempt.entity);
+            self.transport.notify(cx, Letter::new(LetterKind::Notice, to, message, cargo, cx.now()));
             self.deliver(cx);
         }
         if self.errands.await_leg(cx, id, leg) { Continue(()) } else { Break(Hold::Blocked) }
@@ -227,7 +213,8 @@ impl Coordination {
         let serials = replicas.news(from, to);
         if !serials.is_empty() || wants_reply && !replicas.news(to, from).is_empty() {
             let message = ProtocolMessage { from, ..ProtocolMessage::new(Topic::Board) };
-            self.transport.notify(cx, (to, Guarantee::BestEffort), message, Cargo::Updates { serials, wants_reply });
+            let cargo = Cargo::Updates { serials, wants_reply };
+            self.transport.notify(cx, Letter::new(LetterKind::Update, to, message, cargo, cx.now()));
         }
     }
 

@@ -67,6 +67,8 @@ pub(crate) struct Coordination {
     is_active: bool,
     /// Until then no message is late, lost or omitted.
     reliable_until: Time,
+    /// Set once the protocol of an explored run has made a random decision.
+    pub(crate) has_drawn: bool,
     // Buffers, which are empty between hooks.
     commands: Vec<ProtocolCommand>,
     granted: Vec<Vec<TaskId>>,
@@ -93,6 +95,7 @@ impl Coordination {
             contacts: Contacts::default(),
             is_board_placed: false,
             is_active: false,
+            has_drawn: false,
             handlers,
             detector,
             replicas,
@@ -153,7 +156,6 @@ impl Coordination {
         cx.world.causes_changed = true;
     }
 
-    #[inline(never)]
     pub(crate) fn fire(&mut self, cx: &mut Context<'_>, event: CoordinationEvent) {
         match event {
             CoordinationEvent::Delivery(slot) => self.transport.arrive(slot),
@@ -252,7 +254,6 @@ impl Coordination {
     }
 
     /// Returns true if agents may see another board than the true one.
-    #[inline]
     pub(crate) fn has_copies(&self) -> bool {
         self.boards.copies.is_some() || self.placement == BoardPlacement::Available
     }
@@ -275,7 +276,6 @@ impl Coordination {
     }
 
     /// Returns true once the protocol has broken one of its own invariants, which ends the run.
-    #[inline]
     pub(crate) fn is_violated(&self) -> bool {
         self.is_active && self.handlers.as_ref().is_some_and(Handlers::is_violated)
     }
@@ -292,9 +292,13 @@ impl Coordination {
     }
 
     #[inline(always)]
-    fn ask(&self, cx: &Context<'_>, agent: AgentId) -> Action {
+    fn ask(&mut self, cx: &Context<'_>, agent: AgentId) -> Action {
         let mut draws = cx.world.agents[agent].choice;
-        cx.architecture.decide(&self.view(cx.world, agent), &mut draws)
+        let action = cx.architecture.decide(&self.view(cx.world, agent), &mut draws);
+        if cx.world.dictated.is_some() {
+            self.has_drawn |= draws.tag() != cx.world.agents[agent].choice.tag();
+        }
+        action
     }
 
     #[cold]
@@ -320,7 +324,9 @@ impl Coordination {
                 return Action::Wait(WaitFor::Change);
             }
             let Some(copies) = &mut self.boards.copies else { return action };
-            if !cx.model.claims_at_decision() || is_open_to(cx.world, task, agent) || refused == Some(task) {
+            let (board, status) = (&cx.world.team.board, cx.world.team.board.status(task));
+            let is_granted = status.is_open_to(agent) && (status != Status::Pending || board.is_startable(task));
+            if !cx.model.claims_at_decision() || is_granted || refused == Some(task) {
                 return action;
             }
             // The board refuses the claim. The agent now knows better, and decides again.
@@ -461,14 +467,5 @@ impl Coordination {
         self.handlers.iter().for_each(|handlers| handlers.fingerprint(key));
         self.boards.handoffs.fingerprint(key);
         self.detector.iter().for_each(|detector| detector.has_handover().hash(key));
-    }
-}
-
-/// Returns true if the true board would grant an agent's claim.
-fn is_open_to(world: &World, task: TaskId, agent: AgentId) -> bool {
-    match world.team.board.status(task) {
-        Status::Pending => world.team.board.is_startable(task),
-        Status::Assigned(owner) | Status::Claimed(owner) => owner == agent,
-        Status::Orphaned(_) | Status::Done => false,
     }
 }

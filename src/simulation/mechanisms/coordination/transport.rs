@@ -11,17 +11,14 @@ use crate::engine::rng::Bernoulli;
 use crate::engine::{Digest, Purpose, Samplers, Slab, Stream, Time, key_of};
 use crate::record::{IncidentKind, Message, MessageStage};
 use crate::simulation::api::{Context, CoordinationEvent, Event, LetterId, Model};
-use crate::simulation::mechanisms::coordination::letter::{Cargo, Guarantee, Letter, LetterKind};
+use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::team::network::BoardPlacement;
 use crate::team::{AgentId, MessageOrder, ProtocolMessage};
 
-/// A fault of a sender. The value is the index of its draw.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Fault {
-    Omission = 0,
-    Equivocation = 1,
-}
+/// Indices into the draws for the faults of a sender.
+const OMISSION: u64 = 0;
+const EQUIVOCATION: u64 = 1;
 
 /// What decides when a message arrives.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -79,7 +76,6 @@ impl Transport {
 
     pub(super) fn reset(&mut self, cx: &mut Context<'_>) {
         self.in_flight.clear();
-
         self.repeats.clear();
         self.horizons.fill(Time::ZERO);
         self.epoch = Time::ZERO;
@@ -131,52 +127,40 @@ impl Transport {
         if deliveries == 0 {
             return;
         }
-        if self.has_fault(cx, &message, Fault::Omission) {
+        if self.has_fault(cx, &message, OMISSION) {
             return cx.emit_incident(IncidentKind::MessageOmitted, from, message.task);
         }
         cx.observer.message(&Message { from, to, deliveries, at });
         if self.order == MessageOrder::Total {
-            let letter = Letter::new(LetterKind::ToSequencer(to), cx.model.harness(), message, at);
-            self.dispatch(cx, from, Letter { cargo, ..letter });
+            self.dispatch(cx, from, Letter::new(LetterKind::ToSequencer(to), cx.model.harness(), message, cargo, at));
         } else {
-            self.fan_out(cx, (from, to), message, &cargo);
+            self.fan_out(cx, to, &Letter::new(LetterKind::Mail, from, message, cargo, at));
         }
     }
 
     /// Sends a notice. If the topology has no route for it, it passes through the board and arrives at once.
-    pub(super) fn notify(
-        &mut self,
-        cx: &mut Context<'_>,
-        (to, guarantee): (AgentId, Guarantee),
-        message: ProtocolMessage,
-        cargo: Cargo,
-    ) {
-        let letter = Letter { cargo, ..Letter::new(LetterKind::Notice(guarantee), to, message, cx.now()) };
+    pub(super) fn notify(&mut self, cx: &mut Context<'_>, letter: Letter) {
+        let (from, to) = (letter.message.from, letter.to);
         // To the explorer, a notice that is merely slow is the same as a slow call.
         let is_no_event =
-            self.timing == Timing::Explorer && guarantee == Guarantee::Reliable && !self.separates(message.from, to);
-        if self.routes.hops(message.from, to).is_some() && !is_no_event {
-            self.dispatch(cx, message.from, letter);
+            self.timing == Timing::Explorer && letter.kind == LetterKind::Notice && !self.separates(from, to);
+        if self.routes.hops(from, to).is_some() && !is_no_event {
+            self.dispatch(cx, from, letter);
         } else {
             letter.record(cx, MessageStage::Sent);
             self.arrived.push_back(letter);
         }
     }
 
-    /// Sends one letter to each recipient. `sender` is the author or the sequencer, which never equivocates.
-    fn fan_out(
-        &mut self,
-        cx: &mut Context<'_>,
-        (sender, to): (AgentId, Option<AgentId>),
-        message: ProtocolMessage,
-        cargo: &Cargo,
-    ) {
+    /// Sends each recipient a copy of a letter that is with its author or with the sequencer, which never equivocates.
+    fn fan_out(&mut self, cx: &mut Context<'_>, to: Option<AgentId>, original: &Letter) {
+        let Letter { to: sender, message, ref cargo, .. } = *original;
         self.fresh.clear();
         let earlier = self.arrived.len();
-        let equivocates = sender == message.from && self.has_fault(cx, &message, Fault::Equivocation);
+        let equivocates = sender == message.from && self.has_fault(cx, &message, EQUIVOCATION);
         let recipients = to.map_or(0..cx.model.agents() as u32, |to| to.get()..to.get() + 1);
         for to in recipients.map(AgentId::new).filter(|&other| to.is_some() || other != message.from) {
-            let mut letter = Letter { cargo: cargo.clone(), ..Letter::new(LetterKind::Mail, to, message, cx.now()) };
+            let mut letter = Letter::new(LetterKind::Mail, to, message, cargo.clone(), cx.now());
             if equivocates && is_lied_to(cx, to) {
                 letter.falsify(cx);
             }
@@ -242,14 +226,14 @@ impl Transport {
             cx.world.progress.note_endless();
             cx.world.progress.note_period(after);
         }
-        let now = cx.now();
-        self.schedule(cx, now + after, Letter::new(LetterKind::Reminder { renews }, message.from, message, now));
+        let letter = Letter::new(LetterKind::Reminder { renews }, message.from, message, Cargo::None, cx.now());
+        self.schedule(cx, cx.now() + after, letter);
     }
 
     fn schedule(&mut self, cx: &mut Context<'_>, at: Time, letter: Letter) {
         let (slot, _) = self.in_flight.acquire();
         let event = Event::Coordination(CoordinationEvent::Delivery(slot));
-        if matches!(letter.kind, LetterKind::Reminder { renews: false } | LetterKind::Notice(Guarantee::Reliable)) {
+        if matches!(letter.kind, LetterKind::Reminder { renews: false } | LetterKind::Notice) {
             cx.schedule(at, event);
         } else {
             cx.schedule_background(at, event);
@@ -300,28 +284,26 @@ impl Transport {
                 known.iter_mut().zip(past.iter()).for_each(|(known, &new)| *known = new.max(*known));
             }
             let LetterKind::ToSequencer(to) = letter.kind else { return Some(letter) };
-            self.fan_out(cx, (letter.to, to), letter.message, &letter.cargo);
+            self.fan_out(cx, to, &letter);
         }
     }
 
     /// Draws a fault once for all recipients of a message. The harness has no faults.
-    fn has_fault(&mut self, cx: &Context<'_>, message: &ProtocolMessage, fault: Fault) -> bool {
+    fn has_fault(&mut self, cx: &Context<'_>, message: &ProtocolMessage, fault: u64) -> bool {
         if message.from == cx.model.harness() || self.timing == Timing::Explorer {
             return false;
         }
         let faults = &cx.model.source(message.from).fallibility;
-        let rate = Bernoulli::new(if fault == Fault::Omission { faults.omission } else { faults.equivocation });
+        let rate = Bernoulli::new(if fault == OMISSION { faults.omission } else { faults.equivocation });
         rate.is_possible()
-            && rate.sample_at(self.draws(cx, AgentId::MAX, message, const { key_of("message fault") }), fault as u64)
+            && rate.sample_at(self.draws(cx, AgentId::MAX, message, const { key_of("message fault") }), fault)
     }
 
     /// Returns draws that are keyed by a message, its recipient, and the number of equal messages before it.
     fn draws(&mut self, cx: &Context<'_>, to: AgentId, message: &ProtocolMessage, salt: u64) -> Stream {
         let ProtocolMessage { from, topic, task, number, value } = *message;
-        let mut digest = Digest::default();
-        for word in
-            [from.into(), to.into(), topic.code().into(), task.map_or(u64::MAX, u64::from), number.into(), value]
-        {
+        let (mut digest, task) = (Digest::default(), task.map_or(u64::MAX, u64::from));
+        for word in [from.into(), to.into(), topic.code().into(), task, number.into(), value] {
             digest.add(word);
         }
         let repeats = self.repeats.entry(digest.value()).or_default();

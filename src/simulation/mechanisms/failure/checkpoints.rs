@@ -38,10 +38,10 @@ impl Checkpoints {
         1.0 - self.saved[task]
     }
 
-    /// Adds the cost of checkpoints to an attempt. Returns the duration of the whole call that it makes or resumes.
-    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Time {
+    /// Adds the cost of checkpoints to an attempt.
+    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let attempt = &mut cx.world.attempts[id];
-        let Some(task) = attempt.work() else { return attempt.bill.latency };
+        let Some(task) = attempt.work() else { return };
         if self.saved[task] == 0.0 {
             self.full[task] = attempt.bill.latency;
         }
@@ -49,7 +49,11 @@ impl Checkpoints {
         let cost = Time::from_us(self.count(id).saturating_mul(self.cost.as_us()));
         attempt.bill.latency += cost;
         attempt.bill.overhead += cost;
-        self.full[task]
+    }
+
+    /// Returns the duration of the whole call that an attempt makes or resumes.
+    pub(crate) fn full_duration(&self, cx: &Context<'_>, id: AttemptId) -> Option<Time> {
+        cx.world.attempts[id].work().map(|task| self.full[task])
     }
 
     /// Returns the number of checkpoints in an attempt. There is none at its end, give or take rounding.

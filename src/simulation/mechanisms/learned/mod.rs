@@ -162,7 +162,6 @@ impl LearnedAgents {
     }
 
     /// Bills the tokens of a call that the policy has planned, and returns its latency in microseconds.
-    #[inline(never)]
     pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<f64> {
         let (agent, draws, graph) = (cx.world.attempts[id].agent, cx.attempt_draws(Purpose::Choice, id), cx.graph());
         let policy = self.policies[cx.model.profile_index(agent)].as_ref().filter(|_| self.has_planned(cx, id))?;
@@ -201,7 +200,6 @@ impl LearnedAgents {
     }
 
     /// Holds a reply while the tests of others run, and then for its own.
-    #[inline(never)]
     pub(crate) fn run_tests(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         if !self.has_planned(cx, id) || self.plans[id].call.taken_up.is_some() {
             return Continue(());
@@ -214,7 +212,6 @@ impl LearnedAgents {
     }
 
     /// Adapts the planned claims and completions to who holds each task now.
-    #[inline(never)]
     pub(crate) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let agent = cx.world.attempts[id].agent;
         for index in 0..cx.world.attempts[id].tasks.len() {
@@ -239,7 +236,6 @@ impl LearnedAgents {
     }
 
     /// Remembers what a call has achieved, and books its `busy` time accordingly.
-    #[inline(never)]
     pub(crate) fn after_commit(&mut self, cx: &mut Context<'_>, id: AttemptId, accepted: u32, busy: Time) -> TimeSplit {
         let (agent, call, now) = (cx.world.attempts[id].agent, &self.plans[id].call, cx.now());
         let is_granted = held(cx, id) + accepted > self.plans[id].held;
@@ -278,7 +274,6 @@ impl LearnedAgents {
         }
     }
 
-    #[inline(never)]
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         if matches!(outcome, Outcome::Replied | Outcome::NoProgress) && self.has_planned(cx, id) {
             let attempt = &mut cx.world.attempts[id];

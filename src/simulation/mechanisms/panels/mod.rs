@@ -16,7 +16,7 @@ use crate::simulation::api::{
     Attempt, AttemptId, Context, Gate, Hold, Intent, KernelEffect, Model, Outcome, PlannedTask, Size, Stage, World,
     draw, size_work,
 };
-use crate::team::{AgentId, Agreement, QualityControl, Status, Verification, VerifiedAt, Verifier};
+use crate::team::{AgentId, Agreement, QualityControl, Verification, VerifiedAt, Verifier};
 use crate::workload::TaskId;
 use quality::QualityState;
 pub(crate) use seats::PanelId;
@@ -58,7 +58,6 @@ impl Panels {
         self.quality.iter_mut().for_each(QualityState::reset);
     }
 
-    #[inline]
     pub(crate) fn has_vacancy(&self) -> bool {
         self.seats.vacant > 0
     }
@@ -192,9 +191,8 @@ impl Panels {
         }
         self.dissolve(cx, number);
         let Some(subject) = subject else { return };
-        if std::mem::replace(&mut self.roles[subject], PanelRole { is_handed_in: true, vote, ..PanelRole::default() })
-            .is_held
-        {
+        let settled = PanelRole { is_handed_in: true, vote, ..PanelRole::default() };
+        if std::mem::replace(&mut self.roles[subject], settled).is_held {
             cx.defer(KernelEffect::Resume(subject));
         } else if cx.world.attempts[subject].stage != Stage::Landing {
             cx.defer(KernelEffect::CutShort(subject));
@@ -238,7 +236,6 @@ impl Panels {
     }
 
     /// Drives the verification at the end of a run. Returns true once every output has passed.
-    #[inline(never)]
     pub(crate) fn verify_all(&mut self, cx: &mut Context<'_>) -> bool {
         let (Some(rules), Some(quality)) = (verification(cx, VerifiedAt::End), &mut self.quality) else { return true };
         if self.seats.iter().next().is_some() {
@@ -282,10 +279,8 @@ impl Panels {
 
     /// Panics if a panel refers to an attempt that is gone.
     pub(crate) fn check(&self, world: &World) {
-        assert_eq!(
-            self.seats.vacant,
-            self.seats.iter().map(|it| it.request.seats - it.members.len() as u32).sum::<u32>()
-        );
+        let vacant: u32 = self.seats.iter().map(|it| it.request.seats - it.members.len() as u32).sum();
+        assert_eq!(self.seats.vacant, vacant);
         for panel in self.seats.iter() {
             for id in panel.members.iter().filter_map(|member| member.1).chain(panel.request.subject) {
                 assert!(world.attempts[id].is_live() && self.roles[id].panel.is_some(), "{panel:?} has outlived {id}");
@@ -326,11 +321,10 @@ fn review(
     subject: Option<AttemptId>,
 ) -> Request {
     let lead = cx.world.team.lead;
+    let has_peer = || cx.agents().any(|it| it != author && Some(it) != lead);
     let eligible = match rules.by {
         Verifier::Lead if lead.is_some() => Eligible::Lead,
-        Verifier::Peer | Verifier::Panel(_) if cx.agents().any(|it| it != author && Some(it) != lead) => {
-            Eligible::Others
-        }
+        Verifier::Peer | Verifier::Panel(_) if has_peer() => Eligible::Others,
         _ => Eligible::Author,
     };
     Request { duty: Duty::Review, task, author, subject, eligible, seats: rules.calls() }
@@ -340,11 +334,8 @@ fn review(
 #[inline(always)]
 fn is_worth_a_review(cx: &Context<'_>, author: AgentId, planned: PlannedTask, is_hedged: bool) -> bool {
     let (board, draws, odds) = (&cx.world.team.board, cx.commit_draws(planned.task), cx.faults_of(author));
-    let is_open = match board.status(planned.task) {
-        Status::Pending => true,
-        Status::Assigned(owner) | Status::Claimed(owner) => owner == author || is_hedged,
-        Status::Orphaned(_) | Status::Done => false,
-    };
+    let status = board.status(planned.task);
+    let is_open = status.is_open_to(status.holder().filter(|_| is_hedged).unwrap_or(author));
     let fails = odds.error.sample_at(draws, draw::ERROR) && odds.detection.sample_at(draws, draw::DETECTION);
     is_open && board.version(planned.task) == planned.seen && !fails
 }

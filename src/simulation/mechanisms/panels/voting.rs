@@ -3,7 +3,7 @@
 use crate::engine::rng::unit;
 use crate::engine::{Purpose, Stream, key_of};
 use crate::scaling::voting;
-use crate::simulation::api::{AttemptId, Context, Dictated};
+use crate::simulation::api::{AttemptId, Context, ReplyContent};
 use crate::simulation::mechanisms::panels::seats::Panel;
 use crate::simulation::mechanisms::panels::tally::{Tally, tally};
 use crate::team::{AgentId, CorrelatedBy, ErrorCorrelation};
@@ -41,7 +41,7 @@ fn vote_draws(cx: &Context<'_>, task: TaskId) -> Stream {
 
 fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
     if let Some(dictated) = cx.world.dictated {
-        return usize::from(dictated == Dictated::Wrong);
+        return usize::from(dictated == ReplyContent::Wrong);
     }
     let (rules, attempt, task) = (&cx.model.rules().agreement, &cx.world.attempts[id], panel.request.task);
     let (p, profile) = (accuracy(cx, task, attempt.agent), cx.model.profile_index(attempt.agent));

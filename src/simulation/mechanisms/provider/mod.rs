@@ -277,7 +277,6 @@ impl ProviderState {
     }
 
     /// Gives a request that has passed the rate limits its slots and its fate.
-    #[inline(never)]
     fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId, request: Request) -> Gate {
         let call = &mut self.calls[id];
         if call.phase != Phase::Admitted {
