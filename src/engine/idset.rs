@@ -357,6 +357,12 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
             || self.width > 0 && self.sparse(row).first_common_beyond(set.sparse()).is_some()
     }
 
+    /// Returns true if a row has no element.
+    #[inline(always)]
+    pub(crate) fn is_empty(&self, row: R) -> bool {
+        self.first[row] == 0 && (self.width == 0 || self.sparse(row).first_common_beyond(self.sparse(row)).is_none())
+    }
+
     /// Removes all elements of a row.
     #[inline]
     pub fn clear_row(&mut self, row: R) {

@@ -36,10 +36,11 @@ impl Summary {
 
     /// Summarises a sample, where `t` is [`t95`] of its size: samples of one size can share it.
     pub fn from_sample_with_t(sample: &mut [f64], t: f64) -> Option<Summary> {
-        let moments: Welford = sample.iter().copied().collect();
-        let min = sample.iter().copied().min_by(f64::total_cmp)?;
-        let max = sample.iter().copied().max_by(f64::total_cmp)?;
-        // Most metrics are zero in most scenarios, and need no order.
+        // Most metrics are zero in most scenarios. Two values then say as much as all.
+        let is_zero = sample.iter().fold(0, |bits, value| bits | value.to_bits()) == 0;
+        let values = sample[..if is_zero { sample.len().min(2) } else { sample.len() }].iter().copied();
+        let moments: Welford = values.clone().collect();
+        let (min, max) = (values.clone().min_by(f64::total_cmp)?, values.max_by(f64::total_cmp)?);
         let [p10, p50, p90] = if min.total_cmp(&max).is_eq() { [min; 3] } else { quantiles(sample, [0.1, 0.5, 0.9]) };
         Some(Summary {
             n: sample.len(),

@@ -141,7 +141,7 @@ pub(crate) struct AttemptBill {
     pub(crate) output_tokens: u32,
     pub(crate) parts: InputParts,
     /// The calls, tokens and cost that already count toward the limits of the run.
-    pub(crate) counted: (u32, u64, f64),
+    pub(crate) counted: (u64, u64, f64),
 }
 
 impl AttemptBill {

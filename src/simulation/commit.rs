@@ -151,7 +151,7 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part) -> AttemptVerdict
     let voted_right = m.panels.as_ref().and_then(|panels| panels.voted_right(id, index));
     let mut right = conflict.is_none() && voted_right.unwrap_or(!odds.error.sample_at(draws, draw::ERROR));
     if !right && (conflict == Some(Conflict::Stale) || notices(draw::DETECTION))
-        || m.panels.as_ref().is_some_and(|panels| panels.sends_back(cx, id, index, right))
+        || matches!(&m.panels, Some(panels) if panels.sends_back(cx, id, index, task, right))
     {
         return reject(cx, task, agent, conflict.map_or(TaskEventKind::Rejected, |_| TaskEventKind::Conflicted));
     }
@@ -161,7 +161,9 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part) -> AttemptVerdict
     let is_premature = odds.premature.sample_at(draws, draw::PREMATURE);
     let is_done = |&on: &TaskId| cx.world.team.board.status(on) == Status::Done;
     right &= !is_premature && (check != DependencyCheck::None || cx.graph()[task].depends_on.iter().all(is_done));
-    right &= !m.panels.as_mut().is_some_and(|panels| panels.inherits_error(cx, task, agent, right));
+    if let Some(panels) = &mut m.panels {
+        right &= !panels.inherits_error(cx, task, agent, right);
+    }
     let world = &mut *cx.world;
     if world.team.board.status(task) != Status::Claimed(agent) {
         cold_path();

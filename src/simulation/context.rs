@@ -1,7 +1,5 @@
 //! All that a mechanism can reach: the model, the world and the observer, but no other mechanism and not the simulator.
 
-use std::mem::replace;
-
 use crate::architecture::Architecture;
 use crate::engine::{Purpose, Stream, Time};
 use crate::record::{Incident, IncidentKind, Sink, TaskEvent, TaskEventKind, TestRun, WaitCause, Write};
@@ -95,21 +93,17 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Counts the first `calls` calls of an attempt toward the limits of the run.
-    #[inline(always)]
+    /// Counts the first `calls` calls of an attempt toward the budget of the run.
+    #[cold]
     pub(crate) fn count_spending(&mut self, id: AttemptId, calls: u32) {
         let (Attempt { agent, bill, .. }, totals) = (&mut self.world.attempts[id], &mut self.world.totals);
-        let (all, scenario) = (bill.calls.max(1), self.model.scenario());
-        let share = |tokens: u64| if calls < all { tokens * u64::from(calls) / u64::from(all) } else { tokens };
-        let [input, cached_input, cache_write, output] = bill.tokens_mut().map(|tokens| share((*tokens).into()));
-        totals.calls =
-            totals.calls + u64::from(calls.min(all)) - u64::from(replace(&mut bill.counted.0, calls.min(all)));
-        totals.tokens = totals.tokens + input + output - replace(&mut bill.counted.1, input + output);
-        if scenario.limits.cost < f64::INFINITY {
-            let prices = self.model.source(*agent).prices.unwrap_or(scenario.prices);
-            let cost = prices.cost(BilledTokens { input, cache_write, cached_input, output });
-            totals.cost += cost - replace(&mut bill.counted.2, cost);
-        }
+        let (all, calls) = (u64::from(bill.calls.max(1)), u64::from(calls.min(bill.calls.max(1))));
+        let [input, cached_input, cache_write, output] = bill.tokens_mut().map(|it| u64::from(*it) * calls / all);
+        let prices = self.model.source(*agent).prices.unwrap_or(self.model.scenario().prices);
+        let cost = prices.cost(BilledTokens { input, cache_write, cached_input, output });
+        let before = std::mem::replace(&mut bill.counted, (calls, input + output, cost));
+        (totals.calls, totals.tokens) = (totals.calls + calls - before.0, totals.tokens + input + output - before.1);
+        totals.cost += cost - before.2;
     }
 
     /// Frees the agent of an attempt, which goes on without it. Its tasks are hidden so that nobody starts them again.

@@ -229,7 +229,11 @@ fn dispose(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
 /// Records an attempt that has ended, and counts it toward the limits.
 #[inline(always)]
 fn bill(cx: &mut Context<'_>, id: AttemptId, mut spent: TimeSplit, held_up: Option<(Time, Time)>, is_cut: bool) {
-    cx.count_spending(id, u32::MAX);
+    if cx.model.has_budget() {
+        cx.count_spending(id, u32::MAX);
+    } else {
+        cx.world.totals.calls += u64::from(cx.world.attempts[id].bill.calls.max(1));
+    }
     let world = &mut *cx.world;
     let (attempt, now) = (&world.attempts[id], world.team.now);
     let (agent, bill) = (attempt.agent, &attempt.bill);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::architecture::ProtocolSpec;
 use crate::engine::{IdVec, Samplers};
 use crate::simulation::compiled_profile::CompiledProfile;
-use crate::simulation::scenario::{DependencyCheck, Pacing, Scenario};
+use crate::simulation::scenario::{DependencyCheck, Limits, Pacing, Scenario};
 use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Profile, Reports, RunBy};
 use crate::workload::{TaskGraph, TaskId};
 
@@ -16,6 +16,7 @@ pub(crate) struct Model<'s> {
     graph: Arc<TaskGraph>,
     spec: ProtocolSpec,
     reads_mail: bool,
+    has_budget: bool,
     /// Each distinct profile once.
     profiles: Vec<CompiledProfile>,
     sources: Vec<&'s Profile>,
@@ -42,7 +43,9 @@ impl<'s> Model<'s> {
         let profile_of = team.iter().map(index_of).collect();
         let profiles = sources.iter().map(|it| CompiledProfile::new(it, &scenario.graph, samplers)).collect();
         let reads_mail = spec.has_lead || spec.reports == Reports::Team || spec.handlers == Some(RunBy::Agents);
-        Model { scenario, graph: scenario.graph.clone(), spec, reads_mail, profiles, sources, profile_of }
+        let (limits, most) = (scenario.limits, Limits::generous(scenario.graph.len()));
+        let has_budget = limits.tokens < most.tokens || limits.cost < most.cost || limits.calls < most.calls;
+        Model { scenario, graph: scenario.graph.clone(), spec, reads_mail, has_budget, profiles, sources, profile_of }
     }
 
     /// Switches, between two runs, to a graph that differs only in sizes and recorded costs.
@@ -127,6 +130,11 @@ impl<'s> Model<'s> {
     /// Returns true if agents pay for reading messages. Those that only the harness handles are free.
     pub(crate) fn reads_mail(&self) -> bool {
         self.reads_mail
+    }
+
+    /// Returns true if the scenario limits calls, tokens or cost.
+    pub(crate) fn has_budget(&self) -> bool {
+        self.has_budget
     }
 
     /// Returns true if a lead or the harness assigns tasks.

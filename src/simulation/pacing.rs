@@ -199,8 +199,7 @@ fn close_round(cx: &mut Context<'_>, start: Time) {
 fn limit_reached(cx: &Context<'_>) -> Option<Ending> {
     let (limits, totals) = (&cx.model.scenario().limits, &cx.world.totals);
     let is_over = totals.calls >= limits.calls
-        || totals.tokens > limits.tokens
-        || totals.cost > limits.cost
+        || cx.model.has_budget() && (totals.tokens > limits.tokens || totals.cost > limits.cost)
         || cx.world.round > 0 && cx.world.round >= limits.rounds;
     // A long call may yet end the livelock of the others.
     let has_hope = |since| cx.world.attempts.iter().any(|(_, it)| it.is_live() && !it.is_blocked() && it.start < since);

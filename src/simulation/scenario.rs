@@ -127,9 +127,4 @@ impl Limits {
         let calls = (1_000 * tasks as u64).max(100_000);
         Limits { rounds: u32::MAX, time: Time::LONGEST, tokens: u64::MAX, cost: f64::INFINITY, calls }
     }
-
-    /// Returns true if the calls, tokens or cost have a limit below the last resort.
-    pub(crate) fn bound_spending(&self, tasks: usize) -> bool {
-        self.tokens < u64::MAX || self.cost < f64::INFINITY || self.calls < Limits::generous(tasks).calls
-    }
 }

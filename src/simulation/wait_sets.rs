@@ -28,6 +28,7 @@ struct AgentSet {
 }
 
 impl AgentSet {
+    #[inline(always)]
     fn remove(&mut self, agents: u64) {
         for set in [&mut self.fresh, &mut self.message, &mut self.ready, &mut self.change] {
             *set &= !agents;

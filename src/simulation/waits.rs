@@ -8,7 +8,7 @@ use crate::record::{Sink, Wait, WaitCause};
 use crate::simulation::context::Context;
 use crate::simulation::mechanisms::Mechanisms;
 use crate::simulation::world::AgentState;
-use crate::team::{AgentId, Status, View};
+use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
 
 /// The facts about the whole team that causes depend on. They are attributed anew when one changes.
@@ -64,7 +64,7 @@ fn note_all(cx: &mut Context<'_>, m: &Mechanisms) {
         if state.running.is_some() {
             continue;
         }
-        if are_alike && !state.is_down() && team.lead != Some(agent) && View::of_all(agent, team).mine().is_empty() {
+        if are_alike && !state.is_down() && team.lead != Some(agent) && team.board.owners().is_empty(agent) {
             let cause = *common.get_or_insert_with(|| behind_queue(cx, m, cause_in_pool(cx, m, agent)));
             set(cx, agent, cause);
         } else {
@@ -117,8 +117,9 @@ fn cause(cx: &Context<'_>, m: &Mechanisms, agent: AgentId) -> WaitCause {
         return if board.all_done() { WaitCause::Nothing } else { WaitCause::Messages };
     }
     let view = m.coordination.view(world, agent);
-    let (own, mut cause) = (view.mine(), cause_in_pool(cx, m, agent));
-    if !own.is_empty() {
+    let mut cause = cause_in_pool(cx, m, agent);
+    if !view.board.owners().is_empty(agent) {
+        let own = view.mine();
         if m.locks.is_some() && (own.meets(board.startable()) || own.meets(board.barred_startable())) {
             return WaitCause::Lock;
         }

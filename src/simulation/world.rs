@@ -64,6 +64,8 @@ pub(crate) struct AgentState {
     pub(crate) steps: u32,
     /// The draws of its next decision.
     pub(crate) choice: Stream,
+    /// Its side of a split board, from 1; 0 while the board is whole.
+    pub(crate) side: u32,
     pub(crate) is_crashed: bool,
     /// Set while it backs off or its circuit breaker is open.
     pub(crate) is_paused: bool,
@@ -120,8 +122,8 @@ pub(crate) struct Totals {
     /// Only kept in debug builds.
     pub(crate) events: u64,
     pub(crate) calls: u64,
+    /// These two are only kept if the run has a budget.
     pub(crate) tokens: u64,
-    /// Only kept if the cost has a limit.
     pub(crate) cost: f64,
 }
 
@@ -236,6 +238,11 @@ impl World {
         let mut detached = self.attempts.iter().filter(|(_, attempt)| attempt.state == AttemptState::Detached);
         self.agents[agent].running.is_some_and(|id| self.attempts[id].includes(task))
             || self.tasks[task].handed_in > 0 && detached.any(|(_, it)| it.agent == agent && it.includes(task))
+    }
+
+    /// Returns true if two agents are on different sides of a split board.
+    pub(crate) fn divides(&self, one: AgentId, other: AgentId) -> bool {
+        self.agents[one].side != self.agents[other].side
     }
 
     /// Returns the agent that gets a task when it comes back, or `None` if it returns to the pool.

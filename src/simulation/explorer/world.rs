@@ -238,7 +238,9 @@ impl<'s> World<'s> {
     }
 
     fn note_before(&self, chosen: &Move) -> Transition {
-        let board = &self.state().world.team.board;
+        let (board, attempts) = (&self.state().world.team.board, &self.state().world.attempts);
+        // The end of a review commits an earlier attempt, about which `settled` says nothing.
+        let is_review = matches!(chosen.event, Event::Attempt(id, _) if attempts[id].client.is_some());
         Transition {
             before: TaskId::all(board.len()).map(|task| board.status(task)).collect(),
             stale: if let Event::Attempt(id, Timer::Stage) = chosen.event { self.stale_tasks(id) } else { 0 },
@@ -248,7 +250,7 @@ impl<'s> World<'s> {
                 _ => 0,
             },
             has_votes: self.model().rules().agreement != Agreement::default(),
-            settled: chosen.choice.agent().map_or(0, |agent| self.settled[agent.index()]),
+            settled: chosen.choice.agent().map_or(0, |it| if is_review { u64::MAX } else { self.settled[it.index()] }),
             ..Transition::default()
         }
     }

@@ -68,3 +68,12 @@ fn call_limit_blames_the_quota_that_refused_the_calls() {
     let quota = "rate_limits: [{ tokens: 1000, every: 24h, when_limited: error }]";
     assert_says("run -", &[TEAM, quota, "limits: { calls: 20 }"], "refused by a rate limit or quota");
 }
+
+#[test]
+fn vote_on_a_revoked_task_is_no_discarded_reply() {
+    let text = format!(
+        "workload: {{ tasks: [{{ id: a }}] }}\n{TEAM}\narchitecture: lead_assigned\nagreement: {{ of: 3 }}
+failure: {{ detector: {{}}, failover: true, crashes: [{{ agent: 0, at: 21s, recovery: 50s }}] }}"
+    );
+    assert!(brooks("explore -").stdin(text.as_bytes()).run().done().starts_with("no violation in all"));
+}

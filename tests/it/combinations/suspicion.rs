@@ -102,3 +102,11 @@ failure: {{ {DETECTOR}, crashes: [{{ agent: 0, at: 105s, recovery: never }}] }}"
     );
     assert_eq!(seconds(&text), 330.0);
 }
+
+#[test]
+fn each_side_of_a_split_board_reviews_its_own_work() {
+    let text =
+        cut_off(1, "{id: a}", "architecture: preassigned\nverification: { by: peer, cost: 0.5, false_positives: 0 }")
+            .replace("quorum", "available");
+    assert_eq!((seconds(&text), seconds(&text.replace("from: 5s", "from: 25s"))), (30.0, 35.0));
+}

@@ -123,6 +123,7 @@ impl Locks {
     }
 
     /// Plans a call that is sent, and returns the part of it that has to wait for locks.
+    #[inline(always)]
     pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Time {
         let (attempt, user) = (&cx.world.attempts[id], &mut self.users[id]);
         let (latency, stalled) = (attempt.bill.latency, attempt.bill.stalled);

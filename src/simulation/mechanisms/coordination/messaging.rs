@@ -276,7 +276,9 @@ impl Coordination {
     /// Assigns a task. Returns false if somebody has it, or if the agent leads or is on another side by now.
     #[inline(always)]
     fn give(&mut self, cx: &mut Context<'_>, by: AgentId, task: TaskId, to: AgentId) -> bool {
-        if cx.world.team.lead == Some(to) || self.boards.split.divides(by, to) && cx.model.spec().handlers.is_none() {
+        if cx.world.team.lead == Some(to)
+            || self.is_active && cx.model.spec().handlers.is_none() && cx.world.divides(by, to)
+        {
             return false;
         }
         // One side of a split board may assign what another side has taken.

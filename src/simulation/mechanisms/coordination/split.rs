@@ -2,10 +2,10 @@
 //!
 //! Each side goes on with its own replica. It takes over the tasks of the agents that it cannot reach, and appoints a
 //! lead if it has none. The true board is what the replicas will merge into: the first completion of a task counts, and
-//! a later one on another side ends as a lost claim. Locks and review queues are not replicated.
+//! a later one on another side ends as a lost claim. Work is reviewed on its own side. Locks are not replicated.
 
 use crate::record::{Incident, IncidentKind};
-use crate::simulation::api::{AttemptId, Context};
+use crate::simulation::api::{AttemptId, Context, KernelEffect};
 use crate::simulation::mechanisms::coordination::detector::revoke;
 use crate::simulation::mechanisms::coordination::transport::Transport;
 use crate::team::{AgentId, Board, SharedState, Status, TaskCell};
@@ -31,6 +31,14 @@ impl BoardSplit {
             self.side_of = side_of;
             self.sides = (0..count).map(|side| self.secede(cx, side)).collect();
             self.truth = TaskId::all(cx.graph().len()).map(|task| cx.world.team.board.cell(task)).collect();
+        }
+        for (index, agent) in cx.world.agents.iter_mut().enumerate() {
+            agent.side = self.side_of.get(index).map_or(0, |&side| side as u32 + 1);
+        }
+        for (id, attempt) in cx.world.attempts.iter() {
+            if attempt.client.is_some_and(|author| cx.world.divides(author, attempt.agent)) {
+                cx.world.effects.push_back(KernelEffect::Cancel(id));
+            }
         }
     }
 
@@ -68,11 +76,6 @@ impl BoardSplit {
     #[inline]
     pub(super) fn replica(&mut self, member: AgentId) -> Option<&mut Board> {
         self.side_of.get(member.index()).map(|&side| &mut self.sides[side].board)
-    }
-
-    /// Returns true if two agents use different replicas.
-    pub(super) fn divides(&self, one: AgentId, other: AgentId) -> bool {
-        self.side_of.get(one.index()).is_some_and(|&side| side != self.side_of[other.index()])
     }
 
     /// Returns false while no side knows that all tasks are done.

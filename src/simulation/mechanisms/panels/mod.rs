@@ -23,12 +23,14 @@ pub(crate) use seats::PanelId;
 use seats::{Duty, Eligible, Request, Seats};
 use tally::Tally;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Panels {
     seats: Seats,
     roles: IdVec<AttemptId, PanelRole>,
     quality: Option<QualityState>,
     has_votes: bool,
+    /// Set if a reply may have to wait for other agents.
+    holds_replies: bool,
     votes: Vec<u32>,
     /// The task of the last attempt that ended after a vote against the right answer.
     outvoted: Option<TaskId>,
@@ -49,8 +51,10 @@ impl Panels {
         let rules = model.rules();
         let quality = (rules.quality != QualityControl::default()).then(|| QualityState::new(model.graph()));
         let has_votes = rules.agreement != Agreement::default();
-        let (seats, roles, votes) = Default::default();
-        (has_votes || quality.is_some()).then_some(Panels { seats, roles, quality, has_votes, votes, outvoted: None })
+        let is_reviewed =
+            rules.quality.verification.is_some_and(|it| it.at == VerifiedAt::Each && it.by != Verifier::Author);
+        let holds_replies = has_votes || is_reviewed;
+        (has_votes || quality.is_some()).then(|| Panels { quality, has_votes, holds_replies, ..Panels::default() })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
@@ -124,9 +128,10 @@ impl Panels {
     /// Submits a reply to its vote or review, and holds it until that is over.
     #[inline(always)]
     pub(crate) fn hand_in(&mut self, cx: &mut Context<'_>, id: AttemptId, is_hedged: bool) -> Gate {
-        let attempt = &cx.world.attempts[id];
-        let is_reply = attempt.kind == StepKind::Work && attempt.fate == Outcome::Replied;
-        let is_new = is_reply && !std::mem::replace(&mut self.roles[id].is_handed_in, true);
+        let is_reply = |it: &Attempt| it.kind == StepKind::Work && it.fate == Outcome::Replied;
+        let is_new = self.holds_replies
+            && is_reply(&cx.world.attempts[id])
+            && !std::mem::replace(&mut self.roles[id].is_handed_in, true);
         if is_new { self.submit(cx, id, is_hedged) } else { Continue(()) }
     }
 
@@ -134,8 +139,7 @@ impl Panels {
         let attempt = &cx.world.attempts[id];
         if let Some(panel) = self.roles[id].panel {
             self.hear(cx, panel, id);
-        } else if let Some(rules) =
-            verification(cx, VerifiedAt::Each).filter(|it| it.by != Verifier::Author && !self.has_votes)
+        } else if let Some(rules) = verification(cx, VerifiedAt::Each).filter(|_| !self.has_votes)
             && attempt.tasks.iter().any(|&planned| is_worth_a_review(cx, attempt.agent, planned, is_hedged))
         {
             self.roles[id].panel = Some(self.seats.open(review(cx, rules, attempt.task, attempt.agent, Some(id))));
@@ -214,7 +218,12 @@ impl Panels {
     /// Returns whether a vote chose the right answer, if there was one. It covers the first task of an attempt.
     #[inline(always)]
     pub(crate) fn voted_right(&self, id: AttemptId, index: usize) -> Option<bool> {
-        self.roles[id].vote.filter(|_| index == 0).map(|vote| vote == Tally::Decided(0))
+        self.vote(id, index).map(|vote| vote == Tally::Decided(0))
+    }
+
+    #[inline(always)]
+    fn vote(&self, id: AttemptId, index: usize) -> Option<Tally> {
+        if self.has_votes && index == 0 { self.roles[id].vote } else { None }
     }
 
     pub(crate) fn is_outvoted(&self, task: TaskId) -> bool {
@@ -223,9 +232,8 @@ impl Panels {
 
     /// Returns true if a vote or a review rejects a task whose output is `right` or not.
     #[inline(always)]
-    pub(crate) fn sends_back(&self, cx: &Context<'_>, id: AttemptId, index: usize, right: bool) -> bool {
-        let task = cx.world.attempts[id].tasks[index].task;
-        index == 0 && self.roles[id].vote == Some(Tally::Undecided)
+    pub(crate) fn sends_back(&self, cx: &Context<'_>, id: AttemptId, index: usize, task: TaskId, right: bool) -> bool {
+        self.vote(id, index) == Some(Tally::Undecided)
             || verification(cx, VerifiedAt::Each).is_some_and(|rules| quality::fails_review(cx, rules, task, right, 0))
     }
 

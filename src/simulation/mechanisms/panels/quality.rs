@@ -50,7 +50,8 @@ impl QualityState {
     /// Notes an accepted output. Returns true if one of its inputs makes it wrong.
     #[inline(always)]
     pub(super) fn accept(&mut self, cx: &Context<'_>, task: TaskId, author: AgentId, right: bool) -> bool {
-        let is_misled = cx.graph()[task].depends_on.iter().any(|&on| is_wrong(cx, on) && spreads(cx, on, task));
+        let is_misled = cx.model.rules().quality.propagation > 0.0
+            && cx.graph()[task].depends_on.iter().any(|&on| is_wrong(cx, on) && spreads(cx, on, task));
         self.outputs[task] = Output { author, has_own_error: !right, is_misled, check: FinalCheck::Due };
         is_misled
     }
@@ -101,7 +102,8 @@ impl QualityState {
 
 /// Returns true if most reviewers reject an output, `distance` tasks after it was made.
 pub(super) fn fails_review(cx: &Context<'_>, rules: &Verification, task: TaskId, right: bool, distance: u32) -> bool {
-    let rate = Bernoulli::new(if right { rules.false_positives } else { rules.recall_at(distance) });
+    let rate = if right { rules.false_positives } else { rules.recall_at(distance) };
+    let Some(rate) = (rate > 0.0).then(|| Bernoulli::new(rate)) else { return false };
     let draws = cx.task_draws(Purpose::Fault, task, const { key_of("verification") }, cx.world.tasks[task].attempts);
     (0..rules.calls()).filter(|&vote| rate.sample_at(draws, u64::from(vote))).count() as u32 * 2 > rules.calls()
 }

@@ -82,13 +82,15 @@ impl Panel {
     #[inline(always)]
     pub(super) fn wants(&self, world: &World, agent: AgentId) -> bool {
         let (request, suspects) = (&self.request, &world.team.suspects);
-        if self.members.len() as u32 >= request.seats || suspects.contains(agent) {
+        let is_whole = suspects.is_empty() && world.agents[agent].side == 0;
+        let is_trusted = |&it: &AgentId| !suspects.contains(it) && !world.divides(it, request.author);
+        if self.members.len() as u32 >= request.seats || !is_whole && !is_trusted(&agent) {
             return false;
         }
-        let trusted = || AgentId::all(world.agents.len()).filter(|&other| !suspects.contains(other));
+        let trusted = || AgentId::all(world.agents.len()).filter(is_trusted);
         let eligible = || trusted().filter(|&other| request.admits(world, other));
         if !request.admits(world, agent) {
-            if suspects.is_empty() && world.agents.len() > 1 && agent == request.author {
+            if is_whole && world.agents.len() > 1 && agent == request.author {
                 return false;
             }
             // Others stand in if nobody is eligible, and the author if there are no others.
@@ -102,7 +104,7 @@ impl Panel {
         let taken = self.members.iter().filter(|member| member.0 == agent).count() as u32;
         taken == 0
             || request.duty == Duty::Judge
-            || !suspects.is_empty()
+            || !is_whole
             || taken < request.seats.div_ceil(eligible().count() as u32)
     }
 }
@@ -114,6 +116,7 @@ pub(super) struct Seats {
     /// Oldest first: the panels for anybody, for the lead, and for each author. Nobody looks through another's backlog.
     lanes: Vec<VecDeque<PanelId>>,
     opened: u64,
+    count: usize,
     /// The number of seats that nobody has taken.
     pub(super) vacant: u32,
 }
@@ -123,7 +126,7 @@ impl Seats {
         self.panels.clear();
         self.lanes.resize(agents + 2, VecDeque::new());
         self.lanes.iter_mut().for_each(VecDeque::clear);
-        self.vacant = 0;
+        (self.vacant, self.count) = (0, 0);
     }
 
     #[inline]
@@ -132,7 +135,7 @@ impl Seats {
         (panel.request, panel.serial, self.opened) = (request, self.opened, self.opened + 1);
         panel.members.clear();
         panel.answers.clear();
-        self.vacant += request.seats;
+        (self.vacant, self.count) = (self.vacant + request.seats, self.count + 1);
         self.lanes[request.lane()].push_back(id);
         id
     }
@@ -140,6 +143,7 @@ impl Seats {
     #[inline]
     pub(super) fn close(&mut self, id: PanelId) {
         let panel = self.panels.release(id);
+        self.count -= 1;
         self.vacant -= panel.request.seats - panel.members.len() as u32;
         let lane = &mut self.lanes[panel.request.lane()];
         (0..lane.len()).find(|&place| lane[place] == id).map(|place| lane.remove(place));
@@ -152,11 +156,13 @@ impl Seats {
     pub(super) fn find(&self, world: &World, agent: AgentId) -> Option<PanelId> {
         let (team, mut oldest) = (&world.team, None);
         self.search(world, agent, 0, &mut oldest);
-        if team.lead.is_some_and(|lead| lead == agent || team.suspects.contains(lead)) {
+        if team.lead.is_some_and(|lead| lead == agent || team.suspects.contains(lead) || world.divides(lead, agent)) {
             self.search(world, agent, 1, &mut oldest);
         }
-        self.search(world, agent, 2 + agent.index(), &mut oldest);
-        team.suspects.iter().for_each(|author| self.search(world, agent, 2 + author.index(), &mut oldest));
+        if self.lanes[0].len() + self.lanes[1].len() < self.count {
+            self.search(world, agent, 2 + agent.index(), &mut oldest);
+            team.suspects.iter().for_each(|author| self.search(world, agent, 2 + author.index(), &mut oldest));
+        }
         oldest
     }
 

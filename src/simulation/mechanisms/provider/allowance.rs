@@ -9,6 +9,7 @@ const UNITS_PER_TOKEN: u64 = 60_000_000;
 
 /// A call that needs more than the whole allowance passes when the allowance is full.
 #[derive(Clone, Debug)]
+#[repr(u8)]
 pub(super) enum Allowance {
     /// Fills at a constant rate, and is full again once that has added `full_after` units since the start of the run.
     Bucket { per_minute: u64, burst: u64, full_after: u128 },

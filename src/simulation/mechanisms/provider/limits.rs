@@ -12,7 +12,7 @@ use crate::simulation::api::{AttemptId, Context, Gate, Hold, Model};
 use crate::simulation::mechanisms::pool::{Pool, SHARE};
 use crate::simulation::mechanisms::provider::allowance::Allowance;
 use crate::team::provider::CountedTokens;
-use crate::team::{AgentId, CountedUse, LimitScope, WhenLimited};
+use crate::team::{AgentId, CountedUse, LimitScope, Resource, WhenLimited};
 
 /// One request to the provider.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -41,6 +41,7 @@ impl Limiter {
         let Allowance::Slots(Pool { key, share, .. }) = self.allowance else {
             return Some(self.tokens.map_or(1, |it| it.count(request.input, request.cached, request.output)));
         };
+        std::hint::cold_path();
         let draws = || cx.world.keys.stream_nth(Purpose::Service, key, cx.world.attempts[request.id].entity + 1);
         (share.is_certain() || share.sample_at(draws(), SHARE)).then_some(request.duration.as_us())
     }
@@ -80,7 +81,9 @@ impl LimitSet {
     /// Returns the limits on concurrent calls, which are the resources without a service time.
     pub(super) fn slots(model: &Model<'_>) -> Option<LimitSet> {
         let mut set = LimitSet { limiters: Vec::new(), of_agent: IdVec::new(model.agents()) };
-        for (index, resource) in (0..).zip(&model.scenario().resources).filter(|(_, it)| it.service.is_none()) {
+        // An agent makes one call at a time.
+        let can_run_out = |it: &Resource| it.service.is_none() && (it.capacity as usize) < model.agents();
+        for (index, resource) in (0..).zip(&model.scenario().resources).filter(|(_, it)| can_run_out(it)) {
             set.add(AgentId::all(model.agents()), Allowance::Slots(Pool::new(index, resource)), None);
         }
         (!set.limiters.is_empty()).then_some(set)
@@ -120,18 +123,19 @@ impl LimitSet {
         let obstacle = self.obstacle(cx, request);
         let count = obstacle.map_or(0, |(position, _)| position + 1);
         if count != self.of_agent[request.agent].1 {
-            self.stand_in_line(cx, request, count);
+            self.stand_in_line(cx, *request, count);
         }
         obstacle.map_or(Continue(()), |(_, hold)| Break(hold))
     }
 
     /// Puts a request in line for the first `count` of its limits, and takes it out of line for the others.
-    pub(super) fn stand_in_line(&mut self, cx: &mut Context<'_>, request: &Request, count: usize) {
+    #[cold]
+    pub(super) fn stand_in_line(&mut self, cx: &mut Context<'_>, request: Request, count: usize) {
         let ((indices, joined), id, mut cause) = (&mut self.of_agent[request.agent], request.id, None);
         for (position, &index) in indices.iter().enumerate().take(count.max(*joined)) {
             let limiter = &mut self.limiters[index];
             if position < count {
-                limiter.queue.extend(limiter.need(cx, request).filter(|_| position >= *joined).map(|_| id));
+                limiter.queue.extend(limiter.need(cx, &request).filter(|_| position >= *joined).map(|_| id));
                 cause = Some(match &limiter.allowance {
                     Allowance::Slots(pool) => WaitCause::Queue(pool.index),
                     _ => WaitCause::Backoff,

@@ -14,6 +14,7 @@ mod limits;
 mod outages;
 mod retry_budget;
 
+use std::hint::cold_path;
 use std::mem::take;
 use std::ops::ControlFlow::{Break, Continue};
 
@@ -34,6 +35,7 @@ const JITTER: u64 = 2;
 
 /// What happens to a call when its attempt next moves on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[repr(u8)]
 enum Phase {
     #[default]
     New,
@@ -58,8 +60,7 @@ enum Failure {
 #[derive(Clone, Copy, Debug, Default)]
 struct Call {
     phase: Phase,
-    /// The request as the rate limits have counted it, and when its slots are free again.
-    charged: Request,
+    /// When its slots are free again.
     busy_until: Time,
     /// The number of requests sent for it.
     tries: u32,
@@ -88,8 +89,9 @@ impl Call {
     fn request(&self, cx: &Context<'_>, id: AttemptId) -> Request {
         let Attempt { agent, ref bill, .. } = cx.world.attempts[id];
         let AttemptBill { input_tokens: mut input, cached_tokens: mut cached, output_tokens: mut output, .. } = *bill;
-        if self.left(bill) > 0 {
-            let share = |all: u32, served| all.saturating_sub(served) / self.left(bill);
+        if bill.calls | self.with_repairs > 0 {
+            cold_path();
+            let share = |all: u32, served| all.saturating_sub(served) / self.left(bill).max(1);
             let fresh = share(input.saturating_sub(cached), self.served[0] - self.served[1]);
             (cached, output) = (share(cached, self.served[1]), share(output, self.served[2]));
             input = cached + fresh;
@@ -104,6 +106,7 @@ impl Call {
         if bill.calls | self.with_repairs | self.wasted_input == 0 {
             self.served = [request.input, request.cached, request.output];
         } else {
+            cold_path();
             let (input, cached) = (take(&mut self.wasted_input), take(&mut self.wasted_cached));
             bill.input_tokens = bill.input_tokens.saturating_add(input);
             bill.cached_tokens = (bill.cached_tokens - missed).saturating_add(cached);
@@ -147,6 +150,8 @@ pub(crate) struct ProviderState {
     /// By agent, if agents run tool loops.
     cache_lifetimes: Vec<Time>,
     calls: IdVec<AttemptId, Call>,
+    /// Each request as the rate limits have counted it.
+    charged: IdVec<AttemptId, Request>,
 }
 
 impl ProviderState {
@@ -156,8 +161,7 @@ impl ProviderState {
         let slots = LimitSet::slots(model);
         let loops = model.scenario().extensions().tool_loops.as_ref();
         let lifetime = |agent| Some(Time::from_secs(loops?.agent(agent).cache_lifetime));
-        let has_budget = loops.is_some() && model.scenario().limits.bound_spending(model.graph().len());
-        (rules.can_fail() || slots.is_some() || has_budget).then(|| ProviderState {
+        (rules.can_fail() || slots.is_some() || loops.is_some() && model.has_budget()).then(|| ProviderState {
             awaited: LimitSet::rates(model, WhenLimited::Wait),
             enforced: LimitSet::rates(model, WhenLimited::Error),
             has_errors: rules.errors != ApiErrors::default(),
@@ -170,6 +174,7 @@ impl ProviderState {
             budget: RetryBudget::new(rules.retry.budget),
             cache_lifetimes: (0..model.agents()).filter_map(lifetime).collect(),
             calls: IdVec::default(),
+            charged: IdVec::default(),
         })
     }
 
@@ -185,26 +190,30 @@ impl ProviderState {
     }
 
     /// Holds a call until the model begins to answer it.
+    #[inline(never)]
     pub(crate) fn send(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let (call, now) = (&mut self.calls[id], cx.now());
         let mut request = call.request(cx, id);
         let mut missed = 0;
         if let Some(&lifetime) = self.cache_lifetimes.get(request.agent.index()) {
+            cold_path();
             if call.phase == Phase::New {
                 call.cached_until = now + lifetime;
             }
             missed = if now > call.cached_until { take(&mut request.cached) } else { 0 };
         }
-        match call.phase {
-            Phase::New => self.budget.add_call(),
-            Phase::Retrying => report(cx, id, IncidentKind::CallRetried, call.tries + 1),
-            Phase::Held | Phase::Admitted => {}
-            Phase::Failing(failure) => return Break(self.fail(cx, id, failure)),
-            Phase::Answered => return Continue(()),
+        if call.phase == Phase::New {
+            self.budget.add_call();
+        } else if let Phase::Failing(failure) = call.phase {
+            return Break(self.fail(cx, id, failure));
+        } else if call.phase == Phase::Retrying {
+            report(cx, id, IncidentKind::CallRetried, call.tries + 1);
         }
         if call.phase != Phase::Admitted {
             call.phase = Phase::Held;
-            self.awaited.as_mut().map_or(Continue(()), |limits| limits.await_turn(cx, &request))?;
+            if let Some(limits) = &mut self.awaited {
+                limits.await_turn(cx, &request)?;
+            }
             call.tries += 1;
             if let Some(limits) = &mut self.enforced {
                 if limits.obstacle(cx, &request).is_some() {
@@ -213,7 +222,9 @@ impl ProviderState {
                 }
                 limits.charge(cx, &request);
             }
-            self.awaited.iter_mut().for_each(|limits| limits.charge(cx, &request));
+            if let Some(limits) = &mut self.awaited {
+                limits.charge(cx, &request);
+            }
         }
         if self.has_errors || self.slots.is_some() {
             self.submit(cx, id, request)?;
@@ -237,13 +248,17 @@ impl ProviderState {
     /// Sends the next call of a tool loop, and holds the attempt while that takes.
     #[inline(always)]
     pub(crate) fn next_call(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
+        if self.calls[id].left(&cx.world.attempts[id].bill) == 0 { Continue(()) } else { self.send_next(cx, id) }
+    }
+
+    #[inline(never)]
+    fn send_next(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let call = &mut self.calls[id];
-        if call.left(&cx.world.attempts[id].bill) == 0 {
-            return Continue(());
-        }
         if call.phase == Phase::Answered {
             (call.phase, call.tries) = (Phase::New, 0);
-            cx.count_spending(id, call.answered);
+            if cx.model.has_budget() {
+                cx.count_spending(id, call.answered);
+            }
         }
         self.send(cx, id)?;
         Break(Hold::Until(cx.now() + self.calls[id].take_time(&cx.world.attempts[id].bill)))
@@ -265,7 +280,7 @@ impl ProviderState {
         let call = &mut self.calls[id];
         let request = Request { duration: take(&mut call.busy_until) - cx.now(), ..call.request(cx, id) };
         if call.phase != Phase::Answered {
-            self.awaited.iter_mut().chain(&mut self.slots).for_each(|limits| limits.stand_in_line(cx, &request, 0));
+            self.awaited.iter_mut().chain(&mut self.slots).for_each(|limits| limits.stand_in_line(cx, request, 0));
         }
         if let Some(slots) = self.slots.as_mut().filter(|_| request.duration > Time::ZERO) {
             slots.refund(cx, &request);
@@ -277,19 +292,22 @@ impl ProviderState {
     }
 
     /// Gives a request that has passed the rate limits its slots and its fate.
+    #[cold]
     fn submit(&mut self, cx: &mut Context<'_>, id: AttemptId, request: Request) -> Gate {
         let call = &mut self.calls[id];
         if call.phase != Phase::Admitted {
-            (call.phase, call.charged) = (Phase::Admitted, request);
+            (call.phase, *self.charged.entry(id)) = (Phase::Admitted, request);
         }
-        self.slots.as_mut().map_or(Continue(()), |slots| slots.await_turn(cx, &request))?;
+        if let Some(slots) = &mut self.slots {
+            slots.await_turn(cx, &request)?;
+        }
         let (failure, end) = self.fate(cx, id, cx.now());
         let (call, duration) = (&mut self.calls[id], end - cx.now());
         self.slots.iter_mut().for_each(|slots| slots.charge(cx, &Request { duration, ..request }));
         call.busy_until = end;
         let Some(failure) = failure else { return Continue(()) };
         if failure != Failure::TimedOut {
-            self.awaited.iter_mut().chain(&mut self.enforced).for_each(|limits| limits.refund(cx, &call.charged));
+            self.awaited.iter_mut().chain(&mut self.enforced).for_each(|limits| limits.refund(cx, &self.charged[id]));
         }
         call.phase = Phase::Failing(failure);
         cx.world.attempts[id].bill.failed += duration;
@@ -374,6 +392,7 @@ impl ProviderState {
     }
 }
 
+#[cold]
 fn report(cx: &mut Context<'_>, id: AttemptId, kind: IncidentKind, number: u32) {
     let attempt = &cx.world.attempts[id];
     let incident = Incident { task: attempt.work(), number, ..Incident::new(kind, attempt.agent, cx.now()) };
