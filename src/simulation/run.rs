@@ -21,8 +21,8 @@ use crate::workload::TaskGraph;
 /// Runs replications of one scenario. After the first few it allocates nothing.
 #[derive(Clone)]
 pub struct Simulator<'s> {
-    model: Model<'s>,
-    state: State,
+    pub(super) model: Model<'s>,
+    pub(super) state: State,
     key_source: KeySource,
     assigner: Assigner,
     /// The number of artifacts, including files of no task that learned agents write.
@@ -98,8 +98,9 @@ impl<'s> Simulator<'s> {
         mut sink: Sink<'a>,
         stop: &dyn Fn() -> bool,
     ) -> Ending {
-        self.begin(architecture, replication, sink.as_dyn());
-        let (ref mut cx, m, pacing) = self.parts(architecture, sink);
+        self.begin(replication, sink.as_dyn());
+        let (ref mut cx, m, pacing) = self.parts(sink);
+        cx.architecture = architecture;
         let (mut event, mut until_poll) = (Event::Begin, 0_u8);
         let ending = loop {
             if let Some(ending) = step(cx, m, pacing, event) {
@@ -117,37 +118,22 @@ impl<'s> Simulator<'s> {
     }
 
     /// Resets all state. The first event is [`Event::Begin`].
-    pub(super) fn begin(&mut self, architecture: &dyn Architecture, replication: u64, observer: &mut dyn Observer) {
+    pub(super) fn begin(&mut self, replication: u64, observer: &mut dyn Observer) {
         self.state.world.reset(&self.model, self.key_source.keys(replication));
         self.state.world.replication = replication;
         self.state.pacing = Pacer::default();
         // The initial state is not part of the record.
         let nobody = &mut ();
-        let (cx, mechanisms, _) = &mut self.parts(architecture, Sink::Other(nobody));
+        let (cx, mechanisms, _) = &mut self.parts(Sink::Other(nobody));
         mechanisms.reset(cx);
         observer.begin(self.model.agents(), self.model.graph().len(), self.artifacts);
     }
 
     /// Returns the arguments of [`step`].
-    pub(super) fn parts<'a>(
-        &'a mut self,
-        architecture: &'a dyn Architecture,
-        observer: Sink<'a>,
-    ) -> (Context<'a>, &'a mut Mechanisms, &'a mut Pacer) {
+    pub(super) fn parts<'a>(&'a mut self, observer: Sink<'a>) -> (Context<'a>, &'a mut Mechanisms, &'a mut Pacer) {
         let State { world, mechanisms, pacing } = &mut self.state;
+        let architecture = &*self.model.scenario().architecture;
         (Context { model: &self.model, architecture, world, observer }, mechanisms, pacing)
-    }
-
-    pub(super) fn model(&self) -> &Model<'s> {
-        &self.model
-    }
-
-    pub(super) fn state(&self) -> &State {
-        &self.state
-    }
-
-    pub(super) fn state_mut(&mut self) -> &mut State {
-        &mut self.state
     }
 }
 

@@ -180,9 +180,8 @@ pub struct FaultBudget {
 impl FaultBudget {
     /// Returns one fault of each kind that has a rate in a scenario. The rates themselves play no part.
     pub fn of(scenario: &Scenario) -> FaultBudget {
-        let any = |rate: fn(&crate::team::Fallibility) -> f64| {
-            u32::from(scenario.team.iter().any(|agent| rate(&agent.profile.fallibility) > 0.0))
-        };
+        let rates = || scenario.team.iter().map(|agent| &agent.profile.fallibility);
+        let any = |rate: fn(&crate::team::Fallibility) -> f64| u32::from(rates().any(|it| rate(it) > 0.0));
         let network = &scenario.mechanisms.network;
         FaultBudget {
             wrong_replies: any(|faults| faults.error_rate),

@@ -1,12 +1,8 @@
 //! Small-scope exploration: a small scenario under every order in which events can happen.
 //!
-//! `decide` is pure and the state is plain data, so the time order of the event queue can be replaced by a choice: any step
-//! in flight may commit next, any message may arrive, and any timer may fire. An adversary makes these choices, and may cause a few faults: wrong
-//! replies, crashes, forgotten claims. All other rules are those of the simulator: the same decisions, the same commit path,
-//! the same audit.
-//!
-//! The search is breadth first, so that the first violation has the fewest events. After the search, the graph of all states
-//! shows whether the end can be reached from every state, and whether every order ends.
+//! An adversary replaces the clock: it picks the next event, may cause a few faults, and calls the simulator's own step.
+//! The search is breadth first, so the first violation has the fewest events. Afterwards the graph of states shows whether
+//! the end can be reached from every state, and whether every order ends.
 //!
 //! | file | content |
 //! |---|---|

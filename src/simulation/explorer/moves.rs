@@ -161,7 +161,7 @@ impl Moves<'_> {
     fn add_message(&mut self, letter: &InFlight, number: u32) {
         let InFlight { to, message, slot, handle, .. } = *letter;
         let delivery = letter.kind.delivery(self.model.rules().network.delivery);
-        let is_reachable = !self.state.mechanisms.coordination.transport().separates(message.from, to);
+        let is_reachable = !self.state.mechanisms.coordination.transport.separates(message.from, to);
         if is_reachable {
             self.add(Choice::Deliver { to, message }, letter.delivery(), Some(handle), None);
         }

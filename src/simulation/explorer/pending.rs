@@ -106,7 +106,7 @@ impl Pending {
                     alarm(Disturbance::NetworkChange.choice(0), Some(at));
                 }
                 Event::Coordination(CoordinationEvent::Delivery(slot)) => {
-                    all.letters.extend(state.mechanisms.coordination.transport().letter(slot).map(|letter| {
+                    all.letters.extend(state.mechanisms.coordination.transport.letter(slot).map(|letter| {
                         let (kind, to, message, serial) = (letter.kind, letter.to, letter.message, letter.serial);
                         let is_reminder = matches!(kind, LetterKind::Reminder { .. });
                         let (is_ordered, is_due) = (is_fifo && !is_reminder, is_reminder && at == letter.sent);

@@ -6,7 +6,7 @@ use crate::simulation::Scenario;
 use crate::team::network::BoardPlacement;
 use crate::team::{
     Agreement, ApiErrors, AssignmentRule, BatchSize, Consistency, FailureHandling, Knowledge, LockHeld, LockOrder,
-    Locking, MessageOrder, Network, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
+    Locking, MessageOrder, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
 };
 
 /// Most agents and tasks of a world. Tasks are bits of a word, and all pending events fit into the queue without a heap.
@@ -93,19 +93,17 @@ fn refuse_policy(policy: Consistency, all: &mut Refusals) {
 
 fn refuse_mechanisms(scenario: &Scenario, all: &mut Refusals) {
     let mechanisms = &scenario.mechanisms;
-    refuse_network(&mechanisms.network, all);
+    // These orders need the time of a message.
+    for (order, name) in [(MessageOrder::Causal, "causal"), (MessageOrder::Total, "total")] {
+        all.add(mechanisms.network.order == order, "network.order", name, "fifo or none", Some("fifo"));
+    }
     let deals_late = matches!(scenario.architecture.spec().assigned, Some(AssignmentRule::OnArrival(_)));
     let (name, expected) = (&scenario.architecture_name, "one that does not assign tasks when they arrive");
     all.add(deals_late, "architecture", name, expected, Some("self_claim"));
     let is_copied = mechanisms.knowledge != Knowledge::default();
     all.add(is_copied, "knowledge", "a copy of the board", "shared", Some("shared"));
-    let others = [
-        ("rate_limits", !mechanisms.provider.limits.is_empty()),
-        ("api_errors", mechanisms.provider.errors != ApiErrors::default()),
-    ];
-    for (path, is_used) in others {
-        all.add(is_used, path, "this mechanism", "none", Some("{}"));
-    }
+    all.add(!mechanisms.provider.limits.is_empty(), "rate_limits", "this mechanism", "none", Some("{}"));
+    all.add(mechanisms.provider.errors != ApiErrors::default(), "api_errors", "this mechanism", "none", Some("{}"));
     let FailureHandling { hedge, checkpoint, breaker, .. } = mechanisms.failure;
     let needs_time = hedge.is_some() || checkpoint.is_some() || breaker.is_some();
     let covered = "detector, reassign and failover";
@@ -134,16 +132,6 @@ fn refuse_quality(quality: &QualityControl, all: &mut Refusals) {
     let Some(Verification { at, false_positives, .. }) = quality.verification else { return };
     all.add(at == VerifiedAt::End, "verification.at", "end", "each", Some("each"));
     all.add(false_positives > 0.0, "verification.false_positives", &false_positives.to_string(), never, Some("0"));
-}
-
-/// Refuses the orders that need the time of a message.
-fn refuse_network(network: &Network, all: &mut Refusals) {
-    let order = match network.order {
-        MessageOrder::Causal => Some("causal"),
-        MessageOrder::Total => Some("total"),
-        MessageOrder::None | MessageOrder::Fifo => None,
-    };
-    all.add(order.is_some(), "network.order", order.unwrap_or_default(), "fifo or none", Some("fifo"));
 }
 
 fn refuse_profile(profile: &Profile, all: &mut Refusals) {

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::architecture::Architecture;
 use crate::engine::Time;
 use crate::record::{Ending, Incident, IncidentKind, Observer, Sink, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
 use crate::simulation::event::{AttemptId, Event, Timer};
@@ -91,7 +90,6 @@ pub(super) enum NextChoices {
 #[derive(Clone)]
 pub(super) struct World<'s> {
     simulator: Simulator<'s>,
-    architecture: &'s dyn Architecture,
     pub(super) pending: Pending,
     /// What each member has decided, and who leads in each term.
     pub(super) decisions: BTreeSet<(AgentId, u32)>,
@@ -114,15 +112,14 @@ impl<'s> World<'s> {
     pub(super) fn new(scenario: &'s Scenario) -> World<'s> {
         let mut simulator = Simulator::new(scenario);
         if has_letters(scenario) {
-            simulator.state_mut().mechanisms.coordination.leave_to_explorer();
+            simulator.state.mechanisms.coordination.leave_to_explorer();
         }
         World {
-            settled: vec![0; simulator.model().agents()],
+            settled: vec![0; simulator.model.agents()],
             pending: Pending::default(),
             decisions: BTreeSet::new(),
             leads: BTreeSet::new(),
             simulator,
-            architecture: &*scenario.architecture,
             left: Allowance::default(),
             is_completed: false,
             #[cfg(test)]
@@ -131,16 +128,16 @@ impl<'s> World<'s> {
     }
 
     pub(super) fn model(&self) -> &Model<'s> {
-        self.simulator.model()
+        &self.simulator.model
     }
 
     pub(super) fn state(&self) -> &State {
-        self.simulator.state()
+        &self.simulator.state
     }
 
     /// Takes over the state of another world of the same scenario. A move must follow, which renews `pending`.
     pub(super) fn rewind_to(&mut self, other: &World<'_>) {
-        self.simulator.state_mut().clone_from(other.state());
+        self.simulator.state.clone_from(other.state());
         (self.decisions, self.leads) = (other.decisions.clone(), other.leads.clone());
         (self.left, self.is_completed) = (other.left, other.is_completed);
         self.settled.copy_from_slice(&other.settled);
@@ -154,8 +151,8 @@ impl<'s> World<'s> {
     /// Starts a new world: all agents make their first decisions.
     pub(super) fn begin(&mut self, faults: Allowance, observer: &mut dyn Observer) {
         self.left = faults;
-        self.simulator.state_mut().world.dictated = Some(ReplyContent::Right);
-        self.simulator.begin(self.architecture, 0, observer);
+        self.simulator.state.world.dictated = Some(ReplyContent::Right);
+        self.simulator.begin(0, observer);
         self.step(Event::Begin, &mut Transition::default(), observer);
     }
 
@@ -163,12 +160,12 @@ impl<'s> World<'s> {
     fn step(&mut self, mut event: Event, transition: &mut Transition, observer: &mut dyn Observer) {
         for left in (0..MAX_INSTANT_REMINDERS).rev() {
             let both = &mut (&mut *transition, &mut *observer);
-            let (cx, mechanisms, pacing) = &mut self.simulator.parts(self.architecture, Sink::Other(both));
+            let (cx, mechanisms, pacing) = &mut self.simulator.parts(Sink::Other(both));
             self.is_completed = step(cx, mechanisms, pacing, event) == Some(Ending::Completed);
             #[cfg(test)]
             if let Some(planted) = self.planted {
                 let events = transition.events.clone();
-                let (cx, mechanisms, pacing) = &mut self.simulator.parts(self.architecture, Sink::Other(transition));
+                let (cx, mechanisms, pacing) = &mut self.simulator.parts(Sink::Other(transition));
                 TaskId::all(cx.graph().len()).for_each(|task| planted(cx, task, &events));
                 step(cx, mechanisms, pacing, Event::Begin);
             }
@@ -176,7 +173,7 @@ impl<'s> World<'s> {
             let Some((handle, due)) = self.pending.due_reminder().filter(|_| left > 0 && !self.has_ended()) else {
                 break;
             };
-            self.simulator.state_mut().world.agenda.cancel(handle);
+            self.simulator.state.world.agenda.cancel(handle);
             event = due;
         }
         let of_kind = |kind| transition.incidents.iter().filter(move |it| it.kind == kind);
@@ -217,7 +214,7 @@ impl<'s> World<'s> {
     pub(super) fn apply(&mut self, chosen: &Move, observer: &mut dyn Observer) -> Transition {
         let mut transition = self.note_before(chosen);
         chosen.fault.into_iter().for_each(|fault| self.left.spend(fault));
-        let world = &mut self.simulator.state_mut().world;
+        let world = &mut self.simulator.state.world;
         world.team.now += Time::from_us(1);
         world.dictated = Some(chosen.choice.reply().unwrap_or_default());
         if let Some(handle) = chosen.consumes {
@@ -232,7 +229,7 @@ impl<'s> World<'s> {
         self.left = Allowance::default();
         if self.has_ended() || self.outlook() != NextChoices::Open {
             let ending = if self.is_completed { Ending::Completed } else { Ending::Stalled };
-            let (cx, mechanisms, _) = &mut self.simulator.parts(self.architecture, Sink::Other(observer));
+            let (cx, mechanisms, _) = &mut self.simulator.parts(Sink::Other(observer));
             cut_off(cx, mechanisms, ending);
         }
     }

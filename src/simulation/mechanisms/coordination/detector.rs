@@ -45,7 +45,7 @@ pub(super) struct Detector {
     /// The number of leads that were replaced.
     term: u32,
     /// Set until a new lead has read the board.
-    has_handover: bool,
+    pub(super) has_handover: bool,
 }
 
 impl Detector {
@@ -68,14 +68,6 @@ impl Detector {
             || self.rules.timeout <= self.rules.heartbeat
             || !model.scenario().extensions().crashes.is_empty()
             || model.has_fault(|it| it.crash_rate)
-    }
-
-    pub(super) fn has_handover(&self) -> bool {
-        self.has_handover
-    }
-
-    pub(super) fn take_handover(&mut self) -> bool {
-        std::mem::take(&mut self.has_handover)
     }
 
     pub(super) fn on_crash(&mut self, cx: &Context<'_>, agent: AgentId) {
@@ -149,7 +141,7 @@ impl Detector {
         while let Some((since, _)) = self.cut_off(routes, agent, sent).filter(|_| sent > Time::ZERO) {
             sent = since - Time::from_us(1);
         }
-        arrival(cx, routes, (agent, state.steps.into()), sent, Delivery::AtLeastOnce).unwrap_or_default().min(cx.now())
+        arrival(cx, routes, agent, state.steps.into(), sent, Delivery::AtLeastOnce).unwrap_or_default().min(cx.now())
     }
 
     /// Returns the latest arrival of a heartbeat since the previous look, or zero.
@@ -165,7 +157,7 @@ impl Detector {
                 (offline.0..offline.1).contains(&sent).then_some(offline).or_else(|| self.cut_off(routes, agent, sent));
             if let Some((since, _)) = silence {
                 beat = beat.min(since.as_us() / every + 1);
-            } else if let Some(at) = arrival(cx, routes, (agent, beat), sent, delivery) {
+            } else if let Some(at) = arrival(cx, routes, agent, beat, sent, delivery) {
                 if at <= now {
                     heard = heard.max(at);
                     break;
@@ -235,31 +227,21 @@ fn seats(model: &Model<'_>, routes: &Routes) -> Vec<(Time, AgentId)> {
         return Vec::new();
     }
     let agents = || AgentId::all(model.agents());
-    let seat = |at| {
-        let unreachable =
-            |&agent: &AgentId| agents().filter(|&other| routes.separated_until(agent, other, at).is_some()).count();
-        if let BoardPlacement::With(host) = board {
-            AgentId::new(host)
-        } else {
-            agents().min_by_key(unreachable).unwrap_or_default()
-        }
+    let misses = |agent, at| agents().filter(|&other| routes.separated_until(agent, other, at).is_some()).count();
+    let seat = |at| match board {
+        BoardPlacement::With(host) => AgentId::new(host),
+        _ => agents().min_by_key(|&agent| misses(agent, at)).unwrap_or_default(),
     };
     std::iter::successors(Some(Time::ZERO), |&at| routes.next_change(at)).map(|at| (at, seat(at))).collect()
 }
 
 /// Returns when a sign of life that is sent at a given time reaches the detector.
-fn arrival(
-    cx: &Context<'_>,
-    routes: &Routes,
-    (agent, number): (AgentId, u64),
-    sent: Time,
-    delivery: Delivery,
-) -> Option<Time> {
-    if sent < routes.perfect_until() {
+fn arrival(cx: &Context<'_>, routes: &Routes, agent: AgentId, number: u64, sent: Time, how: Delivery) -> Option<Time> {
+    if sent < routes.perfect_until {
         return Some(sent);
     }
     let draws = cx.world.keys.stream_nth(Purpose::Service, const { key_of("heartbeat") } ^ u64::from(agent), number);
-    routes.arrival((agent, cx.model.harness()), sent, delivery, draws)
+    routes.arrival([agent, cx.model.harness()], sent, how, draws)
 }
 
 /// Returns the first task numbered `from` or higher that an agent may hold.

@@ -141,12 +141,7 @@ impl Handlers {
 
     /// Lets a free agent read its inbox. Returns the number of messages that it answers with, or `None` if nothing
     /// there is worth a call.
-    pub(super) fn begin_discussion(
-        &mut self,
-        cx: &mut Context<'_>,
-        agent: AgentId,
-        copy: Option<&Board>,
-    ) -> Option<u32> {
+    pub(super) fn read_inbox(&mut self, cx: &mut Context<'_>, agent: AgentId, copy: Option<&Board>) -> Option<u32> {
         let desk = self.desks.get_mut(agent.index())?;
         let is_reminder = |message: &ProtocolMessage| message.from == agent;
         let round = desk.inbox.iter().map(|message| message.number).min()?;

@@ -192,7 +192,7 @@ impl Coordination {
 
     pub(super) fn gossip(&mut self, cx: &mut Context<'_>) {
         let Some(copies) = &self.boards.copies else { return };
-        for (to, message, cargo) in copies.gossip(cx, self.transport.routes()) {
+        for (to, message, cargo) in copies.gossip(cx, &self.transport.routes) {
             self.transport.post(cx, Some(to), message, cargo);
         }
         self.deliver(cx);

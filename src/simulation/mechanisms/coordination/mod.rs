@@ -52,7 +52,7 @@ use transport::Transport;
 
 #[derive(Clone)]
 pub(crate) struct Coordination {
-    transport: Transport,
+    pub(crate) transport: Transport,
     boards: Boards,
     errands: Errands,
     placement: BoardPlacement,
@@ -78,10 +78,9 @@ impl Coordination {
     pub(crate) fn new(model: &Model<'_>, world: &World, samplers: &Samplers) -> Coordination {
         let (transport, copies) = (Transport::new(model, samplers), Copies::new(model, &world.team.board));
         let (handlers, detector, replicas) =
-            (Handlers::new(model), Detector::new(model, transport.routes()), Replicas::new(model));
-
+            (Handlers::new(model), Detector::new(model, &transport.routes), Replicas::new(model));
         let has_faults = model.has_fault(|it| it.omission + it.equivocation);
-        let reliable_until = if has_faults { Time::ZERO } else { transport.routes().perfect_until() };
+        let reliable_until = if has_faults { Time::ZERO } else { transport.routes.perfect_until };
         let may_suspect =
             detector.as_ref().is_some_and(|it| reliable_until < Time::MAX || it.may_miss_heartbeats(model));
         let has_parts = copies.is_some() || handlers.is_some() || may_suspect || replicas.is_some();
@@ -89,9 +88,9 @@ impl Coordination {
             trivial_until: if has_parts { Time::ZERO } else { reliable_until },
             reliable_until,
             transport,
+            placement: model.scenario().extensions().board,
             boards: Boards::new(copies),
             errands: Errands::default(),
-            placement: model.scenario().extensions().board,
             contacts: Contacts::default(),
             is_board_placed: false,
             is_active: false,
@@ -172,12 +171,8 @@ impl Coordination {
             CoordinationEvent::Gossip => self.gossip(cx),
             CoordinationEvent::AntiEntropy => self.exchange_replicas(cx),
             CoordinationEvent::Look(agent) => {
-                if let Some(is_silent) =
-                    self.detector.as_mut().and_then(|it| it.look(cx, self.transport.routes(), agent))
-                {
-                    self.judge(cx, agent, is_silent);
-                }
-                return;
+                let verdict = self.detector.as_mut().and_then(|it| it.look(cx, &self.transport.routes, agent));
+                return verdict.map_or((), |is_silent| self.judge(cx, agent, is_silent));
             }
             CoordinationEvent::Judgement { agent, is_silent } => self.judge(cx, agent, is_silent),
         }
@@ -282,7 +277,7 @@ impl Coordination {
 
     /// Lets a free agent read the protocol's messages. If that takes a call, returns how many messages the call writes.
     pub(crate) fn begin_discussion(&mut self, cx: &mut Context<'_>, agent: AgentId) -> Option<u32> {
-        self.handlers.as_mut()?.begin_discussion(cx, agent, self.boards.of(cx.world, agent))
+        self.handlers.as_mut()?.read_inbox(cx, agent, self.boards.of(cx.world, agent))
     }
 
     /// Asks the protocol what a free agent does next.
@@ -310,7 +305,7 @@ impl Coordination {
         self.boards.split.refresh(&cx.world.team, agent);
         // A new lead reads the board first. In rounds a lead does that anyway.
         let leads = cx.world.team.lead == Some(agent) && !cx.model.has_rounds();
-        if leads && self.detector.as_mut().is_some_and(Detector::take_handover) {
+        if leads && self.detector.as_mut().is_some_and(|it| std::mem::take(&mut it.has_handover)) {
             return Action::Monitor;
         }
         let mut refused = None;
@@ -451,14 +446,10 @@ impl Coordination {
         (self.trivial_until, self.reliable_until) = (Time::ZERO, Time::ZERO);
     }
 
-    pub(crate) fn transport(&self) -> &Transport {
-        &self.transport
-    }
-
     /// Returns true if the network keeps an agent's heartbeats from the detector.
     pub(crate) fn is_inaudible(&self, world: &World, agent: AgentId) -> bool {
-        let at = if world.dictated.is_some() { self.transport.epoch() } else { world.team.now };
-        self.detector.as_ref().and_then(|it| it.cut_off(self.transport.routes(), agent, at)).is_some()
+        let at = if world.dictated.is_some() { self.transport.epoch } else { world.team.now };
+        self.detector.as_ref().and_then(|it| it.cut_off(&self.transport.routes, agent, at)).is_some()
     }
 
     /// Writes what decides the future of an explored run, except for the letters in flight.
@@ -466,6 +457,6 @@ impl Coordination {
         self.errands.fingerprint(world, key);
         self.handlers.iter().for_each(|handlers| handlers.fingerprint(key));
         self.boards.handoffs.fingerprint(key);
-        self.detector.iter().for_each(|detector| detector.has_handover().hash(key));
+        self.detector.iter().for_each(|detector| detector.has_handover.hash(key));
     }
 }

@@ -16,7 +16,7 @@ impl Contacts {
     /// Works out the contacts in the network as it is now.
     pub(super) fn new(model: &Model<'_>, transport: &Transport) -> Contacts {
         let agents = || AgentId::all(model.agents());
-        let hops = |from, to| transport.routes().hops(from, to).filter(|_| !transport.separates(from, to));
+        let hops = |from, to| transport.routes.hops(from, to).filter(|_| !transport.separates(from, to));
         // The farthest member of the nearest majority answers last.
         let last_of_quorum = |agent| {
             let mut reachable: Vec<_> = agents().filter_map(|other| Some((hops(agent, other)?, other))).collect();

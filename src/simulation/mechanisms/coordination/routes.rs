@@ -55,8 +55,10 @@ pub(super) struct Routes {
     duplicate: Bernoulli,
     reorder: Bernoulli,
     resend: Time,
-    is_random: bool,
-    perfect_until: Time,
+    /// Set if the fate of a message depends on its draws.
+    pub(super) is_random: bool,
+    /// Until then every message arrives at once.
+    pub(super) perfect_until: Time,
 }
 
 impl Routes {
@@ -91,16 +93,6 @@ impl Routes {
         }
     }
 
-    /// Returns true if the fate of a message depends on its draws.
-    pub(super) fn is_random(&self) -> bool {
-        self.is_random
-    }
-
-    /// Returns the time before which every message arrives at once.
-    pub(super) fn perfect_until(&self) -> Time {
-        self.perfect_until
-    }
-
     /// Returns true if there is no partition and no cut at any time.
     pub(super) fn is_intact(&self) -> bool {
         self.disruptions.is_empty()
@@ -123,14 +115,8 @@ impl Routes {
     }
 
     /// Returns when a message arrives, or `None` if it never does.
-    pub(super) fn arrival(
-        &self,
-        (from, to): (AgentId, AgentId),
-        sent: Time,
-        delivery: Delivery,
-        draws: Stream,
-    ) -> Option<Time> {
-        let is_resent = delivery != Delivery::AtMostOnce;
+    pub(super) fn arrival(&self, ends: [AgentId; 2], sent: Time, delivery: Delivery, draws: Stream) -> Option<Time> {
+        let ([from, to], is_resent) = (ends, delivery != Delivery::AtMostOnce);
         let (mut travel, mut draw) = (Time::ZERO, LINKS);
         for _ in 0..self.hops(from, to)? {
             while self.loss.sample_at(draws, draw + 1) {

@@ -61,7 +61,7 @@ impl BoardSplit {
         for task in TaskId::all(team.board.len()) {
             let gives_up = |agent| !is_here(&agent) || team.lead == Some(agent) && !cx.world.is_under_way(agent, task);
             if team.board.status(task).holder().is_some_and(gives_up) {
-                set_status(&mut team.board, task, Status::Pending);
+                team.board.learn(task, &team.board.cell(task).with_status(Status::Pending));
             }
         }
         team
@@ -162,10 +162,6 @@ impl BoardSplit {
             }
         }
     }
-}
-
-fn set_status(board: &mut Board, task: TaskId, status: Status) {
-    board.learn(task, &board.cell(task).with_status(status));
 }
 
 /// Returns the side of each agent and the number of sides. Replicas pass changes on, so one cut link splits nothing.

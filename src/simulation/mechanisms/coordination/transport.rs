@@ -30,11 +30,11 @@ enum Timing {
 
 #[derive(Clone, Debug)]
 pub(crate) struct Transport {
-    routes: Arc<Routes>,
+    pub(super) routes: Arc<Routes>,
     timing: Timing,
     order: MessageOrder,
     /// The scenario's time of the latest [`CoordinationEvent::NetworkChange`]. In an explored run it is not the clock's.
-    epoch: Time,
+    pub(super) epoch: Time,
     in_flight: Slab<LetterId, Option<Letter>>,
     serial: u64,
     /// Under causal order, the slots of the message that is being sent.
@@ -56,7 +56,7 @@ impl Transport {
         let is_instant = network.is_perfect() && is_intact;
         let needs_horizons = match network.order {
             MessageOrder::None => false,
-            MessageOrder::Fifo => routes.is_random() || !is_intact,
+            MessageOrder::Fifo => routes.is_random || !is_intact,
             MessageOrder::Causal | MessageOrder::Total => !is_instant,
         };
         Transport {
@@ -105,14 +105,6 @@ impl Transport {
     /// Makes every message an event without a delay or a fault, for the explorer to order.
     pub(super) fn leave_to_explorer(&mut self) {
         (self.timing, self.horizons) = (Timing::Explorer, Vec::new());
-    }
-
-    pub(super) fn epoch(&self) -> Time {
-        self.epoch
-    }
-
-    pub(super) fn routes(&self) -> &Routes {
-        &self.routes
     }
 
     pub(crate) fn letter(&self, slot: LetterId) -> Option<&Letter> {
@@ -179,19 +171,19 @@ impl Transport {
     fn dispatch(&mut self, cx: &mut Context<'_>, sender: AgentId, letter: Letter) {
         letter.record(cx, MessageStage::Sent);
         // The route is the author's: a sequencer is no way around a partition.
-        let (now, ends) = (cx.now(), (letter.message.from, letter.to));
+        let (now, ends) = (cx.now(), [letter.message.from, letter.to]);
         match self.timing {
             _ if letter.to.index() >= self.members => return letter.lose(cx),
             Timing::Instant => return self.arrived.push_back(letter),
-            Timing::Explorer if self.routes.hops(ends.0, ends.1).is_some() => return self.schedule(cx, now, letter),
+            Timing::Explorer if self.routes.hops(ends[0], ends[1]).is_some() => return self.schedule(cx, now, letter),
             Timing::Explorer => return letter.lose(cx),
             Timing::Routes => {}
         }
         let delivery = letter.kind.delivery(cx.model.rules().network.delivery);
         let draws =
-            if self.routes.is_random() { self.draws(cx, letter.to, &letter.message, 0) } else { Stream::default() };
+            if self.routes.is_random { self.draws(cx, letter.to, &letter.message, 0) } else { Stream::default() };
         let Some(mut arrival) = self.routes.arrival(ends, now, delivery, draws) else {
-            expect_repair(cx, self.routes.separated_until(ends.0, ends.1, now));
+            expect_repair(cx, self.routes.separated_until(ends[0], ends[1], now));
             return letter.lose(cx);
         };
         let horizon = self.horizons.get_mut(sender.index() * self.members + letter.to.index());
@@ -212,11 +204,7 @@ impl Transport {
             copy = (!cx.model.spec().reads_together).then(|| letter.clone());
         }
         for letter in copy.into_iter().chain([letter]) {
-            if is_instant {
-                self.arrived.push_back(letter);
-            } else {
-                self.schedule(cx, arrival, letter);
-            }
+            if is_instant { self.arrived.push_back(letter) } else { self.schedule(cx, arrival, letter) }
         }
     }
 

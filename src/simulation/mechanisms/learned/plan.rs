@@ -60,13 +60,7 @@ impl PlannedCall {
 
 /// Returns all if all were taken, else as many as were taken.
 fn number(taken: u16, seen: u16, there: usize) -> usize {
-    if taken == 0 || seen == 0 {
-        0
-    } else if taken >= seen {
-        there
-    } else {
-        there.min(usize::from(taken))
-    }
+    if taken >= seen && seen > 0 { there } else { there.min(taken.min(seen).into()) }
 }
 
 /// Returns true if a truncated reply is completed here: all of the agent's work fits into a reply, or

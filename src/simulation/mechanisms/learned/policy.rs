@@ -62,13 +62,8 @@ pub(crate) struct CallRow {
 
 impl CompiledPolicy {
     /// Compiles a policy; none if it has no call that could be followed.
-    pub(crate) fn new(
-        learned_policy: &LearnedPolicy,
-        graph: &TaskGraph,
-        is_dealt: bool,
-        agents: usize,
-    ) -> Option<CompiledPolicy> {
-        let mut trajectories = learned_policy.fitting(WorkKey::of(graph), &file_keys(graph), is_dealt);
+    pub(crate) fn new(learned: &LearnedPolicy, graph: &TaskGraph, is_dealt: bool, agents: usize) -> Option<Self> {
+        let mut trajectories = learned.fitting(WorkKey::of(graph), &file_keys(graph), is_dealt);
         if trajectories.iter().any(|trajectory| trajectory.agents as usize <= agents) {
             // Members of a larger team leave work to members that are missing here.
             trajectories.retain(|trajectory| trajectory.agents as usize <= agents);
@@ -82,7 +77,7 @@ impl CompiledPolicy {
         for (place, trajectory) in trajectories.iter_mut().enumerate() {
             let first = trajectory.first as usize;
             let recorded_calls =
-                learned_policy.recorded_calls.get(first..first + trajectory.calls as usize).unwrap_or_default();
+                learned.recorded_calls.get(first..first + trajectory.calls as usize).unwrap_or_default();
             trajectory.first = rows.len() as u32;
             rows.extend(recorded_calls.iter().map(|&recorded_call| CallRow {
                 recorded_call,
@@ -96,10 +91,10 @@ impl CompiledPolicy {
         let (runs, total) = runs_of(&trajectories, &rows);
         let tests = rows.iter().filter(|row| row.recorded_call.tests > 0);
         let tests = tests.map(|row| row.recorded_call.tests_s / f64::from(row.recorded_call.tests)).collect();
-        let shared = learned_policy.shared;
+        let shared = learned.shared;
         let of = |is_large: bool| rows.iter().filter(move |row| (row.recorded_call.files > 1) == is_large);
         let log_residuals = [false, true].map(|is_large| log_residuals_of(of(is_large)));
-        let call_models = learned_policy.call_models.clone();
+        let call_models = learned.call_models.clone();
         let is_usable = !rows.is_empty() && total > 0.0;
         is_usable.then_some(CompiledPolicy { rows, trajectories, runs, call_models, tests, log_residuals, shared })
     }
@@ -285,9 +280,9 @@ mod tests {
     /// Compiles runs of single agents on twenty tasks: the number of tasks that each finishes in a call.
     fn repertoire(tasks_a_call: &[u16]) -> CompiledPolicy {
         let call_model = CallModel { spread_small: 0.5, spread_large: 0.5, ..CallModel::default() };
-        let mut learned_policy = LearnedPolicy { call_models: vec![call_model], ..LearnedPolicy::default() };
+        let mut learned = LearnedPolicy { call_models: vec![call_model], ..LearnedPolicy::default() };
         for (run, &tasks) in (0..).zip(tasks_a_call) {
-            let first = learned_policy.recorded_calls.len() as u32;
+            let first = learned.recorded_calls.len() as u32;
             for finished in (0..20).step_by(usize::from(tasks)) {
                 let mut recorded_call = RecordedCall {
                     files: tasks,
@@ -299,16 +294,16 @@ mod tests {
                     Observation { total: 20, is_first: finished == 0, finished, ..Observation::default() };
                 recorded_call.observation.tasks[TaskClass::Ready as usize] = 20 - finished;
                 recorded_call.completes[TaskClass::Ready as usize] = tasks;
-                learned_policy.recorded_calls.push(recorded_call);
+                learned.recorded_calls.push(recorded_call);
             }
-            let calls = learned_policy.recorded_calls.len() as u32 - first;
+            let calls = learned.recorded_calls.len() as u32 - first;
             let left_some = calls == 2;
             let trajectory =
                 Trajectory { first, calls, run, agents: 1, left_some, weight: 1.0, ..Trajectory::default() };
-            learned_policy.trajectories.push(trajectory);
+            learned.trajectories.push(trajectory);
         }
         let graph = TaskGraph::new(&[crate::workload::TaskSpec::new("any", 1.0)]).expect("a task");
-        CompiledPolicy::new(&learned_policy, &graph, false, 4).expect("there are calls")
+        CompiledPolicy::new(&learned, &graph, false, 4).expect("there are calls")
     }
 
     fn bits(place: u64) -> u64 {

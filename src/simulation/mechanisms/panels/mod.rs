@@ -142,7 +142,8 @@ impl Panels {
         } else if let Some(rules) = verification(cx, VerifiedAt::Each).filter(|_| !self.has_votes)
             && attempt.tasks.iter().any(|&planned| is_worth_a_review(cx, attempt.agent, planned, is_hedged))
         {
-            self.roles[id].panel = Some(self.seats.open(review(cx, rules, attempt.task, attempt.agent, Some(id))));
+            let request = Request { subject: Some(id), ..review(cx, rules, attempt.task, attempt.agent) };
+            self.roles[id].panel = Some(self.seats.open(request));
         }
         if self.roles[id].panel.is_none() {
             return Continue(());
@@ -255,7 +256,7 @@ impl Panels {
         }
         for task in TaskId::all(cx.graph().len()) {
             if let Some(author) = quality.begin_check(task) {
-                self.seats.open(review(cx, rules, task, author, None));
+                self.seats.open(review(cx, rules, task, author));
             }
         }
         !self.has_vacancy()
@@ -321,13 +322,7 @@ fn verification<'a>(cx: &Context<'a>, at: VerifiedAt) -> Option<&'a Verification
 }
 
 #[inline(always)]
-fn review(
-    cx: &Context<'_>,
-    rules: &Verification,
-    task: TaskId,
-    author: AgentId,
-    subject: Option<AttemptId>,
-) -> Request {
+fn review(cx: &Context<'_>, rules: &Verification, task: TaskId, author: AgentId) -> Request {
     let lead = cx.world.team.lead;
     let has_peer = || cx.agents().any(|it| it != author && Some(it) != lead);
     let eligible = match rules.by {
@@ -335,7 +330,7 @@ fn review(
         Verifier::Peer | Verifier::Panel(_) if has_peer() => Eligible::Others,
         _ => Eligible::Author,
     };
-    Request { duty: Duty::Review, task, author, subject, eligible, seats: rules.calls() }
+    Request { duty: Duty::Review, task, author, subject: None, eligible, seats: rules.calls() }
 }
 
 /// Returns true if a planned task can still be completed, and the author's own tests find nothing.

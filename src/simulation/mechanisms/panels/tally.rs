@@ -21,21 +21,14 @@ pub(super) fn tally(rule: VoteRule, votes: &[u32], of: u32, tie: u64) -> Tally {
     let most = votes.iter().copied().max().unwrap_or(0);
     let leaders = || (0..votes.len()).filter(|&answer| votes[answer] == most);
     let leader = leaders().next().unwrap_or(0);
-    let equal = |needed: u32| {
-        if most >= needed {
-            Tally::Decided(leader)
-        } else if most + left < needed {
-            Tally::Undecided
-        } else {
-            Tally::Open
-        }
+    let equal = |needed: u32| match needed.saturating_sub(most) {
+        0 => Tally::Decided(leader),
+        missing if missing > left => Tally::Undecided,
+        _ => Tally::Open,
     };
     match rule {
         VoteRule::Majority => equal(of / 2 + 1),
-        VoteRule::Unanimity => {
-            // The first two answers that differ settle it.
-            if votes.iter().sum::<u32>() > most { Tally::Undecided } else { equal(of) }
-        }
+        VoteRule::Unanimity => equal(of),
         VoteRule::Quorum(quorum) => equal(quorum),
         VoteRule::Plurality => {
             let others = (0..votes.len()).filter(|&answer| answer != leader);

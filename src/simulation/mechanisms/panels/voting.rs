@@ -6,7 +6,7 @@ use crate::scaling::voting;
 use crate::simulation::api::{AttemptId, Context, ReplyContent};
 use crate::simulation::mechanisms::panels::seats::Panel;
 use crate::simulation::mechanisms::panels::tally::{Tally, tally};
-use crate::team::{AgentId, CorrelatedBy, ErrorCorrelation};
+use crate::team::{AgentId, CorrelatedBy};
 use crate::workload::TaskId;
 
 /// Draws of an answer.
@@ -48,14 +48,10 @@ fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
     let own = cx.task_draws(Purpose::Fault, task, const { key_of("answer") }, attempt.ordinal);
     let salt = const { key_of("common answer") } ^ (profile as u64).rotate_left(32);
     let common = cx.task_draws(Purpose::Fault, task, salt, cx.world.tasks[task].attempts);
-    let (draws, p) = match rules.correlation {
-        Some(ErrorCorrelation { rho, by: CorrelatedBy::CommonCause }) if unit(common.nth(IS_COMMON)) < rho => {
-            (common, p)
-        }
-        Some(ErrorCorrelation { rho, by: CorrelatedBy::Copying }) if unit(own.nth(IS_COMMON)) < rho.sqrt() => {
-            (common, p)
-        }
-        Some(ErrorCorrelation { rho, by: CorrelatedBy::Beta }) if rho > 0.0 => {
+    let (draws, p) = match rules.correlation.map(|it| (it.by, it.rho)) {
+        Some((CorrelatedBy::CommonCause, rho)) if unit(common.nth(IS_COMMON)) < rho => (common, p),
+        Some((CorrelatedBy::Copying, rho)) if unit(own.nth(IS_COMMON)) < rho.sqrt() => (common, p),
+        Some((CorrelatedBy::Beta, rho)) if rho > 0.0 => {
             let same = panel.answers.iter().filter(|answer| answer.0 == profile);
             (own, voting::urn(p, rho, same.clone().filter(|answer| answer.1 == 0).count() as f64, same.count() as f64))
         }

@@ -23,7 +23,7 @@ use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{Incident, IncidentKind, WaitCause};
 use crate::simulation::api::{Attempt, AttemptBill, AttemptId, Context, Gate, Hold, Model, Outcome};
 
-use crate::team::{ApiErrors, Jitter, RetryPolicy, WhenLimited};
+use crate::team::{ApiErrors, Jitter, WhenLimited};
 use limits::{LimitSet, Request};
 use outages::Outages;
 use retry_budget::RetryBudget;
@@ -135,17 +135,13 @@ impl Call {
     }
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct ProviderState {
     awaited: Option<LimitSet>,
     enforced: Option<LimitSet>,
     slots: Option<LimitSet>,
     has_errors: bool,
-    error: Bernoulli,
-    no_answer: Bernoulli,
-    timeout: Time,
     outages: Option<Outages>,
-    retry: RetryPolicy,
     budget: RetryBudget,
     /// By agent, if agents run tool loops.
     cache_lifetimes: Vec<Time>,
@@ -166,15 +162,10 @@ impl ProviderState {
             enforced: LimitSet::rates(model, WhenLimited::Error),
             has_errors: rules.errors != ApiErrors::default(),
             slots,
-            error: Bernoulli::new(rules.errors.rate),
-            no_answer: Bernoulli::new(rules.errors.timeout_rate),
-            timeout: rules.errors.timeout,
             outages: rules.errors.outage.as_ref().map(|outage| Outages::new(outage, samplers)),
-            retry: rules.retry,
             budget: RetryBudget::new(rules.retry.budget),
             cache_lifetimes: (0..model.agents()).filter_map(lifetime).collect(),
-            calls: IdVec::default(),
-            charged: IdVec::default(),
+            ..ProviderState::default()
         })
     }
 
@@ -301,7 +292,7 @@ impl ProviderState {
         if let Some(slots) = &mut self.slots {
             slots.await_turn(cx, &request)?;
         }
-        let (failure, end) = self.fate(cx, id, cx.now());
+        let (failure, end) = self.fate(cx, id);
         let (call, duration) = (&mut self.calls[id], end - cx.now());
         self.slots.iter_mut().for_each(|slots| slots.charge(cx, &Request { duration, ..request }));
         call.busy_until = end;
@@ -315,18 +306,19 @@ impl ProviderState {
     }
 
     /// Returns how an accepted request fails, if it does, and when it ends.
-    fn fate(&mut self, cx: &Context<'_>, id: AttemptId, begin: Time) -> (Option<Failure>, Time) {
-        let happens = |rate: Bernoulli, draw| rate.is_possible() && rate.happens(self.draws(cx, id).nth(draw));
-        let (failure, end) = if happens(self.error, ERROR) {
+    fn fate(&mut self, cx: &Context<'_>, id: AttemptId) -> (Option<Failure>, Time) {
+        let (errors, begin) = (&cx.model.rules().provider.errors, cx.now());
+        let happens = |rate, draw| rate > 0.0 && Bernoulli::new(rate).happens(self.draws(cx, id).nth(draw));
+        let (failure, end) = if happens(errors.rate, ERROR) {
             (Some(Failure::Error), begin)
-        } else if happens(self.no_answer, TIMEOUT) {
-            (Some(Failure::TimedOut), begin + self.timeout)
+        } else if happens(errors.timeout_rate, TIMEOUT) {
+            (Some(Failure::TimedOut), begin + errors.timeout)
         } else {
             let (call, bill) = (&self.calls[id], &cx.world.attempts[id].bill);
             let usual = Time::from_us(bill.call.as_us() / u64::from(bill.calls.max(1)));
             (None, begin + if call.with_repairs > 0 { usual.min(call.time_left) } else { usual })
         };
-        match self.outages.as_mut().map(|outages| outages.next(&cx.world.keys, begin).0.max(begin)) {
+        match self.outages.as_mut().map(|outages| outages.next(&cx.world.keys, begin).max(begin)) {
             Some(outage) if outage == begin || outage < end => (Some(Failure::Outage), outage),
             _ => (failure, end),
         }
@@ -342,7 +334,7 @@ impl ProviderState {
             call.wasted_input = call.wasted_input.saturating_add(request.input);
             call.wasted_cached = call.wasted_cached.saturating_add(request.cached);
         }
-        if failure == Failure::Outage && self.outages.as_mut().is_some_and(|it| it.meet(&cx.world.keys, now)) {
+        if failure == Failure::Outage && self.outages.as_mut().is_some_and(Outages::meet) {
             report(cx, id, IncidentKind::Outage, 0);
             cx.world.progress.note_effort(now);
         }
@@ -351,7 +343,7 @@ impl ProviderState {
         let pause = self.pause(cx, id);
         // A session that is refused midway keeps its conversation, and goes on once the limit allows.
         let resumes = failure == Failure::Refused && self.calls[id].answered > 0;
-        if resumes || tries < self.retry.attempts && self.budget.take_retry() {
+        if resumes || tries < cx.model.rules().provider.retry.attempts && self.budget.take_retry() {
             self.calls[id].phase = Phase::Retrying;
             cx.world.attempts[id].wait(WaitCause::Backoff, now, now + pause);
             return Hold::Until(now + pause);
@@ -370,13 +362,13 @@ impl ProviderState {
 
     /// Returns the back-off after a failed request. It is never zero, so that time passes between two requests.
     fn pause(&self, cx: &Context<'_>, id: AttemptId) -> Time {
-        let fixed = match self.retry.jitter {
+        let fixed = match cx.model.rules().provider.retry.jitter {
             Jitter::Full => 0.0,
             Jitter::Equal => 0.5,
             Jitter::None => 1.0,
         };
         let drawn = unit(self.draws(cx, id).nth(JITTER));
-        let backoff = self.retry.backoff.after(self.calls[id].tries).as_us() as f64;
+        let backoff = cx.model.rules().provider.retry.backoff.after(self.calls[id].tries).as_us() as f64;
         Time::from_us_f64(backoff * (fixed + (1.0 - fixed) * drawn)).max(Time::from_us(1))
     }
 

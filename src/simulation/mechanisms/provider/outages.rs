@@ -14,46 +14,40 @@ const SHORTEST_GAP: Time = Time::from_us(1_000);
 pub(super) struct Outages {
     every: Sampler,
     lasts: Sampler,
-    /// Begin and end of each, in order.
-    drawn: Vec<(Time, Time)>,
-    /// End of the last outage that a call has met.
-    met_until: Time,
+    latest: LatestOutage,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct LatestOutage {
+    number: u64,
+    begin: Time,
+    end: Time,
+    is_met: bool,
 }
 
 impl Outages {
     pub(super) fn new(outage: &Outage, samplers: &Samplers) -> Outages {
-        Outages {
-            every: samplers.get(&outage.every.scaled(1e6)),
-            lasts: samplers.get(&outage.lasts.scaled(1e6)),
-            drawn: Vec::new(),
-            met_until: Time::ZERO,
-        }
+        let [every, lasts] = [&outage.every, &outage.lasts].map(|seconds| samplers.get(&seconds.scaled(1e6)));
+        Outages { every, lasts, latest: LatestOutage::default() }
     }
 
     pub(super) fn clear(&mut self) {
-        self.drawn.clear();
-        self.met_until = Time::ZERO;
+        self.latest = LatestOutage::default();
     }
 
     /// Notes that a call has run into the current outage, and returns true if it is the first to do so.
-    pub(super) fn meet(&mut self, keys: &Keys, now: Time) -> bool {
-        let is_first = now >= self.met_until;
-        if is_first {
-            self.met_until = self.next(keys, now).1;
-        }
-        is_first
+    pub(super) fn meet(&mut self) -> bool {
+        !std::mem::replace(&mut self.latest.is_met, true)
     }
 
-    /// Returns begin and end of the first outage that ends after a time.
-    pub(super) fn next(&mut self, keys: &Keys, after: Time) -> (Time, Time) {
-        let mut last = self.drawn.last().copied().unwrap_or_default();
-        while last.1 <= after && last.1 < Time::MAX {
-            let draws = keys.stream_nth(Purpose::Mishap, const { key_of("outage") }, self.drawn.len() as u64);
-            let begin = last.1 + Time::from_us_f64(self.every.at(draws.nth(GAP))).max(SHORTEST_GAP);
-            last = (begin, begin + Time::from_us_f64(self.lasts.at(draws.nth(LENGTH))));
-            self.drawn.push(last);
+    /// Returns the start of the current or next outage.
+    pub(super) fn next(&mut self, keys: &Keys, now: Time) -> Time {
+        while self.latest.end <= now {
+            let draws = keys.stream_nth(Purpose::Mishap, const { key_of("outage") }, self.latest.number);
+            let begin = self.latest.end + Time::from_us_f64(self.every.at(draws.nth(GAP))).max(SHORTEST_GAP);
+            let end = begin + Time::from_us_f64(self.lasts.at(draws.nth(LENGTH)));
+            self.latest = LatestOutage { number: self.latest.number + 1, begin, end, is_met: false };
         }
-        let next = self.drawn.partition_point(|&(_, end)| end <= after);
-        self.drawn.get(next).copied().unwrap_or((Time::MAX, Time::MAX))
+        self.latest.begin
     }
 }
