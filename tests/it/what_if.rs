@@ -205,3 +205,13 @@ fn runs_differ_as_it_is_assumed_of_sessions() {
     assert!((sigma - BETWEEN_RUNS).abs() < 0.01, "{sigma}");
     assert_eq!(METRICS[0].name, "makespan_s");
 }
+
+#[test]
+fn long_session_keeps_its_claim_rule_and_needs_few_runs() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let scenario =
+        b"workload: { amdahl: { tasks: 1800, parallel_fraction: 1 } }\nteam: { agents: 4, profile: { latency: 8s } }";
+    crate::binary::brooks("run - --trace-out long.steps.jsonl").within(&folder).stdin(scenario).run().done();
+    let text = crate::binary::brooks("replay long.steps.jsonl --agents 1,4").within(&folder).run().done();
+    assert!(text.contains("fastest with 4 agents: 1h 00m") && text.contains("\n88 runs"), "{text}");
+}

@@ -10,8 +10,8 @@ use crate::problem::Problems;
 use crate::record::Ending;
 use crate::scenario::ScenarioFile;
 use crate::scenario::learned_profile::SamplingMethod;
-use crate::trace::Trace;
 use crate::trace::replay::replay;
+use crate::trace::{Trace, TraceSummary};
 use crate::workload::{TaskGraph, TaskSpec};
 
 /// Simulated runs of the self-check.
@@ -21,6 +21,10 @@ const MIN_COMPLETED: usize = 18;
 /// Largest relative error of their mean makespan.
 const MAX_ERROR: f64 = 0.3;
 
+/// Each decision of a policy looks at all tasks and recorded calls, so longer sessions are replayed as segments.
+const MAX_TASKS: usize = 100;
+const MAX_CALLS: usize = 1_000;
+
 /// Limit of a simulated run, as a multiple of the recorded rounds and calls.
 const LIMIT_FACTOR: u32 = 5;
 /// Smallest limits: rounds, calls.
@@ -29,6 +33,9 @@ const MIN_LIMITS: (u32, u32) = (30, 300);
 /// Returns the demonstration and the scenario of its team, or the reason why there is none.
 pub(super) fn learn(trace: &Trace, seed: Option<u64>) -> Result<(Demonstration, ScenarioFile), String> {
     let graph = graph_of(trace).map_err(|unusable| format!("recordings like it {unusable}"))?;
+    if graph.len() > MAX_TASKS || TraceSummary::of(trace).llm_calls > MAX_CALLS {
+        return Err(format!("it has more than {MAX_TASKS} tasks or {MAX_CALLS} calls"));
+    }
     let demonstration =
         Demonstration::from_trace(trace).map_err(|unusable| format!("recordings like it {unusable}"))?;
     if graph.len() < 2 {

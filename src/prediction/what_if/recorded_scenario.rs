@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use crate::architecture;
 use crate::problem::Problems;
 use crate::scenario::ScenarioFile;
-use crate::trace::{Trace, native};
+use crate::trace::model::TaskNoteKind;
+use crate::trace::{Trace, TraceStep, native};
 
 /// File name of the recording in the scenario.
 const FILE: &str = "recorded.steps.jsonl";
@@ -45,7 +46,10 @@ pub(super) fn with_file(
     let name = trace.header.trace.rsplit('/').next().unwrap_or("recorded");
     let architecture = match known {
         None => json!({ "self_claim": { "claims": "at_decision" } }),
-        // Recorded teams claim as in the harness of the paper.
+        Some("self_claim") if named != PROFILE && claims_before_work(trace) => {
+            json!({ "self_claim": { "claims": "at_decision" } })
+        }
+        // Other recorded teams claim as in the harness of the paper.
         Some("self_claim") => json!({ "self_claim": { "claims": "at_commit" } }),
         Some(other) => json!(other),
     };
@@ -64,4 +68,13 @@ pub(super) fn with_file(
     );
     // Every JSON document is a YAML document.
     ScenarioFile::parse(&trace.header.trace, scenario.to_string().as_bytes(), &(files as _))
+}
+
+/// Returns true if the recording has a claim that was granted before its step ended.
+fn claims_before_work(trace: &Trace) -> bool {
+    let has_early_claim = |step: &TraceStep| {
+        let claims = step.events.iter().filter(|note| note.event == TaskNoteKind::Claim);
+        claims.filter_map(|note| note.extra.get("x.at_us")?.as_u64()).any(|at| at < step.end.as_us())
+    };
+    trace.steps.iter().any(has_early_claim)
 }

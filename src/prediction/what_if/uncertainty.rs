@@ -30,6 +30,9 @@ pub const RESAMPLES: u64 = 200;
 /// Runs of each team for the recorded session, and for each resampled one.
 const RUNS: u64 = 400;
 const RUNS_RESAMPLED: u64 = 16;
+/// The noise of single tasks averages out within a longer session, so it gets fewer runs, down to this minimum.
+const TASKS_FOR_ALL_RUNS: usize = 200;
+const MIN_RUNS: u64 = 40;
 /// Entity that keys the draws of a session.
 const SESSION: u64 = 7 << 40;
 
@@ -94,9 +97,9 @@ impl WhatIf {
     ///
     /// All problems of all teams.
     pub fn run(&self, done: &(dyn Fn(u64) + Sync)) -> Result<WhatIfAnswer, Problems> {
-        let grid = self.grid()?;
+        let (grid, (count, per_session)) = (self.grid()?, self.run_counts());
         let as_recorded: Vec<Scenario> = grid.scenarios.iter().map(|scenario| self.as_recorded(scenario)).collect();
-        let runs = runner::run(&as_recorded.iter().collect::<Vec<_>>(), RUNS, done);
+        let runs = runner::run(&as_recorded.iter().collect::<Vec<_>>(), count, done);
         let row = |point: &TeamPoint| {
             let baseline = point.baseline.map(|index| (&runs[index], WorkBounds::new(&grid.scenarios[index])));
             let (scenario, runs) = (&grid.scenarios[point.team], &runs[point.team]);
@@ -104,11 +107,17 @@ impl WhatIf {
             PointResult::from_sample(point.labels.clone(), &scenario.architecture_name, runs, baseline, &bounds)
         };
         let result =
-            SweepResult { rows: grid.points.iter().map(row).collect(), ..sweep::Sweep::new(&self.file, RUNS).head() };
-        let recorded: Vec<Means> = runs.iter().map(|runs| means(runs, RUNS_RESAMPLED as usize)).collect();
+            SweepResult { rows: grid.points.iter().map(row).collect(), ..sweep::Sweep::new(&self.file, count).head() };
+        let recorded: Vec<Means> = runs.iter().map(|runs| means(runs, per_session as usize)).collect();
         let resampled = self.resampled_sessions(&grid.scenarios, &recorded, done);
         let plan = WorkBounds::expected(&self.file.at(&[])?);
         Ok(self.answer(&grid, result, plan, &recorded, &resampled))
+    }
+
+    /// Returns the runs of each team for the recorded session, and for each resampled one.
+    fn run_counts(&self) -> (u64, u64) {
+        let length = self.data.tasks.div_ceil(TASKS_FOR_ALL_RUNS).max(1) as u64;
+        ((RUNS / length).max(MIN_RUNS), (RUNS_RESAMPLED / length).max(1))
     }
 
     fn answer(
@@ -185,6 +194,7 @@ impl WhatIf {
             Basis::LearnedPolicy(demonstration) => bootstrap::residuals(demonstration),
             Basis::WorkSegments(..) => LogResiduals::default(),
         };
+        let (_, per_session) = self.run_counts();
         let (mut resampled, mut sessions) = (Vec::new(), Vec::new());
         for session in 0..RESAMPLES {
             let mut stream = Keys::new(self.file.seed(), session).stream(Purpose::RandomEffect, SESSION);
@@ -198,9 +208,9 @@ impl WhatIf {
             if (session + 1) % SESSIONS_AT_ONCE != 0 && session + 1 < RESAMPLES {
                 continue;
             }
-            let runs = runner::run(&resampled.iter().collect::<Vec<_>>(), RUNS_RESAMPLED, done);
+            let runs = runner::run(&resampled.iter().collect::<Vec<_>>(), per_session, done);
             for (session, runs) in sessions.iter_mut().rev().zip(runs.rchunks(scenarios.len().max(1))) {
-                session.means = runs.iter().map(|runs| means(runs, RUNS_RESAMPLED as usize)).collect();
+                session.means = runs.iter().map(|runs| means(runs, per_session as usize)).collect();
             }
             resampled.clear();
         }
