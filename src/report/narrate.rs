@@ -374,7 +374,15 @@ impl Narrator<'_> {
 
     /// Writes the line of a wait. The barrier is in the heading of its round, and the queue in the line of its service.
     fn wait(&mut self, index: usize, wait: &Wait) {
-        let time = wait.end - wait.start;
+        // The waits of a tool loop are recorded together, and share one line.
+        let alike = |entry: &Entry| match entry {
+            Entry::Wait(it) if (it.agent, it.cause) == (wait.agent, wait.cause) => Some(it.end - it.start),
+            _ => None,
+        };
+        if self.log.entries.get(index + 1).and_then(alike).is_some() {
+            return;
+        }
+        let time: Time = self.log.entries[..=index].iter().rev().map_while(alike).sum();
         let what = match wait.cause {
             WaitCause::Barrier => return,
             WaitCause::Queue(resource) if self.served(index, wait, resource) => return,

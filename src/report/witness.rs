@@ -116,6 +116,10 @@ fn livelock(log: &Log) -> Option<String> {
                 IncidentKind::Reassignment if suspects_falsely => {
                     "the detector takes tasks from agents that are still working"
                 }
+                IncidentKind::Failover => {
+                    attempts += 1;
+                    "the detector replaces one lead after another"
+                }
                 IncidentKind::LeaseExpired => "the lease is shorter than a call",
                 IncidentKind::RetriesExhausted => "the provider does not answer",
                 IncidentKind::Deadlocked => "agents deadlock, time out and deadlock again",

@@ -186,7 +186,7 @@ fn interrupt(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     let (bill, has_waited) = (&mut attempt.bill, !attempt.waits.is_empty());
     if bill.input_tokens == 0 || has_waited && bill.latency + bill.failed == Time::ZERO {
         // The provider never read the prompt.
-        (bill.input_tokens, bill.cached_tokens, bill.calls, bill.parts) = Default::default();
+        (bill.input_tokens, bill.cached_tokens, bill.output_tokens, bill.calls, bill.parts) = Default::default();
     }
 }
 

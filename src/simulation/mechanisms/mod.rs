@@ -326,8 +326,8 @@ impl Mechanisms {
             each!(self: cache.on_unanswered(cx.world.attempts[id].agent));
             each!(self: reading.on_unanswered(&mut cx.world.attempts[id]));
         }
-        each!(self: learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome), loops.on_finish(cx, id));
-        each!(self: panels.on_finish(cx, id, outcome), coordination.on_finish(cx, id));
+        each!(self: learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome));
+        each!(self: loops.on_finish(cx, id, outcome), panels.on_finish(cx, id, outcome), coordination.on_finish(cx, id));
     }
 
     /// An attempt ceases to exist, and must hold nothing afterwards.

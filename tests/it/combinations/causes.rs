@@ -77,3 +77,9 @@ failure: {{ detector: {{}}, failover: true, crashes: [{{ agent: 0, at: 21s, reco
     );
     assert!(brooks("explore -").stdin(text.as_bytes()).run().done().starts_with("no violation in all"));
 }
+
+#[test]
+fn endless_failovers_are_a_livelock() {
+    let failure = "failure: { detector: { heartbeat: 1s, timeout: 3s, run_by: agents }, failover: true }";
+    assert_says("run -", &[TEAM, "architecture: hierarchical", failure], "replaces one lead after another");
+}

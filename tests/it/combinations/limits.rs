@@ -105,3 +105,14 @@ fn lease_expires_while_its_call_waits() {
     let run = run(&format!("{SHARED_FILE}\n{lease}\nrate_limits: [{ONE_A_MINUTE}]"), 0);
     assert_eq!(run.incidents.of(IncidentKind::LeaseExpired), 1);
 }
+
+#[test]
+fn tool_loop_pays_nothing_for_errors_and_loses_no_work() {
+    let tokens = |settings: &str, replication| {
+        let run = run(&loops(1, settings).replace("growth: 0", "growth: 100"), replication);
+        (run.ending, run.input_tokens, run.output_tokens)
+    };
+    for replication in 0..10 {
+        assert_eq!(tokens("api_errors: { rate: 0.7 }\nretry: { attempts: 2 }", replication), tokens("", replication));
+    }
+}

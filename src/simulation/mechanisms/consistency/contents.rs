@@ -142,6 +142,7 @@ impl Contents {
         for tokens in bill.tokens_mut() {
             *tokens = (f64::from(*tokens) * growth).round() as u32;
         }
+        bill.calls = (f64::from(bill.calls) * growth).round() as u32;
         let time = Time::from_us_f64(time_us);
         bill.add_repair(time);
         Some(now + time)

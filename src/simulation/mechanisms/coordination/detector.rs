@@ -209,6 +209,7 @@ impl Detector {
         let new = cx.agents().find(|&it| !cx.world.team.suspects.contains(it) && !cx.world.agents[it].is_down())?;
         (self.term, self.has_handover) = (self.term + 1, true);
         cx.world.team.lead = Some(new);
+        cx.world.progress.note_effort(cx.now());
         let incident = Incident::new(IncidentKind::Failover, new, cx.now());
         cx.observer.incident(&Incident { other: Some(old), number: self.term, ..incident });
         take_tasks_of(cx, new);

@@ -32,6 +32,8 @@ use retry_budget::RetryBudget;
 const ERROR: u64 = 0;
 const TIMEOUT: u64 = 1;
 const JITTER: u64 = 2;
+/// A session is given up after this many errors of one call.
+const MAX_ERRORS: u32 = 1_000;
 
 /// What happens to a call when its attempt next moves on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -62,8 +64,9 @@ struct Call {
     phase: Phase,
     /// When its slots are free again.
     busy_until: Time,
-    /// The number of requests sent for it.
+    /// The number of requests sent for it, and of those that failed other than by a rate limit.
     tries: u32,
+    errors: u32,
     /// The input of requests that timed out. The provider has read it and bills it.
     wasted_input: u32,
     wasted_cached: u32,
@@ -246,8 +249,8 @@ impl ProviderState {
     fn send_next(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let call = &mut self.calls[id];
         if call.phase == Phase::Answered {
-            (call.phase, call.tries) = (Phase::New, 0);
-            if cx.model.has_budget() {
+            (call.phase, call.tries, call.errors) = (Phase::New, 0, 0);
+            if cx.model.has_budget() && call.time_left > Time::ZERO {
                 cx.count_spending(id, call.answered);
             }
         }
@@ -257,12 +260,9 @@ impl ProviderState {
 
     /// Begins the calls of a merge or a repair, which would last `until` then without any limit.
     pub(crate) fn add_calls(&mut self, cx: &mut Context<'_>, id: AttemptId, until: Time) -> Gate {
-        let (call, bill) = (&mut self.calls[id], &cx.world.attempts[id].bill);
+        let call = &mut self.calls[id];
         call.time_left = until - cx.now();
-        if call.left(bill) == 0 {
-            let share = call.time_left.as_secs() / (bill.latency - bill.repaired).as_secs();
-            call.with_repairs = call.answered + ((f64::from(bill.calls) * share.min(1.0)) as u32).max(1);
-        }
+        call.with_repairs = call.answered + 1;
         self.next_call(cx, id)
     }
 
@@ -329,7 +329,9 @@ impl ProviderState {
     fn fail(&mut self, cx: &mut Context<'_>, id: AttemptId, failure: Failure) -> Hold {
         let (now, request) = (cx.now(), self.calls[id].request(cx, id));
         let call = &mut self.calls[id];
-        let tries = call.tries;
+        call.errors += u32::from(failure != Failure::Refused);
+        // A session that fails midway keeps its conversation, and goes on once the provider answers.
+        let (tries, resumes) = (call.tries, call.answered > 0 && call.errors < MAX_ERRORS);
         if failure == Failure::TimedOut {
             call.wasted_input = call.wasted_input.saturating_add(request.input);
             call.wasted_cached = call.wasted_cached.saturating_add(request.cached);
@@ -341,8 +343,6 @@ impl ProviderState {
         let kind = if failure == Failure::Refused { IncidentKind::CallRefused } else { IncidentKind::CallFailed };
         report(cx, id, kind, tries);
         let pause = self.pause(cx, id);
-        // A session that is refused midway keeps its conversation, and goes on once the limit allows.
-        let resumes = failure == Failure::Refused && self.calls[id].answered > 0;
         if resumes || tries < cx.model.rules().provider.retry.attempts && self.budget.take_retry() {
             self.calls[id].phase = Phase::Retrying;
             cx.world.attempts[id].wait(WaitCause::Backoff, now, now + pause);

@@ -41,6 +41,8 @@ pub(super) enum Activity {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Member {
     pub(super) context: LoopContext,
+    /// Its context before its latest attempt.
+    pub(super) earlier: LoopContext,
     pub(super) activity: Activity,
     /// Its current or latest task.
     pub(super) task: Option<TaskId>,

@@ -121,6 +121,7 @@ impl ToolLoops {
             member.worked_until = now;
         }
         self.settings.agent(index).pause(now.since(member.idle_since).as_secs(), &mut member.context);
+        member.earlier = member.context;
         let usage = match (it.kind, verification) {
             (StepKind::Work, _) => {
                 let own_check =
@@ -199,8 +200,11 @@ impl ToolLoops {
         }
     }
 
-    pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+    pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         let (member, task) = (&mut self.members[cx.world.attempts[id].agent.index()], cx.world.attempts[id].work());
+        if outcome == Outcome::Unanswered {
+            member.context = member.earlier;
+        }
         if member.activity == Activity::Working && task == member.task {
             (member.activity, member.idle_since, member.worked_until) = (Activity::Idle, cx.now(), cx.now());
         } else if matches!(member.activity, Activity::Integrating | Activity::Idle) && task.is_none() {
