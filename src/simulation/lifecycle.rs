@@ -184,9 +184,11 @@ fn interrupt(cx: &mut Context<'_>, m: &mut Mechanisms, id: AttemptId) {
     m.on_interrupt(cx, id);
     let attempt = &mut cx.world.attempts[id];
     let (bill, has_waited) = (&mut attempt.bill, !attempt.waits.is_empty());
-    if bill.input_tokens == 0 || has_waited && bill.latency + bill.failed == Time::ZERO {
+    let has_only_waited = has_waited && bill.latency + bill.failed == Time::ZERO;
+    if bill.input_tokens == 0 || has_only_waited {
         // The provider never read the prompt.
-        (bill.input_tokens, bill.cached_tokens, bill.output_tokens, bill.calls, bill.parts) = Default::default();
+        (bill.input_tokens, bill.cached_tokens, bill.calls, bill.parts) = Default::default();
+        bill.output_tokens *= u32::from(!has_only_waited);
     }
 }
 
