@@ -215,3 +215,19 @@ fn long_session_keeps_its_claim_rule_and_needs_few_runs() {
     let text = crate::binary::brooks("replay long.steps.jsonl --agents 1,4").within(&folder).run().done();
     assert!(text.contains("fastest with 4 agents: 1h 00m") && text.contains("\n88 runs"), "{text}");
 }
+
+#[test]
+fn one_agent_is_predicted_to_take_its_recorded_time() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let scenario = b"workload: { chain: { tasks: 101 } }\nteam: { agents: 1, profile: { latency: 10s, variation: { call: 0.8 } } }";
+    let run = crate::binary::brooks("run - --trace-out noisy.steps.jsonl --format json")
+        .within(&folder)
+        .stdin(scenario)
+        .run()
+        .json();
+    let table = crate::binary::brooks("replay noisy.steps.jsonl --agents 1 --format csv").within(&folder).run().done();
+    let (header, row) = table.split_once('\n').expect("a row");
+    let (_, mean) = header.split(',').zip(row.split(',')).find(|cell| cell.0 == "makespan_s.mean").expect("a mean");
+    let ratio = mean.parse::<f64>().expect("a number") / run["metrics"]["makespan_s"].as_f64().expect("a time");
+    assert!((ratio - 1.0).abs() < 0.03, "{ratio}");
+}

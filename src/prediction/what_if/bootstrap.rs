@@ -16,45 +16,50 @@ const ASSUMED_LOG_SD: f64 = 0.5;
 
 /// Log residuals of one session: logarithm of the recorded over the expected time, with mean 0.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LogResiduals(Vec<f64>);
+pub(super) struct LogResiduals {
+    logs: Vec<f64>,
+    /// Their exponentials, scaled to mean 1.
+    factors: Vec<f64>,
+}
 
 impl LogResiduals {
     /// Centres log residuals, in order, and scales them for the degrees of freedom of `fitted` parameters.
     pub(super) fn new(logs: Vec<f64>, fitted: usize) -> LogResiduals {
         let count = logs.len() as f64;
         if logs.len() < MIN_RESIDUALS {
-            return LogResiduals(Vec::new());
+            return LogResiduals::default();
         }
         let mean = logs.iter().sum::<f64>() / count;
         let freedom = (count - fitted.max(1) as f64).max(1.0);
-        LogResiduals(logs.into_iter().map(|log| (log - mean) * (count / freedom).sqrt()).collect())
+        let logs: Vec<f64> = logs.into_iter().map(|log| (log - mean) * (count / freedom).sqrt()).collect();
+        let scale = logs.iter().map(|&log| math::exp(log)).sum::<f64>() / count;
+        LogResiduals { factors: logs.iter().map(|&log| math::exp(log) / scale).collect(), logs }
     }
 
     /// Number of observed residuals; 0 if their distribution is assumed.
     pub(super) fn observed(&self) -> usize {
-        self.0.len()
+        self.logs.len()
     }
 
     /// Standard deviation of the logarithm.
     pub(super) fn log_sd(&self) -> f64 {
-        if self.0.is_empty() {
+        if self.logs.is_empty() {
             return ASSUMED_LOG_SD;
         }
-        (self.0.iter().map(|log| log * log).sum::<f64>() / self.0.len() as f64).sqrt()
+        (self.logs.iter().map(|log| log * log).sum::<f64>() / self.logs.len() as f64).sqrt()
     }
 
     /// Draws `count` factors with mean 1, in blocks of neighbours.
     pub(super) fn draw(&self, count: usize, stream: &mut Stream) -> Vec<f64> {
-        if self.0.is_empty() {
+        if self.logs.is_empty() {
             let half = 0.5 * ASSUMED_LOG_SD * ASSUMED_LOG_SD;
             return (0..count).map(|_| math::exp(ASSUMED_LOG_SD * stream.normal() - half)).collect();
         }
-        let mean = self.0.iter().map(|&log| math::exp(log)).sum::<f64>() / self.0.len() as f64;
-        let block = (1..self.0.len()).find(|length| length * length * length >= self.0.len()).unwrap_or(1);
+        let block = (1..self.logs.len()).find(|length| length * length * length >= self.logs.len()).unwrap_or(1);
         let mut factors = Vec::with_capacity(count + block);
         while factors.len() < count {
-            let first = stream.below(self.0.len() as u32) as usize;
-            factors.extend((first..first + block).map(|index| math::exp(self.0[index % self.0.len()]) / mean));
+            let first = stream.below(self.logs.len() as u32) as usize;
+            factors.extend((first..first + block).map(|index| self.factors[index % self.logs.len()]));
         }
         factors.truncate(count);
         factors

@@ -177,9 +177,7 @@ impl WhatIf {
     fn as_recorded(&self, scenario: &Scenario) -> Scenario {
         match &self.basis {
             Basis::LearnedPolicy(_) => scenario.clone(),
-            Basis::WorkSegments(segments, _) => {
-                Scenario { graph: segments.as_recorded(&scenario.graph), graphs: None, ..scenario.clone() }
-            }
+            Basis::WorkSegments(..) => Scenario { graphs: None, ..scenario.clone() },
         }
     }
 
@@ -230,9 +228,12 @@ impl WhatIf {
                 scenarios.iter().map(|scenario| with_behaviour(scenario, learned_policy.as_ref())).collect()
             }
             Basis::WorkSegments(segments, _) => {
+                // All teams have the same session, and nearly always the same work.
+                let Some(Scenario { graph: first, .. }) = scenarios.first() else { return Vec::new() };
+                let shared = segments.resample(first, &mut stream.clone());
                 let resampled = |scenario: &Scenario| {
-                    // All teams have the same session.
-                    let graph = segments.resample(&scenario.graph, &mut stream.clone());
+                    let own = || segments.resample(&scenario.graph, &mut stream.clone());
+                    let graph = if Arc::ptr_eq(&scenario.graph, first) { shared.clone() } else { own() };
                     Scenario { graph, graphs: None, ..scenario.clone() }
                 };
                 scenarios.iter().map(resampled).collect()

@@ -53,12 +53,6 @@ impl WorkSegments {
         (self.log_sd.clamp(0.0, 2.0) * 1e4).round() / 1e4
     }
 
-    /// Returns the tasks with times whose mean over attempts is the recorded one. Attempts vary by lognormal factors,
-    /// whose mean is above their median.
-    pub(super) fn as_recorded(&self, graph: &TaskGraph) -> Arc<TaskGraph> {
-        self.scaled(graph, |_| 1.0)
-    }
-
     /// Returns the tasks with resampled times.
     pub(super) fn resample(&self, graph: &TaskGraph, stream: &mut Stream) -> Arc<TaskGraph> {
         let mut factors = BTreeMap::new();
@@ -72,15 +66,9 @@ impl WorkSegments {
             }
             factors.insert(task.as_str(), if recorded > 0.0 { resampled / recorded } else { 1.0 });
         }
-        self.scaled(graph, |task| factors.get(task).copied().unwrap_or(1.0))
-    }
-
-    fn scaled(&self, graph: &TaskGraph, factor: impl Fn(&str) -> f64) -> Arc<TaskGraph> {
-        let log_sd = self.attempt_log_sd();
-        let mean_over_median = math::exp(0.5 * log_sd * log_sd);
         let mut specs = graph.to_specs();
         for task in &mut specs {
-            let factor = factor(&task.id) / mean_over_median;
+            let factor = factors.get(task.id.as_str()).copied().unwrap_or(1.0);
             if let Some(recorded) = &mut task.recorded {
                 recorded.time = Time::from_us_f64(recorded.time.as_us() as f64 * factor);
             }
