@@ -287,7 +287,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
     IncidentRow {
         kind: IncidentKind::AnswerStopped,
         name: "answers_stopped",
-        story: "is stopped: the vote on {task} has ended",
+        story: "is stopped: its answer on {task} is no longer needed",
         about: "calls that were stopped, as a vote had ended without their answers",
     },
     IncidentRow {

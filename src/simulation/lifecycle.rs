@@ -58,7 +58,11 @@ fn apply(cx: &mut Context<'_>, m: &mut Mechanisms, effect: KernelEffect) {
     match effect {
         KernelEffect::Cancel(id) | KernelEffect::Resume(id) | KernelEffect::CutShort(id)
             if !cx.world.attempts[id].is_live() => {}
-        KernelEffect::Cancel(id) => abort(cx, m, id, Outcome::Cancelled),
+        KernelEffect::Cancel(id) => {
+            // What led to this is not the doing of its agent.
+            m.coordination.publish(cx, None);
+            abort(cx, m, id, Outcome::Cancelled);
+        }
         KernelEffect::Resume(id) => advance(cx, m, id),
         KernelEffect::CutShort(id) => {
             interrupt(cx, m, id);

@@ -82,7 +82,7 @@ fn steal(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, task: TaskId)
     cx.world.team.board.assign(task, agent);
     let theft = Incident::new(IncidentKind::Theft, agent, cx.now());
     cx.observer.incident(&Incident { task: Some(task), other: Some(owner), ..theft });
-    m.coordination.on_theft(cx, agent);
+    m.coordination.publish(cx, Some(agent));
     true
 }
 

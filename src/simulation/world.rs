@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::architecture::assignment::Assigner;
 use crate::engine::{BitMatrix, IdSet, IdVec, Keys, Purpose, Stream, Time};
 use crate::record::WaitCause;
-use crate::simulation::attempt::{AttemptState, Attempts};
+use crate::simulation::attempt::{AttemptState, Attempts, PlannedTask};
 use crate::simulation::event::{Agenda, AttemptId, Handle};
 use crate::simulation::model::Model;
 use crate::simulation::progress::Progress;
@@ -233,11 +233,13 @@ impl World {
         self.wait_sets.change_signalled = true;
     }
 
-    /// Returns true if an agent works on a task, or has a detached attempt on it.
+    /// Returns true if an agent works on a task, or has a detached attempt on its current version.
     pub(crate) fn is_under_way(&self, agent: AgentId, task: TaskId) -> bool {
         let mut detached = self.attempts.iter().filter(|(_, attempt)| attempt.state == AttemptState::Detached);
+        let is_current = |it: &PlannedTask| (it.task, it.seen) == (task, self.team.board.version(task));
         self.agents[agent].running.is_some_and(|id| self.attempts[id].includes(task))
-            || self.tasks[task].handed_in > 0 && detached.any(|(_, it)| it.agent == agent && it.includes(task))
+            || self.tasks[task].handed_in > 0
+                && detached.any(|(_, it)| it.agent == agent && it.tasks.iter().any(is_current))
     }
 
     /// Returns true if two agents are on different sides of a split board.

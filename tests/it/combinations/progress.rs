@@ -43,3 +43,21 @@ fn sweep_can_be_stopped_within_a_run() {
     let control = Control { stop: &|| polls.fetch_add(1, Ordering::Relaxed) > 30, ..Control::default() };
     assert!(!Sweep::new(&file, 1).stream(&mut (0..1), &control, &mut |_| ()).expect("valid"));
 }
+
+#[test]
+fn outdated_reply_does_not_keep_a_newer_claim() {
+    for replication in 0..4 {
+        assert_eq!(run(include_str!("hedged-review.yaml"), replication).ending, Ending::Completed);
+    }
+}
+
+#[test]
+fn lead_hears_that_work_in_review_was_revoked() {
+    let text = "workload: { tasks: [{ id: a }] }
+team: { agents: 4, profile: { latency: { task: 100s, idle: 1s } } }
+architecture: lead_dynamic
+knowledge: messages_only
+verification: { by: peer, cost: 1, false_positives: 0 }
+failure: { detector: {}, reassign: true, crashes: [{ agent: 1, at: 105s, recovery: never }] }";
+    assert_eq!(super::seconds(text), 331.0);
+}

@@ -427,8 +427,9 @@ impl Coordination {
         self.boards.copies.iter_mut().for_each(|copies| copies.learn_about(cx, agent, task));
     }
 
-    pub(crate) fn on_theft(&mut self, cx: &mut Context<'_>, thief: AgentId) {
-        self.boards.publish(cx, Some(thief));
+    /// Passes on the latest changes of the board as those of an agent, or else of the harness.
+    pub(crate) fn publish(&mut self, cx: &mut Context<'_>, by: Option<AgentId>) {
+        self.boards.publish(cx, by);
     }
 
     pub(crate) fn on_dependency_found(&mut self, task: TaskId, on: TaskId) {
