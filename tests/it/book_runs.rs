@@ -55,7 +55,7 @@ fn the_recorded_runs_of_the_book_can_be_made_again() {
     for (name, sizes, replications) in [("alone", &[1][..], 8), ("teams", &[2, 4], 5)] {
         let path = folder.join(format!("{name}.steps.jsonl.zst"));
         let made = runs(sizes, replications);
-        if std::env::var_os("BROOKS_BLESS").is_some_and(|value| value != "0") {
+        if crate::golden::is_blessing() {
             std::fs::create_dir_all(&folder).expect("a folder");
             std::fs::write(&path, zstd::encode_all(made.as_bytes(), 19).expect("packed")).expect("written");
         }

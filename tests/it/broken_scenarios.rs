@@ -45,7 +45,7 @@ fn every_mistake_is_told_with_its_place() {
         golden.split("===\n").map(|case| case.split_once(">>>\n").expect("a document and its problems")).collect();
     assert!(cases.len() >= 60);
     let now: Vec<String> = cases.iter().map(|(text, _)| format!("{text}>>>\n{}\n", told(text.as_bytes()))).collect();
-    if std::env::var_os("BROOKS_BLESS").is_some() {
+    if crate::golden::is_blessing() {
         std::fs::write(&path, now.join("===\n")).expect("it can be written");
         return;
     }

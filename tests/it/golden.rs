@@ -2,10 +2,15 @@
 
 use std::path::Path;
 
+/// Whether tests rewrite their expected files instead of comparing with them.
+pub(crate) fn is_blessing() -> bool {
+    std::env::var_os("BROOKS_BLESS").is_some_and(|value| !value.is_empty() && value != "0")
+}
+
 /// Compares `text` with the golden file of that name, and names the first line that differs.
 pub(crate) fn check(name: &str, text: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden").join(name);
-    if std::env::var_os("BROOKS_BLESS").is_some_and(|value| value != "0") {
+    if is_blessing() {
         std::fs::write(&path, text).expect("the golden file can be written");
         return;
     }

@@ -465,7 +465,7 @@ pub(crate) fn damage(bytes: &mut Vec<u8>, wounds: &[(usize, u8, u8)]) {
 }
 
 fn rounds() -> u32 {
-    if std::env::var_os("BROOKS_SLOW").is_some() { 1500 } else { 128 }
+    if crate::worlds::is_slow() { 1500 } else { 128 }
 }
 
 proptest! {

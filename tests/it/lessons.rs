@@ -38,7 +38,7 @@ fn transcript(line: &str) -> String {
 
 fn compare(path: &Path, real: &str) {
     let shown = fs::read_to_string(path).unwrap_or_default();
-    if shown != real && std::env::var_os("BROOKS_BLESS").is_some() {
+    if shown != real && crate::golden::is_blessing() {
         fs::write(path, real).expect("a writable file");
     } else {
         assert_eq!(shown, real, "{}", path.display());

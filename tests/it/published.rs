@@ -232,7 +232,7 @@ impl Preset {
     /// Asserts that the file names this value as the one that it reaches.
     #[track_caller]
     pub(crate) fn assert_reached(&self, value: &str) {
-        if std::env::var_os("BROOKS_BLESS").is_some_and(|value| value != "0") {
+        if crate::golden::is_blessing() {
             let old = format!("# Reached:   {}\n", self.heading("Reached"));
             let text = self.text.replace(&old, &format!("# Reached:   {value}\n"));
             std::fs::write(&self.path, text).expect("the preset can be written");

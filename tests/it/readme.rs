@@ -82,13 +82,13 @@ fn check(page: &Path) -> usize {
     for (command, output) in shown {
         let words = words(&command);
         let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).run().stdout;
-        if std::env::var_os("BROOKS_BLESS").is_some() {
+        if crate::golden::is_blessing() {
             page = page.replacen(&format!("$ brooks {command}\n{output}"), &format!("$ brooks {command}\n{real}"), 1);
         } else {
             assert_eq!(output, real, "brooks {command}");
         }
     }
-    if std::env::var_os("BROOKS_BLESS").is_some() {
+    if crate::golden::is_blessing() {
         std::fs::write(&path, page).expect("the page can be written");
     }
     number

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use crate::binary::brooks;
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 2] = [("3cb26da", 1), ("bcbf2db", 2)];
+const RELEASES: [(&str, u32); 3] = [("3cb26da", 1), ("bcbf2db", 2), ("39cf432", 3)];
 
 fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
@@ -98,6 +98,11 @@ fn slow_interface_of_bcbf2db_remains() {
     assert_interface_remains("bcbf2db", true);
 }
 
+#[test]
+fn slow_interface_of_39cf432_remains() {
+    assert_interface_remains("39cf432", true);
+}
+
 fn table(path: &Path) -> Vec<BTreeMap<String, String>> {
     csv::Reader::from_path(path).unwrap().deserialize().map(Result::unwrap).collect()
 }
@@ -112,7 +117,10 @@ fn merging_old_shards_reproduces_every_cell() {
             let [before, after] = ["finished", "merged"].map(|name| table(&folder.path().join(name).join(file)));
             assert_eq!(before.len(), after.len());
             for (before, mut after) in before.into_iter().zip(after) {
-                assert_eq!(after.remove("model_version"), Some(model.to_string()));
+                assert_eq!(after["model_version"], model.to_string());
+                if model < 3 {
+                    after.remove("model_version");
+                }
                 if model == 2 {
                     assert_eq!(after.remove("share.at_barrier").as_ref(), before.get("share.waiting_barrier"));
                     assert_eq!(after.remove("share.in_queue").as_ref(), before.get("share.waiting_queue"));
@@ -153,7 +161,7 @@ fn interrupted_old_sweep_stays_readable_and_is_not_resumed() {
 #[test]
 fn results_of_two_models_are_never_merged() {
     let second = "shards/shard-0002-of-0002";
-    let [old, new] = RELEASES.map(|(release, _)| fixtures(release));
+    let [old, new, _] = RELEASES.map(|(release, _)| fixtures(release));
     copy(&new.path().join(second).join("parts"), &old.path().join(second).join("parts"));
     brooks("merge shards -o merged").within(&old).run().fails(2, "results of model 2 in a sweep of model 1");
     copy(&new.path().join(second), &old.path().join(second));
@@ -185,4 +193,34 @@ fn old_traces_and_profiles_open() {
         let run = brooks("run mine.yaml --set team.profile=profile.yaml --format json").within(&folder).run().json();
         assert!(run["metrics"]["llm_calls"].as_f64().unwrap() > 0.0);
     }
+}
+
+#[test]
+fn baselines_of_coding_agents_keep_their_identity() {
+    const CHANGED: &str = "the scenario or its defaults differ";
+    let folder = fixtures("39cf432");
+    let check = |name: &str| {
+        let ran = brooks(&format!("check coding/{name}.json")).within(&folder).run();
+        assert!([0, 1, 4].contains(&ran.code), "{name}: {}{}", ran.stdout, ran.stderr);
+        assert!(ran.stdout.contains("the model changed from version 3"), "{}", ran.stdout);
+        ran.stdout
+    };
+    // A plan takes its default sizes from the model, so only its points must remain.
+    assert!(!check("plan").contains("not compared"));
+    assert!(!check("saved").contains(CHANGED));
+    assert!(!check("settings").contains(CHANGED));
+    let settings = folder.path().join("settings.yaml");
+    fs::write(&settings, fs::read_to_string(&settings).unwrap().replace("dispatch: 30s", "dispatch: 31s")).unwrap();
+    assert!(check("settings").contains(CHANGED));
+}
+
+#[test]
+fn saved_forecast_and_tool_loop_profile_open() {
+    let folder = fixtures("39cf432");
+    let forecast = brooks("forecast saved.yaml --format json").within(&folder).run().json();
+    // One agent does the 36 minutes that the plan states.
+    let alone = forecast["teams"][0]["time_s"]["mean"].as_f64().unwrap();
+    assert!((alone / 2160.0 - 1.0).abs() < 0.15, "{alone}");
+    let line = "run saved.yaml -n 1 -a worktrees --set team.profile=tool-loop.yaml --format json";
+    assert!(brooks(line).within(&folder).run().json()["metrics"]["llm_calls"].as_f64().unwrap() > 4.0);
 }

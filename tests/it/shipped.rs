@@ -88,7 +88,7 @@ fn shipped_profiles_are_what_calibrate_writes() {
         let args = ["calibrate", "paper", "--way", "parametric", "--model", model, "-o", &file, "--source", SOURCE];
         brooks(&args).within(&scratch).run().done();
         let text = std::fs::read_to_string(scratch.join(&file)).expect("it was written");
-        if std::env::var_os("BROOKS_BLESS").is_some_and(|value| value != "0") {
+        if crate::golden::is_blessing() {
             std::fs::write(folder.join(&file), &text).expect("it can be written");
         } else {
             let shipped = std::fs::read_to_string(folder.join(&file)).unwrap_or_default();

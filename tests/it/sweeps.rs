@@ -165,7 +165,7 @@ fn slow_a_killed_sweep_goes_on_and_ends_with_the_same_bytes() {
     let started = std::time::Instant::now();
     done(&format!("{sweep} -o {at} --threads 1"));
     let took = started.elapsed().as_millis().max(20) as u64;
-    let times = if std::env::var_os("BROOKS_SLOW").is_some() { 20 } else { 4 };
+    let times = if crate::worlds::is_slow() { 20 } else { 4 };
     let mut state = 42;
     let mut kept_something = 0;
     for time in 0..40 {

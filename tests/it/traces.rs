@@ -15,7 +15,7 @@ fn the_shipped_traces_can_be_made_again() {
         let name = command.split_whitespace().last().expect("the file is named last");
         brooks(command).within(&scratch).run().done();
         let made = std::fs::read(scratch.path().join(name)).expect("it was written");
-        if std::env::var_os("BROOKS_BLESS").is_some() {
+        if crate::golden::is_blessing() {
             std::fs::write(folder.join(name), &made).expect("it can be written");
         }
         let shipped = std::fs::read(folder.join(name)).expect("it is part of the project");

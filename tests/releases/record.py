@@ -25,6 +25,28 @@ prices: { input: 3, output: 15 }
 sweep: { agents: 1..4 }
 replications: 5
 """
+# Uses every setting that has no public field in `Scenario`.
+SETTINGS = """\
+name: settings
+workload:
+  tasks:
+    - { id: a, time: 4m, writes: [x] }
+    - { id: b, calls: 20, writes: [x, y] }
+    - { id: c, scale: 0.5, depends_on: [a] }
+team: { agents: 3, profile: coding-agent }
+architecture: worktrees
+teamwork: { dispatch: 30s }
+rate_limits: [{ input_tokens_per_minute: 2M, counts_cached: true, when_limited: wait }]
+network: { board: quorum, cuts: [{ between: [0, 1], from: 10s, to: 40s }] }
+failure: { checkpoint: 1m, checkpoint_cost: 2s, crashes: [{ agent: 1, at: 1m, recovery: 20s }] }
+prices: { input: 3, output: 15 }
+"""
+PLAN = """\
+- [ ] schema: Design the tables in `db.sql` (8 min)
+- [ ] api: Serve them in `api.ts`, `routes.ts` (after: schema; 12 min)
+- [ ] login: Add a login in `auth.ts`, `routes.ts` (after: schema; 10 min)
+- [ ] page: Draw the page in `page.tsx` (after: schema; 6 min)
+"""
 WRITERS = [
     "sweep mine.yaml -o finished --per-run csv",
     "sweep mine.yaml -o shards --per-run csv --shard 1/2",
@@ -32,6 +54,11 @@ WRITERS = [
     "baseline record mine.yaml --reps 30",
     "run mine.yaml --trace-out run.steps.jsonl",
     "calibrate alone.steps.jsonl.zst -o profile.yaml",
+    "calibrate session -o tool-loop.yaml",
+    "forecast plan.md --max-agents 3 --reps 20 --save saved.yaml",
+    "baseline record plan.md -n 1,2 --reps 30 -o coding/plan.json",
+    "baseline record saved.yaml --reps 10 -o coding/saved.json",
+    "baseline record settings.yaml --reps 30 -o coding/settings.json",
 ]
 READERS = [
     "run mine.yaml",
@@ -41,6 +68,13 @@ READERS = [
     "diff mine.yaml --between preassigned,self_claim",
     "optimal mine.yaml --max-agents 3",
     "plan mine.yaml",
+    "plan plan.md",
+    "forecast plan.md --max-agents 3 --reps 20",
+    "forecast saved.yaml --deadline 2h --budget 40usd",
+    "run settings.yaml",
+    "replay session",
+    "replay session --agents 1,2",
+    "calibrate session -o learned-loop.yaml",
     "explore forgotten-claim",
     "report finished",
     "merge shards -o merged",
@@ -58,6 +92,14 @@ READERS = [
     "explain speedup",
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
+MODULES = {
+    "__init__.py": "brooks",
+    "_forecast.py": "brooks",
+    "_protocol.py": "brooks",
+    "_story.py": "brooks",
+    "ray.py": "brooks.ray",
+    "_brooks.pyi": "brooks._brooks",
+}
 
 
 def run(line: str, folder: Path) -> subprocess.CompletedProcess[str]:
@@ -115,8 +157,11 @@ def main() -> None:
     package, folder = Path(sys.argv[2]) / "python/brooks", Path(sys.argv[3])
     folder.mkdir()
     (folder / "mine.yaml").write_text(SCENARIO)
+    (folder / "settings.yaml").write_text(SETTINGS)
+    (folder / "plan.md").write_text(PLAN)
     (folder / "times.csv").write_text("agents,time\n1,100\n2,56\n3,43\n4,36\n6,33\n8,34\n12,40\n16,49\n")
     shutil.copytree(Path(sys.argv[2]) / "docs/book/runs", folder, dirs_exist_ok=True)
+    shutil.copytree(Path(sys.argv[2]) / "docs/book/session", folder / "session")
     for line in WRITERS:
         run(line, folder).check_returncode()
     kept = {path for path in folder.rglob("*") if not path.name.endswith((".lock", ".parquet", ".svg"))}
@@ -125,7 +170,7 @@ def main() -> None:
         (path.rmdir if path.is_dir() else path.unlink)()
     (folder / "interface.jsonl").write_text("".join(json.dumps(entry) + "\n" for entry in interface))
     with (folder / "python.txt").open("w") as out:
-        for file, module in [("__init__.py", "brooks"), ("ray.py", "brooks.ray"), ("_brooks.pyi", "brooks._brooks")]:
+        for file, module in MODULES.items():
             out.writelines(signatures(ast.parse((package / file).read_text()).body, module))
 
 

@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use crate::engine::{Digest, Dist, Time};
+use crate::experiment::baseline::settings_text::settings_text;
 use crate::simulation::{DependencyCheck, Limits, Pacing, Scenario};
 use crate::team::profile::{Batching, Fallibility, ReadingSpeed, SpreadOf, Tokens, Variation};
 use crate::team::{
@@ -95,8 +96,8 @@ impl Identifier {
             // Debug output contains every figure to its last digit.
             rules.text(&format!("{mechanisms:?}"));
         }
-        if *scenario.extensions() != crate::team::Extensions::default() {
-            rules.text(&format!("{:?}", scenario.extensions()));
+        if let Some(text) = settings_text(scenario.extensions()) {
+            rules.text(&text);
         }
         Identity { work: self.graph(graph), team: self.team(team), rules: rules.0 }
     }

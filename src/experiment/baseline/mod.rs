@@ -15,6 +15,7 @@ pub mod identity;
 mod outcome;
 mod recorded;
 mod recording;
+mod settings_text;
 pub mod values;
 
 pub use check::{Checked, Settings, check, review};
