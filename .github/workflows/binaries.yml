@@ -15,14 +15,14 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - run: cargo install --locked --profile dist --path . --root installed
       - run: installed/bin/brooks forecast scenarios/plans/web-shop.md
       - run: |
           cp LICENSE-* NOTICES.md README.md installed/bin
           tar -czf "brooks-$(rustc --print host-tuple).tar.gz" -C installed/bin .
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: binary-${{ matrix.os }}
           path: brooks-*.tar.gz
@@ -33,7 +33,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: gh release create "$GITHUB_REF_NAME" --draft --repo "$GITHUB_REPOSITORY" brooks-*.tar.gz

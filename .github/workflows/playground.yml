@@ -1,7 +1,8 @@
 name: Playground
+# The github-pages environment accepts deployments only from the default branch, unless its rules are changed.
 on:
   push:
-    tags: ["v*"]
+    branches: [main]
   workflow_dispatch:
 permissions:
   contents: read
@@ -15,13 +16,13 @@ jobs:
       id-token: write
     environment: github-pages
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
       - run: npm ci --prefix web && npm run build --prefix web
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/book && install -D web/dist/brooks.html target/book/playground/index.html
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: target/book
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
