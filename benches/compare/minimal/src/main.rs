@@ -1,0 +1,108 @@
+//! W3 on the desque crate, and in a bare loop over a binary heap.
+//!
+//! Usage: `w3-minimal desque|loop async|rounds|edits AGENTS RUNS`.
+
+mod job;
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use desque::SimState;
+use desque::serial::{Event, Simulation};
+
+use crate::job::{Attempt, Job, Workload};
+
+/// The end of an attempt's model call, or of the tool that follows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    Called(Attempt),
+    Landed(Attempt),
+}
+
+impl SimState<u64> for Job {}
+
+impl Event<Job, u64> for Stage {
+    fn execute(&mut self, simulation: &mut Simulation<Job, u64>) -> desque::Result {
+        match *self {
+            Stage::Called(attempt) => {
+                let delay = simulation.state_mut().tool_time();
+                simulation.schedule_with_delay(Stage::Landed(attempt), delay)
+            }
+            Stage::Landed(attempt) => {
+                simulation.state_mut().finish(attempt);
+                dispatch(simulation)
+            }
+        }
+    }
+}
+
+fn dispatch(simulation: &mut Simulation<Job, u64>) -> desque::Result {
+    while let Some((attempt, delay)) = simulation.state_mut().start() {
+        simulation.schedule_with_delay(Stage::Called(attempt), delay)?;
+    }
+    Ok(())
+}
+
+/// Returns a function that makes one run and returns its microseconds and its count.
+fn on_desque(job: Job) -> impl FnMut() -> (u64, u32) {
+    let mut simulation = Simulation::new(job, 0);
+    move || {
+        let start = *simulation.current_time();
+        simulation.state_mut().reset();
+        dispatch(&mut simulation).and_then(|()| simulation.run()).expect("no event is in the past");
+        (simulation.current_time() - start, simulation.state().count)
+    }
+}
+
+/// The same without an engine.
+fn on_heap(mut job: Job) -> impl FnMut() -> (u64, u32) {
+    let mut events = BinaryHeap::new();
+    move || {
+        job.reset();
+        let mut now = 0;
+        loop {
+            while let Some((attempt, delay)) = job.start() {
+                events.push(Reverse((now + delay, Stage::Called(attempt))));
+            }
+            let Some(Reverse((time, stage))) = events.pop() else { return (now, job.count) };
+            now = time;
+            match stage {
+                Stage::Called(attempt) => events.push(Reverse((now + job.tool_time(), Stage::Landed(attempt)))),
+                Stage::Landed(attempt) => job.finish(attempt),
+            }
+        }
+    }
+}
+
+fn report(runs: usize, run: impl FnMut() -> (u64, u32)) {
+    let mut sums = [[0.0; 2]; 2];
+    for (microseconds, count) in std::iter::repeat_with(run).take(runs) {
+        for ([sum, squares], value) in sums.iter_mut().zip([microseconds as f64 / 1e6, f64::from(count)]) {
+            *sum += value;
+            *squares += value * value;
+        }
+    }
+    let [makespan, count] = sums.map(|[sum, squares]| {
+        let mean = sum / runs as f64;
+        [mean, (squares / runs as f64 - mean * mean).max(0.0).sqrt()]
+    });
+    println!(r#"{{"runs": {runs}, "makespan": {makespan:?}, "count": {count:?}}}"#);
+}
+
+fn main() {
+    const USAGE: &str = "usage: w3-minimal desque|loop async|rounds|edits AGENTS RUNS";
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let [engine, workload, agents, runs] = &arguments[..] else { panic!("{USAGE}") };
+    let workload = match workload.as_str() {
+        "async" => Workload::Async,
+        "rounds" => Workload::Rounds,
+        "edits" => Workload::Edits,
+        _ => panic!("{USAGE}"),
+    };
+    let (job, runs) = (Job::new(workload, agents.parse().expect(USAGE)), runs.parse().expect(USAGE));
+    match engine.as_str() {
+        "desque" => report(runs, on_desque(job)),
+        "loop" => report(runs, on_heap(job)),
+        _ => panic!("{USAGE}"),
+    }
+}
