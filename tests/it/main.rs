@@ -100,6 +100,7 @@ mod typed_values;
 mod validate;
 mod waits;
 mod what_if;
+mod worked_examples;
 mod workload;
 mod worlds;
 
