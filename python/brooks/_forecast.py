@@ -20,6 +20,8 @@ def forecast(
     *,
     all: bool = False,
     reading: str | None = None,
+    estimates: str | None = None,
+    tag: str | None = None,
     task_time: Duration | None = None,
     sessions: PathLike | Iterable[PathLike] | None = None,
     repo: PathLike | None = None,
@@ -52,6 +54,8 @@ def forecast(
         )
     values: dict[str, object] = {
         "reading": reading,
+        "estimates": estimates,
+        "tag": tag,
         "task-time": _with_unit(task_time, "s"),
         "model": model,
         "rate-limit": rate_limit,

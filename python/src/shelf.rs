@@ -73,13 +73,15 @@ fn listing(folder: &Path) -> std::io::Result<Vec<u8>> {
     Ok(names.join("\n").into_bytes())
 }
 
-/// Reads a file up to a limit.
+/// Reads a file. One that has more than `limit` bytes is an error.
 pub(crate) fn read_file(path: &Path, limit: u64) -> std::io::Result<Vec<u8>> {
     let file = File::open(path)?;
     if file.metadata()?.is_dir() {
         return Err(std::io::Error::other("is a folder"));
     }
     let mut bytes = Vec::new();
-    file.take(limit).read_to_end(&mut bytes)?;
+    if file.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
+        return Err(std::io::Error::other(format!("more than {} MiB, which is the limit", limit >> 20)));
+    }
     Ok(bytes)
 }

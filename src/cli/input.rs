@@ -1,7 +1,6 @@
 //! Scenarios from files, from the built-in library and from stdin, with the changes of the command line.
 
 use std::collections::BTreeMap;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, Once, OnceLock, PoisonError};
 
@@ -16,9 +15,9 @@ use crate::experiment::result::is_agents;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::experiment::variant::{self, Variant};
 use crate::experiment::{compare, named_architecture};
-use crate::plan::{Plan, ReadOptions, Reading};
+use crate::plan::{Plan, PlanEstimates, PlanTag, ReadOptions, Reading};
 use crate::scenario::library::{Files, find_scenario};
-use crate::scenario::{MAX_BYTES, ScenarioFile, given_by};
+use crate::scenario::{ScenarioFile, given_by};
 
 /// Value of a dedicated argument: argument, path, value.
 pub(super) type Given<'a> = (&'a str, &'a str, &'a str);
@@ -34,6 +33,16 @@ pub(super) struct PlanFlags {
     /// How to order a plan's tasks where it states no dependencies
     #[arg(long, value_name = "RULE", value_parser = readings())]
     reading: Option<Reading>,
+    /// Whose time a plan's estimates are; a person's are not used [default: person]
+    #[arg(long, value_name = "WHOSE", value_parser = estimates())]
+    estimates: Option<PlanEstimates>,
+    /// Task Master tag to read instead of the current one
+    #[arg(long, value_name = "NAME")]
+    tag: Option<PlanTag>,
+}
+
+fn estimates() -> impl TypedValueParser<Value = PlanEstimates> {
+    PossibleValuesParser::new(["person", "agent"]).try_map(|name| name.parse::<PlanEstimates>())
 }
 
 fn readings() -> impl TypedValueParser<Value = Reading> {
@@ -43,7 +52,9 @@ fn readings() -> impl TypedValueParser<Value = Reading> {
 
 impl PlanFlags {
     pub(super) fn options(&self) -> ReadOptions {
-        ReadOptions::new(self.all, self.reading.unwrap_or_default())
+        let mut options = ReadOptions::new(self.all, self.reading.unwrap_or_default());
+        (options.estimates, options.tag) = (self.estimates.unwrap_or_default(), self.tag);
+        options
     }
 }
 
@@ -214,9 +225,7 @@ pub(super) fn stdin() -> std::io::Result<&'static [u8]> {
     if let Some(bytes) = READ.get() {
         return Ok(bytes);
     }
-    let mut bytes = Vec::new();
-    // One byte beyond the limit shows that the input is too large.
-    std::io::stdin().lock().take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes)?;
+    let bytes = regular_file::read_all(std::io::stdin().lock())?;
     Ok(READ.get_or_init(|| bytes))
 }
 
@@ -233,9 +242,7 @@ pub(super) fn files(folder: PathBuf, scenario: &str) -> Files {
         if file.metadata().map_err(text)?.is_dir() {
             return Err("it is a folder".to_owned());
         }
-        let mut bytes = Vec::new();
-        // Task files and observations may be larger than scenarios, but have a limit too.
-        file.take(64 << 20).read_to_end(&mut bytes).map_err(text)?;
+        let bytes = regular_file::read_all(file).map_err(text)?;
         if name != scenario {
             let contents = sha256(&bytes);
             FILES.lock().unwrap_or_else(PoisonError::into_inner).insert(name.to_owned(), contents);

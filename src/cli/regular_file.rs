@@ -1,7 +1,7 @@
 //! Files that a command reads. A named pipe is refused: opening it waits for a writer, perhaps for ever.
 
 use std::fs::{File, Metadata};
-use std::io::{Error, ErrorKind, Result as IoResult};
+use std::io::{Error, ErrorKind, Read, Result as IoResult};
 use std::path::Path;
 
 /// Opens a file for reading.
@@ -14,6 +14,23 @@ pub(super) fn open(path: &Path) -> IoResult<File> {
         return Err(Error::new(ErrorKind::InvalidInput, "a pipe; expected a file with the output of its writer"));
     }
     File::open(path)
+}
+
+/// The most bytes of a plan, a scenario, or a file that a scenario names. Some formats have lower limits of their own.
+const MAX_INPUT_BYTES: u64 = 64 << 20;
+
+/// Reads a source to its end.
+///
+/// # Errors
+///
+/// Those of the system, and more than [`MAX_INPUT_BYTES`].
+pub(super) fn read_all(source: impl Read) -> IoResult<Vec<u8>> {
+    let mut bytes = Vec::new();
+    if source.take(MAX_INPUT_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_INPUT_BYTES {
+        let message = format!("more than {} MiB, which is the limit", MAX_INPUT_BYTES >> 20);
+        return Err(Error::new(ErrorKind::InvalidInput, message));
+    }
+    Ok(bytes)
 }
 
 /// Returns true for named pipes and sockets.

@@ -52,7 +52,8 @@ pub(super) fn step(console: &Console, scenario: &Scenario, facts: &Facts, log: &
             }
         }
     }
-    let text = std::io::read_to_string(stdin.lock()).map_err(failure)?;
+    let text = crate::cli::regular_file::read_all(stdin.lock()).map_err(failure)?;
+    let text = String::from_utf8_lossy(&text);
     let words: Vec<&str> = text.split_whitespace().collect();
     if words.is_empty() {
         console.print(&steps.list());

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use crate::plan::draft::{Draft, EntryState, Link};
-use crate::plan::fields;
-use crate::plan::format::PlanFormat;
+use crate::plan::draft::{Draft, EntryState, Link, problem};
+use crate::plan::input::{PlanContent, PlanInput};
 use crate::plan::tree::{Tree, key_of};
+use crate::plan::{fields, task_table};
+use crate::problem::Problem;
 
 /// Issue types that carry messages or state instead of work.
-const NO_WORK: &[&str] = &["message", "gate", "milestone", "event", "agent", "role", "rig"];
+const NO_WORK: &[&str] = &["message", "event", "agent", "role", "rig"];
 
 /// Link types that are known not to order work.
 const REMARKS: &[&str] = &[
@@ -23,29 +24,39 @@ const REMARKS: &[&str] = &[
     "validates",
 ];
 
-pub(super) fn matches(records: &[Tree]) -> bool {
-    records.iter().any(|record| {
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    let is_issue = |record: &Tree| {
         record.get("issuetype").is_some()
             || record.list_of("dependencies").iter().any(|link| link.get("dependsonid").is_some())
-    })
+    };
+    match input.content {
+        PlanContent::Documents(_) => input.records().iter().any(is_issue),
+        PlanContent::Folder(_) => input.is_at(".beads"),
+        _ => false,
+    }
 }
 
-pub(super) fn read(draft: &mut Draft, file: &str, records: &[Tree]) {
-    draft.format = PlanFormat::Beads;
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    let (file, records) = (input.path, input.records());
+    if records.is_empty() {
+        let message =
+            "Beads keeps these issues in a database; write them to a file with `bd export -o .beads/issues.jsonl`";
+        return draft.errors.push(Problem { code: "missing-file", ..problem(file, 0, message.to_owned(), "") });
+    }
+    task_table::warn_of_outer_keys(draft, input);
+    define_statuses(draft, input);
     let mut positions = BTreeMap::new();
     for record in records {
         if record.fields().iter().any(|field| field.name == "_type" && field.value.text() != "issue") {
             continue;
         }
-        let is_common = |key: &str| !matches!(key, "dependencies" | "dependents" | "status");
-        let common = Tree::Map(record.fields().iter().filter(|field| is_common(&field.key)).cloned().collect());
+        let common =
+            record.edited(|field| (!matches!(&*field.key, "dependencies" | "dependents")).then(|| field.clone()));
         let mut entry = fields::entry(draft, file, &common);
-        entry.state = match record.text_of(&["status"]) {
-            _ if NO_WORK.contains(&record.text_of(&["issuetype"])) => EntryState::NoWork,
-            "tombstone" => EntryState::NoWork,
-            status if fields::is_finished(status) => EntryState::Finished,
-            _ => EntryState::Open,
-        };
+        let is_marked = ["pinned", "istemplate"].iter().any(|key| record.text_of(&[key]) == "true");
+        if is_marked || NO_WORK.contains(&record.text_of(&["issuetype"])) {
+            entry.state = EntryState::NoWork;
+        }
         let single = record.get("dependencies").filter(|links| links.items().is_empty() && !links.is_empty());
         for link in record.list_of("dependencies").iter().chain(single) {
             let id = [link.text(), link.text_of(&["dependsonid", "id"])].concat();
@@ -75,4 +86,18 @@ pub(super) fn read(draft: &mut Draft, file: &str, records: &[Tree]) {
         }
     }
     draft.nest_dotted_ids();
+}
+
+/// Adds the statuses that are no work, and those of the project: `status.custom: "review:wip,shipped:done"`.
+fn define_statuses(draft: &mut Draft, input: &PlanInput<'_>) {
+    draft.statuses.extend(["pinned", "tombstone"].map(|status| (status.to_owned(), EntryState::NoWork)));
+    let Some(config) = input.path.contains(".beads").then(|| input.settings("config.yaml")).flatten() else { return };
+    let Some(custom) = config.get("statuscustom").or_else(|| config.get("status")?.get("custom")) else { return };
+    for status in custom.text().split(',').chain(custom.items().iter().map(Tree::text)) {
+        let (name, category) = status.split_once(':').unwrap_or((status, ""));
+        if !category.is_empty() {
+            let state = if category.trim() == "done" { EntryState::Finished } else { EntryState::Open };
+            draft.statuses.insert(key_of(name), state);
+        }
+    }
 }

@@ -130,8 +130,11 @@ fn links(
 fn set_sizes(draft: &mut Draft, entry: &mut PlanEntry, item: &OutlineItem<'_>) {
     for (line, note) in sizes(item) {
         let warning = match (note, draft.format) {
-            (SizeNote::Explicit(size), _) | (SizeNote::Likely(size), PlanFormat::Checklist) => {
+            (SizeNote::Explicit(size), _) => {
                 entry.set_size(size).then_some("a task states several sizes; the last one is used")
+            }
+            (SizeNote::Likely(size), PlanFormat::Checklist) => {
+                entry.set_bare_size(size).then_some("a task states several sizes; the last one is used")
             }
             _ => Some("a possible task size is not used; write an agent's time as (time: 20 min)"),
         };

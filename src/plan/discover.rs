@@ -1,64 +1,63 @@
-//! Where planning tools keep their files.
+//! Finds the plans of a project.
 
-/// Reads a file by its path; the error is the reason. For a path that ends in `/` it returns the names in that folder,
-/// one per line, with a `/` after those of folders. The caller provides it, because the library does no IO.
-pub type ReadFile<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, String>;
+use crate::plan::listing::{ReadFile, as_folder, list};
+use crate::plan::registry::FORMATS;
 
-/// Paths below a project; `*/` is any folder. Case is ignored.
-const LOCATIONS: &[&str] = &[
-    ".beads/issues.jsonl",
-    ".beads/beads.jsonl",
-    ".taskmaster/tasks/tasks.json",
-    "tasks/tasks.json",
-    "specs/*/tasks.md",
-    ".specify/specs/*/tasks.md",
-    ".kiro/specs/*/tasks.md",
-    "openspec/changes/*/tasks.md",
-    ".planning/phases/",
-    "backlog/",
-    ".backlog/",
-    "prd.json",
-    "tasks/prd.json",
-    "scripts/ralph/prd.json",
-    "issues.jsonl",
-    "tasks.md",
-    "tasks.json",
-    "tasks.csv",
-    "plan.md",
-    "plan.json",
-    "plan.csv",
-    "implementation_plan.md",
-    "todo.md",
+/// Folders in which plans pile up. They are searched when the usual places hold no unfinished plan.
+const COLLECTIONS: &[&str] = &[
+    ".cursor/plans/*.md",
+    ".claude/plans/*.md",
+    ".agents/plans/*.md",
+    "plans/*.md",
+    "docs/plans/*.md",
+    "docs/superpowers/plans/*.md",
+    "docs/exec-plans/active/*.md",
+    "thoughts/shared/plans/*.md",
+    "conductor/tracks/*/plan.md",
+    "tasks/tasks-*.md",
 ];
 
 /// Returns the paths below `project` that may hold a plan.
 pub fn discover(project: &str, read: ReadFile<'_>) -> Vec<String> {
-    let mut found = Vec::new();
-    for location in LOCATIONS {
-        let mut paths = vec![as_folder(project)];
-        for step in location.split_inclusive('/') {
-            let fits = |name: &String| name.eq_ignore_ascii_case(step) || step == "*/" && name.ends_with('/');
-            let below = |path: &String| {
-                let names = list(path, read).unwrap_or_default().into_iter().filter(fits);
-                names.map(|name| format!("{path}{name}")).collect::<Vec<_>>()
-            };
-            paths = paths.iter().flat_map(below).collect();
-        }
-        found.extend(paths.iter().map(|path| path.trim_start_matches("./").trim_end_matches('/').to_owned()));
+    [in_usual_places(project, read), in_collections(project, read)].concat()
+}
+
+/// Searches the locations of all formats.
+pub(super) fn in_usual_places(project: &str, read: ReadFile<'_>) -> Vec<String> {
+    let locations = FORMATS.iter().flat_map(|row| row.locations);
+    let found: Vec<String> = locations.flat_map(|location| find(project, location, read)).collect();
+    let is_redundant = |path: &String| {
+        let folder = as_folder(path);
+        // Spec Kit keeps its design, with a checklist of its own, in a plan.md beside tasks.md.
+        let tasks = path.strip_suffix("plan.md").map(|folder| format!("{folder}tasks.md"));
+        found.iter().any(|other| other.starts_with(&folder) || Some(other) == tasks.as_ref())
+    };
+    found.iter().filter(|path| !is_redundant(path)).cloned().collect()
+}
+
+pub(super) fn in_collections(project: &str, read: ReadFile<'_>) -> Vec<String> {
+    let own = as_folder(project).ends_with("plans/").then_some("*.md");
+    let found = COLLECTIONS.iter().copied().chain(own).flat_map(|location| find(project, location, read));
+    found.filter(|path| !path.to_ascii_lowercase().ends_with("readme.md")).collect()
+}
+
+fn find(project: &str, location: &str, read: ReadFile<'_>) -> Vec<String> {
+    let mut paths = vec![as_folder(project)];
+    for step in location.split_inclusive('/') {
+        let below = |path: &String| {
+            let names = list(path, read).unwrap_or_default().into_iter().filter(|name| fits(name, step));
+            names.map(|name| format!("{path}{name}")).collect::<Vec<_>>()
+        };
+        paths = paths.iter().flat_map(below).collect();
     }
-    found
+    paths.iter().map(|path| path.trim_start_matches("./").trim_end_matches('/').to_owned()).collect()
 }
 
-pub(super) fn as_folder(path: &str) -> String {
-    format!("{}/", path.trim_end_matches(['/', '\\']))
-}
-
-/// Lists a folder with numbers in their natural order: `task-2` before `task-10`.
-pub(super) fn list(folder: &str, read: ReadFile<'_>) -> Option<Vec<String>> {
-    let mut names: Vec<String> = String::from_utf8_lossy(&read(folder).ok()?).lines().map(str::to_owned).collect();
-    names.sort_by_cached_key(|name| {
-        let runs = name.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit());
-        runs.map(|run| (if run[0].is_ascii_digit() { run.len() } else { 0 }, run.to_vec())).collect::<Vec<_>>()
-    });
-    Some(names)
+/// Matches a name against a lower-case pattern with at most one `*`.
+fn fits(name: &str, pattern: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    match pattern.split_once('*') {
+        Some((start, end)) => name.starts_with(start) && name.ends_with(end),
+        None => name == pattern,
+    }
 }

@@ -1,10 +1,15 @@
 //! What a reader collects from a file, before references are resolved.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
 use crate::problem::{Problem, Problems};
 
 /// The most dependencies of a plan. Two stages of n tasks each imply n * n.
 pub(super) const MAX_DEPENDENCIES: usize = 200_000;
+
+/// The longest time without the label `time` that is taken for an agent's, in seconds.
+const MAX_BARE_TIME: f64 = 3600.0;
 
 /// A decoded input file.
 pub(super) struct PlanSource {
@@ -15,6 +20,11 @@ pub(super) struct PlanSource {
 impl PlanSource {
     pub(super) fn name(&self) -> &str {
         self.path.rsplit(['/', '\\']).next().unwrap_or_default()
+    }
+
+    /// Returns the names of the folders in the path, nearest first.
+    pub(super) fn folders(&self) -> impl Iterator<Item = &str> {
+        self.path.rsplit(['/', '\\']).skip(1)
     }
 }
 
@@ -48,6 +58,10 @@ pub(super) struct PlanEntry {
     pub(super) files: Vec<String>,
     pub(super) seconds: Option<f64>,
     pub(super) calls: Option<f64>,
+    /// Seconds that are probably a person's. They count only with `--estimates agent`.
+    pub(super) estimate: Option<f64>,
+    /// True for a milestone or gate: it is no work, but what waits for it also waits for its dependencies.
+    pub(super) is_gate: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -64,6 +78,14 @@ impl PlanEntry {
             PlannedSize::Calls(calls) => self.calls.replace(calls).is_some(),
         }
     }
+
+    /// Sets a size that does not say whose it is. A long time is only an estimate.
+    pub(super) fn set_bare_size(&mut self, size: PlannedSize) -> bool {
+        match size {
+            PlannedSize::Seconds(seconds) if seconds > MAX_BARE_TIME => self.estimate.replace(seconds).is_some(),
+            _ => self.set_size(size),
+        }
+    }
 }
 
 pub(super) struct Draft {
@@ -78,6 +100,10 @@ pub(super) struct Draft {
     pub(super) alternative: Option<Reading>,
     pub(super) warnings: Vec<Problem>,
     pub(super) errors: Problems,
+    /// The statuses that the tool or project defines, by their normalised names.
+    pub(super) statuses: BTreeMap<String, EntryState>,
+    /// The messages of `warn_once` so far.
+    warned: BTreeSet<String>,
 }
 
 impl Draft {
@@ -91,6 +117,8 @@ impl Draft {
             alternative: None,
             warnings: Vec::new(),
             errors: Problems::default(),
+            statuses: BTreeMap::new(),
+            warned: BTreeSet::new(),
         }
     }
 
@@ -117,10 +145,11 @@ impl Draft {
         previous
     }
 
-    /// Makes `4` the parent of `4.1`, unless that has a parent already.
+    /// Makes `4` the parent of `4.1`, unless that has a parent already. `api.test` is only a name.
     pub(super) fn nest_dotted_ids(&mut self) {
         for entry in self.entries.iter_mut().filter(|entry| entry.parent.is_none()) {
-            entry.parent = entry.id.rsplit_once('.').map(|(parent, _)| parent.to_owned());
+            let parts = entry.id.rsplit_once('.').filter(|(_, last)| last.starts_with(|c: char| c.is_ascii_digit()));
+            entry.parent = parts.map(|(parent, _)| parent.to_owned());
         }
     }
 
@@ -130,7 +159,7 @@ impl Draft {
 
     /// Warns at the first occurrence only, for something that tends to repeat in every row.
     pub(super) fn warn_once(&mut self, file: &str, line: u32, message: String) {
-        if !self.warnings.iter().any(|known| known.message == message) {
+        if self.warned.insert(message.clone()) {
             self.warn(file, line, message);
         }
     }

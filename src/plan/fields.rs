@@ -1,7 +1,7 @@
 //! The fields that structured formats share, under their usual names.
 
 use crate::plan::draft::{Draft, EntryState, Link, PlanEntry, PlannedSize};
-use crate::plan::format::PlanFormat;
+use crate::plan::format::{PlanEstimates, PlanFormat};
 use crate::plan::tree::{Tree, TreeField, key_of};
 use crate::problem::quantity;
 
@@ -19,7 +19,8 @@ const FILES: &str = "files file filesmodified modifiedfiles writes paths touches
 const FINISHED: &str = "done closed complete completed finished resolved merged cancelled canceled wontdo wontfix skipped \
     duplicate archived deleted x true yes 1";
 const OPEN: &str = "open todo pending new ready backlog planned notstarted inprogress doing started active wip review \
-    inreview blocked deferred onhold pinned hooked draft false no 0";
+    inreview codereview readyforreview readyfordev selectedfordevelopment reopened triage testing drafted contexted \
+    error blocked deferred onhold pinned hooked draft false no 0";
 
 fn is_among(words: &str, word: &str) -> bool {
     words.split(' ').any(|known| known == word)
@@ -56,6 +57,7 @@ pub(super) fn entry(draft: &mut Draft, file: &str, record: &Tree) -> PlanEntry {
         title: record.text_of(TITLE).to_owned(),
         file: file.to_owned(),
         line: record.line(),
+        is_gate: is_among("milestone gate", &key_of(record.text_of(&["issuetype", "type", "kind"]))),
         ..PlanEntry::default()
     };
     for field in record.fields().iter().filter(|field| !field.value.is_empty()) {
@@ -64,28 +66,60 @@ pub(super) fn entry(draft: &mut Draft, file: &str, record: &Tree) -> PlanEntry {
             key if is_among(DEPENDS_ON, key) => entry.depends_on.extend(links(draft, file, field)),
             key if is_among(BLOCKS, key) => entry.blocks.extend(links(draft, file, field)),
             key if is_among(FILES, key) => entry.files.extend(files(&field.value)),
-            "parent" | "parentid" | "parenttaskid" => entry.parent = Some(text.to_owned()),
-            "status" | "state" | "done" | "completed" | "passes" => {
-                if is_finished(text) {
-                    entry.state = EntryState::Finished;
-                } else if !is_among(OPEN, &key_of(text)) && !is_blank(text) {
-                    draft.warn_once(file, field.line, format!("unknown status \"{text}\" counts as open"));
-                }
-            }
+            "parent" | "parentid" | "parenttaskid" | "parentissue" => entry.parent = Some(text.to_owned()),
+            "status" | "state" | "done" | "completed" | "passes" => match state(draft, file, field.line, text) {
+                EntryState::Open => {}
+                state => entry.state = state,
+            },
+            // A milestone has a duration of zero.
+            _ if entry.is_gate && time_unit(&field.key).is_some() && !text.contains(|c| matches!(c, '1'..='9')) => {}
             _ => match size(draft, file, field) {
-                Some(size) if entry.set_size(size) => {
-                    draft.warn_once(
-                        file,
-                        field.line,
-                        format!("\"{}\" replaces an earlier size of the task", field.name),
-                    );
+                Some(size) if set_size(&mut entry, &field.key, size, draft.format) => {
+                    let message = format!("\"{}\" replaces an earlier size of the task", field.name);
+                    draft.warn_once(file, field.line, message);
                 }
                 Some(_) => {}
                 None => warn_if_dependency(draft, file, field),
             },
         }
     }
+    entry.is_gate &= entry.seconds.or(entry.calls).is_none();
+    if entry.is_gate {
+        entry.is_gate = draft.counts(&entry);
+        entry.state = EntryState::NoWork;
+    }
     entry
+}
+
+/// Reads a status. One that neither the tool nor common usage defines is open, with a warning.
+pub(super) fn state(draft: &mut Draft, file: &str, line: u32, status: &str) -> EntryState {
+    draft.statuses.get(&key_of(status)).copied().or(usual_state(status)).unwrap_or_else(|| {
+        draft.warn_once(file, line, format!("unknown status \"{status}\" counts as open"));
+        EntryState::Open
+    })
+}
+
+pub(super) fn usual_state(status: &str) -> Option<EntryState> {
+    if is_finished(status) {
+        Some(EntryState::Finished)
+    } else {
+        (is_among(OPEN, &key_of(status)) || is_blank(status)).then_some(EntryState::Open)
+    }
+}
+
+fn is_estimate(key: &str) -> bool {
+    key.starts_with('e') || key.contains("estimate")
+}
+
+/// Stores a size. The estimates of a tracker are a person's; in a table of one's own, only the long ones are.
+fn set_size(entry: &mut PlanEntry, key: &str, size: PlannedSize, format: PlanFormat) -> bool {
+    match size {
+        _ if !is_estimate(key) => entry.set_size(size),
+        PlannedSize::Seconds(seconds) if format != PlanFormat::Table || key.starts_with("original") => {
+            entry.estimate.replace(seconds).is_some()
+        }
+        _ => entry.set_bare_size(size),
+    }
 }
 
 pub(super) fn is_finished(status: &str) -> bool {
@@ -169,19 +203,18 @@ fn size(draft: &mut Draft, file: &str, field: &TreeField) -> Option<PlannedSize>
         }
         return None;
     };
-    let is_estimate = field.key.starts_with('e') || field.key.starts_with("original");
-    if is_estimate && !matches!(draft.format, PlanFormat::Table | PlanFormat::Beads) {
-        draft.warn_once(file, field.line, format!("\"{name}\" is not used; call it \"time\" if it is an agent's time"));
-        return None;
-    }
-    let unit = if text.contains(|c: char| c.is_alphabetic() || c == ':') { "" } else { unit };
+    let is_estimate = is_estimate(&field.key);
     let text = with_decimal_point(text);
+    // Spreadsheets may write 12.5 as 1.25E+01.
+    let text = text.parse::<f64>().ok().filter(|_| text.contains(['e', 'E'])).map_or(text, |number| number.to_string());
+    let unit = if text.contains(|c: char| c.is_alphabetic() || c == ':') { "" } else { unit };
     let value = if is_calls { quantity::number(&text) } else { quantity::duration(&format!("{text}{unit}")) };
     match value {
         Ok(value) if value > 0.0 => {
             return Some(if is_calls { PlannedSize::Calls(value) } else { PlannedSize::Seconds(value) });
         }
         // Estimates are often story points or T-shirt sizes.
+        _ if is_estimate && draft.format != PlanFormat::Table && draft.options.estimates != PlanEstimates::Agent => {}
         _ if is_estimate => draft.warn_once(file, field.line, format!("\"{name}\" is not a time and is not used")),
         Ok(_) => draft.error(file, field.line, format!("{name} is {text}"), "a value above 0, or none for the default"),
         Err(why) => draft.error(file, field.line, format!("{name}: {why}"), ""),

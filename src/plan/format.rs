@@ -28,6 +28,20 @@ pub enum PlanFormat {
     ClaudeCode,
     /// A table or JSON list with one task per row.
     Table,
+    /// `.cursor/plans/*.plan.md` with `todos` in its front matter.
+    Cursor,
+    /// `sprint-status.yaml`.
+    Bmad,
+    /// `.claude/epics/NAME/*.md`.
+    Ccpm,
+    /// `agent-os/specs/NAME/tasks.md`.
+    AgentOs,
+    /// A CSV or JSON export of Jira.
+    Jira,
+    /// A CSV export of Linear.
+    Linear,
+    /// The output of `gh issue list --json`.
+    GitHub,
 }
 
 impl PlanFormat {
@@ -45,6 +59,13 @@ impl PlanFormat {
             PlanFormat::Ralph => "Ralph",
             PlanFormat::ClaudeCode => "Claude Code",
             PlanFormat::Table => "table",
+            PlanFormat::Cursor => "Cursor",
+            PlanFormat::Bmad => "BMAD",
+            PlanFormat::Ccpm => "CCPM",
+            PlanFormat::AgentOs => "agent-os",
+            PlanFormat::Jira => "Jira",
+            PlanFormat::Linear => "Linear",
+            PlanFormat::GitHub => "GitHub",
         }
     }
 
@@ -58,12 +79,24 @@ impl PlanFormat {
             PlanFormat::Gsd => 420.0,
             PlanFormat::TaskMaster => 480.0,
             PlanFormat::Backlog => 600.0,
+            other => other.sized_like().task_seconds(),
+        }
+    }
+
+    /// Returns the format whose default task size this one borrows, or itself if it has its own.
+    pub(crate) fn sized_like(self) -> PlanFormat {
+        match self {
+            PlanFormat::Cursor | PlanFormat::AgentOs => PlanFormat::Checklist,
+            PlanFormat::Bmad | PlanFormat::Ccpm => PlanFormat::Backlog,
+            PlanFormat::Jira | PlanFormat::Linear | PlanFormat::GitHub => PlanFormat::Table,
+            own => own,
         }
     }
 
     /// Returns true if the default task size rests on the history of public repositories that use this format.
     pub(crate) fn has_measured_size(self) -> bool {
-        !matches!(self, PlanFormat::Checklist | PlanFormat::ClaudeCode | PlanFormat::Ralph | PlanFormat::Table)
+        self.sized_like() == self
+            && !matches!(self, PlanFormat::Checklist | PlanFormat::ClaudeCode | PlanFormat::Ralph | PlanFormat::Table)
     }
 }
 
@@ -133,6 +166,56 @@ impl FromStr for Reading {
     }
 }
 
+/// Whose time a tracker's estimates are, and times above an hour that are not labelled `time`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum PlanEstimates {
+    /// A person's, so they are not used.
+    #[default]
+    Person,
+    /// One agent's.
+    Agent,
+}
+
+impl FromStr for PlanEstimates {
+    type Err = String;
+
+    fn from_str(name: &str) -> Result<PlanEstimates, String> {
+        match name {
+            "person" => Ok(PlanEstimates::Person),
+            "agent" => Ok(PlanEstimates::Agent),
+            _ => Err("expected person or agent".to_owned()),
+        }
+    }
+}
+
+const MAX_TAG_BYTES: usize = 80;
+
+/// The name of a Task Master tag. It is stored inline because [`ReadOptions`] is `Copy`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PlanTag {
+    bytes: [u8; MAX_TAG_BYTES],
+    length: u8,
+}
+
+impl PlanTag {
+    /// Returns the name.
+    pub fn as_str(&self) -> &str {
+        std::str::from_utf8(&self.bytes[..usize::from(self.length)]).unwrap_or_default()
+    }
+}
+
+impl FromStr for PlanTag {
+    type Err = String;
+
+    fn from_str(name: &str) -> Result<PlanTag, String> {
+        let mut bytes = [0; MAX_TAG_BYTES];
+        let start = bytes.get_mut(..name.len()).ok_or_else(|| format!("expected at most {MAX_TAG_BYTES} bytes"))?;
+        start.copy_from_slice(name.as_bytes());
+        Ok(PlanTag { bytes, length: name.len() as u8 })
+    }
+}
+
 /// Which tasks of a plan count, and how they are ordered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -141,11 +224,15 @@ pub struct ReadOptions {
     pub all: bool,
     /// The rule for the order of tasks.
     pub reading: Reading,
+    /// Whose time the estimates of the plan are.
+    pub estimates: PlanEstimates,
+    /// The Task Master tag to read instead of the current one.
+    pub tag: Option<PlanTag>,
 }
 
 impl ReadOptions {
     /// Returns the options of `--all` and `--reading`.
     pub fn new(all: bool, reading: Reading) -> ReadOptions {
-        ReadOptions { all, reading }
+        ReadOptions { all, reading, ..ReadOptions::default() }
     }
 }

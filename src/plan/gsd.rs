@@ -1,60 +1,140 @@
-//! GSD: one `PHASE-NUMBER-PLAN.md` per task, finished once it has a summary.
+//! GSD: one plan file per task, in the folder of its phase. A task is finished once it has a summary.
 
-use crate::plan::draft::{Draft, EntryState, PlanSource};
-use crate::plan::format::{PlanFormat, Reading};
-use crate::plan::tree::Tree;
-use crate::plan::{fields, tree};
+use std::collections::{BTreeMap, BTreeSet};
 
-fn id_of(file: &PlanSource) -> Option<&str> {
-    file.name().strip_suffix("-PLAN.md")
+use crate::plan::draft::{Draft, EntryState, PlanEntry, PlanSource};
+use crate::plan::fields;
+use crate::plan::format::Reading;
+use crate::plan::input::PlanInput;
+use crate::plan::tree::{self, Tree, key_of};
+
+/// Statuses of a summary whose plan was not carried out to the end.
+const UNFINISHED: &[&str] = &["paused", "partial", "incomplete", "notcomplete", "blocked", "gaps", "gapsfound"];
+/// GSD parks ideas in the phases from this number on.
+const FIRST_PARKED: u32 = 999;
+
+/// Returns the numbers at the start of a name, after a project code: `03` and `01` for `SH-03-01-login`.
+fn numbers(name: &str) -> Vec<&str> {
+    let is_number = |part: &&str| part.starts_with(|c: char| c.is_ascii_digit());
+    let is_code = |part: &&str| !is_number(part) && !part.contains(|c: char| c.is_lowercase());
+    name.split('-')
+        .filter(|part| !["PLAN", "SUMMARY"].contains(part))
+        .skip_while(is_code)
+        .take_while(is_number)
+        .collect()
 }
 
-pub(super) fn matches(file: &PlanSource) -> bool {
+fn phase_of_folder(file: &PlanSource) -> Option<&str> {
+    numbers(file.folders().find(|folder| *folder != "plans")?).first().copied()
+}
+
+/// Returns the id of a file of this kind, `PLAN` or `SUMMARY`: `03-01` for `03-01-PLAN.md`, `3-PLAN-01-login.md` and
+/// `03-login/plans/PLAN-01-form.md`.
+fn id_of(file: &PlanSource, kind: &str) -> Option<String> {
+    let stem = file.name().strip_suffix(".md").filter(|stem| !stem.ends_with(".pre-bounce"))?;
+    let parts: Vec<&str> = stem.split('-').collect();
+    let at = parts.iter().position(|part| *part == kind)?;
+    let is_other_document = ["SUMMARY", "OUTLINE", "REVIEW"].iter().any(|end| *end != kind && stem.ends_with(end));
+    if is_other_document || parts.get(at + 1).is_some_and(|next| !next.starts_with(|c: char| c.is_ascii_digit())) {
+        return None;
+    }
+    Some(match (&numbers(stem)[..], phase_of_folder(file)) {
+        ([phase, plan, ..], _) => format!("{phase}-{plan}"),
+        ([plan], Some(phase)) if at == 0 || phase != *plan && parts.len() == 2 => format!("{phase}-{plan}"),
+        ([], Some(phase)) if parts.len() == 1 => phase.to_owned(),
+        _ if parts.len() == 1 => "plan".to_owned(),
+        _ => parts.iter().filter(|part| **part != kind).copied().collect::<Vec<_>>().join("-"),
+    })
+}
+
+fn is_plan(file: &PlanSource) -> bool {
     let has_phase = || tree::front_matter(&file.text).is_some_and(|front| front.get("phase").is_some());
-    id_of(file).is_some_and(|id| has_phase() || id.bytes().all(|byte| b"0123456789.-".contains(&byte)))
+    let is_numbered =
+        file.name().strip_suffix("-PLAN.md").is_some_and(|id| id.bytes().all(|b| b"0123456789.-".contains(&b)));
+    id_of(file, "PLAN").is_some() && (is_numbered || has_phase() || file.path.contains(".planning/phases/"))
 }
 
-pub(super) fn read(draft: &mut Draft, files: &[PlanSource]) {
-    draft.format = PlanFormat::Gsd;
-    let mut phases: Vec<(&str, Vec<usize>)> = Vec::new();
-    for file in files {
-        let Some(name) = id_of(file) else { continue };
-        let phase = name.split('-').next().unwrap_or(name);
-        let front = tree::front_matter(&file.text).unwrap_or(Tree::Map(Vec::new()));
-        let mut entry = fields::entry(draft, &file.path, &front);
-        entry.id = if name == phase { name.to_owned() } else { full_id(phase, name) };
-        if entry.title.is_empty() {
-            let objective = file.text.split_once("<objective>").and_then(|(_, rest)| rest.trim_start().lines().next());
-            objective.unwrap_or_default().clone_into(&mut entry.title);
-        }
-        let summaries = [name, &entry.id].map(|id| format!("{id}-SUMMARY.md"));
-        if files.iter().any(|other| summaries.iter().any(|summary| summary == other.name())) {
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    input.files().iter().chain(input.markdown()).any(is_plan)
+}
+
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    if input.markdown().is_some() {
+        draft.warn(input.path, 0, "this is one task of a GSD phase; pass its folder for the whole phase".to_owned());
+    }
+    let is_complete = |file: &&PlanSource| !UNFINISHED.contains(&key_of(front(file).text_of(&["status"])).as_str());
+    let summaries = input.files().iter().filter(|file| file.name().contains("SUMMARY")).filter(is_complete);
+    let finished: BTreeSet<String> = summaries.filter_map(|file| id_of(file, "SUMMARY")).collect();
+    let mut phases: BTreeMap<Vec<(u32, String)>, Vec<usize>> = BTreeMap::new();
+    for file in input.files().iter().chain(input.markdown()) {
+        let Some(id) = id_of(file, "PLAN") else { continue };
+        let phase = numbers(&id).first().copied().or(phase_of_folder(file)).unwrap_or_default().to_owned();
+        let mut entry = entry(draft, file, id, &phase);
+        if finished.contains(&entry.id) && entry.state == EntryState::Open {
             entry.state = EntryState::Finished;
         }
-        for link in entry.depends_on.iter_mut().filter(|_| name != phase) {
-            link.id = full_id(phase, &link.id);
-        }
-        match phases.last_mut() {
-            Some((last, plans)) if *last == phase => plans.push(draft.entries.len()),
-            _ => phases.push((phase, vec![draft.entries.len()])),
-        }
+        phases.entry(rank(&phase)).or_default().push(draft.entries.len());
         draft.entries.push(entry);
     }
-    if phases.len() > 1 && draft.entries.iter().any(|entry| entry.id.contains('-')) {
-        draft.chain(Vec::new(), phases.into_iter().map(|(_, plans)| plans).collect());
+    let is_parked = |rank: &[(u32, String)]| rank[0].0 >= FIRST_PARKED;
+    let planned = input.files().iter().filter_map(|file| Some((phase_of_folder(file)?, file)));
+    for (phase, file) in planned.filter(|(phase, _)| !phases.contains_key(&rank(phase)) && !is_parked(&rank(phase))) {
+        if phases.len() > 1 || file.path.contains("phases/") {
+            draft.warn_once(input.path, 0, format!("phase {phase} has no plans yet and is left out"));
+        }
+    }
+    if phases.keys().any(|rank| !is_parked(rank)) {
+        for &index in phases.iter().filter(|(rank, _)| is_parked(rank)).flat_map(|(_, plans)| plans) {
+            draft.entries[index].state = EntryState::NoWork;
+            draft.warn_once(input.path, 0, "the parked phases (999.x) are left out".to_owned());
+        }
+    }
+    if phases.len() > 1 && (input.files().iter().any(|file| phase_of_folder(file).is_some()) || has_plan_numbers(draft))
+    {
+        draft.chain(Vec::new(), phases.into_values().collect());
         draft.rule = Some("phases run in order");
         draft.alternative = Some(Reading::Independent);
     }
 }
 
-/// Turns `01`, `03-01-PLAN.md` or `03-01-login` into `03-01`.
+fn has_plan_numbers(draft: &Draft) -> bool {
+    draft.entries.iter().any(|entry| entry.id.contains('-'))
+}
+
+fn front(file: &PlanSource) -> Tree {
+    tree::front_matter(&file.text).unwrap_or(Tree::Map(Vec::new()))
+}
+
+fn entry(draft: &mut Draft, file: &PlanSource, id: String, phase: &str) -> PlanEntry {
+    draft.statuses.insert("superseded".to_owned(), EntryState::NoWork);
+    let mut entry = PlanEntry { id, ..fields::entry(draft, &file.path, &front(file)) };
+    if entry.title.is_empty() {
+        let objective = file.text.split_once("<objective>").and_then(|(_, rest)| rest.trim_start().lines().next());
+        objective.unwrap_or_default().clone_into(&mut entry.title);
+    }
+    if entry.id != phase {
+        for link in &mut entry.depends_on {
+            link.id = full_id(phase, &link.id);
+        }
+    }
+    entry
+}
+
+/// Returns a key that sorts phases: 2, 2.1, 2A, 10.
+fn rank(phase: &str) -> Vec<(u32, String)> {
+    let split = |part: &str| {
+        let letters = part.trim_start_matches(|c: char| c.is_ascii_digit());
+        (part[..part.len() - letters.len()].parse().unwrap_or(0), letters.to_owned())
+    };
+    phase.split('.').map(split).collect()
+}
+
+/// Turns `01`, `PLAN-01-login.md`, `SH-03-01` or `03-01-PLAN.md` into `03-01`.
 fn full_id(phase: &str, reference: &str) -> String {
-    let name = reference.rsplit('/').next().unwrap_or(reference);
-    let numbers: Vec<&str> =
-        name.split('-').take_while(|part| part.starts_with(|c: char| c.is_ascii_digit())).collect();
-    match numbers[..] {
+    let name = reference.rsplit('/').next().unwrap_or(reference).trim_end_matches(".md");
+    match numbers(name)[..] {
         _ if reference.contains(',') => reference.to_owned(),
-        [plan] if plan == name && !plan.contains('.') => format!("{phase}-{plan}"),
+        [plan] if plan == name && !plan.contains('.') || name.starts_with("PLAN-") => format!("{phase}-{plan}"),
         [phase, plan, ..] => format!("{phase}-{plan}"),
         _ => reference.to_owned(),
     }

@@ -1,6 +1,6 @@
 //! L3: plans that people hand to coding agents, read into one neutral [`Plan`].
 //!
-//! Each format has a small reader that fills a `Draft` with the entries of the file. `resolve` then does what all formats
+//! Each format has a row in `registry` and a small reader that fills a `Draft` with the entries of the file. `resolve` then does what all formats
 //! share: it replaces containers by their tasks, leaves out finished work and checks the dependencies.
 //!
 //! ```
@@ -13,28 +13,42 @@
 //! # Ok::<(), brooks::problem::Problems>(())
 //! ```
 
+mod agent_os;
 mod annotations;
 mod backlog;
 mod beads;
+mod bmad;
+mod ccpm;
 mod checklist;
+mod claude_code;
+mod cursor;
 mod discover;
 mod draft;
 mod fields;
 mod format;
+mod github;
 mod gsd;
 mod history;
+mod input;
+mod issue_body;
+mod jira;
+mod limits;
+mod linear;
+mod listing;
 mod markdown;
 mod model;
 mod ralph;
 mod read;
+mod registry;
 mod resolve;
 mod size_notes;
 mod task_master;
 mod task_table;
 mod tree;
 
-pub use discover::{ReadFile, discover};
-pub use format::{PlanFormat, ReadOptions, Reading};
+pub use discover::discover;
+pub use format::{PlanEstimates, PlanFormat, PlanTag, ReadOptions, Reading};
 pub use history::RepoHistory;
+pub use listing::ReadFile;
 pub use model::{Plan, PlanTask};
 pub(crate) use read::{is_paper_file, is_plan};

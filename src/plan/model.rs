@@ -29,6 +29,8 @@ pub struct Plan {
     pub(super) options: ReadOptions,
     pub(super) tasks: Vec<PlanTask>,
     pub(super) finished: usize,
+    /// The number of tasks whose estimate was taken for a person's.
+    pub(super) unused_estimates: usize,
     pub(super) rule: &'static str,
     pub(super) warnings: Vec<Problem>,
     pub(super) alternative: Option<Box<Plan>>,
@@ -86,7 +88,16 @@ impl Plan {
     /// Says which tasks count and which rule orders them.
     pub fn summary(&self) -> String {
         let other = self.alternative().map(|other| format!(" (or --reading {})", other.reading().name()));
-        format!("{}; {}{}", self.headcount(), self.rule, other.unwrap_or_default())
+        format!("{}; {}{}{}", self.headcount(), self.rule, other.unwrap_or_default(), self.estimates_note())
+    }
+
+    fn estimates_note(&self) -> String {
+        match self.unused_estimates {
+            0 => String::new(),
+            count => {
+                format!("; {} taken for a person's time and not used (or --estimates agent)", plural(count, "estimate"))
+            }
+        }
     }
 
     pub(super) fn headcount(&self) -> String {

@@ -1,17 +1,17 @@
 //! Ralph: user stories that run in priority order unless they state dependencies.
 
 use crate::plan::draft::Draft;
-use crate::plan::fields;
-use crate::plan::format::{PlanFormat, Reading};
-use crate::plan::tree::Tree;
+use crate::plan::format::Reading;
+use crate::plan::input::PlanInput;
+use crate::plan::{fields, task_table};
 
-pub(super) fn matches(root: &Tree) -> bool {
-    root.get("userstories").is_some()
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    input.root().is_some_and(|root| root.get("userstories").is_some())
 }
 
-pub(super) fn read(draft: &mut Draft, file: &str, root: &Tree) {
-    draft.format = PlanFormat::Ralph;
-    let stories = root.list_of("userstories");
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    task_table::warn_of_outer_keys(draft, input);
+    let (file, stories) = (input.path, input.root().map_or(&[][..], |root| root.list_of("userstories")));
     draft.entries = stories.iter().map(|story| fields::entry(draft, file, story)).collect();
     if draft.states_dependencies() || stories.iter().any(|story| story.get("dependson").is_some()) {
         return;

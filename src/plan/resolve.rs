@@ -4,11 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::{Draft, EntryState, MAX_DEPENDENCIES, PlanEntry, problem};
 use crate::plan::fields::split_list;
-use crate::plan::format::{PlanFormat, Reading};
+use crate::plan::format::{PlanEstimates, PlanFormat, Reading};
+use crate::plan::limits::{self, MAX_PLAN_BYTES, MAX_RECORDS, MAX_TASKS};
 use crate::plan::model::{Plan, PlanTask};
 use crate::problem::{Problem, Problems, one_line, plural};
 
-const MAX_TASKS: usize = 10_000;
+/// The most dependencies before repeated ones are merged: a link may be stated at both ends, and by containers.
+const MAX_LINK_STEPS: usize = 10 * MAX_DEPENDENCIES;
 /// The deepest nesting of containers.
 const MAX_DEPTH: usize = 32;
 
@@ -19,6 +21,7 @@ type Edges = Vec<BTreeMap<usize, Origin>>;
 
 pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     let fail = |message: String, expected: &str| Problems::one(problem(path, 0, message, expected));
+    limits::check(path, draft.entries.len(), 2 * MAX_RECORDS, "items")?;
     check_ids(&mut draft);
     let index = EntryIndex::new(&draft);
     let ancestors = ancestors(&mut draft, &index);
@@ -29,23 +32,34 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     let containers: BTreeSet<usize> = work.clone().flat_map(|entry| ancestors[entry].iter().copied()).collect();
     let leaves = work.filter(|entry| !containers.contains(entry));
     let (counted, finished): (Vec<usize>, Vec<usize>) = leaves.partition(|&entry| draft.counts(&draft.entries[entry]));
+    let open_parents = name_open_parents(&mut draft, &ancestors, &containers, &counted);
     match (counted.len(), finished.len()) {
         (0, 0) => return Err(fail("the plan has no tasks".to_owned(), "")),
         (0, done) => {
             let message = format!("nothing left to do: {} finished; --all counts finished tasks", plural(done, "task"));
-            return Err(fail(message, ""));
+            let mut problems = fail(message, "");
+            open_parents.into_iter().for_each(|parent| problems.push(parent));
+            return Err(problems);
         }
-        (tasks, _) if tasks > MAX_TASKS => return Err(fail(format!("{tasks} tasks"), &format!("at most {MAX_TASKS}"))),
-        _ => {}
+        (tasks, _) => limits::check(path, tasks, MAX_TASKS, "tasks")?,
     }
 
+    draft.warnings.extend(open_parents);
+    let unused_estimates = apply_estimates(&mut draft, &counted);
     warn_of_container_size(&mut draft, &ancestors, &counted);
+    let too_many = || limits::too_large(path, &format!("{MAX_DEPENDENCIES} dependencies"));
+    let gates = (0..draft.entries.len()).filter(|&entry| draft.entries[entry].is_gate);
+    let nodes: Vec<usize> = counted.iter().copied().chain(gates).collect();
     let edges =
-        stated_edges(&mut draft, &index, &ancestors, &counted).filter(|_| draft.assumed.len() <= MAX_DEPENDENCIES);
-    let mut edges =
-        edges.ok_or_else(|| fail("too many dependencies".to_owned(), &format!("at most {MAX_DEPENDENCIES}")))?;
-    sorted(&edges, &counted).map_err(|cycle| Problems::one(cycle_error(&draft, &edges, &cycle)))?;
+        stated_edges(&mut draft, &index, &ancestors, &nodes).filter(|_| draft.assumed.len() <= MAX_DEPENDENCIES);
+    let mut edges = edges.ok_or_else(too_many)?;
+    let order = sorted(&edges, &nodes).map_err(|cycle| Problems::one(cycle_error(&draft, &edges, &cycle)))?;
+    bypass_gates(&draft, &mut edges, &order).ok_or_else(too_many)?;
     add_assumed_edges(&mut draft, &mut edges, &counted);
+
+    // The scenario of a plan spells out the id of every dependency.
+    let id_bytes = edges.iter().flat_map(BTreeMap::keys).map(|&entry| draft.entries[entry].id.len());
+    limits::check(path, id_bytes.sum::<usize>() >> 20, MAX_PLAN_BYTES >> 20, "MiB of ids in dependencies")?;
 
     let is_sparse = 4 * edges.iter().map(BTreeMap::len).sum::<usize>() + 4 < counted.len();
     let rule = match (draft.options.reading, draft.rule) {
@@ -62,10 +76,66 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         options: draft.options,
         tasks: counted.iter().map(task).collect(),
         finished: finished.len(),
+        unused_estimates,
         rule,
         warnings: draft.warnings,
         alternative: None,
     })
+}
+
+/// Reports each open parent whose subtasks are all finished: it may have work of its own. What waits for it still waits
+/// for its dependencies. The parents in a Markdown plan are only headings.
+fn name_open_parents(
+    draft: &mut Draft,
+    ancestors: &[Vec<usize>],
+    containers: &BTreeSet<usize>,
+    counted: &[usize],
+) -> Vec<Problem> {
+    use PlanFormat::{AgentOs, Checklist, Kiro, OpenSpec, SpecKit};
+    if matches!(draft.format, AgentOs | Checklist | Kiro | OpenSpec | SpecKit) {
+        return Vec::new();
+    }
+    let busy: BTreeSet<usize> = counted.iter().flat_map(|&task| ancestors[task].iter().copied()).collect();
+    let mut problems = Vec::new();
+    for &parent in containers.difference(&busy) {
+        let entry = &mut draft.entries[parent];
+        if entry.state == EntryState::Open {
+            entry.is_gate = true;
+            let message = format!("\"{}\" is open but left out, because all its subtasks are finished", entry.id);
+            problems.push(problem(&entry.file, entry.line, message, ""));
+        }
+    }
+    problems
+}
+
+/// Makes estimates the times of their tasks if they are an agent's. Returns the number of tasks that ignore theirs.
+fn apply_estimates(draft: &mut Draft, counted: &[usize]) -> usize {
+    let is_unused = |entry: &PlanEntry| entry.estimate.is_some() && entry.seconds.or(entry.calls).is_none();
+    if draft.options.estimates == PlanEstimates::Agent {
+        for entry in draft.entries.iter_mut().filter(|entry| is_unused(entry)) {
+            entry.seconds = entry.estimate;
+        }
+    }
+    counted.iter().filter(|&&task| is_unused(&draft.entries[task])).count()
+}
+
+/// Replaces each dependency on a gate by the dependencies of the gate. None if that makes too many.
+fn bypass_gates(draft: &Draft, edges: &mut Edges, order: &[usize]) -> Option<()> {
+    let (mut room, mut steps) = (MAX_DEPENDENCIES, MAX_LINK_STEPS);
+    for &node in order {
+        let (gates, mut tasks): (BTreeMap<usize, Origin>, BTreeMap<usize, Origin>) =
+            std::mem::take(&mut edges[node]).into_iter().partition(|&(earlier, _)| draft.entries[earlier].is_gate);
+        for (gate, origin) in gates {
+            steps = steps.checked_sub(edges[gate].len())?;
+            tasks.extend(edges[gate].keys().map(|&task| (task, origin)));
+        }
+        if !draft.entries[node].is_gate {
+            room = room.checked_sub(tasks.len())?;
+        }
+        edges[node] = tasks;
+    }
+    order.iter().filter(|&&node| draft.entries[node].is_gate).for_each(|&gate| edges[gate].clear());
+    Some(())
 }
 
 /// Warns once if a task gets the default size although its container states one.
@@ -152,10 +222,9 @@ impl EntryIndex {
         self.exact.get(id).copied().or_else(|| *self.loose.get(&self.loosen(id))?)
     }
 
-    /// Resolves an id, a range such as `T009-T012`, or a Task Master subtask whose parent is the task.
+    /// Resolves an id, or a range such as `T009-T012`.
     fn find_range(&self, text: &str) -> Option<Vec<usize>> {
-        let parent = || self.find(text.split_once('.').filter(|_| self.format == PlanFormat::TaskMaster)?.0);
-        if let Some(entry) = self.find(text).or_else(parent) {
+        if let Some(entry) = self.find(text) {
             return Some(vec![entry]);
         }
         let (first, last) = ["..", "–", " through ", " to ", "-"].iter().find_map(|dash| text.split_once(dash))?;
@@ -192,11 +261,14 @@ fn ancestors(draft: &mut Draft, index: &EntryIndex) -> Vec<Vec<usize>> {
     let mut all = Vec::with_capacity(parents.len());
     for (position, entry) in draft.entries.iter().enumerate() {
         let mut chain: Vec<usize> =
-            std::iter::successors(parents[position], |&up| parents[up]).take(MAX_DEPTH).collect();
+            std::iter::successors(parents[position], |&up| parents[up]).take(MAX_DEPTH + 1).collect();
         if chain.contains(&position) {
             let message = format!("\"{}\" is its own ancestor; its parent link is not used", entry.id);
             draft.warnings.push(problem(&entry.file, entry.line, message, ""));
             chain.clear();
+        } else if chain.len() > MAX_DEPTH && !chain[..MAX_DEPTH].contains(&chain[MAX_DEPTH]) {
+            let message = format!("\"{}\" is nested more than {MAX_DEPTH} deep, which is the limit", entry.id);
+            draft.errors.push(problem(&entry.file, entry.line, message, ""));
         }
         all.push(chain);
     }
@@ -211,7 +283,7 @@ fn stated_edges(draft: &mut Draft, index: &EntryIndex, ancestors: &[Vec<usize>],
             tasks_in[entry].push(task);
         }
     }
-    let (mut edges, mut room): (Edges, usize) = (vec![BTreeMap::new(); draft.entries.len()], MAX_DEPENDENCIES);
+    let (mut edges, mut room): (Edges, usize) = (vec![BTreeMap::new(); draft.entries.len()], MAX_LINK_STEPS);
     for (own, entry) in draft.entries.iter().enumerate().filter(|(own, _)| !tasks_in[*own].is_empty()) {
         let links =
             entry.depends_on.iter().map(|link| (link, false)).chain(entry.blocks.iter().map(|link| (link, true)));

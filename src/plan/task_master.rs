@@ -1,54 +1,136 @@
 //! Task Master: tagged lists of tasks with subtasks.
 
-use crate::plan::draft::{Draft, EntryState};
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::plan::draft::{Draft, EntryState, Link, PlanEntry};
 use crate::plan::fields;
-use crate::plan::format::{PlanFormat, Reading};
+use crate::plan::format::Reading;
+use crate::plan::input::PlanInput;
+use crate::plan::limits::MAX_TASKS;
 use crate::plan::tree::{Tree, TreeField};
+use crate::problem::plural;
 
 fn tags(root: &Tree) -> impl Iterator<Item = &TreeField> {
     root.fields().iter().filter(|tag| !tag.value.list_of("tasks").is_empty())
 }
 
-pub(super) fn matches(root: &Tree) -> bool {
+pub(super) fn is_root(root: &Tree) -> bool {
     // Old files have no tags.
     let is_own = |task: &Tree| task.get("teststrategy").is_some() || task.get("subtasks").is_some();
     root.get("tasks").is_none() && tags(root).next().is_some() || root.list_of("tasks").iter().any(is_own)
 }
 
-pub(super) fn read(draft: &mut Draft, file: &str, root: &Tree) {
-    draft.format = PlanFormat::TaskMaster;
-    let list = chosen_tag(draft, file, root).unwrap_or(root);
-    for task in list.list_of("tasks") {
-        let parent = fields::entry(draft, file, task);
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    input.root().is_some_and(is_root)
+}
+
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    let Some(root) = input.root() else { return };
+    let tasks = chosen_tag(draft, input, root).unwrap_or(root).list_of("tasks");
+    let ids: BTreeSet<&str> = tasks.iter().map(|task| task.text_of(&["id"])).collect();
+    let (mut subtasks, mut overruled) = (Vec::new(), Vec::new());
+    for task in tasks {
+        let parent = fields::entry(draft, input.path, task);
+        let siblings: BTreeSet<&str> = task.list_of("subtasks").iter().map(|own| own.text_of(&["id"])).collect();
         draft.entries.push(parent.clone());
         for subtask in task.list_of("subtasks") {
-            let mut entry = fields::entry(draft, file, subtask);
-            // Inside a subtask, a bare number names a sibling.
+            let mut entry = fields::entry(draft, input.path, subtask);
+            // Inside a subtask, a bare number names a sibling if there is one.
+            let is_sibling = |id: &str| !id.contains('.') && (siblings.contains(id) || !ids.contains(id));
             for id in entry.depends_on.iter_mut().map(|link| &mut link.id).chain([&mut entry.id]) {
-                if !id.contains('.') {
+                if is_sibling(id) {
                     *id = format!("{}.{id}", parent.id);
                 }
             }
             entry.parent = Some(parent.id.clone());
-            if parent.state == EntryState::Finished {
+            if parent.state == EntryState::Finished && entry.state == EntryState::Open {
                 entry.state = EntryState::Finished;
+                overruled.push((entry.line, entry.id.clone()));
             }
-            if draft.options.reading == Reading::Subtasks {
-                draft.entries.push(entry);
-            }
+            if draft.options.reading == Reading::Subtasks { draft.entries.push(entry) } else { subtasks.push(entry) }
+        }
+    }
+    if let Some((line, id)) = overruled.first().filter(|_| !draft.options.all) {
+        let count = plural(overruled.len(), "open subtask");
+        draft.warn(input.path, *line, format!("left out because their task is finished: {count}, such as \"{id}\""));
+    }
+    // `resolve` refuses a plan with more tasks than the limit.
+    if draft.entries.iter().filter(|entry| draft.counts(entry)).count() <= MAX_TASKS {
+        lift_subtask_links(draft, &subtasks);
+    }
+}
+
+/// Turns links to and from subtasks into links between their tasks. Two tasks may each wait for a subtask of the other;
+/// the link that would close such a cycle is left out.
+fn lift_subtask_links(draft: &mut Draft, subtasks: &[PlanEntry]) {
+    let tasks: BTreeMap<String, usize> = draft.entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
+    let by_id: BTreeMap<&str, &PlanEntry> = subtasks.iter().map(|entry| (entry.id.as_str(), entry)).collect();
+    let task_of = |subtask: &PlanEntry| tasks.get(subtask.parent.as_ref()?).copied();
+    let mut links: Vec<(usize, Link)> = Vec::new();
+    for (own, entry) in draft.entries.iter_mut().enumerate() {
+        links.extend(entry.depends_on.extract_if(.., |link| by_id.contains_key(&*link.id)).map(|link| (own, link)));
+    }
+    for subtask in subtasks.iter().filter(|subtask| draft.counts(subtask)) {
+        links.extend(subtask.depends_on.iter().filter_map(|link| Some((task_of(subtask)?, link.clone()))));
+    }
+    let counted = |link: &Link| tasks.get(&link.id).copied().filter(|&task| draft.counts(&draft.entries[task]));
+    let mut edges: Vec<BTreeSet<usize>> =
+        draft.entries.iter().map(|entry| entry.depends_on.iter().filter_map(counted).collect()).collect();
+    for (own, link) in links {
+        let other = match by_id.get(link.id.as_str()) {
+            Some(subtask) => task_of(subtask).filter(|_| draft.counts(subtask)),
+            None => tasks.get(&link.id).copied(),
+        };
+        let is_new = |other: &usize| *other != own && !edges[own].contains(other);
+        let Some(other) = other.filter(|&other| is_new(&other) && draft.counts(&draft.entries[other])) else {
+            continue;
+        };
+        let (file, id, first) = (draft.entries[own].file.clone(), &draft.entries[own].id, &draft.entries[other].id);
+        if waits_for(&edges, other, own) {
+            let message = format!(
+                "tasks {id} and {first} wait for parts of each other, so the dependency on \"{}\" is not used; \
+                see --reading subtasks",
+                link.id
+            );
+            draft.warn(&file, link.line, message);
+        } else {
+            let link = Link { id: first.clone(), ..link };
+            edges[own].insert(other);
+            draft.entries[own].depends_on.push(link);
         }
     }
 }
 
-/// Picks `master`, or the first tag with work if `master` has none, and names the other tags that have some.
-fn chosen_tag<'a>(draft: &mut Draft, file: &str, root: &'a Tree) -> Option<&'a Tree> {
+fn waits_for(edges: &[BTreeSet<usize>], task: usize, other: usize) -> bool {
+    let (mut is_seen, mut pending) = (vec![false; edges.len()], vec![task]);
+    while let Some(next) = pending.pop() {
+        pending.extend(edges[next].iter().filter(|&&earlier| !std::mem::replace(&mut is_seen[earlier], true)));
+    }
+    is_seen[other]
+}
+
+/// Picks the tag of `--tag`. Without it, picks the first that has work of the current tag, `master` and the rest, and
+/// names the others that have some.
+fn chosen_tag<'a>(draft: &mut Draft, input: &PlanInput<'_>, root: &'a Tree) -> Option<&'a Tree> {
+    if let Some(wanted) = draft.options.tag {
+        let tag = tags(root).find(|tag| tag.name == wanted.as_str());
+        let names: Vec<&str> = tags(root).map(|tag| tag.name.as_str()).collect();
+        if tag.is_none() && !(names.is_empty() && wanted.as_str() == "master") {
+            let expected = if names.is_empty() { "master".to_owned() } else { format!("one of {}", names.join(", ")) };
+            draft.error(input.path, 0, format!("no tag \"{}\" with tasks", wanted.as_str()), &expected);
+        }
+        return tag.map(|tag| &tag.value);
+    }
+    let state = input.is_at("tasks.json").then(|| input.settings("../state.json")).flatten();
+    let current = state.as_ref().map_or("master", |state| state.text_of(&["currenttag"]));
     let all = draft.options.all;
     let has_work = |tag: &TreeField| {
         all || tag.value.list_of("tasks").iter().any(|task| !fields::is_finished(task.text_of(&["status"])))
     };
-    let chosen = tags(root).min_by_key(|tag| (!has_work(tag), tag.name != "master"))?;
-    for other in tags(root).filter(|tag| tag.name != chosen.name && (has_work(tag) || tag.name == "master")) {
-        draft.warn(file, other.line, format!("tag \"{}\" is left out; only \"{}\" is read", other.name, chosen.name));
+    let chosen = tags(root).min_by_key(|tag| (!has_work(tag), tag.name != current, tag.name != "master"))?;
+    for other in tags(root).filter(|tag| tag.name != chosen.name && (has_work(tag) || tag.name == current)) {
+        let message = format!("tag \"{}\" is left out; only \"{}\" is read (see --tag)", other.name, chosen.name);
+        draft.warn(input.path, other.line, message);
     }
     Some(&chosen.value)
 }

@@ -3,16 +3,22 @@
 use std::cell::Cell;
 use std::{fmt, io};
 
-use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_yaml::granit_parser::{Event, Parser};
 
+use crate::plan::limits::MAX_VALUES;
 use crate::table::json::repair;
 
 /// The deepest nesting of a YAML value.
 const MAX_DEPTH: usize = 32;
 
-/// A line and a message.
-pub(super) type SyntaxError = (u32, String);
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum JsonError {
+    /// A line and a message.
+    Syntax(u32, String),
+    /// More than [`MAX_VALUES`] values.
+    TooLarge,
+}
 
 #[derive(Clone, Debug)]
 pub(super) enum Tree {
@@ -35,6 +41,11 @@ impl TreeField {
     pub(super) fn new(name: &str, line: u32, value: Tree) -> TreeField {
         TreeField { name: name.to_owned(), key: key_of(name), line, value }
     }
+
+    /// Returns a field on the same line with another name and text.
+    pub(super) fn renamed(&self, name: &str, text: &str) -> TreeField {
+        TreeField::new(name, self.line, Tree::Text(text.to_owned()))
+    }
 }
 
 /// Normalises a name, so that `depends_on`, `dependsOn` and `Depends on` are one key.
@@ -43,6 +54,16 @@ pub(super) fn key_of(name: &str) -> String {
 }
 
 impl Tree {
+    /// Returns a row of a table as a map from column names to cells.
+    pub(super) fn row(header: &[String], line: u32, cells: Vec<String>) -> Tree {
+        Tree::Map(header.iter().zip(cells).map(|(name, cell)| TreeField::new(name, line, Tree::Text(cell))).collect())
+    }
+
+    /// Returns a map with the fields that `edit` returns for those of this one.
+    pub(super) fn edited(&self, edit: impl FnMut(&TreeField) -> Option<TreeField>) -> Tree {
+        Tree::Map(self.fields().iter().filter_map(edit).collect())
+    }
+
     pub(super) fn fields(&self) -> &[TreeField] {
         if let Tree::Map(fields) = self { fields } else { &[] }
     }
@@ -78,15 +99,18 @@ impl Tree {
 }
 
 /// Parses one JSON document, or a sequence of them such as JSON Lines.
-pub(super) fn json(text: &str) -> Result<Vec<Tree>, SyntaxError> {
+pub(super) fn json(text: &str) -> Result<Vec<Tree>, JsonError> {
     let (text, line) = (repair(text.as_bytes()), Cell::new(1));
     let mut parser = serde_json::Deserializer::from_reader(LineCounter { rest: text.as_bytes(), line: &line });
-    let mut documents = Vec::new();
+    let (mut documents, values) = (Vec::new(), Cell::new(0));
     while parser.end().is_err() {
-        documents.push(TreeSeed(&line).deserialize(&mut parser).map_err(|error| {
+        documents.push(TreeSeed { line: &line, values: &values }.deserialize(&mut parser).map_err(|error| {
+            if values.get() > MAX_VALUES {
+                return JsonError::TooLarge;
+            }
             let message = error.to_string();
             let message = message.rsplit_once(" at line ").map_or(message.as_str(), |(message, _)| message);
-            (error.line() as u32, format!("invalid JSON at column {}: {message}", error.column()))
+            JsonError::Syntax(error.line() as u32, format!("invalid JSON at column {}: {message}", error.column()))
         })?);
     }
     Ok(documents)
@@ -110,13 +134,22 @@ impl io::Read for LineCounter<'_> {
 }
 
 #[derive(Clone, Copy)]
-struct TreeSeed<'a>(&'a Cell<u32>);
+struct TreeSeed<'a> {
+    line: &'a Cell<u32>,
+    /// The number of values so far.
+    values: &'a Cell<usize>,
+}
 
 impl<'de> DeserializeSeed<'de> for TreeSeed<'_> {
     type Value = Tree;
 
     fn deserialize<D: Deserializer<'de>>(self, parser: D) -> Result<Tree, D::Error> {
-        parser.deserialize_any(self)
+        self.values.set(self.values.get() + 1);
+        if self.values.get() > MAX_VALUES {
+            Err(D::Error::custom("too many values"))
+        } else {
+            parser.deserialize_any(self)
+        }
     }
 }
 
@@ -162,22 +195,31 @@ impl<'de> Visitor<'de> for TreeSeed<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Tree, A::Error> {
         let mut fields = Vec::new();
         while let Some(name) = map.next_key::<String>()? {
-            let line = self.0.get();
+            let line = self.line.get();
             fields.push(TreeField::new(&name, line, map.next_value_seed(self)?));
         }
+        fields.shrink_to_fit();
         Ok(Tree::Map(fields))
     }
 }
 
 /// Parses the front matter of a Markdown file, if it has any.
-///
-/// Real front matter is often invalid YAML (`assignee: @name`, a colon in a title). Each top-level key is therefore parsed
-/// on its own, and a value that does not parse is kept as text.
 pub(super) fn front_matter(text: &str) -> Option<Tree> {
     let mut lines = text.lines().zip(1..).skip_while(|(line, _)| line.trim().is_empty());
     lines.next().filter(|(line, _)| line.trim() == "---")?;
+    Some(lenient_map(lines.take_while(|(line, _)| line.trim_end() != "---")))
+}
+
+/// Parses a YAML map that may have the mistakes that [`lenient_map`] forgives.
+pub(super) fn lenient_yaml(text: &str) -> Tree {
+    lenient_map(text.lines().zip(1..))
+}
+
+/// What agents write is often invalid YAML (`assignee: @name`, a colon in a title). Each top-level key is therefore parsed
+/// on its own. If that fails, the values on its lines are quoted; if it still fails, the whole value is kept as text.
+fn lenient_map<'a>(lines: impl Iterator<Item = (&'a str, u32)>) -> Tree {
     let mut blocks: Vec<(&str, u32, String)> = Vec::new();
-    for (line, number) in lines.take_while(|(line, _)| line.trim_end() != "---") {
+    for (line, number) in lines {
         if let Some((name, value)) = line.split_once(':').filter(|_| !line.starts_with([' ', '\t', '-', '#'])) {
             blocks.push((name, number, value.to_owned()));
         } else if let Some((_, _, value)) = blocks.last_mut() {
@@ -186,17 +228,28 @@ pub(super) fn front_matter(text: &str) -> Option<Tree> {
         }
     }
     let field = |(name, line, text): (&str, u32, String)| {
-        let value = yaml(&format!("key: {text}"), line).and_then(|map| map.get("key").cloned());
-        TreeField::new(name, line, value.unwrap_or(Tree::Text(text)))
+        let block = format!("key: {text}");
+        let quoted = || block.lines().map(with_quoted_value).collect::<Vec<_>>().join("\n");
+        let map = yaml(&block, line).or_else(|| yaml(&quoted(), line));
+        TreeField::new(name, line, map.and_then(|map| map.get("key").cloned()).unwrap_or(Tree::Text(text)))
     };
-    Some(Tree::Map(blocks.into_iter().map(field).collect()))
+    Tree::Map(blocks.into_iter().map(field).collect())
 }
 
-/// Parses YAML that starts at `first_line` of its file. None if it is invalid or uses aliases.
+fn with_quoted_value(line: &str) -> String {
+    let is_invalid = |value: &str| yaml(&format!("key: {value}"), 1).is_none();
+    match line.split_once(": ") {
+        Some((key, value)) if is_invalid(value) => format!("{key}: '{}'", value.trim().replace('\'', "''")),
+        _ => line.to_owned(),
+    }
+}
+
+/// Parses YAML that starts at `first_line` of its file. None if it is invalid, too large or uses aliases.
 pub(super) fn yaml(text: &str, first_line: u32) -> Option<Tree> {
     let mut open: Vec<Vec<(u32, Tree)>> = vec![Vec::new()];
-    for event in Parser::new_from_str(text) {
-        let (event, span) = event.ok()?;
+    for (count, event) in Parser::new_from_str(text).enumerate() {
+        // A key is an event too.
+        let (event, span) = event.ok().filter(|_| count <= 2 * MAX_VALUES)?;
         let value = match event {
             Event::Scalar(text, ..) if matches!(&*text, "~" | "null") => Tree::Text(String::new()),
             Event::Scalar(text, ..) => Tree::Text(text.to_string()),

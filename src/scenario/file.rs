@@ -110,11 +110,12 @@ impl ScenarioFile {
         options: ReadOptions,
     ) -> Result<ScenarioFile, Problems> {
         if plan::is_plan(file, bytes) {
-            return ScenarioFile::with_defaults(&Plan::parse(file, bytes, options)?, files, registry);
+            return ScenarioFile::with_defaults(&Plan::parse_beside(file, bytes, &**files, options)?, files, registry);
         }
         let scenario = ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry, options)?;
         if scenario.plan.is_none() && options != ReadOptions::default() {
-            let (file, message) = (file.to_owned(), "--all and --reading apply only to plans".to_owned());
+            let (file, message) =
+                (file.to_owned(), "--all, --reading, --estimates and --tag apply only to plans".to_owned());
             let (path, expected) = (String::new(), String::new());
             return Err(Problems::one(Problem { code: "combination", file, line: 0, path, message, expected }));
         }
@@ -133,7 +134,7 @@ impl ScenarioFile {
         registry: Registry,
     ) -> Result<ScenarioFile, Problems> {
         // The user never sees this text, so its line numbers would mislead.
-        let mut root = read::read(plan.path(), yaml.as_bytes())?;
+        let mut root = read::read_generated(plan.path(), yaml)?;
         root.set_position(1, 1);
         let file = ScenarioFile::from_tree(plan.path(), root, files, registry, ReadOptions::default())?;
         Ok(ScenarioFile { plan: Some(Arc::new(plan.clone())), ..file })

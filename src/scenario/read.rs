@@ -21,10 +21,7 @@ pub const MAX_NODES: usize = 2_000_000;
 ///
 /// The first problem: YAML can't be parsed beyond it.
 pub(super) fn read(file: &str, bytes: &[u8]) -> Result<Node, Problems> {
-    let fail = |(code, line, message): Refusal| {
-        let (file, path, expected) = (file.to_owned(), String::new(), String::new());
-        Problems::one(Problem { code, file, line, path, message, expected })
-    };
+    let fail = |refusal| problems(file, refusal);
     if bytes.len() > MAX_BYTES {
         let message = format!("{} bytes; the limit is {MAX_BYTES}", bytes.len());
         return Err(fail(("too-large", 0, message)));
@@ -37,6 +34,16 @@ pub(super) fn read(file: &str, bytes: &[u8]) -> Result<Node, Problems> {
     })?;
     let retry = |refusal| without_paste_marks(text).map_or(Err(refusal), |text| build(&text));
     build(text).or_else(retry).map_err(fail)
+}
+
+/// Parses the scenario that was written for a plan. The limits of the plan apply in place of [`MAX_BYTES`].
+pub(super) fn read_generated(file: &str, text: &str) -> Result<Node, Problems> {
+    build(text).map_err(|refusal| problems(file, refusal))
+}
+
+fn problems(file: &str, (code, line, message): Refusal) -> Problems {
+    let (file, path, expected) = (file.to_owned(), String::new(), String::new());
+    Problems::one(Problem { code, file, line, path, message, expected })
 }
 
 /// Removes the code fences and no-break spaces of text that was copied from a chat or a web page; `None` if it has none.

@@ -7,7 +7,7 @@ use std::fmt;
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 use serde_json::{Map, Value};
 
-use super::cells::{CellValue, DataTable, MAX_CELLS, MAX_COLUMNS};
+use super::cells::{CellValue, DataTable, MAX_COLUMNS};
 use crate::table::encoding::{ByteOrder, unmarked};
 use crate::table::json::{MAX_LINE, is_value, message_of, value_of, without_nan};
 use crate::table::source::{ImportContext, SourceFile};
@@ -15,6 +15,8 @@ use crate::table::totals::{self, TotalRow};
 
 /// Number of objects from which the names of the columns are collected.
 const ROWS_FOR_NAMES: usize = 1000;
+/// Most cells of a table that is read as text.
+const MAX_TEXT_CELLS: usize = 2_000_000;
 /// Nesting depth to which fields of inner objects are columns: `usage.input_tokens`.
 const MAX_NESTING: usize = 4;
 /// Longest name of a column, bytes; longer ones are skipped.
@@ -194,6 +196,10 @@ pub(super) fn csv_rows(file: &SourceFile, width: usize, reading: &mut ImportCont
     // A flexible reader of bytes in memory has no errors.
     for row in text.reader().byte_records().flatten() {
         let line = text.line_of(&row);
+        if rows.len() * width + row.len() > MAX_TEXT_CELLS {
+            reading.bad(&file.path, line, "", "more than 2 million cells, which is the limit", "a smaller table");
+            break;
+        }
         let mut cells: Vec<String> = row.iter().map(|cell| decoded(cell).trim().to_owned()).collect();
         let is_comment = row.len() != width && row.as_slice().starts_with(b"# ");
         if is_comment || row.as_slice() == CODE_FENCE || cells.iter().all(String::is_empty) {
@@ -202,9 +208,6 @@ pub(super) fn csv_rows(file: &SourceFile, width: usize, reading: &mut ImportCont
         if cells.iter().skip(width).any(|cell| !cell.is_empty()) {
             let message = format!("{} values for {width} columns", cells.len());
             reading.bad(&file.path, line, "", message, "quotes around a value that contains the separator");
-        } else if rows.len() * width > MAX_CELLS {
-            reading.bad(&file.path, line, "", "more than 40 million cells", "a smaller table");
-            break;
         } else {
             cells.resize(width, String::new());
             rows.push((line as u32, cells));

@@ -115,7 +115,7 @@ fn beads_children_inherit_blockers() {
 {"_type":"memory","key":"note"}"#;
     let plan = read("issues.jsonl", text);
     assert_eq!(shape(&plan), "a e.1<a k<a z<e.1,k");
-    assert_eq!((plan.finished(), plan.tasks()[0].seconds), (1, Some(600.0)));
+    assert_eq!((plan.finished(), plan.tasks()[0].seconds), (1, None));
     assert_eq!(warnings(&plan), ["issues.jsonl:5: unknown dependency \"gone\" of \"z\" is ignored"]);
 }
 
@@ -309,7 +309,7 @@ fn sizes_are_read_or_reported() {
         assert_eq!(with(note), (None, 1), "{note}");
     }
     assert_eq!(with("timeout (30 s) and delay (300 ms)"), (None, 0));
-    for column in ["Original Estimate", "Est"] {
+    for column in ["Estimate", "Est"] {
         assert_eq!(outcome(read("t.csv", &format!("id,{column}\na,20m\n"))), (Some(1200.0), 0));
     }
     assert_eq!(outcome(read("t.csv", "id,Estimate (days)\na,1\nb,2\n")), (None, 1));

@@ -106,6 +106,8 @@ fn set_option(
             settings.max_agents = Some(agents.ok_or("expected a whole number from 1 to 1024")?);
         }
         "reading" => options.reading = text.parse()?,
+        "estimates" => options.estimates = text.parse()?,
+        "tag" => options.tag = Some(text.parse()?),
         "all" => options.all = true,
         _ => return Err(format!("unknown option {name}")),
     }

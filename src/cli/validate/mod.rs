@@ -25,8 +25,6 @@ use crate::report::validate_page;
 use crate::scenario::learned_profile::{LearnedProfile, title};
 use crate::scenario::library::{self, Files, PROFILES};
 
-/// Maximum bytes of a profile.
-const MAX_PROFILE: u64 = 64 << 20;
 /// Default seed.
 const SEED: u64 = 1;
 
@@ -208,10 +206,7 @@ fn read(path: &Path) -> Result<Vec<u8>, Failure> {
 }
 
 fn read_file(path: &Path) -> std::io::Result<Vec<u8>> {
-    use std::io::Read as _;
-    let mut bytes = Vec::new();
-    regular_file::open(path)?.take(MAX_PROFILE).read_to_end(&mut bytes)?;
-    Ok(bytes)
+    regular_file::read_all(regular_file::open(path)?)
 }
 
 fn plan(console: &Console, args: &ValidateArgs, cases: &[Case]) -> Result<ValidationPlan, Failure> {

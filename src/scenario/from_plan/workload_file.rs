@@ -6,7 +6,7 @@ use crate::scenario::from_plan::document::PlanScenario;
 use crate::scenario::from_plan::settings::PlanSettings;
 use crate::scenario::library::Files;
 use crate::scenario::node::{Node, NodeKind};
-use crate::scenario::read::read;
+use crate::scenario::read::read_generated;
 
 /// The plan that a scenario names, and the scenario that it would be by itself.
 pub(in crate::scenario) struct NamedPlan {
@@ -26,11 +26,11 @@ impl NamedPlan {
         };
         let name = name.trim_end_matches('/');
         let plan = match files(name) {
-            Ok(bytes) if !plan::is_paper_file(name, &bytes) => Plan::parse(name, &bytes, options)?,
+            Ok(bytes) if !plan::is_paper_file(name, &bytes) => Plan::open(name, &**files, options)?,
             Err(_) if files(&format!("{name}/")).is_ok() => Plan::open(name, &**files, options)?,
             _ => return Ok(None),
         };
-        let mut alone = read(name, PlanScenario::new(&plan, &PlanSettings::default()).yaml.as_bytes())?;
+        let mut alone = read_generated(name, &PlanScenario::new(&plan, &PlanSettings::default()).yaml)?;
         alone.set_position(node.line, node.column);
         Ok(Some(NamedPlan { plan, alone }))
     }

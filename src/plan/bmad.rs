@@ -1,0 +1,52 @@
+//! BMAD: `sprint-status.yaml` lists epics, their stories and their retrospectives, each with a status.
+
+use crate::plan::draft::{Draft, EntryState};
+use crate::plan::fields;
+use crate::plan::format::Reading;
+use crate::plan::input::PlanInput;
+use crate::plan::tree::{Tree, TreeField};
+
+fn items<'a>(input: &'a PlanInput<'_>) -> Option<&'a Tree> {
+    input.root()?.get("developmentstatus")
+}
+
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    items(input).is_some()
+}
+
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    let items = items(input).map_or(&[][..], Tree::fields);
+    let mut epics: Vec<(Option<&TreeField>, Vec<usize>)> = vec![(None, Vec::new())];
+    for item in items.iter().filter(|item| !item.name.ends_with("retrospective")) {
+        if is_epic(&item.name) {
+            epics.push((Some(item), Vec::new()));
+            continue;
+        }
+        let mut record = vec![item.renamed("id", &item.name), item.renamed("status", item.value.text())];
+        record.extend_from_slice(item.value.fields());
+        let entry = fields::entry(draft, input.path, &Tree::Map(record));
+        epics.last_mut().into_iter().for_each(|(_, stories)| stories.push(draft.entries.len()));
+        draft.entries.push(entry);
+    }
+    for epic in epics.iter().filter(|(_, stories)| stories.is_empty()).filter_map(|(epic, _)| *epic) {
+        let status = [epic.value.text(), epic.value.text_of(&["status"])].concat();
+        if fields::state(draft, input.path, epic.line, &status) == EntryState::Open {
+            draft.warn(input.path, epic.line, format!("\"{}\" has no stories yet and is left out", epic.name));
+        }
+    }
+    let stories = epics.into_iter().map(|(_, stories)| stories);
+    let stages = if draft.options.reading == Reading::Sections {
+        stories.collect()
+    } else {
+        stories.flatten().map(|story| vec![story]).collect()
+    };
+    draft.chain(Vec::new(), stages);
+    draft.rule = Some("stories run in file order");
+    draft.alternative = Some(Reading::Sections);
+}
+
+/// Tells `epic-2` and `epic-2-billing` from the story `epic-2-1-billing`.
+fn is_epic(key: &str) -> bool {
+    let mut parts = key.split('-');
+    parts.next() == Some("epic") && !parts.nth(1).is_some_and(|part| part == "story" || part.parse::<u32>().is_ok())
+}

@@ -1,0 +1,63 @@
+//! CCPM: the folder of an epic, with one numbered Markdown file per task.
+
+use std::collections::BTreeMap;
+
+use crate::plan::draft::{Draft, PlanSource};
+use crate::plan::fields;
+use crate::plan::format::Reading;
+use crate::plan::input::PlanInput;
+use crate::plan::tree::{self, Tree};
+
+/// Returns the number of a task file. `001-analysis.md` is a note on task 001.
+fn number(file: &PlanSource) -> Option<&str> {
+    let stem = file.name().strip_suffix(".md").filter(|stem| !stem.ends_with("-analysis"))?;
+    stem.split('-').next().filter(|number| number.parse::<u64>().is_ok())
+}
+
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    let is_task = |front: Tree| front.get("dependson").or(front.get("parallel")).is_some();
+    let has_epic = input.files().iter().any(|file| file.name() == "epic.md");
+    let mut numbered = input.files().iter().filter(|file| number(file).is_some());
+    numbered.any(|file| has_epic || tree::front_matter(&file.text).is_some_and(is_task))
+}
+
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    let mut fronts = Vec::new();
+    for file in input.files() {
+        let Some(id) = number(file) else { continue };
+        let front = tree::front_matter(&file.text).unwrap_or_else(|| {
+            draft.warn(&file.path, 1, "no front matter; counted as an open task without dependencies".to_owned());
+            Tree::Map(Vec::new())
+        });
+        let mut entry = fields::entry(draft, &file.path, &front);
+        id.clone_into(&mut entry.id);
+        draft.entries.push(entry);
+        fronts.push(front);
+    }
+    share_files(draft, &fronts);
+    // The tool picks the next task by `depends_on` alone, so `parallel` matters only where that says nothing.
+    let is_parallel = |index: usize| fronts[index].text_of(&["parallel"]) != "false";
+    let indices: Vec<usize> = (0..fronts.len()).collect();
+    if !draft.states_dependencies() && !indices.iter().copied().all(is_parallel) {
+        let stages = indices.chunk_by(|&a, &b| is_parallel(a) && is_parallel(b));
+        draft.chain(Vec::new(), stages.map(<[usize]>::to_vec).collect());
+        draft.rule = Some("tasks run by number, but those marked parallel may overlap");
+        draft.alternative = Some(Reading::Independent);
+    }
+}
+
+/// `conflicts_with` names tasks that change the same files, without naming the files. Gives each such pair one.
+fn share_files(draft: &mut Draft, fronts: &[Tree]) {
+    let value = |id: &str| id.trim_start_matches('#').parse::<u64>().ok();
+    let positions: BTreeMap<Option<u64>, usize> =
+        draft.entries.iter().enumerate().map(|(index, entry)| (value(&entry.id), index)).collect();
+    for (own, front) in fronts.iter().enumerate() {
+        for other in front.list_of("conflictswith").iter().filter_map(|id| positions.get(&value(id.text()))) {
+            let pair = [own.min(*other), own.max(*other)];
+            let file = format!("files-of-{}-and-{}", draft.entries[pair[0]].id, draft.entries[pair[1]].id);
+            for index in pair {
+                draft.entries[index].files.push(file.clone());
+            }
+        }
+    }
+}

@@ -1,0 +1,217 @@
+//! A file or folder, decoded and parsed once for whichever reader recognises it.
+
+use crate::plan::draft::{PlanSource, problem};
+use crate::plan::limits::{self, MAX_LINES, MAX_RECORDS, MAX_VALUES};
+use crate::plan::listing::{ReadFile, list};
+use crate::plan::markdown::Outline;
+use crate::plan::tree::{self, JsonError, Tree};
+use crate::problem::{Problem, Problems};
+use crate::table::encoding::unmarked;
+use crate::table::{self, ImportContext, SourceFile};
+
+/// Keys under which a JSON object may hold its tasks.
+const LISTS: &[&str] = &["tasks", "issues", "items", "stories", "todos", "steps", "features", "nodes", "plan", "data"];
+/// Subfolders in which GSD and Backlog.md keep task files.
+const TASK_FOLDERS: &[&str] = &["phases/", "plans/", "tasks/", "completed/"];
+
+pub(super) enum PlanContent {
+    Markdown(PlanSource),
+    /// JSON or YAML. JSON Lines are several documents.
+    Documents(Vec<Tree>),
+    /// The header and the rows of a CSV file or spreadsheet.
+    Sheet(Vec<String>, Vec<Tree>),
+    /// The Markdown and JSON files of a folder.
+    Folder(Vec<PlanSource>),
+}
+
+pub(super) struct PlanInput<'a> {
+    pub(super) path: &'a str,
+    pub(super) content: PlanContent,
+    pub(super) warnings: Vec<Problem>,
+    /// Reads a file by its path from the plan's folder.
+    beside: ReadFile<'a>,
+}
+
+impl<'a> PlanInput<'a> {
+    pub(super) fn of_file(path: &'a str, bytes: &[u8], beside: ReadFile<'a>) -> Result<PlanInput<'a>, Problems> {
+        limits::check_bytes(path, bytes.len())?;
+        let mut warnings = Vec::new();
+        let content = parse(decode(path, bytes), bytes, &mut warnings)?;
+        let input = PlanInput { path, content, warnings, beside };
+        limits::check(path, input.records().len(), MAX_RECORDS, "rows")?;
+        Ok(input)
+    }
+
+    pub(super) fn of_folder(
+        path: &'a str,
+        folder: &str,
+        read: ReadFile<'_>,
+        beside: ReadFile<'a>,
+    ) -> Result<PlanInput<'a>, Problems> {
+        let (mut files, mut size) = (Vec::new(), 0);
+        for name in task_files(folder, read) {
+            let bytes = bytes_of(&name, read)?;
+            size += bytes.len();
+            limits::check_bytes(path, size)?;
+            files.push(decode(&name, &bytes));
+        }
+        Ok(PlanInput { path, content: PlanContent::Folder(files), warnings: Vec::new(), beside })
+    }
+
+    pub(super) fn markdown(&self) -> Option<&PlanSource> {
+        if let PlanContent::Markdown(file) = &self.content { Some(file) } else { None }
+    }
+
+    /// Returns the files of a folder; none if the input is one file.
+    pub(super) fn files(&self) -> &[PlanSource] {
+        if let PlanContent::Folder(files) = &self.content { files } else { &[] }
+    }
+
+    /// Returns the document of a JSON or YAML file that has only one.
+    pub(super) fn root(&self) -> Option<&Tree> {
+        match &self.content {
+            PlanContent::Documents(documents) if documents.len() == 1 => documents.first(),
+            _ => None,
+        }
+    }
+
+    /// Returns the rows of a table, or the items of a list of tasks.
+    pub(super) fn records(&self) -> &[Tree] {
+        match &self.content {
+            PlanContent::Sheet(_, rows) => rows,
+            PlanContent::Documents(documents) => records_of(documents),
+            PlanContent::Markdown(_) | PlanContent::Folder(_) => &[],
+        }
+    }
+
+    /// Returns true if the first record has all these keys.
+    pub(super) fn has_keys(&self, keys: &[&str]) -> bool {
+        self.records().first().is_some_and(|record| keys.iter().all(|key| record.get(key).is_some()))
+    }
+
+    /// Returns true if the path ends with these folder and file names.
+    pub(super) fn is_at(&self, end: &str) -> bool {
+        format!("/{}", self.path.replace('\\', "/").trim_end_matches('/')).ends_with(&format!("/{end}"))
+    }
+
+    /// Reads a JSON or YAML file of the plan's tool, by its path from the plan's folder.
+    pub(super) fn settings(&self, path: &str) -> Option<Tree> {
+        let text = decode(path, &(self.beside)(path).ok()?).text;
+        if extension(path) == "json" { tree::json(&text).ok()?.pop() } else { Some(tree::lenient_yaml(&text)) }
+    }
+}
+
+pub(super) fn records_of(documents: &[Tree]) -> &[Tree] {
+    match documents {
+        [Tree::List(records)] => records,
+        [root] => {
+            let list = LISTS.iter().map(|key| root.list_of(key)).find(|list| !list.is_empty());
+            list.unwrap_or(if root.get("id").is_some() { documents } else { &[] })
+        }
+        records => records,
+    }
+}
+
+fn parse(file: PlanSource, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<PlanContent, Problems> {
+    let extension = extension(&file.path);
+    let bytes = if bytes.starts_with(b"```") { file.text.as_bytes() } else { bytes };
+    let is_markdown = matches!(extension.as_str(), "md" | "markdown");
+    if file.text.trim().is_empty() {
+        let expected = if file.path.contains(".beads") { "the output of `bd export`" } else { "" };
+        return Err(Problems::one(problem(&file.path, 0, "the file is empty".to_owned(), expected)));
+    }
+    if matches!(extension.as_str(), "csv" | "tsv" | "xlsx") {
+        return sheet(&file.path, bytes, warnings);
+    }
+    if let Some(root) = yaml_plan(&file) {
+        return Ok(PlanContent::Documents(vec![root]));
+    }
+    if extension.contains("json") || is_json(&file) && (!is_markdown || tree::json(&file.text).is_ok()) {
+        return json(&file).map(PlanContent::Documents);
+    }
+    limits::check(&file.path, file.text.lines().count(), MAX_LINES, "lines")?;
+    if is_markdown || looks_like_markdown(&file) {
+        Ok(PlanContent::Markdown(file))
+    } else {
+        sheet(&file.path, bytes, warnings)
+    }
+}
+
+/// Recognises a Markdown plan that has no file extension, as on stdin.
+fn looks_like_markdown(file: &PlanSource) -> bool {
+    let outline = Outline::new(&file.text);
+    !outline.checkboxes.is_empty() || !outline.tables.is_empty() || tree::front_matter(&file.text).is_some()
+}
+
+fn sheet(path: &str, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<PlanContent, Problems> {
+    let mut context = ImportContext::default();
+    let table = table::text_rows(&SourceFile { path: path.to_owned(), bytes: bytes.to_vec() }, &mut context);
+    context.problems.set_code("plan-file");
+    let (header, rows) = context.problems.or(table.unwrap_or_default())?;
+    limits::check(path, rows.len(), MAX_RECORDS, "rows")?;
+    warnings.extend(context.notes.into_iter().map(|note| problem(path, 0, note, "")));
+    let rows = rows.into_iter().map(|(line, cells)| Tree::row(&header, line, cells)).collect();
+    Ok(PlanContent::Sheet(header, rows))
+}
+
+pub(super) fn json(file: &PlanSource) -> Result<Vec<Tree>, Problems> {
+    tree::json(&file.text).map_err(|error| match error {
+        JsonError::Syntax(line, message) => Problems::one(problem(&file.path, line, message, "")),
+        JsonError::TooLarge => limits::too_large(&file.path, &format!("{MAX_VALUES} values")),
+    })
+}
+
+/// Parses a YAML file that holds only a list of tasks, or BMAD's stories. With other keys it is more likely a scenario
+/// with a mistake.
+pub(super) fn yaml_plan(file: &PlanSource) -> Option<Tree> {
+    let extension = extension(&file.path);
+    let is_markdown = matches!(extension.as_str(), "md" | "markdown");
+    if !is_markdown && file.text.lines().any(|line| line.starts_with("development_status:")) {
+        return Some(tree::lenient_yaml(&file.text));
+    }
+    let root = matches!(extension.as_str(), "yaml" | "yml").then(|| tree::yaml(&file.text, 1))??;
+    let tasks = if root.fields().len() == 1 { root.list_of("tasks") } else { root.items() };
+    tasks.iter().any(|task| task.get("id").is_some()).then_some(root)
+}
+
+fn task_files(folder: &str, read: ReadFile<'_>) -> Vec<String> {
+    let mut paths = Vec::new();
+    for name in list(folder, read).unwrap_or_default().iter().filter(|name| !name.starts_with('.')) {
+        let path = format!("{folder}{name}");
+        let is_phase = folder.ends_with("phases/") && name.ends_with('/');
+        if is_phase || TASK_FOLDERS.contains(&name.as_str()) {
+            paths.extend(task_files(&path, read));
+        } else if matches!(extension(name).as_str(), "md" | "json") {
+            paths.push(path);
+        }
+    }
+    paths
+}
+
+pub(super) fn bytes_of(path: &str, read: ReadFile<'_>) -> Result<Vec<u8>, Problems> {
+    let missing = |why| Problem { code: "missing-file", ..problem(path, 0, format!("can't be read: {why}"), "") };
+    read(path).map_err(|why| Problems::one(missing(why)))
+}
+
+pub(super) fn decode(path: &str, bytes: &[u8]) -> PlanSource {
+    let mut text = String::from_utf8_lossy(&unmarked(bytes)).into_owned();
+    if text.contains('\r') {
+        text = text.replace("\r\n", "\n").replace('\r', "\n");
+    }
+    PlanSource { path: path.to_owned(), text: unfenced(&text).map(str::to_owned).unwrap_or(text) }
+}
+
+/// Removes a code fence around the whole file, which models sometimes write. Line numbers stay.
+fn unfenced(text: &str) -> Option<&str> {
+    let inner = text.strip_prefix("```")?.trim_end().strip_suffix("```")?.trim_matches('`');
+    let (language, content) = inner.split_at(inner.find('\n')?);
+    (matches!(language, "markdown" | "md") || !content.contains("\n```")).then_some(content)
+}
+
+pub(super) fn extension(path: &str) -> String {
+    path.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
+}
+
+pub(super) fn is_json(file: &PlanSource) -> bool {
+    file.text.trim_start().starts_with(['{', '['])
+}

@@ -1,0 +1,154 @@
+//! Dependencies that an issue states in its text: `Blocked by #12`, or a list under the heading `Depends on`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::plan::draft::{Link, PlanEntry};
+use crate::plan::tree::key_of;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum IssueRelation {
+    WaitsFor,
+    Blocks,
+    PartOf,
+    /// The issue is a container, and lists the other in a checklist.
+    Contains,
+}
+
+/// A phrase that announces references.
+#[derive(Clone, Copy)]
+struct RelationPhrase {
+    relation: IssueRelation,
+    /// True if other words may stand between the phrase and a reference: "depends on the table from #1".
+    reaches_far: bool,
+}
+
+/// Words that may stand in a list of references.
+const FILLERS: &[&str] = &["", "and", "on", "by", "for", "issue", "issues", "task", "tasks", "ticket", "x"];
+/// Words after which references mean something else.
+const STOPS: &[&str] =
+    &["none", "nothing", "see", "related", "relates", "but", "closes", "fixes", "like", "unlike", "unblocks", "pr"];
+
+/// Adds the links that each body states to its entry.
+pub(super) fn add_links(entries: &mut [PlanEntry], bodies: &[&str], ids: &BTreeSet<String>) {
+    let mut parents = BTreeMap::new();
+    for (entry, body) in entries.iter_mut().zip(bodies) {
+        for (relation, id) in relations(body, &entry.id, ids) {
+            let link = Link { id, line: entry.line };
+            match relation {
+                IssueRelation::WaitsFor => entry.depends_on.push(link),
+                IssueRelation::Blocks => entry.blocks.push(link),
+                IssueRelation::PartOf => entry.parent = entry.parent.take().or(Some(link.id)),
+                IssueRelation::Contains => parents.extend([(link.id, entry.id.clone())]),
+            }
+        }
+    }
+    for entry in entries.iter_mut().filter(|entry| entry.parent.is_none()) {
+        entry.parent = parents.remove(&entry.id);
+    }
+}
+
+fn relations(body: &str, own: &str, ids: &BTreeSet<String>) -> Vec<(IssueRelation, String)> {
+    let (mut found, mut section, mut is_code) = (Vec::new(), None, false);
+    for line in body.lines().map(str::trim).filter(|line| !line.is_empty()) {
+        is_code ^= line.starts_with("```");
+        if is_code {
+            continue;
+        }
+        let words: Vec<&str> = line.split(|c: char| c.is_whitespace() || ",()".contains(c)).collect();
+        let is_item = line.starts_with(['-', '*', '+']) && words[0].len() == 1
+            || line.starts_with(|c: char| c.is_ascii_digit())
+            || reference(words[0], "", own, ids).is_some();
+        let is_checkbox = ["[ ]", "[x]", "[X]"].iter().any(|mark| line.get(2..5) == Some(*mark));
+        section = section.filter(|_| is_item);
+        let contains = RelationPhrase { relation: IssueRelation::Contains, reaches_far: false };
+        let start = section.or(is_checkbox.then_some(contains));
+        let before = found.len();
+        let open = scan(&words, start, own, ids, &mut found);
+        // A phrase alone on its line is the label of the list below it.
+        let is_label = words.iter().filter(|word| !key_of(word).is_empty()).count() <= 2 || line.ends_with(':');
+        if found.len() == before && is_label && open.is_some_and(|phrase| phrase.relation != IssueRelation::Contains) {
+            section = open;
+        }
+    }
+    found.retain(|(_, id)| id != own);
+    found
+}
+
+/// Reads the references of one line. Returns the phrase that is in force at its end.
+fn scan(
+    words: &[&str],
+    mut open: Option<RelationPhrase>,
+    own: &str,
+    ids: &BTreeSet<String>,
+    found: &mut Vec<(IssueRelation, String)>,
+) -> Option<RelationPhrase> {
+    let keys: Vec<String> = words.iter().map(|word| key_of(word).replace('#', "")).collect();
+    let (mut starts_sentence, mut previous) = (true, "");
+    for (index, (word, key)) in words.iter().zip(&keys).enumerate() {
+        let next = keys.get(index + 1).map_or("", String::as_str);
+        if let Some(phrase) = phrase(key, next, starts_sentence) {
+            let is_denied = matches!(previous, "not" | "no" | "longer" | "never" | "doesnt" | "isnt");
+            open = (!is_denied).then_some(phrase);
+        } else if let Some(phrase) = open {
+            if let Some(id) = reference(word, previous, own, ids) {
+                found.push((phrase.relation, id));
+                // What follows the first reference is usually its description.
+                open = Some(RelationPhrase { reaches_far: phrase.reaches_far && !is_plain_word(word), ..phrase });
+            } else if STOPS.contains(&key.as_str()) || !phrase.reaches_far && !is_filler(key, previous) {
+                open = None;
+            }
+        }
+        let ends_sentence = word.ends_with(['.', ';', '|']) && (index > 0 || !key.starts_with(char::is_numeric));
+        open = open.filter(|_| !ends_sentence);
+        starts_sentence = ends_sentence || starts_sentence && key.is_empty();
+        if !key.is_empty() {
+            previous = key;
+        }
+    }
+    open
+}
+
+fn is_filler(key: &str, previous: &str) -> bool {
+    FILLERS.contains(&key) || (previous, key) == ("part", "of")
+}
+
+fn is_plain_word(word: &str) -> bool {
+    !word.contains(|c: char| c.is_ascii_digit())
+}
+
+fn phrase(word: &str, next: &str, starts_sentence: bool) -> Option<RelationPhrase> {
+    let (relation, reaches_far) = match (word, next) {
+        ("blocked", "by" | "on") | ("depends" | "depend" | "dependent", "on") | ("dependson" | "blockedby", _) => {
+            (IssueRelation::WaitsFor, true)
+        }
+        ("depends" | "dependencies" | "dependency" | "prerequisite" | "prerequisites" | "blockers", _)
+            if starts_sentence =>
+        {
+            (IssueRelation::WaitsFor, true)
+        }
+        ("requires" | "needs" | "after", _) | ("waits" | "waiting", "for" | "on") => (IssueRelation::WaitsFor, false),
+        ("blocks" | "blocking", _) => (IssueRelation::Blocks, false),
+        ("parent" | "epic", _) | ("part", "of") if starts_sentence => (IssueRelation::PartOf, false),
+        _ => return None,
+    };
+    Some(RelationPhrase { relation, reaches_far })
+}
+
+/// Returns the id that a word refers to: `#12`, the address of an issue, a key such as `ENG-12`, or an id of the plan.
+fn reference(word: &str, previous: &str, own: &str, ids: &BTreeSet<String>) -> Option<String> {
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let name = word.trim_matches(|c: char| !c.is_alphanumeric() && c != '#');
+    if let Some(number) = name.strip_prefix('#').or(name.rsplit_once("/issues/").map(|(_, number)| number)) {
+        return is_number(number).then(|| number.to_owned());
+    }
+    let is_foreign = name.split_once('#').is_some_and(|(repository, n)| repository.contains('/') && is_number(n));
+    let project = |id| str::rsplit_once(id, '-').filter(|(_, number)| is_number(number)).map(|(project, _)| project);
+    let is_key = project(name).is_some() && project(name) == project(own);
+    // A bare number or word is a reference only where nothing else can be meant.
+    let is_unambiguous = match (is_number(name), is_plain_word(name)) {
+        (true, _) => matches!(previous, "issue" | "issues" | "task" | "tasks"),
+        (_, true) => word.starts_with('`'),
+        _ => true,
+    };
+    (is_foreign || is_key || is_unambiguous && ids.contains(name)).then(|| name.to_owned())
+}

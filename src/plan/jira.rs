@@ -1,0 +1,92 @@
+//! Jira's CSV export, the CSV that it imports, and the JSON of its search API.
+
+use std::collections::BTreeMap;
+
+use crate::plan::draft::Draft;
+use crate::plan::input::PlanInput;
+use crate::plan::tree::{Tree, TreeField, key_of};
+use crate::plan::{fields, task_table};
+
+/// Columns that identify an issue, the best first. A file for import may have only a summary.
+const IDS: &[&str] = &["issuekey", "workitemkey", "key", "id", "issueid", "workitemid", "summary"];
+/// Other names by which issues refer to an issue.
+const ALIASES: &[&str] = &["issueid", "workitemid", "epicname", "customfieldepicname"];
+const PARENTS: &[&str] = &["parentkey", "parent", "parentid", "epiclink", "customfieldepiclink"];
+/// Parts of the names of link types that do not order work.
+const REMARKS: &[&str] = &["relat", "clone", "duplicat"];
+
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    let is_sheet = input.root().is_none() && !input.has_keys(&["title"]);
+    input.has_keys(&["issuekey"])
+        || input.has_keys(&["key", "fields"])
+        || is_sheet && ["issuetype", "worktype"].iter().any(|key| input.has_keys(&["summary", key]))
+}
+
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    let from_api: Vec<Tree> = input.records().iter().filter_map(as_row).collect();
+    let rows = if from_api.is_empty() { input.records() } else { &from_api };
+    let mut ids = BTreeMap::new();
+    for row in rows {
+        let aliases = ALIASES.iter().map(|key| row.text_of(&[key])).filter(|alias| !alias.is_empty());
+        ids.extend(aliases.map(|alias| (alias, row.text_of(IDS))));
+    }
+    let records: Vec<Tree> = rows.iter().map(|row| common_record(draft, input.path, row, &ids)).collect();
+    task_table::read(draft, input.path, &records);
+}
+
+fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &BTreeMap<&str, &str>) -> Tree {
+    let id_of = |name: &str| ids.get(name).map_or(name, |id| id).to_owned();
+    let own = |name: &str, text: String| TreeField::new(name, row.line(), Tree::Text(text));
+    let mut common = vec![own("id", row.text_of(IDS).to_owned()), own("parent", id_of(row.text_of(PARENTS)))];
+    // Each project names its own statuses, but their categories and the resolution mean the same everywhere.
+    let category = row.text_of(&["statuscategory"]);
+    let is_resolved = !matches!(key_of(row.text_of(&["resolution"])).as_str(), "" | "unresolved");
+    if fields::is_finished(category) || category.is_empty() && is_resolved {
+        common.push(own("status", "done".to_owned()));
+    } else if category.is_empty() {
+        common.push(own("status", row.text_of(&["status"]).to_owned()));
+    }
+    for field in row.fields().iter().filter(|field| !field.value.is_empty()) {
+        let (key, text) = (field.key.as_str(), field.value.text());
+        let link = ["inward", "outward"].iter().find_map(|side| key.strip_prefix(side));
+        match (key, link) {
+            (_, Some(link)) if link.ends_with("linkblocks") => {
+                common.push(own(if key.starts_with("inward") { "blocked by" } else { "blocks" }, id_of(text)));
+            }
+            (_, Some(link)) if REMARKS.iter().any(|remark| link.contains(remark)) => {}
+            (_, Some(_)) => {
+                draft.warn_once(file, field.line, format!("\"{}\" is not used; only Blocks orders work", field.name));
+            }
+            ("originalestimate", _) if text.parse::<u64>().is_ok() => common.push(own(&field.name, format!("{text}s"))),
+            _ if key == "status" || PARENTS.contains(&key) => {}
+            _ => common.push(field.clone()),
+        }
+    }
+    Tree::Map(common)
+}
+
+/// Turns an issue of the API into a row of the CSV export.
+fn as_row(issue: &Tree) -> Option<Tree> {
+    let fields = issue.get("fields")?;
+    let at = |path: &[&str]| path.iter().try_fold(fields, |tree, key| tree.get(key)).map_or("", Tree::text);
+    let cell = |name: &str, text: &str| TreeField::new(name, issue.line(), Tree::Text(text.to_owned()));
+    let mut row = vec![
+        cell("Issue key", issue.text_of(&["key"])),
+        cell("Summary", at(&["summary"])),
+        cell("Description", at(&["description"])),
+        cell("Issue Type", at(&["issuetype", "name"])),
+        cell("Status", at(&["status", "name"])),
+        cell("Status Category", at(&["status", "statuscategory", "key"])),
+        cell("Parent key", at(&["parent", "key"])),
+        cell("Original estimate", at(&["timeoriginalestimate"])),
+    ];
+    for link in fields.list_of("issuelinks") {
+        let kind = link.get("type").map_or("", |kind| kind.text_of(&["name"]));
+        for (side, key) in [("Inward", "inwardissue"), ("Outward", "outwardissue")] {
+            row.extend(
+                link.get(key).map(|other| cell(&format!("{side} issue link ({kind})"), other.text_of(&["key"]))),
+            );
+        }
+    }
+    Some(Tree::Map(row))
+}

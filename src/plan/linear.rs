@@ -1,0 +1,34 @@
+//! Linear's CSV export.
+
+use crate::plan::draft::Draft;
+use crate::plan::input::PlanInput;
+use crate::plan::tree::Tree;
+use crate::plan::{fields, task_table};
+
+/// Columns with the date on which an issue ended. They tell more than a status, whose names each team chooses.
+const ENDS: &[&str] = &["completed", "canceled"];
+
+pub(super) fn matches(input: &PlanInput<'_>) -> bool {
+    ["cyclenumber", "parentissue", "canceled"].iter().any(|key| input.has_keys(&["id", "title", key]))
+}
+
+pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    let records: Vec<Tree> = input.records().iter().map(common_record).collect();
+    task_table::read(draft, input.path, &records);
+}
+
+fn common_record(issue: &Tree) -> Tree {
+    let has_dates = ENDS.iter().all(|key| issue.get(key).is_some());
+    issue.edited(|field| match field.key.as_str() {
+        "status" if !issue.text_of(ENDS).is_empty() => Some(field.renamed("status", "done")),
+        "status" if has_dates => fields::is_finished(field.value.text()).then(|| field.clone()),
+        "completed" | "canceled" => None,
+        // The export puts an apostrophe before text that a spreadsheet would take for a formula.
+        "title" | "description" => {
+            let text = field.value.text();
+            let formula = text.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@', '>']));
+            Some(field.renamed(&field.name, formula.unwrap_or(text)))
+        }
+        _ => Some(field.clone()),
+    })
+}
