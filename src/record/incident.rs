@@ -75,6 +75,8 @@ pub enum IncidentKind {
     /// Tasks are not taken up, as the limit on their number is reached.
     TasksRefused,
     /// An agent adapts its work to changes of others.
+    ///
+    /// For coding agents, the number of the incident counts the merge conflicts.
     Repaired,
     /// A step waits for a lock in a circle of steps.
     Deadlocked,
@@ -246,7 +248,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
         kind: IncidentKind::Repaired,
         name: "repairs",
         story: "repairs {task}: others have changed what it was based on",
-        about: "attempts that were adapted to changes of others instead of being made again: repairs under advisory, rebases under worktree",
+        about: "attempts that were adapted to changes of others instead of being made again: repairs under advisory, rebases under worktree, merges of coding agents that conflict",
     },
     IncidentRow {
         kind: IncidentKind::Deadlocked,

@@ -108,7 +108,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "conflicts",
         unit: "",
-        about: "attempts in conflict with the work of others: rejected, overwritten, or not noticed",
+        about: "attempts in conflict with the work of others: rejected, overwritten, or not noticed; also the merge conflicts of coding agents",
         of: |m| f64::from(m.conflicts),
     },
     Metric {

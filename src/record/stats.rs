@@ -246,6 +246,10 @@ impl Observer for Stats {
         self.metrics.incidents.add(incident.kind);
         match incident.kind {
             IncidentKind::UpdateUnseen => self.unseen_ms += u64::from(incident.number),
+            IncidentKind::Repaired => {
+                self.metrics.conflicts = self.metrics.conflicts.saturating_add(incident.number);
+                self.metrics.conflicts_noticed = self.metrics.conflicts_noticed.saturating_add(incident.number);
+            }
             IncidentKind::ReplicasAgree => self.metrics.convergence_s = f64::from(incident.number) / 1e3,
             _ => {}
         }

@@ -12,6 +12,8 @@ use crate::simulation::Scenario;
 use crate::team::tool_loop::{Effort, Efforts, LoopSettings, Setup, Teamwork, ToolLoop};
 use crate::team::{Consistency, Profile};
 
+const MERGE_TIME: &str = "resources.merging.service";
+
 /// The settings that all points of a sweep share.
 #[derive(Clone)]
 pub(super) struct CodingTeam {
@@ -19,16 +21,20 @@ pub(super) struct CodingTeam {
     teamwork: Teamwork,
     has_call_limit: bool,
     has_consistency: bool,
+    /// The time of a merge comes from the architecture, not from the user.
+    is_merge_time_assumed: bool,
 }
 
 impl CodingTeam {
-    pub(super) fn new(root: &Node) -> CodingTeam {
+    /// `root` includes the settings that the architecture brings, and `given` does not.
+    pub(super) fn new(root: &Node, given: &Node) -> CodingTeam {
         let has_call_limit = root.get("limits.calls").is_some();
         CodingTeam {
             setup: tool_loop::setup(root),
             teamwork: tool_loop::teamwork(root),
             has_call_limit,
             has_consistency: root.key("consistency").is_some(),
+            is_merge_time_assumed: root.get(MERGE_TIME).is_some() && given.get(MERGE_TIME).is_none(),
         }
     }
 
@@ -62,7 +68,8 @@ impl CodingTeam {
             // Branches are merged, so no write is lost. Teamwork charges for the conflicts.
             scenario.consistency = Consistency::Crdt;
         }
-        if scenario.team.len() == 1 && self.setup.is_some() {
+        if scenario.team.len() == 1 && self.is_merge_time_assumed {
+            // One agent has no branches to merge, but it runs the same tests as a team.
             scenario.resources.retain(|resource| resource.name != "merging");
         }
         set_expected_times(scenario, &settings);

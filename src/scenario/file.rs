@@ -243,7 +243,7 @@ impl ScenarioFile {
         check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
         let listed = with_tasks_of(named.as_ref(), Document { file, root: &organised, files }, &registry)?;
         let source = Document { file, root: &listed, files };
-        match (resolve::parts(source, None, &registry), axes::axes(file, &root, &registry)) {
+        match (resolve::parts(source, &root, None, &registry), axes::axes(file, &root, &registry)) {
             (Ok(parts), Ok(axes)) => {
                 // The file itself is a point. Building it finds errors of combinations of values.
                 parts.scenario(source, None, None)?;
@@ -412,12 +412,13 @@ impl ScenarioFile {
                 return Err(Problems::one(Problem { code: "path", file, line, path, message, expected }));
             }
         }
-        let root = organisation::organised(&self.file, &root)?;
+        let given = root;
+        let root = organisation::organised(&self.file, &given)?;
         check::check_with(&self.file, &root, &SCENARIO, &self.registry).or(())?;
         let named = NamedPlan::find(&root, &self.files, self.plan_options)?;
         let root = with_tasks_of(named.as_ref(), self.source(&root), &self.registry)?;
         let keep = Keep { parts: &self.parts, graph: same_graph, team: !touches("team") };
-        let parts = resolve::parts(self.source(&root), Some(keep), &self.registry)?;
+        let parts = resolve::parts(self.source(&root), &given, Some(keep), &self.registry)?;
         let whole = if same_graph { &self.root } else { &*root };
         parts.scenario(self.source(whole), agents, architecture)
     }
@@ -435,7 +436,8 @@ fn with_tasks_of<'a>(
 ) -> Result<Cow<'a, Node>, Problems> {
     let Some(plan) = plan else { return Ok(Cow::Borrowed(source.root)) };
     let team_only = Document { root: &base_of_point(source.root, false), ..source };
-    let probe = resolve::parts(team_only, None, registry).and_then(|parts| parts.scenario(team_only, None, None));
+    let probe = resolve::parts(team_only, team_only.root, None, registry)
+        .and_then(|parts| parts.scenario(team_only, None, None));
     let listed = plan.listed_in(source.root, probe.is_ok_and(|scenario| scenario.extensions().tool_loops.is_some()));
     check::check_with(source.file, &listed, &SCENARIO, registry).or(Cow::Owned(listed))
 }

@@ -67,12 +67,17 @@ pub(super) struct Keep<'a> {
     pub(super) team: bool,
 }
 
-/// Resolves the parts of a document.
-pub(super) fn parts(source: Document<'_>, keep: Option<Keep<'_>>, registry: &Registry) -> Result<Parts, Problems> {
+/// Resolves the parts of a document. `given` is the document without the settings that its architecture brings.
+pub(super) fn parts(
+    source: Document<'_>,
+    given: &Node,
+    keep: Option<Keep<'_>>,
+    registry: &Registry,
+) -> Result<Parts, Problems> {
     let Document { file, root, files } = source;
     let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
     let mut resolver = Resolver { file, root, files, problems, of_a_lead, tool_loop: None };
-    let parts = resolver.parts(keep, registry);
+    let parts = resolver.parts(given, keep, registry);
     let problems = resolver.problems.sorted();
     match parts {
         Some(parts) => problems.or(parts),
@@ -81,7 +86,7 @@ pub(super) fn parts(source: Document<'_>, keep: Option<Keep<'_>>, registry: &Reg
 }
 
 impl Resolver<'_> {
-    fn parts(&mut self, keep: Option<Keep<'_>>, registry: &Registry) -> Option<Parts> {
+    fn parts(&mut self, given: &Node, keep: Option<Keep<'_>>, registry: &Registry) -> Option<Parts> {
         let root = self.root;
         let word = |key: &str| root.key(key).and_then(Node::text);
         let name = word("name").map_or_else(|| stem(&self.file).to_owned(), ToOwned::to_owned);
@@ -117,7 +122,7 @@ impl Resolver<'_> {
             },
             resources,
             mechanisms,
-            coding_team: CodingTeam::new(root),
+            coding_team: CodingTeam::new(root, given),
             extensions: Extensions {
                 tool_loops: None,
                 token_counting: provider::token_counting(root),

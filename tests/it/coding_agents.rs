@@ -109,13 +109,13 @@ fn each_setup_pays_its_own_overhead_on_separate_files() {
     assert_eq!(team("peers"), (2 + 50 + 2 * 10, 2 + 20));
     assert_eq!(team("worktrees"), (111 + 50 + 2 * 10, 2 + 20));
     assert_eq!(team("subagents"), (15 + 50 + 20, 1 + 20 + 1));
-    assert_eq!(team("teammates"), (20 + 15 + 8 + 50, 10 + 1 + 8 + 20));
+    assert_eq!(team("teammates"), (15 + 8 + 50, 1 + 8 + 20));
 }
 
 #[test]
 fn the_second_of_two_coupled_tasks_is_resolved_discussed_and_integrated() {
     let settings = "team.agents=2; architecture=peers";
-    assert_eq!(seconds_and_calls(COUPLED, settings), (52 + 10 + 10 + 8 + 25, 22 + 2 + 4 + 5));
+    assert_eq!(seconds_and_calls(COUPLED, settings), (52 + 2 * 10 + 10 + 8 + 25, 22 + 2 + 4 + 5));
     let budget = exact(COUPLED, settings).budget;
     assert_eq!([budget.work, budget.rework, budget.coordination].map(|time| time.as_us() / 1_000_000), [100, 10, 37]);
     let in_turn = "[{ id: a, writes: [x] }, { id: b, writes: [x], depends_on: [a] }]";

@@ -3,6 +3,7 @@
 #![expect(clippy::float_cmp, reason = "times are whole seconds")]
 
 mod causes;
+mod coding;
 mod limits;
 mod progress;
 mod random;

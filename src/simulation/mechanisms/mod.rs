@@ -33,6 +33,7 @@ use crate::simulation::sizing::{self, size_talk, size_work};
 use crate::simulation::world::{KernelEffect, World};
 use crate::team::{AgentId, Reports};
 use crate::workload::{ArtifactId, TaskId};
+use tool_loop::Fork;
 
 /// Declares the optional mechanisms. Each has `new(&Model, &Samplers) -> Option<Self>` and `reset(&mut Context)`.
 macro_rules! mechanisms {
@@ -148,7 +149,7 @@ impl Mechanisms {
             learned => chore = learned.controls(cx, agent).then_some(Chore::Recorded),
             coordination => chore = chore.or_else(|| coordination.begin_discussion(cx, agent).map(Chore::Discuss)),
             panels => chore = chore.or_else(|| panels.seat_for(cx.world, agent).map(Chore::Panel)),
-            loops => chore = chore.or_else(|| loops.has_duty(agent).then_some(Chore::Merge)),
+            loops => chore = chore.or_else(|| loops.has_duty(cx.world, agent).then_some(Chore::Merge)),
         );
         chore
     }
@@ -194,7 +195,17 @@ impl Mechanisms {
             learned => if let Some(call_us) = learned.size(cx, id) {
                 return faults::settle_latency(cx, id, call_us, 0.0);
             },
-            checkpoints => left = checkpoints.left(cx.world.attempts[id].task),
+            checkpoints => {
+                let task = cx.world.attempts[id].task;
+                // Work under a lock must start from the current contents.
+                if let Some(saved) = checkpoints.saved_versions(task)
+                    && self.locks.as_ref().is_some_and(|locks| locks.covers_work())
+                    && self.contents.as_ref().is_some_and(|contents| contents.has_changed(task, &saved.contents))
+                {
+                    checkpoints.discard(task);
+                }
+                left = checkpoints.left(task);
+            },
             loops => {
                 let (all, call) = (loops.size(cx, id, left), cx.world.attempts[id].bill.call);
                 return faults::settle_latency(cx, id, call.as_us() as f64, (all - call).as_us() as f64);
@@ -220,9 +231,24 @@ impl Mechanisms {
 
     #[inline(always)]
     pub(super) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
-        each!(self: checkpoints.plan(cx, id), hedging.on_start(cx, id), panels.on_start(cx, id));
         each!(self: contents.read(cx, id), history.on_start(id), locks.on_start(id), resources.on_start(id));
+        each!(self: checkpoints => self.plan_checkpoints(cx, id), hedging.on_start(cx, id), panels.on_start(cx, id));
         each!(self: provider.on_start(id), coordination.on_start(cx, id));
+    }
+
+    /// Notes the versions that the checkpoints of an attempt save. One that resumes goes back to the saved ones.
+    fn plan_checkpoints(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let Some((versions, resumes)) = self.checkpoints.as_mut().and_then(|it| it.plan(cx, id)) else { return };
+        if resumes {
+            each!(self: contents.resume(cx, id, &versions.contents), history.resume(id, versions.accepted));
+            each!(self: loops => loops.resume(id, Fork { merged: versions.accepted, at: versions.at }));
+        } else {
+            each!(self:
+                contents => contents.read_for_first(id).clone_into(&mut versions.contents),
+                history => versions.accepted = history.base(id),
+                loops => versions.accepted = loops.fork(id).merged,
+            );
+        }
     }
 
     /// Sends the call. Continues with the time of its reply, or of the first lock that it needs.
@@ -305,7 +331,7 @@ impl Mechanisms {
         self.on_done(cx, task, agent);
         each!(self: hedging.on_accept(cx, id, task), history.on_accept(cx, task), contents.write(cx, id, index, None));
         each!(self: reading.on_write(agent, || &cx.graph()[task].writes));
-        each!(self: loops.on_accept(agent, task), coordination.on_write(cx, agent, task, false));
+        each!(self: loops.on_accept(cx, id, task), coordination.on_write(cx, agent, task, false));
     }
 
     /// A task is done, through an attempt or by a protocol's decision.
@@ -360,7 +386,8 @@ impl Mechanisms {
     }
 
     pub(super) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
-        each!(self: locks.on_crash(cx, agent), reading.forget(cx, agent), cache.forget(agent), loops.on_crash(agent));
+        each!(self: locks.on_crash(cx, agent), reading.forget(cx, agent), cache.forget(agent));
+        each!(self: loops.on_crash(cx, agent));
         self.coordination.on_crash(cx, agent);
     }
 
@@ -375,7 +402,7 @@ impl Mechanisms {
             return Completion::Draining;
         }
         let is_complete = faults::audit(cx)
-            && self.loops.as_ref().is_none_or(|loops| loops.is_settled())
+            && self.loops.as_mut().is_none_or(|loops| loops.settle(cx))
             && self.coordination.is_converged()
             && self.panels.as_mut().is_none_or(|panels| panels.verify_all(cx));
         if is_complete { Completion::Complete } else { Completion::Open }

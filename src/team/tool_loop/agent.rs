@@ -128,6 +128,8 @@ impl ToolLoop {
     pub(crate) fn run_at(&self, calls: u32, pace: f64, context: &mut LoopContext) -> LoopUsage {
         let mut left = f64::from(calls);
         let mut usage = LoopUsage { calls, seconds: left * pace, output: left * self.output, ..LoopUsage::default() };
+        // The cache expires while a slow tool runs.
+        let hit = if pace - self.model_seconds() > self.cache_lifetime { 0.0 } else { 1.0 - self.cache_miss };
         while left > 0.0 {
             if context.is_fresh() {
                 *context = self.opened(self.context);
@@ -142,7 +144,6 @@ impl ToolLoop {
             let count = if self.growth * left <= room { left } else { (room / self.growth).floor() + 1.0 }.min(left);
             let last = context.tokens + self.growth * (count - 1.0);
             let input = count * context.tokens.midpoint(last);
-            let hit = 1.0 - self.cache_miss;
             usage.input += input;
             usage.cached += context.cached + (input - last) * hit;
             (context.tokens, context.cached) = (last + self.growth, last * hit);

@@ -35,7 +35,7 @@ pub(crate) struct Teamwork {
     pub(crate) all_integrate: bool,
     /// Sigma of a factor on all these calls, drawn for each run.
     pub(crate) spread: f64,
-    /// Seconds to start a session in a worktree, including its first calls.
+    /// Seconds to start an agent in a worktree, including its first calls.
     pub(crate) dispatch: f64,
     /// Seconds until a lead has handed out one task.
     pub(crate) spawn: f64,

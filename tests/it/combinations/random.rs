@@ -8,6 +8,8 @@ use brooks::scenario::library::no_files;
 use brooks::simulation::Simulator;
 use serde_json::{Value, json};
 
+mod coding;
+
 const LED: &str = "preassigned_lead lead_assigned lead_dynamic hybrid hierarchical contract_net planner_worker_judge";
 const FLAT: &str = "solo preassigned self_claim work_stealing debate pipeline single_writer dispatcher consensus \
                     independent peer_review merge_queue adaptive_graph";
@@ -104,14 +106,19 @@ impl Case {
         let team = json!({ "agents": 3 + rng.below(6), "profile": { "latency": { "task": "30s", "idle": "5s" } } });
         let scenario =
             json!({ "seed": number, "workload": { "tasks": tasks }, "team": team, "architecture": architecture });
-        let (mut case, is_led) = (Case { scenario, names: vec![name] }, LED.split(' ').any(|led| led == name));
-        for &(mechanism, weight, settings) in MECHANISMS {
+        let mut case = Case { scenario, names: vec![name] };
+        case.add(rng, MECHANISMS, density, LED.split(' ').any(|led| led == name));
+        case
+    }
+
+    /// Adds a random choice of mechanisms.
+    fn add(&mut self, rng: &mut Stream, mechanisms: &[(&'static str, f64, &str)], density: f64, is_led: bool) {
+        for &(mechanism, weight, settings) in mechanisms {
             if rng.uniform() < weight * density {
-                merge(&mut case.scenario, choose(rng, &settings.replace("IS_LED", &is_led.to_string())));
-                case.names.push(mechanism);
+                merge(&mut self.scenario, choose(rng, &settings.replace("IS_LED", &is_led.to_string())));
+                self.names.push(mechanism);
             }
         }
-        case
     }
 
     fn has_any(&self, names: &str) -> bool {
@@ -157,9 +164,18 @@ fn run(text: &str, samplers: &Samplers) -> Option<(Metrics, Log)> {
 
 /// Calls `check` on the run of each accepted case, and fails with everything that it finds.
 fn check_cases(count: u64, check: impl Fn(&Case, &(Metrics, Log), &Samplers) -> Option<String>) {
+    check_cases_of(Case::new, count, check);
+}
+
+/// Does the same for the cases that `generate` makes from a number and a density of mechanisms.
+fn check_cases_of(
+    generate: impl Fn(u64, f64) -> Case,
+    count: u64,
+    check: impl Fn(&Case, &(Metrics, Log), &Samplers) -> Option<String>,
+) {
     let count = std::env::var("BROOKS_CASES").map_or(count, |text| text.parse().expect("a number of cases"));
     let (samplers, mut accepted, mut findings) = (Samplers::default(), 0, Vec::new());
-    for case in (0..count).flat_map(|number| [0.3, 0.5].map(|density| Case::new(number, density))) {
+    for case in (0..count).flat_map(|number| [0.3, 0.5].map(|density| generate(number, density))) {
         if let Some(result) = run(&case.scenario.to_string(), &samplers) {
             accepted += 1;
             findings.extend(check(&case, &result, &samplers).map(|finding| format!("{finding}: {}", case.scenario)));
@@ -177,19 +193,22 @@ fn is_same(base: &Metrics, changed: &Metrics, factor: f64) -> bool {
         && (changed.makespan.as_secs() / base.makespan.as_secs() / factor - 1.0).abs() < 1e-4
 }
 
+/// Finds fault with a run that does not complete, or whose steps and waits do not add up to the time of its agents.
+fn incomplete(_: &Case, (metrics, log): &(Metrics, Log), _: &Samplers) -> Option<String> {
+    let booked = |entry: &Entry| match entry {
+        Entry::Step(step) => (step.spent.total() + step.service).as_us(),
+        Entry::Wait(wait) => (wait.end - wait.start).as_us(),
+        _ => 0,
+    };
+    let (booked, whole) =
+        (log.entries.iter().map(booked).sum::<u64>(), metrics.makespan.as_us() * u64::from(metrics.agents));
+    (metrics.ending != Ending::Completed || booked != whole)
+        .then(|| format!("{:?}, {booked} of {whole} us booked", metrics.ending))
+}
+
 #[test]
 fn every_run_completes_and_accounts_for_all_time() {
-    check_cases(400, |_, (metrics, log), _| {
-        let booked = |entry: &Entry| match entry {
-            Entry::Step(step) => (step.spent.total() + step.service).as_us(),
-            Entry::Wait(wait) => (wait.end - wait.start).as_us(),
-            _ => 0,
-        };
-        let (booked, whole) =
-            (log.entries.iter().map(booked).sum::<u64>(), metrics.makespan.as_us() * u64::from(metrics.agents));
-        (metrics.ending != Ending::Completed || booked != whole)
-            .then(|| format!("{:?}, {booked} of {whole} us booked", metrics.ending))
-    });
+    check_cases(400, incomplete);
 }
 
 #[test]

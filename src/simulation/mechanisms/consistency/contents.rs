@@ -102,6 +102,36 @@ impl Contents {
         }
     }
 
+    /// Returns what an attempt has read for its first task.
+    pub(crate) fn read_for_first(&self, id: AttemptId) -> &[u64] {
+        let ContentSnapshot { words, offsets, .. } = &self.snapshots[id];
+        &words[..offsets.get(1).copied().unwrap_or(words.len())]
+    }
+
+    /// Replaces what an attempt has read for its first task by what a checkpoint has `saved`.
+    pub(crate) fn resume(&mut self, cx: &Context<'_>, id: AttemptId, saved: &[u64]) {
+        let mut words = std::mem::take(&mut self.snapshots[id].words);
+        for (word, (_, then)) in words.iter_mut().zip(self.compare(cx.world.attempts[id].task, saved)) {
+            *word = then;
+        }
+        self.snapshots[id].words = words;
+    }
+
+    /// Returns true if an artifact of a task has changed since a checkpoint `saved` it.
+    pub(crate) fn has_changed(&self, task: TaskId, saved: &[u64]) -> bool {
+        self.compare(task, saved).any(|(now, then)| now != then)
+    }
+
+    /// Pairs the current words of a task's artifacts with the `saved` ones. Its own partial updates count as read.
+    fn compare<'a>(&'a self, task: TaskId, saved: &'a [u64]) -> impl Iterator<Item = (u64, u64)> + 'a {
+        let words = self.accesses[task.index()].iter().flat_map(move |access| {
+            let partial = access.bit.map(|bit| bit + self.writers[access.artifact.index()].len());
+            let own = move |nth| partial.filter(|bit| bit / 64 == nth).map_or(0, |bit| 1_u64 << (bit % 64));
+            self.words[access.words.clone()].iter().enumerate().map(move |(nth, &word)| (word, word & own(nth)))
+        });
+        words.zip(saved).map(|((now, own), &then)| (now, then | own))
+    }
+
     /// Returns true if an artifact of a planned task has changed since the attempt read it.
     pub(crate) fn is_stale(&self, world: &World, id: AttemptId, index: usize) -> bool {
         let (snapshot, planned) = (&self.snapshots[id], world.attempts[id].tasks[index]);

@@ -30,6 +30,8 @@ struct Branch {
     /// The length of the history that the attempt builds on.
     base: usize,
     rebases: u64,
+    /// Set while `base` is that of a checkpoint, and so older than what the agent's replica holds.
+    is_resumed: bool,
 }
 
 impl History {
@@ -54,12 +56,22 @@ impl History {
 
     #[inline(always)]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
-        *self.branches.entry(id) = Branch { base: self.accepted.len(), rebases: 0 };
+        *self.branches.entry(id) = Branch { base: self.accepted.len(), ..Branch::default() };
+    }
+
+    /// Returns the number of accepted tasks that an attempt builds on.
+    pub(crate) fn base(&self, id: AttemptId) -> usize {
+        self.branches[id].base
+    }
+
+    /// Puts an attempt on the base that a checkpoint has saved.
+    pub(crate) fn resume(&mut self, id: AttemptId, base: usize) {
+        self.branches[id] = Branch { base, rebases: 0, is_resumed: true };
     }
 
     /// Notes that an attempt has adapted to all accepted work.
     pub(crate) fn catch_up(&mut self, id: AttemptId) {
-        self.branches[id].base = self.accepted.len();
+        (self.branches[id].base, self.branches[id].is_resumed) = (self.accepted.len(), false);
     }
 
     #[inline(always)]
@@ -93,7 +105,7 @@ impl History {
                 (&cx.graph()[task], &cx.graph()[other], self.declares[task] && self.declares[other]);
             !are_declared || meet(&a.writes, &b.writes) || meet(&a.writes, &b.reads) || meet(&a.reads, &b.writes)
         };
-        let (base, has_seen) = seen.unzip();
+        let (base, has_seen) = seen.filter(|_| !self.branches[id].is_resumed).unzip();
         let since = &self.accepted[base.unwrap_or(self.branches[id].base)..];
         let is_unseen = |other| has_seen.as_ref().is_none_or(|has_seen| !has_seen(other));
         let unseen = since.iter().filter(|&&other| other != task && is_unseen(other) && is_related(other));
@@ -103,7 +115,7 @@ impl History {
     /// Returns true if the merge of a task conflicts with one since its branch began.
     pub(crate) fn merge_conflicts(&self, world: &World, id: AttemptId, planned: PlannedTask) -> bool {
         let Consistency::Worktree { conflict, .. } = self.policy else { return false };
-        let (graph, task, Branch { base, rebases }) = (&world.team.graph, planned.task, self.branches[id]);
+        let (graph, task, Branch { base, rebases, .. }) = (&world.team.graph, planned.task, self.branches[id]);
         let writes = &graph[task].writes;
         if !planned.intent.acts() || writes.iter().all(|&artifact| self.last_write[artifact] <= base) {
             return false;

@@ -101,6 +101,11 @@ impl Locks {
         is_admitted
     }
 
+    /// Returns true unless the locks are taken only for the final write.
+    pub(crate) fn covers_work(&self) -> bool {
+        !matches!(self.held, LockHeld::Write(_))
+    }
+
     pub(crate) fn line_len(&self) -> usize {
         self.line.len()
     }

@@ -314,7 +314,7 @@ impl Coordination {
         }
         let mut refused = None;
         loop {
-            let action = self.ask(cx, agent);
+            let action = last_survivor(&self.view(cx.world, agent)).unwrap_or_else(|| self.ask(cx, agent));
             if matches!(action, Action::Work(_) | Action::Take(_)) && self.is_fenced(cx, agent) {
                 return Action::Wait(WaitFor::Change);
             }
@@ -465,4 +465,11 @@ impl Coordination {
         self.boards.handoffs.fingerprint(key);
         self.detector.iter().for_each(|detector| detector.has_handover.hash(key));
     }
+}
+
+/// Returns the action of a lead whose workers are all suspected: it does the tasks itself.
+#[inline]
+fn last_survivor(view: &View<'_>) -> Option<Action> {
+    let is_alone = view.am_lead() && !view.is_suspected(view.me()) && view.workers().next().is_none();
+    is_alone.then(|| view.ready().first().map_or(Action::Wait(WaitFor::Change), Action::Work))
 }

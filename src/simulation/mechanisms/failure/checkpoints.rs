@@ -1,4 +1,5 @@
-//! Checkpoints: the next attempt on a task resumes where a crashed one last saved its work.
+//! Checkpoints: the next attempt on a task resumes where a crashed one last saved its work. It also inherits the
+//! versions that this work was based on, and so its conflicts.
 
 use crate::engine::{IdVec, Samplers, Time};
 use crate::record::TimeSplit;
@@ -6,16 +7,45 @@ use crate::simulation::api::{AttemptId, AttemptVerdict, Context, Model};
 use crate::team::Status;
 use crate::workload::TaskId;
 
+/// What work on a task has read.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Versions {
+    /// The contents of its artifacts, if they are tracked.
+    pub(crate) contents: Vec<u64>,
+    /// The number of accepted tasks, if they are tracked.
+    pub(crate) accepted: usize,
+    pub(crate) at: Time,
+}
+
+impl Versions {
+    /// Copies `other` without allocating anew.
+    fn copy_from(&mut self, other: &Versions) {
+        self.contents.clone_from(&other.contents);
+        (self.accepted, self.at) = (other.accepted, other.at);
+    }
+}
+
+/// The work of one attempt.
+#[derive(Clone, Debug, Default)]
+struct Draft {
+    /// The share of the task that it started with.
+    from: f64,
+    /// The time in which it makes progress: without stalls and checkpoints.
+    work: Time,
+    versions: Versions,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct Checkpoints {
     every: Time,
     cost: Time,
     /// The share of each task that is saved.
     saved: IdVec<TaskId, f64>,
+    /// What the saved share has read.
+    versions: IdVec<TaskId, Versions>,
     /// The duration of the last call that began each task from scratch.
     full: IdVec<TaskId, Time>,
-    /// The time in which each attempt makes progress: without stalls and checkpoints.
-    work: IdVec<AttemptId, Time>,
+    drafts: IdVec<AttemptId, Draft>,
 }
 
 impl Checkpoints {
@@ -25,7 +55,8 @@ impl Checkpoints {
             cost: model.scenario().extensions().checkpoint_cost,
             saved: IdVec::new(model.graph().len()),
             full: IdVec::new(model.graph().len()),
-            work: IdVec::default(),
+            versions: IdVec::new(model.graph().len()),
+            drafts: IdVec::default(),
         })
     }
 
@@ -38,17 +69,31 @@ impl Checkpoints {
         1.0 - self.saved[task]
     }
 
-    /// Adds the cost of checkpoints to an attempt.
-    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+    /// Returns what the saved work on a task has read, if there is any.
+    pub(crate) fn saved_versions(&self, task: TaskId) -> Option<&Versions> {
+        (self.saved[task] > 0.0).then(|| &self.versions[task])
+    }
+
+    pub(crate) fn discard(&mut self, task: TaskId) {
+        self.saved[task] = 0.0;
+    }
+
+    /// Adds the cost of checkpoints to an attempt that works. Returns its versions, and true if they are those of a
+    /// checkpoint. Otherwise the caller fills them in.
+    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<(&mut Versions, bool)> {
         let attempt = &mut cx.world.attempts[id];
-        let Some(task) = attempt.work() else { return };
-        if self.saved[task] == 0.0 {
-            self.full[task] = attempt.bill.latency;
+        let (task, draft) = (attempt.work()?, self.drafts.entry(id));
+        (draft.from, draft.work) = (self.saved[task], attempt.bill.latency - attempt.bill.stalled);
+        let resumes = draft.from > 0.0;
+        if resumes {
+            draft.versions.copy_from(&self.versions[task]);
+        } else {
+            (self.full[task], draft.versions.at) = (attempt.bill.latency, attempt.start);
         }
-        *self.work.entry(id) = attempt.bill.latency - attempt.bill.stalled;
         let cost = Time::from_us(self.count(id).saturating_mul(self.cost.as_us()));
         attempt.bill.latency += cost;
         attempt.bill.overhead += cost;
+        Some((&mut self.drafts[id].versions, resumes))
     }
 
     /// Returns the duration of the whole call that an attempt makes or resumes.
@@ -58,7 +103,7 @@ impl Checkpoints {
 
     /// Returns the number of checkpoints in an attempt. There is none at its end, give or take rounding.
     fn count(&self, id: AttemptId) -> u64 {
-        self.work[id].as_us().saturating_sub(2) / self.every.as_us()
+        self.drafts[id].work.as_us().saturating_sub(2) / self.every.as_us()
     }
 
     /// Saves a crashed attempt up to its last checkpoint, and books its `busy` time.
@@ -68,17 +113,22 @@ impl Checkpoints {
         let period = (self.every + self.cost).as_us();
         let written = (busy.as_us() / period).min(self.count(id));
         let [work, coordination] = [self.every, self.cost].map(|time| Time::from_us(written * time.as_us()));
-        self.saved[task] += self.left(task) * work.as_us() as f64 / self.work[id].as_us().max(1) as f64;
-        if written > 0 {
-            cx.world.progress.note_success(cx.world.tasks[task].attempts);
+        let draft = &self.drafts[id];
+        let reached = draft.from + (1.0 - draft.from) * work.as_us() as f64 / draft.work.as_us().max(1) as f64;
+        // Of two attempts on one task, the one that got further counts.
+        if written == 0 || reached <= self.saved[task] {
+            return None;
         }
+        self.saved[task] = reached;
+        self.versions[task].copy_from(&draft.versions);
+        cx.world.progress.note_success(cx.world.tasks[task].attempts);
         cx.world.tasks[task].spent += work;
         Some(TimeSplit { work, coordination, lost: busy - work - coordination, ..TimeSplit::default() })
     }
 
     pub(crate) fn on_verdict(&mut self, task: TaskId, verdict: AttemptVerdict) {
         if verdict != AttemptVerdict::Lost {
-            self.saved[task] = 0.0;
+            self.discard(task);
         }
     }
 }

@@ -1,61 +1,24 @@
-//! One agent of a team: its context, and the calls that it owes to the others.
+//! One agent of a team: its session, and what it is doing.
 
-use std::ops::AddAssign;
-
+use super::debts::Overhead;
 use crate::engine::{Stream, Time};
+use crate::record::StepKind;
+use crate::simulation::api::AttemptId;
 use crate::team::tool_loop::{Effort, LoopContext, LoopUsage, ToolLoop};
 use crate::workload::TaskId;
 
-/// Calls that an agent has to make besides its own tasks. Fractions add up until they are paid.
+/// What the calls of an agent change.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Overhead {
-    pub(super) calls: f64,
-    seconds: f64,
-}
-
-impl Overhead {
-    /// `calls` calls of `pace` seconds each.
-    pub(super) fn new(calls: f64, pace: f64) -> Overhead {
-        Overhead { calls, seconds: calls * pace }
-    }
-}
-
-impl AddAssign for Overhead {
-    fn add_assign(&mut self, other: Overhead) {
-        self.calls += other.calls;
-        self.seconds += other.seconds;
-    }
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Activity {
-    #[default]
-    Idle,
-    Working,
-    /// Paying what it owed.
-    Integrating,
-    /// Crashed, and not started since.
-    Down,
-}
-
-#[derive(Clone, Debug, Default)]
-pub(super) struct Member {
+pub(super) struct Session {
     pub(super) context: LoopContext,
-    /// Its context before its latest attempt.
-    pub(super) earlier: LoopContext,
-    pub(super) activity: Activity,
+    /// Set once it has been dispatched and has joined the team.
+    pub(super) has_joined: bool,
     /// Its current or latest task.
     pub(super) task: Option<TaskId>,
-    pub(super) worked_until: Time,
-    pub(super) idle_since: Time,
-    /// Paid as soon as it is free.
-    pub(super) owed: Overhead,
-    /// Paid only if it takes another task.
-    pub(super) deferred: Overhead,
     pub(super) rounding: Stream,
 }
 
-impl Member {
+impl Session {
     /// Makes the calls of an overhead, rounded at random to a whole number.
     pub(super) fn pay(&mut self, overhead: Overhead, agent: &ToolLoop) -> LoopUsage {
         let calls = (overhead.calls + self.rounding.uniform()).min(Effort::MAX_CALLS) as u32;
@@ -63,5 +26,29 @@ impl Member {
             return LoopUsage::default();
         }
         agent.on_overhead().run_at(calls, overhead.seconds / overhead.calls, &mut self.context)
+    }
+
+    /// Clears the context unless the next task continues in it.
+    pub(super) fn make_room(&mut self, agent: &ToolLoop) {
+        if !agent.keeps(&self.context) {
+            self.context = LoopContext::default();
+        }
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Member {
+    pub(super) session: Session,
+    /// Its session before its latest attempt.
+    pub(super) earlier: Session,
+    /// Its latest attempt, until that ends.
+    pub(super) attempt: Option<(AttemptId, StepKind)>,
+    pub(super) worked_until: Time,
+    pub(super) idle_since: Time,
+}
+
+impl Member {
+    pub(super) fn is_in(&self, kind: StepKind) -> bool {
+        self.attempt.is_some_and(|(_, current)| current == kind)
     }
 }

@@ -4,40 +4,33 @@
 //! |---|---|---|
 //! | tasks are handed out | the lead | planning, spawning |
 //! | a task starts | its agent | dispatch, joining, orientation, reporting |
-//! | its calls end | its agent, or the lead | conflicts with the tasks that ended meanwhile |
+//! | it lands | its agent, or the lead | conflicts with the tasks accepted meanwhile |
 //! | it is accepted | those who worked beside it, or the lead | talk, integration, synthesis |
+//!
+//! A [`Branch`] and a [`Payment`] belong to an attempt, so an attempt that fails merges nothing and settles nothing.
 
+mod branch;
+mod debts;
 mod member;
 
 use std::mem::take;
 use std::sync::Arc;
 
 use crate::engine::{IdVec, Keys, Purpose, Samplers, Stream, Time, key_of, math, rng};
-use crate::record::StepKind;
-use crate::simulation::api::{AttemptBill, AttemptId, Context, Model, Outcome};
-use crate::team::tool_loop::{
-    Contact, LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, ToolLoop, lognormal_factor,
-};
+use crate::record::{Incident, IncidentKind, StepKind};
+use crate::simulation::api::{Attempt, AttemptBill, AttemptId, AttemptState, Context, Model, Outcome, World};
+use crate::team::tool_loop::{LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, ToolLoop, lognormal_factor};
 use crate::team::{AgentId, VerifiedAt, Verifier};
-use crate::workload::{TaskGraph, TaskId};
-use member::{Activity, Member, Overhead};
+use crate::workload::TaskId;
+pub(super) use branch::Fork;
+use branch::{Branch, MainLine, largest_overlap};
+use debts::{Ledger, Overhead, Payment};
+use member::{Member, Session};
 
-const LEAD: usize = 0;
 /// Name that keys the draws of this mechanism.
 const ENTITY: &str = "tool loops";
 /// The fractional parts of the golden ratio and of the square root of 2. Their multiples cover the unit square evenly.
 const STRIDES: [u64; 2] = [0x9e37_79b9_7f4a_7c15, 0x6a09_e667_f3bc_c909];
-
-/// The latest attempt on a task.
-#[derive(Clone, Copy, Debug, Default)]
-struct Branch {
-    draw: TaskDraw,
-    start: Time,
-    /// Length of [`ToolLoops::finished`] at its start.
-    base: usize,
-    /// Largest overlap with a task that finished while it ran. At 0 it merges without anything to reconcile.
-    diverged: f64,
-}
 
 /// State of the agents' loops during a run.
 #[derive(Clone)]
@@ -45,53 +38,47 @@ pub(crate) struct ToolLoops {
     settings: Arc<LoopSettings>,
     /// `None` for an agent that works alone.
     setup: Option<Setup>,
-    has_lead: bool,
-    graph: Arc<TaskGraph>,
-    keys: Keys,
+    /// The share of its planning that a lead does before it hands out the first task.
+    planned_ahead: f64,
     /// Draws that depend on the seed alone.
     offsets: Stream,
     /// Standard normal draw of the size of the whole job.
     job: f64,
     /// This run's factor on the calls of teamwork.
     friction: f64,
-    members: Vec<Member>,
-    branches: Vec<Branch>,
-    /// Tasks in the order in which their calls ended.
-    finished: Vec<TaskId>,
-    /// Share of the lead's planning that has been charged.
-    planned: f64,
-    /// Subagents have returned results that the lead has not read.
-    has_results: bool,
-    needs_merge: IdVec<AttemptId, bool>,
+    members: IdVec<AgentId, Member>,
+    main: MainLine,
+    branches: IdVec<AttemptId, Branch>,
+    ledger: Ledger,
+    payments: IdVec<AttemptId, Payment>,
 }
 
 impl ToolLoops {
     /// Returns `None` unless the agents of the scenario loop.
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<ToolLoops> {
-        let (scenario, has_lead) = (model.scenario(), model.spec().has_lead);
+        let scenario = model.scenario();
         let settings = Arc::clone(scenario.extensions().tool_loops.as_ref()?);
-        let implied = if has_lead { Setup::Teammates } else { Setup::Worktrees };
+        let implied = if model.spec().has_lead { Setup::Teammates } else { Setup::Worktrees };
+        let setup = (model.agents() > 1).then_some(settings.setup.unwrap_or(implied));
+        // A lead of subagents plans only as far as their tasks turn out to overlap.
+        let plans_ahead = setup == Some(Setup::Teammates);
         Some(ToolLoops {
-            setup: (model.agents() > 1).then_some(settings.setup.unwrap_or(implied)),
-            has_lead,
+            setup,
+            planned_ahead: if plans_ahead { largest_overlap(model, &settings.teamwork) } else { 0.0 },
             settings,
-            graph: Arc::clone(&scenario.graph),
-            keys: Keys::default(),
             offsets: Keys::new(scenario.seed, 0).stream(Purpose::RandomEffect, key_of(ENTITY)),
             job: 0.0,
             friction: 1.0,
-            members: vec![Member::default(); scenario.team.len()],
-            branches: Vec::new(),
-            finished: Vec::new(),
-            planned: 0.0,
-            has_results: false,
-            needs_merge: IdVec::default(),
+            members: IdVec::new(model.agents()),
+            main: MainLine::new(),
+            branches: IdVec::default(),
+            ledger: Ledger::new(model.agents()),
+            payments: IdVec::default(),
         })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
-        let (entity, keys, replication, graph) =
-            (key_of(ENTITY), cx.world.keys, cx.world.replication, cx.model.graph());
+        let (entity, keys, replication) = (key_of(ENTITY), cx.world.keys, cx.world.replication);
         // These two factors dominate the variance. Each run's are random, but consecutive runs spread them evenly, so
         // that a few dozen runs give a stable forecast.
         let [job, friction] = [0, 1].map(|index| {
@@ -100,244 +87,276 @@ impl ToolLoops {
         });
         self.job = job;
         self.friction = lognormal_factor(self.settings.teamwork.spread, friction);
-        for (index, member) in self.members.iter_mut().enumerate() {
-            *member = Member { rounding: keys.stream_nth(Purpose::Idle, entity, index as u64), ..Member::default() };
+        for (index, member) in (0..).zip(self.members.iter_mut()) {
+            let session = Session { rounding: keys.stream_nth(Purpose::Idle, entity, index), ..Session::default() };
+            *member = Member { session, ..Member::default() };
         }
-        self.branches.clear();
-        self.branches.resize(graph.len(), Branch::default());
-        self.finished.clear();
-        (self.keys, self.graph, self.planned, self.has_results) = (keys, Arc::clone(graph), 0.0, false);
+        self.main.clear();
+        self.ledger.clear();
     }
 
     /// Bills the calls of an attempt that does the share `left` of its task, and returns their time.
     pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, left: f64) -> Time {
-        let (it, verification) = (&mut cx.world.attempts[id], cx.model.rules().quality.verification);
-        let (index, now) = (it.agent.index(), it.start);
-        cx.world.team.mail.read(it.agent);
-        *self.needs_merge.entry(id) = it.kind == StepKind::Work;
-        let member = &mut self.members[index];
-        if take(&mut member.activity) == Activity::Working {
-            // Its previous reply still waits in a queue.
-            member.worked_until = now;
-        }
-        let (agent, idle) = (self.settings.agent(index), now - member.idle_since);
-        agent.pause(idle.as_secs(), &mut member.context);
-        if !member.context.is_fresh() && idle.as_secs() <= agent.cache_lifetime {
-            it.bill.cache_age = idle;
-        }
-        member.earlier = member.context;
-        let usage = match (it.kind, verification) {
+        let Attempt { agent, kind, task, .. } = cx.world.attempts[id];
+        self.begin(cx, id);
+        let verification = cx.model.rules().quality.verification;
+        let usage = match (kind, verification) {
             (StepKind::Work, _) => {
                 let own_check =
                     verification.filter(|rules| rules.by == Verifier::Author && rules.at == VerifiedAt::Each);
-                let draw = self.draw(index, it.task, left * (1.0 + own_check.map_or(0.0, |rules| rules.cost)));
-                self.branches[it.task.index()] = Branch { draw, start: now, base: self.finished.len(), diverged: 0.0 };
-                let mut usage = self.start_up(index, draw);
+                let draw = self.draw(cx, agent, task, left * (1.0 + own_check.map_or(0.0, |rules| rules.cost)));
+                self.branches[id] = Branch::new(draw, Fork { merged: self.main.len(), at: cx.now() });
+                let mut usage = self.start_up(id, agent, draw);
                 // The orientation of an agent that works alone is part of the work.
-                it.bill.overhead = self.setup.map_or(Time::ZERO, |_| Time::from_secs(usage.seconds));
-                (self.members[index].activity, self.members[index].task) = (Activity::Working, Some(it.task));
-                usage += self.run_task(index, draw);
+                cx.world.attempts[id].bill.overhead = self.setup.map_or(Time::ZERO, |_| Time::from_secs(usage.seconds));
+                self.members[agent].session.task = Some(task);
+                usage += self.run_task(agent, draw);
                 usage
             }
-            (StepKind::Answer, _) => self.run_task(index, self.draw(index, it.task, 1.0)),
-            (StepKind::Review, Some(rules)) => self.run_task(index, self.draw(index, it.task, rules.cost)),
-            (StepKind::Assign, _) => self.hand_out(index, it.assignments.len()),
-            (StepKind::Merge, _) => self.integrate(index),
-            _ => self.pay(index, Overhead::new(1.0, self.settings.agent(index).model_seconds())),
+            (StepKind::Answer, _) => self.serve_panel(agent, self.draw(cx, agent, task, 1.0)),
+            (StepKind::Review, Some(rules)) => self.serve_panel(agent, self.draw(cx, agent, task, rules.cost)),
+            (StepKind::Assign, _) => self.hand_out(id, agent, cx.world.attempts[id].assignments.len()),
+            (StepKind::Merge, _) => self.integrate(cx.world, id, agent),
+            _ => self.pay(agent, Overhead::new(1.0, self.profile(agent).model_seconds())),
         };
-        add_calls(&mut it.bill, usage, self.settings.agent(index))
+        add_calls(&mut cx.world.attempts[id].bill, usage, self.profile(agent))
     }
 
-    /// Merges the task whose calls have just ended. If its agent has to resolve conflicts, returns when that ends.
+    /// Returns where the branch of an attempt left the main line.
+    pub(crate) fn fork(&self, id: AttemptId) -> Fork {
+        self.branches[id].fork
+    }
+
+    /// Puts an attempt on the branch that a checkpoint has saved.
+    pub(crate) fn resume(&mut self, id: AttemptId, fork: Fork) {
+        self.branches[id].resume(fork);
+    }
+
+    /// Has the author of a reply resolve its conflicts with the work accepted so far, and returns when that ends. This
+    /// happens when its calls end, and again after each wait on the way to its commit.
     pub(crate) fn merge(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
-        let (attempt, now) = (&mut cx.world.attempts[id], cx.world.team.now);
-        let index =
-            (take(&mut self.needs_merge[id]) && attempt.fate == Outcome::Replied).then_some(attempt.agent.index())?;
-        self.members[index].idle_since = attempt.last_busy(now);
-        let task = self.members[index].task?;
-        let meanwhile = &self.finished[self.branches[task.index()].base..];
-        let (mut conflicts, mut diverged) = (0, 0.0);
-        for &other in meanwhile.iter().filter(|&&other| other != task) {
-            let contact = self.contact(task, other);
-            // Keyed by the pair, so two tasks conflict in every team that runs them at the same time, or in none.
-            let mut draws = self.keys.stream(Purpose::Fault, self.graph[task].key ^ self.graph[other].key);
-            conflicts += u32::from(draws.uniform() < contact.conflict);
-            diverged = contact.overlap.max(diverged);
-        }
-        self.branches[task.index()].diverged = diverged;
-        self.finished.push(task);
-        if conflicts == 0 {
+        let (attempt, now) = (&cx.world.attempts[id], cx.now());
+        let (agent, task) = (attempt.agent, attempt.work().filter(|_| attempt.state == AttemptState::Running)?);
+        self.payments[id] = Payment::default();
+        self.members[agent].idle_since = attempt.last_busy(now);
+        let is_wanted = attempt.fate == Outcome::Replied && cx.world.team.board.version(task) == attempt.tasks[0].seen;
+        if !is_wanted || cx.world.team.lead.is_some() {
             return None;
         }
-        let calls = f64::from(conflicts) * self.settings.teamwork.resolve * self.friction;
-        let resolver = if self.has_lead { LEAD } else { index };
-        let overhead = Overhead::new(calls, self.settings.agent(resolver).seconds_per_call());
-        if resolver != index {
-            self.members[resolver].owed += overhead;
-            return None;
-        }
-        let member = &mut self.members[index];
-        self.settings.agent(index).pause((now - member.idle_since).as_secs(), &mut member.context);
-        let usage = Some(self.pay(index, overhead)).filter(|usage| usage.calls > 0)?;
-        let time = add_calls(&mut attempt.bill, usage, self.settings.agent(index));
-        attempt.bill.add_repair(time);
-        self.members[index].idle_since = now + time;
+        let overhead = self.find_conflicts(cx, id, agent)?;
+        let (member, profile) = (&mut self.members[agent], self.settings.agent(agent.index()));
+        profile.pause((now - member.idle_since).as_secs(), &mut member.session.context);
+        let usage = Some(member.session.pay(overhead, profile)).filter(|usage| usage.calls > 0)?;
+        let bill = &mut cx.world.attempts[id].bill;
+        let time = add_calls(bill, usage, profile);
+        bill.add_repair(time);
         Some(now + time)
     }
 
-    /// Charges an accepted task to those who have to take it in.
-    pub(crate) fn on_accept(&mut self, agent: AgentId, task: TaskId) {
-        let Some(setup) = self.setup else { return };
-        let Branch { start, diverged, .. } = self.branches[task.index()];
-        let workers_integrate = !self.has_lead || self.settings.teamwork.all_integrate;
-        for index in (0..self.members.len()).filter(|&index| workers_integrate && index != agent.index()) {
-            let member = &self.members[index];
-            let was_beside = member.activity == Activity::Working || member.worked_until > start;
-            let is_affected = was_beside || member.activity == Activity::Integrating;
-            let Some(own) = member.task.filter(|&own| is_affected && own != task) else { continue };
-            let overhead = self.taking_in(index, task, self.contact(task, own).overlap.min(diverged));
-            let member = &mut self.members[index];
-            *(if was_beside { &mut member.owed } else { &mut member.deferred }) += overhead;
+    /// Adds an accepted task to the main line, and charges it to those who have to take it in.
+    pub(crate) fn on_accept(&mut self, cx: &mut Context<'_>, id: AttemptId, task: TaskId) {
+        let (author, lead, graph) = (cx.world.attempts[id].agent, cx.world.team.lead, cx.graph());
+        // Conflicts remain under a lead, and if the author has moved on.
+        if let Some(overhead) = self.find_conflicts(cx, id, lead.unwrap_or(author)) {
+            *(if lead.is_some() { &mut self.ledger.lead.due } else { &mut self.ledger.agents[author].due }) += overhead;
         }
-        if self.has_lead {
-            let mut overhead = self.taking_in(LEAD, task, diverged);
-            overhead += self.planning(diverged);
-            self.members[LEAD].owed += overhead;
-            self.has_results = setup == Setup::Subagents;
+        self.main.push((task, author));
+        let Some(setup) = self.setup else { return };
+        let Branch { draw, fork, diverged, .. } = self.branches[id];
+        let workers_integrate = lead.is_none() || self.settings.teamwork.all_integrate;
+        for agent in cx.agents().filter(|&agent| workers_integrate && agent != author && Some(agent) != lead) {
+            let member = &self.members[agent];
+            let was_beside = member.is_in(StepKind::Work) || member.worked_until > fork.at;
+            let is_affected = was_beside || member.is_in(StepKind::Merge);
+            let Some(own) = member.session.task.filter(|&own| is_affected && own != task) else { continue };
+            let overlap = self.settings.teamwork.between(&graph[task], &graph[own], graph).overlap;
+            let overhead = self.taking_in(agent, draw, overlap.min(diverged));
+            let debts = &mut self.ledger.agents[agent];
+            *(if was_beside { &mut debts.due } else { &mut debts.deferred }) += overhead;
+        }
+        if let Some(lead) = lead {
+            let planning = self.ledger.take_planning(diverged);
+            let mut overhead = self.taking_in(lead, draw, diverged);
+            overhead += self.talking(lead, planning * self.settings.teamwork.plan);
+            self.ledger.lead.due += overhead;
+            self.ledger.lead.has_results |= setup == Setup::Subagents && author != lead;
         }
     }
 
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
-        let attempt = &cx.world.attempts[id];
-        let (member, task) = (&mut self.members[attempt.agent.index()], attempt.work());
-        if outcome == Outcome::Unanswered {
-            member.context = member.earlier;
+        let (attempt, now) = (&cx.world.attempts[id], cx.now());
+        if outcome != Outcome::Replied {
+            self.ledger.put_back(attempt.agent, take(&mut self.payments[id]));
+            // The provider decides whether an unanswered call counts.
+            if attempt.kind == StepKind::Merge && outcome != Outcome::Unanswered {
+                cx.world.progress.note_effort(now);
+            }
         }
-        let idle_since = if attempt.bill.calls > 0 { attempt.last_busy(cx.now()) } else { member.idle_since };
-        if member.activity == Activity::Working && task == member.task {
-            (member.activity, member.idle_since, member.worked_until) = (Activity::Idle, idle_since, cx.now());
-        } else if matches!(member.activity, Activity::Integrating | Activity::Idle) && task.is_none() {
-            (member.activity, member.idle_since) = (Activity::Idle, idle_since);
+        let member = &mut self.members[attempt.agent];
+        if member.attempt.take_if(|(latest, _)| *latest == id).is_some() {
+            if attempt.bill.calls == 0 {
+                member.session = member.earlier;
+            } else {
+                member.idle_since = attempt.last_busy(now);
+                if attempt.kind == StepKind::Work {
+                    member.worked_until = now;
+                }
+            }
         }
-        cx.agents().filter(|&agent| self.has_duty(agent)).for_each(|agent| cx.world.wait_sets.ask_again(agent));
+        self.call_debtors(cx);
     }
 
-    /// A crashed agent loses its context, and joins again when it is back.
-    pub(crate) fn on_crash(&mut self, agent: AgentId) {
-        let member = &mut self.members[agent.index()];
-        *member = Member { activity: Activity::Down, rounding: member.rounding, ..Member::default() };
+    /// A crashed agent loses its context, and joins again when it is back. Its debts remain.
+    pub(crate) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
+        let session = &mut self.members[agent].session;
+        (session.context, session.has_joined) = (LoopContext::default(), false);
+        self.call_debtors(cx);
     }
 
     /// Returns true if the agent has to start a [`StepKind::Merge`] step before anything else.
-    pub(crate) fn has_duty(&self, agent: AgentId) -> bool {
+    pub(crate) fn has_duty(&self, world: &World, agent: AgentId) -> bool {
         // A lead is blocked while any of its subagents runs.
-        self.owes(agent.index())
-            && (self.setup != Some(Setup::Subagents)
-                || self.members.iter().all(|member| member.activity != Activity::Working))
+        self.ledger.is_due(world, agent)
+            && (self.setup != Some(Setup::Subagents) || !self.members.iter().any(|it| it.is_in(StepKind::Work)))
     }
 
-    /// Returns true if all finished work has been integrated.
-    pub(crate) fn is_settled(&self) -> bool {
-        (0..self.members.len()).all(|index| !self.owes(index) && self.members[index].activity != Activity::Integrating)
+    /// Returns true if all accepted work has been integrated. Otherwise wakes those who have to do that.
+    pub(crate) fn settle(&mut self, cx: &mut Context<'_>) -> bool {
+        self.call_debtors(cx);
+        cx.agents().all(|agent| !self.ledger.is_due(cx.world, agent) && !self.members[agent].is_in(StepKind::Merge))
     }
 
-    fn owes(&self, index: usize) -> bool {
-        let member = &self.members[index];
-        member.activity != Activity::Down && (member.owed.calls >= 1.0 || index == LEAD && self.has_results)
+    fn call_debtors(&mut self, cx: &mut Context<'_>) {
+        self.ledger.pass_on(cx.world);
+        for agent in cx.agents() {
+            if self.has_duty(cx.world, agent) {
+                cx.world.wait_sets.ask_again(agent);
+            }
+        }
+    }
+
+    /// Opens the accounts of an attempt, and lets its agent's cache age.
+    fn begin(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let attempt = &mut cx.world.attempts[id];
+        cx.world.team.mail.read(attempt.agent);
+        *self.branches.entry(id) = Branch::default();
+        *self.payments.entry(id) = Payment::default();
+        let (member, profile) = (&mut self.members[attempt.agent], self.settings.agent(attempt.agent.index()));
+        if member.is_in(StepKind::Work) {
+            // Its previous reply still waits in a queue.
+            member.worked_until = attempt.start;
+        }
+        let idle = attempt.start - member.idle_since;
+        profile.pause(idle.as_secs(), &mut member.session.context);
+        if !member.session.context.is_fresh() && idle.as_secs() <= profile.cache_lifetime {
+            attempt.bill.cache_age = idle;
+        }
+        (member.earlier, member.attempt) = (member.session, Some((id, attempt.kind)));
+    }
+
+    /// Records the new conflicts of a branch, and returns the calls that `resolver` needs for them.
+    fn find_conflicts(&mut self, cx: &mut Context<'_>, id: AttemptId, resolver: AgentId) -> Option<Overhead> {
+        let (Attempt { agent, task, .. }, teamwork) = (&cx.world.attempts[id], &self.settings.teamwork);
+        let number = self.branches[id].catch_up((*task, *agent), &self.main, teamwork, cx.world);
+        if number == 0 {
+            return None;
+        }
+        let incident = Incident::new(IncidentKind::Repaired, resolver, cx.now());
+        cx.observer.incident(&Incident { task: Some(*task), number, ..incident });
+        let calls = f64::from(number) * teamwork.resolve * self.friction;
+        Some(Overhead::new(calls, self.profile(resolver).seconds_per_call()))
     }
 
     /// Chooses the context of the next task, and makes the calls that precede the task.
-    fn start_up(&mut self, index: usize, draw: TaskDraw) -> LoopUsage {
-        let (agent, teamwork) = (self.settings.agent(index), &self.settings.teamwork);
+    fn start_up(&mut self, id: AttemptId, agent: AgentId, draw: TaskDraw) -> LoopUsage {
+        let (profile, teamwork) = (self.settings.agent(agent.index()), &self.settings.teamwork);
         let is_subagent = self.setup == Some(Setup::Subagents);
-        let is_new = is_subagent || self.members[index].task.is_none();
+        let is_new = is_subagent || !self.members[agent].session.has_joined;
         let joins = if is_new && self.setup.is_some() && !is_subagent { teamwork.join } else { 0.0 };
         let reports = if self.setup == Some(Setup::Teammates) { teamwork.report } else { 0.0 };
-        let mut overhead = self.talking(index, joins + reports);
-        let member = &mut self.members[index];
-        overhead += take(&mut member.deferred);
+        let mut overhead = self.talking(agent, joins + reports);
+        self.payments[id] = self.ledger.take_deferred(agent);
+        overhead += self.payments[id].own.deferred;
+        let session = &mut self.members[agent].session;
+        session.has_joined = true;
         if is_subagent {
-            member.context = agent.spawned(teamwork.subagent_cached);
-        } else if !agent.keeps(&member.context) {
-            member.context = LoopContext::default();
+            session.context = profile.spawned(teamwork.subagent_cached);
+        } else {
+            session.make_room(profile);
         }
-        let is_fresh = is_subagent || member.context.is_fresh();
-        if is_fresh && !self.finished.is_empty() && (is_new || !draw.is_stated) {
-            overhead += Overhead::new(agent.orientation, agent.model_seconds());
+        let is_fresh = is_subagent || session.context.is_fresh();
+        if is_fresh && !self.main.is_empty() && (is_new || !draw.is_stated) {
+            overhead += Overhead::new(profile.orientation, profile.model_seconds());
         }
-        let mut usage = member.pay(overhead, agent);
-        // Peers and teammates are there from the start; later sessions are dispatched like those in worktrees.
-        let is_dispatched = match self.setup {
-            Some(Setup::Worktrees) => true,
-            Some(Setup::Peers | Setup::Teammates) => !is_new,
-            Some(Setup::Subagents) | None => false,
-        };
-        if is_fresh && is_dispatched {
+        let mut usage = session.pay(overhead, profile);
+        // Peers and teammates are there from the start.
+        if is_new && self.setup == Some(Setup::Worktrees) {
             usage.seconds = usage.seconds.max(teamwork.dispatch);
         }
         usage
     }
 
-    fn hand_out(&mut self, index: usize, tasks: usize) -> LoopUsage {
+    fn serve_panel(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
+        self.members[agent].session.make_room(self.settings.agent(agent.index()));
+        self.run_task(agent, draw)
+    }
+
+    fn hand_out(&mut self, id: AttemptId, lead: AgentId, tasks: usize) -> LoopUsage {
         let teamwork = &self.settings.teamwork;
         let spawning = Overhead::new(1.0, teamwork.spawn + teamwork.spawn_next * tasks.saturating_sub(1) as f64);
-        // A lead of subagents plans only as far as their tasks turn out to overlap.
-        let planning = self.planning(if self.setup == Some(Setup::Teammates) { 1.0 } else { 0.0 });
-        let mut usage = self.pay(index, planning);
-        usage += self.pay(index, spawning);
+        self.payments[id].planning = self.ledger.take_planning(self.planned_ahead);
+        let planning = self.talking(lead, self.payments[id].planning * teamwork.plan);
+        let mut usage = self.pay(lead, planning);
+        usage += self.pay(lead, spawning);
         usage
     }
 
-    fn integrate(&mut self, index: usize) -> LoopUsage {
-        self.members[index].activity = Activity::Integrating;
-        let owed = take(&mut self.members[index].owed);
-        let mut usage = self.pay(index, owed);
-        if index == LEAD && take(&mut self.has_results) {
-            usage += self.pay(index, Overhead::new(1.0, self.settings.teamwork.synthesis));
+    fn integrate(&mut self, world: &World, id: AttemptId, agent: AgentId) -> LoopUsage {
+        let payment = self.ledger.take_due(world, agent);
+        self.payments[id] = payment;
+        let mut due = payment.own.due;
+        due += payment.lead.due;
+        let mut usage = self.pay(agent, due);
+        if payment.lead.has_results {
+            usage += self.pay(agent, Overhead::new(1.0, self.settings.teamwork.synthesis));
         }
         usage
     }
 
     /// Draws are keyed by the task, so every team and every attempt meets the same task.
-    fn draw(&self, index: usize, task: TaskId, share: f64) -> TaskDraw {
-        let (efforts, task) = (&self.settings.efforts, &self.graph[task]);
-        let mut effort = efforts.of(task, &self.graph);
+    fn draw(&self, cx: &Context<'_>, agent: AgentId, task: TaskId, share: f64) -> TaskDraw {
+        let (efforts, task) = (&self.settings.efforts, &cx.graph()[task]);
+        let mut effort = efforts.of(task, cx.graph());
         effort.scale *= share;
-        efforts.draw(effort, self.settings.agent(index), self.job, self.keys.stream(Purpose::Latency, task.key))
+        efforts.draw(effort, self.profile(agent), self.job, cx.world.keys.stream(Purpose::Latency, task.key))
     }
 
-    fn run_task(&mut self, index: usize, draw: TaskDraw) -> LoopUsage {
-        let usage = self.settings.agent(index).run_at(draw.calls, draw.pace, &mut self.members[index].context);
+    fn run_task(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
+        let context = &mut self.members[agent].session.context;
+        let usage = self.settings.agent(agent.index()).run_at(draw.calls, draw.pace, context);
         if draw.is_timed { LoopUsage { seconds: f64::from(draw.calls) * draw.pace, ..usage } } else { usage }
     }
 
-    fn pay(&mut self, index: usize, overhead: Overhead) -> LoopUsage {
-        self.members[index].pay(overhead, self.settings.agent(index))
+    fn pay(&mut self, agent: AgentId, overhead: Overhead) -> LoopUsage {
+        self.members[agent].session.pay(overhead, self.settings.agent(agent.index()))
+    }
+
+    fn profile(&self, agent: AgentId) -> &ToolLoop {
+        self.settings.agent(agent.index())
     }
 
     /// Calls that only read and write messages take no tool time.
-    fn talking(&self, index: usize, calls: f64) -> Overhead {
-        Overhead::new(calls * self.friction, self.settings.agent(index).model_seconds())
-    }
-
-    /// The lead's planning up to `share`, less what has been charged.
-    fn planning(&mut self, share: f64) -> Overhead {
-        let more = (share - self.planned).max(0.0);
-        self.planned += more;
-        self.talking(LEAD, more * self.settings.teamwork.plan)
+    fn talking(&self, agent: AgentId, calls: f64) -> Overhead {
+        Overhead::new(calls * self.friction, self.profile(agent).model_seconds())
     }
 
     /// Talk about another agent's task, and its integration, which reruns the task's tools and so has its pace.
-    fn taking_in(&self, index: usize, task: TaskId, overlap: f64) -> Overhead {
-        let (teamwork, draw) = (&self.settings.teamwork, self.branches[task.index()].draw);
+    fn taking_in(&self, agent: AgentId, draw: TaskDraw, overlap: f64) -> Overhead {
+        let teamwork = &self.settings.teamwork;
         let least = if matches!(self.setup, Some(Setup::Peers | Setup::Teammates)) { teamwork.chatter } else { 0.0 };
-        let mut overhead = self.talking(index, teamwork.talk * overlap.max(least));
+        let mut overhead = self.talking(agent, teamwork.talk * overlap.max(least));
         overhead += Overhead::new(teamwork.integrate * overlap * f64::from(draw.calls) * self.friction, draw.pace);
         overhead
-    }
-
-    fn contact(&self, a: TaskId, b: TaskId) -> Contact {
-        self.settings.teamwork.between(&self.graph[a], &self.graph[b], &self.graph)
     }
 }
 
