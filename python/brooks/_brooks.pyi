@@ -105,6 +105,8 @@ class Table:
         """Column by name, as a list; None for missing values."""
     def rows(self) -> list[dict[str, Any]]:
         """Rows as dicts."""
+    def summary(self) -> dict[str, Any]:
+        """The best team by conditions and the test of each scaling law: `summary` of `brooks sweep --format json`."""
     def to_csv(self, path: str | os.PathLike[str]) -> None:
         """Writes the same bytes as `sweep.csv` of `brooks sweep`."""
     def to_parquet(self, path: str | os.PathLike[str]) -> None:

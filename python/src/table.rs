@@ -10,11 +10,14 @@ use arrow_array::ffi_stream::FFI_ArrowArrayStream;
 use arrow_array::{ArrayRef, Float64Array, Int64Array, RecordBatch, RecordBatchIterator, StringArray};
 use arrow_schema::{ArrowError, DataType, Field, Schema};
 use brooks::engine::Digest;
+use brooks::experiment::advice::Focus;
 use brooks::experiment::sweep::fingerprint::fingerprint;
+use brooks::experiment::sweep::table_reader;
 use brooks::experiment::{Sweep, SweepResult};
 use brooks::report::VERSION;
 use brooks::report::parquet::{self, GROUP};
 use brooks::report::rows::{Series, Values, csv_head, csv_rows, series};
+use brooks::report::sweep_answer::SweepAnswer;
 use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyCapsule, PyTuple};
@@ -33,6 +36,12 @@ pub(crate) struct Plan {
     seed: u64,
     /// Metadata of Parquet files.
     about: Vec<(String, String)>,
+    /// True if the work grows with the team. Pickles of earlier versions lack this and the next field.
+    #[pyo3(default)]
+    scaled: bool,
+    /// The [`Focus`] of the sweep, as text.
+    #[pyo3(default)]
+    focus: String,
 }
 
 impl Plan {
@@ -40,9 +49,9 @@ impl Plan {
     pub(crate) fn new(sweep: &Sweep<'_>, files: Vec<(String, String)>) -> Plan {
         let (head, hash) = (sweep.head(), fingerprint(sweep, &files));
         let about = parquet::about(&head, Some(&hash));
-        let SweepResult { scenario, axes, seed, .. } = head;
-        let (points, reps) = (sweep.points(), sweep.replications());
-        Plan { hash, version: VERSION.to_owned(), scenario, axes, points, reps, seed, about }
+        let SweepResult { scenario, axes, seed, scaled, .. } = head;
+        let (points, reps, focus) = (sweep.points(), sweep.replications(), sweep.focus().to_text());
+        Plan { hash, version: VERSION.to_owned(), scenario, axes, points, reps, seed, about, scaled, focus }
     }
 
     /// Returns the differences of another plan in words; none if it is equal.
@@ -104,6 +113,27 @@ impl Table {
             };
             self.columns.iter().map(cut).collect()
         })
+    }
+
+    /// Returns the summary of the rows as JSON text.
+    fn summary_text(&self) -> Result<String, String> {
+        let mut sweep = SweepResult {
+            scenario: self.plan.scenario.clone(),
+            question: None,
+            seed: self.plan.seed,
+            axes: self.plan.axes.clone(),
+            baseline: String::new(),
+            scaled: self.plan.scaled,
+            width: None,
+            rows: Vec::new(),
+        };
+        for group in self.groups() {
+            let csv = csv_head(&group) + &csv_rows(&group);
+            let rows = table_reader::read(&sweep, "table", csv.as_bytes(), GROUP);
+            sweep.rows.extend(rows.map_err(|problems| problems.to_string())?);
+        }
+        let focus = Focus::from_text(&self.plan.focus).unwrap_or_default();
+        Ok(SweepAnswer::new(&sweep, &focus).summary_json().to_string())
     }
 
     /// Returns true if a row equals one of another table.
@@ -223,6 +253,12 @@ impl Table {
             }
         }
         Ok(rows)
+    }
+
+    /// The best team by conditions and the test of each scaling law: `summary` of `brooks sweep --format json`.
+    fn summary<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
+        let text = py.detach(|| self.summary_text()).map_err(PyValueError::new_err)?;
+        py.import("json")?.getattr("loads")?.call1((text,))
     }
 
     /// Writes the same bytes as `sweep.csv` of `brooks sweep`.

@@ -252,3 +252,11 @@ def test_a_forked_child_can_sweep_too():
     if child == 0:
         os._exit(0 if brooks.sweep("hello", **SMALL).digest == wanted else 1)
     assert os.waitpid(child, 0)[1] == 0
+
+
+def test_summary_names_the_law_and_survives_pickling():
+    table = brooks.sweep("gustafson")
+    summary = table.summary()
+    assert summary["fixed"] is None
+    assert summary["scaled"]["laws"][0]["shapes"] == {"gustafson": 1}
+    assert pickle.loads(pickle.dumps(table)).summary() == summary

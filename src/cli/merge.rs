@@ -52,7 +52,12 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     }
     save_plan(plan.clone(), &args.output)?;
     if console.format == Format::Json && !assembled.result.rows.is_empty() {
-        console.print_json(&sweep::stored_model::to_json(&assembled.result, &repeat(plan.seed), plan.model_version));
+        console.print_json(&sweep::stored_model::to_json(
+            &assembled.result,
+            &plan.focus,
+            &repeat(plan.seed),
+            plan.model_version,
+        ));
     } else {
         sweep::show(console, &assembled.result, &plan.focus, &assembled.total, Some(&args.output), &repeat(plan.seed));
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::cli::args::ReportArgs;
+use crate::cli::args::{Format, ReportArgs};
 use crate::cli::atomic_file;
 use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, command};
@@ -12,6 +12,7 @@ use crate::cli::sweep;
 use crate::experiment::advice::Focus;
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::{Provenance, SweepReport};
+use crate::report::{footer, sweep_summary};
 
 pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     let is_stdout = args.output.as_deref() == Some(Path::new("-"));
@@ -69,17 +70,29 @@ fn check_name(output: &Path) -> CommandResult {
 
 /// Prints a summary of the page.
 fn print(console: &Console, report: &SweepReport<'_>, focus: &Focus, output: &Path, model: u32) {
+    let (answer, seed) = (SweepAnswer::new(report.sweep, focus), report.sweep.seed);
+    let more = format!("charts, all points and assumptions: {}", output.display());
+    match (console.format, answer.overview()) {
+        (Format::Table, Some(_)) => {
+            return console.print(&(answer.screen(&more, console.color, console.width) + &footer(seed, &command())));
+        }
+        (Format::Markdown, Some(summary)) => {
+            let notes = [sweep_summary::scope(summary), more, footer(seed, &command()).trim_end().to_owned()];
+            return console.print(&sweep_summary::to_markdown(summary, &answer.headline(), &notes));
+        }
+        _ => {}
+    }
     let mut json = report.json_with(focus);
     if let Value::Object(json) = &mut json {
         json.insert("model_version".to_owned(), model.into());
         json.insert("page".to_owned(), output.display().to_string().into());
     }
-    let answer = CommandOutput {
-        verdict: report.verdict_with(focus),
-        method: vec![format!("charts, all points and assumptions: {}", output.display())],
-        table: Some(SweepAnswer::new(report.sweep, focus).table()),
+    let output = CommandOutput {
+        verdict: report.verdict_of(&answer),
+        method: vec![more],
+        table: Some(answer.table()),
         full: report.table_with(focus),
         json,
     };
-    answer.print_as(console, &report.sweep.scenario, Some(report.sweep.seed), &command());
+    output.print_as(console, &report.sweep.scenario, Some(seed), &command());
 }

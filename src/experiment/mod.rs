@@ -33,6 +33,7 @@ pub mod result;
 pub mod sensitivity;
 pub mod solo_baseline;
 mod spend;
+pub(crate) mod summary;
 pub mod sweep;
 pub mod time_shares;
 pub mod variant;

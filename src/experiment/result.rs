@@ -10,6 +10,7 @@ use crate::experiment::spend::Spend;
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::work_bounds::WorkBounds;
+use crate::problem::quantity;
 use crate::record::METRICS;
 use crate::scaling::stats::{Interval, Summary, paired_ratio};
 use crate::scaling::{amdahl, bounds, gustafson};
@@ -197,6 +198,11 @@ impl SweepResult {
         axis.unwrap_or(&row.architecture)
     }
 
+    /// Returns true if the work of a row grows with the team, by the scenario or by an axis.
+    pub(crate) fn is_scaled(&self, row: &PointResult) -> bool {
+        is_scaled_at(&self.axes, &row.axes).unwrap_or(self.scaled)
+    }
+
     /// Groups the rows that differ in team size only: one curve per combination of the other values, in order of first
     /// appearance, each in order of team size.
     pub fn curves(&self) -> Vec<Curve<'_>> {
@@ -245,6 +251,31 @@ pub fn curve_of(axes: &[String], values: &[String]) -> String {
 /// Returns true for a path of the team size.
 pub fn is_agents(path: &str) -> bool {
     path == "agents" || path == "team.agents"
+}
+
+/// Returns whether the work of a point is scaled; none if `scaling` is not an axis.
+pub(crate) fn is_scaled_at(axes: &[String], values: &[String]) -> Option<bool> {
+    axes.iter().zip(values).find(|(path, _)| *path == "scaling").map(|(_, value)| value == "scaled")
+}
+
+/// Returns the last word of an axis's path, or more where that alone would be unclear.
+pub(crate) fn axis_name(axes: &[String], axis: usize) -> &str {
+    let path = &axes[axis];
+    let namesakes = axes.iter().filter(|other| short(other) == short(path)).count();
+    if namesakes > 1 || short(path).len() < 4 || short(path) == "probability" {
+        path.trim_start_matches("workload.")
+    } else if let Some(latency) = path.strip_prefix("team.profile.").filter(|_| matches!(short(path), "task" | "idle"))
+    {
+        latency
+    } else {
+        short(path)
+    }
+}
+
+/// Reads a value on an axis as a number, a duration or a size.
+pub(crate) fn axis_number(text: &str) -> Option<f64> {
+    let value = text.parse().ok().or_else(|| quantity::duration(text).ok()).or_else(|| quantity::size(text).ok());
+    value.filter(|value: &f64| value.is_finite())
 }
 
 /// Last word of a path: the name of an axis in a picture.

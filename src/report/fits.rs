@@ -2,11 +2,11 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::experiment::sweep::law_fits::CurveVerdict;
+use crate::experiment::sweep::law_fits::{CurveShape, CurveVerdict};
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::scaling::trend::{DECLINE, Trend};
-use crate::scaling::{Estimate, Fit, NoRegime, Verdict};
+use crate::scaling::{Estimate, Fit, Verdict};
 
 #[doc(hidden)]
 pub use crate::experiment::sweep::law_fits::Fits;
@@ -27,18 +27,15 @@ fn parameters(fit: &Fit, with_intervals: bool) -> String {
 
 /// Says what a curve was measured to do, and which law describes it.
 pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bool) -> String {
-    let Some(trend) = verdict.trend else { return verdict.fits.verdict.to_string() };
+    let Some(trend) = verdict.judgement.trend else { return verdict.fits.verdict.to_string() };
     let largest = verdict.fits.largest;
-    let law = match (&verdict.law, verdict.fits.verdict) {
-        (Some(fit), _) if fit.law.name == "amdahl" => {
-            let limit =
-                verdict.amdahl_limit().map_or("no limit in sight".to_owned(), |limit| format!("at most {limit:.1}"));
-            format!("follows amdahl ({}), {limit}", parameters(fit, with_intervals))
-        }
-        (Some(fit), _) => format!("follows {} ({})", fit.law.name, parameters(fit, with_intervals)),
-        (None, Verdict::NoRegime(NoRegime::Dip { n, .. })) => format!("follows no law, as it dips at {n}"),
-        (None, Verdict::NoRegime(NoRegime::Undecided { .. })) => "too few sizes for a law".to_owned(),
-        (None, _) => "follows no law closely".to_owned(),
+    let law = match (&verdict.judgement.law, verdict.judgement.shape) {
+        (Some(fit), _) => followed_law(verdict, fit, with_intervals),
+        (None, CurveShape::TooFewSizes) => "too few sizes for a law".to_owned(),
+        (None, CurveShape::Steps) => "follows no law, as it rises in steps".to_owned(),
+        (None, CurveShape::Bends) => "follows no law, as it flattens sooner than the best fit".to_owned(),
+        (None, CurveShape::OtherPeak) => "follows no law, as the USL misses the shape of its peak".to_owned(),
+        (None, _) => "follows no law, as the best fit misses some sizes by more than their noise".to_owned(),
     };
     let warning = if verdict.overhead_grows { "; overhead grows, so it may fall later" } else { "" };
     match trend {
@@ -61,11 +58,24 @@ pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bo
     }
 }
 
+/// Names a fitted law with everything that its figures depend on.
+fn followed_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) -> String {
+    let workers = if verdict.has_lead { " in its workers" } else { "" };
+    let is_unit = (fit.lambda() - 1.0).abs() < 0.005;
+    let factor = if is_unit { String::new() } else { format!(" times {:.2}", fit.lambda()) };
+    let limit = match verdict.amdahl_limit() {
+        Some(limit) => format!(", at most {limit:.1}"),
+        None if fit.law.name == "amdahl" && !verdict.has_lead => ", no limit in sight".to_owned(),
+        None => String::new(),
+    };
+    format!("follows {} ({}){factor}{workers}{limit}", fit.law.name, parameters(fit, with_intervals))
+}
+
 /// Returns [`to_json`] with the measured shape of the curve.
 pub(in crate::report) fn verdict_json(verdict: &CurveVerdict) -> Value {
     let mut document = to_json(&verdict.fits);
-    let law = verdict.law.as_ref().map(|fit| fit.law.name);
-    let (shape, agents, law) = match verdict.trend {
+    let law = verdict.judgement.law.as_ref().map(|fit| fit.law.name);
+    let (shape, agents, law) = match verdict.judgement.trend {
         Some(Trend::Rising { .. }) => (Some("rising"), None, law),
         Some(Trend::Plateau { from, .. }) => (Some("plateau"), Some(from as u64), Some("saturation")),
         Some(Trend::Peak { at, .. }) => (Some("peak"), Some(at as u64), law),
@@ -75,6 +85,9 @@ pub(in crate::report) fn verdict_json(verdict: &CurveVerdict) -> Value {
         "regime": law.is_some(), "law": law, "reason": verdict_text(verdict, false),
         "shape": shape, "agents": agents, "limit": verdict.amdahl_limit(), "overhead_grows": verdict.overhead_grows,
     });
+    if let Some(fit) = verdict.judgement.law.as_ref().filter(|_| verdict.has_lead) {
+        document["verdict"]["fit_to_workers"] = of_law(fit);
+    }
     document
 }
 

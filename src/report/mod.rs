@@ -59,6 +59,7 @@ pub mod steps;
 pub mod sweep;
 pub mod sweep_answer;
 pub mod sweep_page;
+pub(crate) mod sweep_summary;
 mod sweep_table;
 pub mod task_graph;
 mod team_names;

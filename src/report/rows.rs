@@ -264,12 +264,13 @@ pub fn json_with(sweep: &SweepResult, focus: &Focus, command: &str) -> Value {
     document.insert("advice".to_owned(), answer.advice_by_settings());
     document.insert("rows".to_owned(), rows.into());
     let curve = |curve: &crate::experiment::Curve<'_>| {
-        let mut fits = fits::verdict_json(&CurveVerdict::new(curve, sweep.scaled));
+        let mut fits = fits::verdict_json(&CurveVerdict::new(curve, sweep.is_scaled(curve.rows[0])));
         fits["curve"] = curve.label.as_str().into();
         fits
     };
     document.insert("fits".to_owned(), sweep.curves().iter().map(curve).collect());
     document.insert("answer".to_owned(), answer.to_json());
+    document.insert("summary".to_owned(), answer.summary_json());
     document.into()
 }
 

@@ -12,7 +12,7 @@ use crate::report::render::table::{Table, markdown};
 use crate::report::sweep_answer::SweepAnswer;
 pub use crate::report::sweep_table::table;
 use crate::report::sweep_table::{incomplete_runs, speedup_title, what_limits, wide_table};
-use crate::report::{fits, footer, idle_axes, token_parts};
+use crate::report::{fits, footer, idle_axes, sweep_summary, token_parts};
 
 /// Columns by importance, for tables that have to be narrow.
 const IMPORTANT: [&str; 12] = [
@@ -37,7 +37,8 @@ pub fn to_text(sweep: &SweepResult, command: &str, color: bool, width: usize) ->
 }
 
 pub(crate) fn text_with(sweep: &SweepResult, focus: &Focus, command: &str, color: bool, width: usize) -> String {
-    let mut text = SweepAnswer::new(sweep, focus).headline().join("\n") + "\n\n";
+    let answer = SweepAnswer::new(sweep, focus);
+    let mut text = answer.headline().join("\n") + "\n\n" + &sweep_summary::laws_as_text(answer.summary(), color, width);
     for curve in sweep.curves() {
         let mut table = curve_table(sweep, &curve, width == usize::MAX);
         let note = table.fit(width, &IMPORTANT).map_or(String::new(), |note| format!("  {note}\n"));
@@ -48,14 +49,23 @@ pub(crate) fn text_with(sweep: &SweepResult, focus: &Focus, command: &str, color
 
 /// Returns Markdown.
 pub fn to_markdown(sweep: &SweepResult, command: &str) -> String {
-    markdown_with(sweep, &Focus::default(), command)
+    markdown_with(sweep, &Focus::default(), command, true)
 }
 
-pub(crate) fn markdown_with(sweep: &SweepResult, focus: &Focus, command: &str) -> String {
+/// Returns Markdown. The curves of a large sweep follow its summary only with `every_curve`.
+pub(crate) fn markdown_with(sweep: &SweepResult, focus: &Focus, command: &str, every_curve: bool) -> String {
     let paragraphs = |lines: &[String]| lines.iter().map(|line| markdown(line) + "\n\n").collect::<String>();
     let section = |lines: Vec<String>| format!("**{}**\n\n{}", markdown(&lines[0]), paragraphs(&lines[1..]));
-    let mut text = section(SweepAnswer::new(sweep, focus).headline());
-    for curve in sweep.curves() {
+    let answer = SweepAnswer::new(sweep, focus);
+    let (mut text, curves) = match answer.overview() {
+        Some(summary) if every_curve => (sweep_summary::to_markdown(summary, &answer.headline(), &[]), sweep.curves()),
+        Some(summary) => {
+            let more = format!("{} -v lists every curve.", sweep_summary::scope(summary));
+            (sweep_summary::to_markdown(summary, &answer.headline(), &[more]), Vec::new())
+        }
+        None => (section(answer.headline()) + &sweep_summary::laws_as_markdown(answer.summary()), sweep.curves()),
+    };
+    for curve in curves {
         let _ =
             writeln!(text, "{}{}", section(details(sweep, &curve)), curve_table(sweep, &curve, false).to_markdown());
     }
@@ -63,7 +73,8 @@ pub(crate) fn markdown_with(sweep: &SweepResult, focus: &Focus, command: &str) -
 }
 
 fn curve_table(sweep: &SweepResult, curve: &Curve<'_>, is_wide: bool) -> Table {
-    let mut table = if is_wide { wide_table(curve, sweep.scaled) } else { table(curve, sweep.scaled) };
+    let is_scaled = sweep.is_scaled(curve.rows[0]);
+    let mut table = if is_wide { wide_table(curve, is_scaled) } else { table(curve, is_scaled) };
     table.set_title("speedup", speedup_title(&sweep.baseline));
     table
 }
@@ -71,10 +82,11 @@ fn curve_table(sweep: &SweepResult, curve: &Curve<'_>, is_wide: bool) -> Table {
 /// Returns the name and verdict of a curve, then the limits of its best team.
 fn details(sweep: &SweepResult, curve: &Curve<'_>) -> Vec<String> {
     let mut lines = vec![one_line(curve.name()).into_owned()];
+    let is_scaled = sweep.is_scaled(curve.rows[0]);
     if curve.rows.len() > 2 {
-        let _ = write!(lines[0], ": {}", fits::verdict_text(&CurveVerdict::new(curve, sweep.scaled), true));
+        let _ = write!(lines[0], ": {}", fits::verdict_text(&CurveVerdict::new(curve, is_scaled), true));
     }
-    if sweep.scaled {
+    if is_scaled {
         return lines;
     }
     if let Some(choice) = choose(&Candidate::from_points(curve.rows.iter().copied()), &AdviceGoal::default()) {

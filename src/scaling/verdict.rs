@@ -287,16 +287,24 @@ impl fmt::Display for NoRegime {
                 write!(f, "flat, the fastest team gains {:.1} % on the smallest", 100.0 * gain)
             }
             NoRegime::Falling { gain } => {
-                write!(f, "falling, the largest team is {:.1} % slower than the smallest", -100.0 * gain)
+                write!(f, "falling, the largest team takes {} than the smallest", longer(*gain))
             }
             NoRegime::Dip { n, gain } => {
-                let slower = -100.0 * gain;
-                write!(f, "the team of {n} is {slower:.1} % slower than the smallest, where every law would rise")
+                write!(f, "the team of {n} takes {} than the smallest, where every law would rise", longer(*gain))
             }
             NoRegime::Scatter { p_value } => {
                 write!(f, "scatter, no law does better than a constant (p = {p_value:.2})")
             }
         }
+    }
+}
+
+/// Expresses a loss of throughput as additional time: half the throughput takes 100 % longer.
+fn longer(gain: f64) -> String {
+    if gain > -1.0 {
+        format!("{:.1} % longer", 100.0 * (1.0 / (1.0 + gain) - 1.0))
+    } else {
+        "infinitely longer".to_owned()
     }
 }
 
@@ -339,7 +347,7 @@ mod tests {
         );
         assert_eq!(
             said(&[10.0, 8.8, 8.0, 7.5, 6.9]),
-            "no scaling regime: falling, the largest team is 31.0 % slower than the smallest"
+            "no scaling regime: falling, the largest team takes 44.9 % longer than the smallest"
         );
         assert!(said(&[10.0, 14.0, 9.0, 15.0, 8.0, 14.0]).starts_with("no scaling regime: scatter"));
         assert!(said(&[0.0, 0.0, 0.0]).starts_with("no scaling regime: flat"));
@@ -369,7 +377,7 @@ mod tests {
         // A lead that only hands out work: two are slower than one, and then it rises as Amdahl's law does.
         let dips = [1.0, 0.85, 1.5, 1.95, 2.25, 2.5, 2.7, 2.85];
         assert_eq!(verdict(&dips), Verdict::Regime { law: "amdahl" }, "without intervals nothing speaks against it");
-        let said = "follows no law: the team of 2 is 15.0 % slower than the smallest, where every law would rise";
+        let said = "follows no law: the team of 2 takes 17.6 % longer than the smallest, where every law would rise";
         assert_eq!(verdict_known(&dips, 0.01), said);
         assert_eq!(verdict_known(&dips, 0.04), said);
         assert_eq!(verdict_known(&dips, 0.06), "amdahl", "the interval of two agents reaches above one's");

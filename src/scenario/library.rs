@@ -31,6 +31,7 @@ macro_rules! built_in {
 /// Scenarios, simplest first.
 pub static SCENARIOS: &[BuiltIn] = &[
     built_in!("scenarios", "hello"),
+    built_in!("scenarios", "teams"),
     built_in!("scenarios", "paper"),
     built_in!("scenarios", "amdahl"),
     built_in!("scenarios", "gustafson"),

@@ -89,7 +89,8 @@ fn a_scenario_is_what_it_says_and_not_how() {
 
 #[test]
 fn slow_what_did_not_change_is_identical() {
-    for built_in in SCENARIOS {
+    // The thousands of points of `teams` would take minutes.
+    for built_in in SCENARIOS.iter().filter(|built_in| built_in.name != "teams") {
         let scenario = ScenarioFile::open(built_in.name, &no_files()).unwrap_or_else(|problems| panic!("{problems}"));
         let recorded = record(&scenario, 10);
         let found = checked(&scenario, &recorded, &Settings::default());

@@ -7,23 +7,21 @@ use crate::cli::args::Format;
 use crate::cli::console::{CommandResult, Failure};
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::shard::Shard;
-use crate::cli::sweep::show::{SHOWN, show};
+use crate::cli::sweep::show::show;
 use crate::cli::sweep::stream::SweepJob;
-use crate::cli::sweep::totals::Total;
+use crate::cli::sweep::totals::{SUMMARISED, Total};
 use crate::experiment::{Sweep, SweepResult};
-use crate::report::corrected_speedups;
 use crate::report::render::number;
-use crate::report::sweep_page::{Provenance, SweepReport};
+use crate::report::sweep_page::{Provenance, SweepReport, summary_page};
+use crate::report::{corrected_speedups, footer};
 
 /// Checks that the sweep is small enough for a page, before it runs.
 pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResult {
-    if path.is_none() || sweep.points() <= SHOWN {
+    if path.is_none() || sweep.points() <= SUMMARISED {
         return Ok(());
     }
-    let (points, most) = (number::count(sweep.points() as u64), number::count(SHOWN as u64));
-    Err(Failure::Usage(format!(
-        "--html: {points} points; a page shows up to {most}; expected -o DIR, then brooks report DIR"
-    )))
+    let (points, most) = (number::count(sweep.points() as u64), number::count(SUMMARISED as u64));
+    Err(Failure::Usage(format!("--html: {points} points; expected at most {most}")))
 }
 
 /// Prints a result, whose folder is `output`, and writes its page if one is asked for. CSV rows were printed while they
@@ -39,6 +37,9 @@ pub(super) fn answer(job: SweepJob<'_>, result: &SweepResult, total: &Total, out
         console.note(&note);
     }
     let Some(path) = &args.page.html else { return Ok(()) };
+    if let Some(summary) = &total.summary {
+        return console.write(path, summary_page(&result.scenario, summary, &footer(result.seed, command)).as_bytes());
+    }
     let PlanFile { plan, brooks, points, command, .. } = PlanFile::new(sweep, None, Shard::WHOLE);
     let origin = Provenance { plan, brooks, points, in_folder: output.is_some(), command, missing_shards: None };
     console.write(path, SweepReport { sweep: result, origin }.html_with(&focus).as_bytes())

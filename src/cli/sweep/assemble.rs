@@ -9,15 +9,15 @@ use crate::cli::console::{Console, Failure};
 use crate::cli::sweep::merged_points::MergedPoints;
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::row_file::{RowFile, RunFile};
-use crate::cli::sweep::show::SHOWN;
 use crate::cli::sweep::stored_model;
-use crate::cli::sweep::totals::Total;
+use crate::cli::sweep::totals::{SHOWN, Total};
+use crate::experiment::advice::Focus;
 use crate::experiment::sweep::Finished;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::curve;
 use crate::report::parquet::GROUP;
-use crate::report::rows;
 use crate::report::sweep_answer::SweepAnswer;
+use crate::report::{rows, sweep_summary};
 
 /// Maximum curves of a chart.
 const MAX_CURVES: usize = 60;
@@ -54,16 +54,23 @@ pub(in crate::cli) fn assemble(
         return Err(Failure::Incomplete(format!("{missing} of {all} points are missing; run the sweep with --resume")));
     }
     let (result, total) = assembly.finish()?;
-    // One team size gives no speedup curve, so the chart follows the axis that was swept.
-    let has_one_size = result.rows.windows(2).all(|pair| pair[0].agents == pair[1].agents);
-    let along_axis = || has_one_size.then(|| SweepAnswer::new(&result, &plan.focus).chart()).flatten();
-    if !result.rows.is_empty()
-        && result.curves().len() <= MAX_CURVES
-        && let Some(chart) = along_axis().or_else(|| curve::to_svg(&result))
-    {
+    let chart = match &total.summary {
+        Some(summary) => sweep_summary::main_picture(summary, None, true),
+        None => chart(&result, &plan.focus),
+    };
+    if let Some(chart) = chart {
         console.write(&output.join("curve.svg"), chart.as_bytes())?;
     }
     Ok(Assembled { result, total, duplicates: points.duplicates })
+}
+
+/// Draws the speedup curves of a small sweep, and the main chart of any other.
+fn chart(result: &SweepResult, focus: &Focus) -> Option<String> {
+    let answer = SweepAnswer::new(result, focus);
+    // One team size gives no speedup curve, so the chart follows the axis that was swept.
+    let has_one_size = result.rows.windows(2).all(|pair| pair[0].agents == pair[1].agents);
+    let main = (has_one_size || answer.overview().is_some()).then(|| answer.chart()).flatten();
+    main.or_else(|| (result.curves().len() <= MAX_CURVES).then(|| curve::to_svg(result)).flatten())
 }
 
 /// Open result files, the current row group, and the rows kept for the terminal.
@@ -97,19 +104,8 @@ impl<'a> Assembly<'a> {
             RowFile::create(path, format, about).map(|file| RunFile::new(file, plan.model_version))
         });
         let runs = runs.transpose()?;
-        let (group, kept) = (Vec::new(), Vec::new());
-        Ok(Assembly {
-            console,
-            head,
-            model: plan.model_version,
-            csv,
-            parquet,
-            runs,
-            total: Total::default(),
-            group,
-            kept,
-            each,
-        })
+        let (group, kept, total) = (Vec::new(), Vec::new(), Total::new(&head, &plan.focus, plan.points));
+        Ok(Assembly { console, head, model: plan.model_version, csv, parquet, runs, total, group, kept, each })
     }
 
     fn add(&mut self, point: Finished) -> Result<(), Failure> {
@@ -151,6 +147,7 @@ impl<'a> Assembly<'a> {
             runs.flush(&self.head)?;
             runs.file.keep(self.console)?;
         }
+        self.total.finish();
         let rows = if self.total.points > SHOWN { Vec::new() } else { self.kept };
         Ok((SweepResult { rows, ..self.head }, self.total))
     }

@@ -3,9 +3,9 @@
 use crate::cli::args::Format;
 use crate::cli::console::Failure;
 use crate::cli::sweep::answer::answer;
-use crate::cli::sweep::show::SHOWN;
 use crate::cli::sweep::stream::SweepJob;
-use crate::cli::sweep::totals::SweepTotals;
+use crate::cli::sweep::totals::{SHOWN, SUMMARISED, SweepTotals, Total};
+use crate::cli::threads::on_threads;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::number;
 use crate::report::rows;
@@ -14,14 +14,17 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
     let SweepJob { console, args, sweep, .. } = job;
     let points = sweep.points();
     let prints_csv = console.format == Format::Csv;
-    if points > SHOWN && !prints_csv {
-        let (points, most) = (number::count(points as u64), number::count(SHOWN as u64));
+    let has_answer = !prints_csv || args.page.html.is_some();
+    if points > SUMMARISED && has_answer {
+        let (points, most) = (number::count(points as u64), number::count(SUMMARISED as u64));
         return Err(Failure::Usage(format!(
-            "{points} points: a table shows up to {most}; expected -o DIR for files, or --format csv"
+            "{points} points: a summary covers up to {most}; expected -o DIR for files, or --format csv"
         )));
     }
-    let keeps_rows = !prints_csv || args.page.html.is_some();
     let (mut kept, mut totals) = (Vec::new(), SweepTotals::default());
+    if has_answer && points > SHOWN {
+        totals.total = Total::new(&sweep.head(), &sweep.focus(), points);
+    }
     let is_complete = job.stream(args.threads, &mut (0..points), points, &mut |finished| {
         let mut rows: Vec<PointResult> = finished.into_iter().map(|point| point.row).collect();
         let is_first = totals.total.points == 0;
@@ -33,18 +36,21 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
             let series = rows::series(&chunk);
             let head = if is_first { rows::csv_head(&series) } else { String::new() };
             console.print(&(head + &rows::csv_rows(&series)));
-            if !keeps_rows {
+            if !has_answer {
                 // No file is left to write, so an error of stdout ends the sweep.
                 return console.check_stdout();
             }
             rows = chunk.rows;
         }
-        kept.extend(rows);
+        if points <= SHOWN {
+            kept.extend(rows);
+        }
         Ok(())
     })?;
     if !is_complete {
         return Err(Failure::Interrupted("interrupted; without -o DIR no result is kept".to_owned()));
     }
+    on_threads(args.threads, || totals.total.finish())?;
     answer(job, &SweepResult { rows: kept, ..sweep.head() }, &totals.total, None)?;
     Ok(totals)
 }

@@ -1,4 +1,4 @@
-//! Printed result of a sweep: its curves, or the best points of a large sweep.
+//! Printed result of a sweep: its curves, or its summary.
 
 use std::path::Path;
 
@@ -7,15 +7,12 @@ use serde_json::{Value, json};
 use crate::cli::args::Format;
 use crate::cli::command_output::print_prose;
 use crate::cli::console::Console;
-use crate::cli::sweep::totals::Total;
+use crate::cli::sweep::totals::{SHOWN, SUMMARISED, Total};
 use crate::experiment::advice::Focus;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::{number, terminal_plot};
 use crate::report::sweep_answer::SweepAnswer;
-use crate::report::{self, rows};
-
-/// Maximum points that are printed.
-pub(super) const SHOWN: usize = 10_000;
+use crate::report::{self, rows, sweep_summary};
 
 /// Prints a result in the chosen format. CSV rows were printed while they passed.
 pub(in crate::cli) fn show(
@@ -40,40 +37,32 @@ pub(in crate::cli) fn show(
             console.print(&text);
         }
         Format::Json if is_short => console.print_json(&rows::json_with(result, focus, command)),
-        Format::Markdown if is_short => console.print(&report::sweep::markdown_with(result, focus, command)),
+        Format::Markdown if is_short => {
+            console.print(&report::sweep::markdown_with(result, focus, command, console.verbose))
+        }
         Format::Json => console.print_json(&overview(result, total, command)),
         Format::Table | Format::Markdown => {
-            let best = |row: &Option<PointResult>, what: &str, metric: &str, shown: fn(f64) -> String| {
-                let row = row.as_ref()?;
-                let mean = row.metric(metric)?;
-                Some(format!("{what}: {} ({})\n", shown(mean.mean), axis_values(result, row)))
+            let rows = output.map_or("-o DIR or --format csv gives every row.".to_owned(), |output| {
+                format!("All rows: {}", output.join("sweep.csv").display())
+            });
+            let footer = report::footer(result.seed, command);
+            let Some(summary) = &total.summary else {
+                let [points, most] = [total.points, SUMMARISED].map(|points| number::count(points as u64));
+                return print_prose(
+                    console,
+                    &format!("{points} points; a summary covers up to {most}. {rows}\n{footer}"),
+                );
             };
-            let fastest = best(&total.fastest, "fastest", "makespan_s", number::seconds).unwrap_or_default();
-            let cheapest = best(&total.cheapest, "cheapest", "cost", number::money);
-            let cheapest = cheapest.filter(|_| cost(total) > 0.0).unwrap_or_default();
-            let rows =
-                output.map_or(String::new(), |output| format!("; all rows: {}", output.join("sweep.csv").display()));
-            let counts = [total.points as u64, total.runs, total.completed].map(number::count);
-            let text = format!(
-                "{fastest}{cheapest}{} points, {} runs, {} of them completed{rows}\n{}",
-                counts[0],
-                counts[1],
-                counts[2],
-                report::footer(result.seed, command)
-            );
-            print_prose(console, &text);
+            let (headline, notes) =
+                (sweep_summary::headline(summary), [format!("{} {rows}", sweep_summary::scope(summary))]);
+            console.print(&if console.format == Format::Markdown {
+                sweep_summary::to_markdown(summary, &headline, &notes)
+            } else {
+                sweep_summary::to_text(summary, &headline, &notes, console.color, console.width)
+            });
+            print_prose(console, &footer);
         }
     }
-}
-
-fn cost(total: &Total) -> f64 {
-    total.cheapest.as_ref().and_then(|row| row.metric("cost")).map_or(0.0, |cost| cost.mean)
-}
-
-/// Returns the axis values of a row.
-fn axis_values(result: &SweepResult, row: &PointResult) -> String {
-    let values = result.axes.iter().zip(&row.axes).map(|(axis, value)| format!("{axis} {value}"));
-    values.collect::<Vec<_>>().join(", ")
 }
 
 fn overview(result: &SweepResult, total: &Total, command: &str) -> Value {
@@ -91,5 +80,6 @@ fn overview(result: &SweepResult, total: &Total, command: &str) -> Value {
     document["completed"] = total.completed.into();
     document["fastest"] = best(&total.fastest, "makespan_s");
     document["cheapest"] = best(&total.cheapest, "cost");
+    document["summary"] = total.summary.as_ref().map(sweep_summary::to_json).into();
     document
 }

@@ -3,10 +3,16 @@
 use crate::cli::args::SweepArgs;
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::engine::Digest;
-use crate::experiment::PointResult;
-use crate::experiment::advice::is_reliable;
+use crate::experiment::advice::{Focus, is_reliable};
+use crate::experiment::summary::{SummaryBuilder, SweepSummary};
+use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::number;
 use crate::scaling::precision::half_width_is_enough;
+
+/// Maximum points whose rows are kept in memory.
+pub(super) const SHOWN: usize = 10_000;
+/// Maximum points of a summary: about 600 MB.
+pub(super) const SUMMARISED: usize = 2_000_000;
 
 /// Counts and best points of all rows.
 #[derive(Default)]
@@ -17,10 +23,27 @@ pub(in crate::cli) struct Total {
     /// Reliable points with the least mean makespan and the least mean cost.
     pub(super) fastest: Option<PointResult>,
     pub(super) cheapest: Option<PointResult>,
+    /// The summary of a sweep whose rows are not kept, after [`Total::finish`].
+    pub(super) summary: Option<SweepSummary>,
+    builder: Option<SummaryBuilder>,
 }
 
 impl Total {
+    /// Prepares for a sweep of `points` points, and for its summary if the rows are too many to keep.
+    pub(super) fn new(head: &SweepResult, focus: &Focus, points: usize) -> Total {
+        let is_summarised = points > SHOWN && points <= SUMMARISED;
+        Total { builder: is_summarised.then(|| SummaryBuilder::new(head, focus, points)), ..Total::default() }
+    }
+
+    /// Completes the summary after the last row.
+    pub(super) fn finish(&mut self) {
+        self.summary = self.builder.take().map(SummaryBuilder::finish);
+    }
+
     pub(super) fn add(&mut self, row: &PointResult) {
+        if let Some(builder) = &mut self.builder {
+            builder.add(row);
+        }
         self.points += 1;
         self.runs += row.runs as u64;
         self.completed += row.completed as u64;

@@ -14,6 +14,8 @@ use crate::team::Learned;
 pub struct Focus {
     pub(crate) metric: Option<String>,
     pub(crate) has_arrivals: bool,
+    /// True if the workload can grow with the team.
+    pub(crate) can_scale: bool,
     corrections: Vec<Regression>,
 }
 
@@ -52,8 +54,19 @@ impl Focus {
         Focus {
             metric: file.root().key("metric").and_then(Node::text).map(str::to_owned),
             has_arrivals,
+            can_scale: file.at(&[("scaling", &Node::from("scaled")), ("agents", &Node::from(2u32))]).is_ok(),
             corrections: architectures.into_iter().filter_map(regression).collect(),
         }
+    }
+
+    /// Returns the focus as text, to be stored beside the rows of a sweep.
+    pub fn to_text(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
+    }
+
+    /// Reads the result of [`Focus::to_text`]; none for any other text.
+    pub fn from_text(text: &str) -> Option<Focus> {
+        serde_json::from_str(text).ok()
     }
 
     pub(crate) fn has_corrections(&self) -> bool {

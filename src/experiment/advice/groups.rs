@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::experiment::advice::figures::{COUNTS, Criterion, RuleFigures};
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
 use crate::experiment::advice::rule::{AdviceGoal, Candidate, TeamChoice, choose};
@@ -28,12 +29,6 @@ const CHOICES: [&str; 15] = [
 /// Sections in which every key is a choice.
 const CHOSEN_SECTIONS: [&str; 4] = ["architecture", "failure", "pacing", "retry"];
 
-/// Counts that take the place of the cost if a scenario asks about them.
-const COUNTS: [&str; 3] = ["llm_calls", "conflicts", "failed_calls"];
-
-/// Spread of the mean quality over the points from which quality is the metric in question.
-const QUALITY_SPREAD: f64 = 0.03;
-
 /// The outcome of every point of a sweep, and the advice under each of its conditions.
 pub(crate) struct SweepAdvice {
     /// The metric in question: a value of the scenario key `metric`, or `speedup`.
@@ -52,25 +47,17 @@ pub(crate) struct SweepAdvice {
 impl SweepAdvice {
     pub(crate) fn new(sweep: &SweepResult, focus: &Focus) -> SweepAdvice {
         let varies = |axis: &usize| sweep.rows.iter().any(|row| row.axes.get(*axis) != sweep.rows[0].axes.get(*axis));
+        // Where the work grows with the team, each size does a different job.
+        let is_chosen = |path: &str| is_choice(path) || (is_agents(path) && !sweep.scaled);
         let (choices, conditions): (Vec<usize>, Vec<usize>) =
-            (0..sweep.axes.len()).filter(varies).partition(|&axis| is_choice(&sweep.axes[axis], sweep.scaled));
+            (0..sweep.axes.len()).filter(varies).partition(|&axis| is_chosen(&sweep.axes[axis]));
         let outcomes: Vec<_> = sweep.rows.iter().map(|row| TeamOutcome::from_point(row, focus)).collect();
-        let metric = focus.metric.clone().unwrap_or_else(|| inferred_metric(sweep, focus, &outcomes).to_owned());
-        let has_prices = outcomes.iter().flatten().any(|outcome| outcome.cost.is_some());
-        let candidates = outcomes.iter().zip(&sweep.rows).map(|(outcome, row)| {
-            let mut outcome = (*outcome)?;
-            match metric.as_str() {
-                "response_s" => outcome.time = *row.metric(&metric)?,
-                "all_right" => outcome.quality = *row.metric(&metric)?,
-                _ => {}
-            }
-            let mut candidate = outcome.candidate(has_prices && metric != "tokens");
-            if COUNTS.contains(&metric.as_str()) {
-                candidate.cost = row.metric(&metric)?.mean;
-            }
-            Some(candidate)
-        });
-        let candidates = candidates.collect();
+        let figures = outcomes.iter().zip(&sweep.rows);
+        let figures: Vec<_> =
+            figures.map(|(outcome, row)| Some(RuleFigures::new(row, outcome.as_ref()?, focus))).collect();
+        let criterion = Criterion::new(&figures.iter().flatten(), focus, sweep.scaled);
+        let candidates = figures.iter().map(|point| criterion.candidate(point.as_ref()?)).collect();
+        let metric = criterion.metric;
         let mut advice = SweepAdvice { metric, outcomes, choices, conditions, groups: Vec::new(), candidates };
         for rows in group_rows(sweep, &advice.conditions) {
             let choice = advice.choose(&rows);
@@ -107,23 +94,7 @@ pub(crate) fn group_rows(sweep: &SweepResult, axes: &[usize]) -> Vec<Vec<usize>>
     groups
 }
 
-fn is_choice(path: &str, scaled: bool) -> bool {
-    // Where the work grows with the team, each size does a different job.
-    (is_agents(path) && !scaled)
-        || CHOICES.contains(&path)
-        || path.split('.').next().is_some_and(|section| CHOSEN_SECTIONS.contains(&section))
-}
-
-fn inferred_metric(sweep: &SweepResult, focus: &Focus, outcomes: &[Option<TeamOutcome>]) -> &'static str {
-    let qualities = || outcomes.iter().flatten().map(|outcome| outcome.quality.interval());
-    let best = qualities().map(|quality| quality.low()).fold(0.0, f64::max);
-    if qualities().any(|quality| quality.high() < best - QUALITY_SPREAD) {
-        "quality"
-    } else if focus.has_arrivals {
-        "response_s"
-    } else if sweep.scaled {
-        "speedup"
-    } else {
-        "makespan_s"
-    }
+/// Returns true for a key that a user chooses, other than the team size.
+pub(crate) fn is_choice(path: &str) -> bool {
+    CHOICES.contains(&path) || path.split('.').next().is_some_and(|section| CHOSEN_SECTIONS.contains(&section))
 }

@@ -2,6 +2,7 @@
 //!
 //! Every command takes its advice from [`choose`], so that two commands on the same runs never disagree.
 
+mod figures;
 mod focus;
 mod groups;
 mod outcome;
@@ -9,9 +10,10 @@ mod rule;
 
 use crate::experiment::PointResult;
 
+pub(crate) use figures::{Criterion, RuleFigures};
 pub(crate) use focus::Correction;
 pub use focus::Focus;
-pub(crate) use groups::{SweepAdvice, group_rows};
+pub(crate) use groups::{SweepAdvice, group_rows, is_choice};
 pub(crate) use outcome::TeamOutcome;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
 

@@ -18,7 +18,7 @@ svg{max-width:100%;height:auto}.v{font-size:1.1em;margin:.3em 0}figure{margin:0}
 ul.key{list-style:none;padding:0;display:flex;flex-wrap:wrap;gap:.2em 1.2em}svg.key{vertical-align:-.1em}\
 .defs{position:absolute}.grid{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,25em),1fr));gap:1em 1.5em}\
 .grid figure{display:grid;grid-row:span 2;grid-template-rows:subgrid;row-gap:.3em;align-items:start}\
-.note{background:var(--note);border-left:4px solid var(--edge);padding:.5em .8em}dl{display:grid;grid-template-columns:max-content 1fr;gap:.2em 1em}dd{margin:0}\
+.maps{display:flex;flex-wrap:wrap;gap:1em 2em}.note{background:var(--note);border-left:4px solid var(--edge);padding:.5em .8em}dl{display:grid;grid-template-columns:max-content 1fr;gap:.2em 1em}dd{margin:0}\
 .wide{overflow-x:auto}code{font-family:monospace;overflow-wrap:anywhere}.faint{color:var(--faint)}\
 @media print{body{margin:0;max-width:none;font-size:10pt}h2,h3,caption{break-after:avoid}figure,tr{break-inside:avoid}\
 .grid{grid-template-columns:1fr 1fr}.note{border:1px solid var(--edge)}.wide{overflow:visible}table{font-size:6.5pt}th,td{padding:.1em .3em;white-space:normal}td:not(.n){overflow-wrap:anywhere}.sheet{page:sheet}}\

@@ -37,7 +37,10 @@ fn verdicts(view: &SweepView<'_>) -> Vec<String> {
     let verdict = |rows: &Vec<usize>| {
         let curve = Curve { label: String::new(), rows: rows.iter().map(|&row| &view.sweep.rows[row]).collect() };
         let name = if view.across.is_empty() { "Scaling".to_owned() } else { view.label(rows[0], &view.across) };
-        format!("{name}: {}.", fits::verdict_text(&CurveVerdict::new(&curve, view.sweep.scaled), false))
+        format!(
+            "{name}: {}.",
+            fits::verdict_text(&CurveVerdict::new(&curve, view.sweep.is_scaled(curve.rows[0])), false)
+        )
     };
     view.curves.iter().filter(is_shown).map(verdict).collect()
 }

@@ -57,7 +57,7 @@ fn shown_rows(view: &SweepView<'_>, advised: &[usize]) -> Vec<usize> {
         return all;
     }
     if advised.is_empty() || advised.len() > MOST_ROWS {
-        return spread(if advised.is_empty() { &all } else { advised }, MOST_ROWS);
+        return spread(&all, MOST_ROWS);
     }
     let mut shown: BTreeSet<usize> = advised.iter().copied().collect();
     let (own, others): (Vec<&Vec<usize>>, Vec<&Vec<usize>>) =

@@ -2,8 +2,8 @@
 
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, SweepAdvice, TeamChoice, group_rows};
-use crate::experiment::result::{is_agents, short};
-use crate::problem::{one_line, plural, quantity};
+use crate::experiment::result::{axis_name, axis_number, is_agents};
+use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::team_names;
 use crate::scaling::{Interval, Summary};
@@ -93,13 +93,7 @@ impl<'a> SweepView<'a> {
 
     /// Returns the last word of an axis's path, or more where that alone would be unclear.
     pub(super) fn axis_name(&self, axis: usize) -> &str {
-        let path = &self.sweep.axes[axis];
-        let namesakes = self.sweep.axes.iter().filter(|other| short(other) == short(path)).count();
-        if namesakes > 1 || short(path).len() < 4 || short(path) == "probability" {
-            path.trim_start_matches("workload.")
-        } else {
-            short(path)
-        }
+        axis_name(&self.sweep.axes, axis)
     }
 
     /// Names a row by its values on some axes.
@@ -144,9 +138,7 @@ impl<'a> SweepView<'a> {
 
 /// Reads a row's value on an axis as a number, a duration or a size.
 fn x(sweep: &SweepResult, row: usize, axis: usize) -> Option<f64> {
-    let text = sweep.rows[row].axes.get(axis)?;
-    let value = text.parse().ok().or_else(|| quantity::duration(text).ok()).or_else(|| quantity::size(text).ok());
-    value.filter(|value: &f64| value.is_finite())
+    axis_number(sweep.rows[row].axes.get(axis)?)
 }
 
 fn presentation(metric: &str) -> (&'static str, fn(f64) -> String) {

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use crate::engine::Digest;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::Focus;
+use crate::experiment::summary::SweepSummary;
 use crate::report::VERSION;
 use crate::report::render::chart::shares;
 use crate::report::render::table::Table;
@@ -21,12 +22,12 @@ use crate::report::render::{html, number};
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::facets::Layout;
 pub use crate::report::sweep_page::provenance::Provenance;
-use crate::report::unmodelled_effect;
+use crate::report::{sweep_summary, unmodelled_effect};
 
 #[doc(hidden)]
 pub use crate::compat::paths::report_sweep_page::*;
 
-/// Most facets with a verdict of their own.
+/// Most facets whose best teams need no table of their own.
 const MOST_JUDGED: usize = 12;
 
 /// Most rows of a table on a terminal.
@@ -48,13 +49,12 @@ pub struct SweepReport<'a> {
 impl SweepReport<'_> {
     /// Returns a summary: the advice, the verdicts on the curves, the endings of runs, and missing points.
     pub fn verdict(&self) -> Vec<String> {
-        self.verdict_with(&Focus::default())
+        self.verdict_of(&SweepAnswer::new(self.sweep, &Focus::default()))
     }
 
-    pub(crate) fn verdict_with(&self, focus: &Focus) -> Vec<String> {
-        let (layout, answer) = (Layout::of(self.sweep), SweepAnswer::new(self.sweep, focus));
+    pub(crate) fn verdict_of(&self, answer: &SweepAnswer<'_>) -> Vec<String> {
+        let layout = Layout::of(self.sweep);
         let mut lines = [answer.headline(), answer.notes()].concat();
-        lines.extend(unjudged(self.sweep, &layout));
         lines.push(words::endings(self.sweep, &layout));
         lines.extend(Some(words::missing(self.sweep, &self.origin)).filter(|line| !line.is_empty()));
         lines
@@ -82,10 +82,10 @@ impl SweepReport<'_> {
     }
 
     pub(crate) fn json_with(&self, focus: &Focus) -> Value {
-        let counts = words::Counts::of(self.sweep.rows.iter());
+        let (counts, answer) = (words::Counts::of(self.sweep.rows.iter()), SweepAnswer::new(self.sweep, focus));
         json!({
             "scenario": self.sweep.scenario,
-            "verdict": self.verdict_with(focus),
+            "verdict": self.verdict_of(&answer),
             "points": self.sweep.rows.len(),
             "of_points": self.origin.points,
             "missing_shards": self.origin.missing_shards.as_ref().map(|(shards, _)| shards),
@@ -96,7 +96,8 @@ impl SweepReport<'_> {
             "plan": self.origin.plan,
             "digest": self.digest().to_string(),
             "best": self.table_with(focus).to_json(),
-            "answer": SweepAnswer::new(self.sweep, focus).to_json(),
+            "answer": answer.to_json(),
+            "summary": answer.summary_json(),
         })
     }
 
@@ -136,9 +137,13 @@ impl SweepReport<'_> {
         if !missing.is_empty() {
             let _ = writeln!(page, "<p class=\"note\" role=\"note\">{}</p>", escaped(&missing));
         }
-        self.write_answer(&mut page, &layout, focus);
-        page.push_str("<h2>Details</h2>\n");
-        page.push_str(&drawn(sweep, &layout));
+        let answer = SweepAnswer::new(sweep, focus);
+        self.write_answer(&mut page, &layout, &answer);
+        page.push_str(&summary_sections(answer.summary()));
+        if answer.overview().is_none() {
+            page.push_str("<h2>Details</h2>\n");
+            page.push_str(&drawn(sweep, &layout));
+        }
         if layout.facets.len() > MOST_JUDGED && !layout.is_scattered() {
             let table = points::facets(sweep, focus, &layout, points::MOST_FACETS);
             let [shown, all] = [table.rows().len(), layout.facets.len()].map(|n| number::count(n as u64));
@@ -156,18 +161,16 @@ impl SweepReport<'_> {
         html::page(&format!("{}: brooks report", sweep.scenario), &page)
     }
 
-    fn write_answer(&self, page: &mut String, layout: &Layout<'_>, focus: &Focus) {
-        let answer = SweepAnswer::new(self.sweep, focus);
-        let lines: Vec<String> = answer.headline().iter().map(|line| escaped(line)).collect();
+    fn write_answer(&self, page: &mut String, layout: &Layout<'_>, answer: &SweepAnswer<'_>) {
         page.push_str("<section aria-label=\"Verdict\">\n");
-        let _ = writeln!(page, "<p class=\"v\"><b>{}</b></p>\n<p>{}</p>", lines[0], lines[1..].join("<br/>"));
-        page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
-        page.push_str(&html::table(&answer.table(), "Main results"));
-        let unmodelled = self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row)));
-        page.push_str(&list(&answer.notes().into_iter().chain(unmodelled.map(str::to_owned)).collect::<Vec<_>>()));
-        for line in unjudged(self.sweep, layout).into_iter().chain([words::endings(self.sweep, layout)]) {
-            let _ = writeln!(page, "<p>{}</p>", escaped(&line));
+        page.push_str(&headline(&answer.headline(), answer.summary()));
+        if answer.overview().is_none() {
+            page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
+            page.push_str(&html::table(&answer.table(), "Main results"));
         }
+        let unmodelled = self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row)));
+        page.push_str(&list(&answer.remarks().into_iter().chain(unmodelled.map(str::to_owned)).collect::<Vec<_>>()));
+        let _ = writeln!(page, "<p>{}</p>", escaped(&words::endings(self.sweep, layout)));
         page.push_str("</section>\n");
     }
 
@@ -194,9 +197,41 @@ impl SweepReport<'_> {
     }
 }
 
+/// Returns the page of a sweep whose rows were too many to keep. `footer` has its seed and command.
+pub(crate) fn summary_page(scenario: &str, summary: &SweepSummary, footer: &str) -> String {
+    let body = format!(
+        "{}<h1>{}</h1>\n{}<p>{}</p>\n{}<p class=\"faint\"><code>{}</code></p>\n",
+        shares::patterns(),
+        escaped(scenario),
+        headline(&sweep_summary::headline(summary), summary),
+        escaped(&sweep_summary::scope(summary)),
+        summary_sections(summary),
+        escaped(footer.trim_end())
+    );
+    html::page(&format!("{scenario}: brooks report"), &body)
+}
+
+/// Returns the advice, followed by the score of the laws.
+fn headline(advice: &[String], summary: &SweepSummary) -> String {
+    let lines: Vec<String> =
+        advice.iter().chain(&sweep_summary::law_lines(summary)).map(|line| escaped(line)).collect();
+    let Some((first, others)) = lines.split_first() else { return String::new() };
+    format!("<p class=\"v\"><b>{first}</b></p>\n<p>{}</p>\n", others.join("<br/>"))
+}
+
+fn summary_sections(summary: &SweepSummary) -> String {
+    let tables = sweep_summary::law_tables(summary, usize::MAX);
+    sweep_summary::sections(
+        summary,
+        &tables.iter().map(|laws| html::table(&laws.table, &laws.caption)).collect::<String>(),
+    )
+}
+
 /// Returns the pictures of all points with their legends, as a part of a page.
 pub fn pictures(sweep: &SweepResult) -> String {
-    shares::patterns() + &drawn(sweep, &Layout::of(sweep))
+    let summary = SweepSummary::new(sweep, &Focus::default());
+    shares::patterns()
+        + &if summary.needs_overview { summary_sections(&summary) } else { drawn(sweep, &Layout::of(sweep)) }
 }
 
 fn drawn(sweep: &SweepResult, layout: &Layout<'_>) -> String {
@@ -221,23 +256,11 @@ fn drawn(sweep: &SweepResult, layout: &Layout<'_>) -> String {
 }
 
 fn list(lines: &[String]) -> String {
+    if lines.is_empty() {
+        return String::new();
+    }
     let items: Vec<String> = lines.iter().map(|line| format!("<li>{}</li>\n", escaped(line))).collect();
     format!("<ul>\n{}</ul>\n", items.concat())
-}
-
-/// Summarizes facets that are too many to judge one by one: the best of all, and a reference to the table.
-fn unjudged(sweep: &SweepResult, layout: &Layout<'_>) -> Vec<String> {
-    if layout.facets.len() <= MOST_JUDGED {
-        return Vec::new();
-    }
-    let mut lines = words::extremes(sweep);
-    let many = number::count(layout.facets.len() as u64);
-    lines.push(if layout.is_scattered() {
-        format!("{many} points, each with values of its own on the axes besides team size and architecture")
-    } else {
-        format!("{many} combinations of the values on other axes than team size and architecture have a best team each: see the table")
-    });
-    lines
 }
 
 #[cfg(test)]

@@ -81,7 +81,8 @@ fn the_verdict_comes_first_and_every_point_is_there() {
 
 #[test]
 fn every_built_in_scenario_has_a_page() {
-    for scenario in SCENARIOS {
+    // `teams` has more points than a page lists; tests/it/answers/summary.rs covers large sweeps.
+    for scenario in SCENARIOS.iter().filter(|scenario| scenario.name != "teams") {
         let file = ScenarioFile::open(scenario.name, &library::no_files()).expect("built in");
         let sweep = Sweep::new(&file, 3).run(&|_| ()).expect("valid");
         let whole = page(&report(&sweep));
@@ -161,14 +162,13 @@ fn what_is_missing_is_said_first() {
 }
 
 #[test]
-fn scattered_points_do_not_compete() {
+fn scattered_points_are_pooled() {
     let mut sweep = many(3);
     for (place, row) in sweep.rows.iter_mut().enumerate() {
         row.axes[2] = format!("0.{place:02}");
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("18 points, each with values of its own") && !page.contains("Every combination"));
-    assert!(page.contains("fastest of all points: 4 agents, preassigned, kind 0.02: 1m 06s"));
+    assert!(page.contains("Best team, from pooled samples") && !page.contains("Every combination"));
     assert_eq!(rows(&page), 18);
 }
 
@@ -189,12 +189,13 @@ fn many(copies: usize) -> SweepResult {
 
 #[test]
 fn other_axes_make_facets_and_many_of_them_one_picture() {
-    for copies in [2, pictures::MOST_FACETS, pictures::MOST_FACETS + 1, 166] {
+    for copies in [2, 4, 5, 166] {
         let sweep = many(copies);
         let page = page(&report(&sweep));
         assert_eq!(rows(&page), 6 * copies);
-        assert_eq!(page.matches("<h3>kind").count(), if copies <= pictures::MOST_FACETS { copies } else { 0 });
-        assert_eq!(page.matches("(preassigned) for every kind tried.").count(), 1, "one headline covers all");
+        assert_eq!(page.matches("<h3>kind").count(), if copies <= 4 { copies } else { 0 });
+        assert_eq!(page.contains("<h2>Which team?</h2>"), copies > 4);
+        assert_eq!(page.matches("(preassigned)").count(), 1, "one headline covers all");
         assert_eq!(report(&sweep).table().rows().len(), copies);
     }
 }
@@ -205,12 +206,9 @@ fn fifty_thousand_points_are_a_page_and_not_a_hundred_megabytes() {
     let page = page(&report(&sweep));
     assert!(page.len() < 1_500_000, "{} bytes", page.len());
     assert_eq!(rows(&page), points::FASTEST);
-    for said in [
-        "The 250 fastest of 50,400 points",
-        "The first 500 of 8,400 combinations",
-        "of 50,400 points, chosen by chance",
-        "fastest of all points: 4 agents, preassigned, kind 0",
-    ] {
+    for said in
+        ["The 250 fastest of 50,400 points", "The first 500 of 8,400 combinations", "best under all 8,400 conditions"]
+    {
         assert!(page.contains(said), "{said}");
     }
     // Samples contain all team sizes equally.

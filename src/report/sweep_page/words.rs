@@ -18,7 +18,7 @@ pub(super) fn chosen<'a>(sweep: &SweepResult, focus: &Focus, facet: &Facet<'a>) 
     let teams: Vec<_> = facet.rows().filter_map(|row| Some((row, TeamOutcome::from_point(row, focus)?))).collect();
     let has_prices = teams.iter().any(|(_, team)| team.cost.is_some());
     let candidates: Vec<Candidate> = teams.iter().map(|(_, team)| team.candidate(has_prices)).collect();
-    let choice = choose(&candidates, &AdviceGoal::default()).filter(|_| !sweep.scaled);
+    let choice = choose(&candidates, &AdviceGoal::default()).filter(|_| !facet.rows().any(|row| sweep.is_scaled(row)));
     choice.map(|choice| teams[choice.team].0).or_else(|| best(sweep, facet))
 }
 
@@ -36,7 +36,7 @@ pub(super) fn team(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) 
 
 /// Criterion of the comparison of teams: less is better.
 fn burden(sweep: &SweepResult, row: &PointResult) -> Option<f64> {
-    if sweep.scaled {
+    if sweep.is_scaled(row) {
         row.speedup.map(|speedup| -speedup.estimate)
     } else {
         row.metric("makespan_s").map(|makespan| makespan.mean)
@@ -59,21 +59,6 @@ pub(super) fn point_name(sweep: &SweepResult, row: &PointResult) -> String {
     let others = axes.filter(|(path, _)| !is_agents(path) && *path != "architecture");
     let others: Vec<String> = others.map(|(path, value)| format!(", {} {value}", short(path))).collect();
     format!("{}, {}{}", agents(row.agents), sweep.architecture(row), others.concat())
-}
-
-/// Returns the fastest and the cheapest of all reliable points, with their values on all axes.
-pub(super) fn extremes(sweep: &SweepResult) -> Vec<String> {
-    let reliable = || sweep.rows.iter().filter(|row| is_reliable(row));
-    let makespans = reliable().filter_map(|row| Some((row.metric("makespan_s")?, row)));
-    let fastest = makespans.min_by(|a, b| a.0.mean.total_cmp(&b.0.mean)).map(|(makespan, row)| {
-        let time = number::seconds(makespan.mean);
-        format!("fastest of all points: {}: {time}", point_name(sweep, row))
-    });
-    let costs = reliable().filter_map(|row| Some((row.cost_per_completed()?, row)));
-    let cheapest = costs.min_by(|a, b| a.0.total_cmp(&b.0)).filter(|(cost, _)| *cost > 0.0).map(|(cost, row)| {
-        format!("cheapest of all points: {}: {} a run", point_name(sweep, row), number::money(cost))
-    });
-    fastest.into_iter().chain(cheapest).collect()
 }
 
 /// Runs by their ending.
@@ -187,7 +172,7 @@ pub(super) fn assumed(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
          every schedule of the same tasks. Both are over one agent."
             .to_owned()
     });
-    let mut teams = sweep.rows.iter().filter(|row| row.over_one_agent && !sweep.scaled);
+    let mut teams = sweep.rows.iter().filter(|row| row.over_one_agent && !sweep.is_scaled(row));
     let excess = teams.find_map(|row| above_amdahl(row.speedup?.estimate, &row.laws));
     lines.extend(excess.map(|why| format!("At some points {why}.")));
     lines.push(

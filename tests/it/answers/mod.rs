@@ -3,6 +3,7 @@
 mod advice;
 mod degenerate;
 mod pictures;
+mod summary;
 mod verdicts;
 
 use std::collections::BTreeMap;

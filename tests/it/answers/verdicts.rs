@@ -124,7 +124,9 @@ fn check(files: impl Iterator<Item = ScenarioFile>) -> usize {
 
 #[test]
 fn slow_verdicts_on_built_in_scenarios_hold_to_128_agents() {
-    let files = SCENARIOS.iter().chain(PUBLISHED).map(|built_in| ScenarioFile::open(built_in.name, &no_files()));
+    // `teams` alone has more curves than all others together, and would decide the share.
+    let built_in = SCENARIOS.iter().chain(PUBLISHED).filter(|built_in| built_in.name != "teams");
+    let files = built_in.map(|built_in| ScenarioFile::open(built_in.name, &no_files()));
     assert!(check(files.map(|file| file.expect("built in"))) >= 1);
 }
 

@@ -3,8 +3,10 @@
 
 pub(crate) mod axis;
 pub(crate) mod bars;
+pub(crate) mod heat_map;
 mod labels;
 mod legend;
+pub(crate) mod panels;
 pub(crate) mod shares;
 pub(crate) mod style;
 pub(crate) mod svg;

@@ -92,6 +92,8 @@ pub(crate) enum Look {
     Dashed,
     /// Grey and dotted.
     Dotted,
+    /// Grey and solid.
+    Thin,
 }
 
 impl Look {
@@ -101,6 +103,7 @@ impl Look {
             Look::Style(_) => "line",
             Look::Dashed => "guide dashed",
             Look::Dotted => "guide dotted",
+            Look::Thin => "guide",
         }
     }
 

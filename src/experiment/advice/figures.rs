@@ -1,0 +1,88 @@
+//! The few figures of a point that the rule needs, and the metric by which a sweep is judged.
+
+use crate::experiment::PointResult;
+use crate::experiment::advice::focus::Focus;
+use crate::experiment::advice::outcome::TeamOutcome;
+use crate::experiment::advice::rule::Candidate;
+use crate::scaling::Interval;
+
+/// Counts that take the place of the cost if a scenario asks about them.
+pub(super) const COUNTS: [&str; 3] = ["llm_calls", "conflicts", "failed_calls"];
+
+/// Spread of the mean quality over the points from which quality is the metric in question.
+const QUALITY_SPREAD: f64 = 0.03;
+
+/// A point as the rule sees it, before the metric of the whole sweep is known.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RuleFigures {
+    /// The team, with its cost in tokens.
+    team: Candidate,
+    price: f64,
+    quality_half_width: f64,
+    /// The metric that the scenario names, or else the response time: its mean, and its margin or 90th percentile.
+    named: Option<(f64, f64)>,
+}
+
+impl RuleFigures {
+    pub(crate) fn new(row: &PointResult, outcome: &TeamOutcome, focus: &Focus) -> RuleFigures {
+        let name = focus.metric.as_deref().unwrap_or("response_s");
+        let named = row.metric(name).map(|summary| match name {
+            "all_right" if summary.half_width.is_finite() => (summary.mean, summary.half_width),
+            "all_right" => (summary.mean, 0.0),
+            _ => (summary.mean, summary.p90),
+        });
+        RuleFigures {
+            team: outcome.candidate(false),
+            price: outcome.cost.map_or(0.0, |cost| cost.mean),
+            quality_half_width: outcome.quality.half_width,
+            named,
+        }
+    }
+}
+
+/// The metric of a sweep, and the unit of its costs.
+pub(crate) struct Criterion {
+    /// A value of the scenario key `metric`, or `speedup`.
+    pub(crate) metric: String,
+    has_prices: bool,
+}
+
+impl Criterion {
+    pub(crate) fn new<'a>(
+        points: &(impl Iterator<Item = &'a RuleFigures> + Clone),
+        focus: &Focus,
+        is_scaled: bool,
+    ) -> Criterion {
+        let quality =
+            |point: &RuleFigures| Interval { estimate: point.team.quality, half_width: point.quality_half_width };
+        let best = points.clone().map(|point| quality(point).low()).fold(0.0, f64::max);
+        let inferred = if points.clone().any(|point| quality(point).high() < best - QUALITY_SPREAD) {
+            "quality"
+        } else if focus.has_arrivals {
+            "response_s"
+        } else if is_scaled {
+            "speedup"
+        } else {
+            "makespan_s"
+        };
+        Criterion {
+            metric: focus.metric.as_deref().unwrap_or(inferred).to_owned(),
+            has_prices: points.clone().any(|point| point.price > 0.0),
+        }
+    }
+
+    /// Returns the input of the rule; none if the point lacks the metric.
+    pub(crate) fn candidate(&self, point: &RuleFigures) -> Option<Candidate> {
+        let mut team = point.team;
+        if self.has_prices && self.metric != "tokens" {
+            team.cost = point.price;
+        }
+        match self.metric.as_str() {
+            "response_s" => (team.time, team.time_p90) = point.named?,
+            "all_right" => (team.quality, team.quality_margin) = point.named?,
+            metric if COUNTS.contains(&metric) => team.cost = point.named?.0,
+            _ => {}
+        }
+        Some(team)
+    }
+}

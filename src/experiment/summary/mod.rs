@@ -1,0 +1,136 @@
+//! The summary of a sweep of any size: the best team by conditions, and how well the scaling laws predict its curves.
+//!
+//! A [`SummaryBuilder`] takes the rows as they pass and keeps about 200 bytes of each. The result is plain data, which
+//! every output format renders.
+
+pub(crate) mod best_teams;
+pub(crate) mod laws;
+pub(crate) mod losses;
+mod points;
+
+use crate::experiment::Spend;
+use crate::experiment::advice::{Criterion, Focus};
+use crate::experiment::result::{PointResult, SweepResult};
+use best_teams::BestTeams;
+use laws::LawRow;
+use points::{AxisRole, PointStore};
+
+/// Most combinations of conditions whose advice is listed one by one.
+const FEW_CONDITIONS: usize = 4;
+/// Most combinations of conditions that a table of teams holds.
+const TABLE_ROWS: usize = 12;
+/// Most points that a chart of bars holds.
+const BARS: usize = 30;
+
+/// What a sweep says about teams and laws.
+pub(crate) struct SweepSummary {
+    pub(crate) points: usize,
+    pub(crate) runs: u64,
+    pub(crate) completed: u64,
+    /// Consumption of the runs that did not complete.
+    pub(crate) unfinished: Spend,
+    /// True if the points fill at most half of their grid, as in a Latin hypercube. Conditions are then pooled.
+    pub(crate) is_sampled: bool,
+    /// True if the points are too many or too unlike for one chart and one table of teams.
+    pub(crate) needs_overview: bool,
+    /// True if the scenario is known to accept `scaling: scaled`.
+    pub(crate) can_scale: bool,
+    /// Fixed work, then scaled work, as far as they occur.
+    pub(crate) parts: Vec<WorkSummary>,
+}
+
+/// The summary of the points with fixed work, or of those with scaled work.
+pub(crate) struct WorkSummary {
+    pub(crate) is_scaled: bool,
+    pub(crate) best: BestTeams,
+    /// A row for each curve if there are few, else for each architecture. Empty with fewer than three team sizes.
+    pub(crate) laws: Vec<LawRow>,
+}
+
+impl SweepSummary {
+    /// Summarises the rows of a sweep.
+    pub(crate) fn new(sweep: &SweepResult, focus: &Focus) -> SweepSummary {
+        let mut builder = SummaryBuilder::new(sweep, focus, sweep.rows.len());
+        sweep.rows.iter().for_each(|row| builder.add(row));
+        builder.finish()
+    }
+
+    /// Returns the indices of the best points, ascending; none where there is nothing to choose.
+    pub(crate) fn advised(&self) -> Vec<usize> {
+        let parts = self.parts.iter().filter(|part| part.best.has_choice);
+        let mut points: Vec<usize> = parts.flat_map(|part| part.best.advised.iter().copied()).collect();
+        points.sort_unstable();
+        points
+    }
+
+    /// Returns the rows on the laws of all parts.
+    pub(crate) fn law_rows(&self) -> impl Iterator<Item = &LawRow> {
+        self.parts.iter().flat_map(|part| &part.laws)
+    }
+}
+
+/// Collects the rows of a sweep for its summary.
+pub(crate) struct SummaryBuilder {
+    store: PointStore,
+    focus: Focus,
+    runs: u64,
+    completed: u64,
+    unfinished: Spend,
+}
+
+impl SummaryBuilder {
+    /// Prepares for `points` rows. The rows of `head` are ignored.
+    pub(crate) fn new(head: &SweepResult, focus: &Focus, points: usize) -> SummaryBuilder {
+        let store = PointStore::new(head, points);
+        SummaryBuilder { store, focus: focus.clone(), runs: 0, completed: 0, unfinished: Spend::default() }
+    }
+
+    pub(crate) fn add(&mut self, row: &PointResult) {
+        self.runs += row.runs as u64;
+        self.completed += row.completed as u64;
+        self.unfinished += row.unfinished;
+        self.store.add(row, &self.focus);
+    }
+
+    pub(crate) fn finish(self) -> SweepSummary {
+        let SummaryBuilder { mut store, focus, runs, completed, unfinished } = self;
+        store.arrange();
+        let figures = store.points.iter().filter_map(|point| point.figures.as_ref());
+        let criterion = Criterion::new(&figures, &focus, store.points.iter().all(|point| point.is_scaled));
+        let part = |is_scaled: bool| {
+            let own: Vec<usize> =
+                (0..store.points.len()).filter(|&point| store.points[point].is_scaled == is_scaled).collect();
+            (!own.is_empty()).then(|| WorkSummary {
+                is_scaled,
+                best: BestTeams::new(&store, &own, &criterion),
+                laws: laws::rows(&store, &own),
+            })
+        };
+        let parts: Vec<WorkSummary> = [false, true].into_iter().filter_map(part).collect();
+        let needs_overview = match &parts[..] {
+            [] => false,
+            [part] => needs_overview(&store, part),
+            _ => true,
+        };
+        let (points, is_sampled) = (store.points.len(), store.is_sampled);
+        SweepSummary {
+            points,
+            runs,
+            completed,
+            unfinished,
+            is_sampled,
+            needs_overview,
+            can_scale: focus.can_scale,
+            parts,
+        }
+    }
+}
+
+fn needs_overview(store: &PointStore, part: &WorkSummary) -> bool {
+    if !part.best.has_choice {
+        return store.varying(&[AxisRole::Condition]).len() > 1 && store.points.len() > BARS;
+    }
+    let most = if part.laws.is_empty() { TABLE_ROWS } else { FEW_CONDITIONS };
+    let ranks_scaled_teams = part.is_scaled && !store.varying(&[AxisRole::Architecture, AxisRole::Choice]).is_empty();
+    part.best.conditions > most || ranks_scaled_teams || (store.is_sampled && store.points.len() > TABLE_ROWS)
+}

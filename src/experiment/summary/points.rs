@@ -1,0 +1,207 @@
+//! The points of a sweep in compact form, with their values on the axes as small numbers.
+
+use std::collections::BTreeMap;
+
+use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
+use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
+use crate::experiment::summary::losses::{self, LOSSES};
+use crate::experiment::sweep::law_fits::{has_lead, measured_speedup};
+use crate::scaling::{Interval, amdahl, gustafson};
+
+/// Number of ranges into which the values of a sampled condition are divided.
+const RANGES: usize = 3;
+
+/// What an axis varies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AxisRole {
+    Size,
+    Architecture,
+    /// Another setting that a user chooses.
+    Choice,
+    /// Fixed or scaled work.
+    Scaling,
+    /// A property of the job.
+    Condition,
+}
+
+pub(super) struct StoredAxis {
+    pub(super) name: String,
+    pub(super) role: AxisRole,
+    /// The values by level, ascending if they are numbers. Filled by [`PointStore::arrange`].
+    pub(super) values: Vec<String>,
+    levels: BTreeMap<String, u32>,
+}
+
+pub(super) struct StoredPoint {
+    pub(super) agents: u32,
+    pub(super) is_scaled: bool,
+    pub(super) has_lead: bool,
+    pub(super) has_conflicts: bool,
+    pub(super) speedup: Option<Interval>,
+    /// Speedup by Amdahl's or Gustafson's law; none unless the baseline is one agent.
+    pub(super) predicted: Option<f64>,
+    pub(super) figures: Option<RuleFigures>,
+    /// Shares of the team's time, by the loss that an excess of them would be.
+    pub(super) time: [f32; LOSSES],
+}
+
+pub(super) struct PointStore {
+    pub(super) axes: Vec<StoredAxis>,
+    pub(super) points: Vec<StoredPoint>,
+    pub(super) is_sampled: bool,
+    /// The level of each point on each axis, point after point.
+    levels: Vec<u32>,
+    paths: Vec<String>,
+    is_scaled: bool,
+    /// The architecture, if no axis varies it.
+    architecture: String,
+}
+
+impl PointStore {
+    pub(super) fn new(head: &SweepResult, points: usize) -> PointStore {
+        let axis = |(index, path): (usize, &String)| {
+            let role = match path.as_str() {
+                "architecture" => AxisRole::Architecture,
+                "scaling" => AxisRole::Scaling,
+                path if is_agents(path) => AxisRole::Size,
+                path if is_choice(path) => AxisRole::Choice,
+                _ => AxisRole::Condition,
+            };
+            let name = axis_name(&head.axes, index).to_owned();
+            StoredAxis { name, role, values: Vec::new(), levels: BTreeMap::new() }
+        };
+        PointStore {
+            axes: head.axes.iter().enumerate().map(axis).collect(),
+            points: Vec::with_capacity(points),
+            is_sampled: false,
+            levels: Vec::with_capacity(points * head.axes.len()),
+            paths: head.axes.clone(),
+            is_scaled: head.scaled,
+            architecture: String::new(),
+        }
+    }
+
+    pub(super) fn add(&mut self, row: &PointResult, focus: &Focus) {
+        if self.points.is_empty() {
+            self.architecture.clone_from(&row.architecture);
+        }
+        for (index, axis) in self.axes.iter_mut().enumerate() {
+            let (value, next) = (row.axes.get(index).map_or("", String::as_str), axis.levels.len() as u32);
+            let known = axis.levels.get(value).copied();
+            self.levels.push(known.unwrap_or_else(|| *axis.levels.entry(value.to_owned()).or_insert(next)));
+        }
+        let is_scaled = is_scaled_at(&self.paths, &row.axes).unwrap_or(self.is_scaled);
+        let has_lead = has_lead(row);
+        self.points.push(StoredPoint {
+            agents: row.agents,
+            is_scaled,
+            has_lead,
+            has_conflicts: row.metric("conflicts").is_some_and(|conflicts| conflicts.mean > 0.0),
+            speedup: measured_speedup(row),
+            predicted: Some(predicted(row, is_scaled, has_lead)).filter(|law| row.over_one_agent && law.is_finite()),
+            figures: TeamOutcome::from_point(row, focus).map(|outcome| RuleFigures::new(row, &outcome, focus)),
+            time: losses::time_by_loss(&row.shares),
+        });
+    }
+
+    /// Orders the values of every axis, and merges those of a sampled condition into ranges.
+    pub(super) fn arrange(&mut self) {
+        let grid = self.axes.iter().map(|axis| axis.levels.len()).fold(1, usize::saturating_mul);
+        self.is_sampled = !self.points.is_empty() && grid >= 2 * self.points.len();
+        let width = self.axes.len();
+        for (index, axis) in self.axes.iter_mut().enumerate() {
+            let known = std::mem::take(&mut axis.levels).into_iter();
+            let mut values: Vec<_> = known.map(|(text, level)| (axis_number(&text), level, text)).collect();
+            let is_numeric = values.iter().all(|(number, ..)| number.is_some());
+            let position = |number: Option<f64>| number.filter(|_| is_numeric).unwrap_or(0.0);
+            values.sort_by(|a, b| position(a.0).total_cmp(&position(b.0)).then(a.1.cmp(&b.1)));
+            let is_merged =
+                self.is_sampled && is_numeric && axis.role == AxisRole::Condition && values.len() > 2 * RANGES;
+            let mut renumbered = vec![0; values.len()];
+            for range in values.chunks(if is_merged { values.len().div_ceil(RANGES) } else { 1 }) {
+                for (_, level, _) in range {
+                    renumbered[*level as usize] = axis.values.len() as u32;
+                }
+                axis.values.push(match range {
+                    [first, .., last] => format!("{} to {}", rounded(&first.2), rounded(&last.2)),
+                    _ => range[0].2.clone(),
+                });
+            }
+            for level in self.levels.iter_mut().skip(index).step_by(width) {
+                *level = renumbered[*level as usize];
+            }
+        }
+    }
+
+    /// Returns the axes with these roles that have several values.
+    pub(super) fn varying(&self, roles: &[AxisRole]) -> Vec<usize> {
+        let varies = |axis: &StoredAxis| roles.contains(&axis.role) && axis.values.len() > 1;
+        (0..self.axes.len()).filter(|&axis| varies(&self.axes[axis])).collect()
+    }
+
+    pub(super) fn level(&self, point: usize, axis: usize) -> usize {
+        self.levels[point * self.axes.len() + axis] as usize
+    }
+
+    pub(super) fn value(&self, point: usize, axis: usize) -> &str {
+        &self.axes[axis].values[self.level(point, axis)]
+    }
+
+    /// Returns the architecture of a point, with its parameters only if another has the same name.
+    pub(super) fn architecture(&self, point: usize) -> &str {
+        let Some(axis) = self.axes.iter().position(|axis| axis.role == AxisRole::Architecture) else {
+            return &self.architecture;
+        };
+        let label = self.value(point, axis);
+        let name = label.split(" (").next().unwrap_or(label);
+        let namesakes = self.axes[axis].values.iter().filter(|other| other.split(" (").next() == Some(name));
+        if namesakes.count() > 1 || name.contains('=') { label } else { name }
+    }
+
+    /// Returns `name value` for each of some axes.
+    pub(super) fn settings(&self, point: usize, axes: &[usize]) -> Vec<String> {
+        axes.iter().map(|&axis| format!("{} {}", self.axes[axis].name, self.value(point, axis))).collect()
+    }
+
+    /// Groups the points that agree on `axes`, in the order of their levels.
+    pub(super) fn groups(&self, points: &[usize], axes: &[usize]) -> Vec<Vec<usize>> {
+        let key = |point: usize| axes.iter().map(move |&axis| self.level(point, axis));
+        let mut sorted = points.to_vec();
+        sorted.sort_by(|&a, &b| key(a).cmp(key(b)));
+        sorted.chunk_by(|&a, &b| key(a).eq(key(b))).map(<[usize]>::to_vec).collect()
+    }
+}
+
+/// Returns the speedup that the serial share of the task graph allows. A lead does no tasks, so it does not count.
+fn predicted(row: &PointResult, is_scaled: bool, has_lead: bool) -> f64 {
+    let n = f64::from(row.agents);
+    match (is_scaled, has_lead && row.agents > 1) {
+        (false, false) => row.laws.amdahl,
+        (true, false) => row.laws.gustafson,
+        (false, true) => amdahl::speedup(amdahl::parallel_fraction(row.laws.amdahl, n), n - 1.0),
+        (true, true) => {
+            // The workers share the work that was scaled for the whole team.
+            let serial = gustafson::serial_fraction(row.laws.gustafson, n);
+            row.laws.gustafson / (serial + (1.0 - serial) * n / (n - 1.0))
+        }
+    }
+}
+
+/// Rounds a sampled value to about two digits, and keeps its unit.
+fn rounded(text: &str) -> String {
+    let (digits, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len()));
+    let Ok(value) = digits.parse::<f64>() else { return text.to_owned() };
+    if !digits.contains('.') || unit.contains(|c: char| c.is_ascii_digit()) {
+        return text.to_owned();
+    }
+    let decimals = [10.0, 1.0, 0.1, 0.01, 0.001].iter().take_while(|&&limit| value < limit).count();
+    let digits = format!("{value:.decimals$}");
+    let digits = if decimals > 0 { digits.trim_end_matches('0').trim_end_matches('.') } else { &digits };
+    format!("{digits}{unit}")
+}
+
+/// Returns the mean of some values; none without any.
+pub(super) fn mean_of(values: impl Iterator<Item = f64>) -> Option<f64> {
+    let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
+    (count > 0.0).then(|| sum / count)
+}

@@ -1,0 +1,88 @@
+//! A grid of coloured cells that carry their values as text, so that colour is never the only cue.
+
+use crate::report::render::chart::style::{Look, STYLE};
+use crate::report::render::chart::svg::{Svg, width};
+
+const ROW: f64 = 40.0;
+const TOP: f64 = 44.0;
+
+/// A heat map. Its size follows from its labels, which are never cut.
+pub(crate) struct HeatMap {
+    pub(crate) title: String,
+    /// Title and labels of the columns.
+    pub(crate) columns: (String, Vec<String>),
+    /// Title and labels of the rows.
+    pub(crate) rows: (String, Vec<String>),
+    /// By row and column.
+    pub(crate) cells: Vec<Vec<Option<HeatCell>>>,
+}
+
+pub(crate) struct HeatCell {
+    pub(crate) text: String,
+    /// A second line; may be empty.
+    pub(crate) detail: String,
+    /// The chart style whose colour the cell has.
+    pub(crate) style: usize,
+    /// Strength of the colour, from 0 to 1.
+    pub(crate) strength: f64,
+}
+
+impl HeatMap {
+    pub(crate) fn to_svg(&self, is_file: bool) -> String {
+        let widest = |texts: &mut dyn Iterator<Item = &String>| texts.map(|text| width(text)).fold(0.0, f64::max);
+        let texts = self.cells.iter().flatten().flatten().flat_map(|cell| [&cell.text, &cell.detail]);
+        let column = widest(&mut texts.chain(&self.columns.1)).max(52.0) + 16.0;
+        let left = widest(&mut self.rows.1.iter().chain([&self.rows.0])) + 14.0;
+        let wide = column * self.columns.1.len() as f64;
+        let title_room = width(&self.columns.0).max(wide);
+        let height = TOP + ROW * self.rows.1.len() as f64 + 4.0;
+        let mut svg =
+            Svg::new(left + title_room + 4.0, height, &self.title, &self.description(), is_file.then_some(STYLE));
+        svg.text("mid faint", left + title_room / 2.0, 16.0, &self.columns.0);
+        svg.text("end faint", left - 8.0, TOP - 8.0, &self.rows.0);
+        for (index, label) in self.columns.1.iter().enumerate() {
+            svg.text("mid", left + column * (index as f64 + 0.5), TOP - 8.0, label);
+        }
+        for (row, (label, cells)) in self.rows.1.iter().zip(&self.cells).enumerate() {
+            let y = TOP + ROW * row as f64;
+            svg.text("end", left - 8.0, y + 23.0, label);
+            for (index, cell) in cells.iter().enumerate() {
+                let x = left + column * index as f64;
+                let middle = x + column / 2.0;
+                let Some(cell) = cell else {
+                    svg.text("mid faint", middle, y + 23.0, "none");
+                    continue;
+                };
+                // At most half opaque, which keeps the text legible on light and dark paper.
+                svg.push(&format!(
+                    "<rect class=\"bar {}\" x=\"{x:.1}\" y=\"{y:.1}\" width=\"{:.1}\" height=\"{}\" fill-opacity=\"{:.2}\"/>",
+                    Look::Style(cell.style).group(),
+                    column - 2.0,
+                    ROW - 2.0,
+                    0.06 + 0.44 * cell.strength.clamp(0.0, 1.0)
+                ));
+                svg.text("mid small", middle, y + if cell.detail.is_empty() { 23.0 } else { 16.0 }, &cell.text);
+                if !cell.detail.is_empty() {
+                    svg.text("mid", middle, y + 31.0, &cell.detail);
+                }
+            }
+        }
+        svg.finish()
+    }
+
+    /// Lists the cells for screen readers.
+    fn description(&self) -> String {
+        let row = |(label, cells): (&String, &Vec<Option<HeatCell>>)| {
+            let cell = |(column, cell): (&String, &Option<HeatCell>)| match cell {
+                Some(cell) => format!("{column}: {} {}", cell.text, cell.detail),
+                None => format!("{column}: none"),
+            };
+            format!(
+                "{} {label}. {}",
+                self.rows.0,
+                self.columns.1.iter().zip(cells).map(cell).collect::<Vec<_>>().join(", ")
+            )
+        };
+        self.rows.1.iter().zip(&self.cells).map(row).collect::<Vec<_>>().join("; ")
+    }
+}

@@ -1,0 +1,141 @@
+//! Small charts side by side on a common scale, whose lines are labelled at their ends.
+
+use crate::report::render::chart::axis::{AxisScale, AxisUnit, ChartAxis};
+use crate::report::render::chart::style::{Look, STYLE};
+use crate::report::render::chart::svg::{CHARACTER, Svg, width};
+use crate::report::render::chart::{ChartLine, ChartSeries, HEADROOM};
+use crate::report::render::number;
+use crate::report::render::table::broken;
+
+/// Size of a panel without its titles.
+const WIDTH: f64 = 260.0;
+const HEIGHT: f64 = 205.0;
+/// Distance of two lines of text.
+const LINE: f64 = 15.0;
+/// Room for the labels of the lines.
+const LABELS: f64 = 70.0;
+const MARGIN: f64 = 12.0;
+
+/// Groups of panels, one below the other.
+pub(crate) struct PanelChart {
+    pub(crate) title: String,
+    pub(crate) groups: Vec<PanelGroup>,
+    /// Lines of explanation at the bottom.
+    pub(crate) notes: Vec<String>,
+}
+
+/// Panels under a heading that share their scales.
+pub(crate) struct PanelGroup {
+    pub(crate) heading: String,
+    pub(crate) panels: Vec<Panel>,
+}
+
+/// A measured curve over team sizes, and lines to compare it with.
+pub(crate) struct Panel {
+    pub(crate) title: String,
+    pub(crate) subtitle: String,
+    pub(crate) series: ChartSeries,
+    pub(crate) lines: Vec<ChartLine>,
+}
+
+impl PanelChart {
+    /// Draws up to `most` panels in a row; none without panels.
+    pub(crate) fn to_svg(&self, most: usize, is_file: bool) -> Option<String> {
+        let panels = self.groups.iter().map(|group| group.panels.len()).max().filter(|panels| *panels > 0)?;
+        let columns = panels.div_ceil(panels.div_ceil(most));
+        // A single panel has the room of two.
+        let pitch = if columns == 1 && most > 1 { 2.0 * WIDTH } else { WIDTH };
+        let whole = 2.0 * MARGIN + pitch * columns as f64;
+        let wrapped = |text: &str, room: f64| broken(text, (room / CHARACTER) as usize);
+        let (mut texts, mut places, mut y) = (Vec::new(), Vec::new(), 4.0);
+        let mut write = |class: &'static str, x: f64, y: &mut f64, lines: Vec<String>| {
+            for line in lines {
+                *y += if class == "title" { LINE + 5.0 } else { LINE };
+                texts.push((class, x, *y, line));
+            }
+        };
+        for group in &self.groups {
+            y += 6.0;
+            write("title", MARGIN, &mut y, wrapped(&group.heading, 0.75 * whole));
+            for row in group.panels.chunks(columns) {
+                let top = y + 8.0;
+                for (column, panel) in row.iter().enumerate() {
+                    let (x, mut own) = (MARGIN + pitch * column as f64, top);
+                    write("small", x, &mut own, wrapped(&panel.title, pitch - 30.0));
+                    write("faint", x, &mut own, wrapped(&panel.subtitle, pitch - 4.0));
+                    y = y.max(own);
+                }
+                places.extend(row.iter().enumerate().map(|(column, panel)| (group, panel, column, y)));
+                y += HEIGHT;
+            }
+        }
+        y += 4.0;
+        for note in &self.notes {
+            write("faint", MARGIN, &mut y, wrapped(note, whole));
+        }
+        let described = places.iter().map(|(_, panel, ..)| format!("{}: {}", panel.title, panel.subtitle));
+        let description = described.collect::<Vec<_>>().join("; ");
+        let mut svg = Svg::new(whole, y + MARGIN, &self.title, &description, is_file.then_some(STYLE));
+        for (class, x, y, text) in &texts {
+            svg.text(class, *x, *y, text);
+        }
+        for (group, panel, column, top) in places {
+            panel.draw(&mut svg, group.top(), (MARGIN + pitch * column as f64, top), pitch);
+        }
+        Some(svg.finish())
+    }
+}
+
+impl PanelGroup {
+    /// Returns the highest value to show. Lines far above all measurements leave the picture.
+    fn top(&self) -> f64 {
+        let marks = self.panels.iter().flat_map(|panel| &panel.series.marks);
+        let reach = marks.map(|mark| mark.interval.map_or(mark.y, |(_, high)| high)).fold(1.0, f64::max);
+        let lines = self.panels.iter().flat_map(|panel| &panel.lines).flat_map(|line| &line.points);
+        lines.map(|point| point.1).fold(reach, f64::max).min(HEADROOM * reach)
+    }
+}
+
+impl Panel {
+    fn draw(&self, svg: &mut Svg, highest: f64, (x, y): (f64, f64), pitch: f64) {
+        let sizes: Vec<f64> = self.series.marks.iter().map(|mark| mark.x).collect();
+        let (Some(&least), Some(&most)) = (sizes.first(), sizes.last()) else { return };
+        let (across, up) = (ChartAxis::chosen("agents", AxisUnit::Whole), ChartAxis::new("", number::plain));
+        let (left, right, top, bottom) = (x + 26.0, x + pitch - LABELS, y + 14.0, y + HEIGHT - 24.0);
+        let xs = AxisScale { range: across.range(least, most), from: left, to: right };
+        let ys = AxisScale { range: up.range(0.0, highest), from: bottom, to: top };
+        for tick in up.ticks(&[], ys.range) {
+            svg.path("rule", &format!("M{left:.1} {:.1}H{right:.1}", ys.at(tick)));
+            svg.text("end faint", left - 5.0, ys.at(tick) + 4.0, &up.label(tick));
+        }
+        svg.path("axis", &format!("M{left:.1} {top:.1}V{bottom:.1}H{right:.1}"));
+        // From the right, so that the largest team is always labelled.
+        let mut free = f64::INFINITY;
+        for tick in across.ticks(&sizes, xs.range).into_iter().rev() {
+            let (at, label) = (xs.at(tick), across.label(tick));
+            if at + width(&label) / 2.0 <= free {
+                free = at - width(&label) / 2.0 - 8.0;
+                svg.text("mid faint", at, bottom + 15.0, &label);
+            }
+        }
+        svg.text("faint", right + 12.0, bottom + 15.0, "agents");
+        let mut labels = Vec::new();
+        let end = self.series.draw(svg, &xs, &ys);
+        labels.push((end.unwrap_or(bottom), &self.series.name, Look::Style(self.series.style)));
+        for line in &self.lines {
+            labels.push((line.draw(svg, &xs, &ys).unwrap_or(top), &line.name, line.look));
+        }
+        labels.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let mut free = top - 4.0;
+        for (at, ..) in &mut labels {
+            *at = at.max(free);
+            free = *at + 12.0;
+        }
+        let mut free = bottom - 2.0;
+        for (at, name, look) in labels.into_iter().rev() {
+            let at = at.min(free);
+            free = at - 12.0;
+            svg.text(if matches!(look, Look::Style(_)) { "small" } else { "" }, right + 6.0, at + 4.0, name);
+        }
+    }
+}
