@@ -28,14 +28,19 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     let mut ids = BTreeMap::new();
     for row in rows {
         let aliases = ALIASES.iter().map(|key| row.text_of(&[key])).filter(|alias| !alias.is_empty());
-        ids.extend(aliases.map(|alias| (alias, row.text_of(IDS))));
+        ids.extend(aliases.map(|alias| (plain(alias), row.text_of(IDS))));
     }
     let records: Vec<Tree> = rows.iter().map(|row| common_record(draft, input.path, row, &ids)).collect();
     task_table::read(draft, input.path, &records);
 }
 
-fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &BTreeMap<&str, &str>) -> Tree {
-    let id_of = |name: &str| ids.get(name).map_or(name, |id| id).to_owned();
+/// Undoes the ways in which a spreadsheet rewrites the number of an issue: `10001.0`, `10,001`, `1.0001E+04`.
+fn plain(name: &str) -> String {
+    name.replace([',', ' '], "").parse::<f64>().map_or_else(|_| name.to_owned(), |number| number.to_string())
+}
+
+fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &BTreeMap<String, &str>) -> Tree {
+    let id_of = |name: &str| ids.get(&plain(name)).map_or(name, |id| id).to_owned();
     let own = |name: &str, text: String| TreeField::new(name, row.line(), Tree::Text(text));
     let mut common = vec![own("id", row.text_of(IDS).to_owned()), own("parent", id_of(row.text_of(PARENTS)))];
     // Each project names its own statuses, but their categories and the resolution mean the same everywhere.
@@ -57,7 +62,7 @@ fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &BTreeMap<&str,
             (_, Some(_)) => {
                 draft.warn_once(file, field.line, format!("\"{}\" is not used; only Blocks orders work", field.name));
             }
-            ("originalestimate", _) if text.parse::<u64>().is_ok() => common.push(own(&field.name, format!("{text}s"))),
+            ("originalestimate", _) => common.push(field.renamed("Original estimate (s)", text)),
             _ if key == "status" || PARENTS.contains(&key) => {}
             _ => common.push(field.clone()),
         }

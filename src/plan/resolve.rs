@@ -100,7 +100,8 @@ fn name_open_parents(
     for &parent in containers.difference(&busy) {
         let entry = &mut draft.entries[parent];
         if entry.state == EntryState::Open {
-            entry.is_gate = true;
+            // In Task Master, the subtasks are all there is to a task, so it holds nothing up.
+            entry.is_gate = draft.format != PlanFormat::TaskMaster;
             let message = format!("\"{}\" is open but left out, because all its subtasks are finished", entry.id);
             problems.push(problem(&entry.file, entry.line, message, ""));
         }

@@ -61,6 +61,7 @@ mod organisations;
 mod own_protocol;
 mod pages;
 mod paper_runs;
+mod plan_formats;
 mod plans;
 mod plausibility;
 mod price_tables;

@@ -21,7 +21,7 @@ fn error(path: &str, text: &str) -> String {
 }
 
 /// `a b<a c<a,b`: each task, and what it waits for.
-fn shape(plan: &Plan) -> String {
+pub(crate) fn shape(plan: &Plan) -> String {
     let tasks = plan.tasks().iter().map(|task| {
         let before: Vec<&str> = task.depends_on.iter().map(|&index| plan.tasks()[index].id.as_str()).collect();
         format!("{}<{}", task.id, before.join(",")).trim_end_matches('<').to_owned()
