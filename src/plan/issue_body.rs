@@ -65,12 +65,16 @@ fn relations(body: &str, own: &str, ids: &BTreeSet<String>) -> Vec<(IssueRelatio
         let before = found.len();
         let open = scan(&words, start, own, ids, &mut found);
         // A phrase alone on its line is the label of the list below it.
-        let is_label = words.iter().filter(|word| !key_of(word).is_empty()).count() <= 2 || line.ends_with(':');
+        let is_label = line.starts_with("##")
+            || line.ends_with(':')
+            || words.iter().filter(|word| word.contains(char::is_alphanumeric)).count() <= 2;
         if found.len() == before && is_label && open.is_some_and(|phrase| phrase.relation != IssueRelation::Contains) {
             section = open;
         }
     }
-    found.retain(|(_, id)| id != own);
+    // One checkbox with a reference is more likely a step than the list of a tracking issue.
+    let is_tracking = found.iter().filter(|(relation, _)| *relation == IssueRelation::Contains).count() > 1;
+    found.retain(|(relation, id)| id != own && (is_tracking || *relation != IssueRelation::Contains));
     found
 }
 

@@ -52,7 +52,7 @@ pub static ERRORS: &[ErrorCode] = &[
     error("task-file", "A task file is not in the format of the paper's task files."),
     error(
         "plan-file",
-        "A plan has an invalid value, no open task, or an unknown format. docs/plans.md lists the formats.",
+        "A plan has an invalid value, no open task, or an unknown format. docs/plan-formats.md lists the formats.",
     ),
     error("workload-limit", "The workload exceeds a size limit."),
     error("scaling", "This workload can't grow with the team: its parallel part can't be scaled separately."),
