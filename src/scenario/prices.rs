@@ -29,7 +29,26 @@ impl Resolver<'_> {
             Some(file) => self.listed(file, model, path),
             None => self.built_in_prices(source, path),
         };
-        listed.map_or_else(Prices::default, |prices| prices.at(0, hour_share))
+        let Some(listed) = listed else { return Prices::default() };
+        // Only providers that charge for cache writes charge more for keeping them an hour.
+        let base = listed.at(0, 0.0);
+        let follows_profile = node.key("cache_lifetime").is_none() && base.cache_write > base.input;
+        listed.at(0, if follows_profile && self.profile_caches_an_hour(node) { 1.0 } else { hour_share })
+    }
+
+    /// Returns true if the agents that these prices are for keep their cache for an hour.
+    fn profile_caches_an_hour(&mut self, prices: &Node) -> bool {
+        let root = self.root;
+        let lifetime = if root.key("prices").is_some_and(|own| std::ptr::eq(own, prices)) {
+            // The problems of the profile are reported with the team.
+            let problems = std::mem::take(&mut self.problems);
+            let profile = root.get("team.profile").map(|profile| self.profile(profile, "team.profile"));
+            self.problems = problems;
+            profile.and_then(|profile| Some(profile.tool_loop?.cache_lifetime))
+        } else {
+            self.tool_loop.as_ref().map(|agent| agent.cache_lifetime)
+        };
+        lifetime.is_some_and(|seconds| seconds >= 3600.0)
     }
 
     fn built_in_prices(&mut self, model: &Node, path: &str) -> Option<ModelPrices> {

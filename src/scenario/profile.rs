@@ -144,9 +144,6 @@ impl Resolver<'_> {
         if let Some(tokens) = node.key("tokens") {
             self.tokens(&mut profile.tokens, tokens, &inside("tokens"));
         }
-        if let Some(prices) = node.key("prices") {
-            profile.prices = Some(self.prices(prices, &inside("prices")));
-        }
         if let Some(batching) = node.key("batching") {
             number(&mut profile.batching.ahead, batching, "ahead");
             if let Some(tasks) = batching.key("tasks") {
@@ -162,6 +159,9 @@ impl Resolver<'_> {
         }
         self.overlay_faults(&mut profile.fallibility, node, path);
         self.overlay_tool_loop(node, &inside);
+        if let Some(prices) = node.key("prices") {
+            profile.prices = Some(self.prices(prices, &inside("prices")));
+        }
         self.note_keys_of_a_lead(node, path);
         if let Some(learned) = node.key("behaviour") {
             match calibration(&self.file, learned) {

@@ -13,7 +13,7 @@ pub(super) static PRICES: Section = section(
         key(
             "cache_lifetime",
             Expects::OneOf(&[("5m", "the standard price"), ("1h", "the one-hour price")]),
-            "5m",
+            "(5m; for a model, that of the tool loop)",
             "Lifetime for which cache writes are billed.",
         ),
         key("input", PRICE, "0", "Input tokens."),

@@ -3,25 +3,45 @@
 use serde_json::Value;
 
 use crate::problem::shifted;
+use crate::scenario::price_file::model_name;
 use crate::team::prices::{ListedPrices, ModelPrices};
 
-/// Providers whose prices apply to a model name without a provider; resellers list the same models.
-const MAKERS: [&str; 7] = ["anthropic", "openai", "google", "gemini", "xai", "mistral", "deepseek"];
+/// The providers that make models, each with the beginnings of its models' names. Some also resell those of others.
+const MAKERS: [(&str, &str); 11] = [
+    ("anthropic", "claude"),
+    ("openai", "gpt chatgpt codex o1 o3 o4"),
+    ("google gemini", "gemini gemma"),
+    ("xai", "grok"),
+    ("mistral", "mistral codestral devstral magistral ministral mixtral pixtral"),
+    ("deepseek", "deepseek"),
+    ("moonshot moonshotai", "kimi moonshot"),
+    ("zai zhipuai", "glm"),
+    ("minimax", "minimax"),
+    ("dashscope alibaba", "qwen qwq"),
+    ("cohere cohere_chat", "command"),
+];
+
+/// Ranks an offer: the model's maker comes first, then other makers, then resellers.
+fn rank(provider: &str, model: &str) -> u8 {
+    let model = model_name::normalised(model);
+    let maker = MAKERS.iter().find(|(names, _)| names.split(' ').any(|name| name == provider));
+    maker.map_or(2, |(_, families)| u8::from(!families.split(' ').any(|family| model.starts_with(family))))
+}
 
 /// Returns the priced models of a catalogue, the preferred offer of each model first. Empty for any other document.
 pub(super) fn read(document: &Value) -> Vec<(String, ModelPrices)> {
     let mut offers = Vec::new();
     for (name, entry) in entries(document).filter(|(name, _)| *name != "sample_spec") {
         let provider = entry["litellm_provider"].as_str().unwrap_or(name);
-        let is_reseller = !MAKERS.contains(&provider);
-        offers.extend(litellm(entry).map(|prices| (is_reseller, name.clone(), prices)));
+        offers.extend(litellm(entry).map(|prices| (rank(provider, name), name.clone(), prices)));
         for (id, model) in entries(&entry["models"]) {
-            offers.extend(models_dev(&model["cost"]).map(|prices| (is_reseller, format!("{name}/{id}"), prices)));
+            offers
+                .extend(models_dev(&model["cost"]).map(|prices| (rank(provider, id), format!("{name}/{id}"), prices)));
         }
     }
     // Catalogues write 0 for subscriptions and for prices that they do not know.
     offers.retain(|(_, _, prices)| !prices.is_free());
-    offers.sort_by_key(|(is_reseller, name, _)| (*is_reseller, name.len()));
+    offers.sort_by_key(|(rank, name, _)| (*rank, name.len()));
     offers.into_iter().map(|(_, name, prices)| (name, prices)).collect()
 }
 

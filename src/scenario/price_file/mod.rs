@@ -109,7 +109,8 @@ impl PriceFile {
         self.date.as_deref()
     }
 
-    /// Finds a model by its name, ignoring provider prefixes and date suffixes. A user's YAML file falls back to the longest
+    /// Finds a model by its name, ignoring provider prefixes and date suffixes. `opus`, `sonnet` and `haiku` are the
+    /// latest models of their families. A user's YAML file falls back to the longest
     /// entry that the name starts with.
     pub fn find(&self, model: &str) -> Option<PriceMatch<'_>> {
         let exact = || spellings_of(model).iter().find_map(|spelling| self.spellings.get(spelling));
@@ -117,12 +118,31 @@ impl PriceFile {
             let (name, prices) = &self.models[index];
             return Some(PriceMatch { name, prices, by_prefix: false });
         }
+        if PriceFile::is_alias(model) {
+            return self.latest(&model_name::normalised(model));
+        }
         if !self.matches_prefixes {
             return None;
         }
         let bare = model_name::without_provider(model);
         let prefixes = self.models.iter().filter(|(name, _)| model.starts_with(name) || bare.starts_with(name));
         prefixes.max_by_key(|(name, _)| name.len()).map(|(name, prices)| PriceMatch { name, prices, by_prefix: true })
+    }
+
+    /// Returns true for the short names of Claude Code, which stand for the latest model of a family.
+    pub(super) fn is_alias(model: &str) -> bool {
+        matches!(model_name::normalised(model).as_str(), "opus" | "sonnet" | "haiku")
+    }
+
+    /// Finds the Claude model of a family that has the highest version.
+    fn latest(&self, family: &str) -> Option<PriceMatch<'_>> {
+        let prefix = format!("claude-{family}-");
+        let versions = self.spellings.iter().filter_map(|(spelling, &index)| {
+            let numbers = model_name::undated(spelling).strip_prefix(&prefix)?.split('-').map(|part| part.parse().ok());
+            Some((numbers.collect::<Option<Vec<u32>>>()?, std::cmp::Reverse(index)))
+        });
+        let (name, prices) = &self.models[versions.max()?.1.0];
+        Some(PriceMatch { name, prices, by_prefix: false })
     }
 
     /// Returns the base prices of the model that [`PriceFile::find`] finds.

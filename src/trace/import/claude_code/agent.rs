@@ -202,6 +202,7 @@ impl<'a> StepBuilder<'a> {
             arguments,
             server_tools,
             tools,
+            ..
         } = reply;
         let Some(call) = self.calls.get_mut(&message) else { return };
         let known = &mut call.reply;

@@ -46,6 +46,8 @@ pub(super) struct Reply {
     pub(super) model: Option<String>,
     pub(super) usage: Usage,
     pub(super) cache_write_1h: u32,
+    /// True in fast mode, which has higher prices.
+    pub(super) is_fast: bool,
     /// Model calls that the provider made within this response, if there were several.
     pub(super) iterations: Vec<Iteration>,
     pub(super) stop: Option<String>,
@@ -131,6 +133,7 @@ pub(super) fn assistant(line: Json<'_>, number: usize) -> Option<EventKind> {
     let line_id = uuid.map_or_else(|| format!("line-{number}"), str::to_owned);
     if let Some(counts) = message.at("usage") {
         (reply.usage, reply.cache_write_1h) = usage(counts);
+        reply.is_fast = counts.text("speed") == Some("fast");
         if counts.list("iterations").nth(1).is_some() || counts.list("iterations").any(is_additional) {
             reply.iterations = counts.list("iterations").map(iteration).collect();
         }

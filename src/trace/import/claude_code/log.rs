@@ -58,6 +58,8 @@ pub(super) struct Session {
     started: BTreeMap<String, AgentTotals>,
     versions: BTreeSet<String>,
     has_calls: bool,
+    /// Ids of the replies in fast mode.
+    fast: BTreeSet<String>,
     lacks_zone: bool,
     pub(super) drift: Drift,
 }
@@ -155,6 +157,7 @@ impl Session {
                     return;
                 }
                 self.has_calls = true;
+                self.fast.extend(reply.is_fast.then(|| reply.message.clone()));
                 for task in reply.tools.iter().filter_map(|tool| tool.listed.as_ref()) {
                     let known = self.listed.entry(task.id.clone()).or_default();
                     let begins = task.status.as_deref() == Some("in_progress");
@@ -226,6 +229,10 @@ impl Session {
 
     /// Notes what other files of the session would add, and what they repeat.
     fn note(&self, id: &str, reading: &mut ImportContext) {
+        if !self.fast.is_empty() {
+            let calls = plural(self.fast.len(), "call");
+            reading.note(format!("{id}: {calls} in fast mode billed at standard prices; the real cost is higher"));
+        }
         if self.repeated > 0 {
             let lines = plural(self.repeated, "line");
             reading.note(format!("{id}: {lines} of resumed or forked sessions repeat earlier ones and count once"));
