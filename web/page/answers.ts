@@ -67,6 +67,9 @@ export interface Team {
   /** Mean seconds and dollars. */
   time: number;
   cost: number | null;
+  /** What 8 in 10 jobs need; absent for a log without a plan. */
+  timeRange?: [number, number];
+  costRange?: [number, number] | null;
 }
 
 export interface Forecast {

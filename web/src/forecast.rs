@@ -68,6 +68,7 @@ fn of_plan(question: &ForecastQuestion, file: &SourceFile, logs: &mut Logs) -> R
         json!({
             "agents": team.agents, "setup": team.architecture, "advised": team == forecast.advice(),
             "time": team.time_s.mean, "cost": team.cost.map(|cost| cost.mean),
+            "timeRange": [team.time_s.p10, team.time_s.p90], "costRange": team.cost.map(|cost| [cost.p10, cost.p90]),
         })
     };
     Ok(json!({

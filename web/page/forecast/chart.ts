@@ -64,13 +64,23 @@ export function drawTeams(host: HTMLElement, teams: Team[]): void {
   const [unit, seconds] = longest > 4 * 3600 ? ['hours', 3600] : longest > 180 ? ['minutes', 60] : ['seconds', 1];
   const hasCost = teams.every(({ cost }) => cost !== null);
   const level = (team: Team) => (hasCost ? team.cost! : team.agents);
-  const x = scale(teams.map(({ time }) => time / seconds), MARGIN.left, right);
-  const y = scale(teams.map(level), bottom, MARGIN.top);
+  const advised = teams.find((team) => team.advised);
+  const times = (advised?.timeRange ?? []).map((time) => time / seconds);
+  const costs = advised?.costRange ?? [];
+  const x = scale([...teams.map(({ time }) => time / seconds), ...times], MARGIN.left, right);
+  // From zero, so that small differences in cost look small.
+  const y = scale([0, ...teams.map(level), ...costs], bottom, MARGIN.top);
   const at = (team: Team): [number, number] => [x.place(team.time / seconds), y.place(level(team))];
   const setups = [...new Set(teams.filter(({ agents }) => agents > 1).map(({ setup }) => setup))];
   const line = (setup: string) => {
     const own = teams.filter((team) => team.agents === 1 || team.setup === setup);
     return svg('polyline', { points: own.map(at).join(' '), stroke: colour(setup) });
+  };
+  const range = (team: Team) => {
+    const [across, down] = at(team);
+    const bars = [times.map((time) => `${x.place(time)} ${down}`), costs.map((cost) => `${across} ${y.place(cost)}`)];
+    const d = bars.map((ends) => (ends.length > 0 ? `M${ends.join('L')}` : '')).join('');
+    return svg('path', { d, stroke: 'var(--ink)', 'stroke-width': 5, opacity: 0.2 });
   };
   const dollars = (value: number) => `$${value.toFixed(y.decimals === 1 ? 2 : y.decimals)}`;
   const chart = svg(
@@ -83,6 +93,7 @@ export function drawTeams(host: HTMLElement, teams: Team[]): void {
     ...x.ticks.map((tick) => svg('text', { class: 'faint', x: x.place(tick), y: bottom + 17 }, String(tick))),
     svg('text', { class: 'faint start', y: 13 }, hasCost ? 'mean cost' : 'agents (the cost is unknown)'),
     svg('text', { class: 'faint', x: (MARGIN.left + right) / 2, y: height - 6 }, `mean time in ${unit}`),
+    ...(advised && times.length > 0 ? [range(advised)] : []),
     ...setups.map(line),
     ...points(teams, at),
   );
@@ -91,6 +102,7 @@ export function drawTeams(host: HTMLElement, teams: Team[]): void {
     key.style.setProperty('--tone', colour(setup));
     return key;
   });
-  const numbers = make('li', { className: 'plain' }, 'numbers: agents, a lead included');
+  const bars = times.length > 0 ? '; bars: 8 in 10 jobs' : '';
+  const numbers = make('li', { className: 'plain' }, `numbers: agents, a lead included${bars}`);
   host.replaceChildren(chart, make('ul', { className: 'legend' }, ...keys, numbers));
 }
