@@ -1,4 +1,5 @@
-//! Time from the text of a plan to its advice, with default settings. The targets are 1 s for 50 tasks and 10 s for 500.
+//! Time from the text of a plan to its advice, with default settings. The targets are 1 s for 50 tasks and 10 s for 500,
+//! and 2 s for 50 tasks under a quota, review and tests.
 
 use std::fmt::Write as _;
 use std::hint::black_box;
@@ -21,12 +22,15 @@ fn plan_text(tasks: usize) -> String {
 fn forecasts(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("forecast");
     group.sample_size(10).sampling_mode(SamplingMode::Flat);
-    for tasks in [50, 500] {
+    let (free, mut limited) = (PlanSettings::default(), PlanSettings::default());
+    (limited.review_seconds, limited.ci_seconds) = (Some(300.0), Some(120.0));
+    limited.quotas = vec!["5h=40usd".parse().expect("a quota")];
+    for (tasks, suffix, settings) in [(50, "", &free), (500, "", &free), (50, " with limits", &limited)] {
         let text = plan_text(tasks);
-        group.bench_function(format!("{tasks} tasks"), |bencher| {
+        group.bench_function(format!("{tasks} tasks{suffix}"), |bencher| {
             bencher.iter(|| {
                 let plan = Plan::parse("plan.csv", black_box(text.as_bytes()), ReadOptions::default()).expect("a plan");
-                Forecast::new(&plan, &PlanSettings::default(), AdviceGoal::default()).expect("a forecast")
+                Forecast::new(&plan, settings, AdviceGoal::default()).expect("a forecast")
             });
         });
     }

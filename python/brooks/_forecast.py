@@ -37,6 +37,15 @@ def forecast(
     threads: int | None = None,
     html: PathLike | None = None,
     save: PathLike | None = None,
+    history: PathLike | None = None,
+    quota: str | Iterable[str] | None = None,
+    review: Duration | None = None,
+    reviewers: int | None = None,
+    ci: Duration | None = None,
+    error_rate: str | float | None = None,
+    shared_files: str | None = None,
+    set: Mapping[str, Any] | None = None,
+    schedule: PathLike | None = None,
 ) -> dict[str, Any]:
     """Forecasts a plan. Returns the document of `brooks forecast --format json`, with the terminal output in `text`.
 
@@ -44,7 +53,8 @@ def forecast(
     `depends_on`, `time`, `calls` and `files`. The default is the plan in the current project.
 
     The options are those of the command. Plain numbers are seconds, dollars, and dollars per hour. `rate_limit` may be
-    a dict such as `{"tokens": 2_000_000, "cached": True}`.
+    a dict such as `{"tokens": 2_000_000, "cached": True}`. `quota` is one window or several, such as `"5h=40usd"`.
+    `set` maps scenario keys to values.
 
     Raises `ScenarioError` for an invalid plan and `ValueError` for an invalid option. Unknown dependencies only warn.
     """
@@ -66,8 +76,14 @@ def forecast(
         "reps": reps,
         "seed": seed,
         "threads": threads,
+        "review": _with_unit(review, "s"),
+        "reviewers": reviewers,
+        "ci": _with_unit(ci, "s"),
+        "error-rate": error_rate,
+        "shared-files": shared_files,
     }
     paths = [("repo", repo), ("prices", prices), ("html", html), ("save", save)]
+    paths += [("history", history), ("schedule", schedule)]
     if sessions is not None:
         logs = [sessions] if isinstance(sessions, (str, os.PathLike)) else list(sessions)
         if not logs:
@@ -75,6 +91,9 @@ def forecast(
         paths += [("sessions", log) for log in logs]
     arguments = [f"--{name}={value}" for name, value in values.items() if value is not None]
     arguments += [f"--{name}={os.path.expanduser(path)}" for name, path in paths if path is not None]
+    arguments += [f"--quota={window}" for window in ([quota] if isinstance(quota, str) else quota or [])]
+    for key, value in (set or {}).items():
+        arguments.append(f"--set={key}={value if isinstance(value, str) else json.dumps(value)}")
     if all:
         arguments.append("--all")
 

@@ -14,12 +14,12 @@ use crate::cli::input::{self, PlanFlags};
 use crate::cli::threads::on_threads;
 use crate::cli::{git_history, prices};
 use crate::experiment::advice::AdviceGoal;
-use crate::plan::{self, Plan};
+use crate::plan::{self, FinishedTasks, Plan};
 use crate::prediction::forecast::Forecast;
 use crate::problem::{Problem, Problems, quantity};
 use crate::report::{self, forecast as render};
 use crate::scenario::library::find_scenario;
-use crate::scenario::{MinuteLimits, PlanSettings, PriceFile, ScenarioFile};
+use crate::scenario::{MinuteLimits, PlanSettings, PriceFile, Quota, ScenarioFile, SharedFiles};
 
 #[derive(Debug, Args)]
 pub(super) struct ForecastArgs {
@@ -34,7 +34,10 @@ pub(super) struct ForecastArgs {
     /// Learn task size, speed and token use from these agent logs (files or folders)
     #[arg(long, value_name = "PATH", num_args = 1..)]
     sessions: Vec<PathBuf>,
-    /// Estimate merge conflicts from the history of this git repository
+    /// Size tasks from earlier ones: a table with the columns id, time and optionally finished
+    #[arg(long, value_name = "FILE", conflicts_with = "task_time")]
+    history: Option<PathBuf>,
+    /// Estimate merge conflicts, and the pace of ticked tasks, from the history of this git repository
     #[arg(long, value_name = "DIR")]
     repo: Option<PathBuf>,
     /// Model whose prices apply [default: the one in --sessions, or claude-sonnet-5]
@@ -46,6 +49,27 @@ pub(super) struct ForecastArgs {
     /// Limits per minute for the whole team: requests=50,input=450k,output=90k; or tokens=2M,cached if cache reads count
     #[arg(long, value_name = "LIMITS")]
     rate_limit: Option<MinuteLimits>,
+    /// Subscription window and its size at API prices, repeatable: 5h=40usd, or 5h=40usd,used=25%,resets=2h
+    #[arg(long, value_name = "WINDOW")]
+    quota: Vec<Quota>,
+    /// Time that a person needs to review each task: 5m
+    #[arg(long, value_name = "TIME", value_parser = quantity::duration)]
+    review: Option<f64>,
+    /// People who review [default: 1]
+    #[arg(long, value_name = "N", requires = "review", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    reviewers: Option<u32>,
+    /// Time of the tests at each merge; merges are tested one at a time: 10m
+    #[arg(long, value_name = "TIME", value_parser = quantity::duration)]
+    ci: Option<f64>,
+    /// Share of attempts that are wrong and have to be redone: 20%
+    #[arg(long, value_name = "SHARE", value_parser = error_rate)]
+    error_rate: Option<f64>,
+    /// What tasks edit in a file that they share: same-lines or separate [default: by their overlap]
+    #[arg(long, value_name = "HOW")]
+    shared_files: Option<SharedFiles>,
+    /// Set a scenario key, repeatable: --set teamwork.dispatch=30s
+    #[arg(long, value_name = "PATH=VALUE", value_parser = key_and_value)]
+    set: Vec<(String, String)>,
     /// Advise the cheapest team that finishes within this time in 9 of 10 jobs: 2h
     #[arg(long, value_name = "TIME", value_parser = positive_duration)]
     deadline: Option<f64>,
@@ -69,6 +93,33 @@ pub(super) struct ForecastArgs {
     /// Write the scenario behind the forecast, for the other commands
     #[arg(long, value_name = "FILE.yaml", value_parser = yaml_path)]
     save: Option<PathBuf>,
+    /// Write the order of the tasks as Markdown, to hand to a lead agent
+    #[arg(long, value_name = "FILE.md")]
+    schedule: Option<PathBuf>,
+}
+
+impl ForecastArgs {
+    /// Returns the settings that apply to a plan and to a scenario alike.
+    fn limits(&self) -> PlanSettings {
+        PlanSettings {
+            review_seconds: self.review,
+            reviewers: self.reviewers,
+            ci_seconds: self.ci,
+            error_rate: self.error_rate,
+            quotas: self.quota.clone(),
+            overrides: self.set.clone(),
+            ..PlanSettings::default()
+        }
+    }
+}
+
+fn error_rate(text: &str) -> Result<f64, String> {
+    Some(quantity::fraction(text)?).filter(|&rate| rate < 1.0).ok_or_else(|| "expected a share below 100%".to_owned())
+}
+
+fn key_and_value(text: &str) -> Result<(String, String), String> {
+    let (path, value) = text.split_once('=').ok_or("expected PATH=VALUE, such as teamwork.dispatch=30s")?;
+    Ok((path.trim().to_owned(), value.to_owned()))
 }
 
 fn positive_duration(text: &str) -> Result<f64, String> {
@@ -151,7 +202,7 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
 }
 
 fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) -> Result<Forecast, Failure> {
-    let named = args.prices.iter().chain(&args.sessions).map(PathBuf::as_path);
+    let named = args.prices.iter().chain(&args.history).chain(&args.sessions).map(PathBuf::as_path);
     for input in named.chain(args.plan.as_deref().map(Path::new)) {
         protect(args, input)?;
     }
@@ -199,7 +250,13 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
         max_agents: args.max_agents,
         replications: args.reps,
         seed: console.seed,
-        ..PlanSettings::default()
+        shared_files: args.shared_files,
+        finished: match (&args.history, &args.repo) {
+            (Some(path), _) => Some(read_history(path, &*files)?),
+            (None, Some(repo)) if text.is_none() && plan.pace.is_none() => git_history::ticked_tasks(repo, &plan),
+            _ => None,
+        },
+        ..args.limits()
     };
     on_threads(threads, || {
         let origin = (!args.sessions.is_empty()).then(|| learn(console, &args.sessions, &mut settings)).transpose()?;
@@ -211,10 +268,16 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
     })?
 }
 
+fn read_history(path: &Path, read: plan::ReadFile<'_>) -> Result<FinishedTasks, Failure> {
+    let name = path.to_string_lossy();
+    let bytes = read(&name).map_err(|why| Failure::Usage(format!("--history {name}: {why}")))?;
+    Ok(FinishedTasks::parse(&name, &bytes)?)
+}
+
 /// Refuses an output that is the file `input`, however its path is spelt.
 fn protect(args: &ForecastArgs, input: &Path) -> CommandResult {
     let Ok(real) = input.canonicalize() else { return Ok(()) };
-    for (option, output) in [("--save", &args.save), ("--html", &args.page.html)] {
+    for (option, output) in [("--save", &args.save), ("--html", &args.page.html), ("--schedule", &args.schedule)] {
         if output.as_ref().is_some_and(|path| path.canonicalize().is_ok_and(|path| path == real)) {
             return Err(Failure::Usage(format!(
                 "{option} would overwrite the input {}; choose another name",
@@ -259,6 +322,8 @@ fn of_scenario(
     let for_plans = [
         ("--task-time", args.task_time.is_some()),
         ("--sessions", !args.sessions.is_empty()),
+        ("--history", args.history.is_some()),
+        ("--shared-files", args.shared_files.is_some()),
         ("--repo", args.repo.is_some()),
         ("--model", args.model.is_some()),
         ("--prices", args.prices.is_some()),
@@ -279,7 +344,7 @@ fn of_scenario(
     let given: Vec<_> =
         given.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?.to_string()))).collect();
     let file = file.with(&given)?;
-    Ok(on_threads(args.threads.map(usize::from), || Forecast::of_scenario(file, goal))??)
+    Ok(on_threads(args.threads.map(usize::from), || Forecast::of_scenario_with(file, &args.limits(), goal))??)
 }
 
 fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, command: &str) -> CommandResult {
@@ -287,10 +352,15 @@ fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, comm
         let footer = report::footer(forecast.scenario().seed(), command);
         console.write(path, render::to_html(forecast, &footer).as_bytes())?;
     }
+    if let Some(path) = &args.schedule {
+        console.write(path, render::to_schedule(forecast).as_bytes())?;
+    }
     if let Some((path, yaml)) = args.save.as_ref().zip(forecast.to_yaml()) {
         console.write(path, yaml.as_bytes())?;
-        if args.deadline.or(args.budget).or(args.value_of_time).is_some() {
-            console.note("--deadline, --budget and --value-of-time are not saved; pass them again with the scenario");
+        if args.deadline.or(args.budget).or(args.value_of_time).is_some() || !args.quota.is_empty() {
+            console.note(
+                "--deadline, --budget, --value-of-time and --quota are not saved; pass them again with the scenario",
+            );
         }
     }
     Ok(())

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::plan::draft::{Draft, EntryState, Link, problem};
+use crate::plan::finished::FinishedTasks;
 use crate::plan::input::{PlanContent, PlanInput};
 use crate::plan::tree::{Tree, key_of};
 use crate::plan::{fields, task_table};
@@ -45,6 +46,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     }
     task_table::warn_of_outer_keys(draft, input);
     define_statuses(draft, input);
+    draft.pace = FinishedTasks::of_issues(records);
     let mut positions = BTreeMap::new();
     for record in records {
         if record.fields().iter().any(|field| field.name == "_type" && field.value.text() != "issue") {

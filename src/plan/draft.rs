@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::plan::finished::FinishedTasks;
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
 use crate::problem::{Problem, Problems};
 
@@ -104,6 +105,7 @@ pub(super) struct Draft {
     pub(super) statuses: BTreeMap<String, EntryState>,
     /// The messages of `warn_once` so far.
     warned: BTreeSet<String>,
+    pub(super) pace: Option<FinishedTasks>,
 }
 
 impl Draft {
@@ -119,6 +121,7 @@ impl Draft {
             errors: Problems::default(),
             statuses: BTreeMap::new(),
             warned: BTreeSet::new(),
+            pace: None,
         }
     }
 

@@ -69,14 +69,16 @@ impl PlanFormat {
         }
     }
 
-    /// Returns the seconds that one agent needs for a typical task. docs/plans.md has the evidence.
+    /// Returns the seconds per task that one agent needs in the median job. docs/forecast.md has the evidence.
     pub fn task_seconds(self) -> f64 {
         match self {
             PlanFormat::SpecKit => 75.0,
             PlanFormat::OpenSpec => 120.0,
-            PlanFormat::Kiro | PlanFormat::Checklist | PlanFormat::ClaudeCode => 180.0,
-            PlanFormat::Beads | PlanFormat::Ralph | PlanFormat::Table => 300.0,
-            PlanFormat::Gsd => 420.0,
+            PlanFormat::Kiro => 180.0,
+            PlanFormat::Checklist | PlanFormat::ClaudeCode => 240.0,
+            PlanFormat::Ralph => 260.0,
+            PlanFormat::Beads | PlanFormat::Table => 390.0,
+            PlanFormat::Gsd => 400.0,
             PlanFormat::TaskMaster => 480.0,
             PlanFormat::Backlog => 600.0,
             other => other.sized_like().task_seconds(),
@@ -95,8 +97,7 @@ impl PlanFormat {
 
     /// Returns true if the default task size rests on the history of public repositories that use this format.
     pub(crate) fn has_measured_size(self) -> bool {
-        self.sized_like() == self
-            && !matches!(self, PlanFormat::Checklist | PlanFormat::ClaudeCode | PlanFormat::Ralph | PlanFormat::Table)
+        self.sized_like() == self && !matches!(self, PlanFormat::ClaudeCode | PlanFormat::Table)
     }
 }
 

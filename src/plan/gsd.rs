@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::{Draft, EntryState, PlanEntry, PlanSource};
 use crate::plan::fields;
+use crate::plan::finished::FinishedTasks;
 use crate::plan::format::Reading;
 use crate::plan::input::PlanInput;
 use crate::plan::tree::{self, Tree, key_of};
@@ -64,6 +65,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     }
     let is_complete = |file: &&PlanSource| !UNFINISHED.contains(&key_of(front(file).text_of(&["status"])).as_str());
     let summaries = input.files().iter().filter(|file| file.name().contains("SUMMARY")).filter(is_complete);
+    draft.pace = FinishedTasks::of_summaries(summaries.clone());
     let finished: BTreeSet<String> = summaries.filter_map(|file| id_of(file, "SUMMARY")).collect();
     let mut phases: BTreeMap<Vec<(u32, String)>, Vec<usize>> = BTreeMap::new();
     for file in input.files().iter().chain(input.markdown()) {

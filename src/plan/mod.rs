@@ -24,7 +24,9 @@ mod claude_code;
 mod cursor;
 mod discover;
 mod draft;
+mod durations;
 mod fields;
+mod finished;
 mod format;
 mod github;
 mod gsd;
@@ -47,6 +49,7 @@ mod task_table;
 mod tree;
 
 pub use discover::discover;
+pub use finished::FinishedTasks;
 pub use format::{PlanEstimates, PlanFormat, PlanTag, ReadOptions, Reading};
 pub use history::RepoHistory;
 pub use listing::ReadFile;

@@ -1,5 +1,6 @@
 //! The neutral plan that every reader produces.
 
+use crate::plan::finished::FinishedTasks;
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
 use crate::problem::{Problem, plural};
 
@@ -34,6 +35,8 @@ pub struct Plan {
     pub(super) rule: &'static str,
     pub(super) warnings: Vec<Problem>,
     pub(super) alternative: Option<Box<Plan>>,
+    /// The times that the plan records for the finished tasks that were left out.
+    pub(crate) pace: Option<FinishedTasks>,
 }
 
 impl Plan {

@@ -80,6 +80,7 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         rule,
         warnings: draft.warnings,
         alternative: None,
+        pace: draft.pace.filter(|_| !draft.options.all),
     })
 }
 

@@ -19,8 +19,8 @@ const COLUMNS: usize = 26;
 /// Space between the boxes of a layer, which is also the room of an edge that passes through it.
 const GAP: f64 = 12.0;
 const LEGEND: f64 = 30.0;
-const OWN_STYLE: &str = ".task{fill:currentColor;fill-opacity:.07;stroke:currentColor}\
-.s1 .task{fill-opacity:.16;stroke-width:2.2}.link{fill:none;stroke:currentColor;stroke-opacity:.55}\
+const OWN_STYLE: &str = "rect.task{fill:currentColor;fill-opacity:.07;stroke:currentColor}\
+.s1 rect.task{fill-opacity:.16;stroke-width:2.2}.link{fill:none;stroke:currentColor;stroke-opacity:.55}\
 .s1 .link{stroke-opacity:1;stroke-width:2.2}.tip{fill:currentColor}text.name{font-size:10.5px}";
 
 /// A task, or the point at which a long edge passes a layer.

@@ -36,6 +36,7 @@ mod faults;
 mod fit;
 mod fit_coverage;
 mod forecast;
+mod forecast_limits;
 mod found;
 mod golden;
 mod golden_curves;

@@ -16,10 +16,14 @@
 //! # Ok::<(), brooks::problem::Problems>(())
 //! ```
 
+mod handover;
 mod result;
 mod schedule;
+mod stalls;
 mod teams;
 
+pub(crate) use handover::ScheduledTask;
 pub use result::Forecast;
+pub(crate) use result::SHORT_REVIEW_MINUTES;
 pub use schedule::TaskSchedule;
 pub use teams::{Outlook, TeamForecast};

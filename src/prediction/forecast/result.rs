@@ -4,12 +4,21 @@ use crate::architecture::Registry;
 use crate::experiment::advice::{AdviceGoal, TeamChoice, choose};
 use crate::experiment::oversized_calls;
 use crate::plan::{Plan, Reading, RepoHistory};
+use crate::prediction::forecast::handover::Handover;
 use crate::prediction::forecast::schedule::TaskSchedule;
 use crate::prediction::forecast::teams::{self, TeamForecast};
 use crate::problem::{Problem, Problems, plural};
 use crate::scenario::library::no_files;
-use crate::scenario::{Node, PlanScenario, PlanSettings, ScenarioFile, TEAM_SIZE};
+use crate::scenario::{
+    CI, Node, PlanScenario, PlanSettings, Quota, REVIEW, ScenarioFile, SharedFiles, TEAM_SIZE, rewrite,
+};
 
+/// The review time per task at which the advice is checked if the user gives none.
+pub(crate) const SHORT_REVIEW_MINUTES: u32 = 5;
+/// Tasks times replications per team for a side question, which needs less precision than the forecast.
+const SIDE_TASK_RUNS: u64 = 1_600;
+/// The ratio of two times from which another assumption is worth reporting.
+const MATERIAL: f64 = 1.25;
 /// The largest team in the recordings from which the overheads were fitted.
 const LARGEST_RECORDED_TEAM: u32 = 5;
 
@@ -22,6 +31,14 @@ pub struct Forecast {
     pub(crate) history: Option<RepoHistory>,
     /// The advice without the rate limit, if there is one.
     pub(crate) unlimited: Option<TeamForecast>,
+    pub(crate) quotas: Vec<Quota>,
+    /// The advice without the quotas, if they hold up the job.
+    pub(crate) without_quotas: Option<TeamForecast>,
+    /// The advice with a short review of each task, if that is a smaller team.
+    pub(crate) with_review: Option<TeamForecast>,
+    /// The advice at each end of what tasks may do in a shared file, where it differs.
+    pub(crate) by_coupling: Vec<(SharedFiles, TeamForecast)>,
+    pub(crate) handover: Handover,
     teams: Vec<TeamForecast>,
     schedule: TaskSchedule,
     assumptions: Vec<String>,
@@ -36,24 +53,43 @@ impl Forecast {
     ///
     /// A setting or a task size is out of range, or as for [`Forecast::of_scenario`].
     pub fn new(plan: &Plan, settings: &PlanSettings, goal: AdviceGoal) -> Result<Forecast, Problems> {
-        let mut forecast = Forecast::of_reading(plan, settings, goal)?;
-        if let Some(other) = plan.alternative() {
-            // A chain needs no simulation: only one agent can work on it.
-            let advice = if other.reading() == Reading::Sequential {
-                forecast.teams[0].clone()
-            } else {
-                Forecast::of_reading(other, settings, goal)?.advice().clone()
-            };
-            let is_same =
-                (advice.agents, &advice.architecture) == (forecast.advice().agents, &forecast.advice().architecture);
-            forecast.alternative = (!is_same).then_some((other.reading(), advice));
+        let (file, PlanScenario { yaml, mut assumptions }) = scenario_of(plan, settings)?;
+        assumptions.push(absent_limits(&file, settings));
+        let mut forecast = Forecast::simulate(file, settings, goal, assumptions)?;
+        (forecast.yaml, forecast.history) = (Some(yaml), settings.history.clone());
+        let advise = |plan: &Plan, settings: &PlanSettings| {
+            forecast.side_advice(&scenario_of(plan, settings)?.0, &settings.quotas, u32::MAX)
+        };
+        let own = forecast.advice();
+        let is_other = |team: &TeamForecast| (team.agents, &team.architecture) != (own.agents, &own.architecture);
+
+        let alternative = match plan.alternative() {
+            // A chain needs no simulation, since only one agent can work on it, unless each task waits in a queue.
+            Some(other)
+                if other.reading() == Reading::Sequential && forecast.file.root().key("resources").is_none() =>
+            {
+                Some((other.reading(), forecast.teams[0].clone()))
+            }
+            Some(other) => advise(other, settings)?.map(|team| (other.reading(), team)),
+            None => None,
+        };
+        let alternative = alternative.filter(|(_, team)| is_other(team));
+        let unlimited = match settings.rate_limit {
+            Some(_) => advise(plan, &PlanSettings { rate_limit: None, ..settings.clone() })?,
+            None => None,
+        };
+        let mut by_coupling = Vec::new();
+        if settings.shared_files.is_none() && forecast.teams.len() > 1 && PlanScenario::shares_files(plan) {
+            for end in [SharedFiles::SameLines, SharedFiles::Separate] {
+                let team = advise(plan, &PlanSettings { shared_files: Some(end), ..settings.clone() })?;
+                let differs = |team: &TeamForecast| {
+                    let ratio = team.time_s.mean / own.time_s.mean;
+                    (team.agents == 1) != (own.agents == 1) || !(1.0 / MATERIAL..=MATERIAL).contains(&ratio)
+                };
+                by_coupling.extend(team.filter(differs).map(|team| (end, team)));
+            }
         }
-        if settings.rate_limit.is_some() {
-            let unlimited = PlanSettings { rate_limit: None, ..settings.clone() };
-            forecast.unlimited = Some(Forecast::of_reading(plan, &unlimited, goal)?.advice().clone());
-        }
-        forecast.history.clone_from(&settings.history);
-        Ok(forecast)
+        Ok(Forecast { alternative, unlimited, by_coupling, ..forecast })
     }
 
     /// Forecasts a scenario, such as a saved and edited forecast, for the team sizes and architectures of its sweep.
@@ -62,26 +98,37 @@ impl Forecast {
     ///
     /// A team is invalid, one agent does not finish the job, or the goal is in dollars and there are no prices.
     pub fn of_scenario(file: ScenarioFile, goal: AdviceGoal) -> Result<Forecast, Problems> {
+        Forecast::of_scenario_with(file, &PlanSettings::default(), goal)
+    }
+
+    /// Forecasts a scenario under those of the settings that need no plan.
+    pub(crate) fn of_scenario_with(
+        file: ScenarioFile,
+        settings: &PlanSettings,
+        goal: AdviceGoal,
+    ) -> Result<Forecast, Problems> {
+        let mut file = with_keys(file, &settings.scenario_keys())?;
         let mut assumptions: Vec<String> = file.plan().map(Plan::summary).into_iter().collect();
         assumptions.push(format!("tasks, agents and prices as in the scenario \"{}\"", file.name()));
         let others = file.axes().iter().filter(|axis| axis.path != TEAM_SIZE && axis.path != "architecture");
         assumptions.extend(others.map(|axis| format!("{} is not varied (brooks sweep varies it)", axis.label)));
-        Forecast::simulate(file, goal, assumptions)
+        if file.root().get("workload.tasks").is_some()
+            && file.root().key("order").is_none()
+            && let Ok(ordered) = file.with(&[("order".to_owned(), "critical_path_first".to_owned())])
+        {
+            assumptions.push("the longest chain starts first (order: critical_path_first)".to_owned());
+            file = ordered;
+        }
+        Forecast::simulate(file, settings, goal, assumptions)
     }
 
-    fn of_reading(plan: &Plan, settings: &PlanSettings, goal: AdviceGoal) -> Result<Forecast, Problems> {
-        let PlanScenario { yaml, assumptions } = PlanScenario::new(plan, settings);
-        let mut forecast = Forecast::simulate(
-            ScenarioFile::of_plan(plan, &yaml, &no_files(), Registry::default())?,
-            goal,
-            assumptions,
-        )?;
-        forecast.yaml = Some(yaml);
-        Ok(forecast)
-    }
-
-    fn simulate(file: ScenarioFile, goal: AdviceGoal, mut assumptions: Vec<String>) -> Result<Forecast, Problems> {
-        let scenario = file.scenario()?;
+    fn simulate(
+        file: ScenarioFile,
+        settings: &PlanSettings,
+        goal: AdviceGoal,
+        mut assumptions: Vec<String>,
+    ) -> Result<Forecast, Problems> {
+        let (scenario, quotas) = (file.scenario()?, settings.quotas.clone());
         if file.is_scaled() {
             return Err(refusal(
                 &file,
@@ -89,16 +136,20 @@ impl Forecast {
                 "scaling: fixed",
             ));
         }
-        if goal.budget.or(goal.value_of_hour).is_some() && !scenario.has_prices() {
-            return Err(refusal(&file, "a budget or a value of time needs prices", "a known --model, or --prices"));
+        if (goal.budget.or(goal.value_of_hour).is_some() || !quotas.is_empty()) && !scenario.has_prices() {
+            let message = "a budget, a quota or a value of time needs prices";
+            return Err(refusal(&file, message, "a known --model, or --prices"));
         }
+        assumptions.extend(given_limits(settings));
         let candidates: Vec<(u32, Node)> = teams::candidates(&file, &scenario);
-        let mut teams = teams::simulate(&file, &candidates)?;
-        if teams::rule_out_peers(&file, &mut teams) {
+        let mut teams = teams::simulate(&file, &candidates, file.replications(), &quotas)?;
+        for team in &mut teams {
+            team.candidate.is_eligible = teams::may_be_advised(&file, &team.setup);
+        }
+        if !teams.iter().all(TeamForecast::is_eligible) {
             assumptions.push("peers are shown but not advised: recorded ones were slower than one agent".to_owned());
         }
-        let choice = choose(&teams.iter().map(|team| team.candidate).collect::<Vec<_>>(), &goal);
-        let Some(choice) = choice.filter(|_| teams[0].agents == 1) else {
+        let Some(choice) = best(&teams, &goal).filter(|_| teams[0].agents == 1) else {
             return Err(refusal(
                 &file,
                 "one agent does not finish the job",
@@ -108,23 +159,59 @@ impl Forecast {
         if teams.len() < candidates.len() {
             assumptions.push(format!("{} left out for not finishing", plural(candidates.len() - teams.len(), "team")));
         }
-        if teams[choice.team].agents > LARGEST_RECORDED_TEAM && scenario.extensions().tool_loops.is_some() {
+        let has_loops = scenario.extensions().tool_loops.is_some();
+        if teams[choice.team].agents > LARGEST_RECORDED_TEAM && has_loops {
             assumptions.push(format!("overheads recorded for up to {LARGEST_RECORDED_TEAM} agents also hold for more"));
         }
         assumptions.extend(oversized_calls::note(&scenario));
-        let schedule = TaskSchedule::new(&scenario, file.plan());
-        Ok(Forecast {
+        let mut forecast = Forecast {
+            schedule: TaskSchedule::new(&scenario, file.plan()),
+            handover: Handover::new(&file, &teams[choice.team], &quotas)?,
             file,
             goal,
             choice,
             history: None,
             unlimited: None,
+            quotas,
+            without_quotas: None,
+            with_review: None,
+            by_coupling: Vec::new(),
             teams,
-            schedule,
             assumptions,
             alternative: None,
             yaml: None,
-        })
+        };
+        if forecast.teams.iter().any(|team| team.stalls.is_some_and(|stalls| stalls.share > 0.0)) {
+            forecast.without_quotas = forecast.side_advice(&forecast.file, &[], u32::MAX)?;
+        }
+        forecast.with_review = if has_loops { forecast.advice_with_review() } else { None };
+        Ok(forecast)
+    }
+
+    /// Returns the advice for a variant of the scenario. Only teams of up to `max_agents` compete.
+    fn side_advice(
+        &self,
+        file: &ScenarioFile,
+        quotas: &[Quota],
+        max_agents: u32,
+    ) -> Result<Option<TeamForecast>, Problems> {
+        let scenario = file.scenario()?;
+        let mut candidates = teams::candidates(file, &scenario);
+        candidates.retain(|(agents, setup)| *agents <= max_agents && teams::may_be_advised(file, setup));
+        let replications = (SIDE_TASK_RUNS / scenario.graph.len().max(1) as u64).max(24).min(file.replications());
+        let mut teams = teams::simulate(file, &candidates, replications, quotas)?;
+        Ok(best(&teams, &self.goal).map(|choice| teams.swap_remove(choice.team)))
+    }
+
+    fn advice_with_review(&self) -> Option<TeamForecast> {
+        let (own, seconds) = (self.advice(), f64::from(SHORT_REVIEW_MINUTES) * 60.0);
+        let is_short = seconds * (self.schedule.graph.len() as f64) < own.time_s.p10 / 2.0;
+        if own.agents == 1 || is_short || has_resource(&self.file, REVIEW) {
+            return None;
+        }
+        let settings = PlanSettings { review_seconds: Some(seconds), ..PlanSettings::default() };
+        let file = self.file.with(&settings.scenario_keys()).ok()?;
+        self.side_advice(&file, &self.quotas, own.agents).ok()?.filter(|team| team.agents < own.agents)
     }
 
     /// Returns the advised team.
@@ -165,8 +252,75 @@ impl Forecast {
     /// Returns the scenario of a plan as self-contained YAML, set to the advised team. None if the input was a scenario.
     pub fn to_yaml(&self) -> Option<String> {
         let team = self.advice();
-        self.yaml.as_ref().map(|yaml| PlanScenario::with_team(yaml, team.agents, &team.architecture))
+        self.yaml.as_ref().map(|yaml| rewrite::with_team(yaml, team.agents, &team.architecture))
     }
+}
+
+fn best(teams: &[TeamForecast], goal: &AdviceGoal) -> Option<TeamChoice> {
+    choose(&teams.iter().map(|team| team.candidate).collect::<Vec<_>>(), goal)
+}
+
+/// Returns the scenario of a plan under all settings, and its text.
+fn scenario_of(plan: &Plan, settings: &PlanSettings) -> Result<(ScenarioFile, PlanScenario), Problems> {
+    let mut written = PlanScenario::new(plan, settings);
+    let plain = ScenarioFile::of_plan(plan, &written.yaml, &no_files(), Registry::default())?;
+    let keys = settings.scenario_keys();
+    if keys.is_empty() {
+        return Ok((plain, written));
+    }
+    let before = plain.root().clone();
+    let file = with_keys(plain, &keys)?;
+    written.yaml = rewrite::with_changes(&written.yaml, &before, file.root());
+    Ok((file, written))
+}
+
+/// Sets scenario keys. A value also replaces the axis of its key, which would override it.
+fn with_keys(file: ScenarioFile, keys: &[(String, String)]) -> Result<ScenarioFile, Problems> {
+    let mut file = if keys.is_empty() { file } else { file.with(keys)? };
+    for (path, value) in keys {
+        let (full, _) = ScenarioFile::setting(path, value)?;
+        if full == TEAM_SIZE || full == "architecture" || file.axes().iter().any(|axis| axis.path == full) {
+            file = file.with_axis(path, value)?;
+        }
+    }
+    Ok(file)
+}
+
+fn has_resource(file: &ScenarioFile, name: &str) -> bool {
+    file.root().key("resources").is_some_and(|resources| resources.key(name).is_some())
+}
+
+/// Says what the forecast of a plan leaves out.
+fn absent_limits(file: &ScenarioFile, settings: &PlanSettings) -> String {
+    let limits = [
+        ("rate limit", file.root().key("rate_limits").is_some()),
+        ("quota", !settings.quotas.is_empty()),
+        ("human review", has_resource(file, REVIEW)),
+        ("tests at merges", has_resource(file, CI) || has_resource(file, "merging")),
+    ];
+    let absent = limits.iter().filter(|(_, is_given)| !is_given).map(|(name, _)| format!("no {name}"));
+    let absent = absent.collect::<Vec<_>>().join(", ");
+    format!("a plan that is ready to hand out{}{absent}", if absent.is_empty() { "" } else { "; " })
+}
+
+fn given_limits(settings: &PlanSettings) -> Vec<String> {
+    let time = |seconds: f64| {
+        if seconds < 60.0 { format!("{seconds} s") } else { format!("{} min", (seconds / 6.0).round() / 10.0) }
+    };
+    let reviewers = plural(settings.reviewers.unwrap_or(1), "reviewer");
+    let review = settings.review_seconds.map(|seconds| format!("{} of review per task by {reviewers}", time(seconds)));
+    let ci = settings.ci_seconds.map(|seconds| format!("{} of tests per merge, one merge at a time", time(seconds)));
+    let queues = [review, ci].into_iter().flatten().collect::<Vec<_>>().join("; ");
+    let set = settings.overrides.iter().map(|(path, value)| format!("{path}={value}")).collect::<Vec<_>>().join(", ");
+    let lines = [
+        (!queues.is_empty()).then(|| format!("{queues}; agents work on meanwhile")),
+        settings
+            .error_rate
+            .map(|rate| format!("{} % of attempts are wrong and redone", (rate * 1000.0).round() / 10.0)),
+        (!settings.quotas.is_empty()).then(|| "the quota is spent evenly, and only on this job".to_owned()),
+        (!set.is_empty()).then(|| format!("these keys override the above: {set}")),
+    ];
+    lines.into_iter().flatten().collect()
 }
 
 fn refusal(file: &ScenarioFile, message: &str, expected: &str) -> Problems {

@@ -1,4 +1,4 @@
-//! What the task graph alone says about a job: its critical path, and where to start.
+//! What the task graph alone says about a job: its critical path, and which task to split.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -42,15 +42,6 @@ impl TaskSchedule {
     /// Returns the ids of the tasks on the longest path, first to last.
     pub fn critical_path(&self) -> Vec<&str> {
         self.measure.critical_path.iter().map(|&task| self.graph[task].id.as_str()).collect()
-    }
-
-    /// Returns the tasks that can start now, the one with the longest chain behind it first.
-    pub(crate) fn ready(&self) -> Vec<TaskId> {
-        let ranks = upward_ranks(&self.graph, &self.weights, |_, _| 0.0);
-        let mut ready = self.graph.topological().to_vec();
-        ready.retain(|&task| self.graph[task].depends_on.is_empty());
-        ready.sort_by(|a, b| ranks[b.index()].total_cmp(&ranks[a.index()]).then(a.cmp(b)));
-        ready
     }
 
     /// Returns the task whose division into two parallel halves shortens the critical path most, and by how much. None

@@ -5,10 +5,11 @@ use serde::Serialize;
 use crate::experiment::Replications;
 use crate::experiment::advice::{COMPLETING, Candidate};
 use crate::experiment::replication::runner;
+use crate::prediction::forecast::stalls::{Stalls, StretchedJob};
 use crate::problem::Problems;
 use crate::record::Ending;
 use crate::scaling::stats::quantile;
-use crate::scenario::{Node, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
+use crate::scenario::{Node, Quota, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
 use crate::simulation::Scenario;
 use crate::workload::Measure;
 
@@ -62,18 +63,38 @@ pub struct TeamForecast {
     /// The agents that take tasks.
     #[serde(skip)]
     pub(crate) workers: usize,
+    /// How quotas hold the team up, if there are any.
+    #[serde(skip)]
+    pub(crate) stalls: Option<Stalls>,
+    /// The value of `architecture` in the scenario.
+    #[serde(skip)]
+    pub(super) setup: Node,
     #[serde(skip)]
     pub(super) candidate: Candidate,
 }
 
 impl TeamForecast {
+    pub(crate) fn is_eligible(&self) -> bool {
+        self.candidate.is_eligible
+    }
+
     /// Returns none if too few runs finish: their figures would lack the longest ones.
-    fn new(architecture: String, scenario: &Scenario, runs: &Replications) -> Option<TeamForecast> {
+    fn new(
+        architecture: String,
+        setup: &Node,
+        scenario: &Scenario,
+        runs: &Replications,
+        quotas: &[Quota],
+    ) -> Option<TeamForecast> {
         if (runs.count(Ending::Completed) as f64) < COMPLETING * runs.endings.len().max(1) as f64 {
             return None;
         }
-        let [time_s, cost, calls, input_tokens, output_tokens, quality] =
-            ["makespan_s", "cost", "llm_calls", "input_tokens", "output_tokens", "quality"]
+        let times_and_costs = runs.completed("makespan_s").into_iter().zip(runs.completed("cost"));
+        let jobs: Vec<StretchedJob> =
+            times_and_costs.map(|(time, cost)| StretchedJob::new(quotas, time, cost / time)).collect();
+        let time_s = Outlook::new(jobs.iter().map(|job| job.seconds).collect());
+        let [cost, calls, input_tokens, output_tokens, quality] =
+            ["cost", "llm_calls", "input_tokens", "output_tokens", "quality"]
                 .map(|metric| Outlook::new(runs.completed(metric)));
         let cost = scenario.has_prices().then_some(cost);
         let spend = cost.map_or(input_tokens.mean + output_tokens.mean, |cost| cost.mean);
@@ -86,6 +107,8 @@ impl TeamForecast {
             input_tokens,
             output_tokens,
             workers: (scenario.team.len() - usize::from(scenario.architecture.spec().has_lead)).max(1),
+            stalls: (!quotas.is_empty()).then(|| Stalls::new(&jobs)),
+            setup: setup.clone(),
             candidate: Candidate {
                 quality: quality.mean,
                 ..Candidate::new(runs.agents, time_s.mean, time_s.p90, spend)
@@ -116,23 +139,24 @@ pub(super) fn candidates(file: &ScenarioFile, scenario: &Scenario) -> Vec<(u32, 
     teams
 }
 
-/// Rules out peers unless the scenario names them. Returns true if that affects a team.
-pub(super) fn rule_out_peers(file: &ScenarioFile, teams: &mut [TeamForecast]) -> bool {
+/// Returns false for peers, unless the scenario names them.
+pub(super) fn may_be_advised(file: &ScenarioFile, setup: &Node) -> bool {
     let mut named = file.axes().iter().flat_map(|axis| &axis.values).chain(file.root().key("architecture"));
-    let is_wanted = named.any(|value| value.text() == Some(PEERS));
-    for team in teams.iter_mut() {
-        team.candidate.is_eligible = is_wanted || team.architecture != PEERS;
-    }
-    teams.iter().any(|team| !team.candidate.is_eligible)
+    setup.text() != Some(PEERS) || named.any(|value| value.text() == Some(PEERS))
 }
 
 /// Simulates these teams, and leaves out those that do not finish reliably.
-pub(super) fn simulate(file: &ScenarioFile, teams: &[(u32, Node)]) -> Result<Vec<TeamForecast>, Problems> {
+pub(super) fn simulate(
+    file: &ScenarioFile,
+    teams: &[(u32, Node)],
+    replications: u64,
+    quotas: &[Quota],
+) -> Result<Vec<TeamForecast>, Problems> {
     let at = |(agents, architecture): &(u32, Node)| {
         file.at(&[(TEAM_SIZE, &Node::from(*agents)), ("architecture", architecture)])
     };
     let scenarios = teams.iter().map(at).collect::<Result<Vec<_>, _>>()?;
-    let runs = runner::run(&scenarios.iter().collect::<Vec<_>>(), file.replications(), &|_| ());
+    let runs = runner::run(&scenarios.iter().collect::<Vec<_>>(), replications, &|_| ());
     // Parameters are spelt out only where they tell two setups apart.
     let kind = |node: &Node| node.entries().first().map_or_else(|| node.to_string(), |(key, _)| key.name.clone());
     let name = |node: &Node| {
@@ -141,5 +165,7 @@ pub(super) fn simulate(file: &ScenarioFile, teams: &[(u32, Node)]) -> Result<Vec
         if namesakes.all(|other| other == full) { short } else { full }
     };
     let all = teams.iter().zip(&scenarios).zip(&runs);
-    Ok(all.filter_map(|((team, scenario), runs)| TeamForecast::new(name(&team.1), scenario, runs)).collect())
+    Ok(all
+        .filter_map(|((team, scenario), runs)| TeamForecast::new(name(&team.1), &team.1, scenario, runs, quotas))
+        .collect())
 }

@@ -12,7 +12,7 @@ use crate::report::forecast::words::{findings, headline};
 use crate::report::render::html;
 use crate::report::render::table::{TERMINAL_WIDTH, markdown};
 use crate::report::render::xml::escaped;
-use crate::report::task_graph;
+use crate::report::{task_graph, timeline};
 
 fn warnings(forecast: &Forecast) -> Vec<String> {
     forecast.scenario().plan().into_iter().flat_map(Plan::warnings).map(ToString::to_string).collect()
@@ -56,9 +56,10 @@ pub fn to_markdown(forecast: &Forecast, all_teams: bool) -> String {
 
 /// Returns the object that `brooks forecast --format json` prints after its header.
 pub fn to_json(forecast: &Forecast) -> Value {
-    let (schedule, TeamForecast { agents, architecture, workers, .. }) = (forecast.schedule(), forecast.advice());
-    let start: Vec<&String> =
-        schedule.ready().into_iter().take(*workers).map(|task| &schedule.graph[task].id).collect();
+    let (schedule, TeamForecast { agents, architecture, stalls, .. }) = (forecast.schedule(), forecast.advice());
+    let start: Vec<&String> = forecast.handover.first_tasks().map(|task| &task.task).collect();
+    let by_coupling =
+        forecast.by_coupling.iter().map(|(end, team)| json!({ "shared_files": end.name(), "team": team }));
     let plan = forecast.scenario().plan().map(|plan| {
         json!({
             "path": plan.path(), "format": plan.format().name(), "reading": plan.reading().name(),
@@ -80,6 +81,9 @@ pub fn to_json(forecast: &Forecast) -> Value {
         "alternative": forecast.alternative().map(|(reading, team)| json!({ "reading": reading.name(), "team": team })),
         "replications": forecast.scenario().replications(),
         "teams": forecast.teams(),
+        "schedule": forecast.handover.tasks,
+        "stalls": stalls,
+        "by_shared_files": by_coupling.collect::<Value>(),
     })
 }
 
@@ -89,15 +93,18 @@ pub fn to_html(forecast: &Forecast, footer: &str) -> String {
         lines.iter().map(|line| [open, &escaped(line), close, "\n"].concat()).collect::<String>()
     };
     let (title, headline) = (format!("Forecast: {}", forecast.scenario().name()), headline(forecast));
+    let caption = if forecast.quotas.is_empty() { "A typical job" } else { "A typical job, without quota waits" };
+    let schedule = timeline::to_svg(caption, &forecast.handover.run.facts, &forecast.handover.run.log);
     let body = [
         format!("<h1>{}</h1>\n", escaped(&title)),
         each("<p class=\"v\"><b>", &headline[..1], "</b></p>"),
         each("<p>", &[headline[1..].join(" ")], "</p>"),
         each("<p class=\"note\">", &warnings(forecast), "</p>"),
-        html::table(&short_table(forecast, false), "Means, and what 9 in 10 jobs stay below (p90)"),
+        html::table(&short_table(forecast, false), "Medians, and what 9 in 10 jobs stay below (p90)"),
         format!("<ul>\n{}</ul>\n", each("<li>", &findings(forecast), "</li>")),
         format!("<div class=\"grid\">{}</div>\n", charts(forecast).concat()),
         format!("<h2>Assumptions</h2>\n<ul>\n{}</ul>\n", each("<li>", forecast.assumptions(), "</li>")),
+        format!("<h2>Schedule</h2>\n<div class=\"wide\" tabindex=\"0\">{schedule}</div>\n"),
         format!("<h2>Task graph</h2>\n{}\n", task_graph::to_html(forecast.schedule())),
         html::table_under("All teams", &short_table(forecast, true)),
         format!("<p class=\"faint\"><code>{}</code></p>\n", escaped(footer.trim_end())),

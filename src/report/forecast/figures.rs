@@ -35,26 +35,32 @@ fn notable_teams(forecast: &Forecast) -> Vec<&TeamForecast> {
     shown
 }
 
-/// Returns mean and p90 of time and cost, for the teams worth comparing or for `all`. A `>` marks the advice.
+/// Returns the median and p90 of time and cost for the teams worth comparing, or for `all` teams and with the means.
+/// A `>` marks the advice.
 pub fn short_table(forecast: &Forecast, all: bool) -> Table {
     let mut table = Table::new(vec![
         Column::text("advised", ""),
         Column::text("team", "team"),
-        Column::number("time_s.mean", "time"),
+        Column::number("time_s.p50", "median time"),
+        Column::number("time_s.mean", "mean"),
         Column::number("time_s.p90", "p90"),
-        Column::number("cost.mean", "cost"),
+        Column::number("cost.p50", "median cost"),
+        Column::number("cost.mean", "mean"),
         Column::number("cost.p90", "p90"),
     ]);
     for team in if all { forecast.teams().iter().collect() } else { notable_teams(forecast) } {
         table.push(vec![
             Cell::text(if team == forecast.advice() { ">" } else { "" }),
             Cell::text(label(team)),
+            Cell::shown(Some(team.time_s.p50), rough_time),
             Cell::shown(Some(team.time_s.mean), rough_time),
             Cell::shown(Some(team.time_s.p90), rough_time),
+            Cell::shown(team.cost.map(|cost| cost.p50), rough_money),
             Cell::shown(team.cost.map(|cost| cost.mean), rough_money),
             Cell::shown(team.cost.map(|cost| cost.p90), rough_money),
         ]);
     }
+    table.retain(|column, _| all || column.title != "mean");
     table
 }
 
@@ -103,9 +109,9 @@ fn chart(
             let is_advised = team == forecast.advice() && (team.agents > 1 || index == 0);
             figure(team).map(|value| ChartMark {
                 x: f64::from(team.agents),
-                y: value.mean,
+                y: value.p50,
                 interval: is_advised.then_some((value.p10, value.p90)),
-                title: format!("{}: {}", label(team), y.label(value.mean)),
+                title: format!("{}: {}", label(team), y.label(value.p50)),
                 is_advised,
                 ..ChartMark::default()
             })
@@ -121,7 +127,7 @@ fn chart(
     }
     let chart = Chart {
         title: title.to_owned(),
-        subtitle: "means; ring: the advice; bar: 8 in 10 of its jobs".to_owned(),
+        subtitle: "medians; ring: the advice; bar: 8 in 10 of its jobs".to_owned(),
         x: ChartAxis::chosen("agents, a lead included", AxisUnit::Whole),
         y,
         series,

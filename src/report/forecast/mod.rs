@@ -2,8 +2,10 @@
 
 mod documents;
 mod figures;
+mod handover;
 mod words;
 
 pub use documents::{to_html, to_json, to_markdown, to_text};
 pub use figures::{charts, full_table, short_table};
+pub use handover::to_schedule;
 pub use words::{findings, headline};

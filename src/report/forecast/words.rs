@@ -1,16 +1,22 @@
 //! The sentences of a forecast.
 
 use crate::plan::RepoHistory;
-use crate::prediction::forecast::{Forecast, TeamForecast};
+use crate::prediction::forecast::{Forecast, SHORT_REVIEW_MINUTES, ScheduledTask, TeamForecast};
 use crate::problem::{one_line, plural};
 use crate::report::advice::reason_with_rival;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
-use crate::workload::TaskId;
+use crate::scenario::{CI, REVIEW, SharedFiles};
 use crate::workload::contention::contested;
 
 /// The share of the time from which an effect is worth a sentence.
 const NOTABLE: f64 = 0.05;
+/// A resource that is busy for this share of the job limits it.
+const SATURATED: f64 = 2.0 / 3.0;
+/// A team is mentioned if it exceeds the budget by at most this share, and saves at least twice this share of the time.
+const NEAR_MISS: f64 = 0.1;
+/// The least and greatest ratio of recorded to simulated cost for teams on a ready plan; see docs/accuracy.md.
+const COST_RATIOS: (f64, f64) = (0.6, 1.6);
 
 /// Formats a time no more precisely than a forecast knows it.
 pub(super) fn rough_time(seconds: f64) -> String {
@@ -51,8 +57,8 @@ fn phrase(team: &TeamForecast) -> String {
 }
 
 fn time_and_cost(team: &TeamForecast) -> String {
-    let cost = team.cost.map(|cost| format!(" and {}", rough_money(cost.mean)));
-    format!("about {}{}", rough_time(team.time_s.mean), cost.unwrap_or_default())
+    let cost = team.cost.map(|cost| format!(" and {}", rough_money(cost.p50)));
+    format!("about {}{}", rough_time(team.time_s.p50), cost.unwrap_or_default())
 }
 
 /// Returns the advice, its range and the rule that chose it, a sentence each.
@@ -65,8 +71,10 @@ pub fn headline(forecast: &Forecast) -> Vec<String> {
         let rival = &forecast.teams()[index];
         format!("{}: {}", label(rival), time_and_cost(rival))
     });
+    let open = forecast.scenario().plan().filter(|plan| plan.finished() > 0).map(|plan| plan.tasks().len());
+    let left = open.map(|tasks| format!(" for the {} left", plural(tasks, "task"))).unwrap_or_default();
     vec![
-        format!("Use {}: {}.", phrase(team), time_and_cost(team)),
+        format!("Use {}: {} (median){left}.", phrase(team), time_and_cost(team)),
         format!("8 in 10 such jobs take {} to {}{cost}.", rough_time(team.time_s.p10), rough_time(team.time_s.p90)),
         if team.cost.is_some() { reason } else { in_tokens(&reason) },
     ]
@@ -83,6 +91,7 @@ fn in_tokens(reason: &str) -> String {
 /// Returns what limits the job, where to start, which files may collide, and what another reading would change.
 pub fn findings(forecast: &Forecast) -> Vec<String> {
     let mut lines = vec![format!("Bottleneck: {}", bottleneck(forecast)), format!("Start with: {}.", start(forecast))];
+    lines.extend(quota(forecast).into_iter().chain(near_budget(forecast)).chain(team_cost(forecast)));
     let files = collisions(forecast);
     if !files.is_empty() {
         lines.push(format!("Likely to collide: {}.", files.join(", ")));
@@ -91,19 +100,95 @@ pub fn findings(forecast: &Forecast) -> Vec<String> {
         let (rule, name) = (reading.rule(), reading.name());
         lines.push(format!("If {rule} (--reading {name}), use {}: {}.", phrase(team), time_and_cost(team)));
     }
+    for (end, team) in &forecast.by_coupling {
+        let edit = if *end == SharedFiles::SameLines { "edit" } else { "do not edit" };
+        let (name, answer) = (end.name(), time_and_cost(team));
+        lines.push(format!("If tasks {edit} the same lines (--shared-files {name}), use {}: {answer}.", phrase(team)));
+    }
+    if let Some(team) = &forecast.with_review {
+        let review = format!("{SHORT_REVIEW_MINUTES} min of review per task (--review {SHORT_REVIEW_MINUTES}m)");
+        lines.push(format!("With {review}, use {}: {}.", phrase(team), time_and_cost(team)));
+    }
     lines
 }
 
+/// Says whether the job fits into the quotas, and when it stalls.
+fn quota(forecast: &Forecast) -> Option<String> {
+    let stalls = forecast.advice().stalls?;
+    let Some((first, waiting)) = stalls.first_s.zip(stalls.waiting_s) else {
+        return Some("Quota: the job fits without a stall.".to_owned());
+    };
+    let fits = if stalls.share < 0.5 { "usually fits" } else { "does not fit" };
+    let share = (stalls.share * 100.0).round().max(1.0);
+    let (first, waiting) = (rough_time(first), rough_time(waiting));
+    Some(format!(
+        "Quota: the job {fits}. {share} % of jobs stall, first after about {first}, and wait {waiting} in all."
+    ))
+}
+
+/// Names a much faster team that only just misses the budget.
+fn near_budget(forecast: &Forecast) -> Option<String> {
+    let (budget, time) = (forecast.goal.budget?, forecast.advice().time_s.mean);
+    let faster = (forecast.teams().iter())
+        .filter(|team| team.is_eligible() && team.time_s.mean < (1.0 - 2.0 * NEAR_MISS) * time)
+        .filter_map(|team| Some((team, team.cost?.mean - budget)));
+    let near = faster.filter(|&(_, excess)| excess > 0.0 && excess <= NEAR_MISS * budget);
+    let near: Vec<(&TeamForecast, f64)> = near.collect();
+    let least = near.iter().map(|(team, _)| team.time_s.mean).fold(f64::INFINITY, f64::min);
+    let fastest = near.into_iter().filter(|(team, _)| team.time_s.mean <= least * (1.0 + forecast.goal.time_tolerance));
+    let (team, excess) = fastest.min_by(|a, b| a.1.total_cmp(&b.1))?;
+    let (time, excess) = (rough_time(team.time_s.p50), rough_money(excess.max(0.01)));
+    Some(format!("Near miss: {} would take about {time}, at a mean cost {excess} over the budget.", phrase(team)))
+}
+
+/// Says what the advised team adds to the cost of one agent, and how far recorded teams were from their forecast.
+fn team_cost(forecast: &Forecast) -> Option<String> {
+    let (team, (low, high)) = (forecast.advice(), COST_RATIOS);
+    let (cost, alone) = (team.cost.filter(|_| team.agents > 1)?, forecast.teams()[0].cost?);
+    forecast.scenario().scenario().ok()?.extensions().tool_loops.as_ref()?;
+    let percent = (100.0 * (cost.mean / alone.mean - 1.0)).round();
+    let extra = match percent {
+        1.0.. => format!("{percent} % more than"),
+        ..=-1.0 => format!("{} % less than", -percent),
+        _ => "the same as".to_owned(),
+    };
+    let range = format!("{} to {}", rough_money(low * cost.p50), rough_money(high * cost.p50));
+    Some(format!("Team cost: {extra} one agent, but real teams cost {low} to {high} times their forecast ({range})."))
+}
+
+/// Names the quota or rate limit that holds up the job, if one does.
+fn provider_limit(forecast: &Forecast) -> Option<String> {
+    let team = forecast.advice();
+    let relieved = [("the quota", &forecast.without_quotas), ("the rate limit", &forecast.unlimited)];
+    let relieved = relieved.into_iter().filter_map(|(limit, free)| Some((limit, free.as_ref()?)));
+    let (limit, free) = relieved.min_by(|a, b| a.1.time_s.mean.total_cmp(&b.1.time_s.mean))?;
+    (free.time_s.p50 < (1.0 - 2.0 * NOTABLE) * team.time_s.p50)
+        .then(|| format!("{limit}. Without it, {} would take about {}.", phrase(free), rough_time(free.time_s.p50)))
+}
+
+/// Names the busiest shared resource, if it is busy for at least this share of the job.
+fn busy_resource(forecast: &Forecast, share: f64) -> Option<String> {
+    let handover = &forecast.handover;
+    let load = handover.loads.iter().max_by(|a, b| a.busy.total_cmp(&b.busy))?;
+    let busy = rough_time(load.busy);
+    (load.busy >= share * handover.seconds).then(|| match load.name.as_str() {
+        REVIEW if load.capacity == 1 => format!("review. The reviewer is busy for {busy} (--reviewers to add more)."),
+        REVIEW => format!("review. Each of the {} reviewers is busy for {busy}.", load.capacity),
+        CI => format!("the tests at each merge (CI). They run for {busy} in all."),
+        name => format!("the resource \"{}\", which is busy for {busy}.", one_line(name)),
+    })
+}
+
 fn bottleneck(forecast: &Forecast) -> String {
+    provider_limit(forecast).or_else(|| busy_resource(forecast, SATURATED)).unwrap_or_else(|| {
+        let next = busy_resource(forecast, SATURATED / 2.0).map(|resource| format!(" Next is {resource}"));
+        limit_of_the_work(forecast) + &next.unwrap_or_default()
+    })
+}
+
+fn limit_of_the_work(forecast: &Forecast) -> String {
     let (team, schedule) = (forecast.advice(), forecast.schedule());
     let (measure, time) = (&schedule.measure, team.time_s.mean);
-    if let Some(free) = forecast.unlimited.as_ref().filter(|free| free.time_s.mean < (1.0 - NOTABLE) * time) {
-        return format!(
-            "the rate limit. Without it, {} would take about {}.",
-            phrase(free),
-            rough_time(free.time_s.mean)
-        );
-    }
     if measure.width.value() == 1 {
         return if measure.tasks == 1 { "there is only one task." } else { "each task waits for the one before." }
             .to_owned();
@@ -137,17 +222,15 @@ fn bottleneck(forecast: &Forecast) -> String {
 }
 
 fn start(forecast: &Forecast) -> String {
-    let schedule = forecast.schedule();
-    let mut ready = schedule.ready();
-    ready.truncate(forecast.advice().workers);
-    let is_numbered = |&task: &TaskId| schedule.graph[task].id.contains(|c: char| c.is_ascii_digit());
-    let needs_titles = ready.len() <= 3
-        && schedule.graph.topological().iter().filter(|task| is_numbered(task)).count() * 2 > schedule.graph.len();
-    let name = |&task: &TaskId| {
-        let (id, title) = (&schedule.graph[task].id, &schedule.titles[task.index()]);
-        if title.is_empty() || !needs_titles { id.clone() } else { format!("{id} ({})", cut(title, 54 / ready.len())) }
+    let (graph, titles) = (&forecast.schedule().graph, &forecast.schedule().titles);
+    let first: Vec<&ScheduledTask> = forecast.handover.first_tasks().collect();
+    let numbered = graph.tasks().iter().filter(|task| task.id.contains(|c: char| c.is_ascii_digit())).count();
+    let needs_titles = first.len() <= 3 && numbered * 2 > graph.len();
+    let name = |task: &&ScheduledTask| match titles.get(task.id.index()) {
+        Some(title) if needs_titles && !title.is_empty() => format!("{} ({})", task.task, cut(title, 54 / first.len())),
+        _ => task.task.clone(),
     };
-    ready.iter().map(name).collect::<Vec<_>>().join(", ")
+    first.iter().map(name).collect::<Vec<_>>().join(", ")
 }
 
 /// Names the files that parallel tasks share, then those that the repository changes most often.

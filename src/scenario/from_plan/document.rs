@@ -1,17 +1,18 @@
 //! Writes the scenario of a plan as self-contained YAML, and records what it had to assume.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use serde_json::Value;
-
-use crate::engine::Time;
-use crate::plan::{Plan, PlanFormat, PlanTask};
-use crate::problem::{one_line, plural, quantity};
-use crate::scenario::from_plan::settings::PlanSettings;
+use crate::plan::{FinishedTasks, Plan, PlanFormat, PlanTask};
+use crate::problem::{plural, quantity};
+use crate::scenario::from_plan::rewrite::{printable, quoted};
+use crate::scenario::from_plan::settings::{PlanSettings, SharedFiles};
+use crate::scenario::from_plan::task_size::{TaskSize, median_share};
 use crate::scenario::library::{self, PROFILES};
 use crate::scenario::price_file::PriceFile;
 use crate::scenario::read::read;
 use crate::team::tool_loop::{Teamwork, ToolLoop};
+use crate::workload::contention::contested;
 use crate::workload::{Measure, TaskGraph, TaskSpec};
 
 /// The architectures that a forecast may advise besides one agent.
@@ -20,8 +21,8 @@ const PROFILE: &str = "coding-agent";
 const MAX_AGENTS: u32 = 16;
 /// Tasks times replications per team. The luck of single tasks averages out in a long plan, so it needs fewer runs.
 const TASK_RUNS: u64 = 6_400;
-/// Lognormal sigmas of a default task size between projects and between tasks; see docs/plans.md.
-const DEFAULT_SIZE_UNCERTAINTY: &str = "{ job: 0.55, task: 0.7 }";
+/// The assumed sigma of how many logged sessions make a task: in 8 of 10 projects, from half to twice the guess.
+const SESSION_SIGMA: f64 = 0.55;
 
 pub(crate) struct PlanScenario {
     pub(crate) yaml: String,
@@ -38,48 +39,45 @@ pub(crate) fn team_sizes(width: u64, max_agents: Option<u32>) -> Vec<u32> {
 impl PlanScenario {
     pub(crate) fn new(plan: &Plan, settings: &PlanSettings) -> PlanScenario {
         let mut scenario = PlanScenario { yaml: String::new(), assumptions: vec![plan.summary()] };
-        let width = width(plan);
+        let graph = graph(plan);
+        let width = graph.as_ref().map_or(1, |graph| Measure::by_size(graph).width.value());
         let sizes = team_sizes(width, settings.max_agents);
         let replications = settings.replications.unwrap_or((TASK_RUNS / plan.tasks().len() as u64).clamp(64, 200));
         scenario.line(&format!("name: {}\nabout: {}", quoted(plan.name()), quoted(&plan.summary())));
         scenario.line("workload:");
         // Estimates in Beads are often a person's, and the file is not one that the user edits.
         let uses_sizes = plan.format() != PlanFormat::Beads || settings.task_seconds.is_none();
-        scenario.default_size(plan, settings, uses_sizes);
-        scenario.tasks(plan, uses_sizes);
+        let counts_sessions = scenario.default_size(plan, settings, uses_sizes);
+        let coupled = graph.filter(|_| settings.shared_files == Some(SharedFiles::SameLines));
+        scenario.tasks(plan, uses_sizes, &coupled.as_ref().map(shared_files).unwrap_or_default());
         scenario.line("order: critical_path_first\narchitecture: worktrees");
-        scenario.team(settings, width.min(3));
+        scenario.team(settings, width.min(3), counts_sessions);
         scenario.prices(settings);
-        if width > 1 || settings.history.is_some() {
-            scenario.conflicts(plan, settings);
-        }
+        scenario.teamwork(plan, settings, width);
         scenario.rate_limit(settings);
         scenario.line(&format!("sweep:\n  architecture: [{}]\n  agents: {sizes:?}", SETUPS.join(", ")));
         scenario.line(&format!("replications: {replications}\nseed: {}", settings.seed.unwrap_or(1)));
         scenario
     }
 
-    /// Returns the YAML of such a scenario with another team as its own point.
-    pub(crate) fn with_team(yaml: &str, agents: u32, architecture: &str) -> String {
-        let line = |line: &str| match line.split_once(": ") {
-            // One agent works alone under any architecture, and `solo` would rule out `-n 2`.
-            Some(("architecture", _)) if agents > 1 => format!("architecture: {architecture}\n"),
-            Some(("  agents", size)) if !size.starts_with('[') => format!("  agents: {agents}\n"),
-            _ => format!("{line}\n"),
-        };
-        yaml.lines().map(line).collect()
+    /// Returns true if tasks that may run at the same time write the same file.
+    pub(crate) fn shares_files(plan: &Plan) -> bool {
+        graph(plan).is_some_and(|graph| !contested(&graph).is_empty())
     }
 
     fn line(&mut self, text: &str) {
         let _ = writeln!(self.yaml, "{text}");
     }
 
-    fn default_size(&mut self, plan: &Plan, settings: &PlanSettings, uses_sizes: bool) {
+    /// Sizes the tasks that state no size. Returns true if it has to guess how many logged sessions make a task.
+    fn default_size(&mut self, plan: &Plan, settings: &PlanSettings, uses_sizes: bool) -> bool {
         let sized = plan.tasks().iter().filter(|task| uses_sizes && task.seconds.or(task.calls).is_some()).count();
         let others = plan.tasks().len() - sized;
         if sized > 0 {
             let unused = if others == 0 && settings.task_seconds.is_some() {
                 "; --task-time has no effect"
+            } else if others == 0 && settings.finished.is_some() {
+                "; the times of finished tasks have no effect"
             } else if plan.format() == PlanFormat::Beads {
                 " (--task-time replaces them)"
             } else {
@@ -89,35 +87,60 @@ impl PlanScenario {
             self.assumptions.push(format!("stated sizes ({tasks}) are for an agent, not a person{unused}"));
         }
         if others == 0 {
-            return;
+            return false;
         }
         let each = if sized > 0 { "for each other task" } else { "per task" };
-        let seconds = settings.task_seconds.unwrap_or(plan.task_seconds());
-        let time = if seconds % 60.0 == 0.0 {
-            format!("{} min", seconds / 60.0)
-        } else {
-            Time::from_secs(seconds).to_string()
-        };
-        let assumption = if settings.task_seconds.is_some() {
+        let finished = settings.finished.as_ref().or(plan.pace.as_ref());
+        if let Some(seconds) = settings.task_seconds {
             self.line(&format!("  time: {}", duration(seconds)));
-            format!("{time} {each} on average, as given")
-        } else if settings.profile.is_some() {
+            self.assumptions.push(format!("{} {each} on average, as given", minutes(seconds)));
+            return false;
+        }
+        if settings.profile.is_some() && finished.is_none() {
             // An issue is taken to be one session; the other formats keep their size relative to it.
-            let scale = seconds / PlanFormat::Beads.task_seconds();
+            let scale = (100.0 * plan.task_seconds() / PlanFormat::Beads.task_seconds()).round() / 100.0;
             self.line(&format!("  scale: {scale}"));
-            format!("{} {each}, like the average in your logs (--task-time to change)", plural(scale, "session"))
+            let sessions = plural(scale, "logged session");
+            self.assumptions
+                .push(format!("{sessions} {each}, a guess that widens the range (--history to replace it)"));
+            return true;
+        }
+        let size = TaskSize::new(plan, finished).for_share(others as f64 / plan.tasks().len() as f64);
+        let mean = size.seconds / median_share(size.job_sigma, size.task_sigma, plan.tasks().len());
+        let time = format!("{} {each}", minutes(size.seconds));
+        self.line(&format!("  time: {}  # the mean; {time} in the median job", duration(mean.round().max(1.0))));
+        self.line(&format!("  uncertainty: {{ job: {:.3}, task: {:.3} }}", size.job_sigma, size.task_sigma));
+        if let Some(finished) = finished {
+            self.pace(plan, finished, &time);
         } else {
-            self.line(&format!("  time: {}", duration(seconds)));
-            if others >= sized {
-                self.line(&format!("  uncertainty: {DEFAULT_SIZE_UNCERTAINTY}"));
-            }
-            let source = if plan.format().has_measured_size() { "as in a few public projects" } else { "a guess" };
-            format!("{time} {each} on average, {source} (--task-time or --sessions for your own)")
-        };
-        self.assumptions.push(assumption);
+            let source = if plan.format().has_measured_size() { "as in public projects" } else { "a guess" };
+            self.assumptions.push(format!("{time}, {source} (--history or --task-time for your own)"));
+        }
+        false
     }
 
-    fn tasks(&mut self, plan: &Plan, uses_sizes: bool) {
+    /// Compares the finished tasks with the default.
+    fn pace(&mut self, plan: &Plan, finished: &FinishedTasks, time: &str) {
+        let (mean, default) = (finished.mean_seconds(), plan.task_seconds());
+        let ratio = mean / default;
+        let digits = if ratio < 1.0 { 2 } else { 1 };
+        self.assumptions.push(format!(
+            "{time}, from the pace of {} ({}): {} on average, {ratio:.digits$} times the default of {}",
+            plural(finished.count(), "finished task"),
+            finished.source(),
+            minutes(mean),
+            minutes(default)
+        ));
+        let open = plan.tasks().iter().filter(|task| finished.lists(&task.id)).count();
+        if open > 0 {
+            let tasks = plural(open, "task");
+            self.assumptions.push(format!("{tasks} of --history still to do, because the plan does not say finished"));
+        }
+    }
+
+    /// Overlap is the share of their files that two tasks have in common. A task that writes one of the `coupled` files
+    /// therefore lists only those.
+    fn tasks(&mut self, plan: &Plan, uses_sizes: bool, coupled: &BTreeSet<&str>) {
         self.line("  tasks:");
         for task in plan.tasks() {
             let mut keys = vec![format!("id: {}", quoted(&task.id))];
@@ -126,7 +149,10 @@ impl PlanScenario {
                 keys.extend(task.calls.map(|calls| format!("calls: {calls}")));
             }
             let after: Vec<String> = task.depends_on.iter().map(|&index| quoted(&plan.tasks()[index].id)).collect();
-            let files: Vec<String> = task.files.iter().map(|file| quoted(file)).collect();
+            let is_coupled = |file: &&String| coupled.contains(file.as_str());
+            let keeps_all = !task.files.iter().any(|file| is_coupled(&file));
+            let files = task.files.iter().filter(|file| keeps_all || is_coupled(file));
+            let files: Vec<String> = files.map(|file| quoted(file)).collect();
             for (key, names) in [("depends_on", after), ("writes", files)] {
                 keys.extend((!names.is_empty()).then(|| format!("{key}: [{}]", names.join(", "))));
             }
@@ -136,7 +162,7 @@ impl PlanScenario {
         }
     }
 
-    fn team(&mut self, settings: &PlanSettings, agents: u64) {
+    fn team(&mut self, settings: &PlanSettings, agents: u64, counts_sessions: bool) {
         self.line(&format!("team:\n  agents: {agents}"));
         let Some(profile) = &settings.profile else { return self.line(&format!("  profile: {PROFILE}")) };
         self.line("  profile:");
@@ -144,7 +170,10 @@ impl PlanScenario {
         let mut is_price = false;
         for line in profile.lines() {
             is_price = line.starts_with("prices:") || is_price && line.starts_with(' ');
-            if !is_price {
+            let spread = line.strip_prefix("  job_spread: ").and_then(|sigma| sigma.parse::<f64>().ok());
+            if let Some(sigma) = spread.filter(|_| counts_sessions) {
+                self.line(&format!("      job_spread: {:.4}", (sigma * sigma + SESSION_SIGMA * SESSION_SIGMA).sqrt()));
+            } else if !is_price {
                 self.line(&format!("    {line}"));
             }
         }
@@ -166,7 +195,8 @@ impl PlanScenario {
         let source = if settings.prices.is_some() { "your prices" } else { "API list prices" };
         let date = table.date().map(|date| format!(" of {date}")).unwrap_or_default();
         let mix = if settings.recorded_prices.is_some() { "mainly " } else { "" };
-        let about = printable(&format!("{mix}{model} at {source}{date}"));
+        let name = if PriceFile::is_alias(model) { found.name } else { model };
+        let about = printable(&format!("{mix}{name} at {source}{date}"));
         self.line(&format!(
             "prices: {{ input: {}, cache_write: {}, cached_input: {}, output: {} }}  # {about}",
             prices.input, prices.cache_write, prices.cached_input, prices.output
@@ -185,17 +215,33 @@ impl PlanScenario {
         }
     }
 
-    fn conflicts(&mut self, plan: &Plan, settings: &PlanSettings) {
+    fn teamwork(&mut self, plan: &Plan, settings: &PlanSettings, width: u64) {
+        let mut keys = Vec::new();
+        if width > 1 || settings.history.is_some() {
+            self.conflicts(plan, settings, &mut keys);
+        }
+        if let Some(shared) = settings.shared_files {
+            let is_separate = shared == SharedFiles::Separate;
+            keys.extend(is_separate.then(|| "integrate: 0, coupled_conflict: 0".to_owned()));
+            let edit = if is_separate { "separate parts of it" } else { "the same lines" };
+            self.assumptions.push(format!("tasks that share a file edit {edit}"));
+        }
+        if !keys.is_empty() {
+            self.line(&format!("teamwork: {{ {} }}", keys.join(", ")));
+        }
+    }
+
+    fn conflicts(&mut self, plan: &Plan, settings: &PlanSettings, keys: &mut Vec<String>) {
         let named = plan.tasks().iter().filter(|task| !task.files.is_empty()).count();
         if named == plan.tasks().len() {
-            let unused = if settings.history.is_some() { "; --repo has no effect" } else { "" };
+            let unused = if settings.history.is_some() { ", not as in --repo" } else { "" };
             return self.assumptions.push(format!("merge conflicts only in the files that the plan names{unused}"));
         }
         let default = Teamwork::default().unknown_conflict;
         let (conflict, source) = match settings.history.as_ref().map(|history| (history.contact(), history.commits())) {
             Some((Some(contact), commits)) => {
                 let (conflict, overlap) = (contact.conflict, contact.overlap);
-                self.line(&format!("teamwork: {{ unknown_conflict: {conflict:.5}, unknown_overlap: {overlap:.5} }}"));
+                keys.push(format!("unknown_conflict: {conflict:.5}, unknown_overlap: {overlap:.5}"));
                 (conflict, format!("from {commits} commits"))
             }
             Some((None, commits)) => (default, format!("the default; --repo has only {}", plural(commits, "commit"))),
@@ -207,15 +253,12 @@ impl PlanScenario {
     }
 
     fn rate_limit(&mut self, settings: &PlanSettings) {
-        let Some(limit) = &settings.rate_limit else {
-            return self.assumptions.push("no rate limit; no time for human review".to_owned());
-        };
+        let Some(limit) = &settings.rate_limit else { return };
         let mut keys: Vec<String> = limit.limits.iter().map(|(key, value)| format!("{key}: {value}")).collect();
         keys.extend(limit.counts_cached.then(|| "counts_cached: true".to_owned()));
         self.line(&format!("rate_limits: [{{ {}, when_limited: wait }}]", keys.join(", ")));
         let cached = if limit.counts_cached { "counts" } else { "does not count" };
-        self.assumptions
-            .push(format!("all agents share the rate limit, which {cached} cache reads; no time for human review"));
+        self.assumptions.push(format!("all agents share the rate limit, which {cached} cache reads"));
     }
 }
 
@@ -227,27 +270,28 @@ fn cache_lifetime(settings: &PlanSettings) -> f64 {
     profiles.into_iter().flatten().find_map(stated).unwrap_or(ToolLoop::default().cache_lifetime)
 }
 
-fn width(plan: &Plan) -> u64 {
+fn graph(plan: &Plan) -> Option<TaskGraph> {
     let tasks = plan.tasks();
-    let spec =
-        |task: &PlanTask| TaskSpec::new(&task.id, 1.0).after(task.depends_on.iter().map(|&index| &tasks[index].id));
-    let specs: Vec<TaskSpec> = tasks.iter().map(spec).collect();
-    TaskGraph::new(&specs).map_or(1, |graph| Measure::by_size(&graph).width.value())
+    let spec = |task: &PlanTask| TaskSpec {
+        writes: task.files.clone(),
+        ..TaskSpec::new(&task.id, 1.0).after(task.depends_on.iter().map(|&index| &tasks[index].id))
+    };
+    TaskGraph::new(&tasks.iter().map(spec).collect::<Vec<_>>()).ok()
+}
+
+fn shared_files(graph: &TaskGraph) -> BTreeSet<&str> {
+    contested(graph).iter().map(|file| graph.artifacts()[file.artifact.index()].as_str()).collect()
+}
+
+/// Formats a task time for a sentence: `75 s`, `6.5 min`, `24 min`.
+fn minutes(seconds: f64) -> String {
+    match seconds {
+        ..120.0 => format!("{} s", (seconds * 10.0).round() / 10.0),
+        120.0..600.0 => format!("{} min", (seconds / 6.0).round() / 10.0),
+        _ => format!("{} min", (seconds / 60.0).round()),
+    }
 }
 
 fn duration(seconds: f64) -> String {
     if seconds % 60.0 == 0.0 { format!("{}m", seconds / 60.0) } else { format!("{seconds}s") }
-}
-
-/// Characters that YAML allows only as escapes, besides control characters.
-const UNPRINTABLE: [char; 3] = ['\u{feff}', '\u{fffe}', '\u{ffff}'];
-
-fn printable(text: &str) -> String {
-    one_line(text).replace(UNPRINTABLE, "")
-}
-
-/// A JSON string is a YAML string.
-fn quoted(text: &str) -> String {
-    let json = Value::from(one_line(text)).to_string();
-    UNPRINTABLE.iter().fold(json, |json, &c| json.replace(c, &format!("\\u{:x}", u32::from(c))))
 }

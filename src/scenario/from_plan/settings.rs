@@ -2,10 +2,16 @@
 
 use std::str::FromStr;
 
-use crate::plan::RepoHistory;
+use crate::plan::{FinishedTasks, RepoHistory};
 use crate::problem::quantity;
+use crate::scenario::from_plan::quota::Quota;
 use crate::scenario::price_file::PriceFile;
 use crate::team::Prices;
+
+/// The resource that stands for the people who review tasks.
+pub(crate) const REVIEW: &str = "review";
+/// The resource that stands for the tests at each merge.
+pub(crate) const CI: &str = "ci";
 
 /// The agent, the prices and the limits under which a plan runs. Every field has a default.
 #[derive(Clone, Debug, Default)]
@@ -29,8 +35,66 @@ pub struct PlanSettings {
     pub replications: Option<u64>,
     /// The random seed.
     pub seed: Option<u64>,
+    /// Earlier tasks that size those without a size, in place of the finished tasks that the plan records.
+    pub finished: Option<FinishedTasks>,
+    /// How tasks that share a file interfere. By default this grows with the share of their files that they share.
+    pub shared_files: Option<SharedFiles>,
+    /// The seconds that a person needs to review one task.
+    pub review_seconds: Option<f64>,
+    /// The number of people who review. The default is 1.
+    pub reviewers: Option<u32>,
+    /// The seconds that the tests take at each merge. Merges are tested one at a time.
+    pub ci_seconds: Option<f64>,
+    /// The probability that an attempt at a task is wrong and has to be redone.
+    pub error_rate: Option<f64>,
+    /// The windows of a subscription, which all agents share.
+    pub quotas: Vec<Quota>,
+    /// Scenario keys and their values as in `--set`. They are applied last.
+    pub overrides: Vec<(String, String)>,
     /// The mean prices of the logs behind `profile`, which replace the list prices of `model`.
     pub(crate) recorded_prices: Option<Prices>,
+}
+
+impl PlanSettings {
+    /// Returns the settings that apply to any scenario, as its keys and values.
+    pub(crate) fn scenario_keys(&self) -> Vec<(String, String)> {
+        let queue = |name: &str, seconds: f64, capacity: u32| {
+            (format!("resources.{name}"), format!("{{ service: {seconds}s, capacity: {capacity}, blocks: nobody }}"))
+        };
+        let review = self.review_seconds.map(|seconds| queue(REVIEW, seconds, self.reviewers.unwrap_or(1)));
+        let ci = self.ci_seconds.map(|seconds| queue(CI, seconds, 1));
+        let errors = self.error_rate.map(|rate| ("team.profile.error_rate".to_owned(), rate.to_string()));
+        [review, ci, errors].into_iter().flatten().chain(self.overrides.iter().cloned()).collect()
+    }
+}
+
+/// What tasks do in a file that they share. A list of files cannot tell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SharedFiles {
+    /// They edit the same lines, so each has to take in the work of the others.
+    SameLines,
+    /// They edit separate parts, and only sometimes conflict.
+    Separate,
+}
+
+impl SharedFiles {
+    /// Returns the value of `--shared-files`.
+    pub fn name(self) -> &'static str {
+        match self {
+            SharedFiles::SameLines => "same-lines",
+            SharedFiles::Separate => "separate",
+        }
+    }
+}
+
+impl FromStr for SharedFiles {
+    type Err = String;
+
+    fn from_str(name: &str) -> Result<SharedFiles, String> {
+        let known = [SharedFiles::SameLines, SharedFiles::Separate].into_iter().find(|known| known.name() == name);
+        known.ok_or_else(|| "expected same-lines or separate".to_owned())
+    }
 }
 
 /// Rate limits per minute, parsed from text such as `requests=50,input=450k,output=90k` or `tokens=2M,cached`.

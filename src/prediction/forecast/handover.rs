@@ -1,0 +1,144 @@
+//! The schedule of the advised team: who does which task, and when.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use crate::engine::Time;
+use crate::experiment::LoggedRun;
+use crate::prediction::forecast::stalls::StretchedJob;
+use crate::prediction::forecast::teams::TeamForecast;
+use crate::problem::Problems;
+use crate::record::{Entry, Step, StepKind, TaskEventKind};
+use crate::scenario::{Node, NodeKind, Quota, ScenarioFile, TEAM_SIZE, median_share};
+use crate::simulation::Scenario;
+use crate::workload::TaskId;
+
+/// One task of a schedule.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct ScheduledTask {
+    pub(crate) task: String,
+    /// Counts from 1, without a lead that takes no tasks.
+    pub(crate) agent: usize,
+    pub(crate) start_s: f64,
+    /// When the agent is free again. Review and tests may follow.
+    pub(crate) end_s: f64,
+    #[serde(skip)]
+    pub(crate) id: TaskId,
+}
+
+/// The use of a shared resource, such as a reviewer.
+#[derive(Clone, Debug)]
+pub(crate) struct ResourceLoad {
+    pub(crate) name: String,
+    pub(crate) capacity: u32,
+    /// The seconds for which each server is busy.
+    pub(crate) busy: f64,
+}
+
+/// A simulated job in which every task takes its typical time.
+#[derive(Clone, Debug)]
+pub(crate) struct Handover {
+    /// In order of start.
+    pub(crate) tasks: Vec<ScheduledTask>,
+    pub(crate) loads: Vec<ResourceLoad>,
+    /// The run and its length, without waits for a quota.
+    pub(crate) run: LoggedRun,
+    pub(crate) seconds: f64,
+}
+
+impl Handover {
+    pub(super) fn new(file: &ScenarioFile, team: &TeamForecast, quotas: &[Quota]) -> Result<Handover, Problems> {
+        let scenario = typical_job(file, team)?;
+        let run = LoggedRun::simulate(&scenario, 0);
+        let seconds = run.log.entries.last().and_then(Entry::time).map_or(0.0, Time::as_secs);
+        let rate = team.cost.map_or(0.0, |cost| cost.p50 / seconds.max(1.0));
+        // An instant later, so that a task which starts at an empty window waits for the reset.
+        let on_clock = |at: Time| (StretchedJob::new(quotas, at.as_secs() + 0.001, rate).seconds * 10.0).round() / 10.0;
+
+        let work = first_attempts(&run);
+        let is_worker =
+            |index: usize| !run.facts.agents[index].is_lead || work.values().any(|step| step.agent.index() == index);
+        let mut tasks: Vec<ScheduledTask> = Vec::new();
+        for (&id, step) in &work {
+            let is_detached = step.start + step.latency < step.end && !scenario.resources.is_empty();
+            tasks.push(ScheduledTask {
+                task: run.facts.task(id).to_owned(),
+                agent: (0..=step.agent.index()).filter(|&index| is_worker(index)).count(),
+                start_s: on_clock(step.start),
+                end_s: on_clock(if is_detached { step.start + step.latency } else { step.end }),
+                id,
+            });
+        }
+        tasks.sort_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.agent.cmp(&b.agent)));
+        Ok(Handover { tasks, loads: loads(&scenario, &run), run, seconds })
+    }
+
+    /// Returns the first task of each agent that starts without waiting for another task.
+    pub(crate) fn first_tasks(&self) -> impl Iterator<Item = &ScheduledTask> {
+        let first_end = self.tasks.iter().map(|task| task.end_s).fold(f64::INFINITY, f64::min);
+        self.tasks
+            .iter()
+            .enumerate()
+            .filter(move |(index, task)| *index == 0 || task.start_s < first_end)
+            .map(|it| it.1)
+    }
+}
+
+/// Returns the team's scenario without chance in the task sizes and without failed attempts.
+fn typical_job(file: &ScenarioFile, team: &TeamForecast) -> Result<Scenario, Problems> {
+    let (agents, zero) = (Node::from(team.agents), Node::from(0));
+    let mut point = vec![(TEAM_SIZE, &agents), ("architecture", &team.setup)];
+    let scenario = file.at(&point)?;
+    if scenario.extensions().tool_loops.is_none() {
+        return Ok(scenario);
+    }
+    let number = |path: &str| file.root().get(path).and_then(Node::number);
+    let sigmas = number("workload.uncertainty.job").zip(number("workload.uncertainty.task"));
+    let share = sigmas.map_or(1.0, |(job, task)| median_share(job, task, scenario.graph.len()));
+    let scale = Node::new(NodeKind::Float(share * number("workload.scale").unwrap_or(1.0)));
+    point.extend([
+        ("workload.scale", &scale),
+        ("workload.uncertainty.job", &zero),
+        ("workload.uncertainty.task", &zero),
+    ]);
+    if file.root().get("team.profile").is_some() {
+        point.extend([("team.profile.tool_loop.job_spread", &zero), ("team.profile.error_rate", &zero)]);
+    }
+    // Some workloads do not take these keys. Their schedule is that of an ordinary run.
+    Ok(file.at(&point).unwrap_or(scenario))
+}
+
+/// Returns the first step that worked on each task.
+fn first_attempts(run: &LoggedRun) -> BTreeMap<TaskId, &Step> {
+    let steps = || run.log.steps().filter(|step| step.kind == StepKind::Work && !step.is_cut);
+    let by_end: BTreeMap<_, _> = steps().map(|step| ((step.agent.index(), step.end), step)).collect();
+    let mut first = BTreeMap::new();
+    for (task, step) in steps().filter_map(|step| Some((step.task?, step))) {
+        first.entry(task).or_insert(step);
+    }
+    // A step names only the first task of a batch.
+    for entry in &run.log.entries {
+        if let Entry::Task(event) = entry
+            && matches!(event.kind, TaskEventKind::Completed { .. })
+            && let Some(&step) = by_end.get(&(event.agent.index(), event.at))
+        {
+            first.entry(event.task).or_insert(step);
+        }
+    }
+    first
+}
+
+fn loads(scenario: &Scenario, run: &LoggedRun) -> Vec<ResourceLoad> {
+    let mut loads: Vec<ResourceLoad> = (scenario.resources.iter())
+        .map(|resource| ResourceLoad { name: resource.name.clone(), capacity: resource.capacity, busy: 0.0 })
+        .collect();
+    for entry in &run.log.entries {
+        if let Entry::Service(service) = entry
+            && let Some(load) = loads.get_mut(service.resource as usize)
+        {
+            load.busy += (service.end - service.start).as_secs() / f64::from(load.capacity);
+        }
+    }
+    loads
+}

@@ -1,0 +1,45 @@
+//! The usage windows of a subscription.
+
+use std::str::FromStr;
+
+use crate::problem::quantity;
+
+/// A window of a subscription, parsed from text such as `5h=40usd` or `7d=300usd,used=60%,resets=2d`. It opens with
+/// the first call and allows a fixed amount of use, in dollars at API prices.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Quota {
+    pub(crate) seconds: f64,
+    pub(crate) dollars: f64,
+    /// The share of the current window that is spent when the job starts.
+    pub(crate) used: f64,
+    /// Seconds from the start of the job until the current window ends.
+    pub(crate) resets: f64,
+}
+
+impl FromStr for Quota {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Quota, String> {
+        let usage =
+            || "expected LENGTH=SIZE[,used=SHARE][,resets=TIME], such as 5h=40usd,used=25%,resets=2h".to_owned();
+        let mut parts = text.split(',').map(|part| part.split_once('=').ok_or_else(usage));
+        let (length, size) = parts.next().ok_or_else(usage)??;
+        let (seconds, dollars) = (quantity::duration(length)?, quantity::money(size)?);
+        if seconds < 60.0 || dollars < 0.1 {
+            return Err("expected a window of at least 1 min and 0.10usd".to_owned());
+        }
+        let mut quota = Quota { seconds, dollars, used: 0.0, resets: seconds };
+        for part in parts {
+            let (name, value) = part?;
+            match name.trim() {
+                "used" => quota.used = quantity::fraction(value)?,
+                "resets" | "reset" => quota.resets = quantity::duration(value)?,
+                _ => return Err(usage()),
+            }
+        }
+        if quota.resets > seconds {
+            return Err(format!("a window of {length} resets within {length}"));
+        }
+        Ok(quota)
+    }
+}

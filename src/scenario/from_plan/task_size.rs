@@ -1,0 +1,57 @@
+//! The size of tasks that state none, and its uncertainty. `benches/accuracy/task_sizes` fits the values.
+
+use crate::engine::math;
+use crate::plan::{FinishedTasks, Plan, PlanFormat};
+use crate::team::tool_loop::Efforts;
+
+/// The default counts as this many finished tasks.
+const PRIOR_TASKS: f64 = 3.0;
+
+/// A lognormal model of task times: one factor for the whole job, and one for each task.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TaskSize {
+    /// The time of the median job, divided by its tasks.
+    pub(super) seconds: f64,
+    pub(super) job_sigma: f64,
+    pub(super) task_sigma: f64,
+}
+
+impl TaskSize {
+    /// Returns the default of the plan's format, moved towards the pace of the finished tasks. Three of them move it
+    /// halfway on a log scale.
+    pub(super) fn new(plan: &Plan, finished: Option<&FinishedTasks>) -> TaskSize {
+        let (job_sigma, with_history, task_sigma) = match plan.format().sized_like() {
+            PlanFormat::Gsd => (0.61, 0.47, 0.63),
+            PlanFormat::Ralph => (0.65, 0.65, 0.73),
+            PlanFormat::Beads => (0.85, 0.85, 1.02),
+            PlanFormat::Checklist => (0.96, 0.42, 0.89),
+            _ => (0.76, 0.60, 0.79),
+        };
+        let seconds = plan.task_seconds();
+        let Some(finished) = finished else { return TaskSize { seconds, job_sigma, task_sigma } };
+        let weight = finished.count() as f64 / (finished.count() as f64 + PRIOR_TASKS);
+        TaskSize {
+            seconds: seconds * math::pow(finished.mean_seconds() / seconds, weight),
+            job_sigma: ((1.0 - weight) * job_sigma * job_sigma + weight * with_history * with_history).sqrt(),
+            task_sigma,
+        }
+    }
+
+    /// Narrows the uncertainty for a plan in which only this share of the tasks lacks a size.
+    pub(super) fn for_share(self, share: f64) -> TaskSize {
+        let stated = Efforts::default();
+        let mix = |own: f64, stated: f64| share * own + (1.0 - share) * stated;
+        TaskSize {
+            seconds: self.seconds,
+            job_sigma: mix(self.job_sigma, stated.job_spread),
+            task_sigma: mix(self.task_sigma, stated.task_spread),
+        }
+    }
+}
+
+/// Returns the median of the total time of `tasks` equal tasks, as a share of its mean. The sum is approximated by a
+/// lognormal with the same variance (Fenton and Wilkinson).
+pub(crate) fn median_share(job_sigma: f64, task_sigma: f64, tasks: usize) -> f64 {
+    let of_tasks = math::ln(1.0 + (math::exp(task_sigma * task_sigma) - 1.0) / tasks as f64);
+    math::exp(-(job_sigma * job_sigma + of_tasks) / 2.0)
+}
