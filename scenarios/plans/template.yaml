@@ -3,6 +3,7 @@ name: tasks
 
 workload:
   time: 5m                  # one agent's mean time on a task that states none
+  pace: coding-agent        # the profile for which times are stated; a slower one takes longer
   tasks:                    # or `file: tasks.md` to read a plan
     - { id: schema, writes: [db/schema.sql] }
     - { id: api, depends_on: [schema], time: 20m, writes: [src/api.ts, src/routes.ts] }

@@ -152,6 +152,7 @@ fn model_limits(question: &Question) -> Vec<String> {
     if teams().next().is_some() && teams().all(|it| !it.architecture.spec().has_lead) {
         notes.push("failure.failover: there is no lead to replace".to_owned());
     }
+    notes.extend(question.file.size_notes(&scenarios));
     notes.extend(scenarios.first().and_then(oversized_calls::note));
     for scenario in scenarios.into_iter().filter(is_team) {
         let omits = scenario.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::architecture::{Waves, protocol};
+use crate::architecture::{Solo, Waves, protocol};
 use crate::engine::Dist;
 use crate::problem::{Problem, Problems};
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::resolver::{Document, file_at};
 use crate::scenario::tool_loop::{self, EFFORT_KEYS};
+use crate::scenario::workload::Workload;
 use crate::simulation::Scenario;
 use crate::team::tool_loop::{Effort, Efforts, LoopSettings, Setup, Teamwork, ToolLoop};
 use crate::team::{Consistency, Profile};
@@ -44,7 +45,7 @@ impl CodingTeam {
         &self,
         scenario: &mut Scenario,
         loops: Vec<Option<Arc<ToolLoop>>>,
-        efforts: &Arc<Efforts>,
+        workload: &Workload,
         source: Document<'_>,
     ) -> Result<Option<Arc<LoopSettings>>, Problems> {
         self.check_protocol(scenario, source)?;
@@ -52,14 +53,17 @@ impl CodingTeam {
             scenario.architecture = Arc::new(Waves(Arc::clone(&scenario.architecture)));
         }
         if loops.iter().all(Option::is_none) {
-            return self.check_unused(efforts, source).map(|()| None);
+            return self.check_unused(workload, source).map(|()| None);
         }
-        let Some(agents) = loops.into_iter().collect() else {
+        let Some(agents) = loops.into_iter().collect::<Option<Vec<_>>>() else {
             let message = "only some agents have a tool loop".to_owned();
             return Err(problem(source, "team.members", message, "tool_loop in all profiles of a team, or in none"));
         };
-        let settings =
-            LoopSettings { agents, efforts: Arc::clone(efforts), setup: self.setup, teamwork: self.teamwork };
+        // A pace that all agents share changes nothing, not even the identity of the scenario.
+        let pace =
+            workload.pace.filter(|pace| agents.iter().any(|it| it.seconds_per_call().to_bits() != pace.to_bits()));
+        let efforts = Arc::clone(&workload.efforts);
+        let settings = LoopSettings { agents, efforts, setup: self.setup, teamwork: self.teamwork, pace };
         let calls = expected_calls(scenario, &settings, source)?;
         if !self.has_call_limit {
             scenario.limits.calls += (100.0 * calls) as u64 * scenario.team.len().isqrt() as u64;
@@ -67,6 +71,10 @@ impl CodingTeam {
         if !self.has_consistency {
             // Branches are merged, so no write is lost. Teamwork charges for the conflicts.
             scenario.consistency = Consistency::Crdt;
+        }
+        if scenario.team.len() == 1 && self.setup.is_some() {
+            // The setups differ in how agents work together, so one agent is the same under all of them.
+            scenario.architecture = Arc::new(Solo);
         }
         if scenario.team.len() == 1 && self.is_merge_time_assumed {
             // One agent has no branches to merge, but it runs the same tests as a team.
@@ -88,12 +96,14 @@ impl CodingTeam {
         Err(problem(source, "teamwork.setup", format!("this setup does not work with {name}"), expected))
     }
 
-    fn check_unused(&self, efforts: &Efforts, source: Document<'_>) -> Result<(), Problems> {
-        let path = if *efforts != Efforts::default() {
+    fn check_unused(&self, workload: &Workload, source: Document<'_>) -> Result<(), Problems> {
+        let path = if *workload.efforts != Efforts::default() {
             let tasks = source.root.get("workload.tasks").map_or(0, |tasks| tasks.items().len());
             let places = (0..tasks).map(|index| format!("workload.tasks[{index}]")).chain(["workload".to_owned()]);
             let mut paths = places.flat_map(|place| EFFORT_KEYS.map(|key| format!("{place}.{key}")));
             paths.find(|path| source.root.get(path).is_some()).unwrap_or_else(|| "workload.uncertainty".to_owned())
+        } else if workload.pace.is_some() {
+            "workload.pace".to_owned()
         } else if self.teamwork != Teamwork::default() {
             "teamwork".to_owned()
         } else {
@@ -108,8 +118,8 @@ impl CodingTeam {
 fn expected_calls(scenario: &Scenario, settings: &LoopSettings, source: Document<'_>) -> Result<f64, Problems> {
     let mut total = 0.0;
     for task in scenario.graph.tasks() {
-        let effort = settings.efforts.of(task, &scenario.graph);
-        let calls = settings.agents.iter().map(|agent| effort.mean_calls(agent)).fold(0.0, f64::max);
+        let calls = settings.agents.iter().map(|agent| settings.effort(task, &scenario.graph, agent).mean_calls(agent));
+        let calls = calls.fold(0.0, f64::max);
         if calls > Effort::MAX_CALLS {
             let message = format!("task {} would take about {calls:.0} calls", quoted(&task.id));
             let expected = format!("at most {} (about a day of an agent's time); split the task", Effort::MAX_CALLS);
@@ -128,7 +138,7 @@ fn set_expected_times(scenario: &mut Scenario, settings: &LoopSettings) {
     for (index, agent) in scenario.team.iter_mut().enumerate() {
         previous.take_if(|(given, _)| !Arc::ptr_eq(given, &agent.profile));
         let (_, timed) = previous.get_or_insert_with(|| {
-            let efforts = graph.tasks().iter().map(|task| settings.efforts.of(task, graph));
+            let efforts = graph.tasks().iter().map(|task| settings.effort(task, graph, settings.agent(index)));
             let seconds: f64 = efforts.map(|effort| effort.mean_seconds(settings.agent(index))).sum();
             let given = Arc::clone(&agent.profile);
             let plain = Profile::with_latency(&given.name, Dist::Constant(seconds / weight));

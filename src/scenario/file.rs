@@ -16,7 +16,7 @@ use crate::scenario::node::{Node, NodeKey, NodeKind};
 use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, put};
 use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::Document;
-use crate::scenario::{architecture, axis_values, check, organisation, prices, read, team, typed_numbers};
+use crate::scenario::{architecture, axis_values, check, organisation, prices, read, task_times, team, typed_numbers};
 use crate::simulation::Scenario;
 
 /// Reference of the speedup.
@@ -270,6 +270,11 @@ impl ScenarioFile {
     /// Returns a warning if the prices of a point are assumed, or matched only by a prefix.
     pub fn price_note(&self, scenario: &Scenario) -> Option<String> {
         prices::note(self.source(&self.root), scenario.prices)
+    }
+
+    /// Returns notes on task sizes and times that do not act on these points as a reader might expect.
+    pub(crate) fn size_notes(&self, points: &[Scenario]) -> Vec<String> {
+        task_times::notes(&self.root, points)
     }
 
     /// Returns the name.

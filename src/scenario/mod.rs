@@ -36,6 +36,7 @@ mod recorded_work;
 mod resolve;
 mod resolver;
 mod schema;
+mod task_times;
 mod team;
 mod team_checks;
 mod tool_loop;

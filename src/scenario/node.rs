@@ -201,7 +201,9 @@ impl Node {
             NodeKind::Text(text) if text == name => {
                 vec![(key(text), Node { kind: NodeKind::Map(Vec::new()), ..*self })]
             }
-            NodeKind::Text(_) if step == Some(PathStep::Key("profile")) => vec![(key("base"), self.clone())],
+            NodeKind::Text(_) if matches!(step, Some(PathStep::Key("profile" | "pace"))) => {
+                vec![(key("base"), self.clone())]
+            }
             _ => return,
         };
         self.kind = NodeKind::Map(entries);

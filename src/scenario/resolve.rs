@@ -260,7 +260,7 @@ impl Parts {
             parallel_fraction,
         };
         let loops = self.team.tool_loops(size);
-        let tool_loops = self.coding_team.apply(&mut scenario, loops, &self.workload.efforts, source)?;
+        let tool_loops = self.coding_team.apply(&mut scenario, loops, &self.workload, source)?;
         Ok(scenario.with_extensions(Extensions { tool_loops, ..self.extensions.clone() }))
     }
 

@@ -33,6 +33,8 @@ pub(super) struct Workload {
     pub(super) whole: Option<Arc<TaskGraph>>,
     pub(super) rules: DrawRules,
     pub(super) efforts: Arc<Efforts>,
+    /// The seconds per call at which times are stated.
+    pub(super) pace: Option<f64>,
 }
 
 /// Rules by which the work of the replications is drawn.
@@ -223,7 +225,7 @@ impl Resolver<'_> {
         let scaled = self.root.key("scaling").filter(|scaling| scaling.text() == Some("scaled"));
         let (key, inner) = node.entries().iter().find(|(key, _)| WORKLOAD.exactly_one.contains(&key.name.as_str()))?;
         let before = self.problems.list().len();
-        let efforts = Arc::new(self.efforts(node));
+        let (efforts, pace) = (Arc::new(self.efforts(node)), self.pace(node));
         let size = match node.key("size") {
             Some(size) => self.dist(size, Unit::Tokens, "workload.size"),
             None if efforts.listed.is_empty() => Dist::Constant(100.0),
@@ -271,6 +273,7 @@ impl Resolver<'_> {
                 grows: generator.filter(|_| scaled.is_some()),
                 rules,
                 efforts,
+                pace,
             }),
             Err(errors) => {
                 for error in &errors {

@@ -189,11 +189,53 @@ fn rejects_settings_that_cannot_take_effect() {
         ("teamwork.setup=subagents", "does not work with self_claim"),
         ("workload.calls=1e9", "split the task"),
         ("workload.time=0s", "takes no time"),
+        ("workload.pace=plain", "this profile has no tool loop"),
         ("workload.tasks=[{ id: a, size: 5, calls: 5 }]", "two sizes"),
     ] {
         let error = scenario(&EXACT.replace("TASKS", ONE), settings).err().unwrap_or_default();
         assert!(error.contains(message), "{settings}: {error}");
     }
+}
+
+#[test]
+fn stated_times_follow_the_pace_of_the_agent() {
+    let (task, pace) =
+        ("[{ id: a, time: 100s }]", "workload.pace={ tool_loop: { call_time: 2s, output: 0, tool_time: 3s } }");
+    assert_eq!(seconds_and_calls(task, pace), (100, 20));
+    assert_eq!(seconds_and_calls(task, &format!("{pace}; loop.call_time=6s")), (200, 20));
+    assert_eq!(seconds_and_calls("[{ id: a, time: 100s, calls: 4 }]", &format!("{pace}; loop.call_time=6s")), (200, 4));
+    assert_eq!(seconds_and_calls(task, "loop.call_time=6s"), (100, 10));
+}
+
+/// Sweeps a file with one agent, and returns the messages and the makespan of each row.
+fn sweep(name: &str, text: &str, options: &str) -> (String, Vec<f64>) {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join(name), text).expect("writable");
+    let ran = brooks(&format!("sweep {name} -r 2 --format json {options}")).within(&folder).run();
+    let (messages, answer) = (ran.stderr.clone(), ran.json());
+    let rows = answer["rows"].as_array().expect("rows").iter();
+    (messages, rows.map(|row| row["makespan_s.mean"].as_f64().expect("a number")).collect())
+}
+
+#[test]
+fn plans_set_the_pace_and_other_scenarios_warn_without_it() {
+    let slower = "-n 1 -a worktrees --axis team.profile.tool_loop.call_time=1s,20s";
+    let (messages, seconds) = sweep("plan.csv", "id,time\na,20 min\nb,20 min\n", slower);
+    assert!(!messages.contains("workload.pace") && seconds[1] > 3.0 * seconds[0], "{messages} {seconds:?}");
+
+    let timed = "workload: { time: 5m, chain: { tasks: 2 } }\nteam: { profile: coding-agent }";
+    let member = "-n 2 --set team.members=[{\"profile\":{\"tool_loop\":{\"call_time\":\"20s\"}}}]";
+    for (options, warns) in [(slower, true), (member, true), ("-n 1,2", false)] {
+        assert_eq!(sweep("job.yaml", timed, options).0.contains("workload.pace"), warns, "{options}");
+    }
+    assert!(!sweep("job.yaml", &timed.replace("time: 5m", "calls: 9"), slower).0.contains("workload.pace"));
+}
+
+#[test]
+fn common_size_gets_a_note() {
+    let sized = "workload: { size: 5000, chain: { tasks: 2 } }\nteam: { profile: coding-agent }";
+    assert!(sweep("job.yaml", sized, "-n 1").0.contains("workload.size: for coding agents"));
+    assert!(!sweep("job.yaml", &sized.replace("coding-agent", "plain"), "-n 1").0.contains("workload.size"));
 }
 
 /// Writes a Claude Code log whose calls take 5 s with their tools, and edit two files one after the other.

@@ -58,7 +58,7 @@ fn loop_settings(settings: &LoopSettings) -> impl Debug {
         efforts = task_sizes(efforts),
         setup,
         teamwork = overheads(teamwork)
-    })
+    } added { pace })
 }
 
 fn tool_loop(agent: &ToolLoop) -> impl Debug {

@@ -11,6 +11,7 @@ use crate::scenario::from_plan::task_size::{TaskSize, median_share};
 use crate::scenario::library::{self, PROFILES};
 use crate::scenario::price_file::PriceFile;
 use crate::scenario::read::read;
+use crate::scenario::task_times::pace_of;
 use crate::team::tool_loop::{Teamwork, ToolLoop};
 use crate::workload::contention::contested;
 use crate::workload::{Measure, TaskGraph, TaskSpec};
@@ -44,7 +45,8 @@ impl PlanScenario {
         let sizes = team_sizes(width, settings.max_agents);
         let replications = settings.replications.unwrap_or((TASK_RUNS / plan.tasks().len() as u64).clamp(64, 200));
         scenario.line(&format!("name: {}\nabout: {}", quoted(plan.name()), quoted(&plan.summary())));
-        scenario.line("workload:");
+        let pace = settings.profile.as_deref().and_then(pace_of).unwrap_or_else(|| PROFILE.to_owned());
+        scenario.line(&format!("workload:\n  pace: {pace}"));
         // Estimates in Beads are often a person's, and the file is not one that the user edits.
         let uses_sizes = plan.format() != PlanFormat::Beads || settings.task_seconds.is_none();
         let counts_sessions = scenario.default_size(plan, settings, uses_sizes);

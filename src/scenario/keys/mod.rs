@@ -22,7 +22,7 @@ use crate::scenario::keys::failure::FAILURE;
 use crate::scenario::keys::key::{AGENTS, key, needed, section};
 use crate::scenario::keys::network::{KNOWLEDGE, NETWORK};
 use crate::scenario::keys::prices::PRICES;
-use crate::scenario::keys::profile::PROFILE;
+use crate::scenario::keys::profile::PROFILE_OR_NAME;
 use crate::scenario::keys::provider::{API_ERRORS, RATE_LIMITS, RETRY};
 use crate::scenario::keys::quality::{AGREEMENT, VERIFICATION};
 use crate::scenario::keys::tool_loop::TEAMWORK;
@@ -191,8 +191,6 @@ static TEAM: Section = section(
     ],
 );
 
-const PROFILE_OR_NAME: Expects = Expects::Either(&[Expects::ProfileName, Expects::Section(&PROFILE)]);
-
 static MEMBER: Section = section(
     "Group of identical agents.",
     &[
@@ -284,7 +282,7 @@ fn gather(above: &str, section: &'static Section, list: &mut Vec<(String, &'stat
             continue;
         }
         list.push((path.clone(), key));
-        if !path.starts_with("team.members[].profile") {
+        if !["team.members[].profile", "workload.pace"].contains(&path.as_str()) {
             gather_below(&path, &key.expects, list);
         }
     }

@@ -2,6 +2,7 @@
 
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
+use crate::scenario::keys::profile::PROFILE_OR_NAME;
 use crate::scenario::keys::tool_loop::{CALLS, SCALE, TIME, UNCERTAINTY};
 use crate::workload::MAX_TASKS;
 
@@ -39,6 +40,12 @@ pub(in crate::scenario) static WORKLOAD: Section = Section {
         TIME,
         CALLS,
         SCALE,
+        key(
+            "pace",
+            PROFILE_OR_NAME,
+            "(each agent's own)",
+            "Profile at whose pace times are stated. A slower agent makes the same calls and takes longer.",
+        ),
         key("uncertainty", Expects::Section(&UNCERTAINTY), "(as below)", "Uncertainty of stated times and calls."),
         key("discovery", Expects::Section(&DISCOVERY), "(none)", "Tasks that are found while others are completed."),
         key("draw", DRAW, "per_replication", "Draws of random sizes, edges and arrivals."),

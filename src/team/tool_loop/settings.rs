@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use crate::team::tool_loop::agent::ToolLoop;
-use crate::team::tool_loop::effort::Efforts;
+use crate::team::tool_loop::effort::{Effort, Efforts};
 use crate::team::tool_loop::teamwork::{Setup, Teamwork};
+use crate::workload::{Task, TaskGraph};
 
 /// The agents, the task sizes and the overheads of a team whose agents all loop.
 #[derive(Clone, Debug, PartialEq)]
@@ -15,10 +16,19 @@ pub(crate) struct LoopSettings {
     /// `None`: the setup follows from whether the protocol has a lead.
     pub(crate) setup: Option<Setup>,
     pub(crate) teamwork: Teamwork,
+    /// The seconds per call at which times are stated. `None`: they hold for every agent.
+    pub(crate) pace: Option<f64>,
 }
 
 impl LoopSettings {
     pub(crate) fn agent(&self, index: usize) -> &ToolLoop {
         &self.agents[index.min(self.agents.len() - 1)]
+    }
+
+    /// Returns the size of a task for one of the agents.
+    pub(crate) fn effort(&self, task: &Task, graph: &TaskGraph, agent: &ToolLoop) -> Effort {
+        let effort = self.efforts.of(task, graph);
+        let slowdown = self.pace.map_or(1.0, |pace| agent.seconds_per_call() / pace);
+        Effort { seconds: effort.seconds.map(|seconds| seconds * slowdown), ..effort }
     }
 }

@@ -1,9 +1,9 @@
 //! One agent of a team: its session, and what it is doing.
 
-use super::debts::Overhead;
 use crate::engine::{Stream, Time};
 use crate::record::StepKind;
 use crate::simulation::api::AttemptId;
+use crate::simulation::mechanisms::tool_loop::debts::Overhead;
 use crate::team::tool_loop::{Effort, LoopContext, LoopUsage, ToolLoop};
 use crate::workload::TaskId;
 

@@ -325,10 +325,10 @@ impl ToolLoops {
 
     /// Draws are keyed by the task, so every team and every attempt meets the same task.
     fn draw(&self, cx: &Context<'_>, agent: AgentId, task: TaskId, share: f64) -> TaskDraw {
-        let (efforts, task) = (&self.settings.efforts, &cx.graph()[task]);
-        let mut effort = efforts.of(task, cx.graph());
+        let (profile, task) = (self.profile(agent), &cx.graph()[task]);
+        let mut effort = self.settings.effort(task, cx.graph(), profile);
         effort.scale *= share;
-        efforts.draw(effort, self.profile(agent), self.job, cx.world.keys.stream(Purpose::Latency, task.key))
+        self.settings.efforts.draw(effort, profile, self.job, cx.world.keys.stream(Purpose::Latency, task.key))
     }
 
     fn run_task(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
