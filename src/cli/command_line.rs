@@ -10,6 +10,7 @@ use crate::cli::forecast::ForecastArgs;
 use crate::cli::help;
 use crate::cli::input::PlanFlags;
 use crate::cli::lesson::LessonOptions;
+use crate::cli::plan_tasks::TaskListOptions;
 use crate::plan::ReadOptions;
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
@@ -35,7 +36,7 @@ pub(super) fn definition() -> clap::Command {
     help::grouped(CommandLine::command()).mut_subcommands(with_plan_flags).mut_subcommands(|command| {
         match command.get_name() {
             "explore" => extend::<ExploreOptions>(command),
-            "plan" => extend::<PageArgs>(command),
+            "plan" => extend::<TaskListOptions>(extend::<PageArgs>(command)),
             "run" => extend::<DiagramOptions>(command),
             "lesson" => extend::<LessonOptions>(command),
             _ => command,

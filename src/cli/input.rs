@@ -30,6 +30,9 @@ pub(super) struct PlanFlags {
     /// Count the finished tasks of a plan too
     #[arg(long)]
     all: bool,
+    /// Take the list that has an item on this line as the tasks of a Markdown plan
+    #[arg(long, value_name = "LINE")]
+    tasks_at: Option<u32>,
     /// How to order a plan's tasks where it states no dependencies
     #[arg(long, value_name = "RULE", value_parser = readings())]
     reading: Option<Reading>,
@@ -54,6 +57,7 @@ impl PlanFlags {
     pub(super) fn options(&self) -> ReadOptions {
         let mut options = ReadOptions::new(self.all, self.reading.unwrap_or_default());
         (options.estimates, options.tag) = (self.estimates.unwrap_or_default(), self.tag);
+        options.tasks_at = self.tasks_at;
         options
     }
 }
@@ -73,6 +77,9 @@ pub(super) fn print_warnings(console: &Console, plan: &Plan) {
 pub(super) fn describe_plan(console: &Console, file: &ScenarioFile) {
     if let Some(plan) = file.plan() {
         console.note(&format!("{}: {}", plan.path(), plan.summary()));
+        if let Some(selection) = plan.selection() {
+            console.note(&format!("read as tasks: {selection}"));
+        }
         print_warnings(console, plan);
     }
 }

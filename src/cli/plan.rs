@@ -68,6 +68,7 @@ pub(super) fn plan(console: &Console, args: &PlanArgs, page: &PageArgs) -> Comma
             document["lint"] = lint.clone().into();
             if let Some(plan) = file.plan() {
                 document["warnings"] = plan.warnings().iter().map(ToString::to_string).collect();
+                document["read_as_tasks"] = plan.selection().into();
             }
             console.print_json(&document);
         }
@@ -145,6 +146,7 @@ fn verdict(scenario: &Scenario, work: &WorkAtHand) -> String {
 fn html(scenario: &Scenario, plan: Option<&Plan>, work: &WorkAtHand, sizes: &[u32]) -> String {
     let mut method = vec!["The bounds ignore the cost of coordination; brooks forecast simulates it.".to_owned()];
     method.extend(plan.map(Plan::summary));
+    method.extend(plan.and_then(Plan::selection).map(|selection| format!("Read as tasks: {selection}")));
     method.extend(plan.into_iter().flat_map(Plan::warnings).map(ToString::to_string));
     let page = AnswerPage {
         title: format!("Plan: {}", scenario.name),

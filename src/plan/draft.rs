@@ -95,6 +95,8 @@ pub(super) struct Draft {
     pub(super) entries: Vec<PlanEntry>,
     /// Order that is assumed rather than stated, as (earlier, later) indices of entries. It has no cycle.
     pub(super) assumed: Vec<(usize, usize)>,
+    /// What was taken as the tasks and what was left out, if the reader had to choose.
+    pub(super) selection: Option<String>,
     /// The rule behind `assumed` under the default reading.
     pub(super) rule: Option<&'static str>,
     /// The other plausible reading.
@@ -115,6 +117,7 @@ impl Draft {
             format: PlanFormat::Table,
             entries: Vec::new(),
             assumed: Vec::new(),
+            selection: None,
             rule: None,
             alternative: None,
             warnings: Vec::new(),

@@ -223,6 +223,8 @@ impl FromStr for PlanTag {
 pub struct ReadOptions {
     /// Count finished tasks too.
     pub all: bool,
+    /// Markdown: the line of one task, to take its list as the tasks.
+    pub tasks_at: Option<u32>,
     /// The rule for the order of tasks.
     pub reading: Reading,
     /// Whose time the estimates of the plan are.

@@ -14,7 +14,6 @@
 //! ```
 
 mod agent_os;
-mod annotations;
 mod backlog;
 mod beads;
 mod bmad;

@@ -12,6 +12,10 @@ pub struct PlanTask {
     pub id: String,
     /// The title; may be empty.
     pub title: String,
+    /// The line on which the task starts in its file; 0 if unknown.
+    pub line: u32,
+    /// True for a finished task, which counts only with `--all`.
+    pub is_finished: bool,
     /// The indices of the tasks that must finish first, ascending.
     pub depends_on: Vec<usize>,
     /// The files that the plan names for this task.
@@ -27,6 +31,7 @@ pub struct PlanTask {
 pub struct Plan {
     pub(super) path: String,
     pub(super) format: PlanFormat,
+    pub(super) selection: Option<String>,
     pub(super) options: ReadOptions,
     pub(super) tasks: Vec<PlanTask>,
     pub(super) finished: usize,
@@ -55,6 +60,11 @@ impl Plan {
     /// Returns the detected format.
     pub fn format(&self) -> PlanFormat {
         self.format
+    }
+
+    /// Says what was taken as the tasks of a Markdown plan, and what was left out.
+    pub fn selection(&self) -> Option<&str> {
+        self.selection.as_deref()
     }
 
     /// Returns the reading that ordered the tasks.

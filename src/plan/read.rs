@@ -125,6 +125,9 @@ fn read_input(input: &PlanInput<'_>, options: ReadOptions) -> Result<Plan, Probl
 fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<Plan, Problems> {
     let mut draft = Draft::new(options);
     fill(&mut draft);
+    if options.tasks_at.is_some() && draft.selection.is_none() && draft.errors.is_empty() {
+        draft.error(path, 0, "--tasks-at applies only to Markdown plans".to_owned(), "");
+    }
     let applies = match options.reading {
         Reading::Stories => draft.alternative == Some(Reading::Stories),
         Reading::Sections => matches!(draft.alternative, Some(Reading::Stories | Reading::Sections)),

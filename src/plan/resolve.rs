@@ -73,6 +73,7 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     Ok(Plan {
         path: path.to_owned(),
         format: draft.format,
+        selection: draft.selection.clone(),
         options: draft.options,
         tasks: counted.iter().map(task).collect(),
         finished: finished.len(),
@@ -155,6 +156,8 @@ fn task(entry: &PlanEntry, depends_on: Vec<usize>) -> PlanTask {
     PlanTask {
         id: entry.id.clone(),
         title: if entry.title == entry.id { String::new() } else { one_line(&entry.title).into_owned() },
+        line: entry.line,
+        is_finished: entry.state == EntryState::Finished,
         depends_on,
         files: files.collect::<BTreeSet<_>>().into_iter().collect(),
         seconds: entry.seconds,

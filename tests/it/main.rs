@@ -52,6 +52,7 @@ mod invariants;
 mod learned_worlds;
 mod lessons;
 mod load_balancing;
+mod markdown_plans;
 mod metamorphic;
 mod money;
 mod network;

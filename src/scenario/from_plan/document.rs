@@ -40,6 +40,7 @@ pub(crate) fn team_sizes(width: u64, max_agents: Option<u32>) -> Vec<u32> {
 impl PlanScenario {
     pub(crate) fn new(plan: &Plan, settings: &PlanSettings) -> PlanScenario {
         let mut scenario = PlanScenario { yaml: String::new(), assumptions: vec![plan.summary()] };
+        scenario.assumptions.extend(plan.selection().map(|selection| format!("read as tasks: {selection}")));
         let graph = graph(plan);
         let width = graph.as_ref().map_or(1, |graph| Measure::by_size(graph).width.value());
         let sizes = team_sizes(width, settings.max_agents);

@@ -1,0 +1,351 @@
+//! Markdown plans. This file builds the outline: a tree of headings, list items and table rows.
+//!
+//! `sets` lists the groups of nodes that could be the tasks, and `choice` picks one. `statements` collects the stated
+//! dependencies, `entries` writes the tasks to the draft, and `order` adds the order that the plan only implies.
+//!
+//! pulldown-cmark finds the blocks. List items are matched line by line, as the planning tools do, because their files use
+//! marks (`[~]`, `[ ]*`) and indentation that are not task lists in standard Markdown.
+
+pub(super) mod choice;
+pub(super) mod dialect;
+pub(super) mod entries;
+mod files;
+mod graphs;
+mod label;
+mod markers;
+pub(super) mod names;
+pub(super) mod order;
+mod sets;
+pub(super) mod stated;
+mod statements;
+mod status;
+mod words;
+
+use std::ops::Range;
+
+use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
+
+use label::Label;
+
+/// The heading level of a numbered paragraph such as `**Step 1: ..**`.
+const BOLD_LEVEL: u8 = 7;
+/// List items that are nested deeper than this become siblings.
+const MAX_DEPTH: usize = 30;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum NodeKind {
+    /// The document itself, which is node 0.
+    Root,
+    Heading(u8),
+    /// A line that introduces a list, such as `**Files:**`.
+    LeadIn,
+    Checkbox,
+    Numbered,
+    Bullet,
+    /// A row of the table with this index.
+    Row(usize),
+}
+
+struct OutlineNode<'a> {
+    kind: NodeKind,
+    line: u32,
+    /// The text without bullet or checkbox; the first cell of a row.
+    text: &'a str,
+    label: Option<Label<'a>>,
+    /// What stands between the brackets of a checkbox.
+    mark: &'a str,
+    parent: usize,
+    /// The nearest heading above, or the root.
+    section: usize,
+    /// The index after the last descendant.
+    end: usize,
+    /// The index of the node's own line in `Outline::lines`.
+    first_line: usize,
+    /// The node, itself or an ancestor, that marks this one as not work.
+    aside: Option<usize>,
+}
+
+impl<'a> OutlineNode<'a> {
+    fn is_heading(&self) -> bool {
+        matches!(self.kind, NodeKind::Heading(_))
+    }
+
+    /// Returns the text after the label.
+    fn title(&self) -> &'a str {
+        self.label.map_or(self.text, |label| label.rest)
+    }
+
+    /// Returns the word before the number, as in `Phase 2`; empty if there is none.
+    fn prefix(&self) -> &'a str {
+        self.label.map_or("", |label| label.prefix)
+    }
+}
+
+/// A line that is neither blank, code nor a comment.
+struct TextLine<'a> {
+    number: u32,
+    text: &'a str,
+    /// The node that starts on this line or holds it.
+    node: usize,
+}
+
+/// The line and the cells of a table row.
+type OutlineRow = (u32, Vec<String>);
+
+#[derive(Default)]
+pub(super) struct Outline<'a> {
+    /// The nodes in the order of the file, so the descendants of a node follow it.
+    nodes: Vec<OutlineNode<'a>>,
+    lines: Vec<TextLine<'a>>,
+    /// The heading that is the title of the document, or the root.
+    title: usize,
+    /// The nodes that are checkboxes.
+    pub(super) checkboxes: Vec<usize>,
+    /// Tables; the first row of each is its header.
+    pub(super) tables: Vec<Vec<OutlineRow>>,
+    /// The first line and the content of each code block.
+    code: Vec<(u32, String)>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LineKind {
+    Text,
+    Hidden,
+    Heading(u8),
+    Row(usize),
+}
+
+impl<'a> Outline<'a> {
+    pub(super) fn new(text: &'a str) -> Outline<'a> {
+        let mut outline = Outline::default();
+        let kinds = outline.read_blocks(text);
+        outline.read_lines(text, &kinds);
+        outline.mark_asides();
+        outline
+    }
+
+    /// Collects tables and code, and returns the kind of each line by its number.
+    fn read_blocks(&mut self, text: &str) -> Vec<LineKind> {
+        let breaks: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();
+        let line_at = |offset: usize| breaks.partition_point(|&end| end < offset) + 1;
+        let lines_of = |range: &Range<usize>| line_at(range.start)..=line_at(range.end.max(range.start + 1) - 1);
+        let (mut kinds, mut content) = (vec![LineKind::Text; breaks.len() + 2], String::new());
+        let (mut cells, mut rows) = (Vec::new(), Vec::new());
+        let start = front_matter_len(text);
+        for (event, range) in Parser::new_ext(&text[start..], Options::ENABLE_TABLES).into_offset_iter() {
+            let range = range.start + start..range.end + start;
+            match event {
+                Event::Start(Tag::Heading { level, .. }) => {
+                    kinds[line_at(range.start)] = LineKind::Heading(level as u8);
+                }
+                Event::Start(Tag::HtmlBlock) if text[range.clone()].trim_start().starts_with("<!--") => {
+                    kinds[lines_of(&range)].fill(LineKind::Hidden);
+                }
+                Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(_))) => {
+                    kinds[lines_of(&range)].fill(LineKind::Hidden);
+                    content.clear();
+                }
+                Event::Start(Tag::TableCell | Tag::CodeBlock(_)) => content.clear(),
+                Event::Text(part) | Event::Code(part) => content.push_str(&part),
+                Event::End(TagEnd::CodeBlock) => {
+                    self.code.push((line_at(range.start) as u32, std::mem::take(&mut content)));
+                }
+                Event::End(TagEnd::TableCell) => cells.push(std::mem::take(&mut content)),
+                Event::End(end @ (TagEnd::TableHead | TagEnd::TableRow)) => {
+                    let line = line_at(range.start);
+                    kinds[line] =
+                        if end == TagEnd::TableRow { LineKind::Row(self.tables.len()) } else { LineKind::Hidden };
+                    rows.push((line as u32, std::mem::take(&mut cells)));
+                }
+                Event::End(TagEnd::Table) => self.tables.push(std::mem::take(&mut rows)),
+                _ => {}
+            }
+        }
+        kinds
+    }
+
+    fn read_lines(&mut self, text: &'a str, kinds: &[LineKind]) {
+        self.push(NodeKind::Root, 0, "", 0);
+        // The nodes that enclose the current line, each with its rank: a node closes those of the same or a higher rank.
+        let mut open: Vec<(usize, usize)> = Vec::new();
+        let front_matter = text[..front_matter_len(text)].lines().count();
+        for (raw, number) in text.lines().zip(1u32..) {
+            let (content, kind) = (raw.trim(), kinds[number as usize]);
+            if kind == LineKind::Hidden || !content.contains(char::is_alphanumeric) && !content.contains(['[', '|']) {
+                continue;
+            }
+            let indent: usize =
+                raw.chars().take_while(|c| c.is_whitespace()).map(|c| if c == '\t' { 4 } else { 1 }).sum();
+            let found = if number as usize <= front_matter { None } else { classify(content, kind, indent) };
+            let list_rank = usize::from(BOLD_LEVEL) + 2;
+            let rank = match (found, kind) {
+                (Some((NodeKind::Heading(level), ..)), _) | (_, LineKind::Heading(level)) => usize::from(level),
+                (Some((NodeKind::LeadIn, ..)), _) => list_rank - 1,
+                (None, _) if indent == 0 && !content.starts_with('|') => list_rank - 1,
+                _ => list_rank + indent,
+            };
+            while open.last().is_some_and(|&(outer, _)| outer >= rank) || found.is_some() && open.len() > MAX_DEPTH {
+                open.pop();
+            }
+            let mut node = open.last().map_or(0, |&(_, node)| node);
+            if let Some((kind, mark, text)) = found {
+                node = self.push(kind, number, text, node);
+                let is_listed = matches!(kind, NodeKind::Numbered | NodeKind::Checkbox);
+                let list_number = is_listed.then(|| label::of_list_item(content, text)).flatten();
+                let own = &mut self.nodes[node];
+                own.mark = mark;
+                own.label = if kind == NodeKind::Numbered { list_number } else { own.label.or(list_number) };
+                open.push((rank, node));
+            }
+            self.lines.push(TextLine { number, text: content, node });
+        }
+        for index in (1..self.nodes.len()).rev() {
+            let (parent, end) = (self.nodes[index].parent, self.nodes[index].end);
+            self.nodes[parent].end = self.nodes[parent].end.max(end);
+        }
+    }
+
+    fn push(&mut self, kind: NodeKind, line: u32, text: &'a str, parent: usize) -> usize {
+        let index = self.nodes.len();
+        let section = self.nodes.get(parent).map_or(0, |above| if above.is_heading() { parent } else { above.section });
+        let label = label::parse(text).filter(|label| matches!(kind, NodeKind::Heading(_)) || label.is_distinct());
+        let (end, first_line) = (index + 1, self.lines.len());
+        self.nodes.push(OutlineNode {
+            kind,
+            line,
+            text,
+            label,
+            mark: "",
+            parent,
+            section,
+            end,
+            first_line,
+            aside: None,
+        });
+        if kind == NodeKind::Checkbox {
+            self.checkboxes.push(index);
+        }
+        index
+    }
+
+    fn mark_asides(&mut self) {
+        let first = self.nodes.iter().position(OutlineNode::is_heading).unwrap_or(0);
+        let is_alone = self.nodes[first].end == self.nodes.len();
+        let node = &self.nodes[first];
+        if node.kind == NodeKind::Heading(1) && (is_alone || node.label.is_none()) {
+            self.title = first;
+        }
+        for index in 1..self.nodes.len() {
+            let node = &self.nodes[index];
+            let is_aside = index != self.title
+                && match node.kind {
+                    NodeKind::Heading(_) => words::is_aside_heading(node.text, node.label),
+                    NodeKind::LeadIn => words::is_aside_heading(node.text, None),
+                    NodeKind::Bullet if node.end > index + 1 && node.text.len() < 40 => {
+                        words::is_aside_heading(node.text, None)
+                    }
+                    _ => false,
+                };
+            // "Phase 2" and "Tasks" are work even below a heading such as "Overview".
+            let inherited = self.nodes[node.parent].aside.filter(|&above| {
+                !(node.is_heading() && words::resumes_work(self.nodes[above].text, node.text, node.prefix()))
+            });
+            self.nodes[index].aside = inherited.or(is_aside.then_some(index));
+        }
+    }
+
+    /// Returns the ancestors of a node, nearest first, without the root.
+    fn ancestors(&self, node: usize) -> impl Iterator<Item = usize> {
+        std::iter::successors(Some(self.nodes[node].parent), |&above| Some(self.nodes[above].parent))
+            .take_while(|&above| above != 0)
+    }
+
+    /// Returns the lines of a node and its descendants.
+    fn lines_in(&self, node: usize) -> &[TextLine<'a>] {
+        self.lines_between(node, self.nodes[node].end)
+    }
+
+    /// Returns the lines of a node up to its first heading or checkbox.
+    fn introduction(&self, node: usize) -> &[TextLine<'a>] {
+        let end = self.nodes[node].end;
+        let is_part = |&below: &usize| self.nodes[below].is_heading() || self.nodes[below].kind == NodeKind::Checkbox;
+        self.lines_between(node, (node + 1..end).find(is_part).unwrap_or(end))
+    }
+
+    fn lines_between(&self, first: usize, end: usize) -> &[TextLine<'a>] {
+        let lines = &self.lines[self.nodes[first].first_line..];
+        let lines =
+            &lines[..self.nodes.get(end).map_or(lines.len(), |next| next.first_line - self.nodes[first].first_line)];
+        // A paragraph after a list belongs to the section, not to the last item.
+        &lines[..lines.iter().position(|line| line.node < first).unwrap_or(lines.len())]
+    }
+
+    /// Returns the header and the cells of a table row.
+    fn cells(&self, node: usize) -> Option<(&[String], &[String])> {
+        let NodeKind::Row(table) = self.nodes[node].kind else { return None };
+        let rows = self.tables.get(table)?;
+        let row = rows.binary_search_by_key(&self.nodes[node].line, |row| row.0).ok()?;
+        Some((&rows[0].1, &rows[row].1))
+    }
+
+    /// Returns those of the ascending `nodes` that lie below `node`.
+    fn below<'n>(&self, node: usize, nodes: &'n [usize]) -> &'n [usize] {
+        let end = self.nodes[node].end;
+        &nodes[nodes.partition_point(|&other| other <= node)..nodes.partition_point(|&other| other < end)]
+    }
+}
+
+/// Returns the length in bytes of the YAML front matter.
+fn front_matter_len(text: &str) -> usize {
+    let Some(rest) = text.strip_prefix("---\n") else { return 0 };
+    let has_key = rest.lines().next().is_some_and(|line| line.starts_with(char::is_alphabetic) && line.contains(':'));
+    rest.find("\n---").filter(|_| has_key).map_or(0, |end| "---\n".len() + end + "\n---".len())
+}
+
+/// Returns the kind, the checkbox mark and the text of the node that a line starts.
+fn classify(content: &str, kind: LineKind, indent: usize) -> Option<(NodeKind, &str, &str)> {
+    let item = without_bullet(content);
+    if let Some((mark, text)) = item.and_then(checkbox) {
+        return Some((NodeKind::Checkbox, mark, text));
+    }
+    let (kind, text) = match (kind, item) {
+        (LineKind::Heading(level), _) => {
+            let text = content.trim_matches(['#', ' ']);
+            if let Some((mark, text)) = checkbox(without_bullet(text).unwrap_or(text)) {
+                return Some((NodeKind::Checkbox, mark, text));
+            }
+            (NodeKind::Heading(level), text)
+        }
+        (LineKind::Row(table), _) => (NodeKind::Row(table), content.trim_start_matches('|').split('|').next()?.trim()),
+        (_, Some(text)) if content.ends_with(text) && content[..content.len() - text.len()].ends_with([' ', '\t']) => {
+            (if content.starts_with(['-', '*', '+']) { NodeKind::Bullet } else { NodeKind::Numbered }, text)
+        }
+        _ if indent > 0 => return None,
+        _ if content.starts_with("**") && label::parse(content).is_some_and(|label| label.is_separated) => {
+            (NodeKind::Heading(BOLD_LEVEL), content)
+        }
+        _ if content.len() < 80 && content.ends_with([':', '：', '*']) => (NodeKind::LeadIn, content),
+        _ if content.len() < 24 && words::is_work(content) => (NodeKind::LeadIn, content),
+        _ => return None,
+    };
+    Some((kind, "", text))
+}
+
+fn without_bullet(line: &str) -> Option<&str> {
+    let unnumbered = line.trim_start_matches(|c: char| c.is_ascii_digit());
+    let bullets: &[char] = if unnumbered.len() < line.len() { &['.', ')'] } else { &['-', '*', '+'] };
+    unnumbered.strip_prefix(bullets).map(str::trim_start)
+}
+
+/// Splits `[x] text` into its mark and its text. `[P]`, the footnote `[1]` and the link `[x](..)` are not checkboxes.
+fn checkbox(text: &str) -> Option<(&str, &str)> {
+    let (mark, rest) =
+        text.strip_prefix('[')?.split_once(']').filter(|(_, rest)| !rest.starts_with(['(', '[', ':']))?;
+    let mark = mark.trim().trim_end_matches('\u{fe0f}');
+    let is_word =
+        ["done", "wip", "todo", "blocked", "skip", "skipped"].iter().any(|word| mark.eq_ignore_ascii_case(word));
+    let is_mark =
+        is_word || mark.chars().nth(1).is_none() && mark != "P" && !mark.starts_with(|c: char| c.is_ascii_digit());
+    // Kiro marks optional tasks with a star.
+    is_mark.then(|| (mark, rest.strip_prefix("* ").or(rest.strip_prefix("\\* ")).unwrap_or(rest).trim()))
+}

@@ -1,0 +1,358 @@
+//! Finds the tasks and phases that a phrase such as "Task 2, Phases 3-4 and `schema`" refers to.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::plan::markdown::{NodeKind, Outline, label, words};
+use crate::plan::size_notes;
+
+const NOTHING: &str = "none|no|nothing|n|na|nil|null|keine|ninguna|ninguno|nenhuma|aucune|нет|无|無|なし|없음";
+const EVERYTHING: &str = "all|everything|alle|todas|todos|toutes|все|所有|全部|すべて|모든";
+const PREVIOUS: &str = "previous|prior|preceding|above";
+const RANGE: &str = "to|through|thru|bis";
+const CONJUNCTIONS: &str = "and|or|und|y|e|et|и|和|与|及|と|및";
+/// Words after which a phrase no longer lists dependencies.
+const ENDS_LIST: &str = "parallel|but|not|can|may|should|except|independent|independently";
+
+/// What a task waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Referent {
+    /// The tasks from the first node to the last, with their descendants.
+    Span(usize, usize),
+    AllEarlier,
+    Previous,
+}
+
+#[derive(Default)]
+pub(super) struct Mentions<'t> {
+    pub(super) found: Vec<Referent>,
+    /// Values that look like a reference but name nothing.
+    pub(super) unknown: Vec<&'t str>,
+    /// Other values that name nothing.
+    pub(super) prose: Vec<&'t str>,
+    /// True for "none".
+    pub(super) is_nothing: bool,
+}
+
+/// The tasks and the headings above them, by the ways in which people refer to them.
+#[derive(Default)]
+pub(in crate::plan) struct NodeNames {
+    /// By noun and number: `("phase", "2")`. A task also has the empty noun.
+    numbered: BTreeMap<(String, String), Vec<usize>>,
+    nouns: BTreeSet<String>,
+    /// By name or title.
+    named: BTreeMap<String, Vec<usize>>,
+    /// Phases by the first word of their title.
+    nicknames: BTreeMap<String, Vec<usize>>,
+    /// The tasks that have a name, as in `api: Add routes`.
+    pub(super) with_name: BTreeSet<usize>,
+    /// The tasks and the headings above them.
+    pub(super) members: BTreeMap<usize, NodeKind>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Lexeme<'t> {
+    Word(&'t str),
+    Number(&'t str),
+    Dash,
+}
+
+impl NodeNames {
+    /// `ids` has the id of each of the `tasks`.
+    pub(in crate::plan) fn new(outline: &Outline<'_>, tasks: &[usize], ids: &[String]) -> NodeNames {
+        let above = tasks.iter().flat_map(|&task| outline.ancestors(task));
+        let groups = above.filter(|&node| node != outline.title && outline.nodes[node].is_heading());
+        let members = groups.chain(tasks.iter().copied()).map(|node| (node, outline.nodes[node].kind)).collect();
+        let mut names = NodeNames { members, ..NodeNames::default() };
+        for index in names.members.clone().into_keys() {
+            let node = &outline.nodes[index];
+            let id = tasks.binary_search(&index).ok().map(|task| ids[task].as_str());
+            if let Some(label) = node.label {
+                let noun = words::noun(label.prefix);
+                if noun.is_empty() {
+                    let generic = if id.is_some() { ["task", "step"] } else { ["phase", "section"] };
+                    generic.into_iter().for_each(|noun| names.add(noun, label.number, index));
+                } else {
+                    names.add(&noun, label.number, index);
+                }
+                if id.is_some() || noun.is_empty() {
+                    names.add("", label.number, index);
+                }
+            }
+            let title = node.title();
+            if let Some(id) = id.filter(|id| id.starts_with(char::is_alphabetic)) {
+                names.named.entry(words::normalized(id)).or_default().push(index);
+                if node.text.contains(id) && node.label.is_none_or(|label| label.id != id) {
+                    names.with_name.insert(index);
+                }
+            }
+            names.named.entry(words::normalized(without_remark(title))).or_default().push(index);
+            if id.is_none() {
+                names.add_aliases(title, index);
+            }
+        }
+        names.named.remove("");
+        names
+    }
+
+    fn add(&mut self, noun: &str, number: &str, node: usize) {
+        let noun = synonym(noun);
+        self.numbered.entry((noun.to_owned(), canonical(number))).or_default().push(node);
+        if !self.nouns.contains(noun) {
+            self.nouns.insert(noun.to_owned());
+        }
+    }
+
+    /// `Phase 3: User Story 1` is also `US1`, and `Phase 1: Setup` is also `Setup`.
+    fn add_aliases(&mut self, title: &str, node: usize) {
+        if let Some(word) = words::split(title).next() {
+            self.nicknames.entry(word).or_default().push(node);
+        }
+        for pair in lex(title).windows(2) {
+            if let [Lexeme::Word(word), Lexeme::Number(number)] = *pair
+                && synonym(&word.to_lowercase()) == "story"
+                && !self.numbered.contains_key(&("story".to_owned(), canonical(number)))
+            {
+                self.add("story", number, node);
+            }
+        }
+    }
+
+    /// Returns the task or phase that has the same label as `text`.
+    pub(super) fn with_label(&self, text: &str) -> Option<usize> {
+        let label = label::parse(text).filter(|label| !label.prefix.is_empty())?;
+        self.by_number(&self.known_noun(&words::noun(label.prefix))?, label.number, 0)
+    }
+
+    fn by_number(&self, noun: &str, number: &str, from: usize) -> Option<usize> {
+        self.numbered.get(&(noun.to_owned(), canonical(number))).map(|nodes| nearest(nodes, from))
+    }
+
+    /// Returns the noun of the plan that a word means, in the singular. A script without spaces may precede it.
+    fn known_noun(&self, word: &str) -> Option<String> {
+        let word = word.to_lowercase();
+        let endings = word.char_indices().rev().take(4).map(|(at, _)| &word[at..]).filter(|_| !word.is_ascii());
+        let forms = [Some(word.as_str()), word.strip_suffix(['s', 'n', 'e'])].into_iter().flatten().chain(endings);
+        forms.map(synonym).find(|noun| !noun.is_empty() && self.nouns.contains(*noun)).map(str::to_owned)
+    }
+
+    /// Resolves a list of references in the text of the node `from`. Unless `is_list`, the text may be prose, in which only
+    /// an initial "Task 3" or "T3" counts.
+    pub(super) fn mentions<'t>(&self, text: &'t str, from: usize, is_list: bool) -> Mentions<'t> {
+        let mut mentions = Mentions::default();
+        let (outside, inside) = split_remarks(text);
+        let first = outside.iter().flat_map(|part| words::split(part)).next();
+        mentions.is_nothing = first.map_or(inside.is_empty(), |word| words::is_listed(NOTHING, &word));
+        if mentions.is_nothing {
+            return mentions;
+        }
+        let mut noun = is_list.then(String::new);
+        for value in outside.into_iter().flat_map(|part| part.split([',', ';', '&', '+', '，', '、'])) {
+            if !self.read_value(value, from, &mut noun, is_list, &mut mentions) {
+                break;
+            }
+        }
+        if is_list && mentions.found.is_empty() {
+            for remark in inside {
+                self.scan(remark, from, &mut None, true, &mut mentions.found);
+            }
+        }
+        mentions
+    }
+
+    /// Returns false if the list ends with this value.
+    fn read_value<'t>(
+        &self,
+        value: &'t str,
+        from: usize,
+        noun: &mut Option<String>,
+        is_list: bool,
+        mentions: &mut Mentions<'t>,
+    ) -> bool {
+        let value = value.trim_matches(|c: char| !c.is_alphanumeric());
+        let named = |name: &str| {
+            let nodes =
+                self.named.get(&words::normalized(name)).filter(|_| is_list && name.contains(char::is_alphabetic))?;
+            Some(nearest(nodes, from)).map(|node| Referent::Span(node, node))
+        };
+        if let Some(referent) = named(value) {
+            mentions.found.push(referent);
+            return true;
+        }
+        let known = mentions.found.len();
+        let is_size = value.starts_with(|c: char| c.is_ascii_digit()) && self.by_number("", value, from).is_none();
+        if value.is_empty() || is_size && size_notes::parse(value).is_some() {
+            return true;
+        }
+        let is_unknown = self.scan(value, from, noun, is_list, &mut mentions.found);
+        let goes_on = !words::mentions(ENDS_LIST, value);
+        if is_unknown {
+            mentions.unknown.push(value);
+        } else if mentions.found.len() == known && is_list {
+            let has_name = |found: &Referent| matches!(found, Referent::Span(node, _) if self.with_name.contains(node));
+            let listed = value.split(' ').filter(|word| !words::is_listed(CONJUNCTIONS, word));
+            mentions.found.extend(listed.map_while(|word| named(word).filter(has_name)));
+            if mentions.found.len() == known {
+                match self.in_words(value) {
+                    Some(referent) => mentions.found.push(referent),
+                    None if value.contains(' ') || self.with_name.is_empty() => mentions.prose.push(value),
+                    None => mentions.unknown.push(value),
+                }
+            }
+        }
+        goes_on && (is_list || mentions.found.len() > known)
+    }
+
+    /// Resolves "all previous tasks", "the previous one" and "Setup completion".
+    fn in_words(&self, value: &str) -> Option<Referent> {
+        let first = words::split(value).find(|word| word != "the" && word != "completion" && word != "of")?;
+        if words::mentions(EVERYTHING, &first) {
+            return Some(Referent::AllEarlier);
+        }
+        if words::is_listed(PREVIOUS, &first) {
+            return Some(if value.ends_with('s') { Referent::AllEarlier } else { Referent::Previous });
+        }
+        match self.nicknames.get(&first)?[..] {
+            [node] => Some(Referent::Span(node, node)),
+            _ => None,
+        }
+    }
+
+    /// Collects numbered references. `noun` is the noun that a bare number has here, if it is a reference at all. Returns
+    /// true if a reference names nothing.
+    fn scan(
+        &self,
+        text: &str,
+        from: usize,
+        noun: &mut Option<String>,
+        is_list: bool,
+        found: &mut Vec<Referent>,
+    ) -> bool {
+        let lexemes = lex(text);
+        let (mut is_unknown, mut is_range, mut last) = (false, false, None::<&str>);
+        for (at, &lexeme) in lexemes.iter().enumerate() {
+            let lettered = |word: &str| noun.as_ref().is_some_and(|noun| self.by_number(noun, word, from).is_some());
+            let number = match lexeme {
+                Lexeme::Number(number) => number,
+                Lexeme::Word(word) if word.chars().all(|c| c.is_ascii_uppercase()) && lettered(word) => word,
+                Lexeme::Dash => {
+                    is_range = last.is_some();
+                    continue;
+                }
+                Lexeme::Word(word) => {
+                    let lower = word.to_lowercase();
+                    if words::is_listed(RANGE, &lower) {
+                        is_range = last.is_some();
+                    } else if let Some(known) = self.known_noun(word) {
+                        *noun = Some(known);
+                    } else if words::is_listed(ENDS_LIST, &lower) || !is_list && !words::is_listed(CONJUNCTIONS, &lower)
+                    {
+                        break;
+                    } else if !words::is_listed(CONJUNCTIONS, &lower) {
+                        (*noun, is_range, last) = (None, false, None);
+                    }
+                    continue;
+                }
+            };
+            let Some(noun) = noun.as_deref() else { continue };
+            // "3 retries" is a quantity.
+            let is_link = |word: &str| words::is_listed(CONJUNCTIONS, word) || words::is_listed(RANGE, word);
+            let is_unit = |word: &str| word.starts_with(char::is_lowercase) && !is_link(word);
+            let has_unit = matches!(lexemes.get(at + 1), Some(Lexeme::Word(word)) if is_unit(word));
+            let is_quantity = noun.is_empty() && !number.contains('.') && has_unit;
+            let joined =
+                last.filter(|_| is_range).and_then(|last| self.by_number(noun, &format!("{last}-{number}"), from));
+            let is_half = lexemes.get(at + 1) == Some(&Lexeme::Dash);
+            match (joined.or_else(|| self.by_number(noun, number, from)), found.last_mut()) {
+                _ if is_quantity => {}
+                (Some(node), Some(Referent::Span(first, end))) if is_range && joined.is_none() && *first < node => {
+                    *end = node
+                }
+                (Some(node), _) => found.push(Referent::Span(node, node)),
+                (None, _) => is_unknown |= !is_half,
+            }
+            (is_range, last) = (false, Some(number));
+        }
+        is_unknown
+    }
+}
+
+/// Of nodes with the same name, a reference means the last one before it.
+fn nearest(nodes: &[usize], from: usize) -> usize {
+    nodes[nodes.partition_point(|&node| node < from).saturating_sub(1)]
+}
+
+fn synonym(noun: &str) -> &str {
+    match noun {
+        "t" => "task",
+        "us" | "stories" => "story",
+        "u" => "unit",
+        "m" => "milestone",
+        _ => noun,
+    }
+}
+
+fn canonical(number: &str) -> String {
+    number.trim_start_matches('0').to_lowercase()
+}
+
+fn without_remark(title: &str) -> &str {
+    title.split(['(', '（']).next().unwrap_or(title)
+}
+
+/// Splits a phrase into the parts outside and inside round brackets. It ends with its sentence or its own bracket.
+fn split_remarks(text: &str) -> (Vec<&str>, Vec<&str>) {
+    let (mut outside, mut inside) = (Vec::new(), Vec::new());
+    let (mut start, mut depth, mut squares) = (0, 0, 0);
+    for (at, c) in text.char_indices() {
+        let next = at + c.len_utf8();
+        match c {
+            '(' | '（' => {
+                if depth == 0 {
+                    outside.push(&text[start..at]);
+                    start = next;
+                }
+                depth += 1;
+            }
+            ')' | '）' if depth > 0 => {
+                depth -= 1;
+                if depth == 0 {
+                    inside.push(&text[start..at]);
+                    start = next;
+                }
+            }
+            '[' => squares += 1,
+            ']' if squares > 0 => squares -= 1,
+            ')' | '）' | ']' | '|' | '。' | '.' if depth == 0 && (c != '.' || text[next..].starts_with(' ')) => {
+                outside.push(&text[start..at]);
+                return (outside, inside);
+            }
+            _ => {}
+        }
+    }
+    if depth == 0 { &mut outside } else { &mut inside }.push(&text[start..]);
+    (outside, inside)
+}
+
+fn lex(text: &str) -> Vec<Lexeme<'_>> {
+    let (mut lexemes, mut rest) = (Vec::new(), text);
+    while let Some(c) = rest.chars().next() {
+        let mut end = c.len_utf8();
+        if c.is_ascii_digit() {
+            let is = |at: usize, test: fn(&u8) -> bool| rest.as_bytes().get(at).is_some_and(test);
+            while is(end, u8::is_ascii_digit) || is(end, |&byte| byte == b'.') && is(end + 1, u8::is_ascii_digit) {
+                end += 1;
+            }
+            end += usize::from(is(end, u8::is_ascii_alphabetic) && !is(end + 1, u8::is_ascii_alphanumeric));
+            lexemes.push(Lexeme::Number(&rest[..end]));
+        } else if c.is_alphabetic() {
+            end = rest.find(|c: char| !c.is_alphabetic()).unwrap_or(rest.len());
+            lexemes.push(Lexeme::Word(&rest[..end]));
+        } else if ("-–~".contains(c) || rest.starts_with(".."))
+            && !matches!(lexemes.last(), Some(Lexeme::Word(word)) if word.len() > 1)
+        {
+            lexemes.push(Lexeme::Dash);
+        }
+        rest = &rest[end..];
+    }
+    lexemes
+}

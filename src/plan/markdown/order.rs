@@ -1,0 +1,306 @@
+//! Orders the tasks of a Markdown plan: by its statements where they are complete, and otherwise as in the file.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::plan::draft::{Draft, Link, MAX_DEPENDENCIES};
+use crate::plan::format::{PlanFormat, Reading};
+use crate::plan::limits;
+use crate::plan::markdown::names::{NodeNames, Referent};
+use crate::plan::markdown::stated::{OrderStatement, StatedOrder};
+use crate::plan::markdown::{NodeKind, Outline, entries, words};
+use crate::plan::tree::{self, Tree};
+
+/// The most pairs of tasks that are looked at. A dependency may be stated several times.
+const MAX_STEPS: usize = 5 * MAX_DEPENDENCIES;
+
+struct Sequencer<'o, 'a> {
+    outline: &'o Outline<'a>,
+    /// The node of each entry.
+    tasks: &'o [usize],
+    /// The entries that contain no others.
+    leaves: Vec<usize>,
+    stated: &'o StatedOrder,
+    steps: usize,
+}
+
+/// Adds the stated dependencies to the entries, and the assumed ones to the draft.
+pub(in crate::plan) fn add(
+    draft: &mut Draft,
+    file: &str,
+    outline: &Outline<'_>,
+    tasks: &[usize],
+    names: &NodeNames,
+    stated: &StatedOrder,
+) {
+    let leaves = entries::leaves(draft);
+    let mut sequencer = Sequencer { outline, tasks, leaves, stated, steps: stated.list.len() };
+    sequencer.report_unread(draft, file);
+    let reading = draft.options.reading;
+    let waves = if reading == Reading::Sections { None } else { waves(draft, file, outline, &sequencer.leaves) };
+    let has_names = 2 * names.with_name.len() > sequencer.leaves.len();
+    let is_graph = waves.is_none() && reading != Reading::Sections && sequencer.is_graph(draft, has_names);
+    sequencer.link(draft, is_graph || waves.is_some() || reading == Reading::Independent);
+    if let Some(waves) = waves {
+        draft.chain(Vec::new(), waves);
+        draft.rule = Some("waves run in order, and a task outside them is a barrier");
+    } else if is_graph {
+        sequencer.place_silent_tasks(draft, has_names);
+    } else {
+        sequencer.chain_phases(draft);
+    }
+    if sequencer.steps > MAX_STEPS || stated.list.len() > MAX_DEPENDENCIES {
+        draft.errors.append(limits::too_large(file, &format!("{MAX_DEPENDENCIES} dependencies")));
+    }
+}
+
+impl Sequencer<'_, '_> {
+    fn entry_of(&self, node: usize) -> Option<usize> {
+        self.tasks.binary_search(&node).ok()
+    }
+
+    /// Returns the positions in `leaves` of the tasks from the node `first` to the end of the node `last`.
+    fn span(&self, first: usize, last: usize) -> std::ops::Range<usize> {
+        let position = |node: usize| self.leaves.partition_point(|&leaf| self.tasks[leaf] < node);
+        position(first)..position(self.outline.nodes[last].end)
+    }
+
+    fn report_unread(&self, draft: &mut Draft, file: &str) {
+        for (node, line, text) in &self.stated.unknown {
+            let name = match self.entry_of(*node).map(|entry| &draft.entries[entry]) {
+                Some(entry) if !draft.counts(entry) => continue,
+                Some(entry) => entry.id.clone(),
+                // Spec Kit runs its phases in order, whatever they state.
+                None if draft.format == PlanFormat::SpecKit && draft.options.reading == Reading::Default => continue,
+                None => self.outline.nodes[*node].text.to_owned(),
+            };
+            draft.warn(file, *line, format!("unknown dependency \"{text}\" of \"{name}\" is ignored"));
+        }
+        if let Some(&line) = self.stated.unread.first().filter(|_| draft.format != PlanFormat::SpecKit) {
+            let message = "these dependencies could not be read; write \"Depends on: ..\" at each task or phase";
+            draft.warn(file, line, message.to_owned());
+        }
+    }
+
+    fn declared_leaves(&self) -> usize {
+        self.leaves.iter().filter(|&&leaf| self.stated.declared.contains(&self.tasks[leaf])).count()
+    }
+
+    /// Returns true if the tasks themselves say what they wait for. A few remarks do not replace the order of the file.
+    fn is_graph(&self, draft: &Draft, has_names: bool) -> bool {
+        let states_any = self.stated.list.iter().any(|stated| self.entry_of(stated.later).is_some());
+        let declared = self.declared_leaves();
+        let section = |leaf: Option<&usize>| leaf.map(|&leaf| self.outline.nodes[self.tasks[leaf]].section);
+        match draft.format {
+            PlanFormat::SpecKit | PlanFormat::Kiro | PlanFormat::OpenSpec => false,
+            PlanFormat::Table if draft.states_dependencies() => true,
+            PlanFormat::Table if has_names && section(self.leaves.first()) == section(self.leaves.last()) => true,
+            _ => has_names && states_any || declared > 0 && 2 * declared + 1 >= self.leaves.len(),
+        }
+    }
+
+    /// Turns the statements of tasks into links. Those of phases follow if `with_phases`, or if they point forward.
+    fn link(&mut self, draft: &mut Draft, with_phases: bool) {
+        let mut statements = self.stated.list.clone();
+        statements.sort_by_key(|stated| stated.later);
+        // The latest task that waits for all earlier ones stands for them.
+        let mut barrier = 0;
+        for OrderStatement { later, earlier, line } in statements {
+            let own = self.span(later, later);
+            let entries = match self.entry_of(later) {
+                Some(entry) => vec![entry],
+                None if with_phases || draft.format != PlanFormat::SpecKit && points_forward(later, earlier) => {
+                    self.leaves[own.clone()].to_vec()
+                }
+                None => continue,
+            };
+            let others = match earlier {
+                Referent::Span(first, last) if first == last && self.entry_of(first).is_some() => {
+                    self.entry_of(first).into_iter().collect()
+                }
+                Referent::Span(first, last) => {
+                    self.span(first, last).filter(|at| !own.contains(at)).map(|at| self.leaves[at]).collect()
+                }
+                Referent::Previous if self.entry_of(later).is_some() => {
+                    self.leaves[own.start.saturating_sub(1)..own.start].to_vec()
+                }
+                Referent::Previous | Referent::AllEarlier => {
+                    let others = self.leaves[barrier.min(own.start)..own.start].to_vec();
+                    if self.leaves[own.clone()].iter().any(|&leaf| draft.counts(&draft.entries[leaf])) {
+                        barrier = own.start;
+                    }
+                    others
+                }
+            };
+            self.steps += entries.len() * others.len();
+            if self.steps > MAX_STEPS {
+                return;
+            }
+            let links: Vec<Link> =
+                others.iter().map(|&other| Link { id: draft.entries[other].id.clone(), line }).collect();
+            for entry in entries {
+                draft.entries[entry].depends_on.extend(links.iter().cloned());
+            }
+        }
+    }
+
+    /// Orders the tasks that state nothing although most do. One that others build on can start at once if it is in the
+    /// first section. Any other follows the tasks before it, as a final check does. In a list of named tasks, silence means
+    /// no dependency.
+    fn place_silent_tasks(&self, draft: &mut Draft, has_names: bool) {
+        if has_names || draft.format == PlanFormat::Table {
+            let is_sparse = draft.states_dependencies() && 3 * self.declared_leaves() < self.leaves.len();
+            draft.alternative = is_sparse.then_some(Reading::Sequential);
+            return;
+        }
+        let awaited: BTreeSet<Referent> = self.stated.list.iter().map(|stated| stated.earlier).collect();
+        let phase = |leaf: usize| self.outline.nodes[self.tasks[leaf]].section;
+        let mut earlier = Vec::new();
+        for &leaf in &self.leaves {
+            let node = self.tasks[leaf];
+            let is_declared = std::iter::once(node)
+                .chain(self.outline.ancestors(node))
+                .any(|node| self.stated.declared.contains(&node));
+            let is_root = awaited.contains(&Referent::Span(node, node)) && phase(leaf) == phase(self.leaves[0]);
+            if !draft.counts(&draft.entries[leaf]) {
+                continue;
+            }
+            if is_declared || is_root {
+                earlier.push(leaf);
+            } else {
+                earlier = draft.chain(earlier, vec![vec![leaf]]);
+            }
+        }
+        if !draft.assumed.is_empty() {
+            draft.rule = Some("dependencies as stated, and file order for tasks that state none");
+            draft.alternative = Some(Reading::Independent);
+        }
+    }
+
+    /// Runs the tasks of each phase in file order. A phase follows the phases that it names, or else all earlier ones.
+    fn chain_phases(&mut self, draft: &mut Draft) {
+        let (outline, reading) = (self.outline, draft.options.reading);
+        let follows_statements = draft.format != PlanFormat::SpecKit;
+        let mut waits: BTreeMap<usize, Vec<Referent>> = BTreeMap::new();
+        for stated in &self.stated.list {
+            waits.entry(stated.later).or_default().push(stated.earlier);
+        }
+        let is_story = |node: usize| outline.nodes[node].is_heading() && is_story_title(outline.nodes[node].text);
+        let is_declared = |node: usize| follows_statements && self.stated.declared.contains(&node);
+        let phase_of = |leaf: usize| {
+            let above = || outline.ancestors(self.tasks[leaf]).filter(|&node| node != outline.title);
+            let story = above().filter(|&node| reading == Reading::Stories && is_story(node)).last();
+            story.or_else(|| above().find(|&node| is_declared(node))).unwrap_or(outline.nodes[self.tasks[leaf]].section)
+        };
+        // The last tasks of each phase so far, by the position of its first task in `leaves`.
+        let mut exits: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let (mut ends, mut foundation) = (BTreeSet::new(), BTreeSet::new());
+        let (mut position, mut steps, mut is_stated) = (0, 0, false);
+        let mut last_phase = None;
+        for leaves in self.leaves.chunk_by(|&a, &b| phase_of(a) == phase_of(b)) {
+            let phase = phase_of(leaves[0]);
+            let overlaps = reading == Reading::Stories && is_story(phase);
+            let awaited = waits.get(&phase).map_or(&[][..], Vec::as_slice);
+            let is_free = overlaps || is_declared(phase) && last_phase.is_none_or(|last| last < phase);
+            let mut previous = if overlaps { foundation.clone() } else { BTreeSet::new() };
+            if !is_free || awaited.iter().any(|earlier| !matches!(earlier, Referent::Span(..))) {
+                previous.extend(&ends);
+            }
+            for &earlier in awaited.iter().filter(|_| is_free) {
+                let Referent::Span(first, last) = earlier else { continue };
+                let span = self.span(first, last);
+                let start = exits.range(..=span.start).next_back().map_or(0, |(&start, _)| start);
+                for (_, exit) in exits.range(start..span.end.max(start)).filter(|_| span.start < position) {
+                    steps += exit.len() + 1;
+                    previous.extend(exit);
+                }
+            }
+            steps += previous.len();
+            if steps > MAX_STEPS {
+                break;
+            }
+            is_stated |= is_free && !overlaps && previous != ends;
+            previous.iter().for_each(|task| _ = ends.remove(task));
+            let stages = leaves.chunk_by(|&a, &b| self.may_overlap(draft, a, b)).map(<[usize]>::to_vec).collect();
+            let exit = draft.chain(previous.into_iter().collect(), stages);
+            ends.extend(&exit);
+            exits.insert(position, exit);
+            position += leaves.len();
+            last_phase = Some(phase);
+            if !overlaps && reading == Reading::Stories {
+                foundation.clone_from(&ends);
+            }
+        }
+        let has_marks = self.leaves.iter().any(|&leaf| self.is_marked(leaf));
+        draft.rule = Some(match (is_stated, has_marks) {
+            (true, _) => "phases depend on each other as stated, and their tasks run in file order",
+            (false, true) => "file order, but tasks marked P may overlap",
+            (false, false) => "tasks run in file order",
+        });
+        let has_stories = self.leaves.iter().any(|&leaf| outline.ancestors(self.tasks[leaf]).any(is_story));
+        let has_stories = draft.format == PlanFormat::SpecKit && has_stories;
+        draft.alternative = Some(if has_stories { Reading::Stories } else { Reading::Sections });
+        self.steps += steps;
+    }
+
+    /// Returns true for `[P]`, and for a task in a section such as "Wave 2 (parallel)".
+    fn is_marked(&self, entry: usize) -> bool {
+        let node = &self.outline.nodes[self.tasks[entry]];
+        ["[P]", "(P)", "(parallel)", "parallel: true"].iter().any(|mark| node.text.contains(mark))
+            || ["(parallel)", "(Parallel)", "(in parallel)"]
+                .iter()
+                .any(|mark| self.outline.nodes[node.section].text.ends_with(mark))
+    }
+
+    fn may_overlap(&self, draft: &Draft, a: usize, b: usize) -> bool {
+        let (first, second) = (&self.outline.nodes[self.tasks[a]], &self.outline.nodes[self.tasks[b]]);
+        let parent = &draft.entries[a].parent;
+        // A top-level Kiro task is a section of its own.
+        let are_siblings = *parent == draft.entries[b].parent && (draft.format != PlanFormat::Kiro || parent.is_some());
+        let are_alike = (first.kind == NodeKind::Checkbox) == (second.kind == NodeKind::Checkbox);
+        let are_marked = self.is_marked(a) && self.is_marked(b);
+        first.section == second.section
+            && are_siblings
+            && are_alike
+            && (are_marked || draft.options.reading == Reading::Sections)
+    }
+}
+
+fn points_forward(later: usize, earlier: Referent) -> bool {
+    matches!(earlier, Referent::Span(first, _) if first > later)
+}
+
+/// Recognises `Phase 3: User Story 1` and `Phase 3: US1 - Login`.
+fn is_story_title(heading: &str) -> bool {
+    words::mentions("user story", heading)
+        || heading.split_once(": US").is_some_and(|(_, rest)| rest.starts_with(|c: char| c.is_ascii_digit()))
+}
+
+/// Returns the stages of Kiro's `waves` block. A task in no wave, usually a checkpoint, is a stage of its own after the
+/// last wave that holds a task listed above it.
+fn waves(draft: &mut Draft, file: &str, outline: &Outline<'_>, leaves: &[usize]) -> Option<Vec<Vec<usize>>> {
+    let (line, code) = outline.code.iter().find(|(_, code)| code.contains("\"waves\""))?;
+    let block = tree::json(code).unwrap_or_default();
+    let mut wave_of: BTreeMap<&str, usize> = BTreeMap::new();
+    for (number, wave) in block.iter().flat_map(|block| block.list_of("waves")).enumerate() {
+        wave_of.extend(wave.get("tasks").unwrap_or(wave).items().iter().map(|id| (Tree::text(id), number + 1)));
+    }
+    if wave_of.is_empty() {
+        draft.warn(file, *line, "the waves block is not valid and is not used".to_owned());
+        return None;
+    }
+    let ids: BTreeSet<String> = draft.entries.iter().map(|entry| entry.id.clone()).collect();
+    for id in wave_of.keys() {
+        if !ids.contains(*id) {
+            draft.warn(file, *line, format!("a wave lists unknown task \"{id}\""));
+        }
+    }
+    let mut stages: BTreeMap<(usize, Option<usize>), Vec<usize>> = BTreeMap::new();
+    let mut latest = 0;
+    for &index in leaves {
+        let entry = &draft.entries[index];
+        let wave = wave_of.get(entry.id.as_str()).or_else(|| wave_of.get(entry.parent.as_deref()?)).copied();
+        latest = latest.max(wave.unwrap_or(0));
+        stages.entry(wave.map_or((latest, Some(index)), |wave| (wave, None))).or_default().push(index);
+    }
+    Some(stages.into_values().collect())
+}

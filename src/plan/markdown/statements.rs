@@ -1,0 +1,198 @@
+//! Reads the dependencies that a plan states: at a task, at a phase, or in a section of their own.
+
+use std::collections::BTreeSet;
+
+use crate::plan::markdown::markers::{MarkedClause, clauses, column_direction};
+use crate::plan::markdown::names::{Mentions, NodeNames, Referent};
+use crate::plan::markdown::stated::StatedOrder;
+use crate::plan::markdown::{NodeKind, Outline, graphs, words};
+
+impl StatedOrder {
+    pub(in crate::plan) fn new(outline: &Outline<'_>, tasks: &[usize], names: &NodeNames) -> StatedOrder {
+        let mut stated = StatedOrder::default();
+        // For each node, the task or phase that it describes, and the section about order that holds it.
+        let mut scopes: Vec<(Option<usize>, Option<usize>)> = vec![(None, None); outline.nodes.len()];
+        for (index, node) in outline.nodes.iter().enumerate().skip(1) {
+            let (owner, section) = scopes[node.parent];
+            let is_title = node.is_heading() || node.kind == NodeKind::LeadIn;
+            let in_task = owner.is_some_and(|owner| tasks.binary_search(&owner).is_ok());
+            scopes[index] = if names.members.contains_key(&index) {
+                (Some(index), None)
+            } else if is_title && !in_task && index != outline.title {
+                let same = node.is_heading().then(|| names.with_label(node.text)).flatten();
+                (same.or(owner), section.or_else(|| words::is_about_order(node.text).then_some(index)))
+            } else {
+                (owner, section)
+            };
+        }
+        let mut sections = BTreeSet::new();
+        for (at, line) in outline.lines.iter().enumerate() {
+            let ((owner, section), node) = (scopes[line.node], &outline.nodes[line.node]);
+            let text = if node.line == line.number { node.text } else { line.text };
+            if matches!(node.kind, NodeKind::Row(_)) {
+                stated.read_row(outline, names, line.node);
+            } else if section.is_some() && stated.read_sentence(names, text, line.number) {
+                // The line names its own subject.
+            } else if let Some(owner) = owner {
+                stated.read_own_line(outline, names, owner, at, tasks.binary_search(&owner).is_ok());
+            }
+            let seems_to_order = |_: &usize| {
+                let names_task = |clause: &MarkedClause<'_>| !names.mentions(clause.value, 0, true).found.is_empty();
+                clauses(text).iter().any(names_task)
+            };
+            sections.extend(section.filter(seems_to_order));
+        }
+        for (line, code) in &outline.code {
+            let above = outline.lines[..outline.lines.partition_point(|text| text.number < *line)].last();
+            let is_about_order = above.is_some_and(|above| scopes[above.node].1.is_some());
+            graphs::read(&mut stated, names, code, *line, is_about_order);
+        }
+        if stated.list.is_empty() && stated.declared.is_empty() {
+            stated.unread.extend(sections.first().map(|&section| outline.nodes[section].line));
+        }
+        stated
+    }
+
+    fn record(
+        &mut self,
+        names: &NodeNames,
+        own: Referent,
+        mentions: &Mentions<'_>,
+        clause: &MarkedClause<'_>,
+        line: u32,
+    ) {
+        if clause.is_reversed {
+            mentions.found.iter().for_each(|&later| self.add(names, later, &[own], line, false));
+        } else if mentions.is_nothing || !mentions.found.is_empty() {
+            self.add(names, own, &mentions.found, line, clause.starts_clause);
+        }
+        if let Referent::Span(node, _) = own {
+            let is_lost =
+                mentions.found.is_empty() && mentions.unknown.is_empty() && clause.is_explicit && clause.starts_clause;
+            let unknown = mentions.unknown.iter().chain(mentions.prose.first().filter(|_| is_lost));
+            self.unknown.extend(unknown.map(|&value| (node, line, value.to_owned())));
+        }
+    }
+
+    /// Reads a line of a task or phase.
+    fn read_own_line(&mut self, outline: &Outline<'_>, names: &NodeNames, owner: usize, at: usize, is_task: bool) {
+        let line = &outline.lines[at];
+        let node = &outline.nodes[line.node];
+        let text = if node.line == line.number { node.text } else { line.text };
+        let own = Referent::Span(owner, owner);
+        for mut clause in clauses(text) {
+            let is_title =
+                line.node != owner && clause.starts_clause && !text[..clause.start].contains(char::is_alphanumeric);
+            let is_bare = !clause.value.contains(|c: char| c.is_alphanumeric() || "-—–".contains(c));
+            let is_heading = node.is_heading() && node.line == line.number && !clause.has_colon;
+            if is_title && (is_bare || is_heading && words::is_about_order(text)) {
+                for (number, value) in values_below(outline, at) {
+                    self.record(names, own, &names.mentions(value, owner, true), &clause, number);
+                }
+            } else if clause.is_label() || clause.starts_clause && clause.in_brackets {
+                let mut mentions = names.mentions(clause.value, owner, true);
+                if !clause.is_label() && names.with_name.is_empty() {
+                    mentions.unknown.clear();
+                }
+                mentions.is_nothing &= clause.is_label() && !clause.value.trim().is_empty();
+                self.record(names, own, &mentions, &clause, line.number);
+            } else if clause.is_negated {
+                self.declared
+                    .extend((clause.in_brackets && line.node == owner && !clause.is_reversed).then_some(owner));
+            } else if is_task && (!clause.is_reversed || clause.starts_clause && line.node == owner) {
+                let mut mentions = names.mentions(clause.value, owner, false);
+                // "Remove this after Task 9" describes a later task.
+                let is_order = |found: &Referent| {
+                    clause.is_explicit
+                        || clause.is_reversed
+                        || matches!(*found, Referent::Span(_, last) if last < owner)
+                };
+                mentions.found.retain(is_order);
+                mentions.unknown.retain(|_| clause.is_explicit);
+                (mentions.is_nothing, clause.starts_clause) = (false, false);
+                self.record(names, own, &mentions, &clause, line.number);
+            }
+        }
+    }
+
+    /// Reads "Phase 2: depends on Phase 1" or "A → B". Returns false if the line does not start with a task or phase.
+    fn read_sentence(&mut self, names: &NodeNames, text: &str, line: u32) -> bool {
+        let clauses = clauses(text);
+        let Some(first) = clauses.first() else { return graphs::read_arrows(self, names, text, line) };
+        // "Do not start Phase 3 before Phase 2" means the opposite of its marker.
+        let mut parts =
+            text[..first.start].split([':', '：']).filter(|part| !words::mentions("not|never|don|cannot", part));
+        let subjects =
+            parts.find_map(|part| Some(names.mentions(part, 0, true).found).filter(|found| !found.is_empty()));
+        let subjects = subjects.unwrap_or_default();
+        for mut clause in clauses {
+            clause.starts_clause = true;
+            for &own in &subjects {
+                let from = if let Referent::Span(node, _) = own { node } else { continue };
+                let mut mentions = names.mentions(if clause.is_negated { "none" } else { clause.value }, from, true);
+                mentions.prose.retain(|_| self.list.last().is_none_or(|last| last.line != line));
+                self.record(names, own, &mentions, &clause, line);
+            }
+        }
+        !subjects.is_empty()
+    }
+
+    /// Reads a row of a table with a column such as "Depends on".
+    fn read_row(&mut self, outline: &Outline<'_>, names: &NodeNames, row: usize) {
+        let Some((header, cells)) = outline.cells(row) else { return };
+        for (name, cell) in header.iter().zip(cells).skip(1) {
+            let Some(is_reversed) = column_direction(name) else { continue };
+            let subjects = if names.members.contains_key(&row) {
+                vec![Referent::Span(row, row)]
+            } else {
+                subjects_of_row(names, header, cells)
+            };
+            let clause = MarkedClause {
+                start: 0,
+                value: cell,
+                is_explicit: true,
+                is_reversed,
+                is_negated: false,
+                has_colon: true,
+                starts_clause: true,
+                in_brackets: false,
+            };
+            let value = if names.members.contains_key(&row) { cell.clone() } else { with_noun(&header[0], cell) };
+            for own in subjects {
+                self.record(names, own, &names.mentions(&value, row, true), &clause, outline.nodes[row].line);
+            }
+        }
+    }
+}
+
+/// Returns the tasks or phases that a row of an overview table is about.
+pub(super) fn subjects_of_row(names: &NodeNames, header: &[String], cells: &[String]) -> Vec<Referent> {
+    let subject = header.first().zip(cells.first()).map(|(column, cell)| with_noun(column, cell));
+    subject
+        .map_or_else(Vec::new, |subject| names.mentions(subject.split(':').next().unwrap_or_default(), 0, true).found)
+}
+
+/// Turns `2` in a table of phases into `Phase 2`.
+fn with_noun(column: &str, cell: &str) -> String {
+    let is_bare = cell.starts_with(|c: char| c.is_ascii_digit()) && words::is_stage_prefix(column);
+    if is_bare { format!("{column} {cell}") } else { cell.to_owned() }
+}
+
+/// Returns the values below a label that stands alone on the line `at`.
+fn values_below<'a>(outline: &Outline<'a>, at: usize) -> Vec<(u32, &'a str)> {
+    let label = &outline.lines[at];
+    let is_node = outline.nodes[label.node].line == label.number;
+    let mut values = Vec::new();
+    for line in &outline.lines[at + 1..] {
+        let node = &outline.nodes[line.node];
+        let is_bullet = node.kind == NodeKind::Bullet && node.line == line.number;
+        if is_bullet && node.parent == label.node {
+            values.push((line.number, node.text));
+        } else if is_node && line.node == label.node && values.is_empty() {
+            return vec![(line.number, line.text)];
+        } else if !is_bullet || node.parent < label.node {
+            break;
+        }
+    }
+    values
+}

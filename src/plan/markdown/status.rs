@@ -1,0 +1,139 @@
+//! Whether a task is finished.
+
+use std::collections::BTreeSet;
+
+use crate::plan::markdown::names::{NodeNames, Referent};
+use crate::plan::markdown::{NodeKind, Outline, statements, words};
+
+const TICKS: [char; 4] = ['✅', '✓', '✔', '☑'];
+const FINISHED: &str = "done|complete|completed|finished|shipped|implemented|merged|resolved|fixed|closed|cancelled|\
+    canceled|dropped|skipped|erledigt|abgeschlossen|umgesetzt|completado|concluído|terminé|готово|выполнено|завершено|\
+    完成|已完成|完了|완료";
+const UNFINISHED: &str =
+    "not|partial|partially|mostly|almost|pending|progress|remaining|when|except|nicht|未|部分|待|미완|не готов";
+const STATUS_LABEL: &str = "status|state|estado|statut|статус|状态|狀態|状態|ステータス|상태";
+const OPEN_MARKS: &str = "|~|-|/|>|!|?|wip|todo|blocked";
+
+/// Returns whether a checkbox mark means finished; none for an unknown mark.
+pub(super) fn of_mark(mark: &str) -> Option<bool> {
+    let mark = mark.to_lowercase();
+    if mark.starts_with(TICKS) || words::is_listed("x|done|skip|skipped", &mark) {
+        Some(true)
+    } else {
+        words::is_listed(OPEN_MARKS, &mark).then_some(false)
+    }
+}
+
+/// A checkbox has only its own mark. Any other node is finished if its title, its status line or all its checkboxes say
+/// so. If they say nothing, the enclosing phase or the document decides.
+pub(super) struct StatusReader<'o, 'a> {
+    outline: &'o Outline<'a>,
+    /// What each node says about its descendants, once it has been looked up.
+    inherited: Vec<Option<bool>>,
+    /// The tasks and phases that a progress table lists as finished.
+    listed: BTreeSet<usize>,
+}
+
+impl<'o, 'a> StatusReader<'o, 'a> {
+    pub(super) fn new(outline: &'o Outline<'a>) -> StatusReader<'o, 'a> {
+        StatusReader { outline, inherited: vec![None; outline.nodes.len()], listed: BTreeSet::new() }
+    }
+
+    /// Takes the status column of tables whose rows name a task or phase.
+    pub(super) fn with_tables(mut self, names: &NodeNames) -> StatusReader<'o, 'a> {
+        for ((_, header), rows) in self.outline.tables.iter().filter_map(|table| table.split_first()) {
+            let is_status = |name: &String| words::is_listed(STATUS_LABEL, &words::normalized(name));
+            let Some(column) = header.iter().position(is_status) else { continue };
+            // The numbers of any other table are its own.
+            let is_progress = words::is_stage_prefix(&header[0]) || words::is_task_prefix(&header[0]);
+            for (_, cells) in rows
+                .iter()
+                .filter(|(_, cells)| is_progress && cells.get(column).is_some_and(|cell| is_finished_value(cell)))
+            {
+                if let [Referent::Span(node, _)] = statements::subjects_of_row(names, header, cells)[..] {
+                    self.listed.insert(node);
+                }
+            }
+        }
+        self
+    }
+
+    pub(super) fn is_finished(&mut self, index: usize) -> bool {
+        let outline = self.outline;
+        let node = &outline.nodes[index];
+        if node.kind == NodeKind::Checkbox {
+            return of_mark(node.mark) == Some(true);
+        }
+        let boxes = outline.below(index, &outline.checkboxes);
+        let has_steps = boxes.iter().any(|&step| outline.nodes[step].aside.is_none());
+        let mut steps =
+            boxes.iter().map(|&step| &outline.nodes[step]).filter(|step| !has_steps || step.aside.is_none());
+        let by_steps = (!boxes.is_empty()).then(|| steps.all(|step| of_mark(step.mark) == Some(true)));
+        self.stated(index).or(by_steps).unwrap_or_else(|| self.passes_on(node.parent))
+    }
+
+    /// Returns true if a checkbox below the node is open and is work.
+    pub(super) fn has_open_step(&self, index: usize) -> bool {
+        let outline = self.outline;
+        let mut steps = outline.below(index, &outline.checkboxes).iter().map(|&step| &outline.nodes[step]);
+        steps.any(|step| step.aside.is_none() && of_mark(step.mark) != Some(true))
+    }
+
+    fn passes_on(&mut self, index: usize) -> bool {
+        if let Some(known) = self.inherited[index] {
+            return known;
+        }
+        let node = &self.outline.nodes[index];
+        // A tick in a heading such as "✅ Tasks" is decoration.
+        let stated = if node.label.is_some() {
+            self.stated(index)
+        } else {
+            self.status_line(index).or(words::is_listed(FINISHED, &words::normalized(node.text)).then_some(true))
+        };
+        let is_finished = stated.unwrap_or_else(|| index != 0 && self.passes_on(node.parent));
+        self.inherited[index] = Some(is_finished);
+        is_finished
+    }
+
+    fn stated(&self, index: usize) -> Option<bool> {
+        (self.listed.contains(&index) || is_marked(self.outline.nodes[index].text))
+            .then_some(true)
+            .or_else(|| self.status_line(index))
+    }
+
+    fn status_line(&self, index: usize) -> Option<bool> {
+        self.outline.introduction(index).iter().find_map(|line| {
+            let (label, value) = line.text.split_once([':', '：']).filter(|(label, _)| label.len() < 40)?;
+            // The label may be in two languages.
+            let is_status = words::mentions(STATUS_LABEL, label)
+                && words::split(label).all(|word| !word.is_ascii() || words::is_listed(STATUS_LABEL, &word));
+            is_status.then(|| is_finished_value(value))
+        })
+    }
+}
+
+fn is_finished_value(value: &str) -> bool {
+    let clause = value.split(['(', '—', ',', ';', '|', '.']).next().unwrap_or(value);
+    let starts_finished = words::split(clause).next().is_some_and(|word| words::mentions(FINISHED, &word));
+    let is_bare_tick = clause.contains(TICKS) && !clause.contains(char::is_alphabetic);
+    (starts_finished || is_bare_tick) && !words::mentions(UNFINISHED, clause)
+}
+
+/// Recognises `✅`, `~~title~~`, `(done)`, `- Complete` and `DONE`, but not "Complete the form".
+fn is_marked(title: &str) -> bool {
+    let is_struck =
+        title.contains("~~") && title.split("~~").nth(1).is_some_and(|struck| 2 * struck.len() > title.len());
+    let mut remarks =
+        title.split(['(', '[', '（', '【', '—', '–']).skip(1).chain(title.rsplit_once(" - ").map(|parts| parts.1));
+    let is_remark = |remark: &str| {
+        let remark = remark.split([')', ']', ',']).next().unwrap_or(remark);
+        let mut words = words::split(remark).filter(|word| word.starts_with(char::is_alphabetic));
+        words.next().is_some_and(|word| word == "x" || words::is_listed(FINISHED, &word))
+            && words.next().is_none_or(|word| words::is_listed("in|on|this|via", &word))
+    };
+    let is_shouted =
+        title.split(|c: char| !c.is_alphabetic()).any(|word| matches!(word, "DONE" | "COMPLETE" | "COMPLETED"));
+    is_struck
+        || (title.contains(TICKS) || is_shouted || remarks.any(is_remark))
+            && !words::mentions("not|partial|partially", title)
+}

@@ -1,0 +1,144 @@
+//! The vocabulary of plans. Numbering finds the candidates for tasks; these words only weigh them.
+//!
+//! A list holds phrases between `|`. An ASCII phrase matches whole words, and any other phrase matches anywhere.
+
+use crate::plan::markdown::label::Label;
+
+/// Sections that are not work, wherever the phrase stands in the title.
+const NOT_WORK: &str = "criteria|acceptance|definition of done|done when|success metrics|risk|risks|open questions|\
+    out of scope|non goals|not doing|references|appendix|table of contents|alternatives|quality gate|quality gates|\
+    readiness|self review|rollback|decision log|testing strategy|test strategy|test plan|testing plan|\
+    testing checklist|test checklist|verification checklist|validation checklist|review checklist|qa checklist|\
+    manual testing|manual verification|manual tests|manual qa|test scenarios|test cases|constitution check|rationale|\
+    akzeptanzkriterien|abnahmekriterien|risiken|anhang|criterios|critérios|critères|riesgos|risques|критерии|риски|\
+    验收|驗收|风险|風險|成功标准|附录|受け入れ|完了条件|リスク|완료 기준|위험|부록|목차";
+/// Sections that are not work if the title has nothing but these words and `FILLERS`.
+const NOT_WORK_ALONE: &str = "verification|verify|validation|review|prerequisites|preconditions|requirements|dependencies|\
+    blockers|assumptions|constraints|goals|goal|objectives|questions|decisions|notes|metrics|outcomes|examples|usage|\
+    faq|problem|problems|findings|considerations|principles|invariants|checkpoint|future|scenarios|flows|verifikation|verificación|\
+    verificação|vérification|проверка|验证|検証|검증";
+/// Sections that introduce a plan. They are not work, but sections of work may be nested in them.
+const PREAMBLE: &str = "overview|context|background|summary|introduction|motivation|architecture|scope";
+const FILLERS: &str = "and|checklist|plan|steps|manual|automated|final|key|design|technical|functional|non|expected|end|to|\
+    post|implementation|testing|status|commands|current|statement|executive|project|work|enhancements|improvements|phase|\
+    task|results|e2e|external";
+/// Words before a number that mark a section as not work.
+const NOT_WORK_PREFIX: &str =
+    "option|approach|alternative|decision|risk|scenario|test|case|example|question|tc|adr|appendix|方案";
+/// Words before a number that enumerate something other than tasks, although there may be tasks below.
+const NOT_TASK_PREFIX: &str = "q|r|d|fr|nfr|req|requirement|ac|sc|v|version|principle|pattern|property|finding|goal|flow|\
+    journey|figure|table|rule|method|problem|cause";
+const WORK: &str = "task|tasks|todo|todos|to do|steps|implementation|plan|phases|stages|milestones|changes|work|roadmap|units|\
+    stories|progress|approach|solution|actions|action items|fixes|backlog|breakdown|build order|execution order|\
+    aufgaben|schritte|umsetzung|änderungen|tareas|pasos|tarefas|etapas|implementación|implementação|tâches|étapes|\
+    план|задачи|шаги|этапы|реализац|изменения|任务|步骤|计划|实施|实现|タスク|手順|実装|計画|작업|단계|구현|계획";
+/// Titles that announce the list of tasks itself.
+const TASK_LIST: &str = "implementation steps|implementation phases|implementation order|implementation tasks|build order|\
+    task list|task breakdown|work items";
+/// Sections that tend to list the work again.
+const RECAP: &str = "next steps|roadmap|timeline|schedule|summary|tracking|quick wins|로드맵|路线图|ロードマップ";
+/// Words before a number that name one task, so that what is listed below it are its steps.
+const TASK_PREFIX: &str =
+    "task|t|story|us|unit|u|ticket|aufgabe|tarea|tarefa|tâche|задача|任务|任務|タスク|작업|태스크";
+const STAGE_PREFIX: &str = "phase|step|stage|milestone|sprint|wave|epic|group|slice|pr|commit|change|fix";
+const VERBS: &str = "add|adjust|apply|audit|build|bump|change|check|clean|commit|configure|connect|convert|create|define|\
+    delete|deploy|disable|document|drop|enable|enhance|ensure|expose|extend|extract|finish|fix|generate|handle|\
+    implement|improve|initialize|install|integrate|introduce|make|measure|merge|migrate|modify|move|port|publish|\
+    refactor|register|remove|rename|replace|rewrite|run|scaffold|set|setup|ship|simplify|split|switch|test|update|\
+    upgrade|use|verify|wire|write";
+const ORDER: &str = "dependencies|dependency|order|ordering|sequence|sequencing|parallelization|abhängigkeiten|\
+    reihenfolge|dependencias|dependências|dépendances|зависимост|порядок|依赖|依存|의존";
+
+/// Returns the words of a text in lower case.
+pub(super) fn split(text: &str) -> impl Iterator<Item = String> {
+    text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_lowercase)
+}
+
+/// Returns the words of a text in lower case with one space between them.
+pub(super) fn normalized(text: &str) -> String {
+    split(text).collect::<Vec<_>>().join(" ")
+}
+
+pub(super) fn is_listed(list: &str, word: &str) -> bool {
+    list.split('|').any(|known| known == word)
+}
+
+pub(super) fn mentions(list: &str, text: &str) -> bool {
+    let text = normalized(text);
+    let is_whole = |at: usize, phrase: &str| {
+        !text[..at].ends_with(char::is_alphanumeric) && !text[at + phrase.len()..].starts_with(char::is_alphanumeric)
+    };
+    list.split('|')
+        .filter(|phrase| text.contains(phrase))
+        .any(|phrase| !phrase.is_ascii() || text.match_indices(phrase).any(|(at, _)| is_whole(at, phrase)))
+}
+
+/// Returns true if a title consists of words of `list` and fillers. A remark in brackets does not count.
+fn consists_of(list: &str, title: &str) -> bool {
+    let words = || split(title.split(['(', '（']).next().unwrap_or(title));
+    let is_known = |word: String| is_listed(list, &word) || is_listed(FILLERS, &word) || word.parse::<u32>().is_ok();
+    words().all(is_known) && words().any(|word| is_listed(list, &word))
+}
+
+/// Returns true for the title of a section that is not work. "Task 4: Verification" and "3. Validation" are work.
+pub(super) fn is_aside_heading(text: &str, label: Option<Label<'_>>) -> bool {
+    let is_not_work =
+        |title: &str| !is_imperative(title) && mentions(NOT_WORK, title.split('(').next().unwrap_or(title));
+    match label {
+        Some(label) if label.prefix.is_empty() => is_not_work(label.rest),
+        Some(label) if is_listed(NOT_WORK_PREFIX, &noun(label.prefix)) => true,
+        Some(label) if label.is_separated => mentions(NOT_WORK, label.prefix),
+        _ => {
+            let topic = text.split([':', '：']).next().unwrap_or(text);
+            is_not_work(text) || is_background(text) || consists_of("checkpoint|verification|gate", topic)
+        }
+    }
+}
+
+/// Returns true for a title that is typical of a design document.
+pub(super) fn is_background(title: &str) -> bool {
+    consists_of(NOT_WORK_ALONE, title) || consists_of(PREAMBLE, title)
+}
+
+/// Returns true if a heading is work although it is nested in the introductory section `above`.
+pub(super) fn resumes_work(above: &str, text: &str, prefix: &str) -> bool {
+    consists_of(PREAMBLE, above) && (is_task_prefix(prefix) || is_stage_prefix(prefix) || is_work(text))
+}
+
+pub(super) fn is_work(title: &str) -> bool {
+    mentions(WORK, title)
+}
+
+pub(super) fn is_task_list(title: &str) -> bool {
+    mentions(TASK_LIST, title)
+}
+
+pub(super) fn is_recap(title: &str) -> bool {
+    mentions(RECAP, title)
+}
+
+/// Returns true for the title of a section that may state the order of the tasks.
+pub(super) fn is_about_order(title: &str) -> bool {
+    mentions(ORDER, title)
+}
+
+pub(super) fn is_imperative(title: &str) -> bool {
+    split(title).find(|word| word != "task").is_some_and(|word| is_listed(VERBS, &word))
+}
+
+pub(super) fn is_task_prefix(prefix: &str) -> bool {
+    is_listed(TASK_PREFIX, &noun(prefix))
+}
+
+pub(super) fn is_other_prefix(prefix: &str) -> bool {
+    is_listed(NOT_TASK_PREFIX, &noun(prefix)) || is_listed(NOT_WORK_PREFIX, &noun(prefix))
+}
+
+pub(super) fn is_stage_prefix(prefix: &str) -> bool {
+    is_listed(STAGE_PREFIX, &noun(prefix))
+}
+
+/// Returns the last word of a prefix: `group` for `Task Group`.
+pub(super) fn noun(prefix: &str) -> String {
+    split(prefix).last().unwrap_or_default()
+}

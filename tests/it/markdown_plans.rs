@@ -1,0 +1,180 @@
+//! Free-form Markdown plans: which items are the tasks, and what orders them.
+
+use std::fmt::Write;
+use std::process::Command;
+
+use brooks::plan::{Plan, ReadOptions, Reading};
+
+use crate::binary::brooks;
+use crate::plans::project;
+
+fn read_as(text: &str, reading: Reading) -> Plan {
+    Plan::parse("p.md", text.as_bytes(), ReadOptions::new(false, reading)).unwrap_or_else(|error| panic!("{error}"))
+}
+
+fn read(text: &str) -> Plan {
+    read_as(text, Reading::Default)
+}
+
+/// `a b<a c<a,b`: each task, and what it waits for.
+fn shape(plan: &Plan) -> String {
+    let tasks = plan.tasks().iter().map(|task| {
+        let before: Vec<&str> = task.depends_on.iter().map(|&index| plan.tasks()[index].id.as_str()).collect();
+        format!("{}<{}", task.id, before.join(",")).trim_end_matches('<').to_owned()
+    });
+    tasks.collect::<Vec<_>>().join(" ")
+}
+
+fn titles(text: &str) -> String {
+    read(text).tasks().iter().map(|task| task.title.as_str()).collect::<Vec<_>>().join(" ")
+}
+
+fn warnings(text: &str) -> String {
+    read(text).warnings().iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn numbering_marks_tasks_in_any_language() {
+    for pattern in ["## Schritt N: ", "### UN. ", "## 🔄 Vaihe N — ", "## 第N步：", "**Step N:** ", "## Task 1.N "]
+    {
+        let item = |number: &str, title: &str| format!("{}{title}\n\ntext\n\n", pattern.replace('N', number));
+        assert_eq!(titles(&format!("# Plan\n\n{}{}", item("1", "a"), item("2", "b"))), "a b", "{pattern}");
+    }
+}
+
+#[test]
+fn finds_the_level_that_holds_the_work() {
+    for text in [
+        "## Phase 1\n- [ ] a\n- [ ] b\n## Phase 2\n- [ ] c\n## Success criteria\n- [ ] fast\n",
+        "## Phase 1\n- [ ] a\n- [ ] b\n\n**Acceptance:**\n- [ ] fast\n## Phase 2: c\nNo details yet.\n",
+        "## Task 1: a\n### Step 1: x\n### Step 2: y\n## Task 2: b\n- [ ] z\n## Task 3: c\n",
+        "## Phase 1\n### 1.1 a\n### 1.2 b\n## Phase 2\n### 2.1 c\n## Verification\n- [ ] runs\n",
+        "## Steps\n1. a\n2. b\n3. c\n## Risks\n| ID | Risk |\n|-|-|\n| R1 | slow |\n",
+        "## Part 1\n| # | Task |\n|-|-|\n| 1 | a |\n| 2 | b |\n## Part 2\n| # | Task |\n|-|-|\n| 3 | c |\n",
+        "## Work\n- [ ] a\n- [ ] b\n- [ ] c\n## Progress summary\n- [ ] a\n- [ ] c\n",
+    ] {
+        assert_eq!((titles(text).as_str(), warnings(text).as_str()), ("a b c", ""), "{text}");
+    }
+}
+
+#[test]
+fn refuses_a_design_document() {
+    let text = b"# Cache\n## 1. Overview\n## 2. Data model\n## 3. Goals\n## Acceptance criteria\n- [ ] fast\n";
+    let error = Plan::parse("p.md", text, ReadOptions::default()).expect_err("no plan").to_string();
+    assert!(error.contains("no tasks found; --tasks-at 6 takes the 1 checkbox"), "{error}");
+}
+
+#[test]
+fn status_comes_from_titles_status_lines_and_steps() {
+    let text = "## Task 1: a ✅\n## Task 2: b (done)\n## Task 3: c\n**Status:** Complete\n## Task 4: d\n- [x] step\n\
+        ## Task 5: Complete the form\n## Task 6: f\nStatus: not complete\n";
+    assert_eq!(shape(&read(text)), "5 6<5");
+}
+
+#[test]
+fn no_open_checkbox_disappears() {
+    assert_eq!(titles("- [x] a\n  - [ ] b\n- [w] c `2*3` and 4*5\n"), "b c 2*3 and 4*5");
+    assert!(warnings("- [ ] a\n- [w] c\n").contains("unknown checkbox mark [w]"));
+    assert!(warnings("- [ ] a: A\n  - [x] b\n- [ ] c\n").contains("\"a\" is open but left out"));
+    assert!(warnings("## Task 1: a ✅\n- [ ] b\n## Task 2: c\n").contains("has an open checkbox"));
+}
+
+#[test]
+fn a_few_dependencies_do_not_free_the_other_tasks() {
+    let with = |notes: [&str; 4]| {
+        let tasks = notes.iter().zip(1..).map(|(note, number)| format!("### Task {number}: x\n{note}\n"));
+        shape(&read(&tasks.collect::<Vec<_>>().concat()))
+    };
+    assert_eq!(with(["", "", "- Modify: `a.md` (insert after Step 1, before Step 2)", ""]), "1 2<1 3<2 4<3");
+    assert_eq!(with(["", "", "Depends on: Task 2", ""]), "1 2<1 3<2 4<3");
+    assert_eq!(with(["", "Depends on: Task 1", "依赖：Task 1", ""]), "1 2<1 3<1 4<1,2,3");
+    assert_eq!(with(["Deps: none", "Deps: none", "Deps: 1-2", "Depends on: all previous"]), "1 2 3<1,2 4<1,2,3");
+}
+
+#[test]
+fn reads_dependencies_between_phases() {
+    let phases = |notes: [&str; 3]| {
+        let phase = |(note, n)| format!("## Phase {n}: x\n{note}\n\n- [ ] {n}.1 a\n- [ ] {n}.2 b\n");
+        notes.iter().zip(1..).map(phase).collect::<Vec<_>>().concat()
+    };
+    let forked = "1.1 1.2<1.1 2.1<1.2 2.2<2.1 3.1<1.2 3.2<3.1";
+    assert_eq!(shape(&read(&phases(["", "", "**Dependencies:** Phase 1 (not Phase 2)"]))), forked);
+    for section in [
+        "- **Phase 3**: Depends on Phase 1 - can run in parallel with Phase 2",
+        "| Phase | Depends on |\n|-|-|\n| 2 | 1 |\n| 3 | 1 |",
+        "```mermaid\ngraph LR\n  A[Phase 1: x] --> B[Phase 2] & C[\"Phase 3\"]\n```",
+        "```\nPhase 1 → Phase 2, Phase 3\n```",
+    ] {
+        let text = format!("{}## Dependencies\n\n{section}\n", phases([""; 3]));
+        assert_eq!((shape(&read(&text)).as_str(), warnings(&text).as_str()), (forked, ""), "{section}");
+    }
+    let text = phases(["", "", "Depends on: Phase 1"]);
+    assert_eq!(shape(&read_as(&text, Reading::Independent)), "1.1 1.2 2.1 2.2 3.1<1.1,1.2 3.2<1.1,1.2");
+    assert!(warnings(&phases(["", "", "Depends on: Phase 7"])).contains("unknown dependency \"Phase 7\""));
+    let drawing = format!("{}## Dependencies\n```\nPhase 1\n ├─> Phase 2\n └─> Phase 3\n```\n", phases([""; 3]));
+    assert!(warnings(&drawing).contains("could not be read"));
+}
+
+#[test]
+fn only_changed_files_are_written() {
+    let text = "### Task 1: x\n**Files:**\n- Modify: `src/a.ts:10-40`\n- Read: `docs/api.md`\n\nIt calls `src/b.ts`.\n\
+        ### Task 2: y\nEdit `src/c.ts`, see `src/d.ts`.\n";
+    let files: Vec<String> = read(text).tasks().iter().map(|task| task.files.join(" ")).collect();
+    assert_eq!(files, ["src/a.ts", "src/c.ts"]);
+}
+
+#[test]
+fn waiting_for_all_previous_tasks_adds_one_dependency_each() {
+    let mut text = String::new();
+    for number in 1..=1000 {
+        let _ = writeln!(text, "### Task {number}: part\nDepends on: all previous\n- [ ] step");
+    }
+    assert_eq!(read(&text).tasks().iter().map(|task| task.depends_on.len()).sum::<usize>(), 999);
+}
+
+#[test]
+fn the_reading_is_shown_and_can_be_corrected() {
+    let text =
+        "# P\n## Units\n### U1. Store, \"fast\" (time: 90s)\n### U2. Use `a.rs`\n## Also\n- [ ] x\n- [ ] y\n- [ ] z\n";
+    let folder = project(&[("p.md", text), ("t.csv", "id\na\n")]);
+    let run = |line: &str| brooks(line).within(&folder).run();
+    run("plan p.md").fails(0, "2 headings under \"Units\" (lines 3-4); 3 checkboxes under \"Also\" left out");
+    run("plan p.md").fails(0, "--tasks-at 6 selects");
+    assert_eq!(run("plan p.md --tasks-at 6 --format json").json()["work"]["tasks"], 3);
+    run("plan p.md --tasks-at 1").fails(2, "no task starts on this line");
+    run("plan t.csv --tasks-at 2").fails(2, "only to Markdown");
+    run("plan hello --tasks").fails(2, "only to plans");
+
+    let listed = run("plan p.md --tasks --format json").json();
+    assert_eq!((&listed["tasks"][1]["line"], &listed["tasks"][1]["depends_on"][0]), (&4.into(), &"U1".into()));
+    let csv = run("plan p.md --tasks --format csv").done();
+    let again = Plan::parse("p.csv", csv.as_bytes(), ReadOptions::default()).expect("a plan");
+    let facts = |plan: &Plan| {
+        let tasks = plan.tasks().iter().map(|task| format!("{} {:?} {:?}", task.title, task.files, task.seconds));
+        (shape(plan), plan.task_seconds().to_string(), tasks.collect::<Vec<_>>())
+    };
+    assert_eq!((facts(&again), again.warnings()), (facts(&read(text)), &[][..]));
+}
+
+#[test]
+fn a_todo_file_may_be_a_plain_list() {
+    let text = b"# Docs\n- links\n- search\n# App\n- login\n";
+    assert_eq!(Plan::parse("TODO.md", text, ReadOptions::default()).expect("a plan").tasks().len(), 3);
+    assert!(Plan::parse("notes.md", text, ReadOptions::default()).is_err());
+}
+
+#[test]
+#[ignore = "needs BROOKS_DATA"]
+fn the_corpus_score_does_not_fall() {
+    let corpus = crate::data("plan-corpus");
+    let mut score = Command::new("python3");
+    let output =
+        score.arg(corpus.join("score")).arg(env!("CARGO_BIN_EXE_brooks")).arg(&corpus).output().expect("Python");
+    let report = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let figure = |before: &str| -> u32 {
+        let (_, rest) = report.rsplit_once(before).expect("a figure");
+        rest.split(' ').next().and_then(|number| number.parse().ok()).expect("a number")
+    };
+    assert!(figure("right ") >= 97 && figure("silent ") <= 1 && figure("a warning on ") <= 7, "{report}");
+}
