@@ -23,6 +23,6 @@ sweep:
   team.profile.latency.task: [10s, 30s, 90s]
   team.profile.error_rate: [0, 0.05, 0.2]
   team.profile.conflict_probability: [0, 0.02, 0.05, 0.1]
-  agents: [1, 2, 3, 4, 5, 6, 8, 12]
-replications: 8
+  agents: [1, 2, 3, 4, 6, 12, 24]
+replications: 6
 seed: 42

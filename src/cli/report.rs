@@ -74,6 +74,7 @@ fn print(console: &Console, report: &SweepReport<'_>, focus: &Focus, output: &Pa
     let more = format!("charts, all points and assumptions: {}", output.display());
     match (console.format, answer.overview()) {
         (Format::Table, Some(_)) => {
+            let more = format!("Charts and all points: {}", output.display());
             return console.print(&(answer.screen(&more, console.color, console.width) + &footer(seed, &command())));
         }
         (Format::Markdown, Some(summary)) => {

@@ -45,7 +45,7 @@ impl Loss {
         match self {
             Loss::Dependencies => "dependencies",
             Loss::Stragglers => "stragglers",
-            Loss::Lead => "waiting for the lead",
+            Loss::Lead => "waiting for lead",
             Loss::Coordination => "coordination",
             Loss::Conflicts => "conflicts",
             Loss::Rework => "rework",

@@ -82,8 +82,10 @@ fn effects(part: &WorkSummary, is_sampled: bool) -> Option<String> {
     let average = if others.is_empty() && !is_sampled { "" } else { "on average " };
     let matters = if others.is_empty() { "matters" } else { "matters most" };
     let change = format!("{} at {} and {} at {}", show(from.1), from.0, show(to.1), to.0);
-    let lesser =
-        |effect: &ConditionEffect| format!("{} ({} to {})", effect.name, show(effect.from.1), show(effect.to.1));
+    let lesser = |effect: &ConditionEffect| match (show(effect.from.1), show(effect.to.1)) {
+        (from, to) if from == to => format!("{} (no change)", effect.name),
+        (from, to) => format!("{} ({from} to {to})", effect.name),
+    };
     let mut lesser: Vec<String> = others.iter().take(NAMED).map(lesser).collect();
     lesser.extend((others.len() > NAMED).then(|| format!("{} more", others.len() - NAMED)));
     let next = if lesser.is_empty() { String::new() } else { format!(" Next: {}.", listed(&lesser)) };
@@ -188,7 +190,7 @@ pub(in crate::report) fn law_rows_in_words(summary: &SweepSummary) -> Vec<String
         let work = if part.is_scaled { ", scaled work" } else { "" };
         let mut clauses = vec![format!("speedup {} with {}", speedups(size.measured), plural(size.agents, "agent"))];
         clauses.extend(size.predicted.map(|law| format!("{} predicts {}", serial_law(part.is_scaled), speedups(law))));
-        clauses.extend(row.largest_loss.map(|loss| format!("largest loss: {}", loss.name())));
+        clauses.extend(row.largest_loss.map(|loss| format!("largest cause of the gap: {}", loss.name())));
         clauses.extend(row.gunther.map(|test| {
             format!("Gunther, fitted up to {} agents, is off by {}", row.gunther_up_to, error(test.error.median))
         }));

@@ -46,12 +46,12 @@ pub(in crate::report) fn grid_table(summary: &SweepSummary, width: usize) -> Opt
     let part = summary.parts.first().filter(|part| !part.best.advised.is_empty())?;
     let (grid, (figure, show)) = (&part.best.grid, yardstick(part));
     let first = grid.columns.as_ref()?;
-    let cell = |row: usize, column: usize| match &grid.cells[row][column] {
-        Some(cell) if part.best.has_choice => text(&format!("{} ({})", team_name(part, cell), show(cell.value))),
-        Some(cell) => Cell::text(show(cell.value)),
+    let cell = |row: usize, column: usize, has_figure: bool| match &grid.cells[row][column] {
+        Some(cell) if !part.best.has_choice => Cell::text(show(cell.value)),
+        Some(cell) if has_figure => text(&format!("{} ({})", team_name(part, cell), show(cell.value))),
+        Some(cell) => text(&team_name(part, cell)),
         None => Cell::none(),
     };
-    let subject = if part.best.has_choice { format!("Best team (and its {figure})") } else { format!("Mean {figure}") };
     let mut left_out = Vec::new();
     let mut pick = |side: &GridSide, most: usize| {
         let picked = evenly(side.values.len(), most);
@@ -60,22 +60,24 @@ pub(in crate::report) fn grid_table(summary: &SweepSummary, width: usize) -> Opt
         }
         picked
     };
-    let (mut table, by);
+    let (mut table, by, has_figure);
     if let Some(second) = &grid.rows {
         let rows = pick(second, if width == usize::MAX { usize::MAX } else { GRID_ROWS });
         let labels = second.values.iter().chain([&second.name]).map(|label| label.width() + 2).max().unwrap_or(0);
-        let column_width = |column: usize| {
-            let cells = rows.iter().map(|&row| cell(row, column).shown.width());
-            cells.fold(first.values[column].width(), usize::max) + 2
+        let fits = |most: usize, has_figure: bool| {
+            let column_width = |column: usize| {
+                let cells = rows.iter().map(|&row| cell(row, column, has_figure).shown.width());
+                cells.fold(first.values[column].width(), usize::max) + 2
+            };
+            labels + evenly(first.values.len(), most).into_iter().map(column_width).sum::<usize>() <= width
         };
-        let fits = |most: &usize| {
-            labels + evenly(first.values.len(), *most).into_iter().map(column_width).sum::<usize>() <= width
-        };
-        let columns = pick(first, (2..=first.values.len()).rev().find(fits).unwrap_or(2));
+        // The figures give way before the columns do.
+        has_figure = fits(first.values.len(), true);
+        let columns = pick(first, (2..=first.values.len()).rev().find(|&most| fits(most, has_figure)).unwrap_or(2));
         let titles = std::iter::once(&second.name).chain(columns.iter().map(|&column| &first.values[column]));
         table = Table::new(titles.map(|title| Column::text(title, &one_line(title))).collect());
         for &row in &rows {
-            let cells = columns.iter().map(|&column| cell(row, column));
+            let cells = columns.iter().map(|&column| cell(row, column, has_figure));
             table.push(std::iter::once(text(&second.values[row])).chain(cells).collect());
         }
         by = format!("{} (rows) and {} (columns)", second.name, first.name);
@@ -83,10 +85,15 @@ pub(in crate::report) fn grid_table(summary: &SweepSummary, width: usize) -> Opt
         let title = if part.best.has_choice { "team" } else { figure };
         table = Table::new(vec![Column::text("condition", &one_line(&first.name)), Column::text("team", title)]);
         for column in pick(first, usize::MAX) {
-            table.push(vec![text(&first.values[column]), cell(0, column)]);
+            table.push(vec![text(&first.values[column]), cell(0, column, true)]);
         }
-        by = first.name.clone();
+        (by, has_figure) = (first.name.clone(), true);
     }
+    let subject = match (part.best.has_choice, has_figure) {
+        (true, true) => format!("Best team (and its {figure})"),
+        (true, false) => "Best team".to_owned(),
+        (false, _) => format!("Mean {figure}"),
+    };
     let shown =
         if left_out.is_empty() { String::new() } else { format!("; {} (--format csv has all)", listed(&left_out)) };
     let caption = one_line(&format!("{subject} by {by}{}{shown}:", held(summary, part))).into_owned();
@@ -109,7 +116,7 @@ fn law_table(summary: &SweepSummary, part: &WorkSummary, most: usize) -> Caption
         Column::number("agents", "agents"),
         Column::number("measured", "measured"),
         Column::number("predicted", law),
-        Column::text("loss", "largest loss"),
+        Column::text("loss", "cause of the gap"),
         Column::number("gunther", "Gunther's error"),
         Column::text("shapes", "fitted shape"),
     ]);
@@ -131,8 +138,8 @@ fn law_table(summary: &SweepSummary, part: &WorkSummary, most: usize) -> Caption
     };
     let mut clauses = vec![format!("{work} of {team}")];
     if rows.iter().any(|row| row.largest().predicted.is_some()) {
-        let workers = if rows.iter().any(|row| row.has_lead) { ", not counting a lead" } else { "" };
-        clauses.push(format!("{law} predicts from the task graph{workers}"));
+        let source = if rows.iter().any(|row| row.has_lead) { "tasks and workers" } else { "the task graph" };
+        clauses.push(format!("{law} predicts from {source}"));
     }
     clauses.extend((up_to > 0).then(|| format!("Gunther from up to {up_to} agents")));
     let left_out = part.laws.len() - rows.len();

@@ -8,12 +8,12 @@ use crate::report::render::number;
 use crate::report::render::table::broken;
 
 /// Size of a panel without its titles.
-const WIDTH: f64 = 260.0;
+const WIDTH: f64 = 266.0;
 const HEIGHT: f64 = 205.0;
 /// Distance of two lines of text.
 const LINE: f64 = 15.0;
 /// Room for the labels of the lines.
-const LABELS: f64 = 70.0;
+const LABELS: f64 = 80.0;
 const MARGIN: f64 = 12.0;
 
 /// Groups of panels, one below the other.
@@ -55,7 +55,7 @@ impl PanelChart {
             }
         };
         for group in &self.groups {
-            y += 6.0;
+            y += 10.0;
             write("title", MARGIN, &mut y, wrapped(&group.heading, 0.75 * whole));
             for row in group.panels.chunks(columns) {
                 let top = y + 8.0;
