@@ -309,12 +309,12 @@ fn slow_more_points_than_anybody_reads() {
         let ran = brooks(&[&*line, more].join(" ")).run();
         (ran.code, ran.stdout, ran.stderr)
     };
-    let (code, _, error) = run("");
-    assert_eq!(code, 2, "{error}");
-    assert!(error.contains("points: a table shows up to 10,000; expected -o DIR"), "{error}");
+    let (code, in_memory, error) = run("");
+    assert_eq!(code, 0, "{error}");
     let (code, text, error) = run(&format!("-o {at}"));
     assert_eq!(code, 0, "{error}");
-    assert!(text.starts_with("fastest: ") && text.contains("all rows: "), "{text}");
+    assert!(text.starts_with("Use ") && text.contains("10,752 points"), "{text}");
+    assert_eq!(text.split("10,752 points").next(), in_memory.split("10,752 points").next());
     let (_, csv, _) = run("--format csv");
     assert_eq!(csv, std::fs::read_to_string(path.join("sweep.csv")).expect("rows"));
     assert!(csv.lines().count() == 1 + 24 * 448);
