@@ -24,5 +24,5 @@ sweep:
   team.profile.error_rate: [0, 0.05, 0.2]
   team.profile.conflict_probability: [0, 0.02, 0.05, 0.1]
   agents: [1, 2, 3, 4, 6, 12, 24]
-replications: 6
+replications: 5
 seed: 42

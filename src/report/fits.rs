@@ -60,7 +60,7 @@ pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bo
 
 /// Names a fitted law with everything that its figures depend on.
 fn followed_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) -> String {
-    let workers = if verdict.has_lead { " in its workers" } else { "" };
+    let workers = if verdict.has_lead { " by workers" } else { "" };
     let is_unit = (fit.lambda() - 1.0).abs() < 0.005;
     let factor = if is_unit { String::new() } else { format!(" times {:.2}", fit.lambda()) };
     let limit = match verdict.amdahl_limit() {

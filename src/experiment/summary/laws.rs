@@ -7,7 +7,7 @@ use crate::experiment::replication::runner;
 use crate::experiment::summary::best_teams::evenly;
 use crate::experiment::summary::losses::{LOSSES, Loss, TimedTeam, divide_gap, largest_loss};
 use crate::experiment::summary::points::{AxisRole, PointStore, mean_of};
-use crate::experiment::sweep::law_fits::{CurveShape, Judgement, by_workers};
+use crate::experiment::sweep::law_fits::{CurveJudgement, CurveShape, by_workers};
 use crate::scaling::stats::t95;
 use crate::scaling::{Interval, Point, fit, law, usl};
 
@@ -226,7 +226,7 @@ type LossesBySize = Vec<(u32, [f64; LOSSES])>;
 fn analyse(store: &PointStore, curve: &[usize], has_lead: bool) -> (CurveFindings, Option<fit::Fit>, LossesBySize) {
     let teams: Vec<(TimedTeam, Interval)> = by_size(store, curve).iter().map(|size| pooled(store, size)).collect();
     let known: Vec<(f64, Interval)> = teams.iter().map(|(team, speedup)| (f64::from(team.agents), *speedup)).collect();
-    let judgement = Judgement::new(&known, store.points[curve[0]].is_scaled, has_lead);
+    let judgement = CurveJudgement::new(&known, store.points[curve[0]].is_scaled, has_lead);
     let errors = teams.iter().filter_map(|(team, _)| Some((team.measured / team.predicted? - 1.0).abs()));
     let alone = teams.first().filter(|(team, _)| team.agents == 1).map(|(team, _)| &team.time);
     let findings = CurveFindings {

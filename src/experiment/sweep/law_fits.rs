@@ -56,7 +56,7 @@ pub(crate) enum CurveShape {
 }
 
 /// The measured trend of a curve, and the law that describes it.
-pub(crate) struct Judgement {
+pub(crate) struct CurveJudgement {
     /// The verdict over team sizes, a lead included.
     verdict: Verdict,
     /// None if there are too few team sizes, or no team is clearly faster than the smallest.
@@ -66,9 +66,9 @@ pub(crate) struct Judgement {
     pub(crate) shape: CurveShape,
 }
 
-impl Judgement {
+impl CurveJudgement {
     /// Judges speedups by ascending team size.
-    pub(crate) fn new(known: &[(f64, Interval)], scaled: bool, has_lead: bool) -> Judgement {
+    pub(crate) fn new(known: &[(f64, Interval)], scaled: bool, has_lead: bool) -> CurveJudgement {
         let trend = trend(known);
         let name = match trend {
             Trend::Peak { .. } => "usl",
@@ -84,7 +84,7 @@ impl Judgement {
             _ => None,
         };
         if let Some(shape) = shapeless {
-            return Judgement { verdict, trend: None, law: None, shape };
+            return CurveJudgement { verdict, trend: None, law: None, shape };
         }
         let (workers, mut own) = (by_workers(known, has_lead), verdict);
         let is_plateau = matches!(trend, Trend::Plateau { .. });
@@ -113,7 +113,7 @@ impl Judgement {
             _ if fit.as_ref().zip(workers.last()).is_some_and(overshoots) => CurveShape::Bends,
             _ => CurveShape::Irregular,
         };
-        Judgement { verdict, trend: Some(trend), law, shape }
+        CurveJudgement { verdict, trend: Some(trend), law, shape }
     }
 }
 
@@ -154,7 +154,7 @@ pub(crate) fn has_lead(row: &PointResult) -> bool {
 /// The fits of a curve, its judgement, and warnings about larger teams.
 pub(crate) struct CurveVerdict {
     pub(crate) fits: Fits,
-    pub(crate) judgement: Judgement,
+    pub(crate) judgement: CurveJudgement,
     /// True if the law of the judgement counts workers.
     pub(crate) has_lead: bool,
     /// True if messages or lost claims still grow at the largest team, so that a decline may lie ahead.
@@ -175,7 +175,7 @@ impl CurveVerdict {
         let (rows, known): (Vec<&PointResult>, Vec<(f64, Interval)>) =
             curve.rows.iter().filter_map(|row| Some((*row, (f64::from(row.agents), measured_speedup(row)?)))).unzip();
         let has_lead = rows.last().is_some_and(|row| has_lead(row));
-        let judgement = Judgement::new(&known, scaled, has_lead);
+        let judgement = CurveJudgement::new(&known, scaled, has_lead);
         let points = estimates(&known);
         let has_scaled_peak = scaled && matches!(judgement.trend, Some(Trend::Peak { .. }));
         let names = if scaled { SCALED } else { FIXED }.iter().copied().chain(has_scaled_peak.then_some("usl"));

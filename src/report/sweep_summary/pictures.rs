@@ -10,7 +10,7 @@ use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::plural;
 use crate::record::WaitCause;
 use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
-use crate::report::render::chart::panels::{Panel, PanelChart, PanelGroup};
+use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
 use crate::report::render::chart::shares::{self, Bar, PATTERNS};
 use crate::report::render::chart::style::{Look, STYLES, for_architecture};
 use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
@@ -67,7 +67,7 @@ fn drawn(part: &WorkSummary) -> impl Iterator<Item = &LawRow> {
     part.laws.iter().take(MOST_PANELS)
 }
 
-fn panel(row: &LawRow, is_scaled: bool) -> Panel {
+fn panel(row: &LawRow, is_scaled: bool) -> ChartPanel {
     let mark = |size: &SizeFigures| ChartMark {
         x: f64::from(size.agents),
         y: size.measured.median,
@@ -86,7 +86,7 @@ fn panel(row: &LawRow, is_scaled: bool) -> Panel {
         line("fit", Look::Thin, |size| size.fitted),
     ];
     let style = for_architecture(&row.architecture);
-    Panel {
+    ChartPanel {
         title: row.name.clone(),
         subtitle: format!("{}: {}", if row.curves == 1 { "shape" } else { "curves" }, shapes(row)),
         series: ChartSeries {

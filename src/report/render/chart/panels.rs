@@ -27,11 +27,11 @@ pub(crate) struct PanelChart {
 /// Panels under a heading that share their scales.
 pub(crate) struct PanelGroup {
     pub(crate) heading: String,
-    pub(crate) panels: Vec<Panel>,
+    pub(crate) panels: Vec<ChartPanel>,
 }
 
 /// A measured curve over team sizes, and lines to compare it with.
-pub(crate) struct Panel {
+pub(crate) struct ChartPanel {
     pub(crate) title: String,
     pub(crate) subtitle: String,
     pub(crate) series: ChartSeries,
@@ -96,7 +96,7 @@ impl PanelGroup {
     }
 }
 
-impl Panel {
+impl ChartPanel {
     fn draw(&self, svg: &mut Svg, highest: f64, (x, y): (f64, f64), pitch: f64) {
         let sizes: Vec<f64> = self.series.marks.iter().map(|mark| mark.x).collect();
         let (Some(&least), Some(&most)) = (sizes.first(), sizes.last()) else { return };
