@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::plan::draft::Draft;
 use crate::plan::markdown::sets::{self, TaskSet};
 use crate::plan::markdown::status::{self, StatusReader};
-use crate::plan::markdown::{NodeKind, Outline, words};
+use crate::plan::markdown::{Outline, OutlineKind, words};
 use crate::problem::{one_line, plural};
 
 /// The least evidence for a set of tasks.
@@ -40,7 +40,7 @@ pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'
     // Of equal sets the first wins.
     let best = sets.iter().rev().max_by(|a, b| a.score.total_cmp(&b.score));
     let is_unstructured = best.is_none_or(|set| {
-        set.score < MIN_SCORE || set.first(outline).kind == NodeKind::Bullet && set.first(outline).label.is_none()
+        set.score < MIN_SCORE || set.first(outline).kind == OutlineKind::Bullet && set.first(outline).label.is_none()
     });
     if let Some(items) = sets::whole_list(outline).filter(|_| is_todo && is_unstructured) {
         return Some(items);
@@ -58,7 +58,7 @@ pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'
         stray.iter().flat_map(|set| &set.nodes).copied().filter(|&node| !is_covered(outline, &tasks, node)).collect();
     let first = &outline.nodes[tasks[0]];
     let open = stray.iter().find(|&&node| status::of_mark(outline.nodes[node].mark) != Some(true));
-    if let Some(&open) = open.filter(|_| first.kind != NodeKind::Checkbox) {
+    if let Some(&open) = open.filter(|_| first.kind != OutlineKind::Checkbox) {
         let mut status = StatusReader::new(outline);
         if first.is_heading() && tasks.iter().all(|&task| status.is_finished(task)) {
             // The headings are a log, and the work goes on as a checklist.
@@ -86,7 +86,8 @@ pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'
 }
 
 fn refuse(draft: &mut Draft, file: &str, outline: &Outline<'_>, sets: &[TaskSet]) {
-    let could_be_meant = |set: &&TaskSet| set.first(outline).kind == NodeKind::Checkbox || set.score >= MIN_SCORE / 2.0;
+    let could_be_meant =
+        |set: &&TaskSet| set.first(outline).kind == OutlineKind::Checkbox || set.score >= MIN_SCORE / 2.0;
     let hint = sets
         .iter()
         .filter(could_be_meant)
@@ -110,7 +111,7 @@ fn is_covered(outline: &Outline<'_>, tasks: &[usize], node: usize) -> bool {
 fn enclosing<'s>(outline: &Outline<'_>, sets: &'s [TaskSet], inner: &TaskSet) -> Option<&'s TaskSet> {
     // A few checkboxes in one of many numbered sections are its details, unless the section says otherwise.
     let section = outline.nodes[inner.first(outline).section].text;
-    let is_incidental = inner.first(outline).kind == NodeKind::Checkbox
+    let is_incidental = inner.first(outline).kind == OutlineKind::Checkbox
         && !words::is_work(section)
         && !words::mentions("checklist", section);
     sets.iter().find(|outer| {
@@ -136,8 +137,8 @@ fn refine<'s>(outline: &Outline<'_>, sets: &'s [TaskSet], mut outer: &'s TaskSet
         // Headings come first, unless they only arrange a longer list of checkboxes.
         let rank = |inner: &&TaskSet| {
             let first = inner.first(outline);
-            let is_main = first.is_heading() || first.kind == NodeKind::Checkbox;
-            let size = if first.kind == NodeKind::Checkbox { inner.nodes.len() / 2 } else { inner.nodes.len() };
+            let is_main = first.is_heading() || first.kind == OutlineKind::Checkbox;
+            let size = if first.kind == OutlineKind::Checkbox { inner.nodes.len() / 2 } else { inner.nodes.len() };
             (first.is_heading() && words::is_task_prefix(first.prefix()), is_main, size)
         };
         let Some(inner) = parts.max_by_key(rank) else { break };
@@ -157,9 +158,9 @@ fn divides(outline: &Outline<'_>, outer: &TaskSet, inner: &TaskSet) -> bool {
     let first = inner.first(outline);
     let has_ids = || 2 * inner.nodes.iter().filter(|&&node| has_task_id(outline, node)).count() > inner.nodes.len();
     let is_possible = match first.kind {
-        NodeKind::Checkbox => true,
-        NodeKind::Heading(_) => first.label.is_some(),
-        NodeKind::Row(_) => sets::columns(outline, inner.nodes[0]) >= 2.0,
+        OutlineKind::Checkbox => true,
+        OutlineKind::Heading(_) => first.label.is_some(),
+        OutlineKind::Row(_) => sets::columns(outline, inner.nodes[0]) >= 2.0,
         _ => has_ids() || words::is_task_prefix(first.prefix()),
     };
     if !is_possible {
@@ -167,12 +168,12 @@ fn divides(outline: &Outline<'_>, outer: &TaskSet, inner: &TaskSet) -> bool {
     }
     let holder = |&node: &usize| outline.ancestors(node).find(|above| outer.nodes.binary_search(above).is_ok());
     let holders: BTreeSet<usize> = inner.nodes.iter().filter_map(holder).collect();
-    let is_named_task = first.kind != NodeKind::Checkbox && words::is_task_prefix(first.prefix());
-    if (is_named_task || first.kind == NodeKind::Checkbox && has_ids()) && inner.nodes.len() >= outer.nodes.len() {
+    let is_named_task = first.kind != OutlineKind::Checkbox && words::is_task_prefix(first.prefix());
+    if (is_named_task || first.kind == OutlineKind::Checkbox && has_ids()) && inner.nodes.len() >= outer.nodes.len() {
         return !holders.is_empty();
     }
     let nodes = || inner.nodes.iter().map(|&node| &outline.nodes[node]);
-    let is_table = matches!(first.kind, NodeKind::Row(_));
+    let is_table = matches!(first.kind, OutlineKind::Row(_));
     let titles: BTreeSet<&str> =
         nodes().map(|node| if is_table { outline.lines[node.first_line].text } else { node.title() }).collect();
     let labels: Vec<_> = nodes().filter_map(|node| node.label).filter(|label| !label.prefix.is_empty()).collect();
@@ -193,7 +194,7 @@ fn drop_repeated(outline: &Outline<'_>, tasks: &mut Vec<usize>) {
         let texts: Vec<String> = section.iter().map(|&node| words::normalized(outline.nodes[node].text)).collect();
         let heading = outline.nodes[section[0]].section;
         let is_numbered = outline.ancestors(section[0]).any(|above| outline.nodes[above].label.is_some());
-        let is_list = outline.nodes[section[0]].kind == NodeKind::Checkbox;
+        let is_list = outline.nodes[section[0]].kind == OutlineKind::Checkbox;
         let is_summary = is_list
             && texts.iter().all(|text| seen.contains(text))
             && if is_numbered {
@@ -217,7 +218,7 @@ fn drop_recap(draft: &mut Draft, file: &str, outline: &Outline<'_>, tasks: &mut 
     let is_recap = |task: usize| {
         let above = || outline.ancestors(task).map(|above| &outline.nodes[above]).filter(|above| above.is_heading());
         let starts_late = |above: &&super::OutlineNode<'_>| above.line > outline.nodes[tasks[0]].line;
-        outline.nodes[task].kind == NodeKind::Checkbox
+        outline.nodes[task].kind == OutlineKind::Checkbox
             && !has_task_id(outline, task)
             && above()
                 .filter(starts_late)
@@ -249,12 +250,12 @@ pub(in crate::plan) fn summary(outline: &Outline<'_>, tasks: &[usize], leaves: &
     let (steps, left_out): (Vec<usize>, Vec<usize>) = others.partition(|&node| is_covered(outline, &leaves, node));
     let mut parts = vec![describe(outline, &leaves)];
     if !steps.is_empty() {
-        parts.push(format!("{} within them not counted", count(NodeKind::Checkbox, steps.len())));
+        parts.push(format!("{} within them not counted", count(OutlineKind::Checkbox, steps.len())));
     }
     if let Some(&first) = left_out.first() {
         let section = |node: usize| outline.nodes[node].aside.unwrap_or(outline.nodes[node].section);
         let more = if left_out.iter().all(|&node| section(node) == section(first)) { "" } else { " and elsewhere" };
-        let boxes = count(NodeKind::Checkbox, left_out.len());
+        let boxes = count(OutlineKind::Checkbox, left_out.len());
         parts.push(format!("{boxes}{}{more} left out", under(outline, section(first))));
     }
     parts.join("; ")
@@ -263,7 +264,7 @@ pub(in crate::plan) fn summary(outline: &Outline<'_>, tasks: &[usize], leaves: &
 /// Returns a phrase such as `6 headings under "Units" (lines 40-180)`.
 fn describe(outline: &Outline<'_>, nodes: &[usize]) -> String {
     let (first, last) = (nodes[0], nodes[nodes.len() - 1]);
-    let mut kinds: Vec<(NodeKind, usize)> = Vec::new();
+    let mut kinds: Vec<(OutlineKind, usize)> = Vec::new();
     for kind in nodes.iter().map(|&node| outline.nodes[node].kind) {
         match kinds.iter_mut().find(|(known, _)| noun(*known) == noun(kind)) {
             Some((_, members)) => *members += 1,
@@ -290,17 +291,17 @@ fn under(outline: &Outline<'_>, section: usize) -> String {
     format!(" under \"{}{dots}\"", title.chars().take(MAX_QUOTED).collect::<String>())
 }
 
-fn noun(kind: NodeKind) -> &'static str {
+fn noun(kind: OutlineKind) -> &'static str {
     match kind {
-        NodeKind::Checkbox => "checkbox",
-        NodeKind::Heading(_) => "heading",
-        NodeKind::Row(_) => "table row",
+        OutlineKind::Checkbox => "checkbox",
+        OutlineKind::Heading(_) => "heading",
+        OutlineKind::Row(_) => "table row",
         _ => "list item",
     }
 }
 
-fn count(kind: NodeKind, members: usize) -> String {
-    if kind == NodeKind::Checkbox && members != 1 {
+fn count(kind: OutlineKind, members: usize) -> String {
+    if kind == OutlineKind::Checkbox && members != 1 {
         format!("{members} checkboxes")
     } else {
         plural(members, noun(kind))

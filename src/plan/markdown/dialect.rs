@@ -4,7 +4,7 @@ use crate::plan::draft::{Draft, PlanSource};
 use crate::plan::format::PlanFormat;
 use crate::plan::markdown::label::Label;
 use crate::plan::markdown::stated::StatedOrder;
-use crate::plan::markdown::{NodeKind, Outline, entries, status};
+use crate::plan::markdown::{Outline, OutlineKind, entries, status};
 use crate::plan::size_notes::SizeNote;
 use crate::problem::plural;
 
@@ -15,14 +15,14 @@ pub(in crate::plan) fn detect(
     stated: &StatedOrder,
 ) -> PlanFormat {
     let nodes = || tasks.iter().map(|&task| &outline.nodes[task]);
-    if nodes().all(|node| matches!(node.kind, NodeKind::Row(_))) {
+    if nodes().all(|node| matches!(node.kind, OutlineKind::Row(_))) {
         return PlanFormat::Table;
     }
-    let boxes = || nodes().filter(|node| node.kind == NodeKind::Checkbox);
+    let boxes = || nodes().filter(|node| node.kind == OutlineKind::Checkbox);
     let numbers = || boxes().filter_map(|node| node.label).filter(Label::is_plain_number);
     let (numbered, t_numbered) =
         (numbers().count(), nodes().filter_map(|node| node.label).filter(Label::is_t_number).count());
-    let top_level = nodes().filter(|node| outline.nodes[node.parent].kind != NodeKind::Checkbox).count();
+    let top_level = nodes().filter(|node| outline.nodes[node.parent].kind != OutlineKind::Checkbox).count();
     let is_in = |folder: &str| file.path.split(['/', '\\']).any(|part| part.trim_start_matches('.') == folder);
     let has_kiro_marks = ["_Requirements", " (P) ", "\"waves\""].iter().any(|mark| file.text.contains(mark));
     let has_tool_marks = has_kiro_marks
@@ -67,7 +67,7 @@ pub(in crate::plan) fn numbered_tasks(
         let is_step = outline.ancestors(other).any(|above| {
             tasks.binary_search(&above).is_ok() && status::of_mark(outline.nodes[above].mark) != Some(true)
         });
-        node.kind == NodeKind::Checkbox && !is_step && status::of_mark(node.mark) != Some(true)
+        node.kind == OutlineKind::Checkbox && !is_step && status::of_mark(node.mark) != Some(true)
     });
     if let Some(&first) = others.first() {
         let message = format!("{} without a task number left out", plural(others.len(), "open item"));

@@ -6,7 +6,7 @@ use crate::plan::draft::{Draft, EntryState, PlanEntry};
 use crate::plan::format::PlanFormat;
 use crate::plan::markdown::names::NodeNames;
 use crate::plan::markdown::status::{self, StatusReader};
-use crate::plan::markdown::{NodeKind, Outline, TextLine, files, label, markers};
+use crate::plan::markdown::{Outline, OutlineKind, TextLine, files, label, markers};
 use crate::plan::size_notes::{self, SizeNote};
 use crate::plan::tree::key_of;
 use crate::plan::{fields, task_table};
@@ -100,10 +100,10 @@ pub(in crate::plan) fn add(
         if let Some(container) = container.filter(|_| draft.format != PlanFormat::SpecKit) {
             entry.parent = Some(ids[container].clone());
         }
-        if node.kind == NodeKind::Checkbox && status::of_mark(node.mark).is_none() {
+        if node.kind == OutlineKind::Checkbox && status::of_mark(node.mark).is_none() {
             draft.warn_once(file, node.line, format!("unknown checkbox mark [{}] counts as open", node.mark));
         }
-        if node.kind != NodeKind::Checkbox && !draft.counts(&entry) && status.has_open_step(task) {
+        if node.kind != OutlineKind::Checkbox && !draft.counts(&entry) && status.has_open_step(task) {
             draft.warn(
                 file,
                 node.line,
@@ -112,7 +112,7 @@ pub(in crate::plan) fn add(
         }
         draft.entries.push(entry);
     }
-    let is_checklist = tasks.iter().all(|&task| outline.nodes[task].kind == NodeKind::Checkbox);
+    let is_checklist = tasks.iter().all(|&task| outline.nodes[task].kind == OutlineKind::Checkbox);
     if is_checklist && matches!(draft.format, PlanFormat::Checklist | PlanFormat::Kiro) {
         draft.nest_dotted_ids();
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::PlanEntry;
-use crate::plan::markdown::{NodeKind, Outline, TextLine, words};
+use crate::plan::markdown::{Outline, OutlineKind, TextLine, words};
 
 const EXTENSIONS: &str = "c|cc|cpp|cs|css|dart|ex|exs|go|gradle|h|hpp|html|java|js|json|jsx|kt|kts|lua|md|mjs|php|prisma|\
     proto|py|rb|rs|scala|scss|sh|sql|svelte|swift|tf|toml|ts|tsx|txt|vue|xml|yaml|yml|zig";
@@ -30,7 +30,8 @@ pub(super) fn written(outline: &Outline<'_>, task: usize, lines: &[TextLine<'_>]
             continue;
         }
         let above = outline.ancestors(line.node).take_while(|&node| node > task).map(|node| &outline.nodes[node]);
-        let above = above.filter(|node| node.kind != NodeKind::Checkbox && node.text.len() < 40).map(|node| node.text);
+        let above =
+            above.filter(|node| node.kind != OutlineKind::Checkbox && node.text.len() < 40).map(|node| node.text);
         let own =
             line.text.split_once(':').map(|(label, _)| label).filter(|label| label.len() < 30 && !label.contains('`'));
         let labels: Vec<&str> = own.into_iter().chain(above).collect();

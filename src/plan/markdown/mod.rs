@@ -33,7 +33,7 @@ const BOLD_LEVEL: u8 = 7;
 const MAX_DEPTH: usize = 30;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum NodeKind {
+enum OutlineKind {
     /// The document itself, which is node 0.
     Root,
     Heading(u8),
@@ -47,7 +47,7 @@ enum NodeKind {
 }
 
 struct OutlineNode<'a> {
-    kind: NodeKind,
+    kind: OutlineKind,
     line: u32,
     /// The text without bullet or checkbox; the first cell of a row.
     text: &'a str,
@@ -67,7 +67,7 @@ struct OutlineNode<'a> {
 
 impl<'a> OutlineNode<'a> {
     fn is_heading(&self) -> bool {
-        matches!(self.kind, NodeKind::Heading(_))
+        matches!(self.kind, OutlineKind::Heading(_))
     }
 
     /// Returns the text after the label.
@@ -165,7 +165,7 @@ impl<'a> Outline<'a> {
     }
 
     fn read_lines(&mut self, text: &'a str, kinds: &[LineKind]) {
-        self.push(NodeKind::Root, 0, "", 0);
+        self.push(OutlineKind::Root, 0, "", 0);
         // The nodes that enclose the current line, each with its rank: a node closes those of the same or a higher rank.
         let mut open: Vec<(usize, usize)> = Vec::new();
         let front_matter = text[..front_matter_len(text)].lines().count();
@@ -179,8 +179,8 @@ impl<'a> Outline<'a> {
             let found = if number as usize <= front_matter { None } else { classify(content, kind, indent) };
             let list_rank = usize::from(BOLD_LEVEL) + 2;
             let rank = match (found, kind) {
-                (Some((NodeKind::Heading(level), ..)), _) | (_, LineKind::Heading(level)) => usize::from(level),
-                (Some((NodeKind::LeadIn, ..)), _) => list_rank - 1,
+                (Some((OutlineKind::Heading(level), ..)), _) | (_, LineKind::Heading(level)) => usize::from(level),
+                (Some((OutlineKind::LeadIn, ..)), _) => list_rank - 1,
                 (None, _) if indent == 0 && !content.starts_with('|') => list_rank - 1,
                 _ => list_rank + indent,
             };
@@ -190,11 +190,11 @@ impl<'a> Outline<'a> {
             let mut node = open.last().map_or(0, |&(_, node)| node);
             if let Some((kind, mark, text)) = found {
                 node = self.push(kind, number, text, node);
-                let is_listed = matches!(kind, NodeKind::Numbered | NodeKind::Checkbox);
+                let is_listed = matches!(kind, OutlineKind::Numbered | OutlineKind::Checkbox);
                 let list_number = is_listed.then(|| label::of_list_item(content, text)).flatten();
                 let own = &mut self.nodes[node];
                 own.mark = mark;
-                own.label = if kind == NodeKind::Numbered { list_number } else { own.label.or(list_number) };
+                own.label = if kind == OutlineKind::Numbered { list_number } else { own.label.or(list_number) };
                 open.push((rank, node));
             }
             self.lines.push(TextLine { number, text: content, node });
@@ -205,10 +205,10 @@ impl<'a> Outline<'a> {
         }
     }
 
-    fn push(&mut self, kind: NodeKind, line: u32, text: &'a str, parent: usize) -> usize {
+    fn push(&mut self, kind: OutlineKind, line: u32, text: &'a str, parent: usize) -> usize {
         let index = self.nodes.len();
         let section = self.nodes.get(parent).map_or(0, |above| if above.is_heading() { parent } else { above.section });
-        let label = label::parse(text).filter(|label| matches!(kind, NodeKind::Heading(_)) || label.is_distinct());
+        let label = label::parse(text).filter(|label| matches!(kind, OutlineKind::Heading(_)) || label.is_distinct());
         let (end, first_line) = (index + 1, self.lines.len());
         self.nodes.push(OutlineNode {
             kind,
@@ -222,7 +222,7 @@ impl<'a> Outline<'a> {
             first_line,
             aside: None,
         });
-        if kind == NodeKind::Checkbox {
+        if kind == OutlineKind::Checkbox {
             self.checkboxes.push(index);
         }
         index
@@ -232,16 +232,16 @@ impl<'a> Outline<'a> {
         let first = self.nodes.iter().position(OutlineNode::is_heading).unwrap_or(0);
         let is_alone = self.nodes[first].end == self.nodes.len();
         let node = &self.nodes[first];
-        if node.kind == NodeKind::Heading(1) && (is_alone || node.label.is_none()) {
+        if node.kind == OutlineKind::Heading(1) && (is_alone || node.label.is_none()) {
             self.title = first;
         }
         for index in 1..self.nodes.len() {
             let node = &self.nodes[index];
             let is_aside = index != self.title
                 && match node.kind {
-                    NodeKind::Heading(_) => words::is_aside_heading(node.text, node.label),
-                    NodeKind::LeadIn => words::is_aside_heading(node.text, None),
-                    NodeKind::Bullet if node.end > index + 1 && node.text.len() < 40 => {
+                    OutlineKind::Heading(_) => words::is_aside_heading(node.text, node.label),
+                    OutlineKind::LeadIn => words::is_aside_heading(node.text, None),
+                    OutlineKind::Bullet if node.end > index + 1 && node.text.len() < 40 => {
                         words::is_aside_heading(node.text, None)
                     }
                     _ => false,
@@ -268,7 +268,8 @@ impl<'a> Outline<'a> {
     /// Returns the lines of a node up to its first heading or checkbox.
     fn introduction(&self, node: usize) -> &[TextLine<'a>] {
         let end = self.nodes[node].end;
-        let is_part = |&below: &usize| self.nodes[below].is_heading() || self.nodes[below].kind == NodeKind::Checkbox;
+        let is_part =
+            |&below: &usize| self.nodes[below].is_heading() || self.nodes[below].kind == OutlineKind::Checkbox;
         self.lines_between(node, (node + 1..end).find(is_part).unwrap_or(end))
     }
 
@@ -282,7 +283,7 @@ impl<'a> Outline<'a> {
 
     /// Returns the header and the cells of a table row.
     fn cells(&self, node: usize) -> Option<(&[String], &[String])> {
-        let NodeKind::Row(table) = self.nodes[node].kind else { return None };
+        let OutlineKind::Row(table) = self.nodes[node].kind else { return None };
         let rows = self.tables.get(table)?;
         let row = rows.binary_search_by_key(&self.nodes[node].line, |row| row.0).ok()?;
         Some((&rows[0].1, &rows[row].1))
@@ -303,29 +304,31 @@ fn front_matter_len(text: &str) -> usize {
 }
 
 /// Returns the kind, the checkbox mark and the text of the node that a line starts.
-fn classify(content: &str, kind: LineKind, indent: usize) -> Option<(NodeKind, &str, &str)> {
+fn classify(content: &str, kind: LineKind, indent: usize) -> Option<(OutlineKind, &str, &str)> {
     let item = without_bullet(content);
     if let Some((mark, text)) = item.and_then(checkbox) {
-        return Some((NodeKind::Checkbox, mark, text));
+        return Some((OutlineKind::Checkbox, mark, text));
     }
     let (kind, text) = match (kind, item) {
         (LineKind::Heading(level), _) => {
             let text = content.trim_matches(['#', ' ']);
             if let Some((mark, text)) = checkbox(without_bullet(text).unwrap_or(text)) {
-                return Some((NodeKind::Checkbox, mark, text));
+                return Some((OutlineKind::Checkbox, mark, text));
             }
-            (NodeKind::Heading(level), text)
+            (OutlineKind::Heading(level), text)
         }
-        (LineKind::Row(table), _) => (NodeKind::Row(table), content.trim_start_matches('|').split('|').next()?.trim()),
+        (LineKind::Row(table), _) => {
+            (OutlineKind::Row(table), content.trim_start_matches('|').split('|').next()?.trim())
+        }
         (_, Some(text)) if content.ends_with(text) && content[..content.len() - text.len()].ends_with([' ', '\t']) => {
-            (if content.starts_with(['-', '*', '+']) { NodeKind::Bullet } else { NodeKind::Numbered }, text)
+            (if content.starts_with(['-', '*', '+']) { OutlineKind::Bullet } else { OutlineKind::Numbered }, text)
         }
         _ if indent > 0 => return None,
         _ if content.starts_with("**") && label::parse(content).is_some_and(|label| label.is_separated) => {
-            (NodeKind::Heading(BOLD_LEVEL), content)
+            (OutlineKind::Heading(BOLD_LEVEL), content)
         }
-        _ if content.len() < 80 && content.ends_with([':', '：', '*']) => (NodeKind::LeadIn, content),
-        _ if content.len() < 24 && words::is_work(content) => (NodeKind::LeadIn, content),
+        _ if content.len() < 80 && content.ends_with([':', '：', '*']) => (OutlineKind::LeadIn, content),
+        _ if content.len() < 24 && words::is_work(content) => (OutlineKind::LeadIn, content),
         _ => return None,
     };
     Some((kind, "", text))

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::plan::markdown::{NodeKind, Outline, label, words};
+use crate::plan::markdown::{Outline, OutlineKind, label, words};
 use crate::plan::size_notes;
 
 const NOTHING: &str = "none|no|nothing|n|na|nil|null|keine|ninguna|ninguno|nenhuma|aucune|нет|无|無|なし|없음";
@@ -46,7 +46,7 @@ pub(in crate::plan) struct NodeNames {
     /// The tasks that have a name, as in `api: Add routes`.
     pub(super) with_name: BTreeSet<usize>,
     /// The tasks and the headings above them.
-    pub(super) members: BTreeMap<usize, NodeKind>,
+    pub(super) members: BTreeMap<usize, OutlineKind>,
 }
 
 #[derive(Clone, Copy, PartialEq)]

@@ -7,7 +7,7 @@ use crate::plan::format::{PlanFormat, Reading};
 use crate::plan::limits;
 use crate::plan::markdown::names::{NodeNames, Referent};
 use crate::plan::markdown::stated::{OrderStatement, StatedOrder};
-use crate::plan::markdown::{NodeKind, Outline, entries, words};
+use crate::plan::markdown::{Outline, OutlineKind, entries, words};
 use crate::plan::tree::{self, Tree};
 
 /// The most pairs of tasks that are looked at. A dependency may be stated several times.
@@ -256,7 +256,7 @@ impl Sequencer<'_, '_> {
         let parent = &draft.entries[a].parent;
         // A top-level Kiro task is a section of its own.
         let are_siblings = *parent == draft.entries[b].parent && (draft.format != PlanFormat::Kiro || parent.is_some());
-        let are_alike = (first.kind == NodeKind::Checkbox) == (second.kind == NodeKind::Checkbox);
+        let are_alike = (first.kind == OutlineKind::Checkbox) == (second.kind == OutlineKind::Checkbox);
         let are_marked = self.is_marked(a) && self.is_marked(b);
         first.section == second.section
             && are_siblings

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::plan::markdown::{BOLD_LEVEL, NodeKind, Outline, OutlineNode, files, markers, words};
+use crate::plan::markdown::{BOLD_LEVEL, Outline, OutlineKind, OutlineNode, files, markers, words};
 use crate::plan::task_table;
 
 /// A set is judged by this many of its members.
@@ -33,7 +33,7 @@ pub(super) fn list(outline: &Outline<'_>) -> Vec<TaskSet> {
     let mut is_work = vec![false; outline.nodes.len()];
     for (index, node) in outline.nodes.iter().enumerate() {
         let can_name_work =
-            node.is_heading() && node.prefix().is_empty() || node.kind == NodeKind::LeadIn && node.text.len() < 32;
+            node.is_heading() && node.prefix().is_empty() || node.kind == OutlineKind::LeadIn && node.text.len() < 32;
         is_work[index] = can_name_work && words::is_work(node.text);
     }
     sets.into_iter().map(|nodes| TaskSet { score: score(outline, &is_work, &nodes), nodes }).collect()
@@ -41,7 +41,7 @@ pub(super) fn list(outline: &Outline<'_>) -> Vec<TaskSet> {
 
 /// Returns the items of a file that is nothing but lists, such as a `TODO.md` without checkboxes.
 pub(super) fn whole_list(outline: &Outline<'_>) -> Option<Vec<usize>> {
-    let is_item = |node: usize| matches!(outline.nodes[node].kind, NodeKind::Bullet | NodeKind::Numbered);
+    let is_item = |node: usize| matches!(outline.nodes[node].kind, OutlineKind::Bullet | OutlineKind::Numbered);
     let is_top_level =
         |node: usize| is_item(node) && !is_item(outline.nodes[node].parent) && outline.nodes[node].aside.is_none();
     let items: Vec<usize> = (0..outline.nodes.len()).filter(|&node| is_top_level(node)).collect();
@@ -53,7 +53,7 @@ pub(super) fn whole_list(outline: &Outline<'_>) -> Option<Vec<usize>> {
 
 /// Returns true for a checkbox that is work. One with a task id is work in any section.
 pub(super) fn is_work_checkbox(node: &OutlineNode<'_>) -> bool {
-    node.kind == NodeKind::Checkbox && (node.aside.is_none() || node.label.is_some_and(|label| label.is_task_id()))
+    node.kind == OutlineKind::Checkbox && (node.aside.is_none() || node.label.is_some_and(|label| label.is_task_id()))
 }
 
 /// The checkboxes that are work form one set. The others form one for each section.
@@ -70,12 +70,12 @@ fn checkboxes(outline: &Outline<'_>) -> Vec<Vec<usize>> {
 /// sections are numbered alike: `Step 1` of `Phase 2` continues the steps of `Phase 1`.
 fn series(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     let mut all: Vec<Vec<usize>> = Vec::new();
-    let mut current: BTreeMap<(NodeKind, String, bool), (usize, BTreeSet<&str>)> = BTreeMap::new();
+    let mut current: BTreeMap<(OutlineKind, String, bool), (usize, BTreeSet<&str>)> = BTreeMap::new();
     for (index, node) in outline.nodes.iter().enumerate() {
         let Some(label) = node.label else { continue };
         let parent = &outline.nodes[node.parent];
-        let is_top_level = parent.is_heading() || matches!(parent.kind, NodeKind::Root | NodeKind::LeadIn);
-        if !is_top_level || matches!(node.kind, NodeKind::Checkbox | NodeKind::LeadIn | NodeKind::Row(_)) {
+        let is_top_level = parent.is_heading() || matches!(parent.kind, OutlineKind::Root | OutlineKind::LeadIn);
+        if !is_top_level || matches!(node.kind, OutlineKind::Checkbox | OutlineKind::LeadIn | OutlineKind::Row(_)) {
             continue;
         }
         let key = (node.kind, label.prefix.to_lowercase(), node.aside.is_some());
@@ -86,7 +86,7 @@ fn series(outline: &Outline<'_>) -> Vec<Vec<usize>> {
             let are_alike = ours.label.is_some() && theirs.label.is_some() && ours.prefix() == theirs.prefix();
             let is_new = !seen.contains(label.number);
             let position = |node: &OutlineNode<'_>| node.label.and_then(|label| label.number.parse::<u64>().ok());
-            if node.kind == NodeKind::Numbered && !is_same && ours.prefix().is_empty() {
+            if node.kind == OutlineKind::Numbered && !is_same && ours.prefix().is_empty() {
                 position(&outline.nodes[last]).is_some_and(|last| Some(last.saturating_add(1)) == position(node))
             } else if is_same || ours.text == theirs.text {
                 is_new || node.is_heading()
@@ -111,9 +111,9 @@ fn series(outline: &Outline<'_>) -> Vec<Vec<usize>> {
 
 /// Groups the headings and the bullets without a number that stand directly in a section.
 fn unnumbered(outline: &Outline<'_>) -> Vec<Vec<usize>> {
-    let mut sets: BTreeMap<(usize, NodeKind), Vec<usize>> = BTreeMap::new();
+    let mut sets: BTreeMap<(usize, OutlineKind), Vec<usize>> = BTreeMap::new();
     for (index, node) in outline.nodes.iter().enumerate() {
-        let is_member = (node.is_heading() || node.kind == NodeKind::Bullet) && node.label.is_none();
+        let is_member = (node.is_heading() || node.kind == OutlineKind::Bullet) && node.label.is_none();
         if is_member && node.parent == node.section && node.aside == outline.nodes[node.parent].aside {
             sets.entry((node.parent, node.kind)).or_default().push(index);
         }
@@ -156,12 +156,12 @@ fn score(outline: &Outline<'_>, is_work: &[bool], nodes: &[usize]) -> f64 {
     let by_prefix = when(words::is_task_prefix(prefix), 3.0) + when(words::is_stage_prefix(prefix), 1.5)
         - when(words::is_other_prefix(prefix), 3.0);
     let by_kind = match first.kind {
-        NodeKind::Checkbox => {
+        OutlineKind::Checkbox => {
             let with_id = share(&|node| outline.nodes[node].label.is_some_and(|label| label.is_task_id()));
             3.5 + 1.5 * in_work + 4.0 * with_id + size
         }
-        NodeKind::Row(_) => columns(outline, nodes[0]) + 1.5 * under_work + when(is_whole_file, 2.0),
-        NodeKind::Heading(level) if first.label.is_some() => {
+        OutlineKind::Row(_) => columns(outline, nodes[0]) + 1.5 * under_work + when(is_whole_file, 2.0),
+        OutlineKind::Heading(level) if first.label.is_some() => {
             let background = share(&|node| words::is_background(outline.nodes[node].title()));
             let base = if prefix.is_empty() {
                 1.0 - 6.0 * background
@@ -170,9 +170,9 @@ fn score(outline: &Outline<'_>, is_work: &[bool], nodes: &[usize]) -> f64 {
             };
             base + 1.5 * in_work + when(is_work[outline.title], 1.0) - when(level == BOLD_LEVEL, 1.0)
         }
-        NodeKind::Heading(_) => when(!is_whole_file, 1.5 * under_work),
+        OutlineKind::Heading(_) => when(!is_whole_file, 1.5 * under_work),
         _ if !prefix.is_empty() => 1.0 + by_prefix / 2.0 + 2.0 * under_work,
-        NodeKind::Numbered => 0.75 + 2.0 * under_work + when(is_whole_file, 0.5),
+        OutlineKind::Numbered => 0.75 + 2.0 * under_work + when(is_whole_file, 0.5),
         _ => 1.5 * under_work - 0.25,
     };
     let is_announced = words::is_task_list(outline.nodes[first.section].text) && first.section != outline.title;
@@ -187,7 +187,7 @@ fn score(outline: &Outline<'_>, is_work: &[bool], nodes: &[usize]) -> f64 {
         && titles.len() == 1
         && !titles.contains("");
     let by_place = when(is_announced, 1.0)
-        - when(is_background && first.kind != NodeKind::Checkbox, 2.0)
+        - when(is_background && first.kind != OutlineKind::Checkbox, 2.0)
         - when(are_notes && first.is_heading(), 3.0);
     by_kind + by_place + 1.5 * imperative + 0.75 * with_files + 2.0 * with_order + size
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::plan::markdown::markers::{MarkedClause, clauses, column_direction};
 use crate::plan::markdown::names::{Mentions, NodeNames, Referent};
 use crate::plan::markdown::stated::StatedOrder;
-use crate::plan::markdown::{NodeKind, Outline, graphs, words};
+use crate::plan::markdown::{Outline, OutlineKind, graphs, words};
 
 impl StatedOrder {
     pub(in crate::plan) fn new(outline: &Outline<'_>, tasks: &[usize], names: &NodeNames) -> StatedOrder {
@@ -14,7 +14,7 @@ impl StatedOrder {
         let mut scopes: Vec<(Option<usize>, Option<usize>)> = vec![(None, None); outline.nodes.len()];
         for (index, node) in outline.nodes.iter().enumerate().skip(1) {
             let (owner, section) = scopes[node.parent];
-            let is_title = node.is_heading() || node.kind == NodeKind::LeadIn;
+            let is_title = node.is_heading() || node.kind == OutlineKind::LeadIn;
             let in_task = owner.is_some_and(|owner| tasks.binary_search(&owner).is_ok());
             scopes[index] = if names.members.contains_key(&index) {
                 (Some(index), None)
@@ -29,7 +29,7 @@ impl StatedOrder {
         for (at, line) in outline.lines.iter().enumerate() {
             let ((owner, section), node) = (scopes[line.node], &outline.nodes[line.node]);
             let text = if node.line == line.number { node.text } else { line.text };
-            if matches!(node.kind, NodeKind::Row(_)) {
+            if matches!(node.kind, OutlineKind::Row(_)) {
                 stated.read_row(outline, names, line.node);
             } else if section.is_some() && stated.read_sentence(names, text, line.number) {
                 // The line names its own subject.
@@ -185,7 +185,7 @@ fn values_below<'a>(outline: &Outline<'a>, at: usize) -> Vec<(u32, &'a str)> {
     let mut values = Vec::new();
     for line in &outline.lines[at + 1..] {
         let node = &outline.nodes[line.node];
-        let is_bullet = node.kind == NodeKind::Bullet && node.line == line.number;
+        let is_bullet = node.kind == OutlineKind::Bullet && node.line == line.number;
         if is_bullet && node.parent == label.node {
             values.push((line.number, node.text));
         } else if is_node && line.node == label.node && values.is_empty() {

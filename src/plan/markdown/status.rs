@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::plan::markdown::names::{NodeNames, Referent};
-use crate::plan::markdown::{NodeKind, Outline, statements, words};
+use crate::plan::markdown::{Outline, OutlineKind, statements, words};
 
 const TICKS: [char; 4] = ['✅', '✓', '✔', '☑'];
 const FINISHED: &str = "done|complete|completed|finished|shipped|implemented|merged|resolved|fixed|closed|cancelled|\
@@ -61,7 +61,7 @@ impl<'o, 'a> StatusReader<'o, 'a> {
     pub(super) fn is_finished(&mut self, index: usize) -> bool {
         let outline = self.outline;
         let node = &outline.nodes[index];
-        if node.kind == NodeKind::Checkbox {
+        if node.kind == OutlineKind::Checkbox {
             return of_mark(node.mark) == Some(true);
         }
         let boxes = outline.below(index, &outline.checkboxes);
