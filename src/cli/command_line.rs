@@ -11,6 +11,7 @@ use crate::cli::help;
 use crate::cli::input::PlanFlags;
 use crate::cli::lesson::LessonOptions;
 use crate::cli::plan_tasks::TaskListOptions;
+use crate::cli::replay::ReplayOptions;
 use crate::plan::ReadOptions;
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
@@ -38,6 +39,7 @@ pub(super) fn definition() -> clap::Command {
             "explore" => extend::<ExploreOptions>(command),
             "plan" => extend::<TaskListOptions>(extend::<PageArgs>(command)),
             "run" => extend::<DiagramOptions>(command),
+            "replay" => extend::<ReplayOptions>(command),
             "lesson" => extend::<LessonOptions>(command),
             _ => command,
         }

@@ -10,12 +10,14 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use crate::architecture::{self, Registry};
 use crate::cli::args::ScenarioArgs;
 use crate::cli::console::{Console, Failure};
+use crate::cli::recording::{self, Evidence};
 use crate::cli::regular_file;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::experiment::variant::{self, Variant};
 use crate::experiment::{compare, named_architecture};
 use crate::plan::{Plan, PlanEstimates, PlanTag, ReadOptions, Reading};
+use crate::prediction::what_if::SavedScenario;
 use crate::scenario::library::{Files, find_scenario};
 use crate::scenario::{ScenarioFile, given_by};
 
@@ -91,6 +93,7 @@ pub(super) fn scenario(console: &Console, args: &ScenarioArgs, more: &[Given<'_>
     let file = with_settings(open(&args.scenario, console.plan)?, args, more, console.seed)?;
     DESCRIBED.call_once(|| {
         describe_plan(console, &file);
+        recording::describe(console, &args.scenario);
         let may_have_note = ["limits.cost", "prices.file"].iter().any(|path| file.root().get(path).is_some());
         if may_have_note && let Some(note) = file.scenario().ok().and_then(|scenario| file.price_note(&scenario)) {
             console.note(&note);
@@ -119,7 +122,7 @@ pub(super) fn scenario_with_seed(
     with_settings(open(&args.scenario, ReadOptions::default())?, args, more, seed)
 }
 
-fn with_settings(
+pub(super) fn with_settings(
     file: ScenarioFile,
     args: &ScenarioArgs,
     more: &[Given<'_>],
@@ -223,7 +226,24 @@ pub(super) fn open(name: &str, options: ReadOptions) -> Result<ScenarioFile, Fai
     }
     // The files of a plan folder are asked for by their whole paths.
     let folder = Path::new(name).parent().filter(|_| !Path::new(name).is_dir()).unwrap_or(Path::new("")).to_owned();
-    Ok(ScenarioFile::open_as(name, &files(folder, name), Registry::default(), options)?)
+    let as_scenario = || ScenarioFile::open_as(name, &files(folder, name), Registry::default(), options);
+    match recording::evidence(name) {
+        Evidence::None => Ok(as_scenario()?),
+        Evidence::Ambiguous => as_scenario().or_else(|_| open_recording(name, options)),
+        Evidence::Certain => open_recording(name, options),
+    }
+}
+
+fn open_recording(name: &str, options: ReadOptions) -> Result<ScenarioFile, Failure> {
+    if options != ReadOptions::default() {
+        return Err(Failure::Usage(format!("{name} is a recorded run; --all and --reading apply only to plans")));
+    }
+    let file = recording::open(name, files(PathBuf::new(), ""))?.file.clone();
+    // A sweep must not be resumed after its recording has changed.
+    if let Some((companion, contents)) = SavedScenario::new(&file, "recording")?.companion {
+        FILES.lock().unwrap_or_else(PoisonError::into_inner).insert(companion, sha256(&contents));
+    }
+    Ok(file)
 }
 
 /// Returns the scenario on stdin. It can be read only once, and a command may ask for it again.

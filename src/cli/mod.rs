@@ -36,6 +36,7 @@ mod plan;
 mod plan_tasks;
 mod prices;
 mod progress;
+mod recording;
 mod regular_file;
 mod replay;
 mod report;
@@ -119,7 +120,7 @@ fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> Comma
         Command::Plan(args) => plan::plan(console, args, &added(matches)),
         Command::Explore(args) => explore::explore(console, args, &added(matches)),
         Command::Import(args) => import::import(console, args),
-        Command::Replay(args) => replay::replay(console, args),
+        Command::Replay(args) => replay::replay(console, args, &added(matches)),
         Command::Analyze(args) => analyze::analyze(console, args),
         Command::Anomalies(args) => anomalies::anomalies(console, args),
         Command::Validate(args) => validate::validate(console, args),

@@ -1,13 +1,17 @@
 //! `brooks replay`: a recorded run, exactly or for another team.
 
-use crate::cli::args::Format;
-use crate::cli::args::ReplayArgs;
-use crate::cli::console::{CommandResult, Console, Failure, command, repeat};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use crate::cli::args::{Format, ReplayArgs, ScenarioArgs};
+use crate::cli::recording::{self, Recording};
+use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::threads::on_threads;
 use crate::cli::trace_format::TraceFormat;
-use crate::cli::{prices, traces};
-use crate::prediction::what_if::WhatIf;
-use crate::problem::{Problem, Problems};
+use crate::cli::{input, prices, traces};
+use crate::prediction::what_if::{SavedScenario, WhatIf};
+use crate::scenario::ScenarioFile;
 use crate::record::Log;
 use crate::report;
 use crate::report::replay::{ReplayReport, log_timeline};
@@ -16,9 +20,25 @@ use crate::report::what_if::WhatIfReport;
 use crate::trace::replay::{self, replay as replay_trace};
 use crate::trace::{Trace, work_of};
 
-pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
-    if args.agents.is_some() || args.architecture.is_some() {
-        return what_if(console, args);
+#[derive(Debug, Args)]
+pub(super) struct ReplayOptions {
+    /// Predict the recorded work with a scenario key changed, repeatable: --set team.profile.error_rate=0.2
+    #[arg(long = "set", value_name = "PATH=VALUE")]
+    set: Vec<String>,
+    /// Predict the recorded work for several values of a key, repeatable: --axis team.profile.error_rate=0,0.1,0.2
+    #[arg(long, value_name = "PATH=VALUES")]
+    axis: Vec<String>,
+    /// Write the recorded work as a scenario for sweep, run, compare or check, instead of replaying it
+    #[arg(long, value_name = "FILE.yaml", conflicts_with_all = ["timeline", "trace_out", "html"])]
+    save: Option<PathBuf>,
+}
+
+pub(super) fn replay(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> CommandResult {
+    if let Some(path) = &options.save {
+        return save(console, args, options, path);
+    }
+    if args.agents.is_some() || args.architecture.is_some() || !options.set.is_empty() || !options.axis.is_empty() {
+        return what_if(console, args, options);
     }
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
     let mut billing = prices::Billing::new(&args.prices)?;
@@ -72,10 +92,56 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
     Ok(())
 }
 
+/// Applies `--set`, `--seed`, `--agents`, `--architecture` and `--axis`.
+fn changed(
+    console: &Console,
+    file: ScenarioFile,
+    args: &ReplayArgs,
+    options: &ReplayOptions,
+) -> Result<ScenarioFile, Failure> {
+    let given = ScenarioArgs { scenario: String::new(), agents: None, set: options.set.clone() };
+    let file = input::with_settings(file, &given, &[], console.seed)?;
+    let mut file = input::with_axes(file, &options.set, args.agents.as_deref(), args.architecture.as_deref())?;
+    for axis in &options.axis {
+        let Some((path, values)) = axis.split_once('=') else {
+            let message = format!("--axis {axis}: expected PATH=VALUES, such as team.profile.error_rate=0,0.1,0.2");
+            return Err(Failure::Usage(message));
+        };
+        file = input::with_axis(&file, "--axis", path.trim(), values)?;
+    }
+    Ok(file)
+}
+
+/// Writes the scenario that `brooks sweep` makes of the recording.
+fn save(console: &Console, args: &ReplayArgs, options: &ReplayOptions, path: &Path) -> CommandResult {
+    if !path.extension().is_some_and(|own| own == "yaml" || own == "yml") {
+        return Err(Failure::Usage(format!("--save {}: expected a file name ending in .yaml", path.display())));
+    }
+    // The saved scenario looks for the files that it names in its own folder.
+    let files = input::files(path.parent().unwrap_or(Path::new("")).to_owned(), "");
+    let recording = Recording::read(&args.traces, &args.prices, files)?;
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy();
+    let named = recording.file.with(&[("name".to_owned(), serde_json::Value::from(&*stem).to_string())])?;
+    let saved = SavedScenario::new(&changed(console, named, args, options)?, &stem)?;
+    recording.print_notes(console);
+    if let Some((name, contents)) = &saved.companion {
+        console.write(&path.with_file_name(name), contents)?;
+    }
+    console.write(path, saved.yaml.as_bytes())?;
+    let name = path.display().to_string();
+    if console.format == Format::Json {
+        console.print_document(console.seed, &command(), serde_json::json!({ "saved": name }));
+    } else {
+        console.status(&format!("next: brooks sweep {}", shell_word(&name)));
+    }
+    Ok(())
+}
+
 /// Predicts the recorded work for other teams, with a sweep of the scenario inferred from it.
-fn what_if(console: &Console, args: &ReplayArgs) -> CommandResult {
+fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> CommandResult {
     if args.timeline.is_some() || args.trace_out.is_some() {
-        let message = "--timeline and --trace-out show the recorded team; expected neither --agents nor --architecture";
+        let message = "--timeline and --trace-out show the recorded team; expected neither --agents nor --architecture, \
+                       --set or --axis";
         return Err(Failure::Usage(message.to_owned()));
     }
     let mut billing = prices::Billing::new(&args.prices)?;
@@ -104,14 +170,8 @@ fn what_if(console: &Console, args: &ReplayArgs) -> CommandResult {
         if let Some(bill) = billing.bill(trace) {
             what_if.set_prices(trace, &bill)?;
         }
-        let file = &mut what_if.file;
-        if let Some(architecture) = &args.architecture {
-            *file =
-                file.with_axis("architecture", architecture).map_err(|wrong| in_argument("--architecture", &wrong))?;
-        }
-        if let Some(agents) = &args.agents {
-            *file = file.with_axis("agents", agents).map_err(|wrong| in_argument("--agents", &wrong))?;
-        }
+        let file = what_if.file.with_more_files(input::files(PathBuf::new(), ""));
+        what_if.file = changed(console, file, args, options)?;
         let command = repeat(what_if.file.seed());
         let answer = on_threads(None, || what_if.run(&|_| ()))??;
         let report = WhatIfReport { trace, what_if: &what_if, answer: &answer };
@@ -141,15 +201,6 @@ fn recorded_work(trace: &Trace, seed: Option<u64>) -> Result<WhatIf, Failure> {
         return Err(Failure::Usage(message));
     }
     Ok(WhatIf::from_trace(trace, seed)?)
-}
-
-/// Attributes problems to an argument, because the inferred scenario has no file.
-fn in_argument(argument: &str, problems: &Problems) -> Problems {
-    let mut renamed = Problems::default();
-    for problem in problems.list() {
-        renamed.push(Problem { file: argument.to_owned(), line: 0, path: String::new(), ..problem.clone() });
-    }
-    renamed
 }
 
 fn title(trace: &str, architecture: Option<&str>) -> String {

@@ -12,7 +12,7 @@ use crate::experiment::sweep::Sweep;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
-    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, TEAMWORK_LOG_SD, WhatIf, WhatIfAnswer,
+    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, Reproduction, TEAMWORK_LOG_SD, WhatIf, WhatIfAnswer,
 };
 use crate::problem::{one_line, plural};
 use crate::record::METRICS;
@@ -400,6 +400,20 @@ impl WhatIfReport<'_> {
         document["assumptions"] = self.assumptions().into();
         document
     }
+}
+
+/// Compares a recording with the simulation of its own team.
+pub(crate) fn reproduction_line(it: &Reproduction) -> String {
+    let figures = |seconds: f64, cost: Option<f64>| {
+        number::seconds(seconds) + &cost.map_or(String::new(), |cost| format!(" and {}", number::money(cost)))
+    };
+    format!(
+        "the recorded work took {}; simulated with {}, it takes {}{}",
+        figures(it.seconds.0, it.cost.map(|cost| cost.0)),
+        plural(it.agents, "agent"),
+        figures(it.seconds.1, it.cost.map(|cost| cost.1)),
+        if it.is_close() { "" } else { ". That is more than 10 % off, so treat the results as rough" }
+    )
 }
 
 /// Describes larger teams than `enough`, the smallest team that is statistically equal to the fastest.

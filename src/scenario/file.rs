@@ -218,6 +218,17 @@ impl ScenarioFile {
         self.with_root(root)
     }
 
+    /// Returns the reader of the files that the scenario names.
+    pub(crate) fn files(&self) -> &Files {
+        &self.files
+    }
+
+    /// Returns a copy that asks `more` for the files that its own reader lacks.
+    pub(crate) fn with_more_files(&self, more: Files) -> ScenarioFile {
+        let own = self.files.clone();
+        ScenarioFile { files: Arc::new(move |name: &str| own(name).or_else(|_| more(name))), ..self.clone() }
+    }
+
     fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
         let mut file =
             ScenarioFile::from_tree(&self.file, root, &self.files, self.registry.clone(), self.plan_options)?;

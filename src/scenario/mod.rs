@@ -43,6 +43,7 @@ mod tool_loop;
 mod typed_numbers;
 mod unfolding;
 mod workload;
+mod write;
 
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
@@ -55,3 +56,4 @@ pub use path::TEAM_SIZE;
 pub use price_file::{PriceFile, PriceMatch};
 pub use read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
 pub use schema::schema;
+pub(crate) use write::to_yaml;

@@ -75,7 +75,7 @@ impl From<DecimalChoice> for DecimalMark {
 /// Scenario and the changes to it.
 #[derive(Clone, Debug, Args)]
 pub struct ScenarioArgs {
-    /// Scenario file, plan, name of a built-in scenario (see `brooks list scenarios`), or `-` for stdin
+    /// Scenario file, plan, recorded run, name of a built-in scenario (see `brooks list scenarios`), or `-` for stdin
     pub scenario: String,
     /// Team size, or several where a command accepts them: 4, 1..8, 1,2,4
     #[arg(short = 'n', long)]

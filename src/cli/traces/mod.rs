@@ -15,11 +15,13 @@ use crate::cli::progress::Progress;
 use crate::engine::Time;
 use crate::problem::{Problem, Problems};
 use crate::table::ImportContext;
-use crate::trace::import::ImportUnit;
 use crate::trace::import::copies::SeenCalls;
+use crate::trace::import::{IMPORTERS, ImportUnit};
 use crate::trace::{Trace, check, native};
 
 use discover::{TraceInput, discover};
+use file_ends::FileEnds;
+pub(super) use notes::print as print_notes;
 
 /// Bytes of logs that are imported in parallel before their traces are passed on. This bounds the memory in use.
 const BATCH_BYTES: u64 = 128 << 20;
@@ -35,6 +37,15 @@ pub(super) struct Intake {
     pub(super) formats: Vec<String>,
     /// Notes of the importers.
     pub(super) notes: Vec<String>,
+}
+
+/// Returns the name of the format of a file, if it is a recording.
+pub(super) fn format_of(path: &std::path::Path) -> Option<&'static str> {
+    let (ends, name) = (FileEnds::read(path).ok()?, path.to_string_lossy());
+    if name.contains(".steps.jsonl") || ends.is_native() {
+        return Some("brooks");
+    }
+    ends.detect(&name, &mut Vec::new()).map(|index| IMPORTERS[index].name)
 }
 
 /// Reads all traces of the files and folders and passes them to `take` one by one.

@@ -10,7 +10,7 @@ use crate::trace::import::drift::WARNING;
 const MAX_LINES: usize = 8;
 
 /// Prints warnings first. Of many notes, those that differ only in their file and their numbers share a line.
-pub(super) fn print(console: &Console, notes: &[String]) {
+pub(in crate::cli) fn print(console: &Console, notes: &[String]) {
     let mut seen = BTreeSet::new();
     let mut notes: Vec<&str> = notes.iter().map(String::as_str).filter(|note| seen.insert(*note)).collect();
     notes.sort_by_key(|note| !note.starts_with(WARNING));

@@ -1,10 +1,20 @@
 //! The session of a coding agent as tool-loop tasks, so that other teams pay the same overheads as in a forecast.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
+use crate::engine::Samplers;
+use crate::experiment::Replications;
 use crate::prediction::calibration::tool_loop::LoggedSession;
+use crate::prediction::what_if::recorded_scenario::{mean, with_file};
+use crate::problem::Problems;
+use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 use crate::team::tool_loop::{LoopContext, ToolLoop};
 use crate::trace::{RecordedWork, TokenUsage, Trace, TraceStep};
+
+/// Tasks times runs with which the sizes of calls are matched to the recording.
+const TASK_RUNS: usize = 1_000;
 
 /// The calls of a session.
 pub(super) struct CodingSession<'a> {
@@ -21,8 +31,28 @@ impl<'a> CodingSession<'a> {
         (is_free && LoggedSession::is_tool_loop(trace) && !calls.is_empty()).then_some(CodingSession { trace, calls })
     }
 
+    /// Returns the scenario in which one agent takes the recorded time and tokens on average.
+    pub(super) fn scenario(
+        &self,
+        work: &RecordedWork,
+        task_spread: f64,
+        seed: Option<u64>,
+    ) -> Result<ScenarioFile, Problems> {
+        let workload = self.workload(work, task_spread);
+        let build = |factors, seed| with_file(self.trace, &workload, &self.profile(factors), None, seed, ("", Vec::new()));
+        // Every task makes at least one call, and input grows faster than the number of calls. Tasks that vary therefore
+        // use more tokens than the recorded ones, which a trial measures.
+        let alone = build([1.0; 2], None)?.at(&[(TEAM_SIZE, &Node::from(1))])?;
+        let count = (TASK_RUNS / work.tasks.len().max(1)).clamp(8, 200) as u64;
+        let (trial, total) = (Replications::run(&alone, 0..count, &Samplers::default()), total_tokens(self.trace));
+        let factors = [("input_tokens", total.input()), ("output_tokens", total.output)].map(|(metric, recorded)| {
+            mean(&trial, metric).filter(|simulated| *simulated > 0.0).map_or(1.0, |simulated| recorded as f64 / simulated)
+        });
+        build(factors, seed)
+    }
+
     /// Returns the `workload` of a scenario: each segment with its recorded time, calls and files.
-    pub(super) fn workload(&self, work: &RecordedWork, task_spread: f64) -> Value {
+    fn workload(&self, work: &RecordedWork, task_spread: f64) -> Value {
         let tasks = work.tasks.iter().zip(&work.steps).map(|(task, steps)| {
             let calls = steps.iter().filter(|&&(index, _)| is_call(&self.trace.steps[index])).count();
             let seconds = task.recorded.map_or(0.0, |recorded| recorded.time.as_secs()).max(0.001);
@@ -34,36 +64,53 @@ impl<'a> CodingSession<'a> {
         json!({ "tasks": tasks.collect::<Vec<_>>(), "uncertainty": { "job": 0, "task": task_spread } })
     }
 
-    /// Returns a profile with which one agent in one context uses the recorded tokens.
-    pub(super) fn profile(&self) -> Value {
-        let (count, first, total) = (self.calls.len() as f64, self.calls[0].1, total_tokens(self.trace));
-        let input = total.input() as f64;
-        let mut agent = ToolLoop { context: (first.input() as f64).min(input / count), ..ToolLoop::default() };
-        agent.first_cached = first.cache_read as f64 / first.input() as f64;
-        let (mean, sizes) = (input / count, self.calls.iter().map(|(_, tokens)| tokens.input() as f64));
-        let added = sizes.clone().zip(sizes.skip(1)).map(|(before, after)| (after - before).max(0.0)).sum::<f64>();
-        // The context rises from its first size to a peak, such that its mean is the recorded one. A session that was
-        // compacted or had subagents does so several times. The recorded time and output include the compactions.
-        let rise = 2.0 * (mean - agent.context);
-        let cycles = (added / rise.max(1.0)).floor().clamp(1.0, (count / 20.0).floor().max(1.0));
-        agent.growth = rise / (count / cycles - 1.0).max(1.0);
-        let peak = agent.context + rise + agent.growth / 2.0 + 1.0;
-        agent.compact_at = if cycles > 1.0 { peak } else { agent.compact_at.max(2.0 * peak) };
-        agent.compact_to = agent.context;
-        let cached = agent.run(self.calls.len() as u32, &mut LoopContext::default()).cached;
-        let from_start = agent.context * agent.first_cached;
-        let hits = (total.cache_read as f64 - from_start) / (cached - from_start).max(1.0);
+    /// Returns a profile with which one agent uses the recorded tokens, times a factor on input and one on output.
+    fn profile(&self, [input_factor, output_factor]: [f64; 2]) -> Value {
+        let (count, total) = (self.calls.len() as f64, total_tokens(self.trace));
+        let (agent, input) = (self.context_model(total), total.input() as f64);
+        // The cached share is linear in the share of misses.
+        let [always, never] = [0.0, 1.0].map(|cache_miss| {
+            let usage = ToolLoop { cache_miss, ..agent.clone() }.run(self.calls.len() as u32, &mut LoopContext::default());
+            usage.cached / usage.input
+        });
+        let misses = (always - total.cache_read as f64 / input) / (always - never).max(1e-9);
         let seconds = self.calls.iter().map(|(step, _)| (step.end - step.start).as_secs()).sum::<f64>() / count;
-        let output = total.output as f64 / count;
+        let output = output_factor * total.output as f64 / count;
+        let rounded = |value: f64| (value * 1e6).round() / 1e6;
+        let size = |tokens: f64| (tokens * input_factor * 100.0).round() / 100.0;
         let tool_loop = json!({
-            "context": agent.context, "growth": agent.growth, "first_cached": agent.first_cached,
-            "compact_at": agent.compact_at, "compact_to": agent.compact_to, "compact_output": 0,
-            "keep_context": 2.0 * agent.compact_at,
-            "cache_miss": (1.0 - hits).clamp(0.0, 1.0),
-            "uncached": total.fresh_input as f64 / (input - total.cache_read as f64).max(1.0),
-            "output": output, "call_time": "0s", "tokens_per_second": output.max(1.0) / seconds.max(0.001),
+            "context": size(agent.context), "growth": size(agent.growth), "first_cached": rounded(agent.first_cached),
+            "compact_at": size(agent.compact_at) + 1.0, "compact_to": size(agent.compact_to), "compact_output": 0,
+            "keep_context": size(2.0 * agent.compact_at),
+            "cache_miss": rounded(misses.clamp(0.0, 1.0)),
+            "uncached": rounded(total.fresh_input as f64 / (input - total.cache_read as f64).max(1.0)),
+            "output": rounded(output), "call_time": "0s",
+            "tokens_per_second": rounded(output.max(1.0) / seconds.max(0.001)),
         });
         json!({ "name": "recorded", "tool_loop": tool_loop })
+    }
+
+    /// Returns a context that rises steadily to a peak, with the recorded mean size and at most the recorded uncached
+    /// input. A session that was compacted or had subagents rises several times.
+    fn context_model(&self, total: TokenUsage) -> ToolLoop {
+        let (count, first) = (self.calls.len() as f64, self.calls[0].1);
+        let (mean, uncached) = (total.input() as f64 / count, (total.input() - total.cache_read) as f64);
+        let start = (first.input() as f64).min(mean);
+        let opening = start * (1.0 - first.cache_read as f64 / first.input() as f64);
+        let rise = (2.0 * (mean - start)).min(uncached - opening).max(0.0);
+        let mut sizes = BTreeMap::new();
+        let added = self.calls.iter().map(|(step, tokens)| {
+            sizes.insert(step.agent, tokens.input()).map_or(0, |before| tokens.input().saturating_sub(before))
+        });
+        let cycles = (added.sum::<u64>() as f64 / rise.max(1.0)).min(uncached / (opening + rise).max(1.0));
+        let cycles = cycles.floor().clamp(1.0, (count / 20.0).floor().max(1.0));
+        let (context, growth) = (mean - rise / 2.0, rise / (count / cycles - 1.0).max(1.0));
+        let peak = context + rise + growth / 2.0 + 1.0;
+        let usual = ToolLoop::default();
+        // The recorded time and output include the compactions.
+        let compact_at = if cycles > 1.0 { peak } else { usual.compact_at.max(2.0 * peak) };
+        let first_cached = (1.0 - opening / context).clamp(0.0, 1.0);
+        ToolLoop { context, growth, first_cached, compact_at, compact_to: context, ..usual }
     }
 }
 

@@ -8,6 +8,7 @@
 //! One run is a small sample. Prediction intervals therefore come from a bootstrap (`uncertainty.rs`): the run is
 //! resampled in blocks, learned from and simulated again. See docs/mechanisms/replay.md.
 
+mod as_workload;
 mod bootstrap;
 mod coding_session;
 mod learned_policy;
@@ -15,6 +16,7 @@ mod recorded_scenario;
 mod uncertainty;
 mod work_segments;
 
+pub(crate) use as_workload::{Reproduction, SavedScenario};
 pub use recorded_scenario::scenario;
 pub(crate) use uncertainty::TEAMWORK_LOG_SD;
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
@@ -73,10 +75,7 @@ impl WhatIf {
                 let segments = work_segments::WorkSegments::new(trace, &work);
                 let spread = segments.attempt_log_sd();
                 let file = match coding_session::CodingSession::of(trace) {
-                    Some(session) => {
-                        let (workload, profile) = (session.workload(&work, spread), session.profile());
-                        recorded_scenario::with_file(trace, &workload, &profile, None, seed, ("", Vec::new()))?
-                    }
+                    Some(session) => session.scenario(&work, spread, seed)?,
                     None => recorded_scenario::of_segments(trace, spread, seed)?,
                 };
                 (Basis::WorkSegments(segments, why), file)

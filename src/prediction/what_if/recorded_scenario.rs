@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use crate::architecture;
+use crate::experiment::Replications;
 use crate::problem::Problems;
 use crate::scenario::ScenarioFile;
 use crate::trace::model::TaskNoteKind;
@@ -68,6 +69,12 @@ pub(super) fn with_file(
     );
     // Every JSON document is a YAML document.
     ScenarioFile::parse(&trace.header.trace, scenario.to_string().as_bytes(), &(files as _))
+}
+
+/// Returns the mean of a metric over the completed runs.
+pub(super) fn mean(runs: &Replications, metric: &str) -> Option<f64> {
+    let values = runs.completed(metric);
+    (!values.is_empty()).then(|| values.iter().sum::<f64>() / values.len() as f64)
 }
 
 /// Returns true if the recording has a claim that was granted before its step ended.

@@ -86,6 +86,9 @@ impl Efforts {
         if let Some(effort) = self.listed.get(&task.key) {
             return *effort;
         }
+        if let Some(recorded) = task.recorded.filter(|_| self.common.seconds.or(self.common.calls).is_none()) {
+            return Effort { seconds: Some(recorded.time.as_secs()), ..self.common };
+        }
         let reference = if self.listed.is_empty() { graph.reference_size() } else { self.common.nominal_size() };
         Effort { scale: self.common.scale * task.size / reference, ..self.common }
     }

@@ -1,0 +1,116 @@
+//! A recording as an ordinary scenario: how closely it repeats the recording, and the files that store it.
+
+use crate::engine::{Samplers, Time};
+use crate::experiment::Replications;
+use crate::prediction::what_if::WhatIf;
+use crate::prediction::what_if::recorded_scenario::mean;
+use crate::problem::Problems;
+use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, to_yaml};
+use crate::trace::Trace;
+use crate::trace::replay::replay;
+
+/// Tasks times replications of a point. The noise of single tasks averages out in a long recording.
+const TASK_RUNS: usize = 4_000;
+/// Largest relative error of time or cost at which a simulation counts as repeating its recording.
+const TOLERANCE: f64 = 0.1;
+/// The keys that can name a second file, and the ending of that file when it is saved.
+const COMPANIONS: [(&str, &str); 2] = [("workload.trace", "work.steps.jsonl"), ("team.profile.base", "profile.yaml")];
+
+/// A recording beside the simulation of its own team.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Reproduction {
+    pub(crate) agents: u32,
+    /// Recorded and simulated seconds.
+    pub(crate) seconds: (f64, f64),
+    /// Recorded and simulated cost, if every call has a price.
+    pub(crate) cost: Option<(f64, f64)>,
+}
+
+impl Reproduction {
+    pub(crate) fn is_close(&self) -> bool {
+        std::iter::once(self.seconds).chain(self.cost).all(|pair| error(pair) <= TOLERANCE)
+    }
+}
+
+fn error((recorded, simulated): (f64, f64)) -> f64 {
+    (simulated - recorded).abs() / recorded.max(f64::MIN_POSITIVE)
+}
+
+impl WhatIf {
+    /// Turns [`WhatIf::file`] into a scenario for any command, with the team that repeats the recording best and enough
+    /// replications. Returns how close that team comes, unless none of its runs completes.
+    pub(crate) fn settle(&mut self, trace: &Trace, cost: Option<f64>) -> Result<Option<Reproduction>, Problems> {
+        let replications = (TASK_RUNS / self.data.tasks.max(1)).clamp(30, 200) as u64;
+        let (seconds, sizes) = if trace.header.barrier || trace.header.source.format == "simulation" {
+            (replay(trace, &mut ()).replayed.as_secs(), vec![self.data.agents.max(1) as u32])
+        } else {
+            // Subagents that run one after another are a team of one.
+            let (active, peak) = self.activity(trace);
+            (active.as_secs(), if peak > 1 { vec![1, peak] } else { vec![1] })
+        };
+        let mut candidates = Vec::new();
+        for agents in sizes {
+            let scenario = self.file.at(&[(TEAM_SIZE, &Node::from(agents))])?;
+            let runs = Replications::run(&scenario, 0..replications, &Samplers::default());
+            let Some(simulated) = mean(&runs, "makespan_s") else { continue };
+            let cost = cost.zip(mean(&runs, "cost"));
+            candidates.push(Reproduction { agents, seconds: (seconds, simulated), cost });
+        }
+        let best = candidates.into_iter().min_by(|a, b| error(a.seconds).total_cmp(&error(b.seconds)));
+        let mut settings = vec![("replications".to_owned(), replications.to_string())];
+        settings.extend(best.map(|best| (TEAM_SIZE.to_owned(), best.agents.to_string())));
+        self.file = self.file.with(&settings)?;
+        Ok(best)
+    }
+
+    /// Returns the time during which any agent works, and the most agents that work at once.
+    fn activity(&self, trace: &Trace) -> (Time, u32) {
+        let steps = self.work.steps.iter().flatten().filter_map(|(index, _)| trace.steps.get(*index));
+        let steps = steps.filter(|step| step.end > step.start);
+        let mut changes: Vec<(Time, bool, usize)> =
+            steps.flat_map(|step| [(step.start, true, step.agent.index()), (step.end, false, step.agent.index())]).collect();
+        changes.sort_unstable();
+        let mut open = vec![0_usize; changes.iter().map(|change| change.2 + 1).max().unwrap_or(0)];
+        let (mut active, mut last, mut busy, mut peak) = (Time::ZERO, Time::ZERO, 0, 0);
+        for (at, starts, agent) in changes {
+            if busy > 0 {
+                active += at - last;
+            }
+            if starts {
+                busy += u32::from(open[agent] == 0);
+                open[agent] += 1;
+            } else {
+                open[agent] -= 1;
+                busy -= u32::from(open[agent] == 0);
+            }
+            (last, peak) = (at, peak.max(busy));
+        }
+        (active, peak)
+    }
+}
+
+/// The text of a recording's scenario, and the file that has to be beside it.
+pub(crate) struct SavedScenario {
+    pub(crate) yaml: String,
+    /// Name and contents.
+    pub(crate) companion: Option<(String, Vec<u8>)>,
+}
+
+impl SavedScenario {
+    /// `stem` is the name of the scenario file without its extension.
+    pub(crate) fn new(file: &ScenarioFile, stem: &str) -> Result<SavedScenario, Problems> {
+        let named = |&(key, ending): &(&'static str, &str)| {
+            let contents = (file.files())(file.root().get(key)?.text()?).ok()?;
+            Some((key, format!("{stem}.{ending}"), contents))
+        };
+        let Some((key, name, contents)) = COMPANIONS.iter().find_map(named) else {
+            return Ok(SavedScenario { yaml: to_yaml(file.root()), companion: None });
+        };
+        let (own, bytes) = (name.clone(), contents.clone());
+        let renamed = file.with_more_files(std::sync::Arc::new(move |name: &str| {
+            if name == own { Ok(bytes.clone()) } else { Err("there is no other file".to_owned()) }
+        }));
+        let renamed = renamed.with(&[(key.to_owned(), serde_json::Value::from(name.as_str()).to_string())])?;
+        Ok(SavedScenario { yaml: to_yaml(renamed.root()), companion: Some((name, contents)) })
+    }
+}
