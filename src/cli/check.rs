@@ -242,18 +242,22 @@ fn problem(code: &'static str, path: &Path, message: String, expected: String) -
 fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job, older_model: Option<u64>) -> Result<(), Failure> {
     let Some((path, recorded)) = &job.baseline else { return Ok(()) };
     let record = record_command(&job.source, explicit_path(path, &job.file), None, None);
-    let lacks = |held: &Held| {
-        held.metric != COMPLETED && recorded.points.iter().any(|point| point.column(held.metric).is_none())
+    let is_asked_for = |metric: &str| {
+        settings.tolerances.iter().any(|(name, _)| name == metric)
+            || job.file.tolerances().any(|(name, _)| name == metric)
     };
-    let lacking: Vec<&str> = Held::for_scenario(&job.file, &settings.tolerances)
-        .iter()
-        .filter(|held| lacks(held))
-        .map(|held| held.metric)
-        .collect();
-    if !lacking.is_empty() {
-        let message = format!("does not contain {}", lacking.join(", "));
+    let held = Held::for_scenario(&job.file, &settings.tolerances);
+    let lacking = held.iter().map(|held| held.metric).filter(|metric| *metric != COMPLETED && !recorded.has(metric));
+    let (required, usual): (Vec<&str>, Vec<&str>) = lacking.partition(|metric| is_asked_for(metric));
+    if !required.is_empty() {
+        let message = format!("does not contain {}", required.join(", "));
         let expected = format!("a tolerance in the check of the scenario, then: {record}");
         return Err(Problems::one(problem("baseline", path, message, expected)).into());
+    }
+    if !usual.is_empty() {
+        let (name, metrics) = (&recorded.scenario, usual.join(", "));
+        job.notes
+            .push(format!("{name}: not compared, because the baseline lacks them: {metrics}. To add them: {record}"));
     }
     if let Some(model) = older_model {
         job.notes.push(format!(
@@ -343,10 +347,11 @@ fn update_pending(console: &Console, args: &CheckArgs, job: &Job, entry: &mut Ch
     let overall = curve_verdict(checked, args.strict);
     let record = |replications| record_command(&job.source, explicit_path(path, &job.file), replications, None);
     if overall == Overall::Fail && !checked.shared {
-        entry.advice.push(format!("under the recorded seed, brooks check {name} shows what changed run by run"));
+        entry.advice.push(format!("to compare run by run, use the recorded seed: brooks check {name}"));
     } else if overall == Overall::Fail && is_ci() {
         entry.advice.push(format!(
-            "if that is meant: brooks check {name} on your machine, brooks baseline accept {name}, and commit it"
+            "if the change is intended, run this and commit the result: {}",
+            record(Some(recorded.replications))
         ));
     } else if overall == Overall::Fail {
         let fresh = baseline::from_samples(
@@ -359,7 +364,7 @@ fn update_pending(console: &Console, args: &CheckArgs, job: &Job, entry: &mut Ch
         );
         console.write(&new, file::write(&fresh).as_bytes())?;
         entry.advice.push(format!(
-            "what changed: brooks baseline review {name}; if it is meant: brooks baseline accept {name}"
+            "to see the changes: brooks baseline review {name}; to keep them: brooks baseline accept {name}"
         ));
     } else if !is_ci() && checked.shared && read(&new)?.is_some() {
         std::fs::remove_file(&new).map_err(|error| Failure::Io { path: new.clone(), error })?;
@@ -373,7 +378,7 @@ fn update_pending(console: &Console, args: &CheckArgs, job: &Job, entry: &mut Ch
         && checked.shared
         && checked.points.iter().any(|p| p.verdict == CheckVerdict::Equivalent)
     {
-        entry.advice.push(format!("to take the runs of now for the baseline: {}", record(Some(recorded.replications))));
+        entry.advice.push(format!("to update the baseline: {}", record(Some(recorded.replications))));
     }
     Ok(())
 }

@@ -10,6 +10,7 @@ use crate::experiment::baseline::{
     AssertOutcome, CheckVerdict, Checked, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, RuleOutcome,
 };
 use crate::problem::plural;
+use crate::report::check_curves;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint, markdown};
 use crate::scenario::library::{self, SCENARIOS};
@@ -414,9 +415,16 @@ pub fn to_markdown(entries: &[CheckedScenario], strict: bool) -> String {
     for entry in entries {
         let _ = writeln!(text, "- **{}**", markdown(&entry.verdict(strict)));
     }
-    for table in [table(entries, false), rules(entries), claims(entries)] {
+    for entry in entries {
+        text.extend(
+            entry.checked.iter().map(|checked| check_curves::to_markdown(&entry.scenario, &entry.axes, checked)),
+        );
+    }
+    for (title, table) in
+        [("Differences", table(entries, false)), ("Fits", rules(entries)), ("Claims", claims(entries))]
+    {
         if !table.rows().is_empty() {
-            let _ = write!(text, "\n{}", table.to_markdown());
+            let _ = write!(text, "\n#### {title}\n\n{}", table.to_markdown());
         }
     }
     for line in entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice)) {

@@ -10,6 +10,7 @@ pub mod attribution;
 mod budget;
 pub mod calibrate;
 pub mod check;
+mod check_curves;
 pub mod compare;
 pub mod compatibility;
 pub mod corrected_speedups;

@@ -255,3 +255,35 @@ fn what_was_changed_on_the_command_line_is_kept() {
     assert_eq!(found["asserts"].as_array().map(Vec::len), Some(1));
     assert!(!Path::new("baselines/hello.json.new").exists());
 }
+
+#[test]
+fn without_prices_more_input_tokens_fail() {
+    let place = Place::new();
+    let with_prompt = |tokens: u32| SCENARIO.replace("12s)\"", &format!("12s)\", tokens: {{ system: {tokens} }}"));
+    place.write("mine.yaml", &with_prompt(1_000));
+    place.gives("baseline record mine.yaml", 0);
+    place.write("mine.yaml", &with_prompt(2_000));
+    let (out, _) = place.gives("check --despite-changes", 1);
+    assert!(out.starts_with("fail: ") && out.contains("input_tokens"), "{out}");
+    // The baseline has no cost, so tokens are still compared.
+    place.write("mine.yaml", &(with_prompt(2_000) + "prices: { input: 3, output: 15 }"));
+    let (out, _) = place.gives("check --despite-changes", 1);
+    assert!(out.contains("input_tokens") && out.contains("the baseline lacks them: cost"), "{out}");
+}
+
+#[test]
+fn job_summary_shows_both_curves_and_a_change_of_law() {
+    let place = Place::new();
+    let scenario = "name: mine\nworkload: { amdahl: { tasks: 48, parallel_fraction: 0.875, free: after } }\n\
+        team: { profile: { latency: 10s } }\nsweep: { agents: [1, 2, 3, 6, 7, 14] }\nreplications: 10\n";
+    place.write("mine.yaml", scenario);
+    place.gives("baseline record mine.yaml", 0);
+    place.write("mine.yaml", &scenario.replace("0.875", "0"));
+    place.gives("check --despite-changes --markdown summary.md", 1);
+    let summary = place.read("summary.md");
+    for part in
+        ["followed Amdahl's law, and now follows no law", "line [480.00, 270.00, 200.00,", "line [480.00, 480.00,"]
+    {
+        assert!(summary.contains(part), "{part}\n{summary}");
+    }
+}

@@ -7,6 +7,11 @@ inputs:
   arguments:
     description: More arguments for brooks check, separated by spaces
     default: ""
+  changed-scenarios:
+    description: >-
+      What to do when a scenario or profile differs from the recorded one: "compare" measures the effect of the change,
+      and "refuse" fails without running it
+    default: compare
   working-directory:
     description: Folder in which the baselines were recorded
     default: .
@@ -24,6 +29,12 @@ runs:
       env:
         BASELINES: ${{ inputs.baselines }}
         ARGUMENTS: ${{ inputs.arguments }}
+        CHANGED: ${{ inputs.changed-scenarios }}
       run: |
         read -ra arguments <<<"$ARGUMENTS"
+        case "$CHANGED" in
+          compare) [[ " ${arguments[*]} " == *" --despite-changes "* ]] || arguments+=(--despite-changes) ;;
+          refuse) ;;
+          *) echo "::error title=brooks check::changed-scenarios must be compare or refuse"; exit 2 ;;
+        esac
         "$RUNNER_TEMP/brooks/bin/brooks" check --github --baselines "$BASELINES" "${arguments[@]}"

@@ -65,7 +65,14 @@ pub fn check(
 ) -> Checked {
     let seed = settings.seed.unwrap_or(recorded.seed);
     let shared = seed == recorded.seed;
-    let held = Held::for_scenario(file, &settings.tolerances);
+    let mut held = Held::for_scenario(file, &settings.tolerances);
+    if held.iter().any(|held| held.metric == "cost" && !recorded.has(held.metric)) {
+        // The scenario has gained prices, and its baseline still holds tokens.
+        let tokens = ["input_tokens", "output_tokens"].map(|metric| Held { metric, tolerance: 0.02 });
+        let new: Vec<Held> = tokens.into_iter().filter(|new| held.iter().all(|old| old.metric != new.metric)).collect();
+        held.extend(new);
+    }
+    held.retain(|held| held.metric == COMPLETED || recorded.has(held.metric));
     let all: Vec<&GridPoint> = grid.points.iter().collect();
     let samples = grid::run(&all, recorded.replications, seed, done);
     let pairs = pairs(recorded, grid);

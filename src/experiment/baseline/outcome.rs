@@ -42,7 +42,7 @@ impl Held {
         let held = CAN_BE_HELD.iter().filter_map(|&(metric, usual)| {
             let usual = match metric {
                 "cost" if !prices => None,
-                "output_tokens" if !prices => tolerances.get("cost").copied().or(Some(0.02)),
+                "input_tokens" | "output_tokens" if !prices => tolerances.get("cost").copied().or(Some(0.02)),
                 _ => usual,
             };
             let given = tolerances.get(metric).copied().filter(|_| metric != "cost" || prices);

@@ -32,6 +32,13 @@ pub struct RecordedBaseline {
     pub curves: Vec<RecordedCurve>,
 }
 
+impl RecordedBaseline {
+    /// Returns true if every point has the values of this metric.
+    pub(crate) fn has(&self, metric: &str) -> bool {
+        self.points.iter().all(|point| point.column(metric).is_some())
+    }
+}
+
 /// A scenario as named on the command line.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ScenarioSource {
