@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use crate::report::answer_page::AnswerPage;
 use crate::report::fit_predict::{self, Parts};
-use crate::report::fit_words::{how_sure, methods, plain};
+use crate::report::fit_words::{confidence, how_sure, methods, plain};
 use crate::report::json_number;
 use crate::report::render::table::{Cell, Column, Table, Tint, markdown};
 use crate::report::render::{number, terminal_plot};
@@ -134,7 +134,7 @@ impl FitReport {
             return format!("{label}{}{}", study.verdict, self.remarks(study));
         };
         let (law, remarks) = (self.law_in_words(study, fitted), self.remarks(study));
-        format!("{label}{law}\n{}\n{}{remarks}", self.where_time_goes(study, fitted), how_sure(study, fitted))
+        format!("{label}{law}\n{}\n{}{remarks}", self.where_time_goes(study, fitted), confidence(study, fitted))
     }
 
     fn law_in_words(&self, study: &Study, fitted: &Fitted) -> String {
@@ -142,12 +142,21 @@ impl FitReport {
         let one = fit.speedup(1.0);
         let share = |name: &str| fit.estimate(name).map_or(0.0, |estimate| estimate.value);
         let limit = fit.limit().map(|limit| limit / fit.lambda() / one);
+        // The law's speedups are over its own value at 1, and those in the table over the measured one.
+        let speedup = |speedup: f64| {
+            let (own, measured) = (number::significant(speedup), speedup * fit.throughput(1.0) / study.one);
+            if (measured / speedup - 1.0).abs() < 0.02 {
+                return own;
+            }
+            format!("{own} over the fitted value at 1 ({} over the measured one)", number::significant(measured))
+        };
+        let most = limit.map_or(number::NONE.to_owned(), speedup);
         match fit.law.name {
             "usl" => {
                 let parts = format!("contention {}, coherency {}", range(fitted, "sigma"), range(fitted, "kappa"));
                 match fit.peak() {
                     Some(peak) => {
-                        let times = number::significant(peak.throughput / fit.lambda());
+                        let times = speedup(peak.throughput / fit.lambda());
                         let interval = study.peak.map_or(String::new(), |interval| {
                             let high = if interval.high.is_finite() {
                                 number::significant(interval.high)
@@ -162,17 +171,15 @@ impl FitReport {
                             "extrapolated" => " by extrapolation beyond the data",
                             _ => " on the fitted curve only, as no significant decline was measured",
                         };
-                        format!("follows the USL: fastest at {size}{interval}{caveat}, {times} times one; {parts}")
+                        format!(
+                            "follows the USL: fastest at {size}{interval}{caveat}, with a speedup of {times}; {parts}"
+                        )
                     }
-                    None => format!(
-                        "follows the USL without a peak: never more than {} times one; {parts}",
-                        limit.map_or(number::NONE.to_owned(), number::significant)
-                    ),
+                    None => format!("follows the USL without a peak: the speedup is at most {most}; {parts}"),
                 }
             }
             "saturation" => format!(
-                "saturates: a plateau at {} times one from about {}; below it Amdahl's law with p = {}",
-                limit.map_or(number::NONE.to_owned(), number::significant),
+                "saturates: the speedup levels off at {most} from about {}; below that, Amdahl's law holds with p = {}",
                 self.size(share("knee").round() as u64),
                 range(fitted, "p"),
             ),
@@ -180,19 +187,20 @@ impl FitReport {
                 "scales linearly as far as it was measured (Amdahl's law with p = 1)".to_owned()
             }
             "amdahl" => format!(
-                "follows Amdahl's law: p = {} of the work can be shared out; never more than {} times one, half of that with {}",
+                "follows Amdahl's law: the parallel fraction is p = {}; the speedup is at most {most}, and half of that is reached at {}",
                 range(fitted, "p"),
-                limit.map_or(number::NONE.to_owned(), number::significant),
                 limit
                     .and_then(|limit| amdahl::agents_for(limit / 2.0, share("p")))
-                    .map_or(number::NONE.to_owned(), |n| number::count(n.ceil() as u64)),
+                    .map_or(number::NONE.to_owned(), |n| self.size(n.ceil() as u64)),
             ),
             "gustafson" => format!(
-                "follows Gustafson's law: s = {}; every further one adds {} of the first",
+                "follows Gustafson's law: the serial fraction is s = {}; each added unit contributes {} as much as the first",
                 range(fitted, "s"),
                 number::percent(1.0 - share("s")),
             ),
-            "linear" => "scales linearly as far as it was measured: every one adds as much as the first".to_owned(),
+            "linear" => {
+                "scales linearly as far as it was measured: doubling the size doubles the throughput".to_owned()
+            }
             other => format!("follows {other}"),
         }
     }
@@ -203,9 +211,10 @@ impl FitReport {
         let parts = Parts::of(&fitted.fit, largest);
         let mut text =
             format!("at {} = {}: {} of the time is work", self.x, plain(largest), number::percent(parts.work));
-        for (share, what) in
-            [(parts.contention, "waiting for what is shared"), (parts.coherency, "agreeing with all others")]
-        {
+        for (share, what) in [
+            (parts.contention, "contention (waiting for shared resources)"),
+            (parts.coherency, "coherency (keeping in sync)"),
+        ] {
             if share >= 0.005 {
                 let _ = write!(text, ", {} {what}", number::percent(share));
             }
@@ -227,8 +236,8 @@ impl FitReport {
             let at = superlinear.join(", ");
             let _ = write!(
                 text,
-                "\nsuperlinear at {} = {at}: more than its share of the smallest; no law here explains that (a cache, a \
-                 handicapped baseline, or noise)",
+                "\nsuperlinear at {} = {at}: the speedup exceeds the increase in size, which no law explains; \
+                 suspect a cache, a slow baseline or noise",
                 self.x
             );
         }
@@ -289,7 +298,7 @@ impl FitReport {
         let speedup = |x: f64| x / study.one;
         let points: Vec<(f64, f64)> = study.sample.points.iter().map(|p| (p.n, speedup(p.x))).collect();
         let curve = |n: f64| speedup(fitted.fit.throughput(n));
-        terminal_plot::fitted(&points, curve, ["speedup over one", &self.x, fitted.fit.law.name], color)
+        terminal_plot::fitted(&points, curve, ["speedup", &self.x, fitted.fit.law.name], color)
     }
 }
 

@@ -12,8 +12,24 @@ use crate::scaling::{FTest, Study, verdict};
 /// Difference in the information criterion at which one law is twice as likely as the other: 2 ln 2.
 const TWICE: f64 = 2.0 * std::f64::consts::LN_2;
 
-/// Reports the tests behind a verdict and their agreement.
+/// Levels of confidence: in text, and at the start of `verdict.reason` in JSON.
+const HIGH: (&str, &str) = ("high confidence", "sure");
+const MEDIUM: (&str, &str) = ("medium confidence", "fairly sure");
+const LOW: (&str, &str) = ("low confidence", "in doubt");
+
+/// Reports the confidence in a verdict, and the tests behind it.
+pub(super) fn confidence(study: &Study, fitted: &Fitted) -> String {
+    let ((level, _), tests) = evidence(study, fitted);
+    format!("{level}{tests}")
+}
+
+/// Like [`confidence`], for JSON.
 pub(super) fn how_sure(study: &Study, fitted: &Fitted) -> String {
+    let ((_, level), tests) = evidence(study, fitted);
+    format!("{level}{tests}")
+}
+
+fn evidence(study: &Study, fitted: &Fitted) -> ((&'static str, &'static str), String) {
     let law = fitted.fit.law.name;
     let other = if law == "amdahl" { "usl" } else { "amdahl" };
     let nested = if law == "linear" {
@@ -31,20 +47,20 @@ pub(super) fn how_sure(study: &Study, fitted: &Fitted) -> String {
     let margin =
         study.law(other).and_then(|other| Some(other.fit.aicc? - fitted.fit.aicc?)).map_or(0.0, |margin| margin);
     let sure = match nested {
-        _ if misses.is_some() => "in doubt",
-        _ if !agrees => "in doubt",
-        _ if !has_criterion => "fairly sure",
-        Some(test) if law == "usl" && test.p < 0.01 => "sure",
-        Some(test) if law != "usl" && test.p > 0.1 && margin > TWICE => "sure",
-        _ if law == "gustafson" => "sure",
-        _ => "fairly sure",
+        _ if misses.is_some() => LOW,
+        _ if !agrees => LOW,
+        _ if !has_criterion => MEDIUM,
+        Some(test) if law == "usl" && test.p < 0.01 => HIGH,
+        Some(test) if law != "usl" && test.p > 0.1 && margin > TWICE => HIGH,
+        _ if law == "gustafson" => HIGH,
+        _ => MEDIUM,
     };
-    let mut text = sure.to_owned();
+    let mut text = String::new();
     if let Some(test) = nested.filter(|_| law != "gustafson") {
         let reason = match law {
-            "usl" | "saturation" => "Amdahl's law is not enough",
-            "linear" => "Amdahl's law explains no more",
-            _ => "the USL explains no more",
+            "usl" | "saturation" => "it fits better than Amdahl's law",
+            "linear" => "Amdahl's law fits no better",
+            _ => "the USL fits no better",
         };
         let _ = write!(text, ": {reason}, {}", shown_test(test));
     }
@@ -59,11 +75,11 @@ pub(super) fn how_sure(study: &Study, fitted: &Fitted) -> String {
     if let Some(test) = misses {
         let _ = write!(
             text,
-            "; yet the curve misses the means by more than repetitions differ (lack of fit, {})",
+            "; but the curve misses the means by more than their noise explains (lack of fit, {})",
             shown_test(test)
         );
     }
-    text
+    (sure, text)
 }
 
 fn shown_test(test: FTest) -> String {
@@ -77,7 +93,7 @@ pub(super) fn methods(study: &Study) -> String {
     let mut text = format!("{} measurements at {} sizes", number::count(sample.runs() as u64), sample.points.len());
     text.push_str(&weights(sample.weighting));
     if sample.one().is_none() {
-        text.push_str("; n = 1 was not measured: speedups are over one on the fitted curve");
+        text.push_str("; n = 1 was not measured, so speedups are relative to the fitted value at 1");
     }
     text.push_str("; intervals are 95 %");
     if study.laws.iter().any(|law| law.intervals.iter().flatten().any(|i| i.method == IntervalMethod::Profile)) {
@@ -91,7 +107,7 @@ pub(super) fn methods(study: &Study) -> String {
         };
         let _ = write!(
             text,
-            "; that of the peak by bootstrap {drawn} ({} resamples)",
+            "; the interval of the peak is a bootstrap {drawn} ({} resamples)",
             number::count(peak.resamples.into())
         );
     }
@@ -101,21 +117,19 @@ pub(super) fn methods(study: &Study) -> String {
 /// Describes the weights of the measurements.
 fn weights(weighting: Weighting) -> String {
     match weighting {
-        Weighting::Alike => {
-            ", each counts alike (errors of one size everywhere; --error share if they grow with it)".to_owned()
-        }
+        Weighting::Alike => ", equally weighted (use --error share if errors grow with the value)".to_owned(),
         Weighting::Share => {
-            ", each counts by 1/throughput^2 (errors are a share; --error same if they are not)".to_owned()
+            ", weighted for a constant relative error (use --error same for a constant absolute one)".to_owned()
         }
-        Weighting::Own => ", weights n/s^2 of each size (their spread follows no pattern)".to_owned(),
+        Weighting::Own => ", weighted by the variance at each size".to_owned(),
         Weighting::Given => ", weights as given".to_owned(),
         Weighting::Pooled { power } => {
             let goes = match power {
-                1.0 => "as a share of the throughput".to_owned(),
-                0.0 => "alike everywhere".to_owned(),
-                power => format!("as throughput^{}", number::significant(power)),
+                1.0 => "proportional to the throughput".to_owned(),
+                0.0 => "constant".to_owned(),
+                power => format!("proportional to throughput^{}", number::significant(power)),
             };
-            format!(", weights n/s^2 with s pooled over all sizes, {goes}")
+            format!(", weighted by a pooled standard deviation that is {goes}")
         }
     }
 }

@@ -82,7 +82,7 @@ impl TwoTimes {
             return "as good as linear: these two times set no limit".to_owned();
         }
         let floor = number::seconds(self.one * e);
-        format!("by Amdahl's law no team is faster than {floor}, {} times one", number::significant(1.0 / e))
+        format!("by Amdahl's law no team is faster than {floor}, a speedup of {}", number::significant(1.0 / e))
     }
 
     /// Returns the range of p for errors of 5 % in both times, clamped to 0 to 1.

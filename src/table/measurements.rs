@@ -16,6 +16,7 @@ pub use crate::table::measurement_columns::Columns;
 use crate::table::measurement_columns::{ChosenColumns, choose, is_condition};
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::totals;
+use crate::table::unit_column::{self, Scales};
 
 /// Curves of a table.
 #[derive(Clone, Debug)]
@@ -99,8 +100,9 @@ impl Measurements {
         if !chosen.settle_numbers(file, &mut table, &mut reading) {
             return Err(reading.problems);
         }
+        let scales = chosen.scales(file, &names);
         let (curves, rows): (Vec<(String, Sample)>, Vec<Vec<MeasuredRow>>) =
-            chosen.curves(file, &table, &mut reading).into_iter().unzip();
+            chosen.curves(file, &table, &scales, &mut reading).into_iter().unzip();
         if reading.problems.is_empty() && curves.is_empty() {
             reading.bad(&file.path, 0, "", "the table has no measurements", "a row for each team size");
         }
@@ -144,8 +146,25 @@ impl ChosenColumns {
         table
     }
 
+    /// Returns the seconds per unit of each row, if another column gives different units of time.
+    fn scales(&mut self, file: &SourceFile, names: &[String]) -> Scales {
+        let used = self.all();
+        let others: Vec<String> = names.iter().filter(|name| !used.contains(name)).cloned().collect();
+        if others.is_empty() || self.means.is_some() {
+            return Scales::new();
+        }
+        let is_time = matches!(self.kind, MeasurementKind::Time | MeasurementKind::Response);
+        unit_column::scales(file, &others, &self.y, is_time, &mut self.notes)
+    }
+
     /// Reads the curves with their labels, in the order of their first rows.
-    fn curves(&mut self, file: &SourceFile, table: &DataTable, reading: &mut ImportContext) -> Vec<ReadCurve> {
+    fn curves(
+        &mut self,
+        file: &SourceFile,
+        table: &DataTable,
+        scales: &Scales,
+        reading: &mut ImportContext,
+    ) -> Vec<ReadCurve> {
         let mut order: Vec<String> = Vec::new();
         let mut rows: BTreeMap<String, Vec<(MeasuredRow, f64)>> = BTreeMap::new();
         let mut groups: BTreeMap<String, Vec<SizeGroup>> = BTreeMap::new();
@@ -161,6 +180,10 @@ impl ChosenColumns {
             }
             let numbers = self.numbers(file, table, (row, line as usize), reading);
             let Some((n, (has_unit, value), weight)) = numbers else { continue };
+            let (has_unit, value) = match scales.get(&line) {
+                Some(scale) if !has_unit => (true, value * scale),
+                _ => (has_unit, value),
+            };
             units[usize::from(has_unit)] += 1;
             let label = self.label(table, row);
             if !order.contains(&label) {

@@ -27,6 +27,7 @@ mod text;
 mod thrift;
 pub mod timestamp;
 pub mod totals;
+mod unit_column;
 #[cfg(feature = "recordings")]
 mod workbook;
 

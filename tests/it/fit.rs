@@ -179,7 +179,7 @@ fn times_are_read_with_units_and_repetitions_are_known() {
     }
     let (_, text, _) = run("t.csv", &table, "");
     assert!(text.starts_with("follows Amdahl's law: p = 0.900"), "{text}");
-    for part in ["\nsure: the USL explains no more", "Karp-Flatt e", "\n  16", "15 measurements at 5 sizes"] {
+    for part in ["\nhigh confidence: the USL fits no better", "Karp-Flatt e", "\n  16", "15 measurements at 5 sizes"] {
         assert!(text.contains(part), "{part}\n{text}");
     }
     let (_, csv, _) = run("t.csv", &table, "--format csv");
@@ -257,7 +257,7 @@ fn slow_weights_and_errors_are_what_people_say() {
     let times = json("t.csv", "n,time\n1,10\n2,5\n4,4\n8,2\n16,2\n", "");
     assert_eq!((&rates["laws"], &rates["verdict"]), (&times["laws"], &times["verdict"]));
     let (_, text, _) = run("t.csv", "n,time\n1,10\n2,5\n4,4\n8,2\n16,2\n", "--error same");
-    assert!(text.contains("each counts alike"), "{text}");
+    assert!(text.contains("equally weighted"), "{text}");
 }
 
 #[test]
@@ -335,7 +335,7 @@ fn two_times_reveal_a_serial_fraction() {
     assert_eq!(code, 0);
     for part in [
         "p = 0.867: 13 % of the work is serial (Karp-Flatt e = 0.1333)",
-        "6m 00s, 7.50 times one",
+        "6m 00s, a speedup of 7.50",
         "two numbers cannot separate",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
@@ -362,4 +362,13 @@ fn two_times_reveal_a_serial_fraction() {
     // As good as linear, and no gain at all, are answers.
     assert!(in_folder(&folder, "infer-p --t1 30m --tn 10m --n 3").1.contains("set no limit"));
     assert!(in_folder(&folder, "infer-p --t1 30m --tn 30m --n 3").1.starts_with("p = 0.000: 100 %"));
+}
+
+#[test]
+fn unit_column_is_applied_or_named() {
+    let fit = |table: &str| crate::binary::brooks("fit -").stdin(table.as_bytes()).run().exits(0);
+    let times = fit("threads,time,unit\n1,4.0,s\n2,2.2,s\n4,1.3,s\n8,850,ms\n16,625,ms\n32,512.5,ms\n");
+    assert!(times.stdout.contains("p = 0.900") && times.stderr.contains("column unit"), "{times:?}");
+    let rates = fit("threads,throughput,unit\n1,400,ops/s\n2,700,ops/s\n4,1.2,kops/s\n8,1.9,kops/s\n");
+    assert!(rates.stderr.contains("the column unit has several values"), "{rates:?}");
 }
