@@ -9,19 +9,23 @@ use crate::cli::progress::Progress;
 use crate::cli::{input, threads};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::refused::RefusedTeam;
+use crate::experiment::result::is_agents;
 use crate::experiment::sweep::describe;
-use crate::experiment::{Sweep, SweepResult};
+use crate::experiment::{PointResult, Sweep, SweepResult};
 use crate::problem::plural;
 use crate::report;
 use crate::report::answer_page::AnswerPage;
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page;
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 
 pub(super) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
     let file = input::scenario(console, &args.scenario, &[])?;
     let variants = input::variants(&file, &args.architectures, args.between.as_deref())?;
     let sizes = sizes_of(&file, args)?;
+    if let Some(fixed) = input::fixed_axes(&file, &variants, TEAM_SIZE) {
+        console.note(&fixed);
+    }
     let replications = match args.precision {
         Some(relative) => threads::precise(console, args.threads, relative, args.max_reps, |precision, done| {
             compare::replications(&file, &variants, &sizes, precision, done)
@@ -47,12 +51,32 @@ pub(super) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
     Ok(())
 }
 
-/// Returns the team sizes to compare: those of `--agents`, or that of the scenario.
+/// Returns the team sizes to compare: those of `--agents`, else the scenario's team, else those of its sweep.
 fn sizes_of(file: &ScenarioFile, args: &CompareArgs) -> Result<Vec<Node>, Failure> {
-    let Some(agents) = &args.scenario.agents else { return Ok(vec![Node::from(file.scenario()?.team.len() as u32)]) };
-    let file = input::with_axis(file, "--agents", "agents", agents)?;
-    let axis = file.axes().iter().find(|axis| axis.label == "agents");
-    Ok(axis.map(|axis| axis.values.clone()).unwrap_or_default())
+    if let Some(agents) = &args.scenario.agents {
+        return Ok(swept_sizes(&input::with_axis(file, "--agents", "agents", agents)?).to_vec());
+    }
+    let own = file.scenario()?.team.len() as u32;
+    // With one agent all architectures are the same, so that size is compared only on request.
+    let is_set = args.scenario.set.iter().any(|set| set.split('=').next().is_some_and(|path| is_agents(path.trim())));
+    let swept = swept_sizes(file);
+    Ok(if own > 1 || is_set || swept.is_empty() { vec![Node::from(own)] } else { swept.to_vec() })
+}
+
+fn swept_sizes(file: &ScenarioFile) -> &[Node] {
+    file.axes().iter().find(|axis| axis.path == TEAM_SIZE).map_or(&[], |axis| &axis.values)
+}
+
+/// Names the swept sizes if only the scenario's own team was compared.
+fn other_sizes(file: &ScenarioFile, args: &CompareArgs, comparisons: &[Comparison]) -> Option<String> {
+    let ([only], swept, None) = (comparisons, swept_sizes(file), &args.scenario.agents) else { return None };
+    let sizes: Vec<i128> = swept.iter().filter_map(Node::whole).collect();
+    let list = match sizes[..] {
+        [] | [_] => return None,
+        [first, .., last] if sizes.windows(2).all(|pair| pair[1] == pair[0] + 1) => format!("{first}..{last}"),
+        _ => sizes.iter().map(ToString::to_string).collect::<Vec<_>>().join(","),
+    };
+    Some(format!("Only teams of {} were compared; -n {list} compares the sizes that the scenario sweeps.", only.agents))
 }
 
 fn has_prices(file: &ScenarioFile) -> Result<bool, Failure> {
@@ -75,6 +99,19 @@ fn left_out(comparisons: &[Comparison]) -> Vec<String> {
     report::refused::lines(&refused)
 }
 
+/// Returns the one size to print if the scenario sweeps more than fit a screen: the advised one, or the smallest team.
+fn focus<'a>(
+    console: &Console,
+    args: &CompareArgs,
+    comparisons: &'a [Comparison],
+    advised: Option<&PointResult>,
+) -> Option<&'a Comparison> {
+    const MOST_SIZES: usize = 3;
+    let is_long = !console.verbose && args.scenario.agents.is_none() && comparisons.len() > MOST_SIZES;
+    let agents = advised.map_or(2, |team| team.agents.max(2));
+    comparisons.iter().filter(|size| is_long && size.agents >= agents).min_by_key(|size| size.agents)
+}
+
 /// Prints the answer, and writes its page if one is asked for.
 fn show(
     console: &Console,
@@ -92,6 +129,7 @@ fn show(
     let by_size = if console.verbose { report::compare::verdict } else { report::compare::fastest };
     let verdict = [answer.headline(), comparisons.iter().map(by_size).collect()].concat();
     let mut notes = vec!["Brackets are 95 % confidence intervals of the mean, for comparing teams.".to_owned()];
+    notes.extend(other_sizes(file, args, comparisons));
     notes.extend(left_out(comparisons));
     let method = [notes.clone(), method(file, comparisons, replications)].concat();
     if let Some(path) = &args.page.html {
@@ -119,6 +157,11 @@ fn show(
     match console.format {
         Format::Table => {
             let mut text = verdict.join("\n") + "\n\n";
+            if let Some(size) = focus(console, args, comparisons, answer.advised()) {
+                text = format!("{}\n{}\n\n", answer.headline().join("\n"), by_size(size));
+                table = report::compare::table_over(&baseline, std::slice::from_ref(size), has_prices(file)?);
+                notes.push(format!("Showing 1 of {} team sizes; -v shows all.", comparisons.len()));
+            }
             let shown = table.fit(console.width, &report::compare::important(comparisons));
             text.push_str(&table.to_text(console.color));
             let shown = shown.map_or(String::new(), |note| format!("  {note}\n"));

@@ -154,3 +154,15 @@ fn settings_without_effect_are_told() {
         assert!(!brooks(command).run().stderr.contains("network"), "{command}");
     }
 }
+
+#[test]
+fn compare_takes_the_swept_sizes_unless_the_scenario_has_a_team() {
+    let scenario = "workload: { amdahl: { tasks: 8, parallel_fraction: 1 } }\nteam: { profile: { latency: 10s } }\n\
+        sweep: { agents: [1, 2, 4], architecture: [self_claim, preassigned] }\nreplications: 5";
+    let compare =
+        |more: &str| crate::binary::brooks(&format!("compare - {more}")).stdin(scenario.as_bytes()).run().done();
+    let swept = compare("");
+    assert!(swept.starts_with("Use 4 agents"), "{swept}");
+    let own = compare("--set team.agents=2");
+    assert!(own.contains("Only teams of 2 were compared; -n 1,2,4"), "{own}");
+}
