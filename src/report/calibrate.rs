@@ -16,9 +16,8 @@ use crate::scenario::learned_profile::{LearnedProfile, ModelPart, SamplingMethod
 use crate::team::{Accuracy, Envelope};
 
 /// Advice on predictions of teams from single agents.
-const PILOT: &str = "single agents predict the average of teams that claim tasks, and not which group (model and kind of work) \
-    gains; a pilot of up to three agents (--agents 1..3) does better: in the runs of arXiv 2603.12229 it lowers \
-    the speedup error of 4 and 5 agents from 16 to 10 % (self_claim) and from 31 to 17 % (preassigned)";
+const PILOT: &str = "runs of single agents say little about teams; add runs of two or three agents and calibrate with \
+    --agents 1..3 (docs/accuracy.md has the measured errors)";
 /// Fewest runs of a model from which the spread of runs is estimated without a warning.
 const FEW_RUNS: u32 = 5;
 
@@ -38,13 +37,13 @@ impl CalibrateReport<'_> {
         let runs: u32 = models.iter().map(|part| part.runs).sum();
         let calls: u32 = models.iter().map(|part| part.fit.calls).sum();
         let mut text = format!(
-            "learned from {} with {} of {}: {}\n",
+            "Learned a profile from {} ({}, {}). {}\n",
             plural(runs, "run"),
             plural(number::count(u64::from(calls)), "call"),
             plural(models.len(), "model"),
             match self.calibration.method {
-                SamplingMethod::Resampled => "calls of agents in similar situations",
-                SamplingMethod::Parametric => "styles of work, latency and tokens, as parameters",
+                SamplingMethod::Resampled => "It replays recorded calls from similar situations.",
+                SamplingMethod::Parametric => "It stores fitted parameters for work style, latency and tokens.",
             }
         );
         let _ = writeln!(text, "{}", self.explained());
@@ -54,11 +53,11 @@ impl CalibrateReport<'_> {
         text.push_str(&self.table().to_text(color));
         text.push('\n');
         for limit in self.limits() {
-            let _ = writeln!(text, "{limit}");
+            let _ = writeln!(text, "Note: {limit}");
         }
         let _ = writeln!(
             text,
-            "\nuse it: team: {{ profile: {} }} in a scenario; how far to trust it: brooks validate {} TRACE..",
+            "\nTo use it in a scenario: team: {{ profile: {} }}\nTo test it on other runs: brooks validate {} TRACE..",
             self.file, self.file
         );
         text
@@ -77,11 +76,11 @@ impl CalibrateReport<'_> {
             })
             .collect();
         let of = match shares.len() {
-            0 => return "there are too few calls to explain latency".to_owned(),
+            0 => return "There are too few calls to model latency.".to_owned(),
             1 => shares.concat(),
-            _ => format!("{} (a model each)", shares.join(", ")),
+            _ => format!("{} (by model)", shares.join(", ")),
         };
-        format!("how many files a call writes explains {of} of the variance of its log-latency")
+        format!("The number of files that a call writes explains {of} of the variance of log latency.")
     }
 
     /// Reports the errors against recordings: makespans, and the speedups of teams.
@@ -97,14 +96,14 @@ impl CalibrateReport<'_> {
             };
             let (makespans, speedups) = (errors("makespan"), errors("speedup"));
             if !makespans.is_empty() {
-                lines.push(format!("makespans of {against} are off by {makespans}"));
+                lines.push(format!("Error of the predicted time of {against}: {makespans}"));
             }
             if !speedups.is_empty() {
-                lines.push(format!("their speedups by work and team size are off by {speedups}"));
+                lines.push(format!("Error of the predicted speedup of {against}: {speedups}"));
             }
         }
         if lines.is_empty() {
-            return "there are too few runs of a kind to leave some out and predict them".to_owned();
+            return "There are too few similar runs to cross-validate the profile.".to_owned();
         }
         lines.join("\n")
     }
@@ -121,8 +120,8 @@ impl CalibrateReport<'_> {
             return String::new();
         }
         format!(
-            "corrected: by recorded teams of {groups} groups (model and kind of work); a group that is scored is left out; \
-             speedups: {}\n",
+            "Speedups are corrected with the recorded teams of {groups} groups (by model and workload; each group is scored \
+             without its own teams): {}\n",
             corrections.join(", ")
         )
     }
@@ -144,12 +143,12 @@ impl CalibrateReport<'_> {
             Column::number("runs", "runs"),
             Column::number("completed", "completed"),
             Column::number("calls", "calls"),
-            Column::number("base_s", "a call"),
-            Column::number("per_file_s", "each file"),
+            Column::number("base_s", "per call"),
+            Column::number("per_file_s", "per file"),
             Column::number("sigma", "sigma(log)"),
-            Column::number("sigma_left", "left"),
+            Column::number("sigma_left", "unexplained"),
             Column::number("sigma_runs", "between runs"),
-            Column::number("lag1", "call to call"),
+            Column::number("lag1", "autocorrelation"),
             Column::number("tokens_per_second", "tokens/s"),
         ]);
         for part in &self.calibration.models {
@@ -187,7 +186,7 @@ impl CalibrateReport<'_> {
         let few: Vec<String> = calibration.models.iter().filter(|part| part.runs < FEW_RUNS).map(name).collect();
         if !few.is_empty() {
             limits.push(format!(
-                "from fewer than {FEW_RUNS} runs of {} the spread between runs is uncertain: intervals will be too narrow",
+                "there are fewer than {FEW_RUNS} runs of {}, so intervals will be too narrow",
                 few.join(" and ")
             ));
         }
@@ -200,10 +199,10 @@ impl CalibrateReport<'_> {
         }
         limits.extend(calibration.unknown_limits());
         let assumed = if *calibration.sizes.end() > 1 {
-            "a recorded team is followed by teams of its size and larger ones; who is more does as one of its members did"
+            "in teams larger than the recorded ones, each extra agent behaves like one of the recorded agents"
         } else {
-            "what a single agent never shows is assumed: agents of a team work in one style and on one day, else as runs \
-             differ; claims are forgotten no more often than alone"
+            "no team was recorded, so teammates are assumed to share a work style and pace, and to forget claims no more \
+             often than a single agent"
         };
         limits.push(assumed.to_owned());
         if *calibration.sizes.end() == 1 {

@@ -59,7 +59,7 @@ pub(in crate::report) static USES: [TimeUse; COUNT] = [
     TimeUse { key: "service", short: "service", name: "service at shared resources",
         advice: "make the service shorter, or let the agents go on meanwhile (blocks: nobody)" },
     TimeUse { key: "coordination", short: "coordination", name: "coordination",
-        advice: "ask for fewer answers or reviews, and call nobody who has nothing to do" },
+        advice: "spend fewer or shorter calls on coordination, or use fewer agents" },
     TimeUse { key: "dependencies", short: "dependencies", name: "waiting for dependencies",
         advice: "shorten the critical path" },
     TimeUse { key: "lead", short: "lead", name: "waiting for the lead",
@@ -97,7 +97,7 @@ static SPECIAL: [(usize, OfProtocol, &str); 4] = [
     (
         COORDINATION,
         |protocol| protocol.has_lead,
-        "let the lead assign more per call, ask for fewer answers or reviews, and call nobody who has nothing to do",
+        "let the lead assign more tasks per call, or give the lead a faster model",
     ),
     (
         MESSAGES,

@@ -12,7 +12,8 @@ use crate::experiment::sweep::Sweep;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
-    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, Reproduction, TEAMWORK_LOG_SD, WhatIf, WhatIfAnswer,
+    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, Reproduction, TEAMWORK_LOG_SD, WhatIf,
+    WhatIfAnswer,
 };
 use crate::problem::{one_line, plural};
 use crate::record::METRICS;
@@ -28,24 +29,22 @@ use crate::trace::Trace;
 
 /// Assumptions of work segments.
 const PIECES: [&str; 2] = [
-    "every agent needs the recorded time of a task, with random variation, in one step, counted as a call; assigning \
-     and monitoring take no time",
-    "agents make no errors of their own; all losses are those of the protocol (a profile with error rates has both)",
+    "each task is one call that takes its recorded time, with random variation; assigning tasks takes no time",
+    "agents make no errors beyond the recorded ones, unless you set team.profile.error_rate",
 ];
 /// Assumptions of tool loops.
 const LOOPS: [&str; 2] = [
-    "each segment takes its recorded time and calls; those on different files need no talk, which flatters teams",
-    "teams pay the overheads of a forecast: starting, joining, talk, integration and conflicts (docs/coding-agents.md)",
+    "each task takes its recorded time and calls; tasks on different files need no discussion, which favours teams",
+    "teams pay for starting up, discussion, integration and conflicts, as in a forecast (docs/coding-agents.md)",
 ];
 /// Assumptions of recorded calls.
 const HABITS: [&str; 2] = [
-    "agents of a team decide as the recorded ones did in similar situations; one session has no information on their \
-     correlation, so ranges cover 0 to 1",
-    "claims are forgotten no more often than in the recording",
+    "teammates act as the recorded agents did in similar situations; the ranges allow for any correlation between them",
+    "agents forget claims no more often than in the recording",
 ];
 /// Assumption of teams that lose claims.
-const HERD: &str = "every free agent claims the first ready task, as language models do, so all but one of several lose their \
-    claims; a board that grants a task at once is --architecture \"self_claim: { claims: at_decision }\"";
+const HERD: &str = "all free agents claim the first ready task and only one gets it; for a board that prevents this, use \
+    --architecture \"self_claim: { claims: at_decision }\"";
 
 /// A recorded run, and its work under other teams.
 pub struct WhatIfReport<'a> {
@@ -95,18 +94,10 @@ impl WhatIfReport<'_> {
         let completed: usize = result.rows.iter().map(|row| row.completed).sum();
         let (of, runs) = (number::count(completed as u64), number::count(runs as u64));
         let counted = if of == runs { format!("{runs} runs") } else { format!("{of} of {runs} runs completed") };
-        let ranges = if self.what_if.has_tool_loops() {
-            "the spread between sessions".to_owned()
-        } else {
-            format!("{RESAMPLES} resampled sessions, each learned and simulated")
-        };
-        let _ = writeln!(
-            text,
-            "{counted}; speedup over {}; ranges are 95 %: {ranges}, with the error of such predictions",
-            result.baseline
-        );
+        let _ =
+            writeln!(text, "{counted}. Brackets are 95 % prediction ranges. Speedups are over {}.", result.baseline);
         let lines = self.assumptions().into_iter().map(|assumption| format!("  - {}\n", escape(&assumption)));
-        let _ = write!(text, "assumed:\n{}\n{}", lines.collect::<String>(), footer(result.seed, command));
+        let _ = write!(text, "Assumptions:\n{}\n{}", lines.collect::<String>(), footer(result.seed, command));
         text
     }
 
@@ -160,7 +151,7 @@ impl WhatIfReport<'_> {
             .as_deref()
             .map_or_else(String::new, |name| format!(" under {}", one_line(name)));
         format!(
-            "recorded: {team}{under}{took}; its work is {} in {tasks}, the longest {}; {} of it is off the critical path",
+            "Recorded: {team}{under}{took}, with {} of work in {tasks} (longest {}); {} of it can run in parallel.",
             times().sum::<Time>(),
             times().max().unwrap_or(Time::ZERO),
             number::percent(self.answer.plan.parallel_fraction),
@@ -171,25 +162,20 @@ impl WhatIfReport<'_> {
     fn learned(&self) -> String {
         let data = self.what_if.data;
         let count = |count: usize, noun: &str| plural(number::count(count as u64), noun);
-        let (agents, calls) = (count(data.agents, "agent"), count(data.calls, "call"));
-        let (steps, tasks) = (count(data.steps, "step"), count(data.tasks, "task"));
-        let from = format!("learned from this session alone (1 run, {agents}, {calls}, {steps}, {tasks})");
-        let varied = if data.portions == 0 {
-            "; too little of it is alike to say how that varies, so a log standard deviation of 0.5 is assumed"
-                .to_owned()
+        let (calls, steps) = (count(data.calls, "call"), count(data.steps, "step"));
+        let from = format!("from this run alone ({calls}, {steps})");
+        let variation = if data.portions == 0 {
+            " It is too short to measure their variation, so sigma 0.5 is assumed."
         } else {
-            let (what, of) = if matches!(self.what_if.basis, Basis::LearnedPolicy(_)) {
-                ("portion", " of work")
-            } else {
-                ("step", "")
-            };
-            format!("; how that varies, from {}{of}", count(data.portions, what))
+            ""
         };
         match &self.what_if.basis {
-            Basis::LearnedPolicy(_) => format!("{from}: what its agents did by what they saw{varied}"),
-            Basis::WorkSegments(..) if self.what_if.has_tool_loops() => format!("{from}: times, calls and tokens"),
+            Basis::LearnedPolicy(_) => format!("Learned: the agents' decisions and call times, {from}.{variation}"),
+            Basis::WorkSegments(..) if self.what_if.has_tool_loops() => {
+                format!("Learned: times, calls and tokens, {from}.")
+            }
             Basis::WorkSegments(_, why) => {
-                format!("{from}: what its pieces of work took{varied}\nnot its agents' habits: {why}")
+                format!("Learned: task times, {from}.{variation}\nNot learned: the agents' decisions ({why}).")
             }
         }
     }
@@ -198,18 +184,16 @@ impl WhatIfReport<'_> {
     fn teams(&self) -> String {
         let mut names: Vec<&str> = self.answer.result.rows.iter().map(|row| row.architecture.as_str()).collect();
         names.dedup();
-        let pace = if self.trace.header.barrier { "in rounds" } else { "without rounds" };
+        let pace = if self.trace.header.barrier { " in rounds" } else { "" };
         let recorded = self.trace.header.architecture.as_deref();
         let known = recorded.is_some_and(|name| architecture::find(name).is_some());
         let why = match names.as_slice() {
             [name] if recorded == Some(*name) => ", as recorded",
-            ["self_claim"] if self.what_if.has_tool_loops() => {
-                ", in separate worktrees (-a peers,subagents for others)"
-            }
-            ["self_claim"] if !known => " from a board that grants each task once",
+            ["self_claim"] if self.what_if.has_tool_loops() => ", in separate worktrees (try -a peers,subagents)",
+            ["self_claim"] if !known => ", with a shared task board",
             _ => "",
         };
-        format!("simulated: {} {pace}{why}", names.join(", "))
+        format!("Simulated: {}{pace}{why}.", names.join(", "))
     }
 
     /// Returns the index of a row.
@@ -234,7 +218,7 @@ impl WhatIfReport<'_> {
             return format!("{label}no run completed");
         };
         let is_slower = row.agents > 1 && row.speedup.is_some_and(|speedup| speedup.estimate < 1.0);
-        let rank = if is_slower { "slower than alone" } else { "fastest" };
+        let rank = if is_slower { "slower than one agent" } else { "fastest" };
         let mut text = format!("{label}{rank} with {}: {}", plural(row.agents, "agent"), seconds(mean, range));
         if let Some(cost) = row.metric("cost").filter(|cost| cost.mean > 0.0) {
             let _ = write!(text, " for {}", number::money(cost.mean));
@@ -244,9 +228,9 @@ impl WhatIfReport<'_> {
             && let (Some(speedup), Some(range)) = (row.speedup, self.answer.speedups[index])
         {
             let bound = row.laws.work_span;
-            let _ = write!(text, ", speedup {} of at most {bound:.2}", real(speedup.estimate, range));
+            let _ = write!(text, ", speedup {} (upper bound {bound:.2})", real(speedup.estimate, range));
             if let Some(share) = self.answer.faster[index] {
-                let _ = write!(text, "; faster than alone in {} of the resampled sessions", number::percent(share));
+                let _ = write!(text, "; {} chance of beating one agent", number::percent(share));
             }
         }
         text
@@ -260,9 +244,9 @@ impl WhatIfReport<'_> {
         // A smaller team that may be as fast; if one agent is fastest, the smallest team that may be.
         let alone = curve.rows.iter().find(|row| row.agents == 1 && fastest.agents > 1);
         let alone = match alone.map(|row| self.is_close(row, fastest)) {
-            Some(true) => "; that one agent alone is no slower cannot be ruled out to 95 %".to_owned(),
+            Some(true) => "; one agent is not measurably slower".to_owned(),
             None if fastest.agents == 1 && enough > 1 => {
-                format!("; that {enough} are no slower cannot be ruled out to 95 %")
+                format!("; {enough} agents are not measurably slower")
             }
             _ => String::new(),
         };
@@ -319,14 +303,16 @@ impl WhatIfReport<'_> {
             all.extend(HABITS.map(str::to_owned));
         }
         all.push(format!(
-            "the spread between sessions is unknown from one session: a log standard deviation of {BETWEEN_RUNS} is assumed, as \
-             of single agents in the recorded runs of arXiv 2603.12229; it widens times, not speedups"
+            "repeating the job would change its time by a lognormal factor with sigma {BETWEEN_RUNS}; speedups are unaffected"
         ));
-        all.push(if self.what_if.has_tool_loops() { format!("the error for a team has a log standard deviation of {TEAMWORK_LOG_SD}, as on recorded pairs") } else { format!(
-            "the error of such predictions has a log standard deviation of {} for teams that claim tasks and {} for teams with \
-             assigned tasks, as on the recorded teams there; it is common to all team sizes, so sizes compare better",
-            PREDICTION_LOG_SD[0], PREDICTION_LOG_SD[1]
-        )});
+        let sigma = if self.what_if.has_tool_loops() {
+            TEAMWORK_LOG_SD.to_string()
+        } else {
+            format!("{} ({} if tasks are assigned)", PREDICTION_LOG_SD[0], PREDICTION_LOG_SD[1])
+        };
+        all.push(format!(
+            "predictions for teams have a lognormal error with sigma {sigma} (docs/mechanisms/replay.md)"
+        ));
         let lost = METRICS.iter().position(|metric| metric.name == "lost_claims");
         let loses =
             |row: &PointResult| lost.and_then(|index| row.metrics.get(index)?.as_ref()).is_some_and(|s| s.mean > 0.0);
@@ -420,16 +406,16 @@ pub(crate) fn reproduction_line(it: &Reproduction) -> String {
 fn saturation(curve: &Curve<'_>, fastest: &PointResult, enough: u32) -> String {
     let larger = || curve.rows.iter().filter(|row| row.agents > fastest.agents);
     if enough < fastest.agents {
-        format!("{} cannot be told apart from it", plural(enough, "agent"))
+        format!("{} would not be measurably slower", plural(enough, "agent"))
     } else if larger().next().is_none() && fastest.agents > 1 {
         "no larger team was tried".to_owned()
     } else if larger().next().is_some() && larger().all(|row| row.completed == 0) {
-        "no run of a larger team completed, so what they buy is not known".to_owned()
+        "no run of a larger team completed, so their speed is unknown".to_owned()
     } else if larger().next().is_some() && larger().all(|row| row.speedup.is_some_and(|speedup| speedup.estimate < 0.9))
     {
         "larger teams are slower than one agent".to_owned()
     } else {
-        "more agents buy nothing".to_owned()
+        "larger teams are no faster".to_owned()
     }
 }
 

@@ -194,20 +194,19 @@ impl WorkBuilder<'_> {
     /// Adds the assumptions behind segments.
     fn assume_segments(&mut self, turns: usize) {
         let segments = match self.segments.len() {
-            1 => "form one segment of work".to_owned(),
-            segments => format!("are split into {segments} segments by the files they write"),
+            1 => "form one task".to_owned(),
+            segments => format!("are split into {segments} tasks by the files they write"),
         };
         self.assumptions.push(format!("the recording names no tasks; its steps {segments}"));
         let several = self.segments.len() > 1;
-        let order = "a segment follows those whose files it reads or writes, and those of agents whose results it uses; \
-                     other dependencies are unknown";
+        let order = "a task depends only on the tasks whose files or results it uses";
         self.assume(several, order.to_owned());
         let no_reads = self.trace.steps.iter().all(|step| step.more().reads.is_empty());
-        let only_writes = "files read are not recorded, so only writes order the segments";
+        let only_writes = "files read are not recorded, so only writes order the tasks";
         self.assume(several && no_reads, only_writes.to_owned());
         self.assume(
             turns > 1,
-            format!("{turns} prompts of a person follow each other; the time between them is left out"),
+            format!("the user's {turns} prompts are handled in order, without the waits between them"),
         );
     }
 
@@ -260,10 +259,16 @@ impl WorkBuilder<'_> {
             !has_output,
             "tokens of single calls are not recorded, so costs and tokens differ from the recording".to_owned(),
         );
-        for field in ["start_us", "gen_ai.usage.output_tokens", "gen_ai.agent.name", "files.write"] {
+        let fields = [
+            ("start_us", "start times"),
+            ("gen_ai.usage.output_tokens", "output tokens"),
+            ("gen_ai.agent.name", "agent names"),
+            ("files.write", "written files"),
+        ];
+        for (field, name) in fields {
             match self.trace.quality(field) {
-                Some(Quality::Inferred) => self.assumptions.push(format!("{field} is inferred by the importer")),
-                Some(Quality::Estimated) => self.assumptions.push(format!("{field} is estimated by the importer")),
+                Some(Quality::Inferred) => self.assumptions.push(format!("{name} are inferred by the importer")),
+                Some(Quality::Estimated) => self.assumptions.push(format!("{name} are estimated by the importer")),
                 _ => {}
             }
         }

@@ -337,7 +337,7 @@ impl ReplayedRun {
             (Some(recorded), Some(error)) => {
                 format!("replayed in {}, recorded {recorded}: error {}", replay.replayed, fine_percent(error))
             }
-            _ => format!("replayed in {}; how long it took was not recorded", replay.replayed),
+            _ => format!("replayed in {}; the recording has no total time", replay.replayed),
         };
         let unequal: Vec<String> = replay
             .counted
@@ -348,8 +348,8 @@ impl ReplayedRun {
         if unequal.is_empty() {
             let _ = match replay.counted.as_slice() {
                 [] => Ok(()),
-                [one] => write!(text, "; {} equal", one.what),
-                counted => write!(text, "; all {} counts equal", counted.len()),
+                [one] => write!(text, "; the count of {} matches", one.what),
+                counted => write!(text, "; all {} counts match", counted.len()),
             };
         } else {
             let _ = write!(text, "; counts differ: {}", unequal.join(", "));
