@@ -7,10 +7,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use crate::cli::args::{Color, Format, Global, PriceArgs, TraceArgs};
 use crate::cli::console::{Console, Failure, shell_word};
 use crate::cli::prices::Billing;
-use crate::cli::traces;
+use crate::cli::traces::{self, Evidence};
 use crate::engine::Time;
 use crate::prediction::what_if::WhatIf;
-use crate::problem::one_line;
+use crate::problem::{one_line, plural};
 use crate::report::what_if::reproduction_line;
 use crate::scenario::library::{Files, find_scenario};
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
@@ -18,8 +18,8 @@ use crate::trace::{Trace, work_of};
 
 /// A sweep of a recording goes up to this team size, and includes the recorded one.
 const LARGEST_TEAM: u32 = 8;
-/// A folder with one of these files is a recording.
-const RUN_FILES: [&str; 2] = ["events.jsonl", "runs.parquet"];
+/// Files of a folder that are examined to see whether it holds recordings.
+const MAX_EXAMINED: usize = 20;
 
 /// The scenario of a recorded run, with what the user should know about it.
 pub(super) struct Recording {
@@ -32,15 +32,6 @@ pub(super) struct Recording {
 /// Recordings by their argument. A command may open its scenario several times, and importing is slow.
 static OPENED: Mutex<BTreeMap<String, Arc<Recording>>> = Mutex::new(BTreeMap::new());
 
-/// How sure it is that an argument names a recording.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Evidence {
-    None,
-    /// A table or a folder, which may be a plan too.
-    Ambiguous,
-    Certain,
-}
-
 pub(super) fn evidence(argument: &str) -> Evidence {
     let (path, _) = split(Path::new(argument));
     let is_document = path.extension().is_some_and(|own| ["yaml", "yml", "md"].iter().any(|known| own == *known));
@@ -48,14 +39,13 @@ pub(super) fn evidence(argument: &str) -> Evidence {
         return Evidence::None;
     }
     if path.is_dir() {
-        let has_run = RUN_FILES.iter().any(|name| path.join(name).is_file());
+        let entries = std::fs::read_dir(&path).into_iter().flatten().flatten();
+        let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).filter(|path| path.is_file()).collect();
+        files.sort();
+        let has_run = files.iter().take(MAX_EXAMINED).any(|file| traces::evidence_in(file) == Evidence::Certain);
         return if has_run { Evidence::Ambiguous } else { Evidence::None };
     }
-    match path.is_file().then(|| traces::format_of(&path)).flatten() {
-        None => Evidence::None,
-        Some("table" | "observations" | "llm-teams") => Evidence::Ambiguous,
-        Some(_) => Evidence::Certain,
-    }
+    if path.is_file() { traces::evidence_in(&path) } else { Evidence::None }
 }
 
 /// Splits `FILE#3` into the file and the number of one of its runs, unless a file has that very name.
@@ -91,16 +81,11 @@ impl Recording {
         let mut billing = Billing::new(prices)?;
         let (mut notes, mut import_notes) = (Vec::new(), Vec::new());
         let trace = one_run(args, &mut notes, &mut import_notes)?;
-        let mut what_if = WhatIf::from_trace(&trace, None)?;
-        let bill = billing.bill(&trace);
-        if let Some(bill) = &bill {
-            what_if.set_prices(&trace, bill)?;
-        }
-        let reproduction = what_if.settle(&trace, bill.and_then(|bill| bill.total()))?;
+        let (what_if, reproduction) = WhatIf::as_workload(&trace, billing.bill(&trace).as_ref())?;
         notes.extend(reproduction.as_ref().map(reproduction_line));
         notes.push(format!(
             "the recording has {}; dependencies that it does not show would make teams slower",
-            crate::problem::plural(what_if.data.tasks, "task")
+            plural(what_if.data.tasks, "task")
         ));
         let recorded = what_if.file.root().get(TEAM_SIZE).and_then(Node::whole).unwrap_or(1);
         let mut sizes: Vec<String> = (1..=LARGEST_TEAM).map(|size| size.to_string()).collect();
@@ -149,12 +134,16 @@ fn one_run(args: &TraceArgs, notes: &mut Vec<String>, import_notes: &mut Vec<Str
         return Err(Failure::Usage(format!("{name} has no run {wanted}; expected a number from 1 to {count}")));
     }
     let Some((_, number, trace)) = best else {
-        return Err(Failure::Usage(format!("{name}: no step has a recorded duration, so there is no work to simulate")));
+        return Err(Failure::Usage(format!(
+            "{name}: no step has a recorded duration, so there is no work to simulate"
+        )));
     };
     if wanted.is_none() && count > 1 {
         let other = if args.traces.len() == 1 { shell_word(&format!("{name}#N")) } else { "one file".to_owned() };
         let run = one_line(&trace.header.trace);
-        notes.push(format!("using run {number} of {count}, the one with the most work ({run}); pass {other} for another"));
+        notes.push(format!(
+            "using run {number} of {count}, the one with the most work ({run}); pass {other} for another"
+        ));
     }
     Ok(trace)
 }

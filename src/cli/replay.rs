@@ -5,18 +5,18 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use crate::cli::args::{Format, ReplayArgs, ScenarioArgs};
-use crate::cli::recording::{self, Recording};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
+use crate::cli::recording::Recording;
 use crate::cli::threads::on_threads;
 use crate::cli::trace_format::TraceFormat;
 use crate::cli::{input, prices, traces};
 use crate::prediction::what_if::{SavedScenario, WhatIf};
-use crate::scenario::ScenarioFile;
 use crate::record::Log;
 use crate::report;
 use crate::report::replay::{ReplayReport, log_timeline};
 use crate::report::timeline;
 use crate::report::what_if::WhatIfReport;
+use crate::scenario::ScenarioFile;
 use crate::trace::replay::{self, replay as replay_trace};
 use crate::trace::{Trace, work_of};
 

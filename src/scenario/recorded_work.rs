@@ -10,6 +10,13 @@ impl Resolver<'_> {
     pub(super) fn recorded_work(&mut self, node: &Node) -> Option<Vec<TaskSpec>> {
         let name = node.text()?;
         let bytes = self.read_file(name, node.line, "workload.trace")?;
+        if memchr::memmem::find(&bytes, b"brooks.trace").is_none() {
+            let message = format!("{name} is not an uncompressed trace in the format of brooks");
+            let expected = "the output of `brooks import auto LOG -o FILE.steps.jsonl`; \
+                            `brooks replay LOG --save FILE.yaml` writes a whole scenario";
+            self.report("trace", node.line, "workload.trace", message, expected);
+            return None;
+        }
         let mut traces = native::read(name, bytes.as_slice());
         let trace = match traces.next()? {
             Ok(trace) => trace,

@@ -82,6 +82,7 @@ mod random_worlds;
 mod reach;
 mod readme;
 mod recorded;
+mod recorded_workloads;
 mod releases;
 mod replay;
 mod report;

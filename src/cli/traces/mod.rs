@@ -14,9 +14,10 @@ use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::progress::Progress;
 use crate::engine::Time;
 use crate::problem::{Problem, Problems};
-use crate::table::ImportContext;
+use crate::table::{ImportContext, names_of};
+
 use crate::trace::import::copies::SeenCalls;
-use crate::trace::import::{IMPORTERS, ImportUnit};
+use crate::trace::import::{ANY_TABLE, IMPORTERS, ImportUnit};
 use crate::trace::{Trace, check, native};
 
 use discover::{TraceInput, discover};
@@ -39,13 +40,30 @@ pub(super) struct Intake {
     pub(super) notes: Vec<String>,
 }
 
-/// Returns the name of the format of a file, if it is a recording.
-pub(super) fn format_of(path: &std::path::Path) -> Option<&'static str> {
-    let (ends, name) = (FileEnds::read(path).ok()?, path.to_string_lossy());
+/// How sure it is that a path holds recorded runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Evidence {
+    None,
+    /// A folder or a table with times, which may be a plan too.
+    Ambiguous,
+    Certain,
+}
+
+/// Examines the first and last bytes of a file.
+pub(super) fn evidence_in(path: &std::path::Path) -> Evidence {
+    let (Ok(ends), name) = (FileEnds::read(path), path.to_string_lossy()) else { return Evidence::None };
     if name.contains(".steps.jsonl") || ends.is_native() {
-        return Some("brooks");
+        return Evidence::Certain;
     }
-    ends.detect(&name, &mut Vec::new()).map(|index| IMPORTERS[index].name)
+    let head = ends.head(&name);
+    match IMPORTERS.iter().find_map(|importer| (importer.sniff)(&head)) {
+        None => Evidence::None,
+        Some(why) if ANY_TABLE.contains(&why) => {
+            let has_tokens = names_of(&head).iter().any(|column| column.to_lowercase().contains("token"));
+            if has_tokens { Evidence::Certain } else { Evidence::Ambiguous }
+        }
+        Some(_) => Evidence::Certain,
+    }
 }
 
 /// Reads all traces of the files and folders and passes them to `take` one by one.

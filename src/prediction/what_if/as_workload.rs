@@ -2,12 +2,12 @@
 
 use crate::engine::{Samplers, Time};
 use crate::experiment::Replications;
-use crate::prediction::what_if::WhatIf;
 use crate::prediction::what_if::recorded_scenario::mean;
+use crate::prediction::what_if::{Basis, WhatIf};
 use crate::problem::Problems;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, to_yaml};
-use crate::trace::Trace;
 use crate::trace::replay::replay;
+use crate::trace::{Bill, Trace};
 
 /// Tasks times replications of a point. The noise of single tasks averages out in a long recording.
 const TASK_RUNS: usize = 4_000;
@@ -37,16 +37,35 @@ fn error((recorded, simulated): (f64, f64)) -> f64 {
 }
 
 impl WhatIf {
-    /// Turns [`WhatIf::file`] into a scenario for any command, with the team that repeats the recording best and enough
-    /// replications. Returns how close that team comes, unless none of its runs completes.
-    pub(crate) fn settle(&mut self, trace: &Trace, cost: Option<f64>) -> Result<Option<Reproduction>, Problems> {
+    /// Returns a recording whose [`WhatIf::file`] suits any command, and how closely it repeats the recording. The recorded
+    /// times replace a learned policy that misses them.
+    pub(crate) fn as_workload(trace: &Trace, bill: Option<&Bill>) -> Result<(WhatIf, Option<Reproduction>), Problems> {
+        let settled = |mut what_if: WhatIf| -> Result<_, Problems> {
+            if let Some(bill) = bill {
+                what_if.set_prices(trace, bill)?;
+            }
+            let reproduction = what_if.settle(trace, bill.and_then(Bill::total))?;
+            Ok((what_if, reproduction))
+        };
+        let first = settled(WhatIf::from_trace(trace, None)?)?;
+        if !matches!(first.0.basis, Basis::LearnedPolicy(_)) || first.1.is_some_and(|it| it.is_close()) {
+            return Ok(first);
+        }
+        let second = settled(WhatIf::new(trace, None, Err("it does not repeat the recording".to_owned()))?)?;
+        let off = |it: Option<Reproduction>| it.map_or(f64::INFINITY, |it| error(it.seconds));
+        Ok(if off(second.1) < off(first.1) { second } else { first })
+    }
+
+    /// Sets the replications, and the team size that repeats the recording best. Returns how close that team comes, unless
+    /// none of its runs completes.
+    fn settle(&mut self, trace: &Trace, cost: Option<f64>) -> Result<Option<Reproduction>, Problems> {
         let replications = (TASK_RUNS / self.data.tasks.max(1)).clamp(30, 200) as u64;
         let (seconds, sizes) = if trace.header.barrier || trace.header.source.format == "simulation" {
             (replay(trace, &mut ()).replayed.as_secs(), vec![self.data.agents.max(1) as u32])
         } else {
             // Subagents that run one after another are a team of one.
             let (active, peak) = self.activity(trace);
-            (active.as_secs(), if peak > 1 { vec![1, peak] } else { vec![1] })
+            (active.as_secs(), if peak > 1 { vec![1, peak, self.data.agents as u32] } else { vec![1] })
         };
         let mut candidates = Vec::new();
         for agents in sizes {
@@ -67,8 +86,9 @@ impl WhatIf {
     fn activity(&self, trace: &Trace) -> (Time, u32) {
         let steps = self.work.steps.iter().flatten().filter_map(|(index, _)| trace.steps.get(*index));
         let steps = steps.filter(|step| step.end > step.start);
-        let mut changes: Vec<(Time, bool, usize)> =
-            steps.flat_map(|step| [(step.start, true, step.agent.index()), (step.end, false, step.agent.index())]).collect();
+        let mut changes: Vec<(Time, bool, usize)> = steps
+            .flat_map(|step| [(step.start, true, step.agent.index()), (step.end, false, step.agent.index())])
+            .collect();
         changes.sort_unstable();
         let mut open = vec![0_usize; changes.iter().map(|change| change.2 + 1).max().unwrap_or(0)];
         let (mut active, mut last, mut busy, mut peak) = (Time::ZERO, Time::ZERO, 0, 0);

@@ -16,6 +16,9 @@ use crate::trace::{RecordedWork, TokenUsage, Trace, TraceStep};
 /// Tasks times runs with which the sizes of calls are matched to the recording.
 const TASK_RUNS: usize = 1_000;
 
+/// A session with fewer calls is repeated as it is, since one call more or less would change its cost entirely.
+const MIN_VARIED_CALLS: usize = 4;
+
 /// The calls of a session.
 pub(super) struct CodingSession<'a> {
     trace: &'a Trace,
@@ -38,15 +41,18 @@ impl<'a> CodingSession<'a> {
         task_spread: f64,
         seed: Option<u64>,
     ) -> Result<ScenarioFile, Problems> {
-        let workload = self.workload(work, task_spread);
-        let build = |factors, seed| with_file(self.trace, &workload, &self.profile(factors), None, seed, ("", Vec::new()));
+        let workload = self.workload(work, if self.calls.len() < MIN_VARIED_CALLS { 0.0 } else { task_spread });
+        let build =
+            |factors, seed| with_file(self.trace, &workload, &self.profile(factors), None, seed, ("", Vec::new()));
         // Every task makes at least one call, and input grows faster than the number of calls. Tasks that vary therefore
         // use more tokens than the recorded ones, which a trial measures.
         let alone = build([1.0; 2], None)?.at(&[(TEAM_SIZE, &Node::from(1))])?;
         let count = (TASK_RUNS / work.tasks.len().max(1)).clamp(8, 200) as u64;
         let (trial, total) = (Replications::run(&alone, 0..count, &Samplers::default()), total_tokens(self.trace));
         let factors = [("input_tokens", total.input()), ("output_tokens", total.output)].map(|(metric, recorded)| {
-            mean(&trial, metric).filter(|simulated| *simulated > 0.0).map_or(1.0, |simulated| recorded as f64 / simulated)
+            mean(&trial, metric)
+                .filter(|simulated| *simulated > 0.0)
+                .map_or(1.0, |simulated| recorded as f64 / simulated)
         });
         build(factors, seed)
     }
@@ -70,16 +76,19 @@ impl<'a> CodingSession<'a> {
         let (agent, input) = (self.context_model(total), total.input() as f64);
         // The cached share is linear in the share of misses.
         let [always, never] = [0.0, 1.0].map(|cache_miss| {
-            let usage = ToolLoop { cache_miss, ..agent.clone() }.run(self.calls.len() as u32, &mut LoopContext::default());
+            let usage =
+                ToolLoop { cache_miss, ..agent.clone() }.run(self.calls.len() as u32, &mut LoopContext::default());
             usage.cached / usage.input
         });
         let misses = (always - total.cache_read as f64 / input) / (always - never).max(1e-9);
         let seconds = self.calls.iter().map(|(step, _)| (step.end - step.start).as_secs()).sum::<f64>() / count;
         let output = output_factor * total.output as f64 / count;
+        // Opening a context costs the recorded tokens, however many calls follow.
+        let first_cached = (1.0 - (1.0 - agent.first_cached) / input_factor).max(0.0);
         let rounded = |value: f64| (value * 1e6).round() / 1e6;
         let size = |tokens: f64| (tokens * input_factor * 100.0).round() / 100.0;
         let tool_loop = json!({
-            "context": size(agent.context), "growth": size(agent.growth), "first_cached": rounded(agent.first_cached),
+            "context": size(agent.context), "growth": size(agent.growth), "first_cached": rounded(first_cached),
             "compact_at": size(agent.compact_at) + 1.0, "compact_to": size(agent.compact_to), "compact_output": 0,
             "keep_context": size(2.0 * agent.compact_at),
             "cache_miss": rounded(misses.clamp(0.0, 1.0)),

@@ -68,8 +68,17 @@ impl WhatIf {
     ///
     /// If the recording contains no work.
     pub fn from_trace(trace: &Trace, seed: Option<u64>) -> Result<WhatIf, Problems> {
+        WhatIf::new(trace, seed, learned_policy::learn(trace, seed))
+    }
+
+    /// Uses a learned policy with its scenario, or the recorded times if `learned` says why there is none.
+    fn new(
+        trace: &Trace,
+        seed: Option<u64>,
+        learned: Result<(Demonstration, ScenarioFile), String>,
+    ) -> Result<WhatIf, Problems> {
         let work = work_of(trace);
-        let (basis, file) = match learned_policy::learn(trace, seed) {
+        let (basis, file) = match learned {
             Ok((demonstration, file)) => (Basis::LearnedPolicy(Box::new(demonstration)), file),
             Err(why) => {
                 let segments = work_segments::WorkSegments::new(trace, &work);

@@ -29,6 +29,8 @@ mod swe_agent;
 mod table;
 
 pub use importer::{ImportUnit, Importer, connected};
+#[cfg(feature = "cli")]
+pub(crate) use table::ANY_TABLE;
 
 #[doc(hidden)]
 pub use crate::compat::paths::trace_import::*;

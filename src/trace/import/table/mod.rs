@@ -49,7 +49,7 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
         return Some("the keys of a session of kv-cache-tester");
     }
     if table::is_large_workbook(head) {
-        return Some("an Excel workbook");
+        return Some(ANY_TABLE[0]);
     }
     let names = table::names_of(head);
     if let Some(preset) = TablePreset::find(&names) {
@@ -58,8 +58,11 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let matched = map::match_names(&names);
     let has = |field| matched.contains_key(&field);
     let is_table = has(StepField::Start) && (has(StepField::End) || has(StepField::Duration));
-    is_table.then_some("columns of times with common names")
+    is_table.then_some(ANY_TABLE[1])
 }
+
+/// Evidence for this format that tables of other things give too.
+pub(crate) const ANY_TABLE: [&str; 2] = ["an Excel workbook", "columns of times with common names"];
 
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
     let mut traces = Vec::new();
