@@ -191,7 +191,7 @@ impl FitReport {
                 range(fitted, "p"),
                 limit
                     .and_then(|limit| amdahl::agents_for(limit / 2.0, share("p")))
-                    .map_or(number::NONE.to_owned(), |n| self.size(n.ceil() as u64)),
+                    .map_or(number::NONE.to_owned(), |n| self.size((n - 1e-6).ceil() as u64)),
             ),
             "gustafson" => format!(
                 "follows Gustafson's law: the serial fraction is s = {}; each added unit contributes {} as much as the first",

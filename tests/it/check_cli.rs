@@ -157,7 +157,7 @@ fn nothing_is_written_in_ci() {
     let before = files();
     let line = "check --despite-changes";
     let (out, _) = ended(place.command(line).env("CI", "true"), 1);
-    assert!(out.contains("on your machine"), "{out}");
+    assert!(out.contains("commit the result: brooks baseline record mine.yaml"), "{out}");
     assert_eq!(files(), before);
     assert_eq!(std::fs::read_dir(place.0.path()).expect("a folder").count(), 2);
 }
@@ -199,7 +199,7 @@ fn slow_every_form_says_the_same() {
     assert!(errors[0].contains("%25") && !errors.iter().any(bare), "{errors:?}");
     let (csv, _) = place.gives("check --despite-changes --format csv -q", 1);
     let mut reader = csv::Reader::from_reader(csv.as_bytes());
-    assert_eq!(reader.records().collect::<Result<Vec<_>, _>>().expect("even rows").len(), 3 * 4);
+    assert_eq!(reader.records().collect::<Result<Vec<_>, _>>().expect("even rows").len(), 3 * 5);
 }
 
 /// Whether tags nest; how many test cases and failures there are.

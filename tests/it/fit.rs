@@ -178,7 +178,7 @@ fn times_are_read_with_units_and_repetitions_are_known() {
         assert!((point["e"].as_f64().expect("e") - 0.1).abs() < 1e-6, "{point}");
     }
     let (_, text, _) = run("t.csv", &table, "");
-    assert!(text.starts_with("follows Amdahl's law: p = 0.900"), "{text}");
+    assert!(text.starts_with("follows Amdahl's law: the parallel fraction is p = 0.900"), "{text}");
     for part in ["\nhigh confidence: the USL fits no better", "Karp-Flatt e", "\n  16", "15 measurements at 5 sizes"] {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -217,7 +217,7 @@ fn curves_without_a_regime_and_superlinear_points_are_told() {
     assert!(verdict("1:10 2:10.2 4:9.9 8:10.1").starts_with("no scaling regime: flat"));
     assert!(verdict("1:10 2:8.8 3:8 4:7.5 8:5").starts_with("no scaling regime: falling"));
     let text = verdict("1:10 2:24 4:39 8:70 16:120");
-    assert!(text.contains("superlinear at n = 2: more than its share"), "{text}");
+    assert!(text.contains("superlinear at n = 2: the speedup exceeds"), "{text}");
 }
 
 #[test]
