@@ -58,7 +58,7 @@ fn saved_scenario_gives_the_same_sweep_as_its_recording() {
 }
 
 #[test]
-fn naming_the_recorded_architecture_changes_nothing() {
+fn slow_naming_the_recorded_architecture_changes_nothing() {
     let folder = TempDir::new().expect("a folder");
     let scenario = b"workload: { amdahl: { tasks: 6, parallel_fraction: 1 } }\n\
         team: { agents: 2, profile: { latency: 8s } }\narchitecture: { self_claim: { claims: at_commit } }";
