@@ -52,7 +52,10 @@ fn is_plan(file: &PlanSource) -> bool {
     let has_phase = || tree::front_matter(&file.text).is_some_and(|front| front.get("phase").is_some());
     let is_numbered =
         file.name().strip_suffix("-PLAN.md").is_some_and(|id| id.bytes().all(|b| b"0123456789.-".contains(&b)));
-    id_of(file, "PLAN").is_some() && (is_numbered || has_phase() || file.path.contains(".planning/phases/"))
+    // Any plan may be called PLAN.md.
+    let is_distinct = file.name() != "PLAN.md" || file.text.contains("<objective>");
+    id_of(file, "PLAN").is_some()
+        && (is_numbered || is_distinct && has_phase() || file.path.contains(".planning/phases/"))
 }
 
 pub(super) fn matches(input: &PlanInput<'_>) -> bool {

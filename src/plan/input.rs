@@ -140,7 +140,20 @@ fn parse(file: PlanSource, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<
 /// Recognises a Markdown plan that has no file extension, as on stdin.
 fn looks_like_markdown(file: &PlanSource) -> bool {
     let outline = Outline::new(&file.text);
-    !outline.checkboxes.is_empty() || !outline.tables.is_empty() || tree::front_matter(&file.text).is_some()
+    let has_front_matter = tree::front_matter(&file.text).is_some();
+    !outline.checkboxes.is_empty() || !outline.tables.is_empty() || has_front_matter || is_outlined_prose(file)
+}
+
+/// Returns true for text with headings or numbered steps that is not YAML with comments.
+pub(super) fn is_outlined_prose(file: &PlanSource) -> bool {
+    let is_key = |line: &str| {
+        let key = line.split_once(':').map_or("", |(key, _)| key);
+        !key.is_empty() && key.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_')
+    };
+    let is_outline = |line: &str| ["## ", "### ", "1. "].iter().any(|start| line.starts_with(start));
+    let mut lines = file.text.lines();
+    lines.clone().any(is_outline)
+        && !lines.find(|line| !line.trim().is_empty() && !line.starts_with(['#', '-'])).is_some_and(is_key)
 }
 
 fn sheet(path: &str, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<PlanContent, Problems> {

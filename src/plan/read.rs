@@ -75,6 +75,7 @@ pub(crate) fn is_plan(path: &str, bytes: &[u8]) -> bool {
             task_table::has_id(&names) && !header.contains([':', '#'])
                 || file.text.lines().count() > MAX_LINES
                 || cursor::has_todos(&file)
+                || input::is_outlined_prose(&file)
                 || input::yaml_plan(&file).is_some()
                 || !Outline::new(&file.text).checkboxes.is_empty()
         }

@@ -48,8 +48,8 @@ pub(super) fn parse(text: &str) -> Option<SizeNote> {
     match labelled {
         Some(("time", _)) => Some(SizeNote::Explicit(size)),
         _ if seconds < 1.0 => None,
-        Some((label, _)) if label.contains("est") && seconds < 24.0 * 3600.0 => Some(SizeNote::Likely(size)),
-        _ if (60.0..=8.0 * 3600.0).contains(&seconds) => Some(SizeNote::Likely(size)),
+        Some((label, _)) if label.contains("est") => Some(SizeNote::Likely(size)),
+        _ if (60.0..24.0 * 3600.0).contains(&seconds) => Some(SizeNote::Likely(size)),
         _ => Some(SizeNote::Doubtful),
     }
 }

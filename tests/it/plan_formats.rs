@@ -234,6 +234,7 @@ fn estimates_count_only_as_an_agents() {
         ("t.md", "- [ ] a: A (1h)\n", 3600.0, true),
         ("t.md", "- [ ] a: A (time: 3h)\n", 10_800.0, true),
         ("t.md", "- [ ] a: A (3h)\n", 10_800.0, false),
+        ("t.md", "- [ ] a: A (10h)\n", 36_000.0, false),
     ] {
         let plan = read(path, text);
         assert_eq!(plan.tasks()[0].seconds, is_used.then_some(seconds), "{text}");
@@ -255,6 +256,17 @@ fn slow_plans_above_a_limit_are_refused() {
     ] {
         let error = Plan::parse(path, text.as_bytes(), ReadOptions::default()).expect_err(limit).to_string();
         assert!(error.contains(&format!("more than {limit}, which is the limit")), "{error}");
+    }
+}
+
+#[test]
+fn stdin_takes_plans_without_a_file_name() {
+    for text in [
+        "# Login\n\n## Task 1: Add the table\n\n## Task 2: Add the route\n",
+        "---\ntodos:\n  - id: a\n  - id: b\n---\n",
+        "development_status:\n  1-1-a: backlog\n  1-2-b: backlog\n",
+    ] {
+        assert_eq!(brooks("plan - --format json").stdin(text.as_bytes()).run().json()["work"]["tasks"], 2, "{text}");
     }
 }
 

@@ -311,7 +311,7 @@ fn sizes_are_read_or_reported() {
     for note in ["(est. 20 min)", "[20 min]", "(10-30 min)", "(Time: 20m)", "(estimate: 20m)", "\n  - **Time:** 20m"] {
         assert_eq!(with(note), (Some(1200.0), 0), "{note}");
     }
-    for note in ["(10h)", "(45s)", "(time: soon)", "(1h)\n  - [ ] child"] {
+    for note in ["(30h)", "(45s)", "(time: soon)", "(1h)\n  - [ ] child"] {
         assert_eq!(with(note), (None, 1), "{note}");
     }
     assert_eq!(with("timeout (30 s) and delay (300 ms)"), (None, 0));
