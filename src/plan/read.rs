@@ -112,7 +112,7 @@ pub(crate) fn is_paper_file(path: &str, bytes: &[u8]) -> bool {
 }
 
 fn read_input(input: &PlanInput<'_>, options: ReadOptions) -> Result<Plan, Problems> {
-    let Some(row) = FormatRow::of(input) else {
+    let Some(row) = FormatRow::of(input, options) else {
         let (line, message) = match input.content {
             PlanContent::Folder(_) => (0, "no plan found in this folder"),
             PlanContent::Sheet(..) => (1, "not a plan: no tasks and no id column"),
@@ -159,7 +159,7 @@ fn open_folder(path: &str, read: ReadFile<'_>, options: ReadOptions) -> Result<P
         let folder = as_folder(path);
         let beside = |name: &str| read(&format!("{folder}{name}"));
         let input = PlanInput::of_folder(path, &folder, read, &beside)?;
-        if collected.is_empty() || FormatRow::of(&input).is_some() {
+        if collected.is_empty() || FormatRow::of(&input, options).is_some() {
             return read_input(&input, options);
         }
     }

@@ -1,7 +1,7 @@
 //! The table of plan formats. To add one, write its reader and give it a [`PlanFormat`] and a row.
 
 use crate::plan::draft::Draft;
-use crate::plan::format::PlanFormat;
+use crate::plan::format::{PlanFormat, ReadOptions};
 use crate::plan::input::PlanInput;
 use crate::plan::markdown::Outline;
 use crate::plan::{
@@ -99,8 +99,10 @@ pub(super) static FORMATS: &[FormatRow] = &[
 ];
 
 impl FormatRow {
-    pub(super) fn of(input: &PlanInput<'_>) -> Option<&'static FormatRow> {
-        FORMATS.iter().find(|row| (row.matches)(input))
+    pub(super) fn of(input: &PlanInput<'_>, options: ReadOptions) -> Option<&'static FormatRow> {
+        // `--tasks-at` selects a list in the text of a Cursor plan in place of its todos.
+        let is_overruled = |row: &FormatRow| row.format == PlanFormat::Cursor && options.tasks_at.is_some();
+        FORMATS.iter().find(|row| !is_overruled(row) && (row.matches)(input))
     }
 
     pub(super) fn fill(&self, draft: &mut Draft, input: &PlanInput<'_>) {

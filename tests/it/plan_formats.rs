@@ -60,6 +60,28 @@ fn cursor_todos_are_the_tasks() {
 }
 
 #[test]
+fn the_text_of_a_cursor_plan_can_be_selected() {
+    let mut options = ReadOptions::default();
+    options.tasks_at = Some(5);
+    let text = "---\ntodos:\n  - id: all\n---\n- [ ] a: A\n- [ ] b: B\n";
+    assert_eq!(shape(&Plan::parse("x.plan.md", text.as_bytes(), options).expect("a plan")), "a b<a");
+}
+
+#[test]
+fn agent_os_groups_follow_their_dependencies() {
+    let group = |n: u32, after: &str| {
+        format!(
+            "#### Task Group {n}: G\n**Dependencies:** {after}\n\n- [ ] {n}.0 All\n  - [ ] {n}.1 A\n  - [ ] {n}.2 B\n\n"
+        )
+    };
+    let text = [group(1, "None"), group(2, "Task Group 1"), group(3, "Task Group 1")].concat();
+    let plan = open(".", &[("agent-os/specs/x/tasks.md", &text)]);
+    assert_eq!((plan.format(), plan.tasks().len()), (PlanFormat::AgentOs, 6));
+    let waits = &plan.tasks()[4].depends_on;
+    assert!(waits.contains(&1) && waits.iter().all(|&task| task < 2), "{}", shape(&plan));
+}
+
+#[test]
 fn bmad_stories_run_in_order() {
     let text = "project: a: b\ndevelopment_status:\n  epic-1: in-progress\n  1-1-a: done\n  1-2-b: ready-for-dev\n  1-3-c: backlog\n  \
         epic-1-retrospective: optional\n  epic-2: backlog\n  2-1-d: backlog\n  epic-3: backlog\n";
@@ -241,6 +263,9 @@ fn estimates_count_only_as_an_agents() {
         assert_eq!(plan.summary().contains("--estimates agent"), !is_used, "{text}");
         assert_eq!(Plan::parse(path, text.as_bytes(), agent).expect("a plan").tasks()[0].seconds, Some(seconds));
     }
+    let spec_kit =
+        Plan::parse("specs/a/tasks.md", b"- [ ] T1 [P] A (20 min)\n- [ ] T2 [P] B\n", agent).expect("a plan");
+    assert_eq!(spec_kit.tasks()[0].seconds, Some(1200.0));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::{Draft, EntryState, PlanEntry};
-use crate::plan::format::PlanFormat;
+use crate::plan::format::{PlanEstimates, PlanFormat};
 use crate::plan::markdown::names::NodeNames;
 use crate::plan::markdown::status::{self, StatusReader};
 use crate::plan::markdown::{Outline, OutlineKind, TextLine, files, label, markers};
@@ -188,6 +188,9 @@ fn set_sizes(draft: &mut Draft, entry: &mut PlanEntry, outline: &Outline<'_>, ta
         let warning = match (note, draft.format) {
             (SizeNote::Explicit(size), _) => entry.set_size(size).then_some(SEVERAL_SIZES),
             (SizeNote::Likely(size), PlanFormat::Checklist) => entry.set_bare_size(size).then_some(SEVERAL_SIZES),
+            (SizeNote::Likely(size), _) if draft.options.estimates == PlanEstimates::Agent => {
+                entry.set_size(size).then_some(SEVERAL_SIZES)
+            }
             _ => Some("a possible task size is not used; write an agent's time as (time: 20 min)"),
         };
         if let Some(warning) = warning.filter(|_| draft.counts(entry)) {
