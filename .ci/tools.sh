@@ -64,7 +64,7 @@ need_binary() {
 need_data() {
     export BROOKS_DATA="${BROOKS_DATA:-$PWD/../shared/data}"
     local name
-    for name in faults paper plans samples teams; do
+    for name in experiments faults outcomes paper plan-corpus plans samples teams; do
         [ -d "$BROOKS_DATA/$name" ] || fail "the data set $BROOKS_DATA/$name is missing: set BROOKS_DATA"
     done
 }

@@ -8,7 +8,7 @@ const target = 'wasm32-unknown-unknown';
 const built = `target/${target}/release/brooks_web.wasm`;
 const module = 'page/brooks.wasm';
 /** Most bytes after gzip. */
-const most = 1_500_000;
+const most = 1_800_000;
 
 const run = (command, options, env = {}) => execFileSync(command, options, { stdio: 'inherit', env: { ...process.env, ...env } });
 

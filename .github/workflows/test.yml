@@ -47,4 +47,5 @@ jobs:
       - run: .ci/install
       - run: .ci/python --ignore tests/test_ray_cut_off.py
       - run: .ci/book
+      - run: .ci/playground
       - run: .ci/web
