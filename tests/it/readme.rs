@@ -36,6 +36,18 @@ fn the_readme_shows_real_output() {
 }
 
 #[test]
+fn slow_readme_picture_is_current() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    brooks("sweep teams -o out").within(&folder).run().done();
+    let drawn = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("the picture");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/pictures/teams.svg");
+    if crate::golden::is_blessing() {
+        std::fs::write(&path, &drawn).expect("the picture can be written");
+    }
+    assert!(std::fs::read_to_string(path).is_ok_and(|shown| shown == drawn), "BROOKS_BLESS=1 redraws teams.svg");
+}
+
+#[test]
 fn the_reference_pages_show_real_output() {
     assert!(check_folder("docs") + check_folder("docs/mechanisms") >= 4, "the reference has transcripts");
 }
