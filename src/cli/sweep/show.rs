@@ -38,7 +38,7 @@ pub(in crate::cli) fn show(
         }
         Format::Json if is_short => console.print_json(&rows::json_with(result, focus, command)),
         Format::Markdown if is_short => {
-            console.print(&report::sweep::markdown_with(result, focus, command, console.verbose))
+            console.print(&report::sweep::markdown_with(result, focus, command, console.verbose));
         }
         Format::Json => console.print_json(&overview(result, total, command)),
         Format::Table | Format::Markdown => {

@@ -187,7 +187,7 @@ fn row(store: &PointStore, name: String, curves: &[Vec<usize>]) -> LawRow {
         }
     }
     let fits = || findings.iter().filter_map(|curve| curve.gunther);
-    let figures = |((points, &agents), (sums, count)): ((&Vec<usize>, &u32), &([f64; LOSSES], f64))| {
+    let figures = |((points, &agents), (sums, count)): ((&Vec<usize>, &u32), &LossSums)| {
         let all = || points.iter().map(|&point| &store.points[point]);
         let workers = Some(f64::from(agents - u32::from(has_lead))).filter(|workers| *workers >= 1.0);
         let gunther = |n: f64| ValueRange::of(fits().map(|fit| usl::throughput(fit.lambda, fit.sigma, fit.kappa, n)));
@@ -222,6 +222,8 @@ fn row(store: &PointStore, name: String, curves: &[Vec<usize>]) -> LawRow {
 
 /// The losses of each team size of a curve.
 type LossesBySize = Vec<(u32, [f64; LOSSES])>;
+/// The summed losses of the curves at one team size, and the number of those curves.
+type LossSums = ([f64; LOSSES], f64);
 
 fn analyse(store: &PointStore, curve: &[usize], has_lead: bool) -> (CurveFindings, Option<fit::Fit>, LossesBySize) {
     let teams: Vec<(TimedTeam, Interval)> = by_size(store, curve).iter().map(|size| pooled(store, size)).collect();
