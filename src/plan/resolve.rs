@@ -38,7 +38,9 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         (0, done) => {
             let message = format!("nothing left to do: {} finished; --all counts finished tasks", plural(done, "task"));
             let mut problems = fail(message, "");
-            open_parents.into_iter().for_each(|parent| problems.push(parent));
+            for parent in open_parents {
+                problems.push(parent);
+            }
             return Err(problems);
         }
         (tasks, _) => limits::check(path, tasks, MAX_TASKS, "tasks")?,

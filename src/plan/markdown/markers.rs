@@ -13,6 +13,7 @@ const REVERSED: &str = "blocks|unblocks|before";
 const MAX_MARKERS: usize = 16;
 
 /// A phrase such as "depends on", with the text after it.
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about the wording")]
 pub(super) struct MarkedClause<'t> {
     pub(super) start: usize,
     pub(super) value: &'t str,

@@ -70,7 +70,9 @@ impl NodeNames {
                 let noun = words::noun(label.prefix);
                 if noun.is_empty() {
                     let generic = if id.is_some() { ["task", "step"] } else { ["phase", "section"] };
-                    generic.into_iter().for_each(|noun| names.add(noun, label.number, index));
+                    for noun in generic {
+                        names.add(noun, label.number, index);
+                    }
                 } else {
                     names.add(&noun, label.number, index);
                 }
@@ -265,7 +267,7 @@ impl NodeNames {
             match (joined.or_else(|| self.by_number(noun, number, from)), found.last_mut()) {
                 _ if is_quantity => {}
                 (Some(node), Some(Referent::Span(first, end))) if is_range && joined.is_none() && *first < node => {
-                    *end = node
+                    *end = node;
                 }
                 (Some(node), _) => found.push(Referent::Span(node, node)),
                 (None, _) => is_unknown |= !is_half,

@@ -219,7 +219,9 @@ impl Sequencer<'_, '_> {
                 break;
             }
             is_stated |= is_free && !overlaps && previous != ends;
-            previous.iter().for_each(|task| _ = ends.remove(task));
+            for task in &previous {
+                ends.remove(task);
+            }
             let stages = leaves.chunk_by(|&a, &b| self.may_overlap(draft, a, b)).map(<[usize]>::to_vec).collect();
             let exit = draft.chain(previous.into_iter().collect(), stages);
             ends.extend(&exit);

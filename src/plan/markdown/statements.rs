@@ -128,7 +128,7 @@ impl StatedOrder {
         for mut clause in clauses {
             clause.starts_clause = true;
             for &own in &subjects {
-                let from = if let Referent::Span(node, _) = own { node } else { continue };
+                let Referent::Span(from, _) = own else { continue };
                 let mut mentions = names.mentions(if clause.is_negated { "none" } else { clause.value }, from, true);
                 mentions.prose.retain(|_| self.list.last().is_none_or(|last| last.line != line));
                 self.record(names, own, &mentions, &clause, line);

@@ -89,7 +89,7 @@ impl Forecast {
                 by_coupling.extend(team.filter(differs).map(|team| (end, team)));
             }
         }
-        Ok(Forecast { alternative, unlimited, by_coupling, ..forecast })
+        Ok(Forecast { unlimited, by_coupling, alternative, ..forecast })
     }
 
     /// Forecasts a scenario, such as a saved and edited forecast, for the team sizes and architectures of its sweep.
