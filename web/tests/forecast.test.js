@@ -81,7 +81,7 @@ test('a dropped log is simulated with other teams, and then calibrates a plan', 
   await drop(page, 'session');
   const printed = (await repeat(page, { cwd, format: 'table' })).replaceAll(/\s+/g, ' ');
   const lines = [await text(page, 'advice'), ...(await page.locator('#notes li').allTextContents())];
-  assert(lines.some((line) => line.startsWith('recorded: 2 agents')));
+  assert(lines.some((line) => line.startsWith('Recorded: 2 agents')));
   for (const line of lines) assert(printed.includes(line), `${line}\n${printed}`);
   assert.equal(await page.locator('#teams .team').count(), 6);
   await drop(page, 'my plan.md');
