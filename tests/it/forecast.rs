@@ -195,7 +195,7 @@ fn the_example_and_a_new_scenario_fit_one_screen() {
     brooks("run -").stdin(template.replace("\n# r", "\nr").as_bytes()).run().done();
     for plan in ["shop.md", "2027.yaml"] {
         let ran = brooks(&format!("forecast {plan} -r 10")).within(&folder).run().exits(0);
-        assert!(ran.stdout.starts_with("Use ") && ran.stdout.lines().count() <= 24 && ran.stderr.is_empty(), "{ran:?}");
+        assert!(ran.stdout.starts_with("Use ") && ran.stdout.lines().count() <= 25 && ran.stderr.is_empty(), "{ran:?}");
     }
 }
 

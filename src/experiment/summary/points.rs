@@ -107,7 +107,9 @@ impl PointStore {
     /// Orders the values of every axis, and merges those of a sampled condition into ranges.
     pub(super) fn arrange(&mut self) {
         let grid = self.axes.iter().map(|axis| axis.levels.len()).fold(1, usize::saturating_mul);
-        self.is_sampled = !self.points.is_empty() && grid >= 2 * self.points.len();
+        // Teams alone can leave a grid half empty: `compare` runs one agent only as `solo`.
+        let has_conditions = self.axes.iter().any(|axis| axis.role == AxisRole::Condition && axis.levels.len() > 1);
+        self.is_sampled = has_conditions && grid >= 2 * self.points.len();
         let width = self.axes.len();
         for (index, axis) in self.axes.iter_mut().enumerate() {
             let known = std::mem::take(&mut axis.levels).into_iter();

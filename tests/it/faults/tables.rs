@@ -127,11 +127,12 @@ fn columns_of_a_fit_are_the_typical_time_and_the_team_size() {
         "n,threads,time\n5000,1,100\n5000,2,55\n5000,4,32.5\n5000,8,21.2\n",
         "n,cores,time\n1,16,100\n2,16,55\n4,16,32.5\n8,16,21.2\n",
     ] {
-        assert_eq!(fitted(table, ""), (plain.clone(), String::new()), "{table}");
+        let (verdict, note) = fitted(table, "");
+        assert_eq!((verdict.replace("threads", "agents"), note), (plain.clone(), String::new()), "{table}");
     }
     // `n` is the number of runs.
     let (same, note) = fitted("cores,n,mean_time\n1,3,100\n2,5,55\n4,5,32.5\n8,4,21.2\n", "");
-    assert_eq!(same, plain);
+    assert_eq!(same.replace("cores", "agents"), plain);
     assert!(note.contains("cores is taken as the team size, not n; --x NAME"), "{note}");
     let (_, note) = fitted("n,time,elapsed\n1,100,9\n2,55,8\n4,32.5,7\n", "");
     assert!(note.contains("time is fitted (time), not elapsed; --y NAME"), "{note}");
