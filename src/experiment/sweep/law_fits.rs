@@ -148,7 +148,9 @@ pub(crate) fn by_workers(known: &[(f64, Interval)], has_lead: bool) -> Vec<(f64,
 
 /// True if the architecture of a point has a lead that does no tasks.
 pub(crate) fn has_lead(row: &PointResult) -> bool {
-    protocol(&row.architecture).is_some_and(|entry| entry.default_spec().has_lead)
+    // A row that is read from a table has the parameters in its name: `lead_dynamic (per_call: all)`.
+    let name = row.architecture.split(" (").next().unwrap_or_default();
+    protocol(name).is_some_and(|entry| entry.default_spec().has_lead)
 }
 
 /// The fits of a curve, its judgement, and warnings about larger teams.

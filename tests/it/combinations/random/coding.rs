@@ -1,4 +1,4 @@
-//! Random combinations with coding agents, under all four setups. `BROOKS_SLOW=1` runs 10,000 cases of each property.
+//! Random combinations with coding agents, under all four setups. `BROOKS_CASES=5000` runs 10,000 cases of each property.
 
 use brooks::engine::{Keys, Purpose, Stream};
 use brooks::record::{Entry, IncidentKind, Log, StepKind, TaskEventKind};
@@ -19,7 +19,7 @@ const OUTPUT: (u64, u64) = (300, 200);
 const RESOLVE: u64 = 7;
 
 fn count(usual: u64) -> u64 {
-    if std::env::var_os("BROOKS_SLOW").is_some_and(|value| value != "0") { 5_000 } else { usual }
+    if crate::worlds::is_slow() { 3 * usual } else { usual }
 }
 
 /// Returns a case with the mechanisms whose names `allows`.
