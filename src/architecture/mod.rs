@@ -86,6 +86,12 @@ pub trait Architecture: Sync + Send {
         None
     }
 
+    /// Describes the state of `view.me()` as names and values, such as `("term", "3")`, for `--step` and the playground.
+    fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
+        let _ = view;
+        Vec::new()
+    }
+
     /// Checks the protocol's own invariants after a handler has run, and describes the first one that is broken.
     /// `locals` holds the state of every agent.
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {

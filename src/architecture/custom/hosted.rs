@@ -179,6 +179,13 @@ impl<P: Protocol> Architecture for Hosted<P> {
         self.payload(message)?.ok().map(|payload| format!("{payload:?}"))
     }
 
+    fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
+        let slot = Self::slot(view, view.local());
+        let Some(Ok(member)) = slot.as_deref() else { return Vec::new() };
+        guarded(|| self.protocol.describe_state(&member.state))
+            .unwrap_or_else(|error| vec![("error".to_owned(), error)])
+    }
+
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
         self.first_violation(view, locals).err().inspect(|violation| self.protocol.report(violation))
     }

@@ -61,6 +61,15 @@ pub trait Protocol: Send + Sync + 'static {
         Ok(())
     }
 
+    /// Describes an agent's state as names and values, such as `("term", "3")`, for `--step`. Other runs do not call it.
+    ///
+    /// # Errors
+    ///
+    /// An error is shown in place of the state, and the run goes on.
+    fn describe_state(&self, _state: &Self::State) -> ProtocolResult<Vec<(String, String)>> {
+        Ok(Vec::new())
+    }
+
     /// Returns what an equivocating sender says instead of `message`.
     ///
     /// # Errors

@@ -19,6 +19,10 @@ impl<A: Architecture + ?Sized> Architecture for Borrowed<'_, A> {
         self.0.describe(message)
     }
 
+    fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
+        self.0.describe_state(view)
+    }
+
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
         self.0.violation(view, locals)
     }

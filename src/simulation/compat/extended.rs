@@ -33,6 +33,10 @@ impl Architecture for Extended {
         self.protocol.describe(message)
     }
 
+    fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
+        self.protocol.describe_state(view)
+    }
+
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
         self.protocol.violation(view, locals)
     }
