@@ -88,7 +88,8 @@ fn blocks(markdown: &str) -> Vec<String> {
                 |line: &str| if line.starts_with("$ ") { command(line) } else { folded(&line[margin..], "    ") };
             blocks.push(piece.lines().skip(1).map(render).collect());
         } else {
-            blocks.extend(piece.split("\n\n").map(str::trim).filter(|text| !text.is_empty()).map(paragraph));
+            let is_shown = |text: &&str| !text.is_empty() && !text.starts_with("<!--");
+            blocks.extend(piece.split("\n\n").map(str::trim).filter(is_shown).map(paragraph));
         }
     }
     blocks.into_iter().map(|block| block + "\n").collect()
