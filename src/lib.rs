@@ -58,6 +58,7 @@ pub mod scaling;
 pub mod scenario;
 #[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod simulation;
+mod spec;
 #[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod table;
 #[cfg_attr(not(brooks_internals), doc(hidden))]

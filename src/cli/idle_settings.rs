@@ -10,8 +10,8 @@ use crate::record::Metrics;
 use crate::report::{listed, unmodelled_effect};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
-use crate::team::network::BoardPlacement;
-use crate::team::{Agreement, Consistency, Knowledge, Network};
+use crate::spec::{BoardPlacement, Spec};
+use crate::team::{Agreement, Consistency, Knowledge};
 
 /// Question to a scenario: its points, each with paths and values.
 pub(super) struct Question {
@@ -114,15 +114,16 @@ fn idle_network(question: &Question) -> Option<String> {
     let mut silent: Vec<String> = Vec::new();
     let mut is_perfect = false;
     for scenario in question.scenarios().flatten() {
-        let (has_cuts, has_board) = (!scenario.extensions().cuts.is_empty(), has_placed_board(&scenario));
-        let is_described = scenario.mechanisms.network != Network::default() || has_cuts || has_board;
-        is_perfect |= scenario.mechanisms.network.is_perfect() && !has_cuts && is_described;
-        let is_silent = is_team(&scenario) && !has_messages(&scenario);
+        let spec = Spec::of(&scenario);
+        let (network, has_board) = (&spec.rules.network, has_placed_board(&spec));
+        let is_described = network.is_described() || has_board;
+        is_perfect |= network.is_perfect() && is_described;
+        let is_silent = spec.is_team() && !has_messages(&spec);
         // A replicated board that stays available uses the network only to split.
-        let is_disrupted = has_cuts || !scenario.mechanisms.network.partitions.is_empty();
-        let board_listens = has_board && (is_disrupted || scenario.extensions().board != BoardPlacement::Available);
+        let board_listens =
+            has_board && (!network.disruptions.is_empty() || network.board != BoardPlacement::Available);
         if is_silent && is_described && !board_listens && !silent.contains(&scenario.architecture_name) {
-            silent.push(scenario.architecture_name);
+            silent.push(scenario.architecture_name.clone());
         }
     }
     if is_perfect {
@@ -136,30 +137,27 @@ fn idle_network(question: &Question) -> Option<String> {
 /// Returns notes on effects that a reader might expect of a scenario, and that the model does not have.
 fn model_limits(question: &Question) -> Vec<String> {
     let mut notes = Vec::new();
-    let never_crashes = |scenario: &Scenario| {
-        scenario.extensions().crashes.is_empty()
-            && scenario.team.iter().all(|agent| agent.profile.fallibility.crash_rate == 0.0)
-    };
     let scenarios: Vec<Scenario> = question.scenarios().flatten().collect();
-    if scenarios.iter().all(never_crashes) && scenarios.iter().any(|it| it.mechanisms.failure.checkpoint.is_some()) {
+    let specs: Vec<Spec<'_>> = scenarios.iter().map(Spec::of).collect();
+    if !specs.iter().any(Spec::can_crash) && specs.iter().any(|it| it.rules.failure.checkpoint.every.is_some()) {
         notes.push("failure.checkpoint: saves nothing, because no agent crashes".to_owned());
     }
-    let has_victim = |it: &Scenario| is_team(it) || it.extensions().crashes.iter().all(|crash| crash.agent == 0);
-    if !scenarios.is_empty() && !scenarios.iter().any(has_victim) {
+    let has_victim = |it: &Spec<'_>| it.is_team() || it.rules.failure.crashes.iter().all(|crash| crash.agent == 0);
+    if !specs.is_empty() && !specs.iter().any(has_victim) {
         notes.push("failure.crashes: only those of agent 0 apply, because it works alone".to_owned());
     }
-    let teams = || scenarios.iter().filter(|it| is_team(it) && it.mechanisms.failure.failover);
+    let teams = || specs.iter().filter(|it| it.is_team() && it.rules.failure.failover);
     if teams().next().is_some() && teams().all(|it| !it.architecture.spec().has_lead) {
         notes.push("failure.failover: there is no lead to replace".to_owned());
     }
-    notes.extend(question.file.size_notes(&scenarios));
-    notes.extend(scenarios.first().and_then(oversized_calls::note));
-    for scenario in scenarios.into_iter().filter(is_team) {
-        let omits = scenario.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);
-        let of_omission = (omits && !waits_for_messages(&scenario))
+    notes.extend(question.file.size_notes(&specs));
+    notes.extend(specs.first().and_then(oversized_calls::note));
+    for spec in specs.iter().filter(|it| it.is_team()) {
+        let omits = spec.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);
+        let of_omission = (omits && !waits_for_messages(spec))
             .then_some("omission: agents get their tasks from the board, so nobody waits for an omitted message");
-        let of_debate = unmodelled_effect(&scenario.architecture_name);
-        for note in of_debate.into_iter().chain(of_omission).map(str::to_owned).chain(reachable_board(&scenario)) {
+        let of_debate = unmodelled_effect(spec.architecture_name);
+        for note in of_debate.into_iter().chain(of_omission).map(str::to_owned).chain(reachable_board(spec)) {
             if !notes.contains(&note) {
                 notes.push(note);
             }
@@ -170,37 +168,33 @@ fn model_limits(question: &Question) -> Vec<String> {
 
 /// Returns a note that the board is not subject to the network, where a reader might expect it to be: during a partition,
 /// or if agents get their tasks without waiting for a message.
-fn reachable_board(scenario: &Scenario) -> Option<String> {
-    let network = &scenario.mechanisms.network;
-    let is_disrupted = !network.partitions.is_empty() || !scenario.extensions().cuts.is_empty();
-    let is_bypassed = !network.is_perfect() && has_messages(scenario) && !waits_for_messages(scenario);
+fn reachable_board(spec: &Spec<'_>) -> Option<String> {
+    let network = &spec.rules.network;
+    let is_disrupted = !network.disruptions.is_empty();
+    let is_bypassed = !network.is_perfect() && has_messages(spec) && !waits_for_messages(spec);
     let when = if is_disrupted { "even during a partition" } else { "without delay or loss" };
-    ((is_disrupted || is_bypassed) && !has_placed_board(scenario))
+    ((is_disrupted || is_bypassed) && !has_placed_board(spec))
         .then(|| format!("network: every agent reaches the task board, {when}; network.board places or replicates it"))
 }
 
 /// Returns true if an agent needs a message before it starts a task.
-fn waits_for_messages(scenario: &Scenario) -> bool {
-    let spec = scenario.architecture.spec();
-    spec.handlers.is_some()
-        || spec.has_lead && spec.assigned.is_none()
-        || scenario.mechanisms.knowledge == Knowledge::MessagesOnly
+fn waits_for_messages(spec: &Spec<'_>) -> bool {
+    let protocol = spec.architecture.spec();
+    protocol.handlers.is_some()
+        || protocol.has_lead && protocol.assigned.is_none()
+        || spec.rules.knowledge == Knowledge::MessagesOnly
 }
 
-fn is_team(scenario: &Scenario) -> bool {
-    scenario.team.len() > 1 && !scenario.architecture.spec().alone
+fn has_placed_board(spec: &Spec<'_>) -> bool {
+    spec.rules.network.board != BoardPlacement::Everywhere
 }
 
-fn has_placed_board(scenario: &Scenario) -> bool {
-    scenario.extensions().board != BoardPlacement::Everywhere
-}
-
-fn has_messages(scenario: &Scenario) -> bool {
-    let mechanisms = &scenario.mechanisms;
-    scenario.architecture.spec().sends_messages()
-        || mechanisms.failure.detector.is_some()
-        || mechanisms.quality.verification.is_some()
-        || mechanisms.agreement != Agreement::default()
-        || matches!(mechanisms.knowledge, Knowledge::Gossip { .. })
-        || matches!(scenario.consistency, Consistency::Eventual { .. })
+fn has_messages(spec: &Spec<'_>) -> bool {
+    let rules = &spec.rules;
+    spec.architecture.spec().sends_messages()
+        || rules.failure.detector.is_some()
+        || rules.quality.verification.is_some()
+        || rules.agreement != Agreement::default()
+        || matches!(rules.knowledge, Knowledge::Gossip { .. })
+        || matches!(spec.consistency, Consistency::Eventual { .. })
 }

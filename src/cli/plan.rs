@@ -18,6 +18,7 @@ use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::{footer, task_graph};
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::workload::contention::{ContestedArtifact, contested, in_progress};
 use crate::workload::measure::{Count, work_and_span};
 use crate::workload::{Measure, TaskGraph, TaskId};
@@ -187,7 +188,7 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
         let _ = writeln!(text, "  expected tasks {}, with those that are discovered", number::significant(tasks));
     }
     // For coding agents, sizes in tokens are only weights.
-    if scenario.extensions().tool_loops.is_none() {
+    if !Spec::of(scenario).has_tool_loops() {
         let (work, span) = (number::tokens(work.tokens.0), number::tokens(work.tokens.1));
         let _ = write!(text, "  work T1 {work} tokens    span Tinf {span} tokens  ");
     }
@@ -220,7 +221,7 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
 fn of_graph(scenario: &Scenario, work: &WorkAtHand, drawn: &str) -> String {
     let advice = match work.measure.width {
         Count::Exact(1) => "use 1 agent: no two tasks can run at a time".to_owned(),
-        Count::Exact(width) if scenario.extensions().tool_loops.is_some() => {
+        Count::Exact(width) if Spec::of(scenario).has_tool_loops() => {
             format!("at most {width} tasks can run at a time")
         }
         Count::Exact(width) => format!("use up to {width} agents: more can't all be busy"),
@@ -266,11 +267,8 @@ fn overlaps(scenario: &Scenario, work: &WorkAtHand, lint: &[String], color: bool
     }
     let table = contested_table(scenario, &work.contested, MAX_CONTESTED).to_text(color);
     let (lint, table) = (lint.join("\n  "), table.trim_end());
-    let legend = if scenario.extensions().tool_loops.is_some() {
-        ""
-    } else {
-        "tokens at risk: lost at most, if the last write wins\n"
-    };
+    let legend =
+        if Spec::of(scenario).has_tool_loops() { "" } else { "tokens at risk: lost at most, if the last write wins\n" };
     format!("\nto mend:\n  {lint}\n\n{table}\n{legend}")
 }
 
@@ -309,7 +307,7 @@ fn contested_table(scenario: &Scenario, contested: &[ContestedArtifact], most: u
             Cell::number(found.tokens, number::tokens(found.tokens)),
         ]);
     }
-    table.retain(|column, _| column.key != "tokens" || scenario.extensions().tool_loops.is_none());
+    table.retain(|column, _| column.key != "tokens" || !Spec::of(scenario).has_tool_loops());
     table
 }
 

@@ -5,6 +5,7 @@ use crate::engine::Time;
 use crate::record::{Entry, Facts, Log};
 use crate::simulation::explorer::{self, Disturbance, Violation};
 use crate::simulation::{Scenario, Simulator};
+use crate::spec::Spec;
 use crate::team::topology::Links;
 use crate::team::{AgentId, Topology};
 
@@ -46,7 +47,7 @@ impl LoggedRun {
     pub fn new(scenario: &Scenario, mut log: Log) -> LoggedRun {
         log.describe_messages(&|message| scenario.architecture.describe(message));
         if let Some(&Entry::End(_, end)) = log.entries.last().filter(|_| !log.is_untimed()) {
-            add_network_faults(scenario, &mut log, end);
+            add_network_faults(&Spec::of(scenario), &mut log, end);
         }
         if scenario.architecture_name == "consensus" && log.decisions().any(|(_, value)| u64::from(value) == ABORTED) {
             log.add_circumstance("the agreement was aborted");
@@ -56,23 +57,23 @@ impl LoggedRun {
 }
 
 /// Adds the faults of the network that last until the `end` of a run.
-fn add_network_faults(scenario: &Scenario, log: &mut Log, end: Time) {
-    let (agents, network) = (log.agents(), &scenario.mechanisms.network);
+fn add_network_faults(spec: &Spec<'_>, log: &mut Log, end: Time) {
+    let (agents, network) = (log.agents(), &spec.rules.network);
     if agents > 1 && network.loss >= 1.0 {
         log.add_circumstance("the network loses every message");
     }
-    if agents > 1 && network.topology != Topology::Mesh && !is_connected(scenario, agents) {
+    if agents > 1 && network.topology != Topology::Mesh && !is_connected(spec, agents) {
         log.add_circumstance("some agents have no route to the others");
     }
-    if agents > 1 && network.partitions.iter().any(|it| (it.from..it.to).contains(&end)) {
+    if agents > 1 && network.partitions().any(|(it, _)| it.covers(end)) {
         log.add_circumstance("the network is still partitioned");
     }
-    if agents > 1 && scenario.extensions().cuts.iter().any(|it| (it.from..it.to).contains(&end)) {
+    if agents > 1 && network.cuts().any(|(it, _)| it.covers(end)) {
         log.add_circumstance("a link is still cut");
     }
 }
 
-fn is_connected(scenario: &Scenario, agents: usize) -> bool {
-    let links = Links::new(&scenario.mechanisms.network.topology, agents, scenario.seed);
+fn is_connected(spec: &Spec<'_>, agents: usize) -> bool {
+    let links = Links::new(&spec.rules.network.topology, agents, spec.seed);
     AgentId::all(agents).skip(1).all(|agent| links.length(AgentId::new(0), agent) > 0)
 }

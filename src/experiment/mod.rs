@@ -1,4 +1,4 @@
-//! L7: many simulated runs: replications, sweeps, and estimates from them.
+//! L8: many simulated runs: replications, sweeps, and estimates from them.
 //!
 //! | to | look in |
 //! |---|---|

@@ -1,8 +1,9 @@
 //! Detects calls that are larger than a whole rate limit. The simulator lets them pass, but a provider would not.
 
-use crate::engine::Time;
+use crate::engine::{Samplers, Time};
 use crate::record::{Observer, Step};
-use crate::simulation::{Limits, Scenario, Simulator};
+use crate::simulation::Simulator;
+use crate::spec::{Limits, Spec};
 use crate::team::tool_loop::LoopContext;
 use crate::team::{AgentId, CountedUse};
 
@@ -32,15 +33,14 @@ impl Observer for CallSizes {
 }
 
 /// Returns a warning if a call early in the first replication exceeds a limit by itself.
-pub(crate) fn note(scenario: &Scenario) -> Option<String> {
+pub(crate) fn note(spec: &Spec<'_>) -> Option<String> {
     let mut sample = None;
-    for (index, limit) in scenario.mechanisms.provider.limits.iter().enumerate() {
+    for (index, limit) in spec.rules.provider.limits.iter().enumerate() {
         let is_counted =
-            |agent: AgentId| limit.model.as_ref().is_none_or(|it| *it == scenario.team[agent.index()].profile.name);
+            |agent: AgentId| limit.model.as_ref().is_none_or(|it| *it == spec.team[agent.index()].profile.name);
         for (place, allowed) in limit.allows.iter().enumerate().filter(|(_, it)| it.counts == CountedUse::Tokens) {
-            let counted = scenario.extensions().token_counting.get(index, place);
-            let calls =
-                sample.get_or_insert_with(|| call_sizes(scenario)).sizes.iter().filter(|call| is_counted(call.0));
+            let counted = spec.rules.provider.counting.get(index, place);
+            let calls = sample.get_or_insert_with(|| call_sizes(spec)).sizes.iter().filter(|call| is_counted(call.0));
             let largest = calls.map(|&(_, [input, cached, output])| counted.count(input, cached, output)).max();
             if let Some(largest) = largest.filter(|&largest| largest > allowed.amount) {
                 let most = allowed.amount;
@@ -53,13 +53,13 @@ pub(crate) fn note(scenario: &Scenario) -> Option<String> {
     None
 }
 
-fn call_sizes(scenario: &Scenario) -> CallSizes {
-    let limits = Limits { calls: scenario.limits.calls.min(SAMPLE), ..scenario.limits };
-    let (scenario, mut sizes) = (Scenario { limits, ..scenario.clone() }, CallSizes::default());
-    Simulator::new(&scenario).run(&*scenario.architecture, 0, &mut sizes);
-    if let Some(loops) = &scenario.extensions().tool_loops {
+fn call_sizes(spec: &Spec<'_>) -> CallSizes {
+    let limits = Limits { calls: spec.limits.calls.min(SAMPLE), ..spec.limits };
+    let mut sizes = CallSizes::default();
+    Simulator::compile(Spec { limits, ..spec.clone() }, &Samplers::default()).run(spec.architecture, 0, &mut sizes);
+    if let Some(loops) = spec.rules.agent_model.tool_loops() {
         // The first call of a session has the most uncached input.
-        sizes.sizes.extend(AgentId::all(scenario.team.len()).map(|agent| {
+        sizes.sizes.extend(AgentId::all(spec.team.len()).map(|agent| {
             let first = loops.agent(agent.index()).run(1, &mut LoopContext::default());
             (agent, [first.input, first.cached, first.output].map(|tokens| tokens.round() as u32))
         }));

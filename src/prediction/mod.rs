@@ -1,4 +1,4 @@
-//! L8: predictions from recorded runs, and their errors.
+//! L9: predictions from recorded runs, and their errors.
 //!
 //! | to | look in |
 //! |---|---|

@@ -14,6 +14,7 @@ use crate::simulation::explorer::{
     Bound, Choice, Disturbance, Exploration, ExplorationBounds, FaultBudget, MessageFaults, Property, ReplyContent,
     Situation, Violation, has_letters, loses_messages,
 };
+use crate::spec::Spec;
 use crate::team::{AgentId, Consistency, Delivery, ProtocolMessage};
 
 /// Result of an exploration, to be told.
@@ -107,7 +108,8 @@ impl Findings<'_> {
     fn fault_bounds(&self) -> String {
         let FaultBudget { wrong_replies, crashes, forgotten_claims, lost_messages, early_time_outs } =
             self.bounds.faults;
-        let (network, spec) = (&self.scenario.mechanisms.network, self.scenario.architecture.spec());
+        let (rules, spec) = (Spec::of(self.scenario).rules, self.scenario.architecture.spec());
+        let (network, scripted) = (&rules.network, &rules.failure.crashes);
         let can_repeat =
             has_letters(self.scenario) && network.delivery != Delivery::ExactlyOnce && !spec.reads_together;
         let kinds = [
@@ -118,19 +120,17 @@ impl Findings<'_> {
             (self.messages.duplicates * u32::from(can_repeat), "duplicated message", "duplicated messages"),
             (self.messages.lies * MessageFaults::of(self.scenario).lies, "lie", "lies"),
             (early_time_outs, "early time-out", "early time-outs"),
-            (self.scenario.extensions().crashes.len() as u32, "scripted crash", "scripted crashes"),
-            (network.partitions.len() as u32, "partition", "partitions"),
-            (self.scenario.extensions().cuts.len() as u32, "cut link", "cut links"),
+            (scripted.len() as u32, "scripted crash", "scripted crashes"),
+            (network.partitions().count() as u32, "partition", "partitions"),
+            (network.cuts().count() as u32, "cut link", "cut links"),
         ];
         let name = |&(most, one, many): &(u32, &str, &str)| format!("{most} {}", if most == 1 { one } else { many });
         let used: Vec<String> = kinds.iter().filter(|kind| kind.0 > 0).map(name).collect();
         if used.is_empty() {
             return "no faults injected".to_owned();
         }
-        let mut ends =
-            network.partitions.iter().map(|it| it.to).chain(self.scenario.extensions().cuts.iter().map(|it| it.to));
-        let recovers = self.scenario.extensions().crashes.iter().any(|it| it.recovery != Some(Time::MAX));
-        let repairs = match (ends.any(|end| end < Time::MAX), recovers) {
+        let recovers = scripted.iter().any(|it| it.recovery != Some(Time::MAX));
+        let repairs = match (network.disruptions.iter().any(|it| it.to < Time::MAX), recovers) {
             (true, true) => Some("the network heals and agents recover"),
             (true, false) => Some("the network heals"),
             (false, true) => Some("agents recover"),
@@ -358,7 +358,7 @@ impl Findings<'_> {
             notes.push("--lies has no effect: only agents whose profile has equivocation lie".to_owned());
         }
         if self.messages.duplicates > 0
-            && (!has_letters(self.scenario) || self.scenario.mechanisms.network.delivery == Delivery::ExactlyOnce)
+            && (!has_letters(self.scenario) || Spec::of(self.scenario).rules.network.delivery == Delivery::ExactlyOnce)
         {
             notes.push("--duplicates has no effect: no message of this scenario can arrive twice".to_owned());
         }

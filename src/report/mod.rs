@@ -1,4 +1,4 @@
-//! L9: results as text or picture. Values in, text or bytes out: no files, no simulation, no fitting. The same values
+//! L10: results as text or picture. Values in, text or bytes out: no files, no simulation, no fitting. The same values
 //! give the same bytes.
 
 pub mod advice;

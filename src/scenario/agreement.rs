@@ -1,11 +1,76 @@
 //! Resolution of the agreement of several answers; checks against team and architecture.
 
 use crate::architecture::Architecture;
+use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::node::Node;
 use crate::scenario::resolver::Resolver;
-use crate::team::{
-    Agent, Agreement, BatchSize, Claims, CorrelatedBy, Difficulty, ErrorCorrelation, Mechanisms, VoteRule,
-};
+use crate::spec::Rules;
+use crate::team::{Agent, Agreement, BatchSize, Claims, CorrelatedBy, Difficulty, ErrorCorrelation, VoteRule};
+
+/// Agreement of several answers to one task.
+pub(super) static AGREEMENT: Section = section(
+    "Agreement of several answers to one task: a vote decides as soon as the missing answers can't change it.",
+    &[
+        needed("of", Expects::Count(1, 1_000), "Answers to each task, by different agents as far as there are enough."),
+        key("vote", VOTE, "majority", "Rule by which the answers decide."),
+        key(
+            "quorum",
+            Expects::Count(1, 1_000),
+            "(required with vote: quorum)",
+            "Number of answers that have to agree; saves time only if calls differ in time (per: attempt, variation.call).",
+        ),
+        key(
+            "options",
+            Expects::Count(1, 1_000),
+            "1",
+            "Number of wrong answers that are possible; with 1, all wrong answers agree.",
+        ),
+        key(
+            "difficulty",
+            Expects::Section(&DIFFICULTY),
+            "(the error rates of the profiles apply)",
+            "Easy and hard tasks; the difficulty of each task is drawn.",
+        ),
+        key(
+            "correlation",
+            Expects::Section(&CORRELATION),
+            "(independent)",
+            "Correlation of the errors of one profile.",
+        ),
+    ],
+);
+
+const VOTE: Expects = Expects::OneOf(&[
+    ("majority", "more than half of all answers are equal"),
+    ("plurality", "the most frequent answer; a tie is broken at random"),
+    ("unanimity", "all answers are equal"),
+    ("quorum", "a given number of answers are equal"),
+    ("judge", "one more call selects an answer"),
+    ("first_right", "the first right answer, as a perfect test finds it"),
+]);
+
+static DIFFICULTY: Section = section(
+    "Easy and hard tasks (arXiv 2403.02419).",
+    &[
+        needed("easy", Expects::Probability, "Probability that a task is easy."),
+        needed("p_easy", Expects::Probability, "Probability that an answer to an easy task is right."),
+        needed("p_hard", Expects::Probability, "Probability that an answer to a hard task is right."),
+    ],
+);
+
+static CORRELATION: Section = section(
+    "Correlation of the errors of agents with the same profile.",
+    &[
+        needed("rho", Expects::Probability, "Correlation of \"wrong\" between any two answers to a task."),
+        key("by", CORRELATED_BY, "common_cause", "Origin of the correlation."),
+    ],
+);
+
+const CORRELATED_BY: Expects = Expects::OneOf(&[
+    ("common_cause", "with probability rho, all answers share one draw"),
+    ("beta", "the accuracy of all answers is one draw from a beta distribution"),
+    ("copying", "each answer copies a common one with the probability sqrt(rho)"),
+]);
 
 impl Resolver<'_> {
     /// Resolves the agreement of several answers.
@@ -67,21 +132,21 @@ impl Resolver<'_> {
 
 /// Checks agreement against the team and the architecture of a point. `report` takes a path, a message and what is expected.
 pub(super) fn check(
-    mechanisms: &Mechanisms,
+    rules: &Rules,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     report: &mut impl FnMut(&str, String, &str),
 ) {
-    let agreement = &mechanisms.agreement;
+    let agreement = &rules.agreement;
     if *agreement == Agreement::default() {
         return;
     }
-    if mechanisms.quality.verification.is_some() {
+    if rules.quality.verification.is_some() {
         let message =
             "\"agreement\" and \"verification\" are both given, and a reply can wait for one of them".to_owned();
         report("verification", message, "one of the two");
     }
-    if mechanisms.failure.hedge.is_some() {
+    if rules.failure.hedge.is_some() {
         let message = "\"agreement\" and \"failure.hedge\" both ask for further attempts on a task".to_owned();
         report("failure.hedge", message, "one of the two: a quorum does not wait for late answers either");
     }

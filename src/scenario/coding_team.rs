@@ -10,6 +10,7 @@ use crate::scenario::resolver::{Document, file_at};
 use crate::scenario::tool_loop::{self, EFFORT_KEYS};
 use crate::scenario::workload::Workload;
 use crate::simulation::Scenario;
+use crate::spec::AgentModel;
 use crate::team::tool_loop::{Effort, Efforts, LoopSettings, Setup, Teamwork, ToolLoop};
 use crate::team::{Consistency, Profile};
 
@@ -39,21 +40,21 @@ impl CodingTeam {
         }
     }
 
-    /// Adapts the scenario to its agents' `loops`, of which the last also describes all further agents. Returns `None`
-    /// if no agent loops.
+    /// Adapts the scenario to its agents' `loops`, of which the last also describes all further agents. Returns
+    /// [`AgentModel::Call`] if no agent loops.
     pub(super) fn apply(
         &self,
         scenario: &mut Scenario,
         loops: Vec<Option<Arc<ToolLoop>>>,
         workload: &Workload,
         source: Document<'_>,
-    ) -> Result<Option<Arc<LoopSettings>>, Problems> {
+    ) -> Result<AgentModel, Problems> {
         self.check_protocol(scenario, source)?;
         if self.setup == Some(Setup::Subagents) {
             scenario.architecture = Arc::new(Waves(Arc::clone(&scenario.architecture)));
         }
         if loops.iter().all(Option::is_none) {
-            return self.check_unused(workload, source).map(|()| None);
+            return self.check_unused(workload, source).map(|()| AgentModel::Call);
         }
         let Some(agents) = loops.into_iter().collect::<Option<Vec<_>>>() else {
             let message = "only some agents have a tool loop".to_owned();
@@ -81,7 +82,7 @@ impl CodingTeam {
             scenario.resources.retain(|resource| resource.name != "merging");
         }
         set_expected_times(scenario, &settings);
-        Ok(Some(Arc::new(settings)))
+        Ok(AgentModel::ToolLoop(Arc::new(settings)))
     }
 
     fn check_protocol(&self, scenario: &Scenario, source: Document<'_>) -> Result<(), Problems> {

@@ -18,6 +18,7 @@ use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::Document;
 use crate::scenario::{architecture, axis_values, check, organisation, prices, read, task_times, team, typed_numbers};
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 
 /// Reference of the speedup.
 #[derive(Clone, Debug, PartialEq)]
@@ -284,7 +285,7 @@ impl ScenarioFile {
     }
 
     /// Returns notes on task sizes and times that do not act on these points as a reader might expect.
-    pub(crate) fn size_notes(&self, points: &[Scenario]) -> Vec<String> {
+    pub(crate) fn size_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
         task_times::notes(&self.root, points)
     }
 
@@ -454,7 +455,7 @@ fn with_tasks_of<'a>(
     let team_only = Document { root: &base_of_point(source.root, false), ..source };
     let probe = resolve::parts(team_only, team_only.root, None, registry)
         .and_then(|parts| parts.scenario(team_only, None, None));
-    let listed = plan.listed_in(source.root, probe.is_ok_and(|scenario| scenario.extensions().tool_loops.is_some()));
+    let listed = plan.listed_in(source.root, probe.is_ok_and(|scenario| Spec::of(&scenario).has_tool_loops()));
     check::check_with(source.file, &listed, &SCENARIO, registry).or(Cow::Owned(listed))
 }
 

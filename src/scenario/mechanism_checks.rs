@@ -5,12 +5,10 @@ use crate::architecture::agreement::participant::MOST_MEMBERS;
 use crate::problem::{Problem, Problems};
 use crate::scenario::resolver::{Document, file_at};
 use crate::scenario::{agreement, quality};
-use crate::simulation::Pacing;
-use crate::team::network::BoardPlacement;
+use crate::spec::{BoardPlacement, NetworkSpec, Pacing, Rules};
 use crate::team::quality::{VerifiedAt, Verifier};
 use crate::team::{
-    Agent, Consistency, Extensions, Fallibility, Knowledge, LockHeld, Locking, Mechanisms, Network, Profile, Reports,
-    RunBy, SpreadOf, Topology,
+    Agent, Consistency, Fallibility, Knowledge, LockHeld, Locking, Profile, Reports, RunBy, SpreadOf, Topology,
 };
 
 /// Most agents of a network that is not perfect: something is kept for each pair of them.
@@ -21,14 +19,14 @@ const MAX_ANNOUNCED: u64 = 10_000_000;
 
 /// Checks that the messages about all tasks can be simulated one by one.
 pub(super) fn announcements(
-    mechanisms: &Mechanisms,
+    rules: &Rules,
     (tasks, agents): (usize, usize),
     (architecture, name): (&dyn Architecture, &str),
     source: Document<'_>,
 ) -> Result<(), Problems> {
     let path = if architecture.spec().handlers.is_some() {
         "architecture"
-    } else if mechanisms.knowledge != Knowledge::Shared {
+    } else if rules.knowledge != Knowledge::Shared {
         "knowledge"
     } else {
         return Ok(());
@@ -45,7 +43,7 @@ pub(super) fn announcements(
 }
 
 /// Checks that link cuts and the board name agents of the team. A single agent needs no network.
-pub(super) fn network_members(extensions: &Extensions, agents: usize, source: Document<'_>) -> Result<(), Problems> {
+pub(super) fn network_members(network: &NetworkSpec, agents: usize, source: Document<'_>) -> Result<(), Problems> {
     let mut problems = Problems::default();
     let mut check = |path: String, agent: u32| {
         let (message, expected) = if agents > MAX_LINKED {
@@ -58,10 +56,10 @@ pub(super) fn network_members(extensions: &Extensions, agents: usize, source: Do
         let line = source.root.get(&path).map_or(0, |node| node.line);
         problems.push(Problem { code: "combination", file: file_at(source.file, line), line, path, message, expected });
     };
-    for (index, cut) in extensions.cuts.iter().enumerate() {
-        check(format!("network.cuts[{index}].between"), cut.between[0].max(cut.between[1]));
+    for (index, (_, [one, other])) in network.cuts().enumerate() {
+        check(format!("network.cuts[{index}].between"), one.max(other));
     }
-    if let BoardPlacement::With(agent) = extensions.board {
+    if let BoardPlacement::With(agent) = network.board {
         check("network.board.with".to_owned(), agent);
     }
     problems.or(())
@@ -69,9 +67,8 @@ pub(super) fn network_members(extensions: &Extensions, agents: usize, source: Do
 
 /// Checks the mechanisms of a point; reports all problems.
 pub(super) fn check(
-    mechanisms: &Mechanisms,
+    rules: &Rules,
     calls: (Pacing, Consistency),
-    has_scripted_crashes: bool,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     source: Document<'_>,
@@ -82,15 +79,15 @@ pub(super) fn check(
         let (path, expected) = (path.to_owned(), expected.to_owned());
         problems.push(Problem { code: "combination", file: file_at(source.file, line), line, path, message, expected });
     };
-    let network = &mechanisms.network;
+    let network = &rules.network;
     // One agent alone, such as the baseline of a speedup, needs no network.
     let is_member = |agent: u32| (agent as usize) < team.len() || team.len() == 1;
-    for (index, partition) in network.partitions.iter().enumerate() {
+    for (index, (_, groups)) in network.partitions().enumerate() {
         let path = format!("network.partitions[{index}].groups");
-        if let Some(agent) = partition.groups.iter().flatten().find(|&&agent| !is_member(agent)) {
+        if let Some(agent) = groups.iter().flatten().find(|&&agent| !is_member(agent)) {
             let message = format!("there is no agent {agent} in a team of {}", team.len());
             report(&path, message, "agents counted from 0");
-        } else if partition.groups.iter().any(|group| group.len() == team.len()) && team.len() > 1 {
+        } else if groups.iter().any(|group| group.len() == team.len()) && team.len() > 1 {
             report(
                 &path,
                 "all agents are in one group, and nobody is cut off".to_owned(),
@@ -104,47 +101,47 @@ pub(super) fn check(
         let message = format!("the link [{a}, {b}] leads out of a team of {}", team.len());
         report("network.topology", message, "agents counted from 0, or a topology for any size such as ring");
     }
-    if *network != Network::default() && team.len() > MAX_LINKED {
+    if network.is_described() && team.len() > MAX_LINKED {
         let message = format!("{} agents", team.len());
         report("network", message, &format!("the perfect network, or at most {MAX_LINKED} agents"));
     }
     let spec = architecture.spec();
     let learns = spec.informs || spec.reports == Reports::Team || team.len() == 1;
-    if mechanisms.knowledge == Knowledge::MessagesOnly && !learns {
+    if rules.knowledge == Knowledge::MessagesOnly && !learns {
         let message = format!("under {name} no message says that a task is done, and agents would wait for ever");
         report("knowledge", message, "self_claim with announce: everybody, lead_dynamic, or another knowledge");
     }
-    if mechanisms.knowledge != Knowledge::Shared && team.iter().any(|agent| agent.profile.learned_policy.is_some()) {
+    if rules.knowledge != Knowledge::Shared && team.iter().any(|agent| agent.profile.learned_policy.is_some()) {
         let message = "a learned policy decides on what was recorded, not on a copy of the board".to_owned();
         report("knowledge", message, "shared, or a profile without behaviour");
     }
-    if mechanisms.failure.hedge.is_some()
-        && !has_scripted_crashes
+    if rules.failure.hedge.is_some()
+        && rules.failure.crashes.is_empty()
         && !team.iter().any(|agent| can_be_late(&agent.profile))
     {
         let message =
             "a second attempt on a task takes as long as the first: the calls of this team have no noise".to_owned();
         report("failure.hedge", message, "variation.call, per: attempt, stall_rate or crash_rate in the profile");
     }
-    check_calls(mechanisms, calls, &mut report);
-    agreement::check(mechanisms, team, (architecture, name), &mut report);
-    quality::check(mechanisms, team, (architecture, name), &mut report);
-    check_messages(mechanisms, team, (architecture, name), &mut report);
+    check_calls(rules, calls, &mut report);
+    agreement::check(rules, team, (architecture, name), &mut report);
+    quality::check(rules, team, (architecture, name), &mut report);
+    check_messages(rules, team, (architecture, name), &mut report);
     problems.or(())
 }
 
 /// Checks that agents are free for the calls that the mechanisms ask of them.
 fn check_calls(
-    mechanisms: &Mechanisms,
+    rules: &Rules,
     (pacing, consistency): (Pacing, Consistency),
     report: &mut impl FnMut(&str, String, &str),
 ) {
-    if mechanisms.failure.hedge.is_some() && pacing != Pacing::Async {
+    if rules.failure.hedge.is_some() && pacing != Pacing::Async {
         let message = "in rounds all calls begin together, and nobody is free for a second attempt".to_owned();
         report("failure.hedge", message, "pacing: async");
     }
     let waits_in_call = matches!(consistency, Consistency::Lock(Locking { held: LockHeld::Incremental { .. }, .. }));
-    let is_reviewed = mechanisms.quality.verification.is_some_and(|verification| {
+    let is_reviewed = rules.quality.verification.is_some_and(|verification| {
         verification.at == VerifiedAt::Each && matches!(verification.by, Verifier::Peer | Verifier::Panel(_))
     });
     if waits_in_call && is_reviewed {
@@ -155,7 +152,7 @@ fn check_calls(
 
 /// Checks that faults of messages have messages, and that all members can take part in an agreement.
 fn check_messages(
-    mechanisms: &Mechanisms,
+    rules: &Rules,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     report: &mut impl FnMut(&str, String, &str),
@@ -165,7 +162,7 @@ fn check_messages(
         |rate: fn(&Fallibility) -> f64| team.iter().map(|agent| rate(&agent.profile.fallibility)).fold(0.0, f64::max);
     let (omission, equivocation) = (greatest(|faults| faults.omission), greatest(|faults| faults.equivocation));
     let has_handlers = spec.handlers.is_some();
-    let gossips = matches!(mechanisms.knowledge, Knowledge::Gossip { .. });
+    let gossips = matches!(rules.knowledge, Knowledge::Gossip { .. });
     if omission > 0.0 && !spec.sends_messages() && !gossips {
         let message = format!("\"omission\" is {omission}, but under {name} agents send no messages");
         report("team.profile.omission", message, "an architecture with messages, such as consensus, or 0");

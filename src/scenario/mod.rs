@@ -1,4 +1,4 @@
-//! L6: scenario files and profiles: from YAML to a [`Scenario`](crate::simulation::Scenario), with all errors at once.
+//! L7: scenario files and profiles: from YAML to a [`Scenario`](crate::simulation::Scenario), with all errors at once.
 //!
 //! A file is parsed into a tree with line numbers ([`Node`]), validated against the table of [`keys`], and resolved into
 //! parts that runs share. [`ScenarioFile::at`] assembles the parts of one point.
@@ -22,7 +22,7 @@ pub mod keys;
 pub mod learned_profile;
 pub mod library;
 mod mechanism_checks;
-mod mechanisms;
+mod network;
 mod node;
 mod organisation;
 mod path;

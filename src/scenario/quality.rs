@@ -1,9 +1,48 @@
 //! Resolution of the verification of outputs and the spread of errors; checks against team and architecture.
 
 use crate::architecture::Architecture;
+use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::node::Node;
 use crate::scenario::resolver::Resolver;
-use crate::team::{Agent, Mechanisms, QualityControl, Verification, VerifiedAt, Verifier};
+use crate::spec::Rules;
+use crate::team::{Agent, QualityControl, Verification, VerifiedAt, Verifier};
+
+/// Verification of the outputs of tasks.
+pub(super) static VERIFICATION: Section = section(
+    "Verification of the outputs that have passed the tests of their own agent.",
+    &[
+        needed("by", VERIFIER, "Verifier of an output."),
+        key("at", VERIFIED_AT, "each", "Time of the verification."),
+        key("members", Expects::Count(1, 1_000), "(3, with by: panel)", "Number of members of the panel."),
+        key("recall", Expects::Probability, "0.8", "Probability that an error is found that was just made."),
+        key("false_positives", Expects::Probability, "0.05", "Probability that a right output is sent back."),
+        key(
+            "recall_decay",
+            Expects::Probability,
+            "0",
+            "Loss of recall for each task between the one with the error and the check.",
+        ),
+        key(
+            "cost",
+            Expects::Number(0.0, 100.0),
+            "0.2",
+            "Time and output tokens of the verification of a task, in proportion to those of the task.",
+        ),
+    ],
+);
+
+const VERIFIER: Expects = Expects::OneOf(&[
+    ("none", "no verification"),
+    ("self", "the author, within the same call"),
+    ("peer", "another worker, or the author if there is no other"),
+    ("lead", "the lead"),
+    ("panel", "the majority of several other workers"),
+]);
+
+const VERIFIED_AT: Expects = Expects::OneOf(&[
+    ("each", "before each task is done: only errors of the task itself are found"),
+    ("end", "when all tasks are done: what was built on an error is done again as well"),
+]);
 
 /// Default number of members of a panel.
 const PANEL: u32 = 3;
@@ -46,12 +85,12 @@ impl Resolver<'_> {
 /// Checks verification against the team and the architecture of a point. `report` takes a path, a message and what is
 /// expected.
 pub(super) fn check(
-    mechanisms: &Mechanisms,
+    rules: &Rules,
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
     report: &mut impl FnMut(&str, String, &str),
 ) {
-    let Some(verification) = &mechanisms.quality.verification else { return };
+    let Some(verification) = &rules.quality.verification else { return };
     if verification.by == Verifier::Lead && !architecture.spec().has_lead {
         let message = format!("\"by\" is lead, but \"architecture\" is {name}, which has no lead");
         report("verification.by", message, "another verifier, or an architecture with a lead");

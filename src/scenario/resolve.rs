@@ -19,8 +19,9 @@ use crate::scenario::resolver::{Document, Resolver, stem};
 use crate::scenario::team::TeamTemplate;
 use crate::scenario::team_checks;
 use crate::scenario::workload::{self, Workload};
-use crate::simulation::{DependencyCheck, GraphSource, Limits, Pacing, Scenario};
-use crate::team::{Blocks, Consistency, Extensions, Mechanisms, Prices, Resource, TeamPrices};
+use crate::simulation::Scenario;
+use crate::spec::{AgentModel, DependencyCheck, GraphSource, Limits, Pacing, Rules};
+use crate::team::{Blocks, Consistency, Mechanisms, Prices, Resource, TeamPrices};
 use crate::workload::TaskGraph;
 
 /// Parts that the points of a sweep share.
@@ -35,9 +36,8 @@ pub(super) struct Parts {
     consistency: Consistency,
     dependency_check: DependencyCheck,
     resources: Vec<Resource>,
-    mechanisms: Mechanisms,
+    rules: Rules,
     coding_team: CodingTeam,
-    extensions: Extensions,
     limits: GivenLimits,
     prices: Prices,
 }
@@ -103,7 +103,7 @@ impl Resolver<'_> {
         };
         let (mut resources, consistency) = (self.resources(), self.consistency());
         resources.extend(self.merge_queue());
-        let mechanisms = self.mechanisms();
+        let rules = self.rules();
         let prices = root.key("prices").map_or(Prices::default(), |node| self.prices(node, "prices"));
         self.check_asserts();
         let default = Node::new(NodeKind::Text("self_claim".to_owned()));
@@ -121,19 +121,24 @@ impl Resolver<'_> {
                 _ => DependencyCheck::Claim,
             },
             resources,
-            mechanisms,
+            rules,
             coding_team: CodingTeam::new(root, given),
-            extensions: Extensions {
-                tool_loops: None,
-                token_counting: provider::token_counting(root),
-                crashes: self.crashes(),
-                checkpoint_cost: self.checkpoint_cost(),
-                cuts: self.cuts(),
-                board: self.board(),
-            },
             limits: limits(root),
             prices,
         })
+    }
+
+    fn rules(&mut self) -> Rules {
+        Rules {
+            // It depends on the team of each point.
+            agent_model: AgentModel::default(),
+            network: self.network(),
+            knowledge: self.knowledge(),
+            failure: self.failure(),
+            provider: self.provider(),
+            quality: self.quality_control(),
+            agreement: self.agreement(),
+        }
     }
 
     fn resources(&mut self) -> Vec<Resource> {
@@ -216,19 +221,12 @@ impl Parts {
         team_checks::recorded(&graph, &team, source)?;
         team_checks::learned(&self.team, &team, protocol)?;
         consistency::check(self.consistency, &graph, &team, source)?;
-        let has_crashes = !self.extensions.crashes.is_empty();
-        mechanism_checks::check(
-            &self.mechanisms,
-            (self.pacing, self.consistency),
-            has_crashes,
-            &team,
-            protocol,
-            source,
-        )?;
-        mechanism_checks::announcements(&self.mechanisms, (graph.len(), team.len()), protocol, source)?;
-        failure::check_crashes(&self.extensions.crashes, team.len(), source)?;
-        mechanism_checks::network_members(&self.extensions, team.len(), source)?;
-        provider::check(&self.mechanisms.provider, &self.extensions.token_counting, &team, &graph, source)?;
+        let rules = &self.rules;
+        mechanism_checks::check(rules, (self.pacing, self.consistency), &team, protocol, source)?;
+        mechanism_checks::announcements(rules, (graph.len(), team.len()), protocol, source)?;
+        failure::check_crashes(&rules.failure.crashes, team.len(), source)?;
+        mechanism_checks::network_members(&rules.network, team.len(), source)?;
+        provider::check(&rules.provider, &team, &graph, source)?;
         let mut prices = self.prices;
         if self.limits.cost.is_some() {
             let own = team.iter().map(|agent| agent.profile.prices);
@@ -245,7 +243,7 @@ impl Parts {
             consistency: self.consistency,
             dependency_check: self.dependency_check,
             resources: self.resources.clone(),
-            mechanisms: self.mechanisms.clone(),
+            mechanisms: Mechanisms::default(),
             limits: Limits {
                 rounds: self.limits.rounds.unwrap_or(generous.rounds),
                 time: self.limits.time.unwrap_or(generous.time).min(generous.time),
@@ -260,8 +258,8 @@ impl Parts {
             parallel_fraction,
         };
         let loops = self.team.tool_loops(size);
-        let tool_loops = self.coding_team.apply(&mut scenario, loops, &self.workload, source)?;
-        Ok(scenario.with_extensions(Extensions { tool_loops, ..self.extensions.clone() }))
+        let agent_model = self.coding_team.apply(&mut scenario, loops, &self.workload, source)?;
+        Ok(scenario.with_rules(Rules { agent_model, ..rules.clone() }))
     }
 
     fn work_for(&self, size: u32, source: Document<'_>) -> Result<Work, Problems> {

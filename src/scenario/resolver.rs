@@ -1,11 +1,13 @@
 //! State of the resolution of a validated document: files, distributions and problems.
 
-use crate::engine::Dist;
-use crate::problem::quantity::Unit;
+use crate::engine::{Dist, Time};
+use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
 use crate::scenario::distribution::{self, Written};
+use crate::scenario::keys::Section;
 use crate::scenario::library::Files;
 use crate::scenario::node::{Node, quoted};
+use crate::scenario::read::read_generated;
 use crate::team::tool_loop::ToolLoop;
 
 /// Document and its origin.
@@ -79,4 +81,18 @@ pub(super) fn file_at(file: &str, line: u32) -> String {
 pub(super) fn stem(file: &str) -> &str {
     let name = file.rsplit(['/', '\\']).next().unwrap_or(file);
     name.split_once('.').map_or(name, |(stem, _)| stem)
+}
+
+/// Returns a duration.
+pub(super) fn duration(node: &Node) -> Option<Time> {
+    node.text().and_then(|text| quantity::duration(text).ok()).map(Time::from_secs)
+}
+
+/// Returns the value of a key in `node`, a map of `section`, or else the default in the key's row. `None` if that
+/// default is only a description, such as "(none)".
+pub(super) fn value_or_default(section: &Section, node: &Node, name: &str) -> Option<Node> {
+    node.key(name).cloned().or_else(|| {
+        let default = section.find(name)?.default.filter(|text| !text.is_empty() && !text.starts_with('('))?;
+        read_generated(name, default).ok()
+    })
 }

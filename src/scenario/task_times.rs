@@ -3,7 +3,7 @@
 use crate::scenario::node::Node;
 use crate::scenario::read::read;
 use crate::scenario::resolver::Resolver;
-use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::team::tool_loop::LoopSettings;
 
 /// The keys of a tool loop that make up its time per call.
@@ -45,8 +45,8 @@ fn flow(node: &Node) -> String {
 }
 
 /// Returns the notes on the document `root`, given some of its points.
-pub(super) fn notes(root: &Node, points: &[Scenario]) -> Vec<String> {
-    let loops = || points.iter().filter_map(|point| Some((point, point.extensions().tool_loops.as_deref()?)));
+pub(super) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
+    let loops = || points.iter().filter_map(|point| Some((point, &**point.rules.agent_model.tool_loops()?)));
     let axes = || root.key("sweep").map_or(&[][..], Node::entries).iter().map(|(axis, _)| axis.name.as_str());
     let is_given = |path: &str| root.get(path).is_some() || axes().any(|axis| axis == path);
     let mut notes = Vec::new();
@@ -56,7 +56,7 @@ pub(super) fn notes(root: &Node, points: &[Scenario]) -> Vec<String> {
         generators.map(|(key, _)| format!("workload.{}.size", key.name)).chain(["workload.size".to_owned()]);
     // Beside tasks that state a time or calls, the size of the others does count in tokens.
     let is_relative =
-        |(point, it): (&Scenario, &LoopSettings)| !(1..point.graph.len()).contains(&it.efforts.listed.len());
+        |(point, it): (&Spec<'_>, &LoopSettings)| !(1..point.graph.len()).contains(&it.efforts.listed.len());
     if let Some(path) = sizes.find(|path| is_given(path)).filter(|_| loops().any(is_relative)) {
         notes.push(format!(
             "{path}: for coding agents, sizes only weigh tasks against each other, so a common size has no effect; \

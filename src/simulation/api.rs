@@ -7,7 +7,6 @@ pub(super) use super::compiled_profile::CompiledProfile;
 pub(super) use super::context::{Context, draw};
 pub(super) use super::event::{Activity, AttemptId, CoordinationEvent, Event, LetterId, Timer};
 pub(super) use super::model::Model;
-pub(super) use super::scenario::DependencyCheck;
 pub(super) use super::sizing::{Size, reading_us, size_work};
 pub(super) use super::wait_sets::Signals;
 pub(super) use super::world::{KernelEffect, ReplyContent, World, step_entity};

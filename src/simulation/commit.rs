@@ -11,7 +11,7 @@ use crate::simulation::attempt::{Attempt, AttemptBill, AttemptVerdict, Conflict,
 use crate::simulation::context::{Context, draw};
 use crate::simulation::event::AttemptId;
 use crate::simulation::mechanisms::{Mechanisms, faults};
-use crate::simulation::scenario::DependencyCheck;
+use crate::spec::DependencyCheck;
 use crate::team::{AgentId, ClaimOutcome, Consistency, Status};
 use crate::workload::TaskId;
 

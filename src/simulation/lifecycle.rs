@@ -19,7 +19,7 @@ pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
     match event {
         Event::Begin => {}
         Event::Fault(index) => {
-            let script = cx.model.scenario().extensions().crashes[index as usize];
+            let script = cx.model.rules().failure.crashes[index as usize];
             crash(cx, m, AgentId::new(script.agent), None, script.recovery);
         }
         Event::Attempt(id, timer) => {

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use crate::architecture::ProtocolSpec;
 use crate::engine::{IdVec, Samplers};
 use crate::simulation::compiled_profile::CompiledProfile;
-use crate::simulation::scenario::{DependencyCheck, Limits, Pacing, Scenario};
+use crate::spec::{DependencyCheck, Limits, Pacing, Rules, Spec};
 use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Profile, Reports, RunBy};
 use crate::workload::{TaskGraph, TaskId};
 
 /// The immutable part of a simulation.
 #[derive(Clone)]
 pub(crate) struct Model<'s> {
-    scenario: &'s Scenario,
+    scenario: Spec<'s>,
     graph: Arc<TaskGraph>,
     spec: ProtocolSpec,
     reads_mail: bool,
@@ -24,9 +24,9 @@ pub(crate) struct Model<'s> {
 }
 
 impl<'s> Model<'s> {
-    pub(crate) fn new(scenario: &'s Scenario, samplers: &Samplers) -> Model<'s> {
+    pub(crate) fn new(scenario: Spec<'s>, samplers: &Samplers) -> Model<'s> {
         let mut spec = scenario.architecture.spec();
-        let team = &scenario.team[..if spec.alone { 1 } else { scenario.team.len() }];
+        let team = if spec.alone { &scenario.team[..1] } else { scenario.team };
         if spec.owns_all_alone && team.len() == 1 {
             spec.assigned = Some(AssignmentRule::RoundRobin);
         }
@@ -41,11 +41,20 @@ impl<'s> Model<'s> {
             )
         };
         let profile_of = team.iter().map(index_of).collect();
-        let profiles = sources.iter().map(|it| CompiledProfile::new(it, &scenario.graph, samplers)).collect();
+        let profiles = sources.iter().map(|it| CompiledProfile::new(it, scenario.graph, samplers)).collect();
         let reads_mail = spec.has_lead || spec.reports == Reports::Team || spec.handlers == Some(RunBy::Agents);
         let (limits, most) = (scenario.limits, Limits::generous(scenario.graph.len()));
         let has_budget = limits.tokens < most.tokens || limits.cost < most.cost || limits.calls < most.calls;
-        Model { scenario, graph: scenario.graph.clone(), spec, reads_mail, has_budget, profiles, sources, profile_of }
+        Model {
+            graph: Arc::clone(scenario.graph),
+            scenario,
+            spec,
+            reads_mail,
+            has_budget,
+            profiles,
+            sources,
+            profile_of,
+        }
     }
 
     /// Switches, between two runs, to a graph that differs only in sizes and recorded costs.
@@ -54,8 +63,8 @@ impl<'s> Model<'s> {
         self.profiles.iter_mut().for_each(|profile| profile.resize(graph));
     }
 
-    pub(crate) fn scenario(&self) -> &'s Scenario {
-        self.scenario
+    pub(crate) fn scenario(&self) -> &Spec<'s> {
+        &self.scenario
     }
 
     /// The work of this replication. Its sizes may differ from those of the scenario's graph.
@@ -114,8 +123,8 @@ impl<'s> Model<'s> {
     }
 
     /// The settings of the optional mechanisms.
-    pub(crate) fn rules(&self) -> &'s crate::team::Mechanisms {
-        &self.scenario.mechanisms
+    pub(crate) fn rules(&self) -> &Rules {
+        &self.scenario.rules
     }
 
     #[inline(always)]

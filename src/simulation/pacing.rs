@@ -9,11 +9,11 @@ use crate::simulation::event::Activity;
 use crate::simulation::lifecycle::apply_effects;
 use crate::simulation::mechanisms::{Completion, Mechanisms};
 use crate::simulation::model::Model;
-use crate::simulation::scenario::Pacing;
 use crate::simulation::start;
 use crate::simulation::wait_sets::Signals;
 use crate::simulation::waits::{self, Phase};
 use crate::simulation::world::World;
+use crate::spec::Pacing;
 use crate::team::{AgentId, RunBy};
 
 #[derive(Clone, Copy, Debug, Default)]

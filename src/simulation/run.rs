@@ -15,6 +15,7 @@ use crate::simulation::pacing::{self, Pacer};
 use crate::simulation::scenario::Scenario;
 use crate::simulation::world::World;
 use crate::simulation::{invariants, lifecycle};
+use crate::spec::Spec;
 use crate::team::{AssignmentRule, common_files};
 use crate::workload::TaskGraph;
 
@@ -45,14 +46,18 @@ impl<'s> Simulator<'s> {
 
     /// Compiles a scenario, reusing samplers that other scenarios have built.
     pub fn with_samplers(scenario: &'s Scenario, samplers: &Samplers) -> Simulator<'s> {
-        let model = Model::new(scenario, samplers);
+        Simulator::compile(Spec::of(scenario), samplers)
+    }
+
+    pub(crate) fn compile(spec: Spec<'s>, samplers: &Samplers) -> Simulator<'s> {
+        let (key_source, model) = (KeySource::new(spec.seed), Model::new(spec, samplers));
         let (mut world, mut assigner) = (World::new(&model), Assigner::default());
         world.deal(&model, &mut assigner);
         let mut mechanisms = Mechanisms::new(&model, &world, samplers);
         mechanisms.coordination.on_deal(&world);
         let state = State { world, mechanisms, pacing: Pacer::default() };
-        let artifacts = scenario.graph.artifacts().len() + common_files(model.team());
-        Simulator { model, state, key_source: KeySource::new(scenario.seed), assigner, artifacts }
+        let artifacts = model.graph().artifacts().len() + common_files(model.team());
+        Simulator { model, state, key_source, assigner, artifacts }
     }
 
     /// Replaces the work with a graph that differs only in sizes and recorded costs, without allocating. `graph`
@@ -87,7 +92,7 @@ impl<'s> Simulator<'s> {
     /// Runs one replication under the scenario's architecture and returns its metrics. Once `stop` returns
     /// true, the run is cut off.
     pub(crate) fn measure(&mut self, replication: u64, stats: &mut Stats, stop: &dyn Fn() -> bool) -> Metrics {
-        self.run_to_end(&*self.model.scenario().architecture, replication, Sink::Stats(stats), stop);
+        self.run_to_end(self.model.scenario().architecture, replication, Sink::Stats(stats), stop);
         stats.metrics()
     }
 
@@ -132,7 +137,7 @@ impl<'s> Simulator<'s> {
     /// Returns the arguments of [`step`].
     pub(super) fn parts<'a>(&'a mut self, observer: Sink<'a>) -> (Context<'a>, &'a mut Mechanisms, &'a mut Pacer) {
         let State { world, mechanisms, pacing } = &mut self.state;
-        let architecture = &*self.model.scenario().architecture;
+        let architecture = self.model.scenario().architecture;
         (Context { model: &self.model, architecture, world, observer }, mechanisms, pacing)
     }
 }

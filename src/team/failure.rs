@@ -33,15 +33,6 @@ pub struct FailureDetector {
     pub run_by: RunBy,
 }
 
-/// A crash at a fixed time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct ScriptedCrash {
-    pub(crate) agent: u32,
-    pub(crate) at: Time,
-    /// How long the agent stays offline. `None` leaves that to its profile.
-    pub(crate) recovery: Option<Time>,
-}
-
 /// Circuit breaker.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct CircuitBreaker {

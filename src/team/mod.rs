@@ -8,7 +8,6 @@ pub mod board;
 pub mod consistency;
 pub mod envelope;
 mod expected_times;
-mod extensions;
 pub mod failure;
 pub mod knowledge;
 pub mod learned_policy;
@@ -24,6 +23,7 @@ pub(crate) mod protocol_memory;
 pub mod provider;
 pub mod quality;
 pub mod resource;
+pub(crate) mod settings;
 pub mod task_entry;
 pub(crate) mod tool_loop;
 pub mod topology;
@@ -36,7 +36,6 @@ pub use board::{Board, TaskCell};
 pub use consistency::{Consistency, LockHeld, LockOrder, Locking, MergeConflict, WhenLocked};
 pub use envelope::{Accuracy, Envelope, Learned};
 pub(crate) use expected_times::ExpectedTimes;
-pub use extensions::Extensions;
 pub use failure::FailureHandling;
 pub use knowledge::Knowledge;
 pub use learned_policy::{
@@ -61,5 +60,6 @@ pub use task_entry::{ClaimOutcome, Status};
 pub(crate) use view::SharedState;
 pub use view::{TaskList, View};
 
+pub use crate::compat::extensions::Extensions;
 #[doc(hidden)]
 pub use crate::compat::paths::team::*;

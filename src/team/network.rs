@@ -121,26 +121,3 @@ pub struct Partition {
     /// Groups of agents, counted from 0.
     pub groups: Vec<Vec<u32>>,
 }
-
-/// A time during which no message passes between two agents, in either direction. Nobody relays around it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct LinkCut {
-    pub(crate) between: [u32; 2],
-    pub(crate) from: Time,
-    /// [`Time::MAX`] if the link is never repaired.
-    pub(crate) to: Time,
-}
-
-/// Where the task board is in the network.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
-pub(crate) enum BoardPlacement {
-    /// Every agent reaches it at once, even during a partition.
-    #[default]
-    Everywhere,
-    /// On the machine of this agent.
-    With(u32),
-    /// Every agent has a replica, and a change needs a majority of them.
-    Quorum,
-    /// Every agent has a replica, and each side of a partition goes on with its own.
-    Available,
-}

@@ -1,4 +1,4 @@
-//! L5: recorded runs. Every recording and every simulated run becomes a [`Trace`].
+//! L6: recorded runs. Every recording and every simulated run becomes a [`Trace`].
 //!
 //! | to | look in |
 //! |---|---|

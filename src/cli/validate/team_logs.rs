@@ -14,11 +14,12 @@ use crate::report::render::number::{percent, significant};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
+use crate::spec::Spec;
 
 /// Returns true if the profile has a tool loop, of its own or from its base.
 pub(super) fn has_tool_loop(profile: &str, files: &Files) -> Result<bool, Failure> {
     let text = json!({ "workload": { "chain": { "tasks": 1 } }, "team": { "profile": profile } }).to_string();
-    Ok(ScenarioFile::parse(profile, text.as_bytes(), files)?.scenario()?.extensions().tool_loops.is_some())
+    Ok(Spec::of(&ScenarioFile::parse(profile, text.as_bytes(), files)?.scenario()?).has_tool_loops())
 }
 
 pub(super) fn validate(

@@ -7,12 +7,13 @@
 use std::sync::Arc;
 
 use crate::engine::{Digest, Dist, Time};
-use crate::experiment::baseline::settings_text::settings_text;
-use crate::simulation::{DependencyCheck, Limits, Pacing, Scenario};
+use crate::experiment::baseline::settings_text::settings_texts;
+use crate::simulation::Scenario;
+use crate::spec::{DependencyCheck, GraphSource, Limits, Pacing, Spec};
 use crate::team::profile::{Batching, Fallibility, ReadingSpeed, SpreadOf, Tokens, Variation};
 use crate::team::{
-    Agent, BatchSize, Blocks, Consistency, Latency, LockHeld, LockOrder, Locking, Mechanisms, MergeConflict, Prices,
-    Profile, Resource, Role, WhenLocked,
+    Agent, BatchSize, Blocks, Consistency, Latency, LockHeld, LockOrder, Locking, MergeConflict, Prices, Profile,
+    Resource, Role, WhenLocked,
 };
 use crate::workload::{RecordedCost, Task, TaskGraph};
 
@@ -60,43 +61,38 @@ pub(super) struct Identifier {
 impl Identifier {
     /// Computes the fingerprints of a scenario; `protocol` is its architecture with all parameters.
     pub(super) fn identify(&mut self, scenario: &Scenario, protocol: &str) -> Identity {
-        let Scenario {
+        let Spec {
             graph,
+            graphs,
             team,
             pacing,
             consistency,
             dependency_check,
             resources,
-            mechanisms,
+            rules: settings,
             limits,
             prices,
             // Contained in `protocol`.
             architecture: _,
             architecture_name: _,
-            graphs,
-            // Name, origin of the workload, and the seed, which a baseline records separately.
-            name: _,
+            // Origin of the workload, and the seed, which a baseline records separately.
             parallel_fraction: _,
             seed: _,
-        } = scenario;
+        } = Spec::of(scenario);
         let mut rules = FingerprintBuilder::default();
         rules.text(protocol);
         // The seed and `graph`, its draw of replication 0, identify the source.
         rules.number(u64::from(graphs.is_some()));
         // Work that unfolds has probabilities that one draw does not show.
-        if let Some(text) = graphs.as_ref().and_then(|source| source.identity()) {
+        if let Some(text) = graphs.and_then(GraphSource::identity) {
             rules.text(&text);
         }
-        rules.rules(*pacing, (*consistency, graph), *dependency_check, limits, prices);
+        rules.rules(pacing, (consistency, graph), dependency_check, &limits, &prices);
         rules.number(resources.len() as u64);
         for resource in resources {
             rules.resource(resource);
         }
-        if *mechanisms != Mechanisms::default() {
-            // Debug output contains every figure to its last digit.
-            rules.text(&format!("{mechanisms:?}"));
-        }
-        if let Some(text) = settings_text(scenario.extensions()) {
+        for text in settings_texts(&settings) {
             rules.text(&text);
         }
         Identity { work: self.graph(graph), team: self.team(team), rules: rules.0 }

@@ -1,55 +1,81 @@
-//! The text by which a baseline identifies the settings in [`Extensions`].
+//! The texts by which a baseline identifies the [`Rules`] of a scenario.
 //!
-//! Stored baselines contain a hash of this text, so it must not change for a scenario that an earlier release could
-//! express. The fields of model 3 are always written, under their names of that time. List a newer field under `added`:
-//! it is written only if it differs from its default. A field that is in neither list does not compile.
+//! Stored baselines contain a hash of these texts, so they must not change for a scenario that an earlier release could
+//! express. This file writes the settings of model 3 as that release did. Any newer field is written by its struct (see
+//! `settings!`), and only if it differs from its default. A new setting therefore needs no change here.
 
 use std::fmt::{self, Debug};
+use std::mem::take;
 
-use crate::team::Extensions;
-use crate::team::failure::ScriptedCrash;
-use crate::team::network::LinkCut;
+use crate::spec::{Disruption, Rules, ScriptedCrash, Severed};
+use crate::team::Mechanisms;
 use crate::team::tool_loop::{Effort, Efforts, LoopSettings, Teamwork, ToolLoop};
 
-/// Formats a struct as `Name { field: value, .. }`. `field = expression` formats the expression in place of the field.
+/// Formats a struct as `Name { field: value, .. }`: always the listed fields, then any other that is not at its default.
+/// `field = expression` formats the expression in place of the field.
 macro_rules! fields {
-    ($value:expr => $type:ident { $($field:ident $(= $shown:expr)?),* } $(added { $($added:ident),* })?) => {
+    ($value:expr => $type:ident { $($field:ident $(= $shown:expr)?),* }) => {
         fmt::from_fn(move |formatter| {
-            let $type { $($field,)* $($($added,)*)? } = $value;
-            let mut text = formatter.debug_struct(stringify!($type));
+            let (mut text, changes) = (formatter.debug_struct(stringify!($type)), $value.changes());
+            let $type { $($field,)* .. } = $value;
             $(
                 $(let $field = &$shown;)?
                 text.field(stringify!($field), $field);
             )*
-            $($(
-                if Some($added) != Some(Default::default()).as_ref() {
-                    text.field(stringify!($added), $added);
+            for (name, value) in changes {
+                if ![$(stringify!($field)),*].contains(&name) {
+                    text.field(name, value);
                 }
-            )*)?
+            }
             text.finish()
         })
     };
 }
 
-/// Returns the text of the settings, or `None` if all have their defaults.
-pub(super) fn settings_text(extensions: &Extensions) -> Option<String> {
-    let text = fields!(extensions => Extensions {
-        tool_loops = tool_loops.as_deref().map(loop_settings),
-        token_counting,
-        crashes = crashes.iter().map(crash).collect::<Vec<_>>(),
-        checkpoint_cost,
-        cuts = cuts.iter().map(cut).collect::<Vec<_>>(),
-        board
+/// Returns up to three texts: of the public settings, of the other settings of model 3, and of all newer ones. A text is
+/// left out if its settings all have their defaults. Debug output contains every figure to its last digit.
+pub(super) fn settings_texts(rules: &Rules) -> impl Iterator<Item = String> + use<> {
+    let (public, mut rest) = rules.clone().split();
+    let public = (public != Mechanisms::default()).then(|| format!("{public:?}"));
+    let released = take_released(&mut rest);
+    let newer = (rest != Rules::default()).then(|| format!("{rest:?}"));
+    [public, released, newer].into_iter().flatten()
+}
+
+/// Resets the private settings of model 3 to their defaults, and returns their text unless that changed nothing.
+fn take_released(rest: &mut Rules) -> Option<String> {
+    let before = rest.clone();
+    let tool_loops = rest.agent_model.tool_loops().is_some().then(|| take(&mut rest.agent_model));
+    let crashes = take(&mut rest.failure.crashes);
+    let (counting, cost) = (take(&mut rest.provider.counting), take(&mut rest.failure.checkpoint.cost));
+    let cuts = rest.network.disruptions.extract_if(.., |it| matches!(it.severs, Severed::Link(_)));
+    let (cuts, board) = (cuts.collect::<Vec<_>>(), take(&mut rest.network.board));
+    let text = fmt::from_fn(|formatter| {
+        formatter
+            .debug_struct("Extensions")
+            .field("tool_loops", &tool_loops.as_ref().and_then(|it| Some(loop_settings(it.tool_loops()?))))
+            .field("token_counting", &counting)
+            .field("crashes", &crashes.iter().map(crash).collect::<Vec<_>>())
+            .field("checkpoint_cost", &cost)
+            .field("cuts", &cuts.iter().map(cut).collect::<Vec<_>>())
+            .field("board", &board)
+            .finish()
     });
-    (*extensions != Extensions::default()).then(|| format!("{text:?}"))
+    (*rest != before).then(|| format!("{text:?}"))
 }
 
 fn crash(crash: &ScriptedCrash) -> impl Debug {
     fields!(crash => ScriptedCrash { agent, at, recovery })
 }
 
-fn cut(cut: &LinkCut) -> impl Debug {
-    fields!(cut => LinkCut { between, from, to })
+fn cut(Disruption { from, to, severs }: &Disruption) -> impl Debug {
+    fmt::from_fn(move |formatter| {
+        let mut text = formatter.debug_struct("LinkCut");
+        if let Severed::Link(between) = severs {
+            text.field("between", between);
+        }
+        text.field("from", from).field("to", to).finish()
+    })
 }
 
 fn loop_settings(settings: &LoopSettings) -> impl Debug {
@@ -58,7 +84,7 @@ fn loop_settings(settings: &LoopSettings) -> impl Debug {
         efforts = task_sizes(efforts),
         setup,
         teamwork = overheads(teamwork)
-    } added { pace })
+    })
 }
 
 fn tool_loop(agent: &ToolLoop) -> impl Debug {
@@ -93,14 +119,27 @@ fn overheads(teamwork: &Teamwork) -> impl Debug {
 mod tests {
     use std::fmt;
 
-    #[test]
-    fn added_field_appears_only_when_set() {
+    use crate::team::settings::settings;
+
+    settings! {
+        /// A section that a release had with only `old`.
+        #[derive(Default)]
         struct Grown {
             old: u32,
             new: Option<f64>,
         }
-        let text = |grown: &Grown| format!("{:?}", fields!(grown => Grown { old } added { new }));
+    }
+
+    #[test]
+    fn field_added_to_a_released_struct_appears_only_when_set() {
+        let text = |grown: &Grown| format!("{:?}", fields!(grown => Grown { old }));
         assert_eq!(text(&Grown { old: 0, new: None }), "Grown { old: 0 }");
         assert_eq!(text(&Grown { old: 0, new: Some(0.5) }), "Grown { old: 0, new: Some(0.5) }");
+    }
+
+    #[test]
+    fn field_added_to_a_newer_struct_appears_only_when_set() {
+        assert_eq!(format!("{:?}", Grown { old: 1, new: None }), "Grown { old: 1 }");
+        assert_eq!(format!("{:?}", Grown { old: 1, new: Some(0.5) }), "Grown { old: 1, new: Some(0.5) }");
     }
 }

@@ -12,6 +12,7 @@ use crate::problem::Problems;
 use crate::record::{Entry, Step, StepKind, TaskEventKind};
 use crate::scenario::{Node, NodeKind, Quota, ScenarioFile, TEAM_SIZE, median_share};
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::workload::TaskId;
 
 /// One task of a schedule.
@@ -90,7 +91,7 @@ fn typical_job(file: &ScenarioFile, team: &TeamForecast) -> Result<Scenario, Pro
     let (agents, zero) = (Node::from(team.agents), Node::from(0));
     let mut point = vec![(TEAM_SIZE, &agents), ("architecture", &team.setup)];
     let scenario = file.at(&point)?;
-    if scenario.extensions().tool_loops.is_none() {
+    if !Spec::of(&scenario).has_tool_loops() {
         return Ok(scenario);
     }
     let number = |path: &str| file.root().get(path).and_then(Node::number);

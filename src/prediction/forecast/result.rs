@@ -12,6 +12,7 @@ use crate::scenario::library::no_files;
 use crate::scenario::{
     CI, Node, PlanScenario, PlanSettings, Quota, REVIEW, ScenarioFile, SharedFiles, TEAM_SIZE, rewrite,
 };
+use crate::spec::Spec;
 
 /// The review time per task at which the advice is checked if the user gives none.
 pub(crate) const SHORT_REVIEW_MINUTES: u32 = 5;
@@ -159,11 +160,12 @@ impl Forecast {
         if teams.len() < candidates.len() {
             assumptions.push(format!("{} left out for not finishing", plural(candidates.len() - teams.len(), "team")));
         }
-        let has_loops = scenario.extensions().tool_loops.is_some();
+        let spec = Spec::of(&scenario);
+        let has_loops = spec.has_tool_loops();
         if teams[choice.team].agents > LARGEST_RECORDED_TEAM && has_loops {
             assumptions.push(format!("overheads recorded for up to {LARGEST_RECORDED_TEAM} agents also hold for more"));
         }
-        assumptions.extend(oversized_calls::note(&scenario));
+        assumptions.extend(oversized_calls::note(&spec));
         let mut forecast = Forecast {
             schedule: TaskSchedule::new(&scenario, file.plan()),
             handover: Handover::new(&file, &teams[choice.team], &quotas)?,

@@ -11,6 +11,7 @@ use crate::record::Ending;
 use crate::scaling::stats::quantile;
 use crate::scenario::{Node, Quota, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::workload::Measure;
 
 /// Shown for comparison, but advised only if a scenario asks for it: recorded teams of peers were slower than one agent,
@@ -124,9 +125,11 @@ pub(super) fn candidates(file: &ScenarioFile, scenario: &Scenario) -> Vec<(u32, 
         Some(values) => values.iter().filter_map(|value| u32::try_from(value.whole()?).ok()).collect(),
         None => team_sizes(Measure::by_size(&scenario.graph).width.value(), None),
     };
-    let mut architectures = axis("architecture").unwrap_or_else(|| match scenario.extensions().tool_loops {
-        Some(_) => SETUPS.map(Node::from).to_vec(),
-        None => vec![file.root().key("architecture").cloned().unwrap_or(scenario.architecture_name.as_str().into())],
+    let mut architectures = axis("architecture").unwrap_or_else(|| {
+        if Spec::of(scenario).has_tool_loops() {
+            return SETUPS.map(Node::from).to_vec();
+        }
+        vec![file.root().key("architecture").cloned().unwrap_or(scenario.architecture_name.as_str().into())]
     });
     if architectures.iter().map(Node::text).eq(SETUPS.map(Some)) {
         architectures.insert(0, PEERS.into());

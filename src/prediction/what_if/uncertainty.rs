@@ -23,6 +23,7 @@ use crate::record::{Ending, METRICS};
 use crate::scaling::stats::quantile;
 use crate::scenario::{self, Node};
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::team::{LearnedPolicy, Profile};
 
 /// Number of resampled sessions.
@@ -297,7 +298,7 @@ struct Uncertainty<'a> {
 impl<'a> Uncertainty<'a> {
     fn new(recorded: &'a [Means], sessions: &'a [ResampledSession], index: usize, of: &Scenario) -> Uncertainty<'a> {
         let terms = of.architecture.spec();
-        let loops = of.extensions().tool_loops.is_some();
+        let loops = Spec::of(of).has_tool_loops();
         let log_sd = if loops {
             TEAMWORK_LOG_SD
         } else {

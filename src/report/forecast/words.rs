@@ -7,6 +7,7 @@ use crate::report::advice::reason_with_rival;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
 use crate::scenario::{CI, REVIEW, SharedFiles};
+use crate::spec::Spec;
 use crate::workload::contention::contested;
 
 /// The share of the time from which an effect is worth a sentence.
@@ -145,7 +146,7 @@ fn near_budget(forecast: &Forecast) -> Option<String> {
 fn team_cost(forecast: &Forecast) -> Option<String> {
     let (team, (low, high)) = (forecast.advice(), COST_RATIOS);
     let (cost, alone) = (team.cost.filter(|_| team.agents > 1)?, forecast.teams()[0].cost?);
-    forecast.scenario().scenario().ok()?.extensions().tool_loops.as_ref()?;
+    Spec::of(&forecast.scenario().scenario().ok()?).rules.agent_model.tool_loops()?;
     let percent = (100.0 * (cost.mean / alone.mean - 1.0)).round();
     let extra = match percent {
         1.0.. => format!("{percent} % more than"),

@@ -12,7 +12,8 @@ use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::report::render::xml::escaped;
 use crate::report::space_time::events::{Arrow, Events, Kind};
 use crate::simulation::Scenario;
-use crate::team::{AgentId, Partition};
+use crate::spec::Spec;
+use crate::team::AgentId;
 
 const STYLE: &str = "text{font:12px Helvetica,Arial,sans-serif;fill:#1f2937}.paper{fill:#fff}.back{opacity:.85}\
 .title{font-size:16px}.title,.name,.alert{font-weight:600}.faint{fill:#5b6472}.mid{text-anchor:middle}\
@@ -100,20 +101,18 @@ impl<'a> SpaceTime<'a> {
         let names = |group: &[u32]| {
             group.iter().map(|&agent| self.facts.agent(AgentId::new(agent))).collect::<Vec<_>>().join(", ")
         };
-        let partitions = self.scenario.mechanisms.network.partitions.iter().map(|Partition { from, to, groups }| {
+        let rules = Spec::of(self.scenario).rules;
+        let partitions = rules.network.partitions().map(|(it, groups)| {
             let side = |agent: u32| groups.iter().position(|group| group.contains(&agent));
             let gaps = (1..self.log.agents() as u32).filter(|&agent| side(agent - 1) != side(agent)).collect();
             let sides: Vec<String> = groups.iter().map(|group| names(group)).collect();
-            Interruption { from: *from, to: *to, gaps, name: format!("partition ({})", sides.join(" | ")) }
+            Interruption { from: it.from, to: it.to, gaps, name: format!("partition ({})", sides.join(" | ")) }
         });
-        let cuts = self.scenario.extensions().cuts.iter().map(|link| {
-            let [a, b] = link.between;
-            Interruption {
-                from: link.from,
-                to: link.to,
-                gaps: vec![a.max(b)],
-                name: format!("cut link ({})", names(&[a, b])),
-            }
+        let cuts = rules.network.cuts().map(|(link, [a, b])| Interruption {
+            from: link.from,
+            to: link.to,
+            gaps: vec![a.max(b)],
+            name: format!("cut link ({})", names(&[a, b])),
         });
         if self.log.is_untimed() { Vec::new() } else { partitions.chain(cuts).collect() }
     }

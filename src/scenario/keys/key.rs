@@ -82,7 +82,13 @@ pub enum Expects {
 
 /// Returns a key with a default.
 pub(crate) const fn key(name: &'static str, expects: Expects, default: &'static str, about: &'static str) -> Key {
-    Key { name, expects, default: Some(described(default)), about: described(about) }
+    let is_description = matches!(default.as_bytes(), [b'(', ..]);
+    Key {
+        name,
+        expects,
+        default: Some(if is_description { described(default) } else { default }),
+        about: described(about),
+    }
 }
 
 /// Returns a required key.

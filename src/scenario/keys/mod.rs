@@ -1,33 +1,31 @@
 //! Table of the keys of a scenario. Checks, messages, docs and the JSON Schema are generated from it.
+//!
+//! The keys of a mechanism are declared beside their reader, such as `scenario/failure.rs`.
 
 mod check;
-mod consistency;
-mod failure;
 mod key;
 mod learned_profile;
-mod network;
 pub mod prices;
 pub mod profile;
-mod provider;
-mod quality;
-mod tool_loop;
 mod workload;
 
 pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
+pub(super) use crate::scenario::keys::key::{key, needed, section};
 
 use crate::problem::quantity::Unit;
+use crate::scenario::agreement::AGREEMENT;
+use crate::scenario::consistency::CONSISTENCY;
+use crate::scenario::failure::FAILURE;
 use crate::scenario::keys::check::{ASSERT, CHECK};
-use crate::scenario::keys::consistency::CONSISTENCY;
-use crate::scenario::keys::failure::FAILURE;
-use crate::scenario::keys::key::{AGENTS, key, needed, section};
-use crate::scenario::keys::network::{KNOWLEDGE, NETWORK};
+use crate::scenario::keys::key::AGENTS;
 use crate::scenario::keys::prices::PRICES;
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
-use crate::scenario::keys::provider::{API_ERRORS, RATE_LIMITS, RETRY};
-use crate::scenario::keys::quality::{AGREEMENT, VERIFICATION};
-use crate::scenario::keys::tool_loop::TEAMWORK;
 pub(super) use crate::scenario::keys::workload::WORKLOAD;
+use crate::scenario::network::{KNOWLEDGE, NETWORK};
 use crate::scenario::node::{PathStep, steps};
+use crate::scenario::provider::{API_ERRORS, RATE_LIMITS, RETRY};
+use crate::scenario::quality::VERIFICATION;
+use crate::scenario::tool_loop::TEAMWORK;
 use crate::workload::MAX_TASKS;
 
 const TEXTS: Expects = Expects::ListOf(&Expects::Text);

@@ -4,7 +4,7 @@ use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, section};
 use crate::scenario::keys::learned_profile::BEHAVIOUR;
 use crate::scenario::keys::prices::PRICES;
-use crate::scenario::keys::tool_loop::TOOL_LOOP;
+use crate::scenario::tool_loop::TOOL_LOOP;
 
 const SECONDS: Expects = Expects::Dist(Unit::Seconds);
 /// Token count of a call.

@@ -3,7 +3,7 @@
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
-use crate::scenario::keys::tool_loop::{CALLS, SCALE, TIME, UNCERTAINTY};
+use crate::scenario::tool_loop::{CALLS, SCALE, TIME, UNCERTAINTY};
 use crate::workload::MAX_TASKS;
 
 const TASKS: Expects = Expects::Count(1, MAX_TASKS);

@@ -4,11 +4,12 @@
 //! would be ignored silently. They are stored behind `Scenario::architecture` instead, which survives cloning and
 //! struct update syntax.
 
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 use crate::architecture::{Architecture, ProtocolSpec};
 use crate::engine::Stream;
 use crate::simulation::Scenario;
+use crate::spec::Rules;
 use crate::team::{Action, Extensions, LocalState, Outbox, ProtocolEvent, ProtocolMessage, View};
 
 struct Extended {
@@ -50,21 +51,22 @@ impl Scenario {
     /// Returns the scenario under another protocol. Unlike assigning to `architecture`, this keeps the settings that
     /// have no public field, such as tool loops and scripted faults.
     pub fn with_architecture(self, name: impl Into<String>, architecture: Arc<dyn Architecture>) -> Scenario {
-        let extensions = self.extensions().clone();
-        Scenario { architecture, architecture_name: name.into(), ..self }.with_extensions(extensions)
+        let rest = self.detach().0.cloned().unwrap_or_default();
+        Scenario { architecture, architecture_name: name.into(), ..self }.attach(rest)
     }
 
-    /// Returns the settings that have no public field.
-    pub(crate) fn extensions(&self) -> &Extensions {
-        static NONE: LazyLock<Extensions> = LazyLock::new(Extensions::default);
-        self.architecture.attached().map_or_else(|| &*NONE, |(extensions, _)| extensions)
+    /// Returns the settings that have no public field, and the protocol without them.
+    pub(super) fn detach(&self) -> (Option<&Rules>, &Arc<dyn Architecture>) {
+        let attached = self.architecture.attached();
+        attached.map_or((None, &self.architecture), |(extensions, protocol)| (Some(&extensions.rest), protocol))
     }
 
     /// Replaces the settings that have no public field.
-    pub(crate) fn with_extensions(self, extensions: Extensions) -> Scenario {
-        let protocol = Arc::clone(self.architecture.attached().map_or(&self.architecture, |(_, protocol)| protocol));
-        let architecture =
-            if extensions == Extensions::default() { protocol } else { Arc::new(Extended { protocol, extensions }) };
+    pub(super) fn attach(self, rest: Rules) -> Scenario {
+        let mut architecture = Arc::clone(self.detach().1);
+        if rest != Rules::default() {
+            architecture = Arc::new(Extended { protocol: architecture, extensions: Extensions { rest } });
+        }
         Scenario { architecture, ..self }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::simulation::Scenario;
 pub use crate::simulation::world::ReplyContent;
+use crate::spec::Spec;
 use crate::team::{AgentId, Delivery, ProtocolMessage};
 use crate::workload::TaskId;
 
@@ -134,7 +135,7 @@ impl FaultBudget {
     pub fn of(scenario: &Scenario) -> FaultBudget {
         let rates = || scenario.team.iter().map(|agent| &agent.profile.fallibility);
         let any = |rate: fn(&crate::team::Fallibility) -> f64| u32::from(rates().any(|it| rate(it) > 0.0));
-        let network = &scenario.mechanisms.network;
+        let network = &Spec::of(scenario).rules.network;
         FaultBudget {
             wrong_replies: any(|faults| faults.error_rate),
             crashes: any(|faults| faults.crash_rate),
@@ -158,7 +159,7 @@ pub struct MessageFaults {
 impl MessageFaults {
     /// Returns one fault of each kind that can happen in a run of the scenario.
     pub fn of(scenario: &Scenario) -> MessageFaults {
-        let network = &scenario.mechanisms.network;
+        let network = &Spec::of(scenario).rules.network;
         let repeats = match network.delivery {
             Delivery::AtMostOnce => network.duplicate > 0.0,
             Delivery::AtLeastOnce => network.duplicate > 0.0 || network.loss > 0.0,

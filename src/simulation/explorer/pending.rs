@@ -10,19 +10,19 @@ use crate::simulation::mechanisms::coordination::LetterKind;
 use crate::simulation::model::Model;
 use crate::simulation::run::State;
 use crate::simulation::scenario::Scenario;
-use crate::team::{AgentId, Delivery, MessageOrder, Network, ProtocolMessage};
+use crate::spec::Spec;
+use crate::team::{AgentId, Delivery, MessageOrder, ProtocolMessage};
 use crate::workload::TaskId;
 
 /// Returns true if messages of a scenario are events of their own: a protocol handles them, or they travel.
 pub fn has_letters(scenario: &Scenario) -> bool {
-    scenario.architecture.spec().handlers.is_some()
-        || scenario.mechanisms.network != Network::default()
-        || !scenario.extensions().cuts.is_empty()
+    let spec = Spec::of(scenario);
+    spec.architecture.spec().handlers.is_some() || spec.rules.network.is_described()
 }
 
 /// Returns true if a message can be lost for good. Under the other guarantees it is sent again, and only late.
 pub fn loses_messages(scenario: &Scenario) -> bool {
-    has_letters(scenario) && scenario.mechanisms.network.delivery == Delivery::AtMostOnce
+    has_letters(scenario) && Spec::of(scenario).rules.network.delivery == Delivery::AtMostOnce
 }
 
 /// An attempt whose current stage can end.

@@ -3,6 +3,7 @@
 use crate::record::IncidentKind;
 use crate::simulation::Scenario;
 use crate::simulation::explorer::pending::has_letters;
+use crate::spec::Spec;
 use crate::team::{Consistency, MergeConflict};
 
 /// Declares an enum with its list `ALL`, and a name and an optional description for each variant.
@@ -100,11 +101,11 @@ impl Situation {
 
     /// Returns true if a scenario has the mechanism that the situation is about.
     pub fn is_possible(self, scenario: &Scenario) -> bool {
-        let (mechanisms, policy) = (&scenario.mechanisms, scenario.consistency);
-        let failure = &mechanisms.failure;
+        let spec = Spec::of(scenario);
+        let (failure, policy) = (&spec.rules.failure, spec.consistency);
         match self {
             Situation::MessageUnderWay | Situation::LostMessage | Situation::EarlyTimeOut => has_letters(scenario),
-            Situation::StoppedAnswer => mechanisms.agreement.of > 1,
+            Situation::StoppedAnswer => spec.rules.agreement.of > 1,
             Situation::Repair => matches!(
                 policy,
                 Consistency::Advisory { .. } | Consistency::Worktree { resolve: MergeConflict::Rebase(_), .. }
@@ -114,7 +115,7 @@ impl Situation {
             Situation::Failover => failure.detector.is_some() && failure.failover,
             Situation::LostLock => matches!(policy, Consistency::Lease { .. }),
             Situation::HalfCrash => {
-                let mut faults = scenario.team.iter().map(|agent| &agent.profile.fallibility);
+                let mut faults = spec.team.iter().map(|agent| &agent.profile.fallibility);
                 faults.any(|faults| faults.half_crash > 0.0) && !matches!(policy, Consistency::Worktree { .. })
             }
             _ => true,

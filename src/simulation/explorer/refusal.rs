@@ -3,10 +3,10 @@
 use std::fmt;
 
 use crate::simulation::Scenario;
-use crate::team::network::BoardPlacement;
+use crate::spec::{BoardPlacement, FailureSpec, Spec};
 use crate::team::{
-    Agreement, ApiErrors, AssignmentRule, BatchSize, Consistency, FailureHandling, Knowledge, LockHeld, LockOrder,
-    Locking, MessageOrder, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
+    Agreement, ApiErrors, AssignmentRule, BatchSize, Consistency, Knowledge, LockHeld, LockOrder, Locking,
+    MessageOrder, Profile, QualityControl, Verification, VerifiedAt, VoteRule,
 };
 
 /// Most agents and tasks of a world. Tasks are bits of a word, and all pending events fit into the queue without a heap.
@@ -47,27 +47,27 @@ impl Refusals {
 
 /// Returns all keys of a scenario that an exploration does not cover.
 pub fn refusals(scenario: &Scenario) -> Vec<UncoveredKey> {
-    let mut all = Refusals::default();
-    let (agents, tasks) = (scenario.team.len(), scenario.graph.len());
+    let (spec, mut all) = (Spec::of(scenario), Refusals::default());
+    let (agents, tasks) = (spec.team.len(), spec.graph.len());
     let (most_agents, most_tasks) = (format!("at most {MOST_AGENTS}"), format!("at most {MOST_TASKS} tasks"));
     all.add(agents > MOST_AGENTS, "team.agents", &agents.to_string(), &most_agents, Some("2"));
     all.add(tasks > MOST_TASKS, "workload", &format!("{tasks} tasks"), &most_tasks, None);
-    all.add(scenario.graphs.is_some(), "workload.draw", "per_replication", "once", Some("once"));
-    let is_split = scenario.extensions().board == BoardPlacement::Available;
+    all.add(spec.graphs.is_some(), "workload.draw", "per_replication", "once", Some("once"));
+    let is_split = spec.rules.network.board == BoardPlacement::Available;
     all.add(is_split, "network.board", "available", "everywhere, quorum or with", Some("quorum"));
     // The merge queue of the worktrees comes last.
-    let merges = usize::from(matches!(scenario.consistency, Consistency::Worktree { .. }));
-    let resources = scenario.resources.len().saturating_sub(merges);
+    let merges = usize::from(matches!(spec.consistency, Consistency::Worktree { .. }));
+    let resources = spec.resources.len().saturating_sub(merges);
     all.add(resources > 0, "resources", &resources.to_string(), "none", Some("{}"));
-    refuse_policy(scenario.consistency, &mut all);
-    refuse_mechanisms(scenario, &mut all);
-    if let Some(task) = scenario.graph.tasks().iter().find(|task| task.unfolds()) {
+    refuse_policy(spec.consistency, &mut all);
+    refuse_mechanisms(&spec, &mut all);
+    if let Some(task) = spec.graph.tasks().iter().find(|task| task.unfolds()) {
         let value = format!("\"{}\" unfolds during the run", task.id);
         all.add(true, "workload", &value, "tasks known from the start", None);
     }
-    let loops = scenario.extensions().tool_loops.is_some();
+    let loops = spec.has_tool_loops();
     all.add(loops, "team.profile", "a tool loop", "a profile with one call per task", Some("plain"));
-    for agent in &scenario.team {
+    for agent in spec.team {
         refuse_profile(&agent.profile, &mut all);
     }
     all.0
@@ -91,25 +91,25 @@ fn refuse_policy(policy: Consistency, all: &mut Refusals) {
     }
 }
 
-fn refuse_mechanisms(scenario: &Scenario, all: &mut Refusals) {
-    let mechanisms = &scenario.mechanisms;
+fn refuse_mechanisms(spec: &Spec<'_>, all: &mut Refusals) {
+    let rules = &*spec.rules;
     // These orders need the time of a message.
     for (order, name) in [(MessageOrder::Causal, "causal"), (MessageOrder::Total, "total")] {
-        all.add(mechanisms.network.order == order, "network.order", name, "fifo or none", Some("fifo"));
+        all.add(rules.network.order == order, "network.order", name, "fifo or none", Some("fifo"));
     }
-    let deals_late = matches!(scenario.architecture.spec().assigned, Some(AssignmentRule::OnArrival(_)));
-    let (name, expected) = (&scenario.architecture_name, "one that does not assign tasks when they arrive");
+    let deals_late = matches!(spec.architecture.spec().assigned, Some(AssignmentRule::OnArrival(_)));
+    let (name, expected) = (spec.architecture_name, "one that does not assign tasks when they arrive");
     all.add(deals_late, "architecture", name, expected, Some("self_claim"));
-    let is_copied = mechanisms.knowledge != Knowledge::default();
+    let is_copied = rules.knowledge != Knowledge::default();
     all.add(is_copied, "knowledge", "a copy of the board", "shared", Some("shared"));
-    all.add(!mechanisms.provider.limits.is_empty(), "rate_limits", "this mechanism", "none", Some("{}"));
-    all.add(mechanisms.provider.errors != ApiErrors::default(), "api_errors", "this mechanism", "none", Some("{}"));
-    let FailureHandling { hedge, checkpoint, breaker, .. } = mechanisms.failure;
-    let needs_time = hedge.is_some() || checkpoint.is_some() || breaker.is_some();
+    all.add(!rules.provider.limits.is_empty(), "rate_limits", "this mechanism", "none", Some("{}"));
+    all.add(rules.provider.errors != ApiErrors::default(), "api_errors", "this mechanism", "none", Some("{}"));
+    let FailureSpec { hedge, checkpoint, breaker, .. } = rules.failure;
+    let needs_time = hedge.is_some() || checkpoint.every.is_some() || breaker.is_some();
     let covered = "detector, reassign and failover";
     all.add(needs_time, "failure", "hedge, checkpoint or breaker", covered, Some("{}"));
-    refuse_votes(&mechanisms.agreement, all);
-    refuse_quality(&mechanisms.quality, all);
+    refuse_votes(&rules.agreement, all);
+    refuse_quality(&rules.quality, all);
 }
 
 /// Refuses votes that chance can decide. An answer is wrong if the adversary says so, and all wrong answers agree.

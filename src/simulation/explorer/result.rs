@@ -8,6 +8,7 @@ use crate::simulation::explorer::choice::{Allowance, Choice, FaultBudget};
 use crate::simulation::explorer::property::{Property, Situation, excluded_by};
 use crate::simulation::explorer::refusal::{UncoveredKey, refusals};
 use crate::simulation::explorer::world::World;
+use crate::spec::Spec;
 use crate::team::RunBy;
 use crate::workload::TaskId;
 
@@ -40,7 +41,7 @@ impl ExplorationBounds {
 /// Returns true if a search without a false suspicion would say little: agents send their own heartbeats, or the
 /// protocol starts with a recurring timer, as an election does.
 fn relies_on_time_outs(scenario: &Scenario) -> bool {
-    if scenario.mechanisms.failure.detector.is_some_and(|detector| detector.run_by == RunBy::Agents) {
+    if Spec::of(scenario).rules.failure.detector.is_some_and(|detector| detector.run_by == RunBy::Agents) {
         return true;
     }
     if scenario.architecture.spec().handlers.is_none() || !refusals(scenario).is_empty() {

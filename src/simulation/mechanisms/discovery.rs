@@ -4,7 +4,8 @@
 
 use crate::engine::{IdSet, Samplers};
 use crate::record::{Incident, IncidentKind, TaskEventKind};
-use crate::simulation::api::{Context, DependencyCheck, KernelEffect, Model};
+use crate::simulation::api::{Context, KernelEffect, Model};
+use crate::spec::DependencyCheck;
 use crate::team::{AgentId, Status};
 use crate::workload::{Task, TaskId};
 

@@ -42,7 +42,7 @@ impl Resources {
             let service = samplers.get(&resource.service.as_ref()?.scaled(1e6));
             Some(Server { pool: Pool::new(index, resource), service, blocks: resource.blocks, detached: 0 })
         };
-        let servers: Vec<Server> = (0..).zip(&model.scenario().resources).filter_map(server).collect();
+        let servers: Vec<Server> = (0..).zip(model.scenario().resources).filter_map(server).collect();
         let tasks = (!servers.is_empty()).then(|| model.graph().len())?;
         Some(Resources { servers, inputs_queued: IdVec::new(tasks), behind: IdSet::empty(tasks), ..Self::default() })
     }

@@ -3,43 +3,46 @@
 use std::ops::AddAssign;
 
 use crate::engine::Dist;
+use crate::team::settings::settings;
 
-/// Parameters of an agent that loops. Numbers are means; times are in seconds and sizes in tokens.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct ToolLoop {
-    /// Calls of a task that states no size.
-    pub(crate) calls: Dist,
-    /// Time of a call apart from its output.
-    pub(crate) call_time: f64,
-    pub(crate) tokens_per_second: f64,
-    /// Output of a call.
-    pub(crate) output: f64,
-    /// Tool time after a call.
-    pub(crate) tool_time: f64,
-    /// Sigma of a factor on the time per call, drawn for each task.
-    pub(crate) pace_spread: f64,
-    /// Sigma of a factor on `calls` that all tasks of a run share.
-    pub(crate) job_spread: f64,
-    /// Input of the first call in a fresh context.
-    pub(crate) context: f64,
-    /// Input added by each call.
-    pub(crate) growth: f64,
-    /// Share of a fresh context that is already in the cache.
-    pub(crate) first_cached: f64,
-    /// Share of the previous input that a call does not find in the cache.
-    pub(crate) cache_miss: f64,
-    /// Share of the new input that is billed as plain input instead of a cache write.
-    pub(crate) uncached: f64,
-    pub(crate) cache_lifetime: f64,
-    /// Largest input of a call; above `compact_to` and `context`.
-    pub(crate) compact_at: f64,
-    pub(crate) compact_to: f64,
-    pub(crate) compact_time: f64,
-    pub(crate) compact_output: f64,
-    /// A context of at least this size is cleared between tasks.
-    pub(crate) keep_context: f64,
-    /// Calls that a fresh context needs to catch up with a job under way.
-    pub(crate) orientation: f64,
+settings! {
+    /// Parameters of an agent that loops. Numbers are means; times are in seconds and sizes in tokens.
+    #[derive(Clone, PartialEq)]
+    pub(crate) struct ToolLoop {
+        /// Calls of a task that states no size.
+        pub(crate) calls: Dist,
+        /// Time of a call apart from its output.
+        pub(crate) call_time: f64,
+        pub(crate) tokens_per_second: f64,
+        /// Output of a call.
+        pub(crate) output: f64,
+        /// Tool time after a call.
+        pub(crate) tool_time: f64,
+        /// Sigma of a factor on the time per call, drawn for each task.
+        pub(crate) pace_spread: f64,
+        /// Sigma of a factor on `calls` that all tasks of a run share.
+        pub(crate) job_spread: f64,
+        /// Input of the first call in a fresh context.
+        pub(crate) context: f64,
+        /// Input added by each call.
+        pub(crate) growth: f64,
+        /// Share of a fresh context that is already in the cache.
+        pub(crate) first_cached: f64,
+        /// Share of the previous input that a call does not find in the cache.
+        pub(crate) cache_miss: f64,
+        /// Share of the new input that is billed as plain input instead of a cache write.
+        pub(crate) uncached: f64,
+        pub(crate) cache_lifetime: f64,
+        /// Largest input of a call; above `compact_to` and `context`.
+        pub(crate) compact_at: f64,
+        pub(crate) compact_to: f64,
+        pub(crate) compact_time: f64,
+        pub(crate) compact_output: f64,
+        /// A context of at least this size is cleared between tasks.
+        pub(crate) keep_context: f64,
+        /// Calls that a fresh context needs to catch up with a job under way.
+        pub(crate) orientation: f64,
+    }
 }
 
 impl Default for ToolLoop {

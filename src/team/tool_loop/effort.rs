@@ -3,16 +3,19 @@
 use std::collections::BTreeMap;
 
 use crate::engine::{Stream, math, rng};
+use crate::team::settings::settings;
 use crate::team::tool_loop::agent::{LoopContext, ToolLoop};
 use crate::workload::{Task, TaskGraph};
 
-/// The size of a task for one agent that works alone.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Effort {
-    pub(crate) seconds: Option<f64>,
-    pub(crate) calls: Option<f64>,
-    /// Factor on the other two, or on the profile's calls if neither is given.
-    pub(crate) scale: f64,
+settings! {
+    /// The size of a task for one agent that works alone.
+    #[derive(Clone, Copy, PartialEq)]
+    pub(crate) struct Effort {
+        pub(crate) seconds: Option<f64>,
+        pub(crate) calls: Option<f64>,
+        /// Factor on the other two, or on the profile's calls if neither is given.
+        pub(crate) scale: f64,
+    }
 }
 
 impl Default for Effort {
@@ -50,17 +53,19 @@ impl Effort {
     }
 }
 
-/// The sizes of the tasks of a workload.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Efforts {
-    /// By the key of the task; empty unless some listed task states an effort.
-    pub(crate) listed: BTreeMap<u64, Effort>,
-    /// The effort of a task of mean size.
-    pub(crate) common: Effort,
-    /// Sigma of a factor on all stated sizes of a run.
-    pub(crate) job_spread: f64,
-    /// Sigma of a factor on each stated size.
-    pub(crate) task_spread: f64,
+settings! {
+    /// The sizes of the tasks of a workload.
+    #[derive(Clone, PartialEq)]
+    pub(crate) struct Efforts {
+        /// By the key of the task; empty unless some listed task states an effort.
+        pub(crate) listed: BTreeMap<u64, Effort>,
+        /// The effort of a task of mean size.
+        pub(crate) common: Effort,
+        /// Sigma of a factor on all stated sizes of a run.
+        pub(crate) job_spread: f64,
+        /// Sigma of a factor on each stated size.
+        pub(crate) task_spread: f64,
+    }
 }
 
 impl Default for Efforts {

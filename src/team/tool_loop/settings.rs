@@ -2,22 +2,25 @@
 
 use std::sync::Arc;
 
+use crate::team::settings::settings;
 use crate::team::tool_loop::agent::ToolLoop;
 use crate::team::tool_loop::effort::{Effort, Efforts};
 use crate::team::tool_loop::teamwork::{Setup, Teamwork};
 use crate::workload::{Task, TaskGraph};
 
-/// The agents, the task sizes and the overheads of a team whose agents all loop.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct LoopSettings {
-    /// By agent, at least one. The last also describes all further agents.
-    pub(crate) agents: Vec<Arc<ToolLoop>>,
-    pub(crate) efforts: Arc<Efforts>,
-    /// `None`: the setup follows from whether the protocol has a lead.
-    pub(crate) setup: Option<Setup>,
-    pub(crate) teamwork: Teamwork,
-    /// The seconds per call at which times are stated. `None`: they hold for every agent.
-    pub(crate) pace: Option<f64>,
+settings! {
+    /// The agents, the task sizes and the overheads of a team whose agents all loop.
+    #[derive(Clone, Default, PartialEq)]
+    pub(crate) struct LoopSettings {
+        /// By agent, at least one. The last also describes all further agents.
+        pub(crate) agents: Vec<Arc<ToolLoop>>,
+        pub(crate) efforts: Arc<Efforts>,
+        /// `None`: the setup follows from whether the protocol has a lead.
+        pub(crate) setup: Option<Setup>,
+        pub(crate) teamwork: Teamwork,
+        /// The seconds per call at which times are stated. `None`: they hold for every agent.
+        pub(crate) pace: Option<f64>,
+    }
 }
 
 impl LoopSettings {

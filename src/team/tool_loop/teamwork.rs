@@ -1,6 +1,7 @@
 //! What it costs coding agents to work at the same time. docs/coding-agents.md gives the source of each default.
 
 use crate::engine::math;
+use crate::team::settings::settings;
 use crate::workload::{Task, TaskGraph};
 
 /// How several agents work together.
@@ -16,45 +17,47 @@ pub(crate) enum Setup {
     Teammates,
 }
 
-/// Overheads of a team, in calls unless stated otherwise. One set serves all setups.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Teamwork {
-    /// To join a team, once for each agent.
-    pub(crate) join: f64,
-    /// To talk about a concurrent task of another agent, at full overlap.
-    pub(crate) talk: f64,
-    /// To integrate that task, as a share of its calls, at full overlap.
-    pub(crate) integrate: f64,
-    /// To resolve one conflict.
-    pub(crate) resolve: f64,
-    /// For a lead to study and divide the job.
-    pub(crate) plan: f64,
-    /// For a teammate to take a task and report on it.
-    pub(crate) report: f64,
-    /// Under a lead, the workers integrate each other's tasks as well.
-    pub(crate) all_integrate: bool,
-    /// Sigma of a factor on all these calls, drawn for each run.
-    pub(crate) spread: f64,
-    /// Seconds to start an agent in a worktree, including its first calls.
-    pub(crate) dispatch: f64,
-    /// Seconds until a lead has handed out one task.
-    pub(crate) spawn: f64,
-    /// Seconds for each further task.
-    pub(crate) spawn_next: f64,
-    /// Seconds for a lead to read the results of its subagents.
-    pub(crate) synthesis: f64,
-    /// Most of a subagent's first input that is in the cache; it has a system prompt of its own.
-    pub(crate) subagent_cached: f64,
-    /// Least share of `talk` between agents that can message each other.
-    pub(crate) chatter: f64,
-    /// Conflict probability for each shared file.
-    pub(crate) file_conflict: f64,
-    /// Conflict probability of identical write sets.
-    pub(crate) coupled_conflict: f64,
-    /// Conflict probability if a write set is unknown.
-    pub(crate) unknown_conflict: f64,
-    /// Overlap if a write set is unknown.
-    pub(crate) unknown_overlap: f64,
+settings! {
+    /// Overheads of a team, in calls unless stated otherwise. One set serves all setups.
+    #[derive(Clone, Copy, PartialEq)]
+    pub(crate) struct Teamwork {
+        /// To join a team, once for each agent.
+        pub(crate) join: f64,
+        /// To talk about a concurrent task of another agent, at full overlap.
+        pub(crate) talk: f64,
+        /// To integrate that task, as a share of its calls, at full overlap.
+        pub(crate) integrate: f64,
+        /// To resolve one conflict.
+        pub(crate) resolve: f64,
+        /// For a lead to study and divide the job.
+        pub(crate) plan: f64,
+        /// For a teammate to take a task and report on it.
+        pub(crate) report: f64,
+        /// Under a lead, the workers integrate each other's tasks as well.
+        pub(crate) all_integrate: bool,
+        /// Sigma of a factor on all these calls, drawn for each run.
+        pub(crate) spread: f64,
+        /// Seconds to start an agent in a worktree, including its first calls.
+        pub(crate) dispatch: f64,
+        /// Seconds until a lead has handed out one task.
+        pub(crate) spawn: f64,
+        /// Seconds for each further task.
+        pub(crate) spawn_next: f64,
+        /// Seconds for a lead to read the results of its subagents.
+        pub(crate) synthesis: f64,
+        /// Most of a subagent's first input that is in the cache; it has a system prompt of its own.
+        pub(crate) subagent_cached: f64,
+        /// Least share of `talk` between agents that can message each other.
+        pub(crate) chatter: f64,
+        /// Conflict probability for each shared file.
+        pub(crate) file_conflict: f64,
+        /// Conflict probability of identical write sets.
+        pub(crate) coupled_conflict: f64,
+        /// Conflict probability if a write set is unknown.
+        pub(crate) unknown_conflict: f64,
+        /// Overlap if a write set is unknown.
+        pub(crate) unknown_overlap: f64,
+    }
 }
 
 impl Default for Teamwork {

@@ -67,7 +67,15 @@ pub(super) struct Facts {
 impl Facts {
     /// Reads the text of a file.
     pub(super) fn of(path: &str, text: &str) -> Self {
-        let file = syn::parse_file(text).unwrap_or_else(|error| panic!("{path}: {error}"));
+        let mut file = syn::parse_file(text).unwrap_or_else(|error| panic!("{path}: {error}"));
+        for item in &mut file.items {
+            // `settings!` declares the struct that it is given.
+            if let syn::Item::Macro(call) = item
+                && call.mac.path.is_ident("settings")
+            {
+                *item = call.mac.parse_body().unwrap_or_else(|error| panic!("{path}: {error}"));
+            }
+        }
         let mut reader = Reader::default();
         reader.scoped(&file.items.iter().collect::<Vec<_>>(), false, |reader| visit::visit_file(reader, &file));
         reader.facts

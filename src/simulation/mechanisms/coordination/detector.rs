@@ -16,8 +16,8 @@ use crate::record::{Incident, IncidentKind, TaskEventKind};
 use crate::simulation::api::{Context, CoordinationEvent, Event, KernelEffect, Model};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::mechanisms::coordination::transport::expect_repair;
+use crate::spec::BoardPlacement;
 use crate::team::failure::FailureDetector;
-use crate::team::network::BoardPlacement;
 use crate::team::{AgentId, Delivery, RunBy};
 use crate::workload::TaskId;
 
@@ -66,7 +66,7 @@ impl Detector {
     pub(super) fn may_miss_heartbeats(&self, model: &Model<'_>) -> bool {
         self.rules.run_by == RunBy::Agents
             || self.rules.timeout <= self.rules.heartbeat
-            || !model.scenario().extensions().crashes.is_empty()
+            || !model.rules().failure.crashes.is_empty()
             || model.has_fault(|it| it.crash_rate)
     }
 
@@ -190,7 +190,7 @@ impl Detector {
             cx.world.causes_changed = true;
         }
         // This happens at every look, because a task may have come back to a crashed agent.
-        let rules = cx.model.rules().failure;
+        let rules = &cx.model.rules().failure;
         let lacks_lead = is_silent && rules.failover && cx.world.team.lead == Some(agent);
         let successor = if lacks_lead { self.replace_lead(cx, agent) } else { None };
         if (rules.reassign || rules.failover) && cx.model.agents() > 1 {
@@ -222,7 +222,7 @@ impl Detector {
 
 /// Returns where the detector is after each change of the network.
 fn seats(model: &Model<'_>, routes: &Routes) -> Vec<(Time, AgentId)> {
-    let board = model.scenario().extensions().board;
+    let board = model.rules().network.board;
     // Each side of a split board watches its own members.
     if routes.is_intact() || board == BoardPlacement::Available {
         return Vec::new();

@@ -36,7 +36,7 @@ use crate::record::StepKind;
 use crate::simulation::api::{
     AttemptId, AttemptVerdict, Context, CoordinationEvent, Gate, Hold, KernelEffect, Model, Outcome, PlannedTask, World,
 };
-use crate::team::network::BoardPlacement;
+use crate::spec::BoardPlacement;
 use crate::team::{Action, AgentId, Knowledge, ProtocolCommand, ProtocolEvent, Status, View, WaitFor};
 use crate::workload::TaskId;
 use boards::Boards;
@@ -88,7 +88,7 @@ impl Coordination {
             trivial_until: if has_parts { Time::ZERO } else { reliable_until },
             reliable_until,
             transport,
-            placement: model.scenario().extensions().board,
+            placement: model.rules().network.board,
             boards: Boards::new(copies),
             errands: Errands::default(),
             contacts: Contacts::default(),

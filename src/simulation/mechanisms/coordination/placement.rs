@@ -5,8 +5,8 @@
 
 use crate::simulation::api::Model;
 use crate::simulation::mechanisms::coordination::transport::Transport;
+use crate::spec::BoardPlacement;
 use crate::team::AgentId;
-use crate::team::network::BoardPlacement;
 
 /// For each agent, whom it has to reach to use the board. Empty if the board is everywhere.
 #[derive(Clone, Debug, Default)]
@@ -23,7 +23,7 @@ impl Contacts {
             reachable.sort_unstable();
             reachable.get(model.agents() / 2).map(|&(_, other)| other)
         };
-        Contacts(match model.scenario().extensions().board {
+        Contacts(match model.rules().network.board {
             BoardPlacement::With(host) if model.agents() > 1 => {
                 let host = AgentId::new(host);
                 agents().map(|agent| hops(agent, host).map(|_| host)).collect()

@@ -7,8 +7,9 @@
 use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, Sampler, Samplers, Stream, Time};
 use crate::simulation::api::Model;
+use crate::spec::{Disruption, Severed};
 use crate::team::topology::Links;
-use crate::team::{AgentId, Delivery, Network};
+use crate::team::{AgentId, Delivery};
 
 /// Indices into the draws of a message. Those of the links come last.
 const DUPLICATE: u64 = 0;
@@ -19,9 +20,9 @@ const LINKS: u64 = 8;
 /// A sender gives up after this many lost transmissions.
 const MAX_TRANSMISSIONS: u64 = 1_000;
 
-/// A partition or a cut link.
+/// A disruption, compiled for one team.
 #[derive(Debug)]
-struct Disruption {
+struct Barrier {
     from: Time,
     to: Time,
     damage: Damage,
@@ -34,7 +35,7 @@ enum Damage {
     Cut([AgentId; 2]),
 }
 
-impl Disruption {
+impl Barrier {
     fn separates(&self, one: AgentId, other: AgentId) -> bool {
         one != other
             && match &self.damage {
@@ -48,7 +49,7 @@ impl Disruption {
 pub(super) struct Routes {
     links: Links,
     relays: bool,
-    disruptions: Vec<Disruption>,
+    disruptions: Vec<Barrier>,
     /// Microseconds over one link.
     delay: Sampler,
     loss: Bernoulli,
@@ -63,25 +64,21 @@ pub(super) struct Routes {
 
 impl Routes {
     pub(super) fn new(model: &Model<'_>, samplers: &Samplers) -> Routes {
-        let (scenario, agents) = (model.scenario(), model.agents());
-        let network = &scenario.mechanisms.network;
-        let partitions = network.partitions.iter().map(|partition| Disruption {
-            from: partition.from,
-            to: partition.to,
-            damage: Damage::Partition(Links::within(&network.topology, agents, scenario.seed, &partition.groups)),
-        });
-        let cuts = scenario.extensions().cuts.iter().filter(|_| agents > 1).map(|cut| Disruption {
-            from: cut.from,
-            to: cut.to,
-            damage: Damage::Cut(cut.between.map(AgentId::new)),
-        });
+        let (network, seed, agents) = (&model.rules().network, model.scenario().seed, model.agents());
+        let compile = |it: &Disruption| {
+            let damage = match &it.severs {
+                Severed::Groups(groups) => Damage::Partition(Links::within(&network.topology, agents, seed, groups)),
+                Severed::Link(_) if agents == 1 => return None,
+                Severed::Link(between) => Damage::Cut(between.map(AgentId::new)),
+            };
+            Some(Barrier { from: it.from, to: it.to, damage })
+        };
         let has_faults = network.loss > 0.0 || network.duplicate > 0.0 || network.reorder > 0.0;
-        let disruptions: Vec<Disruption> = partitions.chain(cuts).collect();
+        let disruptions: Vec<Barrier> = network.disruptions.iter().filter_map(compile).collect();
         let first_disruption = disruptions.iter().map(|it| it.from).min().unwrap_or(Time::MAX);
-        let is_perfect = Network { partitions: Vec::new(), ..network.clone() }.is_perfect();
         Routes {
-            perfect_until: if is_perfect { first_disruption } else { Time::ZERO },
-            links: Links::new(&network.topology, agents, scenario.seed),
+            perfect_until: if network.has_perfect_links() { first_disruption } else { Time::ZERO },
+            links: Links::new(&network.topology, agents, seed),
             relays: network.relays,
             disruptions,
             delay: samplers.get(&network.delay.scaled(1e6)),

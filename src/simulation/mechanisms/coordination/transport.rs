@@ -13,7 +13,7 @@ use crate::record::{IncidentKind, Message, MessageStage};
 use crate::simulation::api::{Context, CoordinationEvent, Event, LetterId, Model};
 use crate::simulation::mechanisms::coordination::letter::{Cargo, Letter, LetterKind};
 use crate::simulation::mechanisms::coordination::routes::Routes;
-use crate::team::network::BoardPlacement;
+use crate::spec::BoardPlacement;
 use crate::team::{AgentId, MessageOrder, ProtocolMessage};
 
 /// Indices into the draws for the faults of a sender.
@@ -53,7 +53,7 @@ impl Transport {
         let (network, members) = (&model.rules().network, model.agents() + 1);
         let routes = Routes::new(model, samplers);
         let is_intact = routes.is_intact();
-        let is_instant = network.is_perfect() && is_intact;
+        let is_instant = network.has_perfect_links() && is_intact;
         let needs_horizons = match network.order {
             MessageOrder::None => false,
             MessageOrder::Fifo => routes.is_random || !is_intact,
@@ -79,7 +79,7 @@ impl Transport {
         self.repeats.clear();
         self.horizons.fill(Time::ZERO);
         self.epoch = Time::ZERO;
-        if self.timing == Timing::Explorer || cx.model.scenario().extensions().board != BoardPlacement::Everywhere {
+        if self.timing == Timing::Explorer || cx.model.rules().network.board != BoardPlacement::Everywhere {
             self.schedule_change(cx);
         }
     }

@@ -50,9 +50,10 @@ pub(crate) struct Checkpoints {
 
 impl Checkpoints {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        let rules = model.rules().failure.checkpoint;
         Some(Checkpoints {
-            every: model.rules().failure.checkpoint?,
-            cost: model.scenario().extensions().checkpoint_cost,
+            every: rules.every?,
+            cost: rules.cost,
             saved: IdVec::new(model.graph().len()),
             full: IdVec::new(model.graph().len()),
             versions: IdVec::new(model.graph().len()),

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use crate::engine::{IdSet, IdVec, Purpose, Samplers, Time, math, rng};
 use crate::record::{StepKind, TaskEventKind, TestRun, TimeSplit, WaitCause};
 use crate::simulation::api::{AttemptId, Conflict, Context, Gate, Hold, Model, Outcome, PlannedTask};
+use crate::spec::AgentModel;
 use crate::team::{AgentId, CallModel, Observation, RecordedCall, Status, TASK_CLASSES, TaskClass};
 use crate::workload::{ArtifactId, TaskId};
 use memory::Memory;
@@ -54,6 +55,9 @@ struct CallPlan {
 
 impl LearnedAgents {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
+        if model.rules().agent_model == AgentModel::Call {
+            return None;
+        }
         let graph = model.graph();
         let compile = |it| CompiledPolicy::new(it, graph, model.assigns_tasks(), model.agents());
         let policies: Vec<_> = model.sources().map(|it| it.learned_policy.as_deref().and_then(compile)).collect();

@@ -63,7 +63,7 @@ pub(super) struct LimitSet {
 pub(super) fn slots(model: &Model<'_>) -> impl Iterator<Item = Pool> {
     // An agent makes one call at a time.
     let can_run_out = |it: &Resource| it.service.is_none() && (it.capacity as usize) < model.agents();
-    (0..).zip(&model.scenario().resources).filter(move |it| can_run_out(it.1)).map(|(index, it)| Pool::new(index, it))
+    (0..).zip(model.scenario().resources).filter(move |it| can_run_out(it.1)).map(|(index, it)| Pool::new(index, it))
 }
 
 impl LimitSet {
@@ -89,7 +89,7 @@ impl LimitSet {
             let is_counted = |&at: &usize| limit.model.as_ref().is_none_or(|it| *it == model.team()[at].profile.name);
             let agents: Vec<_> = (0..model.agents()).filter(is_counted).map(AgentId::at).collect();
             for (place, &allowed) in limit.allows.iter().enumerate() {
-                let counted = model.scenario().extensions().token_counting.get(index, place);
+                let counted = model.rules().provider.counting.get(index, place);
                 let tokens = (allowed.counts == CountedUse::Tokens).then_some(counted);
                 for group in agents.chunks(if limit.scope == LimitScope::Agent { 1 } else { model.agents() }) {
                     self.add(group.iter().copied(), Allowance::new(allowed), tokens);

@@ -154,7 +154,7 @@ impl ProviderState {
     pub(crate) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ProviderState> {
         let rules = &model.rules().provider;
         let has_slots = limits::slots(model).next().is_some();
-        let loops = model.scenario().extensions().tool_loops.as_ref();
+        let loops = model.rules().agent_model.tool_loops();
         let lifetime = |agent| Some(Time::from_secs(loops?.agent(agent).cache_lifetime));
         (rules.can_fail() || has_slots || loops.is_some() && model.has_budget()).then(|| ProviderState {
             awaited: LimitSet::new(model, WhenLimited::Wait),

@@ -56,8 +56,7 @@ pub(crate) struct ToolLoops {
 impl ToolLoops {
     /// Returns `None` unless the agents of the scenario loop.
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<ToolLoops> {
-        let scenario = model.scenario();
-        let settings = Arc::clone(scenario.extensions().tool_loops.as_ref()?);
+        let settings = Arc::clone(model.rules().agent_model.tool_loops()?);
         let implied = if model.spec().has_lead { Setup::Teammates } else { Setup::Worktrees };
         let setup = (model.agents() > 1).then_some(settings.setup.unwrap_or(implied));
         // A lead of subagents plans only as far as their tasks turn out to overlap.
@@ -66,7 +65,7 @@ impl ToolLoops {
             setup,
             planned_ahead: if plans_ahead { largest_overlap(model, &settings.teamwork) } else { 0.0 },
             settings,
-            offsets: Keys::new(scenario.seed, 0).stream(Purpose::RandomEffect, key_of(ENTITY)),
+            offsets: Keys::new(model.scenario().seed, 0).stream(Purpose::RandomEffect, key_of(ENTITY)),
             job: 0.0,
             friction: 1.0,
             members: IdVec::new(model.agents()),

@@ -1,33 +1,162 @@
-//! Keys of the mechanisms of a distributed team: network, knowledge and others, each with its file.
+//! The sections `network` and `knowledge`: their keys and their readers.
 
 use crate::engine::Time;
 use crate::problem::plural;
-use crate::problem::quantity::{self, Unit};
+use crate::problem::quantity::Unit;
+use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::node::{Node, NodeKind};
-use crate::scenario::resolver::Resolver;
-use crate::team::network::{BoardPlacement, LinkCut};
-use crate::team::{Delivery, Knowledge, Mechanisms, MessageOrder, Network, Partition, Topology};
+use crate::scenario::resolver::{Resolver, duration};
+use crate::spec::{BoardPlacement, Disruption, NetworkSpec, Severed};
+use crate::team::{Delivery, Knowledge, MessageOrder, Topology};
+
+const AGENT: Expects = Expects::Count(0, MAX_AGENTS);
+const AGENTS_OF_GROUP: Expects = Expects::ListOf(&AGENT);
+
+/// Network between the agents.
+pub(super) static NETWORK: Section = section(
+    "Network between the agents.",
+    &[
+        key("topology", TOPOLOGY, "mesh", "Links between the agents."),
+        key("delay", Expects::Dist(Unit::Seconds), "0s", "Time that a message takes over one link."),
+        key("loss", Expects::Probability, "0", "Probability that a transmission is lost."),
+        key("duplicate", Expects::Probability, "0", "Probability that a message arrives a second time."),
+        key("reorder", Expects::Probability, "0", "Probability that a message takes a second delay."),
+        key("delivery", DELIVERY, "at_least_once", "Guarantee of delivery."),
+        key("order", ORDER, "fifo", "Order in which messages arrive."),
+        key("partitions", Expects::ListOf(&Expects::Section(&PARTITION)), "[]", "Times without a link between groups."),
+        key("cuts", Expects::ListOf(&Expects::Section(&CUT)), "[]", "Times without a link between two agents."),
+        key("board", BOARD, "everywhere", "Where the task board is, and who can use it during a partition."),
+        key("relays", Expects::Bool, "true", "With true, agents pass messages on between those without a link."),
+        key("resend", Expects::Duration, "2s", "Time after which a message without a receipt is sent again."),
+    ],
+);
+
+const TOPOLOGY: Expects = Expects::Either(&[
+    Expects::OneOf(&[
+        ("mesh", "every agent with every other"),
+        ("star", "agent 0 with every other"),
+        ("ring", "every agent with the next"),
+        ("tree", "every agent with two below it"),
+        ("hybrid", "star and ring together"),
+    ]),
+    Expects::Section(&TOPOLOGY_WITH),
+]);
+
+static TOPOLOGY_WITH: Section = Section {
+    about: "Topology with parameters.",
+    keys: &[
+        key("tree", Expects::Section(&TREE), "", "Every agent with those below it."),
+        key("small_world", Expects::Section(&SMALL_WORLD), "", "Ring of neighbours with a few far links."),
+        key("random", Expects::Section(&RANDOM), "", "Every pair with the same probability."),
+        key("links", Expects::ListOf(&Expects::ListOf(&AGENT)), "", "Pairs of agents, counted from 0."),
+    ],
+    exactly_one: &["tree", "small_world", "random", "links"],
+};
+
+static TREE: Section =
+    section("Tree of agents.", &[key("branching", Expects::Count(1, MAX_AGENTS), "2", "Number of agents below one.")]);
+
+static SMALL_WORLD: Section = section(
+    "Small world of Watts and Strogatz (1998).",
+    &[
+        key("neighbours", Expects::Count(1, MAX_AGENTS), "2", "Links to each side."),
+        key("rewire", Expects::Probability, "0.1", "Probability that a link leads to a random agent."),
+    ],
+);
+
+static RANDOM: Section = section(
+    "Random graph.",
+    &[key("probability", Expects::Probability, "0.5", "Probability of a link between two agents.")],
+);
+
+const DELIVERY: Expects = Expects::OneOf(&[
+    ("at_most_once", "sent once: a message may be lost"),
+    ("at_least_once", "sent again until a receipt arrives: a message may arrive several times"),
+    ("exactly_once", "the same, and the recipient drops repetitions"),
+]);
+
+const ORDER: Expects = Expects::OneOf(&[
+    ("none", "as the network delivers them"),
+    ("fifo", "messages from one agent to another in the order in which they were sent"),
+    ("causal", "a message after all those that its sender knew of"),
+    ("total", "all messages in one order at all recipients, set by a sequencer"),
+]);
+
+const BOARD: Expects = Expects::Either(&[
+    Expects::OneOf(&[
+        ("everywhere", "every agent reaches it at once, even during a partition"),
+        ("quorum", "replicated: a change needs a majority of the agents, so a minority stops"),
+        ("available", "replicated: each side of a partition goes on alone, and work is duplicated"),
+    ]),
+    Expects::Section(&BOARD_WITH),
+]);
+
+static BOARD_WITH: Section = section(
+    "Board on one side of the network.",
+    &[needed("with", AGENT, "Agent whose machine holds the board, counted from 0.")],
+);
+
+static CUT: Section = section(
+    "Time during which no message passes between two agents.",
+    &[
+        needed("between", AGENTS_OF_GROUP, "The two agents, counted from 0."),
+        needed("from", Expects::Duration, "Start."),
+        key("to", Expects::Duration, "(never)", "End."),
+    ],
+);
+
+static PARTITION: Section = section(
+    "Time during which groups of agents can't reach each other.",
+    &[
+        needed("from", Expects::Duration, "Start."),
+        key("to", Expects::Duration, "(never)", "End."),
+        needed(
+            "groups",
+            Expects::ListOf(&AGENTS_OF_GROUP),
+            "Groups of agents, counted from 0; all others form a group of their own.",
+        ),
+    ],
+);
+
+/// Knowledge of the board on which agents decide.
+pub(super) const KNOWLEDGE: Expects = Expects::Either(&[
+    Expects::OneOf(&[
+        ("shared", "every agent reads the true board at each decision"),
+        ("round", "all agents of a round decide on the board at its start"),
+        ("messages_only", "an agent learns what it did itself and what messages name"),
+    ]),
+    Expects::Section(&KNOWLEDGE_WITH),
+]);
+
+static KNOWLEDGE_WITH: Section = Section {
+    about: "Knowledge with parameters.",
+    keys: &[
+        key("stale", Expects::Section(&STALE), "", "Copies of the board that are renewed at intervals."),
+        key("gossip", Expects::Section(&GOSSIP), "", "Copies of the board that neighbours exchange."),
+    ],
+    exactly_one: &["stale", "gossip"],
+};
+
+static STALE: Section = section(
+    "Copies of the board that are renewed at intervals.",
+    &[needed("refresh", Expects::Duration, "Shortest time between two renewals of a copy.")],
+);
+
+static GOSSIP: Section = section(
+    "Copies of the board that neighbours exchange.",
+    &[needed("every", Expects::Duration, "Time between two exchanges of an agent.")],
+);
 
 impl Resolver<'_> {
-    /// Resolves the mechanisms of the document.
-    pub(super) fn mechanisms(&mut self) -> Mechanisms {
-        Mechanisms {
-            network: self.network(),
-            knowledge: self.knowledge(),
-            failure: self.failure(),
-            provider: self.provider(),
-            quality: self.quality_control(),
-            agreement: self.agreement(),
-        }
-    }
-
-    fn network(&mut self) -> Network {
-        let perfect = Network::default();
+    pub(super) fn network(&mut self) -> NetworkSpec {
+        let perfect = NetworkSpec::default();
         let Some(node) = self.root.key("network") else { return perfect };
         let word = |key: &str| node.key(key).and_then(Node::text);
         let rate = |key: &str| node.key(key).and_then(Node::number).unwrap_or(0.0);
-        let partitions = node.key("partitions").map_or(&[][..], Node::items);
-        Network {
+        let partitions = node.key("partitions").map_or(&[][..], Node::items).iter().enumerate();
+        let mut disruptions: Vec<Disruption> = partitions.map(|(index, node)| self.partition(index, node)).collect();
+        disruptions.extend(self.cuts());
+        NetworkSpec {
             topology: node.key("topology").map_or(Topology::Mesh, |node| self.topology(node)),
             delay: match node.key("delay") {
                 Some(delay) => self.dist(delay, Unit::Seconds, "network.delay"),
@@ -47,9 +176,10 @@ impl Resolver<'_> {
                 Some("total") => MessageOrder::Total,
                 _ => MessageOrder::Fifo,
             },
-            partitions: partitions.iter().enumerate().map(|(index, node)| self.partition(index, node)).collect(),
             relays: node.key("relays").is_none_or(|node| node.kind == NodeKind::Bool(true)),
             resend: node.key("resend").and_then(duration).unwrap_or(perfect.resend),
+            disruptions,
+            board: self.board(),
         }
     }
 
@@ -69,13 +199,12 @@ impl Resolver<'_> {
         topology(node)
     }
 
-    fn partition(&mut self, index: usize, node: &Node) -> Partition {
+    fn partition(&mut self, index: usize, node: &Node) -> Disruption {
         let (from, to) = interval(node);
         let groups = node.key("groups").map_or(&[][..], Node::items).iter();
         let groups: Vec<Vec<u32>> = groups.map(|group| group.items().iter().filter_map(number).collect()).collect();
-        let partition = Partition { from, to, groups };
         let path = format!("network.partitions[{index}]");
-        let named: Vec<u32> = partition.groups.concat();
+        let named: Vec<u32> = groups.concat();
         let is_repeated = |(index, agent): &(usize, &u32)| named[..*index].contains(agent);
         if let Some((_, agent)) = named.iter().enumerate().find(is_repeated) {
             let message = format!("agent {agent} is named twice");
@@ -87,19 +216,19 @@ impl Resolver<'_> {
                 "each agent in one group at most",
             );
         }
-        if partition.to <= partition.from {
-            let message = format!("the partition ends at {}, and starts at {}", partition.to, partition.from);
+        if to <= from {
+            let message = format!("the partition ends at {to}, and starts at {from}");
             self.report("out-of-range", node.line, &format!("{path}.to"), message, "a later time than \"from\"");
         }
-        if partition.groups.iter().all(Vec::is_empty) {
+        if groups.iter().all(Vec::is_empty) {
             let message = "the partition names no agent".to_owned();
             self.report("out-of-range", node.line, &format!("{path}.groups"), message, "groups such as [[0, 1], [2]]");
         }
-        partition
+        Disruption { from, to, severs: Severed::Groups(groups) }
     }
 
     /// Resolves `network.cuts`.
-    pub(super) fn cuts(&mut self) -> Vec<LinkCut> {
+    fn cuts(&mut self) -> Vec<Disruption> {
         let mut cuts = Vec::new();
         for (index, node) in self.root.get("network.cuts").map_or(&[][..], Node::items).iter().enumerate() {
             let path = |key: &str| format!("network.cuts[{index}].{key}");
@@ -110,7 +239,7 @@ impl Resolver<'_> {
             }
             let ends: Vec<u32> = node.key("between").map_or(&[][..], Node::items).iter().filter_map(number).collect();
             match ends[..] {
-                [one, other] if one != other => cuts.push(LinkCut { between: [one, other], from, to }),
+                [one, other] if one != other => cuts.push(Disruption { from, to, severs: Severed::Link([one, other]) }),
                 _ => {
                     let (message, expected) = (format!("{ends:?} is not a link"), "two agents, such as [0, 1]");
                     self.report("out-of-range", node.line, &path("between"), message, expected);
@@ -121,7 +250,7 @@ impl Resolver<'_> {
     }
 
     /// Resolves `network.board`.
-    pub(super) fn board(&mut self) -> BoardPlacement {
+    fn board(&mut self) -> BoardPlacement {
         match self.root.get("network.board").and_then(Node::text) {
             Some("quorum") => BoardPlacement::Quorum,
             Some("available") => {
@@ -139,7 +268,7 @@ impl Resolver<'_> {
         }
     }
 
-    fn knowledge(&mut self) -> Knowledge {
+    pub(super) fn knowledge(&mut self) -> Knowledge {
         let Some(node) = self.root.key("knowledge") else { return Knowledge::Shared };
         let time = |path: &str| node.get(path).and_then(duration).unwrap_or_default();
         let knowledge = match node.text() {
@@ -190,11 +319,6 @@ fn topology(node: &Node) -> Topology {
 fn interval(node: &Node) -> (Time, Time) {
     let time = |key: &str| node.key(key).and_then(duration);
     (time("from").unwrap_or_default(), time("to").unwrap_or(Time::MAX))
-}
-
-/// Returns a duration.
-pub(super) fn duration(node: &Node) -> Option<Time> {
-    node.text().and_then(|text| quantity::duration(text).ok()).map(Time::from_secs)
 }
 
 fn number(node: &Node) -> Option<u32> {

@@ -1,0 +1,46 @@
+//! Structs of settings that can gain fields without changing the identity of a scenario.
+
+use std::fmt::Debug;
+
+/// The name and the value of a field that differs from its default.
+pub(crate) type ChangedField<'a> = (&'static str, &'a dyn Debug);
+
+/// Declares a struct of settings, which must implement `Default`. Its `Debug` text omits the fields that have their
+/// defaults. Baselines store a hash of that text, so a field can be added, but not renamed or reordered.
+macro_rules! settings {
+    ($(#[$meta:meta])* $vis:vis struct $name:ident { $($(#[$about:meta])* $shown:vis $field:ident: $type:ty,)* }) => {
+        $(#[$meta])*
+        $vis struct $name {
+            $($(#[$about])* $shown $field: $type,)*
+        }
+
+        impl $name {
+            /// Returns the fields that differ from their defaults, in the order of their declaration.
+            $vis fn changes(&self) -> Vec<$crate::team::settings::ChangedField<'_>> {
+                let default = $name::default();
+                let fields = [$($crate::team::settings::changed(stringify!($field), &self.$field, &default.$field)),*];
+                fields.into_iter().flatten().collect()
+            }
+        }
+
+        impl std::fmt::Debug for $name {
+            fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                let mut text = formatter.debug_struct(stringify!($name));
+                for (name, value) in self.changes() {
+                    text.field(name, value);
+                }
+                text.finish()
+            }
+        }
+    };
+}
+
+pub(crate) use settings;
+
+/// Returns a field unless it has its default.
+pub(crate) fn changed<'a, T>(name: &'static str, value: &'a T, default: &T) -> Option<ChangedField<'a>>
+where
+    T: Debug + PartialEq,
+{
+    if value == default { None } else { Some((name, value)) }
+}
