@@ -83,6 +83,18 @@ impl Architecture for Consensus {
         }
     }
 
+    fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
+        let (me, local) = (view.me(), view.local());
+        let state = match self.algorithm {
+            _ if view.agents() == 1 => Vec::new(),
+            AgreementProtocol::Paxos => paxos::describe_state(local),
+            AgreementProtocol::TwoPhaseCommit => two_phase_commit::describe_state(me, local),
+            AgreementProtocol::Byzantine | AgreementProtocol::MajorityVote => oral_messages::describe_state(local),
+            AgreementProtocol::Election | AgreementProtocol::SelfAppointed => election::describe_state(me, local),
+        };
+        state.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+    }
+
     fn spec(&self) -> ProtocolSpec {
         ProtocolSpec { claims: Claims::AtDecision, handlers: Some(self.run_by), ..ProtocolSpec::default() }
     }
@@ -122,5 +134,9 @@ impl Architecture for ForgetfulPaxos {
 
     fn describe(&self, message: &ProtocolMessage) -> Option<String> {
         self.0.describe(message)
+    }
+
+    fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
+        self.0.describe_state(view)
     }
 }

@@ -8,10 +8,12 @@ use crate::cli::progress::Progress;
 use crate::experiment::LoggedRun;
 use crate::problem::{Problem, Problems};
 use crate::report::explore::ExplorationReport;
-use crate::report::{SpaceTime, narrate};
+use crate::report::{GuidedReport, SpaceTime, footer, narrate};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
-use crate::simulation::explorer::{self, Exploration, ExplorationBounds, MessageFaults, UncoveredKey, Unexplorable};
+use crate::simulation::explorer::{
+    self, Exploration, ExplorationBounds, GuidedRun, MessageFaults, UncoveredKey, Unexplorable,
+};
 
 /// Numbers of tasks that a small world may have.
 const FEW_TASKS: [&str; 4] = ["3", "4", "6", "8"];
@@ -27,6 +29,10 @@ pub(super) struct ExploreOptions {
     /// Messages that agents with `equivocation` may falsify [default: 1 if there is such an agent, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
     lies: Option<u32>,
+    /// Play these events instead of searching, as in fire-2,deliver-1, and list those that can follow; '' is the start
+    #[arg(long, value_name = "LIST")]
+    #[arg(conflicts_with_all = ["wrong", "crashes", "forgotten", "lost", "time_outs", "states", "memory", "duplicates", "lies"])]
+    events: Option<String>,
     #[command(flatten)]
     diagram: DiagramOptions,
 }
@@ -35,6 +41,13 @@ pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOp
     let file = input::point(console, &args.scenario, args.architecture.as_deref())?;
     let scenario = file.scenario()?;
     let bounds = bounds(&scenario, args);
+    if let Some(events) = &options.events {
+        let refused = explorer::refusals(&scenario);
+        if !refused.is_empty() {
+            return Err(refuse(console, &file, args, refused));
+        }
+        return play(console, &scenario, events, &bounds, &options.diagram);
+    }
     let progress = Progress::by_states(console, bounds.states as u64);
     let usual = MessageFaults::of(&scenario);
     let messages = usual
@@ -66,6 +79,31 @@ pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOp
     let diagram = run.as_ref().map(|run| SpaceTime::new(&scenario, &run.facts, &run.log).with_verdict(&answer));
     options.diagram.write(console, diagram)?;
     outcome(console, &file, &exploration, &answer)
+}
+
+/// Plays the events of `--events`.
+fn play(
+    console: &Console,
+    scenario: &Scenario,
+    events: &str,
+    bounds: &ExplorationBounds,
+    diagram: &DiagramOptions,
+) -> CommandResult {
+    let names: Vec<String> =
+        events.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect();
+    let guided = GuidedRun::new(scenario, &names, &bounds.excluded)
+        .map_err(|error| Failure::Usage(format!("--events: {error}")))?;
+    let run = LoggedRun::guided(scenario, &guided);
+    let (report, command) = (GuidedReport::new(&guided, &run), repeat(scenario.seed));
+    match console.format {
+        Format::Table => console.print(&(report.to_text() + &footer(scenario.seed, &command))),
+        Format::Json => console.print_document(Some(scenario.seed), &command, report.to_json()),
+        Format::Markdown | Format::Csv => return Err(Failure::Usage("--events prints text or JSON".to_owned())),
+    }
+    let (picture, verdict) = (SpaceTime::new(scenario, &run.facts, &run.log), report.verdict());
+    let is_broken = guided.violation.is_some();
+    diagram.write(console, Some(if is_broken { picture.with_verdict(&verdict) } else { picture }))?;
+    if is_broken { Err(Failure::Finding(format!("found: {verdict}"))) } else { Ok(()) }
 }
 
 /// Bounds of the search: those of the scenario, with the changes of the command line.

@@ -15,7 +15,6 @@ const COLUMNS: usize = 80;
 /// Lines of a 24-line terminal, less the prompt.
 const LINES: usize = 23;
 const LETTERS: [&str; 3] = ["a", "b", "c"];
-const ANSWERS: &str = "<details><summary>Answer</summary>";
 
 #[derive(Debug, Args)]
 pub(super) struct LessonOptions {
@@ -35,8 +34,7 @@ pub(super) fn lesson(console: &Console, args: &LessonArgs, options: &LessonOptio
         return Err(Failure::Usage(format!("{name}: unknown lesson; expected one of {}", names.join(", "))));
     };
     let is_interactive = console.is_terminal && std::io::stdin().is_terminal() && !console.quiet;
-    let (question, rest) = lesson.markdown().split_once(ANSWERS).unwrap_or_default();
-    let (answers, explanation) = rest.split_once("</details>").unwrap_or_default();
+    let [question, answers, explanation] = lesson.parts();
     console.print(&blocks(question).concat());
     let guess = options.guess.clone().or_else(|| is_interactive.then(ask_for_guess).flatten());
     let mut shown = 0;

@@ -32,14 +32,16 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
     let file = input::point(console, &args.scenario, args.architecture.as_deref())?;
     let scenario = file.scenario()?;
     let scenario = scenario.of_replication(args.replication).into_owned();
+    if args.step {
+        let LoggedRun { facts, log } = LoggedRun::inspect(&scenario, args.replication);
+        diagram.write(console, Some(SpaceTime::new(&scenario, &facts, &log)))?;
+        return step::step(console, &scenario, &facts, &log);
+    }
     let (mut stats, mut log) = (Stats::new(scenario.team_prices()), Log::default());
     Simulator::new(&scenario).run(&*scenario.architecture, args.replication, &mut (&mut stats, &mut log));
     let metrics = stats.metrics();
     let LoggedRun { facts, log } = LoggedRun::new(&scenario, log);
     diagram.write(console, Some(SpaceTime::new(&scenario, &facts, &log)))?;
-    if args.step {
-        return step::step(console, &scenario, &facts, &log);
-    }
     let alone = solo_baseline::metrics(&file, &scenario, args.replication);
     let mut report = RunReport::new(&file, &scenario, metrics, alone, repeat(scenario.seed));
     report.point = solo_baseline::point_of_run(&file, &report.run);

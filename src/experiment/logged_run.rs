@@ -1,10 +1,12 @@
 //! A single run with everything that narration and diagrams need.
 
+use std::collections::BTreeSet;
+
 use crate::architecture::agreement::two_phase_commit::ABORTED;
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Log};
-use crate::simulation::explorer::{self, Disturbance, Violation};
-use crate::simulation::{Scenario, Simulator};
+use crate::record::{Entry, Facts, Log, NetworkOutage};
+use crate::simulation::explorer::{self, Choice, Disturbance, GuidedRun, Violation};
+use crate::simulation::{Scenario, Simulator, inspect};
 use crate::spec::Spec;
 use crate::team::topology::Links;
 use crate::team::{AgentId, Topology};
@@ -27,18 +29,37 @@ impl LoggedRun {
         LoggedRun::new(&scenario, log)
     }
 
+    /// Simulates one replication, and also records [each agent's own state](Log::statuses).
+    pub fn inspect(scenario: &Scenario, replication: u64) -> LoggedRun {
+        let scenario = scenario.of_replication(replication);
+        LoggedRun::new(&scenario, inspect(&scenario, replication))
+    }
+
+    /// Returns the record of a run whose events the user has chosen.
+    pub fn guided(scenario: &Scenario, run: &GuidedRun) -> LoggedRun {
+        LoggedRun::untimed(scenario, &run.choices, run.log.clone())
+    }
+
     /// Replays a counterexample of the explorer.
     pub fn counterexample(scenario: &Scenario, violation: &Violation) -> LoggedRun {
         let mut log = Log::default();
         explorer::replay(scenario, &violation.choices, &mut log);
+        LoggedRun::untimed(scenario, &violation.choices, log)
+    }
 
-        for (&choice, at) in violation.choices.iter().zip((1..).map(Time::from_us)) {
+    fn untimed(scenario: &Scenario, choices: &[Choice], mut log: Log) -> LoggedRun {
+        let mut changes = Vec::new();
+        for (&choice, at) in choices.iter().zip((1..).map(Time::from_us)) {
             match choice.disturbance() {
-                Some(Disturbance::NetworkChange) => log.add_fault(at, "starts or ends a partition"),
+                Some(Disturbance::NetworkChange) => {
+                    log.add_fault(at, "starts or ends a partition");
+                    changes.push(at);
+                }
                 Some(Disturbance::Lie { .. }) => log.backdate_lie(at),
                 _ => {}
             }
         }
+        log.set_outages(by_events(outages(scenario), &changes));
         log.mark_counterexample();
         LoggedRun::new(scenario, log)
     }
@@ -46,6 +67,9 @@ impl LoggedRun {
     /// Completes the log of a run of `scenario`.
     pub fn new(scenario: &Scenario, mut log: Log) -> LoggedRun {
         log.describe_messages(&|message| scenario.architecture.describe(message));
+        if !log.is_untimed() {
+            log.set_outages(outages(scenario));
+        }
         if let Some(&Entry::End(_, end)) = log.entries.last().filter(|_| !log.is_untimed()) {
             add_network_faults(&Spec::of(scenario), &mut log, end);
         }
@@ -54,6 +78,26 @@ impl LoggedRun {
         }
         LoggedRun { facts: Facts::new(&scenario.team, &scenario.graph, &scenario.resources), log }
     }
+}
+
+fn outages(scenario: &Scenario) -> Vec<NetworkOutage> {
+    let outage =
+        |from, to: Time, groups, is_cut| NetworkOutage { from, to: (to < Time::LONGEST).then_some(to), groups, is_cut };
+    let rules = Spec::of(scenario).rules;
+    let partitions = rules.network.partitions().map(|(it, groups)| outage(it.from, it.to, groups.to_vec(), false));
+    let cuts = rules.network.cuts().map(|(it, [a, b])| outage(it.from, it.to, vec![vec![a], vec![b]], true));
+    partitions.chain(cuts).collect()
+}
+
+/// Moves outages to the events at which the adversary let the network change. Those that never began are dropped.
+fn by_events(outages: Vec<NetworkOutage>, changes: &[Time]) -> Vec<NetworkOutage> {
+    let times: BTreeSet<Time> = outages.iter().flat_map(|it| [Some(it.from), it.to]).flatten().collect();
+    let event = |time: Time| match times.range(..=time).filter(|&&it| it > Time::ZERO).count() {
+        0 => Some(Time::ZERO),
+        count => changes.get(count - 1).copied(),
+    };
+    let moved = |it: NetworkOutage| Some(NetworkOutage { from: event(it.from)?, to: it.to.and_then(event), ..it });
+    outages.into_iter().filter_map(moved).collect()
 }
 
 /// Adds the faults of the network that last until the `end` of a run.

@@ -66,7 +66,12 @@ fn matching(flights: &[Flight], same: &[usize], sent: Time) -> Option<usize> {
 
 /// Returns the protocol's description of a message or timer, or else its topic, followed by its task.
 pub(crate) fn message_label(facts: &Facts, log: &Log, message: &ProtocolMessage) -> String {
-    let name = match (log.description(message), message.topic) {
+    described_label(facts, log.description(message), message)
+}
+
+/// Like [`message_label`], for a message that is in no log yet.
+pub(crate) fn described_label(facts: &Facts, description: Option<&str>, message: &ProtocolMessage) -> String {
+    let name = match (description, message.topic) {
         (Some(description), _) => description.to_owned(),
         (None, Topic::Custom(topic)) => format!("topic {topic}, number {}, value {}", message.number, message.value),
         (None, Topic::Board) => "board update".to_owned(),

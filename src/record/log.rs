@@ -9,6 +9,8 @@ use crate::record::entry::{
 };
 use crate::record::incident::{Incident, IncidentKind};
 use crate::record::observer::Observer;
+use crate::record::outage::NetworkOutage;
+use crate::record::status::{AgentStatus, StatusChange};
 use crate::record::transmission::{MessageStage, Transmission};
 use crate::team::{AgentId, ProtocolMessage};
 
@@ -24,6 +26,10 @@ pub struct Log {
     is_untimed: bool,
     /// Agents that crashed for good.
     gone: BTreeSet<AgentId>,
+    /// Crashed agents, with the messages and timers that wait for their return.
+    mailboxes: BTreeMap<AgentId, Vec<Transmission>>,
+    statuses: Vec<StatusChange>,
+    outages: Vec<NetworkOutage>,
     faults: Vec<InjectedFault>,
     /// What the scenario says about the end of the run, beyond the entries.
     circumstances: Vec<&'static str>,
@@ -109,9 +115,35 @@ impl Log {
         self.entries.iter().filter_map(|entry| if let Entry::Step(step) = entry { Some(step) } else { None })
     }
 
-    /// Returns the stages of all messages in order, each with the number of entries that precede it.
+    /// Returns the stages of all messages in order, each with the number of entries that precede it. A crashed
+    /// agent gets its messages and timers when it returns, and never if it does not.
     pub fn transmissions(&self) -> &[(usize, Transmission)] {
         &self.transmissions
+    }
+
+    /// Returns the changes of the agents' own states in order. Only inspected and guided runs record them.
+    pub fn statuses(&self) -> &[StatusChange] {
+        &self.statuses
+    }
+
+    /// Returns the status of each agent after the events that caused the first `count` entries and transmissions.
+    pub(crate) fn statuses_before(&self, count: usize) -> Vec<AgentStatus> {
+        let known = &self.statuses[..self.statuses.partition_point(|change| change.position < count)];
+        let latest = |agent| known.iter().rev().find(|change| change.agent == agent).map(|it| it.status.clone());
+        AgentId::all(self.agents()).map(|agent| latest(agent).unwrap_or_default()).collect()
+    }
+
+    pub(crate) fn add_status(&mut self, position: usize, at: Time, agent: AgentId, status: AgentStatus) {
+        self.statuses.push(StatusChange { agent, at, status, position });
+    }
+
+    /// Returns the partitions and cut links of the scenario, on the clock of this run.
+    pub fn outages(&self) -> &[NetworkOutage] {
+        &self.outages
+    }
+
+    pub(crate) fn set_outages(&mut self, outages: Vec<NetworkOutage>) {
+        self.outages = outages;
     }
 
     /// Returns the broken invariant or handler error that ended the run.
@@ -218,6 +250,9 @@ impl Observer for Log {
         self.descriptions.clear();
         self.faults.clear();
         self.gone.clear();
+        self.mailboxes.clear();
+        self.statuses.clear();
+        self.outages.clear();
         self.circumstances.clear();
         (self.violation, self.is_untimed) = (None, false);
         self.loops.clear();
@@ -239,7 +274,16 @@ impl Observer for Log {
         self.entries.push(Entry::Message(*message));
     }
     fn transmission(&mut self, transmission: &Transmission) {
-        self.transmissions.push((self.entries.len(), *transmission));
+        let (mut stage, to) = (transmission.stage, transmission.to);
+        if let (MessageStage::Delivered | MessageStage::Timer, Some(mailbox)) = (stage, self.mailboxes.get_mut(&to)) {
+            if !self.gone.contains(&to) {
+                return mailbox.push(*transmission);
+            } else if stage == MessageStage::Timer {
+                return;
+            }
+            stage = MessageStage::Lost;
+        }
+        self.transmissions.push((self.entries.len(), Transmission { stage, ..*transmission }));
     }
     fn violation(&mut self, description: &str) {
         self.violation.get_or_insert_with(|| one_line(description).into_owned());
@@ -247,6 +291,12 @@ impl Observer for Log {
     fn crash(&mut self, agent: AgentId, at: Time, until: Time) {
         self.faults.push(((self.entries.len(), self.transmissions.len()), at, agent, "crashes"));
         self.gone.extend((until == Time::MAX).then_some(agent));
+        self.mailboxes.entry(agent).or_default();
+    }
+    fn recovery(&mut self, agent: AgentId, at: Time) {
+        for waiting in self.mailboxes.remove(&agent).unwrap_or_default() {
+            self.transmissions.push((self.entries.len(), Transmission { at, ..waiting }));
+        }
     }
     fn incident(&mut self, incident: &Incident) {
         self.entries.push(Entry::Incident(*incident));

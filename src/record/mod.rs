@@ -10,9 +10,11 @@ pub mod incident;
 pub mod log;
 pub mod metrics;
 pub mod observer;
+mod outage;
 mod sink;
 pub mod snapshot;
 pub mod stats;
+mod status;
 mod transmission;
 
 pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
@@ -22,14 +24,16 @@ pub use entry::{
 };
 pub use facts::{AgentFacts, Facts, TaskFacts};
 pub use flight::Flight;
-pub(crate) use flight::message_label;
+pub(crate) use flight::{described_label, message_label};
 pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
+pub use outage::NetworkOutage;
 pub(crate) use sink::Sink;
 pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
 pub use stats::Stats;
+pub use status::{AgentStatus, StatusChange};
 pub use transmission::{MessageStage, Transmission};
 
 #[doc(hidden)]

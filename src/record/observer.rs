@@ -30,6 +30,8 @@ pub trait Observer {
     fn violation(&mut self, _description: &str) {}
     /// An agent crashes, and will be back at `until`.
     fn crash(&mut self, _agent: AgentId, _at: Time, _until: Time) {}
+    /// An agent is back. It now handles the messages and timers that reached it since its crash.
+    fn recovery(&mut self, _agent: AgentId, _at: Time) {}
     /// A mechanism has an incident.
     fn incident(&mut self, _incident: &Incident) {}
     /// An agent has waited.
@@ -89,6 +91,10 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn crash(&mut self, agent: AgentId, at: Time, until: Time) {
         self.0.crash(agent, at, until);
         self.1.crash(agent, at, until);
+    }
+    fn recovery(&mut self, agent: AgentId, at: Time) {
+        self.0.recovery(agent, at);
+        self.1.recovery(agent, at);
     }
     fn incident(&mut self, incident: &Incident) {
         self.0.incident(incident);

@@ -69,14 +69,78 @@ impl Lesson {
         self.markdown
     }
 
+    /// Returns the text up to the options of the guess, the replies to them, and the explanation, as Markdown.
+    pub fn parts(self) -> [&'static str; 3] {
+        let (question, rest) = self.markdown.split_once("<details><summary>Answer</summary>").unwrap_or_default();
+        let (replies, explanation) = rest.split_once("</details>").unwrap_or_default();
+        [question, replies, explanation]
+    }
+
+    /// Returns the runs that the playground switches between, or else that of the first picture.
+    ///
+    /// A comment such as `<!-- broken: No votes -->` labels the next command, which may also stand in the comment itself.
+    pub fn versions(self) -> Vec<LessonVersion> {
+        let version = |(start, _): (usize, &str)| {
+            let (kind, rest) = self.markdown[start + "<!-- ".len()..].split_once(": ")?;
+            let label = rest.split(" -->").next()?.split(": ").next()?;
+            let line = rest[rest.find("brooks ")?..].split(['"', '|', '\n']).next()?;
+            Some(LessonVersion { kind, label, command: line.trim_end().trim_end_matches(" -->") })
+        };
+        let versions: Vec<LessonVersion> = self.markdown.match_indices("<!-- ").filter_map(version).collect();
+        if versions.is_empty() { vec![self.picture()] } else { versions }
+    }
+
+    fn picture(self) -> LessonVersion {
+        LessonVersion { kind: "version", label: "", command: self.picture_command() }
+    }
+
     /// Returns the name of the built-in scenario behind its first picture.
     pub fn scenario(self) -> &'static str {
-        self.picture_command().split(' ').nth(2).unwrap_or_default()
+        self.picture().scenario()
     }
 
     /// Returns the first picture's changes to that scenario, as paths and values. The axes of a sweep are left out.
     pub fn settings(self) -> Vec<(String, String)> {
-        self.options(|flag, value| match flag {
+        self.picture().settings()
+    }
+
+    /// Returns the axes that the first picture sets, as paths and lists of values.
+    pub fn axes(self) -> Vec<(String, String)> {
+        self.picture().axes()
+    }
+
+    /// Returns true if the lesson's picture is a curve over many runs, and false if it shows one run.
+    pub fn is_sweep(self) -> bool {
+        self.picture().is_sweep()
+    }
+
+    /// Returns the command that draws the first picture, which is the picture's title in the Markdown.
+    pub fn picture_command(self) -> &'static str {
+        self.markdown.split(".svg \"").nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default()
+    }
+}
+
+/// One side of a lesson's switch: a labelled command.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct LessonVersion {
+    /// `broken`, `correct`, or `version` for an alternative that is neither.
+    pub kind: &'static str,
+    /// Its name on the switch.
+    pub label: &'static str,
+    /// A command `brooks run`, `brooks sweep` or `brooks explore`.
+    pub command: &'static str,
+}
+
+impl LessonVersion {
+    /// Returns the name of the built-in scenario.
+    pub fn scenario(self) -> &'static str {
+        self.command.split(' ').nth(2).unwrap_or_default()
+    }
+
+    /// Returns the changes to that scenario, as paths and values. The axes of a sweep are left out.
+    pub fn settings(self) -> Vec<(String, String)> {
+        self.options(&|flag, value| match flag {
             "--set" => value.split_once('='),
             "-a" => Some(("architecture", value)),
             "-n" if !self.is_sweep() => Some(("team.agents", value)),
@@ -85,9 +149,9 @@ impl Lesson {
         })
     }
 
-    /// Returns the axes that the first picture sets, as paths and lists of values.
+    /// Returns the axes of a sweep, as paths and lists of values.
     pub fn axes(self) -> Vec<(String, String)> {
-        self.options(|flag, value| match flag {
+        self.options(&|flag, value| match flag {
             "--axis" => value.split_once('='),
             "-n" if self.is_sweep() => Some(("agents", value)),
             _ => None,
@@ -96,21 +160,15 @@ impl Lesson {
 
     fn options(
         self,
-        read: impl Fn(&str, &'static str) -> Option<(&'static str, &'static str)>,
+        read: &dyn Fn(&str, &'static str) -> Option<(&'static str, &'static str)>,
     ) -> Vec<(String, String)> {
-        let words: Vec<&str> = shell_words(self.picture_command()).map(|word| word.trim_matches('\'')).collect();
+        let words: Vec<&str> = shell_words(self.command).map(|word| word.trim_matches('\'')).collect();
         let options = words.windows(2).filter_map(|pair| read(pair[0], pair[1]));
         options.map(|(path, value)| (path.to_owned(), value.to_owned())).collect()
     }
 
-    /// Returns true if the lesson's picture is a curve over many runs, and false if it shows one run.
-    pub fn is_sweep(self) -> bool {
-        self.picture_command().starts_with("brooks sweep ")
-    }
-
-    /// Returns the command that draws the first picture, which is the picture's title in the Markdown.
-    pub fn picture_command(self) -> &'static str {
-        self.markdown.split(".svg \"").nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default()
+    fn is_sweep(self) -> bool {
+        self.command.starts_with("brooks sweep ")
     }
 }
 

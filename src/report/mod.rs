@@ -3,6 +3,7 @@
 
 pub mod advice;
 mod agent_activity;
+mod agent_status;
 pub mod analyze;
 pub mod anomalies;
 pub mod answer_page;
@@ -30,6 +31,7 @@ pub mod glossary;
 mod glossary_faults;
 mod glossary_output;
 mod glossary_scaling;
+mod guided;
 mod idle_axes;
 pub mod import;
 pub mod incidents;
@@ -73,7 +75,8 @@ pub mod validate_page;
 pub mod what_if;
 pub mod witness;
 
-pub use lesson::Lesson;
+pub use guided::GuidedReport;
+pub use lesson::{Lesson, LessonVersion};
 pub use space_time::SpaceTime;
 
 use serde_json::json;

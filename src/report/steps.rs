@@ -8,6 +8,7 @@ use crate::engine::Time;
 use crate::problem::plural;
 use crate::record::{Facts, Flight, Log, Snapshot, TaskStage};
 use crate::report::agent_activity::{activity_at, explain_wait};
+use crate::report::agent_status;
 use crate::report::narrate::{self, Line};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
@@ -72,6 +73,15 @@ impl<'a> Steps<'a> {
         state
     }
 
+    fn own_states(&self, part: &Line) -> String {
+        let mut statuses = self.log.statuses_before(part.entries + part.transmissions);
+        if self.has_locks {
+            // These have a line of their own.
+            statuses.iter_mut().for_each(|status| status.holds.clear());
+        }
+        agent_status::to_text(self.facts, &statuses, Some(part.at))
+    }
+
     /// Lists the messages that are under way after a step.
     fn in_flight(&self, part: &Line) -> String {
         let is_under_way = |flight: &&Flight| {
@@ -104,6 +114,7 @@ impl<'a> Steps<'a> {
             let _ = writeln!(text, "  and {}", plural(more, "more agent"));
         }
         text.push('\n');
+        text.extend(self.part(number).map(|part| self.own_states(part)));
         text.extend(self.part(number).map(|part| self.in_flight(part)));
         text.push_str(&self.locks(&state));
         text.push_str(&figures(&state));

@@ -80,6 +80,12 @@ pub fn to_svg(title: &str, facts: &Facts, log: &Log) -> String {
         timeline_marks::messages(&mut svg, facts, log, &rows);
         timeline_marks::incidents(&mut svg, facts, log, &rows);
     }
+    if legend.iter().any(|entry| matches!(entry.of, Meaning::Outage | Meaning::WaitsFor)) {
+        let rows = Rows { x: &|at| picture.x(at), top, pitch, agents: names.len() };
+        svg.push(timeline_marks::BLOCKAGE_STYLE);
+        timeline_marks::outages(&mut svg, facts, log, &rows, makespan);
+        timeline_marks::wait_cycles(&mut svg, log, &rows);
+    }
     svg.finish()
 }
 
@@ -216,6 +222,8 @@ enum Meaning {
     CriticalPath,
     Incident,
     Message,
+    Outage,
+    WaitsFor,
     /// Number of messages, none of which is drawn.
     TooManyMessages(usize),
 }
@@ -236,6 +244,8 @@ impl LegendEntry {
             Meaning::CriticalPath => "critical path".to_owned(),
             Meaning::Incident => "incident".to_owned(),
             Meaning::Message => "message".to_owned(),
+            Meaning::Outage => "partition".to_owned(),
+            Meaning::WaitsFor => "waits for the lock of".to_owned(),
             Meaning::TooManyMessages(count) => format!("{} messages are not drawn", number::count(count as u64)),
         }
     }
@@ -251,6 +261,8 @@ impl LegendEntry {
                 svg.path("message", &format!("M{:.1} {:.0}v11", x + 6.0, 43.0 + y));
                 svg.path("message heard", &format!("M{:.1} {:.0}h0", x + 6.0, 54.0 + y));
             }
+            Meaning::Outage => svg.path("outage", &format!("M{x:.0} {:.0}h13", 49.0 + y)),
+            Meaning::WaitsFor => svg.path("waits", &format!("M{x:.0} {:.0}h12m-5 -3l5 3l-5 3", 49.0 + y)),
             Meaning::TooManyMessages(_) => {}
         }
         svg.text("", x + 17.0, 53.0 + y, &self.name());
@@ -268,6 +280,12 @@ fn legend(log: &Log, makespan: Time, right: f64) -> Vec<LegendEntry> {
     }
     if timeline_marks::has_incidents(log) {
         meanings.push(Meaning::Incident);
+    }
+    if log.outages().iter().any(|outage| outage.from < makespan) {
+        meanings.push(Meaning::Outage);
+    }
+    if timeline_marks::waits(log).next().is_some() {
+        meanings.push(Meaning::WaitsFor);
     }
     match timeline_marks::messages_of(log) {
         (0, _) => {}

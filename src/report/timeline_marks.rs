@@ -1,10 +1,10 @@
-//! Marks of a timeline on top of its bars: incidents, and messages from their sender to their recipients.
+//! Marks of a timeline on top of its bars: incidents, messages, partitions and cycles of waits.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Flight, Incident, Log, Message};
+use crate::record::{Entry, Facts, Flight, Incident, IncidentKind, Log, Message};
 use crate::report::incidents;
 use crate::report::render::chart::svg::Svg;
 use crate::report::render::xml::escaped;
@@ -15,6 +15,12 @@ pub(super) const STYLE: &str = "\n<style>.message{fill:none;stroke:#1f2937;strok
 .heard{stroke-width:4;stroke-linecap:round}\
 .event{fill:#b3261e;stroke:#fff;stroke-width:1}@media screen and (prefers-color-scheme:dark){.message{stroke:#e5e7eb}\
 .event{fill:#ff6b5e;stroke:#14181f}}</style>\n";
+/// Style of partitions and cycles of waits.
+pub(super) const BLOCKAGE_STYLE: &str = "\n<style>.outage,.waits{fill:none;stroke:#b3261e;stroke-width:2}\
+.outage{stroke-width:3;stroke-dasharray:5 3}\
+@media screen and (prefers-color-scheme:dark){.outage,.waits{stroke:#ff6b5e}}</style>\n";
+/// Most arrows of cycles of waits.
+const MOST_WAITS: usize = 100;
 /// Most messages with a line each.
 const MOST_MESSAGES: usize = 300;
 /// Most incidents in one description.
@@ -113,6 +119,38 @@ pub(super) fn incidents(svg: &mut Svg, facts: &Facts, log: &Log, rows: &Rows<'_>
         }
         let path = mark(f64::from(x), f64::from(y), half, height);
         svg.push(&format!("<path class=\"event\" d=\"{path}\"><title>{}</title></path>\n", escaped(&title)));
+    }
+}
+
+/// Draws a dashed line between the rows that each partition or cut link separates, for as long as it lasts.
+pub(super) fn outages(svg: &mut Svg, facts: &Facts, log: &Log, rows: &Rows<'_>, end: Time) {
+    for outage in log.outages().iter().filter(|outage| outage.from < end) {
+        let (from, to) = ((rows.x)(outage.from), (rows.x)(outage.to.map_or(end, |to| to.min(end))));
+        svg.push(&format!("<g><title>{}</title>", escaped(&outage.name(facts))));
+        for agent in outage.gaps(rows.agents) {
+            let y = rows.top + f64::from(agent) * rows.pitch - rows.pitch / 8.0;
+            svg.path("outage", &format!("M{from:.1} {y:.0}H{to:.1}"));
+        }
+        svg.push("</g>\n");
+    }
+}
+
+/// Returns the edges of all deadlocks: the time, the agent that waits and the holder of its lock.
+pub(super) fn waits(log: &Log) -> impl Iterator<Item = (Time, AgentId, AgentId)> {
+    log.entries.iter().filter_map(|entry| match entry {
+        Entry::Incident(it) if it.kind == IncidentKind::Deadlocked => Some((it.at, it.agent, it.other?)),
+        _ => None,
+    })
+}
+
+/// Draws an arrow for each edge of a deadlock. Those that lead down bend to the left, so that a cycle looks like one.
+pub(super) fn wait_cycles(svg: &mut Svg, log: &Log, rows: &Rows<'_>) {
+    for (at, agent, holder) in waits(log).take(MOST_WAITS) {
+        let (x, from, to) = ((rows.x)(at), rows.middle_of(agent), rows.middle_of(holder));
+        let side = (from - to).signum();
+        let (bend, back) = (x + 28.0 * side, 6.0 * side);
+        let curve = format!("M{x:.1} {:.0}C{bend:.0} {from:.0} {bend:.0} {to:.0} {x:.1} {to:.0}", from - 5.0 * side);
+        svg.path("waits", &format!("{curve}m{back} -4L{x:.1} {to:.0}l{back} 4"));
     }
 }
 

@@ -78,6 +78,33 @@ fn lasting_faults(facts: &Facts, log: &Log) -> String {
     clauses.iter().flat_map(|clause| ["; ", clause]).collect()
 }
 
+/// Describes the safety property that a run has broken: one of the protocol's own, one leader per term, one decision,
+/// or no cycle of waits.
+pub fn broken_invariant(facts: &Facts, log: &Log) -> Option<String> {
+    let own = log.protocol_violation().map(|text| text.trim_start_matches("invariant broken: ").to_owned());
+    own.or_else(|| two_leaders(facts, log)).or_else(|| disagreement(facts, log)).or_else(|| wait_cycle(facts, log))
+}
+
+fn two_leaders(facts: &Facts, log: &Log) -> Option<String> {
+    let mut leaders = BTreeMap::new();
+    log.entries.iter().find_map(|entry| {
+        let &Entry::Incident(Incident { kind: IncidentKind::Elected, agent, number, .. }) = entry else { return None };
+        let first = *leaders.entry(number).or_insert(agent);
+        (first != agent)
+            .then(|| format!("two leaders in term {number}: {} and {}", facts.agent(first), facts.agent(agent)))
+    })
+}
+
+fn wait_cycle(facts: &Facts, log: &Log) -> Option<String> {
+    let waits = Witness::from_log(facts, log).deadlock;
+    let wait = |&(agent, _, holder): &(AgentId, ArtifactId, AgentId)| {
+        format!("{} waits for {}", facts.agent(agent), facts.agent(holder))
+    };
+    let shown: Vec<String> = waits.iter().take(MAX_IN_CIRCLE).map(wait).collect();
+    let more = if waits.len() > MAX_IN_CIRCLE { ", and so on" } else { "" };
+    (!waits.is_empty()).then(|| format!("deadlock: {}{more}", shown.join(", ")))
+}
+
 /// Names two members that decided differently, if there are any.
 pub(crate) fn disagreement(facts: &Facts, log: &Log) -> Option<String> {
     let (one, first) = log.decisions().next()?;

@@ -259,6 +259,7 @@ fn recover(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId) {
         dispose(cx, m, id);
     }
     cx.world.wait_sets.change_signalled = true;
+    cx.observer.as_dyn().recovery(agent, cx.world.team.now);
     m.coordination.on_recover(cx, agent);
 }
 

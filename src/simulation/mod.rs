@@ -17,6 +17,7 @@ mod context;
 mod event;
 pub mod explorer;
 mod fingerprint;
+mod inspection;
 mod invariants;
 mod lifecycle;
 mod mechanisms;
@@ -31,6 +32,7 @@ mod wait_sets;
 mod waits;
 mod world;
 
+pub(crate) use inspection::inspect;
 pub use run::Simulator;
 pub use scenario::{DependencyCheck, GraphSource, Limits, Pacing, Scenario};
 

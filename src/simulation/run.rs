@@ -158,7 +158,7 @@ pub(super) fn step(cx: &mut Context<'_>, m: &mut Mechanisms, pacing: &mut Pacer,
 
 /// Takes the earliest event and moves the clock to it.
 #[inline(always)]
-fn next_event(cx: &mut Context<'_>) -> Result<Event, Ending> {
+pub(super) fn next_event(cx: &mut Context<'_>) -> Result<Event, Ending> {
     let (world, limit) = (&mut *cx.world, cx.model.scenario().limits.time);
     if pacing::is_at_rest(cx.model, world) {
         return Err(Ending::Stalled);

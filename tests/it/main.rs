@@ -40,6 +40,7 @@ mod forecast_limits;
 mod found;
 mod golden;
 mod golden_curves;
+mod guided_runs;
 mod hostile;
 mod import_chats;
 mod import_sessions;

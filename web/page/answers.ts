@@ -21,7 +21,7 @@ export type Question =
   | { ask: 'catalogue' }
   | { ask: 'forecast'; files: [string, number][]; options: Record<string, string> }
   | ({ ask: 'curve'; runs?: number; replications?: number; is_first: boolean; is_narrow: boolean; details: boolean } & Setup)
-  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean } & RunChoice & Setup);
+  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean } & RunChoice & Setup);
 
 export interface RunChoice {
   agents?: number;
@@ -47,11 +47,19 @@ export interface Catalogue {
   lessons: Lesson[];
 }
 
-export interface Lesson extends Pick<Setup, 'preset' | 'settings' | 'axes'> {
+export interface Lesson {
   name: string;
   title: string;
-  view: 'watch' | 'sweep';
-  /** The command behind its picture in the manual. */
+  /** Markdown: the text up to the options of the guess, the replies to them, and the explanation. */
+  parts: string[];
+  versions: Version[];
+}
+
+/** One side of a lesson's switch. */
+export interface Version extends Pick<Setup, 'preset' | 'settings' | 'axes'> {
+  kind: 'broken' | 'correct' | 'version';
+  label: string;
+  /** Its command in the manual. */
   command: string;
 }
 
@@ -102,7 +110,10 @@ export interface Curve {
   advice: string[];
   notes: string[];
   table: Table;
+  /** What was measured, without advice. */
+  finding: string | null;
   /** HTML parts. */
+  law_chart: string | null;
   chart: string | null;
   pictures: string | null;
   points: string;
@@ -118,19 +129,49 @@ export interface Curve {
 }
 
 export interface Run {
-  question: string;
   advice: string[];
   completed: boolean;
+  /** The invariant that is broken. */
+  fault: string | null;
+  /** Attempts that lost their claim, and finished tasks that were overwritten. */
+  repeated?: number;
+  overwritten?: number;
   /** Null if the run has too many events. */
   scene: Scene | null;
   /** SVG. */
-  timeline: string;
+  timeline?: string;
   diagram: string | null;
   agents: number;
   architectures: Architecture[];
   replication: number;
-  digest: string;
+  digest?: string;
   command: string;
+  /** Present if the user is the adversary; see src/adversary.rs. */
+  guided?: { events: string[]; next: NextEvent[]; property: string | null; search: { found: boolean; verdict: string } | null };
+}
+
+export interface NextEvent {
+  name: string;
+  verb: string;
+  subject: string;
+  fault: boolean;
+  agent: number | null;
+  /** The sender of a message. */
+  from: number | null;
+}
+
+/** An agent's own state from a time on. */
+export interface Status {
+  agent: number;
+  at: number;
+  fields: Pair[];
+  /** Whom it believes to lead. */
+  leader: number | null;
+  timers: { label: string; at: number }[];
+  holds: string[];
+  awaits: { lock: string; holder: number } | null;
+  step: string | null;
+  crashed: boolean;
 }
 
 /** In seconds. Without an end, it lasts for the rest of the run. */
@@ -157,13 +198,15 @@ export interface Flight extends Interval {
 
 /** See src/scene.rs. */
 export interface Scene {
+  /** True if times only count events. */
+  untimed: boolean;
   end: number;
   agents: { name: string; lead: boolean }[];
-  tasks: { name: string; after: number[]; states: { at: number; stage: string; owner: number | null }[] }[];
+  tasks: { name: string; after: number[]; states: { at: number; stage: string; owner: number | null; overwritten: boolean }[] }[];
   spans: Span[];
   leaders: { at: number; agent: number }[];
   flights: Flight[];
-  cuts: (Interval & { between: number[] })[];
-  partitions: (Interval & { groups: number[][] })[];
+  outages: (Interval & { groups: number[][]; cut: boolean })[];
+  statuses: Status[];
   story: { at: number; text: string }[];
 }

@@ -1,6 +1,7 @@
 import type { Catalogue } from './answers';
 import { byId } from './dom';
 import { ForecastView } from './forecast/view';
+import * as lesson from './lesson/page';
 import * as results from './results';
 import * as scenario from './scenario';
 import { Session, type View } from './session';
@@ -39,6 +40,7 @@ async function start(): Promise<void> {
     results.clear('How many agents should work on this?');
     scenario.show(session);
     view().open?.();
+    if (!lesson.show(session, () => view().refresh())) return void session.run(async () => {});
     if (session.state.lesson === undefined || session.lesson) return view().refresh();
     const text = `There is no lesson "${session.state.lesson}". Choose one under "Scenario or lesson".`;
     void session.run(async () => results.showErrors([{ line: null, text }]));

@@ -40,11 +40,15 @@ interface Summary {
   warnings?: string[];
   table?: Table;
   digest?: string;
+  /** The state of an invariant, which colours the headline. */
+  verdict?: string;
 }
 
-export function showSummary({ question, advice, notes, command, warnings = [], table, digest = '' }: Summary): void {
+export function showSummary({ question, advice, notes, command, warnings = [], table, digest = '', verdict = '' }: Summary): void {
   const texts = { question, advice: advice[0] ?? '', reason: advice.slice(1).join(' '), command, digest, copied: '' };
   for (const [id, text] of Object.entries(texts)) byId(id).textContent = text;
+  byId('answer').dataset.verdict = verdict;
+  byId('digest-part').hidden = !digest;
   list(byId('notes'), notes);
   list(byId('warnings'), warnings);
   byId('table').replaceChildren(table ? drawTable(table) : '');

@@ -1,5 +1,5 @@
 // What the views share: the state with its link, and the simulator.
-import type { Catalogue, Lesson } from './answers';
+import type { Catalogue, Lesson, Version } from './answers';
 import { byId } from './dom';
 import type { Simulator } from './simulator';
 import { type State, fresh, toLink } from './state';
@@ -31,6 +31,10 @@ export class Session {
     return this.catalogue.lessons.find(({ name }) => name === this.state.lesson);
   }
 
+  get version(): Version | undefined {
+    return this.lesson?.versions[this.state.version ?? 0];
+  }
+
   /** Runs a job in place of the previous one. A job must show nothing once `isCurrent` is false. */
   async run(job: (isCurrent: () => boolean) => Promise<void>): Promise<void> {
     const number = ++this.jobs;
@@ -52,9 +56,9 @@ export class Session {
   }
 
   /** Opens a state or a link as a new entry of the browser's history. */
-  go(next: State | string): void {
+  go(next: State | string, keepsScroll = false): void {
     history.pushState(null, '', typeof next === 'string' ? next : toLink(next));
     dispatchEvent(new HashChangeEvent('hashchange'));
-    scrollTo(0, 0);
+    if (!keepsScroll) scrollTo(0, 0);
   }
 }

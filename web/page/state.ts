@@ -1,4 +1,5 @@
 import type { Interval, Lesson, Pair, RunChoice, Setup } from './answers';
+import { commandOf, firstVersion } from './lesson/text';
 
 export const VIEWS = ['forecast', 'watch', 'sweep'] as const;
 export type ViewName = (typeof VIEWS)[number];
@@ -12,6 +13,13 @@ export interface Fault extends Interval {
 export interface State extends Setup {
   view: ViewName;
   lesson?: string;
+  /** The index of the lesson's version, and the letter that the reader has guessed. */
+  version?: number;
+  guess?: string;
+  /** The events that the user has chosen as the adversary; none for a run on the clock. */
+  events?: string[];
+  /** True if the events come from another version, and are played as far as they are possible. */
+  isTried?: boolean;
   /** Runs of each team, if not the scenario's. */
   runs?: number;
   run: RunChoice;
@@ -21,7 +29,7 @@ export interface State extends Setup {
 }
 
 /** Keys of a link that are no controls. */
-const KEYS = 'view lesson scenario yaml set axis compare seed runs run-agents run-architecture run crash cut t'.split(' ');
+const KEYS = 'view lesson version guess events try scenario yaml set axis compare seed runs run-agents run-architecture run crash cut t'.split(' ');
 
 /** What Watch opens with: messages that are slow enough to see, and a team that survives a crash. */
 const DEMO: Pair[] = [
@@ -53,12 +61,20 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
     return isValid(value) && value >= 0 ? value : undefined;
   };
   const hasScenario = link.has('scenario') || link.has('yaml');
-  const lesson = hasScenario ? undefined : lessons.find(({ name }) => name === link.get('lesson'));
-  const view = VIEWS.find((name) => name === link.get('view')) ?? lesson?.view ?? (link.size > 0 ? 'sweep' : 'forecast');
+  const named = lessons.find(({ name }) => name === link.get('lesson'));
+  const version = named && Math.min(number('version') ?? firstVersion(named), named.versions.length - 1);
+  const lesson = hasScenario ? undefined : named?.versions[version!];
+  const lessonView = lesson && (commandOf(lesson) === 'sweep' ? 'sweep' : 'watch');
+  const events = link.get('events') ?? link.get('try') ?? (commandOf(lesson) === 'explore' ? '' : undefined);
+  const view = VIEWS.find((name) => name === link.get('view')) ?? lessonView ?? (link.size > 0 ? 'sweep' : 'forecast');
   const isDemo = view === 'watch' && !hasScenario && !lesson;
   return {
     view,
     lesson: link.get('lesson') ?? undefined,
+    version,
+    guess: link.get('guess') ?? undefined,
+    events: events?.split(',').filter(Boolean),
+    isTried: link.has('try'),
     preset: link.get('scenario') ?? lesson?.preset ?? 'hello',
     text: link.get('yaml') ?? undefined,
     settings: [...(isDemo ? DEMO : (lesson?.settings ?? [])), ...link.getAll('set').map(pair)],
@@ -66,7 +82,7 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
     controls: Object.fromEntries([...link].filter(([key]) => !KEYS.includes(key))),
     architectures: link.getAll('compare'),
     seed: link.get('seed') ?? undefined,
-    runs: number('runs') || undefined,
+    runs: number('runs') || Number(/ -r (\d+)/.exec(lesson?.command ?? '')?.[1]) || undefined,
     run: {
       agents: number('run-agents') ?? (isDemo ? 5 : undefined),
       architecture: link.get('run-architecture') ?? (isDemo ? 'lead_dynamic' : undefined),
@@ -83,6 +99,8 @@ export function toLink(state: State): string {
   const entries = [
     ['view', state.view],
     ['lesson', state.lesson],
+    ['version', state.version],
+    ['guess', state.guess],
     ['scenario', state.preset],
     ...state.settings.map((setting) => ['set', setting.join('=')]),
     ...state.axes.map((axis) => ['axis', axis.join('=')]),
@@ -97,6 +115,7 @@ export function toLink(state: State): string {
       agents.length === 1 ? 'crash' : 'cut',
       `${agents.join('-')}_${start}${end === null ? '' : `_${end}`}`,
     ]),
+    ['events', state.events?.join()],
     ['t', state.time],
     ['yaml', state.text],
   ];

@@ -1,6 +1,6 @@
 //! Scenarios to start from.
 
-use brooks::report::{Lesson, VERSION, sweep_page};
+use brooks::report::{Lesson, LessonVersion, VERSION, sweep_page};
 use brooks::scenario::library::{BuiltIn, LESSON_SCENARIOS, PUBLISHED, SCENARIOS};
 use serde_json::{Value, json};
 
@@ -16,11 +16,14 @@ pub(crate) fn answer() -> Value {
         scenarios.iter().filter(|scenario| scenario.name != BENCHMARK).map(move |scenario| entry(group, scenario))
     });
     let lessons = Lesson::all().iter().map(|lesson| {
-        json!({
-            "name": lesson.name(), "title": lesson.title(), "view": if lesson.is_sweep() { "sweep" } else { "watch" },
-            "preset": lesson.scenario(), "settings": lesson.settings(), "axes": lesson.axes(),
-            "command": lesson.picture_command(),
-        })
+        let version = |it: &LessonVersion| {
+            json!({
+                "kind": it.kind, "label": it.label, "command": it.command,
+                "preset": it.scenario(), "settings": it.settings(), "axes": it.axes(),
+            })
+        };
+        let versions: Value = lesson.versions().iter().map(version).collect();
+        json!({ "name": lesson.name(), "title": lesson.title(), "parts": lesson.parts(), "versions": versions })
     });
     json!({
         "version": VERSION, "style": sweep_page::style(),

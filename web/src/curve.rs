@@ -70,6 +70,8 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "question": file.question(),
         "about": file.about(),
         "advice": answer.headline(),
+        "finding": answer.finding(),
+        "law_chart": answer.law_chart(question.is_narrow),
         "notes": answer.notes(),
         "chart": if question.is_narrow { answer.narrow_chart() } else { answer.chart() },
         "table": table(&answer.table()),

@@ -4,6 +4,7 @@
 //! other; `boundary` passes them between JavaScript and this module. Several copies of the module can share the points of a
 //! curve ([`points`]).
 
+mod adversary;
 mod answer;
 mod boundary;
 mod catalogue;

@@ -78,4 +78,9 @@ pub(crate) struct RunQuestion {
     /// True to show vector clocks in the space-time diagram.
     #[serde(default)]
     pub(crate) clocks: bool,
+    /// The events that the user has chosen as the adversary; none for a run on the clock.
+    pub(crate) events: Option<Vec<String>>,
+    /// True to replace those events with the shortest counterexample, if there is one.
+    #[serde(default)]
+    pub(crate) search: bool,
 }

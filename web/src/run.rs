@@ -1,13 +1,14 @@
 //! The Watch view: one run with the user's scripted faults.
 
 use brooks::experiment::{LoggedRun, solo_baseline};
-use brooks::record::{Ending, Log, Stats};
+use brooks::record::{Ending, Entry, Log, Stats, TaskEventKind};
 use brooks::report::run::RunReport;
 use brooks::report::{SpaceTime, timeline, witness};
 use brooks::scenario::{Node, ScenarioFile};
 use brooks::simulation::{Scenario, Simulator, simulate};
 use serde_json::{Value, json};
 
+use crate::adversary;
 use crate::answer::Failure;
 use crate::command::command;
 use crate::curve::architectures;
@@ -30,6 +31,12 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     if work > MOST_WORK {
         return Err("one run of this scenario is too large for a picture".to_owned().into());
     }
+    let changes = Changes { settings: [changes.settings, own].concat(), axes: Vec::new() };
+    if let Some(events) = &question.events {
+        let mut answer = adversary::answer(question, &changes, &scenario, events)?;
+        answer["architectures"] = architectures(&original, &original).into();
+        return Ok(answer);
+    }
     let replication = if question.find_failure {
         first_failure(&scenario, question.replication, (MOST_WORK / work).min(1_000))?
     } else {
@@ -41,7 +48,6 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let run = LoggedRun::new(&scenario, log);
     let (facts, log) = (&run.facts, &run.log);
     let alone = solo_baseline::metrics(&file, &scenario, replication);
-    let changes = Changes { settings: [changes.settings, own].concat(), axes: Vec::new() };
     let command = command("run", &question.setup, &changes, &[("--replication", replication.to_string())]);
     let mut report = RunReport::new(&file, &scenario, stats.metrics(), alone, command.clone());
     let is_complete = report.run.ending == Ending::Completed;
@@ -49,12 +55,18 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let advice: Vec<String> =
         [Some(report.verdict()), Some(report.limits()), report.advice()].into_iter().flatten().collect();
     let title = format!("{}: {}", scenario.name, scenario.architecture_name);
+    let count = |is_counted: &dyn Fn(TaskEventKind) -> bool| {
+        log.entries.iter().filter(|entry| matches!(entry, Entry::Task(event) if is_counted(event.kind))).count()
+    };
     let is_small = log.entries.len() + log.transmissions().len() <= MOST_ANIMATED;
     Ok(json!({
         "question": file.question(),
         "advice": advice,
         "completed": is_complete,
-        "scene": is_small.then(|| scene(&file, &scenario, &run)),
+        "fault": witness::broken_invariant(facts, log),
+        "repeated": count(&|kind| kind == TaskEventKind::LostClaim),
+        "overwritten": count(&|kind| matches!(kind, TaskEventKind::Overwritten { .. })),
+        "scene": is_small.then(|| scene(&scenario, &LoggedRun::inspect(&scenario, replication), None)),
         "timeline": timeline::to_svg(&title, facts, log),
         "diagram": is_small.then(|| SpaceTime::new(&scenario, facts, log).with_clocks(question.clocks).to_svg()),
         "agents": scenario.team.len(),
@@ -83,6 +95,6 @@ fn settings(question: &RunQuestion, file: &ScenarioFile) -> Vec<(String, String)
 /// Returns the first of `count` replications that stalls, runs out of time or breaks an invariant.
 fn first_failure(scenario: &Scenario, from: u64, count: usize) -> Result<u64, String> {
     let fails = |&number: &u64| simulate(&scenario.of_replication(number), number).ending != Ending::Completed;
-    let none = || format!("The next {count} runs all complete. To check every order of events, use brooks explore.");
+    let none = || format!("The next {count} runs all complete.");
     (from..).take(count).find(fails).ok_or_else(none)
 }

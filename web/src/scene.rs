@@ -1,66 +1,78 @@
-//! A run as timed spans and events, which the Watch view animates. Times are in seconds.
+//! A run as timed spans and events, which the Watch view animates. Times are in seconds, or count the events of
+//! a run without a clock.
 
 use std::collections::BTreeSet;
 
 use brooks::engine::Time;
 use brooks::experiment::LoggedRun;
-use brooks::problem::quantity;
-use brooks::record::{Entry, Flight, IncidentKind, Log, Snapshot, TaskSnapshot};
+use brooks::record::{Entry, Facts, Flight, IncidentKind, Log, Snapshot, StatusChange, TaskEventKind, TaskSnapshot};
 use brooks::report::narrate;
-use brooks::scenario::{Node, ScenarioFile};
 use brooks::simulation::Scenario;
 use brooks::team::AgentId;
 use brooks::workload::TaskId;
 use serde_json::{Value, json};
 
-pub(crate) fn scene(file: &ScenarioFile, scenario: &Scenario, run: &LoggedRun) -> Value {
+/// Converts a time of the log to one of the scene.
+type Unit = fn(Time) -> f64;
+
+/// `events` is the number of events of a run without a clock.
+pub(crate) fn scene(scenario: &Scenario, run: &LoggedRun, events: Option<usize>) -> Value {
+    let unit: Unit = if events.is_some() { |time| time.as_us() as f64 } else { Time::as_secs };
     let LoggedRun { facts, log, .. } = run;
     let agents = facts.agents.iter().map(|agent| json!({ "name": agent.name, "lead": agent.is_lead }));
-    let tasks = facts.tasks.iter().zip(task_states(scenario, log)).map(|(task, states)| {
+    let tasks = facts.tasks.iter().zip(task_states(scenario, log, unit)).map(|(task, states)| {
         let after: Value = task.depends_on.iter().map(|id| id.index()).collect();
         json!({ "name": task.name, "after": after, "states": states })
     });
-    let story = narrate::timed(facts, log).into_iter().map(|(at, text)| json!({ "at": at.as_secs(), "text": text }));
-    let partitions = scenario.mechanisms.network.partitions.iter();
-    let partitions =
-        partitions.map(|it| json!({ "start": it.from.as_secs(), "end": it.to.as_secs(), "groups": it.groups }));
+    let story = narrate::timed(facts, log).into_iter().map(|(at, text)| json!({ "at": unit(at), "text": text }));
+    let outages = log
+        .outages()
+        .iter()
+        .map(|it| json!({ "start": unit(it.from), "end": it.to.map(unit), "groups": it.groups, "cut": it.is_cut }));
+    let end = log.entries.last().and_then(Entry::time).unwrap_or_default().as_secs();
     json!({
-        "end": log.entries.last().and_then(Entry::time).unwrap_or_default().as_secs(),
+        "end": events.map_or(end, |count| count as f64),
+        "untimed": events.is_some(),
         "agents": agents.collect::<Value>(),
         "tasks": tasks.collect::<Value>(),
-        "spans": log.entries.iter().filter_map(span).collect::<Value>(),
-        "leaders": log.entries.iter().filter_map(new_leader).collect::<Value>(),
-        "flights": flights(run),
-        "cuts": file.root().get("network.cuts").map_or(&[][..], Node::items).iter().map(cut).collect::<Value>(),
-        "partitions": partitions.collect::<Value>(),
+        "spans": log.entries.iter().filter_map(|entry| span(entry, unit)).collect::<Value>(),
+        "leaders": log.entries.iter().filter_map(|entry| new_leader(entry, unit)).collect::<Value>(),
+        "flights": flights(run, unit),
+        "outages": outages.collect::<Value>(),
+        "statuses": log.statuses().iter().map(|change| status(facts, change, unit)).collect::<Value>(),
         "story": story.collect::<Value>(),
     })
 }
 
 /// Returns what an agent does or waits for during a step or a wait.
-fn span(entry: &Entry) -> Option<Value> {
+fn span(entry: &Entry, unit: Unit) -> Option<Value> {
     let (agent, start, end, kind, task) = match entry {
         Entry::Step(step) => (step.agent, step.start, step.end, format!("{:?}", step.kind), step.task),
         Entry::Wait(wait) => (wait.agent, wait.start, wait.end, format!("{:?}", wait.cause), None),
         _ => return None,
     };
     Some(json!({
-        "agent": agent.index(), "start": start.as_secs(), "end": end.as_secs(),
+        "agent": agent.index(), "start": unit(start), "end": unit(end),
         "kind": kind.split('(').next(), "task": task.map(TaskId::index),
     }))
 }
 
-fn new_leader(entry: &Entry) -> Option<Value> {
+fn new_leader(entry: &Entry, unit: Unit) -> Option<Value> {
     let Entry::Incident(it) = entry else { return None };
     matches!(it.kind, IncidentKind::Failover | IncidentKind::Elected)
-        .then(|| json!({ "at": it.at.as_secs(), "agent": it.agent.index() }))
+        .then(|| json!({ "at": unit(it.at), "agent": it.agent.index() }))
 }
 
 /// Returns the successive states of each task.
-fn task_states(scenario: &Scenario, log: &Log) -> Vec<Vec<Value>> {
-    let state = |at: Time, task: &TaskSnapshot| json!({ "at": at.as_secs(), "stage": format!("{:?}", task.stage), "owner": task.owner.map(AgentId::index) });
+fn task_states(scenario: &Scenario, log: &Log, unit: Unit) -> Vec<Vec<Value>> {
+    let state = |at: Time, task: &TaskSnapshot, is_overwritten: bool| {
+        json!({
+            "at": unit(at), "stage": format!("{:?}", task.stage),
+            "owner": task.owner.map(AgentId::index), "overwritten": is_overwritten,
+        })
+    };
     let mut snapshot = Snapshot::after(log, 0, scenario.team_prices());
-    let mut states: Vec<_> = snapshot.tasks.iter().map(|task| vec![state(Time::ZERO, task)]).collect();
+    let mut states: Vec<_> = snapshot.tasks.iter().map(|task| vec![state(Time::ZERO, task, false)]).collect();
     for entry in &log.entries {
         entry.replay(&mut snapshot);
         let task = match entry {
@@ -69,17 +81,19 @@ fn task_states(scenario: &Scenario, log: &Log) -> Vec<Vec<Value>> {
             _ => None,
         };
         if let Some((task, at)) = task.zip(entry.time()) {
-            states[task.index()].push(state(at, &snapshot.tasks[task.index()]));
+            let is_overwritten =
+                matches!(entry, Entry::Task(it) if matches!(it.kind, TaskEventKind::Overwritten { .. }));
+            states[task.index()].push(state(at, &snapshot.tasks[task.index()], is_overwritten));
         }
     }
     states
 }
 
-fn flights(LoggedRun { facts, log, .. }: &LoggedRun) -> Vec<Value> {
+fn flights(LoggedRun { facts, log, .. }: &LoggedRun, unit: Unit) -> Vec<Value> {
     let row = |from: AgentId, to: AgentId, label: &str, sent: Time, end: Option<Time>, lost: bool| {
         json!({
             "from": from.index(), "to": to.index(), "label": label,
-            "start": sent.as_secs(), "end": end.map(Time::as_secs), "lost": lost,
+            "start": unit(sent), "end": end.map(unit), "lost": lost,
         })
     };
     let all = Flight::all(facts, log);
@@ -100,8 +114,14 @@ fn flights(LoggedRun { facts, log, .. }: &LoggedRun) -> Vec<Value> {
     rows
 }
 
-fn cut(node: &Node) -> Value {
-    let time = |key| node.key(key).and_then(|it| it.number().or_else(|| quantity::duration(it.text()?).ok()));
-    let between: Value = node.key("between").map_or(&[][..], Node::items).iter().map(Node::number).collect();
-    json!({ "between": between, "start": time("from").unwrap_or(0.0), "end": time("to") })
+fn status(facts: &Facts, change: &StatusChange, unit: Unit) -> Value {
+    let status = &change.status;
+    let timers = status.timers.iter().map(|(label, at)| json!({ "label": label, "at": unit(*at) }));
+    json!({
+        "agent": change.agent.index(), "at": unit(change.at),
+        "fields": status.protocol, "leader": status.leader.map(AgentId::index), "timers": timers.collect::<Value>(),
+        "holds": status.holds.iter().map(|&lock| facts.artifact(lock)).collect::<Value>(),
+        "awaits": status.awaits.map(|(lock, holder)| json!({ "lock": facts.artifact(lock), "holder": holder.index() })),
+        "step": status.step.map(|kind| format!("{kind:?}")), "crashed": status.is_crashed,
+    })
 }

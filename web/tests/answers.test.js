@@ -26,12 +26,23 @@ test('every preset has a curve and a run', () => {
   }
 });
 
-test('every lesson has its curve or its animation', () => {
+test('every version of a lesson has its curve or its animation, and only broken ones have a counterexample', () => {
   const { lessons } = answer({ ask: 'catalogue' });
   assert(lessons.length >= 20);
-  for (const { name, view, preset, settings, axes } of lessons) {
-    const result = view === 'sweep' ? curve({ preset, settings, axes, runs: 2 }) : answer({ ask: 'run', preset, settings });
-    assert(view === 'sweep' ? result.chart : result.scene?.story.length, `${name}: ${JSON.stringify(result.errors)}`);
+  for (const { name, versions } of lessons) {
+    for (const { kind, command, preset, settings, axes } of versions) {
+      if (command.startsWith('brooks sweep')) {
+        const { chart, finding, errors } = curve({ preset, settings, axes, runs: 2 });
+        assert(chart && finding, `${name}: ${JSON.stringify(errors)}`);
+      } else if (command.startsWith('brooks explore')) {
+        const { fault, guided, errors } = answer({ ask: 'run', preset, settings, events: [], search: true });
+        assert.equal(errors, undefined, name);
+        assert.equal(fault !== null, kind === 'broken', `${name}: ${guided.search.verdict}`);
+        assert(fault || guided.search.verdict.startsWith('no violation in all'), name);
+      } else {
+        assert(answer({ ask: 'run', preset, settings }).scene?.story.length, name);
+      }
+    }
   }
 });
 
@@ -49,7 +60,7 @@ test('a scripted fault leaves the past unchanged', () => {
 test('faults are added to those of the scenario', () => {
   const settings = [['network.cuts', '[{between: [0, 1], from: 1m, to: 90s}]']];
   const { scene } = answer({ ask: 'run', preset: 'hello', settings, cuts: ['{between: [1, 2], from: 5s}'] });
-  assert.deepEqual(scene.cuts, [{ between: [0, 1], start: 60, end: 90 }, { between: [1, 2], start: 5, end: null }]);
+  assert.deepEqual(scene.outages, [{ groups: [[0], [1]], cut: true, start: 60, end: 90 }, { groups: [[1], [2]], cut: true, start: 5, end: null }]);
 });
 
 test('a log without token counts gets times and no cost', () => {

@@ -71,10 +71,11 @@ test('the advice is that of a plain `brooks sweep`', async () => {
 });
 
 test('the link of a lesson opens its view and settings', async () => {
-  const { page, faults } = await open(browser, `${server.address}#lesson=cap`);
+  const { page, faults } = await open(browser, `${server.address}#lesson=cap&guess=c`);
   assert.match(await text(page, 'command'), /^brooks run lessons\/cap .*network.board=quorum/);
   assert(await page.locator('#stage').isVisible());
   await page.selectOption('#preset', '#lesson=amdahl');
+  await page.click('#guess-none');
   await page.locator('#chart svg').waitFor();
   await page.goBack();
   await page.locator('#stage').waitFor();

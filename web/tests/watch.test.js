@@ -74,7 +74,7 @@ test('another agent takes over when the lead is crashed from the keyboard', asyn
 });
 
 test('a failing run of a broken protocol can be found', async () => {
-  const { page } = await open(browser, `${server.address}#lesson=message-order`);
+  const { page } = await open(browser, `${server.address}#view=watch&scenario=lessons/chat`);
   await click(page, '#run-failing');
   const native = await repeat(page);
   assert.equal(native.digest, await text(page, 'digest'));

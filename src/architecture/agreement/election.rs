@@ -21,6 +21,7 @@
 
 use crate::architecture::agreement::participant::{Participant, set_of};
 use crate::engine::Time;
+use crate::problem::plural;
 use crate::team::{AgentId, LocalState, Outbox, ProtocolEvent, ProtocolMessage, Topic};
 
 /// Reminder of a member to look for heartbeats.
@@ -124,4 +125,19 @@ pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<Str
         _ => return None,
     };
     Some(format!("{name}, term {}", message.number))
+}
+
+pub(in crate::architecture) fn describe_state(me: AgentId, local: &LocalState) -> Vec<(&'static str, String)> {
+    let name = |agent: Option<AgentId>| agent.map_or("nobody".to_owned(), |agent| format!("agent {}", agent.get() + 1));
+    let role = match local.leader {
+        Some(leader) if leader == me => "leader".to_owned(),
+        None if local.vote == Some(me) => format!("candidate with {}", plural(local.set.count_ones(), "vote")),
+        _ => "follower".to_owned(),
+    };
+    vec![
+        ("role", role),
+        ("term", local.term.to_string()),
+        ("voted for", name(local.vote)),
+        ("leader", name(local.leader)),
+    ]
 }

@@ -68,3 +68,8 @@ pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<Str
         _ => None,
     }
 }
+
+pub(in crate::architecture) fn describe_state(local: &LocalState) -> Vec<(&'static str, String)> {
+    let decision = if local.round == DECIDED { format!("value {}", local.value) } else { "nothing".to_owned() };
+    vec![("matching votes", local.set.count_ones().to_string()), ("decided", decision)]
+}

@@ -130,3 +130,22 @@ pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<Str
         _ => return None,
     })
 }
+
+pub(in crate::architecture) fn describe_state(local: &LocalState) -> Vec<(&'static str, String)> {
+    let ([ballot, proposal, ..], answers) = (local.numbers, local.set.count_ones());
+    let unless_zero = |ballot: u32, text: String| if ballot == 0 { "nothing".to_owned() } else { text };
+    let mut state = vec![("promised", unless_zero(local.term, format!("ballot {}", local.term)))];
+    if local.round == DECIDED {
+        state.push(("decided", format!("value {}", local.value)));
+        return state;
+    }
+    state.push((
+        "accepted",
+        unless_zero(local.value_term, format!("value {}, ballot {}", local.value, local.value_term)),
+    ));
+    if local.round != 0 {
+        state.push(("proposes", format!("value {proposal}, ballot {ballot}")));
+        state.push((if local.round == PREPARING { "promises" } else { "acceptances" }, answers.to_string()));
+    }
+    state
+}

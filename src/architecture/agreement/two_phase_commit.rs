@@ -115,3 +115,14 @@ pub(in crate::architecture) fn describe(message: &ProtocolMessage) -> Option<Str
         _ => return None,
     })
 }
+
+pub(in crate::architecture) fn describe_state(me: AgentId, local: &LocalState) -> Vec<(&'static str, String)> {
+    let phase = match local.round {
+        DECIDED if local.value == ABORTED => "aborted".to_owned(),
+        DECIDED => format!("committed value {}", local.value),
+        PREPARED => format!("prepared for value {}", local.value),
+        _ if me == COORDINATOR => format!("transaction {}, {} said yes", local.term, local.set.count_ones()),
+        _ => "not prepared".to_owned(),
+    };
+    vec![("phase", phase)]
+}

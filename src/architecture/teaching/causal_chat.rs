@@ -4,6 +4,7 @@ use std::fmt;
 
 use crate::architecture::Architecture;
 use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::teaching::shown::field;
 
 /// With `vector_clocks: false` an agent reads each post as it arrives.
 pub(in crate::architecture) fn causal_chat(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
@@ -79,6 +80,16 @@ impl Protocol for CausalChat {
             cx.tasks().iter().for_each(|&task| cx.work(task));
         }
         Ok(())
+    }
+
+    fn describe_state(&self, reader: &Reader) -> ProtocolResult<Vec<(String, String)>> {
+        let read = ["plan", "fix"].into_iter().zip(reader.clock).filter(|&(_, count)| count > 0);
+        let mut state = vec![field("has read", read.map(|(post, _)| post.to_owned()))];
+        if self.vector_clocks {
+            state.push(field("clock", [format!("{:?}", reader.clock)]));
+            state.push(field("holds back", reader.held.iter().map(|post| format!("{post:?} {:?}", post.clock))));
+        }
+        Ok(state)
     }
 
     fn invariant(&self, readers: &[&Reader]) -> ProtocolResult {

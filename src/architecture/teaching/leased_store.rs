@@ -6,6 +6,7 @@ use std::fmt;
 
 use crate::architecture::Architecture;
 use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::teaching::shown::field;
 use crate::engine::Time;
 use crate::team::AgentId;
 
@@ -44,6 +45,7 @@ impl fmt::Debug for StoreMessage {
 
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 struct StoreNode {
+    is_store: bool,
     /// The store's latest token, or the latest one acknowledged to a writer.
     token: u32,
     /// Tokens of the writes that the store has applied.
@@ -64,8 +66,8 @@ impl Protocol for LeasedStore {
     type Message = StoreMessage;
 
     fn start(&self, cx: &mut AgentContext<'_, StoreMessage>) -> ProtocolResult<StoreNode> {
-        let mut node = StoreNode::default();
-        if cx.me() == STORE {
+        let mut node = StoreNode { is_store: cx.me() == STORE, ..StoreNode::default() };
+        if node.is_store {
             node.grant(cx);
         }
         Ok(node)
@@ -98,6 +100,17 @@ impl Protocol for LeasedStore {
             _ => {}
         }
         Ok(())
+    }
+
+    fn describe_state(&self, node: &StoreNode) -> ProtocolResult<Vec<(String, String)>> {
+        let name = |token: &u32| format!("token {token}");
+        let latest = (node.token > 0).then(|| name(&node.token));
+        Ok(if node.is_store {
+            let applied = field("applied", node.applied.iter().map(name));
+            vec![field("role", ["store".to_owned()]), field("latest lease", latest), applied]
+        } else {
+            vec![field("role", ["writer".to_owned()]), field("acknowledged", latest)]
+        })
     }
 
     fn invariant(&self, nodes: &[&StoreNode]) -> ProtocolResult {

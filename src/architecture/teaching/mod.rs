@@ -2,6 +2,7 @@
 
 mod causal_chat;
 mod leased_store;
+mod shown;
 mod split_vote;
 
 pub(super) use causal_chat::causal_chat;

@@ -7,6 +7,7 @@ use std::fmt;
 
 use crate::architecture::Architecture;
 use crate::architecture::custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
+use crate::architecture::teaching::shown::field;
 
 /// `quorum` is the number of equal votes that decide; by default more than two thirds of the team.
 pub(in crate::architecture) fn split_vote(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
@@ -55,6 +56,11 @@ impl Protocol for SplitVote {
             cx.tasks().iter().for_each(|&task| cx.work(task));
         }
         Ok(())
+    }
+
+    fn describe_state(&self, voter: &Voter) -> ProtocolResult<Vec<(String, String)>> {
+        let votes = voter.votes.iter().map(|vote| vote.map_or('?', |vote| vote.0).to_string());
+        Ok(vec![field("votes heard", votes), field("decided", voter.decision.map(String::from))])
     }
 
     fn invariant(&self, voters: &[&Voter]) -> ProtocolResult {

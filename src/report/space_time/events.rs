@@ -16,6 +16,8 @@ pub(super) enum Kind {
     Local,
     /// A decision, an election, a fault.
     Incident,
+    /// One edge of a cycle of waits, to the holder of the lock.
+    WaitsFor(AgentId),
 }
 
 /// One row of the diagram.
@@ -108,6 +110,9 @@ fn local_row(log: &Log, line: Line) -> Option<(usize, Row)> {
         // The arrows show these.
         Some(Entry::Incident(it)) if matches!(it.kind, IncidentKind::MessageRepeated | IncidentKind::MessageHeld) => {
             return None;
+        }
+        Some(Entry::Incident(it)) if it.kind == IncidentKind::Deadlocked => {
+            it.other.map_or(Kind::Incident, Kind::WaitsFor)
         }
         Some(Entry::Incident(_) | Entry::Step(_)) | None => Kind::Incident,
         _ => Kind::Local,

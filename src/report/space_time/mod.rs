@@ -7,12 +7,11 @@ mod events;
 
 use crate::engine::Time;
 use crate::problem::plural;
-use crate::record::{Facts, Log};
+use crate::record::{Facts, Log, NetworkOutage};
 use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::report::render::xml::escaped;
 use crate::report::space_time::events::{Arrow, Events, Kind};
 use crate::simulation::Scenario;
-use crate::spec::Spec;
 use crate::team::AgentId;
 
 const STYLE: &str = "text{font:12px Helvetica,Arial,sans-serif;fill:#1f2937}.paper{fill:#fff}.back{opacity:.85}\
@@ -80,7 +79,7 @@ impl<'a> SpaceTime<'a> {
         let mut svg = Svg::new(width, bottom + ROW * notes.len() as f64 + MARGIN, &title, key, Some(STYLE));
         svg.text("title", MARGIN, 28.0, &title);
         svg.text("faint", MARGIN, 48.0, key);
-        self.outages().iter().for_each(|outage| layout.outage(&mut svg, outage));
+        self.log.outages().iter().for_each(|outage| layout.outage(&mut svg, outage, self.log.agents()));
         for agent in AgentId::all(lanes) {
             let name = cut(self.facts.agent(agent), (layout.pitch / 7.5) as usize);
             svg.text("name mid", layout.x(agent), TOP - 24.0, &name);
@@ -96,33 +95,18 @@ impl<'a> SpaceTime<'a> {
         svg.finish()
     }
 
-    /// Returns the partitions and cut links. A counterexample has no times to place them by.
-    fn outages(&self) -> Vec<Interruption> {
-        let names = |group: &[u32]| {
-            group.iter().map(|&agent| self.facts.agent(AgentId::new(agent))).collect::<Vec<_>>().join(", ")
-        };
-        let rules = Spec::of(self.scenario).rules;
-        let partitions = rules.network.partitions().map(|(it, groups)| {
-            let side = |agent: u32| groups.iter().position(|group| group.contains(&agent));
-            let gaps = (1..self.log.agents() as u32).filter(|&agent| side(agent - 1) != side(agent)).collect();
-            let sides: Vec<String> = groups.iter().map(|group| names(group)).collect();
-            Interruption { from: it.from, to: it.to, gaps, name: format!("partition ({})", sides.join(" | ")) }
-        });
-        let cuts = rules.network.cuts().map(|(link, [a, b])| Interruption {
-            from: link.from,
-            to: link.to,
-            gaps: vec![a.max(b)],
-            name: format!("cut link ({})", names(&[a, b])),
-        });
-        if self.log.is_untimed() { Vec::new() } else { partitions.chain(cuts).collect() }
-    }
-
     /// Returns the lines below the diagram, each with its class.
     fn notes(&self, events: &Events) -> Vec<(&'static str, String)> {
         let mut notes = Vec::new();
-        for Interruption { from, to, name, .. } in self.outages() {
-            let end = if to < Time::LONGEST { format!("to {to}") } else { "on".to_owned() };
-            notes.push(("faint", format!("Shaded: {name} from {from} {end}")));
+        for outage in self.log.outages() {
+            let end = outage.to.map_or("on".to_owned(), |to| format!("to {}", moment(self.log, to)));
+            notes.push((
+                "faint",
+                format!("Shaded: {} from {} {end}", outage.name(self.facts), moment(self.log, outage.from)),
+            ));
+        }
+        if events.rows.iter().any(|row| matches!(row.kind, Kind::WaitsFor(_))) {
+            notes.push(("faint", "Red arrows lead from a waiting agent to the holder of the lock".to_owned()));
         }
         if events.omitted > 0 {
             notes.push(("faint", format!("Not shown: {}", plural(events.omitted, "later event"))));
@@ -132,12 +116,8 @@ impl<'a> SpaceTime<'a> {
     }
 }
 
-struct Interruption {
-    from: Time,
-    to: Time,
-    /// The agents whose gap to the left is shaded.
-    gaps: Vec<u32>,
-    name: String,
+fn moment(log: &Log, at: Time) -> String {
+    if log.is_untimed() { format!("event {}", at.as_us()) } else { at.to_string() }
 }
 
 fn y(row: usize) -> f64 {
@@ -155,10 +135,10 @@ impl Layout<'_> {
         110.0 + self.pitch * f64::from(agent.get())
     }
 
-    fn outage(&self, svg: &mut Svg, outage: &Interruption) {
+    fn outage(&self, svg: &mut Svg, outage: &NetworkOutage, agents: usize) {
         let edge = |time| y(self.events.rows.iter().take_while(|row| row.at < time).count()) - ROW / 2.0;
-        let (top, bottom) = (edge(outage.from), edge(outage.to) + 2.0);
-        for &agent in &outage.gaps {
+        let (top, bottom) = (edge(outage.from), edge(outage.to.unwrap_or(Time::MAX)) + 2.0);
+        for agent in outage.gaps(agents) {
             let left = self.x(AgentId::new(agent)) - 0.75 * self.pitch;
             svg.path("partition", &format!("M{left:.0} {top}h{:.0}V{bottom}H{left:.0}z", self.pitch / 2.0));
         }
@@ -195,20 +175,24 @@ impl Layout<'_> {
         let (x, y) = (self.x(row.agent), y(index));
         svg.push("\n");
         if index == 0 || self.events.rows[index - 1].at != row.at {
-            let moment = if log.is_untimed() { format!("event {}", row.at.as_us()) } else { row.at.to_string() };
-            svg.text("faint end", 70.0, y + 4.0, &moment);
+            svg.text("faint end", 70.0, y + 4.0, &moment(log, row.at));
         }
         let (dot, class) = match row.kind {
             Kind::Loss => return,
             Kind::Send | Kind::Receive => ("sent", "sent"),
             Kind::Local => ("dot", ""),
-            Kind::Incident => ("alert", "alert"),
+            Kind::Incident | Kind::WaitsFor(_) => ("alert", "alert"),
         };
         svg.push(&format!("<circle class=\"{dot}\" cx=\"{x:.0}\" cy=\"{y}\" r=\"3\"/>"));
         if !label.is_empty() {
             let width = 0.85 * svg::width(label);
             svg.path("paper back", &format!("M{:.0} {y}v-13h{width:.0}v13z", x + 7.0));
             svg.text(class, x + 8.0, y - 2.0, label);
+        }
+        if let Kind::WaitsFor(holder) = row.kind {
+            let (target, y) = (self.x(holder), y + 3.0);
+            let back = 8.0 * (x - target).signum();
+            svg.path("lost", &format!("M{x:.0} {y}H{target:.0}m{back} -3L{target:.0} {y}l{back} 3"));
         }
     }
 }

@@ -2,6 +2,7 @@
 //! its summary.
 
 mod chart;
+mod finding;
 mod headline;
 mod notes;
 mod table;
@@ -18,6 +19,7 @@ use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::table::Table;
 use crate::report::sweep_table::incomplete_runs;
 use crate::report::{footer, idle_axes, outcome, sweep_summary};
+use finding::CurveAndLaw;
 use view::SweepView;
 
 /// Most groups of points with an entry in the JSON list `advice`.
@@ -60,6 +62,19 @@ impl<'a> SweepAnswer<'a> {
         };
         let correction = outcome::correction_note(self.view.advice.outcomes.iter().flatten());
         sweep_summary::headline(summary).into_iter().chain(correction).collect()
+    }
+
+    /// States what was measured, without advice: a speedup beside its law, or else the range of the metric in question.
+    pub fn finding(&self) -> Option<String> {
+        CurveAndLaw::new(&self.view, &self.summary)
+            .and_then(|curve| curve.sentence())
+            .or_else(|| finding::extremes(&self.view))
+    }
+
+    /// Draws the speedup beside its law, if that is the [finding](Self::finding), for a page with the style sheet of sweeps.
+    pub fn law_chart(&self, is_narrow: bool) -> Option<String> {
+        let chart = chart::MainChart::Curves(CurveAndLaw::new(&self.view, &self.summary)?.chart());
+        if is_narrow { chart.to_narrow_html() } else { chart.to_svg(false) }
     }
 
     /// Draws the metric in question over the swept axis as a self-contained SVG, or for a large sweep each architecture

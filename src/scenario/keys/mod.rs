@@ -9,8 +9,8 @@ pub mod prices;
 pub mod profile;
 mod workload;
 
-pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
 pub(super) use crate::scenario::keys::key::{key, needed, section};
+pub use key::{Expects, Key, MAX_AGENTS, MAX_REPLICATIONS, MAX_RESOURCES, Section};
 
 use crate::problem::quantity::Unit;
 use crate::scenario::agreement::AGREEMENT;

@@ -12,12 +12,14 @@
 //! | `state_key` | the hash by which a state is recognised |
 //! | `property`, `checks` | faults, and situations that show that the faults were looked for |
 //! | `search` | the search |
+//! | `guided` | one run whose events the user chooses |
 //! | `state_graph` | shortest ways, states without an end, orders without an end |
 //! | `result` | bounds and result |
 //! | `refusal` | scenarios that are not covered |
 
 mod checks;
 pub(super) mod choice;
+mod guided;
 mod moves;
 mod pending;
 mod property;
@@ -38,6 +40,7 @@ use crate::simulation::explorer::world::World;
 
 pub use crate::simulation::compat::disturbance::Disturbance;
 pub use choice::{Choice, FaultBudget, MessageFaults, ReplyContent};
+pub use guided::{GuidedRun, NextEvent};
 pub use pending::{has_letters, loses_messages};
 pub use property::{Property, Situation};
 pub use refusal::{UncoveredKey, refusals};

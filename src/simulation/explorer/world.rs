@@ -184,7 +184,7 @@ impl<'s> World<'s> {
         self.note_settled(transition, of_kind(IncidentKind::Theft).filter_map(|it| it.task));
     }
 
-    fn has_ended(&self) -> bool {
+    pub(super) fn has_ended(&self) -> bool {
         self.is_completed || self.state().mechanisms.coordination.is_violated()
     }
 

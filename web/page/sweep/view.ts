@@ -85,8 +85,9 @@ export class SweepView implements View {
 
   private show(curve: Curve): void {
     const { state, lesson } = this.session;
-    showSummary({ ...curve, question: lesson?.title ?? (curve.question || 'How many agents should work on this?') });
-    showPicture('chart', curve.chart);
+    const advice = lesson && curve.finding ? [curve.finding] : curve.advice;
+    showSummary({ ...curve, advice, question: curve.question || 'How many agents should work on this?' });
+    showPicture('chart', (lesson && curve.law_chart) ?? curve.chart);
     showPicture('pictures', curve.pictures);
     showPicture('points', curve.points);
     byId('count').textContent = `${curve.replications} of ${curve.wanted} runs of each team`;

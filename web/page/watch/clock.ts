@@ -2,6 +2,13 @@
 // compressed and short ones stretched.
 import type { Interval, Scene } from '../answers';
 
+/** Without a clock, the playback of event n runs from n - 1 to n. Its effects show this much before the end. */
+export const SWITCH = 0.4;
+const SECONDS_PER_EVENT = 1.1;
+
+/** Returns the time whose state is shown. */
+export const shownTime = ({ untimed }: Scene, time: number): number => (untimed ? Math.floor(time + SWITCH) : time);
+
 export const covers = ({ start, end }: Interval, time: number): boolean => start <= time && time < (end ?? Infinity);
 
 function interpolate(from: number[], to: number[], value: number): number {
@@ -23,6 +30,12 @@ export class Clock {
   private readonly positions: number[];
 
   constructor(scene: Scene) {
+    if (scene.untimed) {
+      this.events = Array.from({ length: scene.end + 1 }, (_, event) => event);
+      this.positions = this.events.map((event) => event * SECONDS_PER_EVENT);
+      this.length = Math.max(1, scene.end) * SECONDS_PER_EVENT;
+      return;
+    }
     const times = [...scene.spans, ...scene.flights].flatMap(({ start, end }) => [start, end ?? scene.end]);
     const all = new Set([0, scene.end, ...times, ...scene.story.map(({ at }) => at)]);
     this.events = [...all].filter((time) => time <= scene.end).toSorted((a, b) => a - b);

@@ -10,6 +10,9 @@ export interface Box extends Point {
   height: number;
 }
 
+export const translate = ({ x, y }: Point) => `translate(${x} ${y})`;
+export const between = (a: Point, b: Point, share: number) => ({ x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share });
+
 /** Height of a tray's heading, and the space inside its border. */
 const [HEADING, PADDING] = [24, 6];
 
@@ -31,13 +34,16 @@ export class Layout {
     tasks: number,
   ) {
     const isWide = width >= 680;
-    this.height = isWide ? 420 : 390;
-    const tray = isWide ? { width: tasks > 17 && width > 860 ? 176 : 112, height: 420 } : { width: width / 2 - 4, height: 68 };
+    // A triangle needs less height than a ring, which leaves room for the agents' states.
+    const isSmall = agents <= 3 && tasks <= 12;
+    this.height = isWide ? (isSmall ? 300 : 420) : isSmall ? 345 : 390;
+    const tray = isWide ? { width: tasks > 17 && width > 860 ? 176 : 112, height: this.height } : { width: width / 2 - 4, height: 68 };
     this.todo = { x: 0, y: 0, ...tray };
     this.done = { x: width - tray.width, y: 0, ...tray };
     this.hasCaptions = agents <= (isWide ? 10 : 6);
     const across = isWide ? Math.min(460, width - 2 * tray.width - 130) : width - 104;
     this.ring = { x: width / 2, y: isWide ? 214 : 232, width: across, height: isWide ? 280 : 192 };
+    if (isWide && isSmall) this.ring = { ...this.ring, y: 174, height: 204 };
     this.radius = Math.min(isWide ? 24 : 19, (1.2 * this.ring.height) / agents);
     const [room, depth] = [tray.width - 2 * PADDING, tray.height - HEADING - PADDING];
     const columns = Math.floor(room / 70);

@@ -3,8 +3,10 @@ import type { Scene } from '../answers';
 import { byId, make, onWidthChange, svg } from '../dom';
 import { duration } from '../format';
 import { activity } from './activity';
-import { Clock } from './clock';
-import { type Draw, buildStage } from './stage';
+import { Clock, shownTime } from './clock';
+import type { Draw, Stage } from './messages';
+import { buildStage } from './stage';
+import { buildStates, spansOf } from './states';
 
 const RECENT_EVENTS = 30;
 
@@ -24,13 +26,13 @@ function lanes(scene: Scene, clock: Clock): SVGElement {
 export class Player {
   /** The simulated second that is shown. */
   time = 0;
-  private run: { scene: Scene; clock: Clock; draw: Draw } | undefined;
+  private run: { scene: Scene; clock: Clock; draw: Draw; drawStates: Draw } | undefined;
   private frame: number | undefined;
   private eventsShown = -1;
 
   /** `pick` receives clicks on agents and links, and `paused` the time at which the user stops, or none on play. */
   constructor(
-    private readonly pick: (agents: number[]) => void,
+    private readonly pick: Stage['pick'],
     paused: (time: number | undefined) => void,
   ) {
     const stopAt = (time = this.time) => {
@@ -49,9 +51,10 @@ export class Player {
     onWidthChange(byId('stage'), () => this.run && this.load(this.run.scene, this.time));
   }
 
-  load(scene: Scene, time: number): void {
+  load(given: Scene, time: number): void {
+    const scene = given.untimed ? { ...given, spans: spansOf(given) } : given;
     const clock = new Clock(scene);
-    this.run = { scene, clock, draw: buildStage(byId('stage'), scene, clock, this.pick) };
+    this.run = { scene, clock, draw: buildStage(byId('stage'), scene, clock, this.pick), drawStates: buildStates(byId('states'), scene) };
     this.eventsShown = -1;
     byId('lanes').replaceChildren(lanes(scene, clock));
     this.seek(time);
@@ -83,19 +86,22 @@ export class Player {
 
   private seek(time: number): void {
     if (!this.run) return;
-    const { scene, clock, draw } = this.run;
+    const { scene, clock, draw, drawStates } = this.run;
     this.time = Math.min(time, scene.end);
+    const shown = shownTime(scene, this.time);
     draw(this.time);
+    drawStates(shown);
     scrubber.valueAsNumber = (1000 * clock.position(this.time)) / clock.length;
-    scrubber.ariaValueText = byId('clock').textContent = `${duration(this.time)} of ${duration(scene.end)}`;
-    const count = scene.story.findLastIndex(({ at }) => at <= this.time) + 1;
+    const place = scene.untimed ? `event ${shown} of ${scene.end}` : `${duration(this.time)} of ${duration(scene.end)}`;
+    scrubber.ariaValueText = byId('clock').textContent = place;
+    const count = scene.story.findLastIndex(({ at }) => at <= shown) + 1;
     if (count === this.eventsShown) return;
     this.eventsShown = count;
     // The stage shows the waits.
     const recent = scene.story.slice(Math.max(0, count - RECENT_EVENTS), count).filter(({ text }) => !text.includes('  has waited '));
-    const items = recent.map(({ text }) => {
+    const items = recent.map(({ at, text }) => {
       const [when = '', ...what] = text.trim().split(/ {2,}/);
-      return make('li', {}, make('span', { className: 'faint' }, when), ' ', what.join(' '));
+      return make('li', {}, make('span', { className: 'faint' }, scene.untimed ? `event ${at}` : when), ' ', what.join(' '));
     });
     byId('events').replaceChildren(...items.toReversed());
   }

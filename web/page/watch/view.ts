@@ -1,15 +1,23 @@
 // The Watch view: one animated run, which the user can break.
-import type { Run, Scene } from '../answers';
+import type { Answer, Run, Scene } from '../answers';
 import { byId, chip, make } from '../dom';
+import { capitalised, plural } from '../format';
 import { showPicture, showSummary } from '../results';
 import { showMistakes } from '../scenario';
 import type { Session, View } from '../session';
 import type { Fault } from '../state';
 import { covers } from './clock';
 import { describe, toYaml, toggle } from './faults';
+import { headline } from './headline';
+import { Moves } from './moves';
 import { Player } from './player';
 
 const HINT = 'Click an agent to crash it, or a link to cut it. Click again later to bring it back.';
+
+/** What to look for besides the run of the current state. */
+type Search = 'failure' | 'counterexample';
+
+const isStill = () => matchMedia('(prefers-reduced-motion)').matches;
 
 const teamSize = byId<HTMLInputElement>('run-agents');
 const architecture = byId<HTMLSelectElement>('run-architecture');
@@ -20,13 +28,14 @@ const rounded = (seconds: number) => Math.max(0, Math.ceil(seconds * 1000 - 1e-4
 
 export class WatchView implements View {
   private readonly player: Player;
+  private readonly moves = new Moves((name) => this.choose(name));
   private scene: Scene | null = null;
   /** True if the next answer is another run, rather than this one with other faults. */
   private isNew = true;
 
   constructor(private readonly session: Session) {
     this.player = new Player(
-      (agents) => this.pick(agents),
+      (agents, message) => (this.scene?.untimed ? this.interfere(agents, message) : this.pick(agents)),
       (time) => {
         session.state.time = time === undefined ? undefined : rounded(time);
         session.saveLink();
@@ -47,48 +56,106 @@ export class WatchView implements View {
       session.state.run.replication += 1;
       this.restart();
     };
-    byId('run-failing').onclick = () => this.restart(true);
+    byId('run-failing').onclick = () => this.restart('failure');
+    byId('show-me').onclick = () => this.refresh('counterexample');
+    byId('undo').onclick = () => this.setEvents(session.state.events?.slice(0, -1));
+    byId('start-over').onclick = () => this.restart();
+    byId('run-guided').onclick = () => {
+      session.state.faults = [];
+      session.state.events = [];
+      this.restart();
+    };
+    byId('run-timed').onclick = () => {
+      session.state.events = undefined;
+      this.restart();
+    };
     clocks.onchange = () => this.refresh();
   }
 
   open(): void {
-    const command = this.session.lesson?.command ?? '';
+    const { lesson, version } = this.session;
     this.isNew = true;
-    clocks.checked = command.includes('--clocks');
-    byId<HTMLDetailsElement>('diagram-part').open = command.includes('--diagram');
+    this.moves.delayed.clear();
+    clocks.checked = lesson?.parts.join().includes('--clocks') ?? false;
+    byId<HTMLDetailsElement>('diagram-part').open = version?.command.startsWith('brooks explore') ?? false;
+    this.showMode();
   }
 
   close(): void {
     this.player.pause();
+    byId('adversary').hidden = true;
   }
 
-  refresh(findFailure = false): void {
-    const { state, simulator } = this.session;
+  refresh(search?: Search): void {
+    const { state } = this.session;
     void this.session.run(async (isCurrent) => {
-      const replication = state.run.replication + Number(findFailure);
-      const choice = { ...state.run, ...toYaml(state.faults), replication, clocks: clocks.checked, find_failure: findFailure };
-      const run = await simulator.ask<Run>({ ask: 'run', ...state, ...choice });
+      const run = await this.ask(search);
       if (!run || !isCurrent()) return;
-      if (run.errors && findFailure) {
+      if (run.errors && search) {
         byId('hint').textContent = run.errors.map(({ text }) => text).join(' ');
         this.isNew = false;
       } else if (run.errors) {
         this.player.pause();
+        this.showMode();
         showMistakes(state, run.errors);
       } else {
         state.run.replication = run.replication;
+        state.events = run.guided?.events;
+        if (run.guided?.search?.found) state.time = undefined;
         this.session.saveLink();
         this.show(run);
       }
+      state.isTried = false;
       const remove = (fault: Fault) => this.setFaults(state.faults.filter((other) => other !== fault));
       byId('faults').replaceChildren(...state.faults.map((fault) => chip(describe(fault, this.scene), () => remove(fault))));
     });
   }
 
-  private restart(findFailure = false): void {
+  private async ask(search?: Search): Promise<Answer<Run> | undefined> {
+    const { state, simulator } = this.session;
+    const choice = { ...state.run, ...toYaml(state.faults), clocks: clocks.checked, find_failure: false, search: search === 'counterexample' };
+    const question = { ask: 'run' as const, ...state, ...choice };
+    const failing = search === 'failure' && { find_failure: true, replication: state.run.replication + 1 };
+    const run = await simulator.ask<Run>({ ...question, ...failing });
+    if (!run?.errors) return run;
+    if (failing) {
+      // An order of events that chance never finds may still exist.
+      const explored = await simulator.ask<Run>({ ...question, events: [], search: true });
+      return explored?.errors || !explored?.guided?.search?.found ? run : explored;
+    }
+    const impossible = state.isTried && /^event (\d+),/.exec(run.errors[0]?.text ?? '');
+    return impossible ? simulator.ask<Run>({ ...question, events: state.events?.slice(0, Number(impossible[1]) - 1) }) : run;
+  }
+
+  private restart(search?: Search): void {
+    const { state } = this.session;
     this.isNew = true;
-    this.session.state.time = undefined;
-    this.refresh(findFailure);
+    this.moves.delayed.clear();
+    state.time = undefined;
+    state.events &&= [];
+    this.refresh(search);
+  }
+
+  private setEvents(events: string[] = []): void {
+    Object.assign(this.session.state, { events, time: undefined });
+    this.refresh();
+  }
+
+  /** Appends an event to those on the stage. A click before the answer to the last one replaces that one. */
+  private choose(name: string): void {
+    this.setEvents([...(this.session.state.events ?? []).slice(0, this.scene?.end), name]);
+  }
+
+  /** Handles a click on the stage of the adversary. */
+  private interfere([first, second]: number[], message?: string): void {
+    if (this.player.time <= this.scene!.end - 1) {
+      byId('hint').textContent = 'This is the past. Play to the last event, or use “Undo”.';
+    } else if (message === undefined) {
+      const isChosen = this.moves.chooseWhere(({ verb, agent }) => ['crash', 'restart'].includes(verb) && agent === first);
+      if (!isChosen) byId('hint').textContent = 'This agent cannot crash or restart now.';
+    } else if (!this.moves.chooseWhere((it) => it.verb === 'deliver' && it.from === first && it.agent === second && it.subject === message)) {
+      byId('hint').textContent = 'This message cannot arrive now: its recipient is down or cut off, or an earlier message comes first.';
+    }
   }
 
   private setFaults(faults: Fault[]): void {
@@ -110,23 +177,49 @@ export class WatchView implements View {
     }
   }
 
+  private showMode(): void {
+    const { view, events } = this.session.state;
+    const isGuided = view === 'watch' && events !== undefined;
+    byId('adversary').hidden = !isGuided;
+    byId('run-timed').hidden = !isGuided;
+    for (const part of document.querySelectorAll<HTMLElement>('.timed')) part.hidden = isGuided;
+  }
+
   private show(run: Run): void {
-    const { state, lesson } = this.session;
-    const isExplored = lesson?.command.startsWith('brooks explore') && run.completed;
-    const warnings = isExplored ? [`This is one random run. To search for the lesson's counterexample: ${lesson?.command}`] : [];
-    const question = lesson?.title ?? `Run ${run.replication + 1} of ${state.preset || 'your scenario'}`;
-    showSummary({ ...run, question, advice: run.advice.slice(0, 1), notes: run.advice.slice(1), warnings });
-    showPicture('timeline', run.timeline);
+    const { state } = this.session;
+    const before = this.scene?.end ?? 0;
+    showSummary({ ...run, ...headline(run, this.session) });
+    showPicture('timeline', run.timeline ?? null);
     showPicture('diagram', run.diagram);
+    this.showMode();
     this.showControls(run);
     this.scene = run.scene;
     byId('story').textContent = run.scene?.story.map(({ text }) => text).join('') ?? '';
     byId('player').hidden = byId('events').hidden = !run.scene;
     byId('hint').textContent = run.scene ? HINT : 'This run has too many events to animate. See its timeline below.';
     if (!run.scene) return this.player.pause();
-    this.player.load(run.scene, this.isNew ? (state.time ?? 0) : this.player.time);
-    if (this.isNew && state.time === undefined && !matchMedia('(prefers-reduced-motion)').matches) this.player.play();
+    if (run.guided) {
+      this.showGuided(run.scene, run.guided, before);
+    } else {
+      this.player.load(run.scene, this.isNew ? (state.time ?? 0) : this.player.time);
+      if (this.isNew && state.time === undefined && !isStill()) this.player.play();
+    }
     this.isNew = false;
+  }
+
+  /** Plays a counterexample from its start, and a single new event from the `before` events that were shown. */
+  private showGuided(scene: Scene, { events, next, property, search }: NonNullable<Run['guided']>, before: number): void {
+    const { time, isTried } = this.session.state;
+    const from = search?.found ? 0 : this.isNew ? scene.end : Math.min(before, scene.end);
+    this.moves.show(scene, next);
+    this.player.pause();
+    this.player.load(scene, time ?? (isStill() ? scene.end : from));
+    if (time === undefined && this.player.time < scene.end) this.player.play();
+    for (const id of ['undo', 'start-over']) byId<HTMLButtonElement>(id).disabled = events.length === 0;
+    const tried = isTried && events.length > 0 ? `Your first ${plural(events.length, 'event')}, played on this version.` : '';
+    const found = search && (search.found && property ? 'This is the shortest counterexample that the search finds.' : `${capitalised(search.verdict)}.`);
+    byId('finding').textContent = found ?? tried;
+    byId('hint').textContent = next.some(({ verb }) => verb === 'deliver') ? 'Click a message to deliver it. It stays in flight until you do.' : '';
   }
 
   private showControls(run: Run): void {

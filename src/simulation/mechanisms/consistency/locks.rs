@@ -329,6 +329,15 @@ impl Locks {
         self.users[id].has_expired
     }
 
+    pub(crate) fn held_by(&self, id: AttemptId) -> &[ArtifactId] {
+        self.users.get(id.index()).map_or(&[], |user| &user.locked)
+    }
+
+    /// If an attempt is queued, returns the locks that it takes one by one, the next one last.
+    pub(crate) fn queued_for(&self, id: AttemptId) -> Option<&[ArtifactId]> {
+        self.queue.contains(&id).then(|| &self.users[id].wanted[..])
+    }
+
     pub(crate) fn has_waiters(&self) -> bool {
         !self.queue.is_empty()
     }

@@ -1,0 +1,42 @@
+// The headline of a run: the state of a lesson's invariant, or else the verdict of the simulator.
+import type { Run } from '../answers';
+import { plural } from '../format';
+import { commandOf, read } from '../lesson/text';
+import type { Session } from '../session';
+
+export interface Headline {
+  question: string;
+  /** The headline itself, and the reason. */
+  advice: string[];
+  notes: string[];
+  verdict?: 'holds' | 'broken';
+}
+
+function guided({ fault, completed, guided: run }: Run, invariant = 'No violation so far.'): Headline {
+  const { events, property } = run!;
+  const after = events.length > 0 ? `after ${plural(events.length, 'event')}` : 'at the start';
+  if (property === 'deadlock' && events.some((name) => name.startsWith('drop'))) {
+    const reason = 'Nobody sends a dropped message again, so the job cannot finish. That is a failure of progress, not of safety.';
+    return { question: `Safe, but stuck ${after}`, advice: [invariant, reason], notes: [] };
+  }
+  if (fault) return { question: `Invariant broken ${after}`, advice: [fault], notes: [], verdict: 'broken' };
+  return { question: `Invariant holds ${after}${completed ? ', and all tasks are done' : ''}`, advice: [invariant], notes: [], verdict: 'holds' };
+}
+
+export function headline(run: Run, { lesson, version, state }: Session): Headline {
+  const invariant = lesson && read(lesson).invariant;
+  if (run.guided) return guided(run, invariant);
+  const [verdict = '', ...notes] = run.advice;
+  // A single task has no speedup to speak of.
+  const ending = run.scene?.tasks.length === 1 ? verdict.split(': in this run')[0]! : verdict;
+  const isRepeated = invariant && commandOf(version) === 'run' && run.repeated;
+  const fault =
+    run.fault ??
+    (invariant && run.overwritten ? `${plural(run.overwritten, 'finished edit')} overwritten` : undefined) ??
+    (isRepeated ? `${plural(run.repeated!, 'call')} spent on a task that another agent also did` : undefined);
+  if (fault) return { question: 'Invariant broken in this run', advice: [fault, ending], notes, verdict: 'broken' };
+  if (invariant && run.completed) return { question: 'Invariant holds in this run', advice: [invariant, ending], notes, verdict: 'holds' };
+  const speedup = lesson && !invariant && /speedup [\d.]+ of at most [\d.]+/.exec(verdict)?.[0];
+  if (speedup) return { question: ending.split(': in this run')[0]!, advice: [`${speedup} with ${plural(run.agents, 'agent')}`, notes[0] ?? ''], notes: notes.slice(1) };
+  return { question: `Run ${run.replication + 1} of ${state.preset || 'your scenario'}`, advice: [ending], notes };
+}

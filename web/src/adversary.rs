@@ -1,0 +1,63 @@
+//! The Watch view with the user as the adversary: the explorer's choices, one at a time.
+
+use brooks::experiment::LoggedRun;
+use brooks::report::explore::ExplorationReport;
+use brooks::report::{GuidedReport, SpaceTime};
+use brooks::simulation::Scenario;
+use brooks::simulation::explorer::{ExplorationBounds, GuidedRun, NextEvent, explore};
+use brooks::team::AgentId;
+use serde_json::{Value, json};
+
+use crate::answer::Failure;
+use crate::command::command;
+use crate::question::RunQuestion;
+use crate::scene::scene;
+use crate::setup::Changes;
+
+/// Most states of a search, which take a few seconds.
+const MOST_STATES: usize = 100_000;
+
+/// Plays the events, or the shortest counterexample, and returns the answer.
+pub(crate) fn answer(
+    question: &RunQuestion,
+    changes: &Changes,
+    scenario: &Scenario,
+    events: &[String],
+) -> Result<Value, Failure> {
+    let mut bounds = ExplorationBounds { states: MOST_STATES, ..ExplorationBounds::of(scenario) };
+    bounds.faults.early_time_outs |= u32::from(scenario.architecture.spec().handlers.is_some());
+    let (mut events, mut search) = (events.to_vec(), Value::Null);
+    if question.search {
+        let exploration = explore(scenario, &bounds, &mut |_| {}).map_err(|refused| refused.to_string())?;
+        let report = ExplorationReport { scenario, bounds: &bounds, exploration: &exploration, story: "", command: "" };
+        search = json!({ "found": exploration.violation.is_some(), "verdict": report.answer() });
+        if let Some(violation) = &exploration.violation {
+            events = GuidedRun::names(scenario, violation);
+        }
+    }
+    let guided = GuidedRun::new(scenario, &events, &bounds.excluded)?;
+    let run = LoggedRun::guided(scenario, &guided);
+    let report = GuidedReport::new(&guided, &run);
+    Ok(json!({
+        "advice": [report.verdict()],
+        "completed": guided.is_completed,
+        "fault": report.fault(),
+        "scene": scene(scenario, &run, Some(events.len())),
+        "diagram": SpaceTime::new(scenario, &run.facts, &run.log).with_clocks(question.clocks).to_svg(),
+        "agents": scenario.team.len(),
+        "replication": 0,
+        "command": command("explore", &question.setup, changes, &[("--events", events.join(","))]),
+        "guided": {
+            "events": events, "search": search,
+            "property": guided.violation.as_ref().map(|violation| violation.property.name()),
+            "next": guided.next.iter().filter(|event| event.is_expected).map(next_event).collect::<Value>(),
+        },
+    }))
+}
+
+fn next_event(event: &NextEvent) -> Value {
+    json!({
+        "name": event.name, "verb": event.verb, "subject": event.subject, "fault": event.is_fault,
+        "agent": event.agent.map(AgentId::index), "from": event.from.map(AgentId::index),
+    })
+}

@@ -1,0 +1,172 @@
+// Lessons in Chromium: from the guess to a counterexample, which the CLI and the link reproduce.
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { after, before, test } from 'node:test';
+
+import { finished, launch, open, repeat, serve, text } from './browser.js';
+
+const shots = new URL('shots/', import.meta.url).pathname;
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+let server;
+let browser;
+
+before(async () => {
+  mkdirSync(shots, { recursive: true });
+  [server, browser] = await Promise.all([serve(), launch()]);
+});
+
+after(async () => {
+  await browser?.close();
+  server?.close();
+});
+
+async function click(page, selector) {
+  await page.click(selector);
+  await finished(page);
+}
+
+async function play(page, ...events) {
+  for (const name of events) await click(page, `#moves [name="${name}"]`);
+}
+
+/** Asserts that the command and the link give the run on the page, and that it breaks the invariant in this way. */
+async function assertReproduced(page, fault, count) {
+  assert.match(await text(page, 'advice'), fault);
+  assert.match(await text(page, 'question'), new RegExp(`^Invariant broken after ${count} event`));
+  const native = await repeat(page);
+  assert(native.verdict.startsWith(`${await text(page, 'advice')} (after ${count} event`), native.verdict);
+  assert.equal(`${native.story.join('\n')}\n`, await text(page, 'story'));
+  await page.waitForURL((url) => new URLSearchParams(url.hash).get('events')?.split(',').filter(Boolean).length === count);
+  const again = await open(browser, page.url());
+  for (const id of ['advice', 'story', 'states', 'command', 'reply']) assert.equal(await text(again.page, id), await text(page, id), id);
+  await again.page.close();
+}
+
+/** Returns the pairs of labels on the stage that cover each other. */
+function overlaps(page) {
+  return page.locator('#stage :is(.caption, .task text)').evaluateAll((labels) => {
+    const boxes = labels.filter((label) => label.textContent).map((label) => [label, label.getBoundingClientRect()]);
+    const isStack = (one, other) => one.closest('.task') && other.closest('.task');
+    return boxes.flatMap(([one, a], index) =>
+      boxes.slice(index + 1)
+        .filter(([other, b]) => !isStack(one, other) && Math.min(a.right, b.right) - Math.max(a.left, b.left) > 4 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 4)
+        .map(([other]) => `${one.textContent} / ${other.textContent}`),
+    );
+  });
+}
+
+test('election: one early timeout gives two leaders, unless votes count', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=election`);
+  assert.match(await text(page, 'guess-question'), /keeps two agents from leading/);
+  assert(await page.locator('#answer').isHidden());
+  assert(await page.locator('#explanation').isHidden());
+  await click(page, '#guess-a');
+  assert.match(await text(page, 'reply'), /^Not \(a\)\. Any timeout .* The answer is \(b\)/);
+  assert.match(await text(page, 'explanation'), /In Raft/);
+  assert.equal(await text(page, 'advice'), 'no term has two leaders.');
+  await play(page, 'fire-2');
+  assert.equal(await page.locator('.agent.leads').count(), 2);
+  await assertReproduced(page, /^two leaders in term 1: agent 1 and agent 2$/, 1);
+  await click(page, '#versions .correct');
+  assert.equal(await text(page, 'question'), 'Invariant holds after 1 event');
+  assert.match(await text(page, 'state-1'), /role candidate.*term 1.*voted for agent 2/);
+  await click(page, '#show-me');
+  assert.match(await text(page, 'finding'), /^No violation in all [\d,]+ states/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('fencing: a delayed write lands after a newer one, unless the store checks tokens', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=fencing`);
+  await click(page, '#guess-c');
+  assert.match(await text(page, 'reply'), /^Right\. A write that was sent in time/);
+  await click(page, '.parked text');
+  await page.getByRole('button', { name: /^Delay: .*write, token 1/ }).click();
+  await play(page, 'fire-1');
+  await click(page, '#next-event');
+  await click(page, '#next-event');
+  assert.match(await text(page, 'state-0'), /applied token 2$|applied token 2timer/);
+  await play(page, 'drop-1');
+  await click(page, '#undo');
+  await play(page, 'deliver-1');
+  await assertReproduced(page, /^token 1 overwrote token 2$/, 5);
+  await click(page, '#versions .correct');
+  assert.equal(await text(page, 'question'), 'Invariant holds after 5 events');
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('consensus: "Show me" plays the shortest counterexample of `explore`', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=consensus`);
+  await click(page, '#guess-b');
+  await click(page, '#show-me');
+  const shortest = Number(/disagreement after (\d+) events/.exec(await text(page, 'explanation'))[1]);
+  await assertReproduced(page, /agent \d decided on value \d, but agent \d on value \d/, shortest);
+  await page.click('#back');
+  assert.equal(await text(page, 'clock'), `event ${shortest - 1} of ${shortest}`);
+  assert.match(await text(page, 'states'), /promised ballot \d.*accepted value \d, ballot \d/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('a deadlock is drawn as a cycle, with the locks held and awaited', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=deadlock&guess=b`);
+  await click(page, '#show-me');
+  assert.equal(await page.locator('.waits .down').count(), 3);
+  assert.match(await text(page, 'state-0'), /holds a\.rs.*waits for b\.rs, held by agent 2/);
+  await page.close();
+});
+
+test('a leader that is cut off still believes that it leads', async () => {
+  const { page } = await open(browser, `${server.address}#view=watch&scenario=lessons/election&cut=0-1_2&cut=0-2_2&t=15`);
+  assert.equal(await page.locator('.agent.leads').count(), 2);
+  assert.match(await text(page, 'state-0'), /role leader.*term 1.*timer next heartbeat in/);
+  assert.doesNotMatch(await text(page, 'advice'), /speedup/);
+  await page.close();
+});
+
+test('"Find a failing run" searches all orders if chance finds nothing', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=fencing&guess=c`);
+  await click(page, '#run-timed');
+  assert.equal(await text(page, 'question'), 'Invariant holds in this run');
+  await click(page, '#run-failing');
+  assert.equal(await text(page, 'advice'), 'token 1 overwrote token 2');
+  await page.close();
+});
+
+test('a scaling lesson compares its speedup with the law', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=amdahl&guess=c`);
+  assert.match(await text(page, 'advice'), /^Speedup 1\.85 with 12 agents\. Amdahl's law gives 1\.85/);
+  assert.match(await page.locator('#chart svg').first().textContent(), /Amdahl/);
+  await click(page, '#version-1');
+  assert.match(await text(page, 'advice'), /^Scaled speedup 13\.00 with 16 agents\. Gustafson's law gives 13\.00/);
+  await page.close();
+});
+
+for (const [name, options] of Object.entries({
+  light: { colorScheme: 'light' },
+  dark: { colorScheme: 'dark' },
+  phone: { colorScheme: 'light', viewport: { width: 375, height: 740 }, isMobile: true, hasTouch: true },
+})) {
+  test(`lessons are accessible, fit the page and keep their labels apart: ${name}`, async () => {
+    const { page, faults } = await open(browser, `${server.address}#lesson=first-run`, options);
+    await page.evaluate(axe);
+    for (const lesson of ['election', 'consensus', 'deadlock', 'cap', 'amdahl']) {
+      await page.goto(`${server.address}#lesson=${lesson}`);
+      await page.locator('#guess-none').waitFor();
+      await click(page, '#guess-a');
+      if (await page.locator('#show-me').isVisible()) await click(page, '#show-me');
+      await page.screenshot({ path: `${shots}lesson-${lesson}-${name}.png`, fullPage: true });
+      for (let step = 0; step < 9 && lesson !== 'amdahl'; step++) {
+        assert.deepEqual(await overlaps(page), [], `${lesson}, ${await text(page, 'clock')}`);
+        await page.locator(lesson === 'cap' ? '#forward' : '#back').dispatchEvent('click');
+      }
+      const { violations } = await page.evaluate(() => globalThis.axe.run(document, { resultTypes: ['violations'] }));
+      assert.deepEqual(violations.map(({ id, nodes }) => `${lesson}: ${id}: ${nodes[0].html.slice(0, 160)}`), []);
+      assert((await page.evaluate(() => document.documentElement.scrollWidth)) <= page.viewportSize().width, lesson);
+    }
+    assert.deepEqual(faults, []);
+    await page.close();
+  });
+}
