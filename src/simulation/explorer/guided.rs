@@ -172,8 +172,12 @@ fn describe(
             _ if matches!(chosen.choice, Choice::TimeOut { .. }) => "fire",
             _ => "deliver",
         };
-        let from = (verb != "fire").then_some(letter.message.from);
-        return (verb, Some(letter.to), from, inspector.label(&letter.message));
+        return match chosen.choice {
+            Choice::TimeOut { message, .. } if verb == "fire" => {
+                (verb, Some(letter.to), None, inspector.label(&message))
+            }
+            _ => (verb, Some(letter.to), Some(letter.message.from), inspector.label(&letter.message)),
+        };
     }
     let (verb, agent, subject) = match chosen.choice {
         Choice::Commit { agent, reply } => {
