@@ -1,7 +1,9 @@
 //! Samplers of distributions: interpolated quantile tables, exact in the far tails.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use crate::engine::normals::Normals;
 use crate::engine::rng::{open_unit, unit};
 use crate::engine::{Dist, Stream};
 
@@ -73,11 +75,22 @@ impl Sampler {
 #[derive(Debug, Default)]
 pub struct Samplers {
     known: Mutex<Vec<(Dist, Sampler)>>,
+    has_given_normals: AtomicBool,
+    normals: OnceLock<Normals>,
 }
 
 impl Samplers {
     /// Most samplers in the cache; a sweep over a parameter of a distribution may need any number.
     const KEPT: usize = 64;
+
+    /// Returns a source of normal draws. Keeping them pays only among several simulators, so the first one keeps none.
+    pub(crate) fn normals(&self) -> Normals {
+        if self.has_given_normals.swap(true, Ordering::Relaxed) {
+            self.normals.get_or_init(Normals::shared).clone()
+        } else {
+            Normals::default()
+        }
+    }
 
     /// Returns the sampler of `dist`.
     pub fn get(&self, dist: &Dist) -> Sampler {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::{Stream, math, rng};
+use crate::engine::{Normals, Stream, math, rng};
 use crate::team::settings::settings;
 use crate::team::tool_loop::agent::{LoopContext, ToolLoop};
 use crate::workload::{Task, TaskGraph};
@@ -99,12 +99,20 @@ impl Efforts {
     }
 
     /// Draws a task. `job` is a standard normal draw that all tasks of the run share.
-    pub(crate) fn draw(&self, effort: Effort, agent: &ToolLoop, job: f64, mut draws: Stream) -> TaskDraw {
+    pub(crate) fn draw(
+        &self,
+        effort: Effort,
+        agent: &ToolLoop,
+        job: f64,
+        mut draws: Stream,
+        normals: &Normals,
+    ) -> TaskDraw {
         let stated = effort.stated_calls(agent);
         let (base, luck) = match stated {
-            Some(calls) => {
-                (calls, lognormal_factor(self.job_spread, job) * lognormal_factor(self.task_spread, draws.normal()))
-            }
+            Some(calls) => (
+                calls,
+                lognormal_factor(self.job_spread, job) * lognormal_factor(self.task_spread, normals.at(draws.bits())),
+            ),
             None => (agent.calls.quantile(rng::open_unit(draws.bits())), lognormal_factor(agent.job_spread, job)),
         };
         let factor = effort.scale * luck;
@@ -112,7 +120,7 @@ impl Efforts {
         let calls = (base * factor + draws.uniform()).floor().clamp(1.0, 3.0 * Effort::MAX_CALLS);
         let pace = match effort.seconds {
             Some(seconds) => seconds * factor / calls,
-            None => agent.seconds_per_call() * lognormal_factor(agent.pace_spread, draws.normal()),
+            None => agent.seconds_per_call() * lognormal_factor(agent.pace_spread, normals.at(draws.bits())),
         };
         TaskDraw { calls: calls as u32, pace, is_timed: effort.seconds.is_some(), is_stated: stated.is_some() }
     }

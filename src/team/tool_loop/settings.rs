@@ -24,6 +24,7 @@ settings! {
 }
 
 impl LoopSettings {
+    #[inline]
     pub(crate) fn agent(&self, index: usize) -> &ToolLoop {
         &self.agents[index.min(self.agents.len() - 1)]
     }

@@ -16,7 +16,7 @@ mod member;
 use std::mem::take;
 use std::sync::Arc;
 
-use crate::engine::{IdVec, Keys, Purpose, Samplers, Stream, Time, key_of, math, rng};
+use crate::engine::{IdVec, Keys, Normals, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{Incident, IncidentKind, StepKind};
 use crate::simulation::api::{Attempt, AttemptBill, AttemptId, AttemptState, Context, Model, Outcome, World};
 use crate::team::tool_loop::{LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, ToolLoop, lognormal_factor};
@@ -42,6 +42,7 @@ pub(crate) struct ToolLoops {
     planned_ahead: f64,
     /// Draws that depend on the seed alone.
     offsets: Stream,
+    normals: Normals,
     /// Standard normal draw of the size of the whole job.
     job: f64,
     /// This run's factor on the calls of teamwork.
@@ -50,12 +51,14 @@ pub(crate) struct ToolLoops {
     main: MainLine,
     branches: IdVec<AttemptId, Branch>,
     ledger: Ledger,
+    /// Until an agent crashes, no debt has to pass to another.
+    has_crashed: bool,
     payments: IdVec<AttemptId, Payment>,
 }
 
 impl ToolLoops {
     /// Returns `None` unless the agents of the scenario loop.
-    pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<ToolLoops> {
+    pub(crate) fn new(model: &Model<'_>, samplers: &Samplers) -> Option<ToolLoops> {
         let settings = Arc::clone(model.rules().agent_model.tool_loops()?);
         let implied = if model.spec().has_lead { Setup::Teammates } else { Setup::Worktrees };
         let setup = (model.agents() > 1).then_some(settings.setup.unwrap_or(implied));
@@ -66,12 +69,14 @@ impl ToolLoops {
             planned_ahead: if plans_ahead { largest_overlap(model, &settings.teamwork) } else { 0.0 },
             settings,
             offsets: Keys::new(model.scenario().seed, 0).stream(Purpose::RandomEffect, key_of(ENTITY)),
+            normals: samplers.normals(),
             job: 0.0,
             friction: 1.0,
             members: IdVec::new(model.agents()),
             main: MainLine::new(),
             branches: IdVec::default(),
             ledger: Ledger::new(model.agents()),
+            has_crashed: false,
             payments: IdVec::default(),
         })
     }
@@ -82,7 +87,7 @@ impl ToolLoops {
         // that a few dozen runs give a stable forecast.
         let [job, friction] = [0, 1].map(|index| {
             let bits = self.offsets.nth(index as u64).wrapping_add(replication.wrapping_mul(STRIDES[index]));
-            math::normal_quantile(rng::open_unit(bits))
+            self.normals.at(bits)
         });
         self.job = job;
         self.friction = lognormal_factor(self.settings.teamwork.spread, friction);
@@ -92,6 +97,7 @@ impl ToolLoops {
         }
         self.main.clear();
         self.ledger.clear();
+        self.has_crashed = false;
     }
 
     /// Bills the calls of an attempt that does the share `left` of its task, and returns their time.
@@ -185,6 +191,7 @@ impl ToolLoops {
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         let (attempt, now) = (&cx.world.attempts[id], cx.now());
         if outcome != Outcome::Replied {
+            self.has_crashed |= outcome == Outcome::Crashed;
             self.ledger.put_back(attempt.agent, take(&mut self.payments[id]));
             // The provider decides whether an unanswered call counts.
             if attempt.kind == StepKind::Merge && outcome != Outcome::Unanswered {
@@ -209,10 +216,12 @@ impl ToolLoops {
     pub(crate) fn on_crash(&mut self, cx: &mut Context<'_>, agent: AgentId) {
         let session = &mut self.members[agent].session;
         (session.context, session.has_joined) = (LoopContext::default(), false);
+        self.has_crashed = true;
         self.call_debtors(cx);
     }
 
     /// Returns true if the agent has to start a [`StepKind::Merge`] step before anything else.
+    #[inline]
     pub(crate) fn has_duty(&self, world: &World, agent: AgentId) -> bool {
         // A lead is blocked while any of its subagents runs.
         self.ledger.is_due(world, agent)
@@ -226,7 +235,9 @@ impl ToolLoops {
     }
 
     fn call_debtors(&mut self, cx: &mut Context<'_>) {
-        self.ledger.pass_on(cx.world);
+        if self.has_crashed {
+            self.ledger.pass_on(cx.world);
+        }
         for agent in cx.agents() {
             if self.has_duty(cx.world, agent) {
                 cx.world.wait_sets.ask_again(agent);
@@ -327,7 +338,13 @@ impl ToolLoops {
         let (profile, task) = (self.profile(agent), &cx.graph()[task]);
         let mut effort = self.settings.effort(task, cx.graph(), profile);
         effort.scale *= share;
-        self.settings.efforts.draw(effort, profile, self.job, cx.world.keys.stream(Purpose::Latency, task.key))
+        self.settings.efforts.draw(
+            effort,
+            profile,
+            self.job,
+            cx.world.keys.stream(Purpose::Latency, task.key),
+            &self.normals,
+        )
     }
 
     fn run_task(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
@@ -361,11 +378,17 @@ impl ToolLoops {
 
 /// Adds calls and their tokens to a bill, and returns their time.
 fn add_calls(bill: &mut AttemptBill, usage: LoopUsage, agent: &ToolLoop) -> Time {
-    let [input, cached, written, output] =
-        [usage.input, usage.cached, usage.written, usage.output].map(|it| it.round() as u32);
+    let (input, cached) = (whole_tokens(usage.input), whole_tokens(usage.cached));
+    let (written, output) = (whole_tokens(usage.written), whole_tokens(usage.output));
     let more = [input, cached.min(input), written.min(input.saturating_sub(cached)), output];
     bill.tokens_mut().into_iter().zip(more).for_each(|(tokens, more)| *tokens = tokens.saturating_add(more));
     bill.calls = bill.calls.saturating_add(usage.calls);
     bill.call += Time::from_secs(usage.seconds.min(f64::from(usage.calls) * agent.model_seconds()));
     Time::from_secs(usage.seconds)
+}
+
+/// The same as `tokens.round() as u32`, which is a library call on the baseline x86-64.
+fn whole_tokens(tokens: f64) -> u32 {
+    let below = tokens as u32;
+    below.saturating_add(u32::from(tokens - f64::from(below) >= 0.5))
 }
