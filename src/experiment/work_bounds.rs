@@ -1,6 +1,7 @@
 //! Work and span of a scenario in expected time: the figures that bound every team before anything is run.
 
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::team::{Latency, Profile, Role};
 use crate::workload::measure::{exact_width, work_and_span};
 use crate::workload::{Task, TaskGraph};
@@ -32,10 +33,14 @@ impl WorkBounds {
 
     /// Measures a graph in place of the scenario's own.
     pub fn of_graph(scenario: &Scenario, graph: &TaskGraph) -> WorkBounds {
-        let weight = TaskWeight::of_graph(scenario, graph);
+        WorkBounds::measure(&Spec::of(scenario), graph)
+    }
+
+    pub(crate) fn measure(spec: &Spec<'_>, graph: &TaskGraph) -> WorkBounds {
+        let weight = TaskWeight::of_graph(spec, graph);
         let (work, span) = work_and_span(graph, |task| weight.of(task));
-        let parallel_fraction = scenario.parallel_fraction.unwrap_or((work - span) / work);
-        WorkBounds { work, span, parallel_fraction, amount: amount(scenario, graph) }
+        let parallel_fraction = spec.parallel_fraction.unwrap_or((work - span) / work);
+        WorkBounds { work, span, parallel_fraction, amount: amount(spec, graph) }
     }
 
     /// Measures what is known before a run: work that is drawn for each replication is averaged over the first
@@ -86,11 +91,11 @@ pub enum TaskWeight<'s> {
 impl TaskWeight<'_> {
     /// Returns the weight for a scenario.
     pub fn new(scenario: &Scenario) -> TaskWeight<'_> {
-        TaskWeight::of_graph(scenario, &scenario.graph)
+        TaskWeight::of_graph(&Spec::of(scenario), &scenario.graph)
     }
 
-    fn of_graph<'s>(scenario: &'s Scenario, graph: &TaskGraph) -> TaskWeight<'s> {
-        let worker = scenario.team.iter().find(|agent| agent.role == Role::Worker).or(scenario.team.first());
+    fn of_graph<'s>(spec: &Spec<'s>, graph: &TaskGraph) -> TaskWeight<'s> {
+        let worker = spec.team.iter().find(|agent| agent.role == Role::Worker).or(spec.team.first());
         let Some(profile) = worker.map(|agent| &*agent.profile) else { return TaskWeight::Size };
         let seconds = TaskWeight::Seconds(profile, graph.reference_size());
         let whole = sum(graph, |task| seconds.of(task));
@@ -113,8 +118,8 @@ impl TaskWeight<'_> {
 }
 
 /// Amount of work, which does not depend on the speed of the team.
-fn amount(scenario: &Scenario, graph: &TaskGraph) -> f64 {
-    let is_recorded = scenario.team.iter().all(|agent| agent.profile.latency == Latency::Recorded);
+fn amount(spec: &Spec<'_>, graph: &TaskGraph) -> f64 {
+    let is_recorded = spec.team.iter().all(|agent| agent.profile.latency == Latency::Recorded);
     let seconds = |task: &Task| task.recorded.map_or(0.0, |recorded| recorded.time.as_secs());
     sum(graph, |task| if is_recorded { seconds(task) } else { task.size })
 }

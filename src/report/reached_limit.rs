@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::record::{Ending, IncidentKind, Metrics};
 use crate::report::render::number;
-use crate::simulation::{Limits, Scenario};
+use crate::spec::{Limits, Spec};
 use crate::team::Fallibility;
 
 /// A limit that a run reached, other than its time.
@@ -64,12 +64,12 @@ static CERTAIN: [(OfFaults, &str); 3] = [
 
 /// Returns the change without which no attempt succeeds, for a run that ended before one did. None if an agent
 /// that does tasks can succeed.
-pub(in crate::report) fn certain_failure(scenario: &Scenario, run: &Metrics) -> Option<&'static str> {
+pub(in crate::report) fn certain_failure(spec: &Spec<'_>, run: &Metrics) -> Option<&'static str> {
     if run.ending == Ending::Completed || run.budget.work > Time::ZERO {
         return None;
     }
-    let leads = usize::from(scenario.architecture.spec().has_lead && scenario.team.len() > 1);
-    let workers = scenario.team.iter().skip(leads).map(|agent| &agent.profile.fallibility);
+    let leads = usize::from(spec.architecture.spec().has_lead && spec.team.len() > 1);
+    let workers = spec.team.iter().skip(leads).map(|agent| &agent.profile.fallibility);
     CERTAIN.iter().find(|(fails, _)| workers.clone().all(fails)).map(|(_, advice)| *advice)
 }
 

@@ -15,6 +15,7 @@ use crate::report::time_uses::limits_of_run;
 use crate::report::{footer, json_interval, json_number, preamble, token_parts};
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
+use crate::spec::Spec;
 use crate::team::BilledTokens;
 
 /// Least share of the team's time of a named cause.
@@ -95,7 +96,7 @@ impl RunReport {
                 })
             }),
             limit: ReachedLimit::new(&scenario.limits, &run),
-            certain_failure: certain_failure(scenario, &run),
+            certain_failure: certain_failure(&Spec::of(scenario), &run),
             witness: None,
             anomalies: None,
         }

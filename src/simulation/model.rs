@@ -63,6 +63,7 @@ impl<'s> Model<'s> {
         self.profiles.iter_mut().for_each(|profile| profile.resize(graph));
     }
 
+    /// The description of the run.
     pub(crate) fn scenario(&self) -> &Spec<'s> {
         &self.scenario
     }

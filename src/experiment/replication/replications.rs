@@ -1,12 +1,14 @@
 //! Replications of one point: every figure of every run, in columns.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use crate::engine::{Digest, Samplers};
 use crate::experiment::incident_sums::IncidentSums;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
 use crate::simulation::{Scenario, Simulator};
+use crate::spec::Spec;
 
 /// Figures of a point's replications.
 #[derive(Clone, Debug, Default)]
@@ -55,12 +57,13 @@ impl Replications {
         each: &mut dyn FnMut(&Metrics),
         stop: &dyn Fn() -> bool,
     ) -> Replications {
-        let mut stats = Stats::new(scenario.team_prices());
+        let spec = Spec::of(scenario);
+        let mut stats = Stats::new(spec.team_prices());
         let expected = (replications.end.saturating_sub(replications.start)) as usize;
         let mut sample = Replications {
             columns: METRICS.iter().map(|_| Vec::with_capacity(expected)).collect(),
             endings: Vec::with_capacity(expected),
-            queues: scenario.resources.iter().take(NAMED_QUEUES).map(|resource| resource.name.clone()).collect(),
+            queues: spec.resources.iter().take(NAMED_QUEUES).map(|resource| resource.name.clone()).collect(),
             digest,
             ..Replications::default()
         };
@@ -70,22 +73,20 @@ impl Replications {
             each(&metrics);
             sample.add(&metrics);
         };
-        if let Some(graphs) = &scenario.graphs {
-            let mut simulator = Simulator::with_samplers(scenario, samplers);
-            let mut graph = scenario.graph.clone();
-            let mut drawn = scenario.clone();
+        let mut simulator = Simulator::compile(spec.clone(), samplers);
+        if let Some(graphs) = spec.graphs {
+            let mut graph = Arc::clone(spec.graph);
             for replication in replications {
-                graphs.redraw(scenario.seed, replication, &mut graph);
-                sample.works.push(WorkBounds::of_graph(scenario, &graph));
+                graphs.redraw(spec.seed, replication, &mut graph);
+                sample.works.push(WorkBounds::measure(&spec, &graph));
                 if simulator.redraw(&mut graph) {
                     take(&mut simulator, &mut sample, replication);
                 } else {
-                    drawn.graph = graph.clone();
-                    take(&mut Simulator::with_samplers(&drawn, samplers), &mut sample, replication);
+                    let drawn = Spec { graph: &graph, ..spec.clone() };
+                    take(&mut Simulator::compile(drawn, samplers), &mut sample, replication);
                 }
             }
         } else {
-            let mut simulator = Simulator::with_samplers(scenario, samplers);
             for replication in replications {
                 take(&mut simulator, &mut sample, replication);
             }
