@@ -150,7 +150,7 @@ fn model_limits(question: &Question) -> Vec<String> {
     if teams().next().is_some() && teams().all(|it| !it.architecture.spec().has_lead) {
         notes.push("failure.failover: there is no lead to replace".to_owned());
     }
-    notes.extend(question.file.size_notes(&specs));
+    notes.extend(question.file.key_notes(&specs));
     notes.extend(specs.first().and_then(oversized_calls::note));
     for spec in specs.iter().filter(|it| it.is_team()) {
         let omits = spec.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);

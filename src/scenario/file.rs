@@ -16,6 +16,7 @@ use crate::scenario::node::{Node, NodeKey, NodeKind};
 use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, put};
 use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::Document;
+use crate::scenario::unused_keys;
 use crate::scenario::{architecture, axis_values, check, organisation, prices, read, task_times, team, typed_numbers};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -284,9 +285,9 @@ impl ScenarioFile {
         prices::note(self.source(&self.root), scenario.prices)
     }
 
-    /// Returns notes on task sizes and times that do not act on these points as a reader might expect.
-    pub(crate) fn size_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
-        task_times::notes(&self.root, points)
+    /// Returns notes on keys that do not act on these points, or not as a reader might expect.
+    pub(crate) fn key_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
+        [task_times::notes(self.source(&self.root), points), unused_keys::notes(&self.root, points)].concat()
     }
 
     /// Returns the name.

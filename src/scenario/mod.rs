@@ -42,6 +42,7 @@ mod team_checks;
 mod tool_loop;
 mod typed_numbers;
 mod unfolding;
+mod unused_keys;
 mod workload;
 mod write;
 

@@ -74,9 +74,7 @@ pub(super) fn parts(
     keep: Option<Keep<'_>>,
     registry: &Registry,
 ) -> Result<Parts, Problems> {
-    let Document { file, root, files } = source;
-    let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
-    let mut resolver = Resolver { file, root, files, problems, of_a_lead, tool_loop: None };
+    let mut resolver = Resolver::new(source);
     let parts = resolver.parts(given, keep, registry);
     let problems = resolver.problems.sorted();
     match parts {

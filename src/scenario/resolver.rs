@@ -39,7 +39,12 @@ pub(super) struct GivenKey {
     pub(super) key: &'static str,
 }
 
-impl Resolver<'_> {
+impl<'a> Resolver<'a> {
+    pub(super) fn new(Document { file, root, files }: Document<'a>) -> Resolver<'a> {
+        let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
+        Resolver { file, root, files, problems, of_a_lead, tool_loop: None }
+    }
+
     /// Returns a validated distribution; its values may be in a file.
     pub(super) fn dist(&mut self, node: &Node, unit: Unit, path: &str) -> Dist {
         let name = match distribution::read(node, unit) {

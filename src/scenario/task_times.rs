@@ -1,8 +1,9 @@
-//! `workload.pace`, and notes on task sizes that coding agents treat differently than a reader might expect.
+//! `workload.pace`, and notes on task sizes that coding or learned agents treat differently than a reader might expect.
 
 use crate::scenario::node::Node;
 use crate::scenario::read::read;
-use crate::scenario::resolver::Resolver;
+use crate::scenario::resolver::{Document, Resolver};
+use crate::scenario::unused_keys::is_given;
 use crate::spec::Spec;
 use crate::team::tool_loop::LoopSettings;
 
@@ -44,11 +45,11 @@ fn flow(node: &Node) -> String {
     })
 }
 
-/// Returns the notes on the document `root`, given some of its points.
-pub(super) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
+/// Returns the notes on a document, given some of its points.
+pub(super) fn notes(source: Document<'_>, points: &[Spec<'_>]) -> Vec<String> {
+    let root = source.root;
     let loops = || points.iter().filter_map(|point| Some((point, &**point.rules.agent_model.tool_loops()?)));
     let axes = || root.key("sweep").map_or(&[][..], Node::entries).iter().map(|(axis, _)| axis.name.as_str());
-    let is_given = |path: &str| root.get(path).is_some() || axes().any(|axis| axis == path);
     let mut notes = Vec::new();
 
     let generators = root.key("workload").map_or(&[][..], Node::entries).iter();
@@ -57,11 +58,15 @@ pub(super) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
     // Beside tasks that state a time or calls, the size of the others does count in tokens.
     let is_relative =
         |(point, it): (&Spec<'_>, &LoopSettings)| !(1..point.graph.len()).contains(&it.efforts.listed.len());
-    if let Some(path) = sizes.find(|path| is_given(path)).filter(|_| loops().any(is_relative)) {
+    let size = sizes.find(|path| is_given(root, path));
+    if let Some(path) = size.as_ref().filter(|_| loops().any(is_relative)) {
         notes.push(format!(
             "{path}: for coding agents, sizes only weigh tasks against each other, so a common size has no effect; \
              set workload.time or workload.calls"
         ));
+    }
+    if let Some(path) = size.filter(|_| points.iter().any(Spec::is_all_learned)) {
+        notes.push(format!("{path}: learned agents take the time of their recordings, so a common size has no effect"));
     }
 
     let is_timed =
@@ -69,8 +74,13 @@ pub(super) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
     let timed = loops().map(|(_, settings)| settings).filter(|settings| is_timed(settings));
     let mut paces = timed.flat_map(|settings| &settings.agents).map(|agent| agent.seconds_per_call().to_bits());
     let is_pace = |axis: &str| PACE_KEYS.iter().any(|key| axis.ends_with(&format!("tool_loop.{key}")));
-    let differs = paces.next().is_some_and(|first| paces.any(|pace| pace != first) || axes().any(is_pace));
-    if differs && !is_given("workload.pace") {
+    let first = paces.next().filter(|_| !is_given(root, "workload.pace"));
+    // A plan by itself states its times for the built-in agent.
+    let differs_from_plan = |first: u64| {
+        let built_in = || Resolver::new(source).built_in_profile("coding-agent").tool_loop;
+        root.get("workload.file").and_then(|_| built_in()).is_some_and(|it| it.seconds_per_call().to_bits() != first)
+    };
+    if first.is_some_and(|first| paces.any(|pace| pace != first) || axes().any(is_pace) || differs_from_plan(first)) {
         notes.push(
             "stated task times hold for every agent, so a slower model makes fewer calls instead of taking longer; \
              set workload.pace to the profile that the times are for, such as coding-agent"

@@ -64,6 +64,11 @@ impl Spec<'_> {
         self.rules.agent_model.tool_loops().is_some()
     }
 
+    /// Returns true if every agent follows a learned policy.
+    pub(crate) fn is_all_learned(&self) -> bool {
+        self.rules.agent_model == AgentModel::Learned && self.team.iter().all(|it| it.profile.learned_policy.is_some())
+    }
+
     /// Returns true if more than one agent takes part.
     pub(crate) fn is_team(&self) -> bool {
         self.team.len() > 1 && !self.architecture.spec().alone

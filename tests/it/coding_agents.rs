@@ -232,6 +232,21 @@ fn plans_set_the_pace_and_other_scenarios_warn_without_it() {
 }
 
 #[test]
+fn plan_as_workload_warns_if_the_agents_have_another_pace() {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("plan.csv"), "id,time\na,20 min\nb,20 min\n").expect("writable");
+    std::fs::write(folder.path().join("job.yaml"), "workload: { file: plan.csv }").expect("writable");
+    let run = |options: &str| {
+        let ran = brooks(&format!("run job.yaml --format json {options}")).within(&folder).run();
+        (ran.stderr.contains("set workload.pace"), ran.json()["metrics"]["makespan_s"].as_f64().expect("a number"))
+    };
+    let slower = "--set team.profile.tool_loop.call_time=20s";
+    let (usual, unpaced, paced) = (run(""), run(slower), run(&format!("{slower} --set workload.pace=coding-agent")));
+    assert_eq!((usual.0, unpaced.0, paced.0), (false, true, false));
+    assert!(unpaced.1 < 1.5 * usual.1 && paced.1 > 2.5 * usual.1, "{usual:?} {unpaced:?} {paced:?}");
+}
+
+#[test]
 fn common_size_gets_a_note() {
     let sized = "workload: { size: 5000, chain: { tasks: 2 } }\nteam: { profile: coding-agent }";
     assert!(sweep("job.yaml", sized, "-n 1").0.contains("workload.size: for coding agents"));

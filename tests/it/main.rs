@@ -27,6 +27,7 @@ mod corrections;
 mod determinism;
 mod diff;
 mod discovery;
+mod every_key;
 mod exhaustive;
 mod explore_cli;
 mod explorer;
