@@ -31,7 +31,8 @@ pub(super) struct ExploreOptions {
     lies: Option<u32>,
     /// Play these events instead of searching, as in fire-2,deliver-1, and list those that can follow; '' is the start
     #[arg(long, value_name = "LIST")]
-    #[arg(conflicts_with_all = ["wrong", "crashes", "forgotten", "lost", "time_outs", "states", "memory", "duplicates", "lies"])]
+    #[arg(conflicts_with_all = ["wrong", "crashes", "forgotten", "lost", "time_outs", "duplicates", "lies"])]
+    #[arg(conflicts_with_all = ["states", "memory"])]
     events: Option<String>,
     #[command(flatten)]
     diagram: DiagramOptions,

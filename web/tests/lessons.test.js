@@ -110,11 +110,34 @@ test('consensus: "Show me" plays the shortest counterexample of `explore`', asyn
   await page.close();
 });
 
+test('a counterexample plays from its start, and a link with an impossible event can be cleared', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=message-order&guess=c&events=deliver-1`, { reducedMotion: 'no-preference' });
+  assert.match(await text(page, 'errors'), /event 1, "deliver-1", is not possible/);
+  await click(page, '#start-over');
+  assert.equal(await text(page, 'clock'), 'event 0 of 0');
+  await page.click('#show-me');
+  for (const clock of ['event 1 of 2', 'event 2 of 2']) await page.waitForFunction((it) => document.getElementById('clock').textContent === it, clock);
+  assert.match(await text(page, 'state-2'), /has read fix$/);
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
 test('a deadlock is drawn as a cycle, with the locks held and awaited', async () => {
   const { page } = await open(browser, `${server.address}#lesson=deadlock&guess=b`);
   await click(page, '#show-me');
   assert.equal(await page.locator('.waits .down').count(), 3);
   assert.match(await text(page, 'state-0'), /holds a\.rs.*waits for b\.rs, held by agent 2/);
+  await page.close();
+});
+
+test('a partition is drawn while it lasts, and only the available board repeats work', async () => {
+  const { page } = await open(browser, `${server.address}#lesson=cap&guess=c`);
+  assert.equal(await text(page, 'question'), 'Invariant holds in this run');
+  assert.equal(await page.getAttribute('.partition', 'visibility'), 'visible');
+  await page.fill('#scrub', '1000');
+  assert.equal(await page.getAttribute('.partition', 'visibility'), 'hidden');
+  await click(page, '#version-1');
+  assert.match(await text(page, 'advice'), /calls? spent on a task that another agent also did/);
   await page.close();
 });
 

@@ -33,7 +33,7 @@ pub struct NextEvent {
     pub subject: String,
     /// True if a search counts it as a fault.
     pub is_fault: bool,
-    /// False for a kind of fault that the scenario gives no reason to expect, such as a wrong reply without an error rate.
+    /// False for a kind of fault that the scenario does not enable, such as a wrong reply without an error rate.
     pub is_expected: bool,
 }
 

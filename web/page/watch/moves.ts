@@ -30,6 +30,14 @@ export class Moves {
     return event !== undefined;
   }
 
+  /** Offers only a new start, after an error. */
+  clear(): void {
+    this.next = [];
+    for (const id of ['moves', 'finding']) byId(id).replaceChildren();
+    byId<HTMLButtonElement>('next-event').disabled = true;
+    byId<HTMLButtonElement>('start-over').disabled = false;
+  }
+
   /** Returns what happens if the adversary does not interfere. */
   private usual(): NextEvent | undefined {
     const free = this.next.filter((event) => (!event.fault || event.verb === 'fire') && !this.delayed.has(messageOf(event)));

@@ -97,6 +97,7 @@ export class WatchView implements View {
       } else if (run.errors) {
         this.player.pause();
         this.showMode();
+        this.moves.clear();
         showMistakes(state, run.errors);
       } else {
         state.run.replication = run.replication;
