@@ -357,10 +357,8 @@ fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, comm
     }
     if let Some((path, yaml)) = args.save.as_ref().zip(forecast.to_yaml()) {
         console.write(path, yaml.as_bytes())?;
-        if args.deadline.or(args.budget).or(args.value_of_time).is_some() || !args.quota.is_empty() {
-            console.note(
-                "--deadline, --budget, --value-of-time and --quota are not saved; pass them again with the scenario",
-            );
+        if args.deadline.or(args.budget).or(args.value_of_time).is_some() {
+            console.note("--deadline, --budget and --value-of-time are not saved; pass them again with the scenario");
         }
     }
     Ok(())

@@ -327,6 +327,15 @@ pub static INCIDENTS: &[IncidentRow] = &[
 /// Most kinds of incidents.
 pub const MAX_INCIDENTS: usize = 64;
 
+/// Figures of added incidents. `Metrics` cannot gain a field, so they take the last places of its [`IncidentCounts`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum AddedFigure {
+    EscalatedTasks,
+    PersonTasks,
+    QuotaWaitSeconds,
+    FirstStallSeconds,
+}
+
 impl IncidentKind {
     /// Returns the row of the kind.
     pub fn row(self) -> &'static IncidentRow {
@@ -355,7 +364,7 @@ impl From<Vec<u32>> for IncidentCounts {
 
 impl From<IncidentCounts> for Vec<u32> {
     fn from(counts: IncidentCounts) -> Vec<u32> {
-        counts.all().to_vec()
+        if counts.rest().iter().any(|&count| count > 0) { counts.0.to_vec() } else { counts.all().to_vec() }
     }
 }
 
@@ -374,6 +383,19 @@ impl IncidentCounts {
     pub fn all(&self) -> &[u32] {
         &self.0[..INCIDENTS.len()]
     }
+
+    /// Returns the places after those of [`INCIDENTS`].
+    pub(super) fn rest(&self) -> &[u32] {
+        &self.0[INCIDENTS.len()..]
+    }
+
+    pub(crate) fn added(&self, figure: AddedFigure) -> u32 {
+        self.0[MAX_INCIDENTS - 1 - figure as usize]
+    }
+
+    pub(super) fn increase(&mut self, figure: AddedFigure, by: u32) {
+        self.0[MAX_INCIDENTS - 1 - figure as usize] = self.added(figure).saturating_add(by);
+    }
 }
 
 #[cfg(test)]
@@ -382,7 +404,7 @@ mod tests {
 
     #[test]
     fn the_table_has_the_order_of_the_kinds() {
-        assert!(INCIDENTS.len() <= MAX_INCIDENTS);
+        assert!(INCIDENTS.len() + (AddedFigure::FirstStallSeconds as usize) < MAX_INCIDENTS);
         for (index, row) in INCIDENTS.iter().enumerate() {
             assert_eq!(row.kind as usize, index, "{}", row.name);
         }

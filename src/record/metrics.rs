@@ -2,7 +2,7 @@
 
 use crate::engine::{Digest, Time};
 use crate::record::entry::Ending;
-use crate::record::incident::{INCIDENTS, IncidentCounts, IncidentKind};
+use crate::record::incident::{AddedFigure, INCIDENTS, IncidentCounts, IncidentKind};
 
 #[doc(hidden)]
 pub use crate::record::budget::TimeBudget;
@@ -76,7 +76,7 @@ pub struct Metric {
     pub of: fn(&Metrics) -> f64,
 }
 
-/// All figures of a run, in the order of every table and file.
+/// All figures of a run, in the order in which tables and files list them.
 pub static METRICS: &[Metric] = &[
     Metric { name: "makespan_s", unit: "s", about: "start to last commit", of: |m| m.makespan.as_secs() },
     Metric { name: "rounds", unit: "", about: "barriers passed", of: |m| f64::from(m.rounds) },
@@ -327,7 +327,34 @@ pub static METRICS: &[Metric] = &[
         about: "agent time in attempts that had to be made again",
         of: |m| m.budget.rework.as_secs(),
     },
+    Metric {
+        name: "quota_wait_s",
+        unit: "s",
+        about: "time from the first call that finds a quota used up until its reset, summed over all such stalls",
+        of: |m| f64::from(m.incidents.added(AddedFigure::QuotaWaitSeconds)),
+    },
+    Metric {
+        name: "person_tasks",
+        unit: "",
+        about: "times that a person did an escalated task",
+        of: |m| f64::from(m.incidents.added(AddedFigure::PersonTasks)),
+    },
+    Metric {
+        name: "escalated_tasks",
+        unit: "",
+        about: "tasks that went to a stronger profile or to a person after too many failed attempts",
+        of: |m| f64::from(m.incidents.added(AddedFigure::EscalatedTasks)),
+    },
 ];
+
+/// The number of [`METRICS`] whose columns are in the middle of a table. Programs rely on the positions of columns, so
+/// those of newer metrics are appended after all others.
+pub(crate) const INNER_METRICS: usize = 49;
+
+/// Returns true for a column of an appended metric, such as `escalated_tasks.mean`. Models before 4 did not record them.
+pub(crate) fn is_appended(column: &str) -> bool {
+    METRICS[INNER_METRICS..].iter().any(|metric| column.split('.').next() == Some(metric.name))
+}
 
 impl Metrics {
     /// Wrong outputs at the end over those with an error of their own; 1 if there is none.
@@ -374,6 +401,9 @@ impl Metrics {
             for (row, &count) in INCIDENTS.iter().zip(self.incidents.all()).filter(|(_, count)| **count > 0) {
                 digest.add_text(row.name);
                 digest.add(u64::from(count));
+            }
+            for (place, &count) in (0..).zip(self.incidents.rest().iter().rev()).filter(|(_, count)| **count > 0) {
+                digest.add(pair(place, count));
             }
         }
         if self.staleness_s > 0.0 || self.convergence_s > 0.0 {

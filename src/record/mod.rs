@@ -1,5 +1,6 @@
 //! L3: what one run leaves behind, simulated or recorded: entries, who listens to them, and the figures they give.
 
+mod added_incident;
 pub mod budget;
 pub mod entry;
 pub mod facts;
@@ -17,6 +18,7 @@ pub mod stats;
 mod status;
 mod transmission;
 
+pub(crate) use added_incident::AddedIncident;
 pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
 pub use entry::{
     Ending, Entry, InputParts, Message, Round, Service, Start, Step, StepKind, TaskEvent, TaskEventKind, TestRun,
@@ -25,8 +27,10 @@ pub use entry::{
 pub use facts::{AgentFacts, Facts, TaskFacts};
 pub use flight::Flight;
 pub(crate) use flight::{described_label, message_label};
+pub(crate) use incident::AddedFigure;
 pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
+pub(crate) use metrics::{INNER_METRICS, is_appended};
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use outage::NetworkOutage;

@@ -6,14 +6,15 @@
 use std::hint::cold_path;
 
 use crate::engine::{InlineVec, Time};
+use crate::record::added_incident::AddedIncident;
 use crate::record::budget::{TimeBudget, WaitingByCause};
 use crate::record::entry::{
     Ending, InputParts, Message, Round, Step, StepKind, TaskEvent, TaskEventKind, TestRun, TimeSplit, Wait, Write,
 };
-use crate::record::incident::{Incident, IncidentKind};
+use crate::record::incident::{AddedFigure, Incident, IncidentKind};
 use crate::record::metrics::Metrics;
 use crate::record::observer::Observer;
-use crate::team::{AgentId, BilledTokens, TeamPrices};
+use crate::team::{AgentId, BilledTokens, Prices, TeamPrices};
 use crate::workload::ArtifactId;
 
 #[doc(hidden)]
@@ -25,6 +26,8 @@ pub struct Stats {
     prices: TeamPrices,
     /// Cost so far, where agents have prices of their own.
     cost_by_agent: f64,
+    /// Set if the next step has the prices of the stronger profile, which come after those of the agents.
+    is_stronger: bool,
     tasks: u32,
     metrics: Metrics,
     spent: TimeSplit,
@@ -143,7 +146,31 @@ impl Stats {
     fn add_cost(&mut self, agent: AgentId, [input, cached_input, output]: [u32; 3]) {
         let [input, cached_input, output] = [input, cached_input, output].map(u64::from);
         let tokens = BilledTokens { input, cache_write: 0, cached_input, output };
-        self.cost_by_agent += self.prices.of(agent.index()).cost(tokens);
+        self.cost_by_agent += self.prices_of_step(agent).cost(tokens);
+        self.is_stronger = false;
+    }
+
+    fn prices_of_step(&self, agent: AgentId) -> Prices {
+        *self.prices.by_agent.last().filter(|_| self.is_stronger).unwrap_or(self.prices.of(agent.index()))
+    }
+
+    fn add_incident(&mut self, incident: AddedIncident, at: Time) {
+        let counts = &mut self.metrics.incidents;
+        match incident {
+            AddedIncident::Escalation => counts.increase(AddedFigure::EscalatedTasks, 1),
+            AddedIncident::StrongerStep => self.is_stronger = true,
+            AddedIncident::PersonStep => {
+                counts.increase(AddedFigure::PersonTasks, 1);
+                // The step that follows counts itself as a call.
+                self.metrics.llm_calls = self.metrics.llm_calls.saturating_sub(1);
+            }
+            AddedIncident::QuotaStall { seconds } => {
+                if counts.added(AddedFigure::QuotaWaitSeconds) == 0 {
+                    counts.increase(AddedFigure::FirstStallSeconds, at.as_secs() as u32);
+                }
+                counts.increase(AddedFigure::QuotaWaitSeconds, seconds);
+            }
+        }
     }
 }
 
@@ -151,7 +178,7 @@ impl Observer for Stats {
     fn begin(&mut self, agents: usize, tasks: usize, artifacts: usize) {
         self.tasks = tasks as u32;
         self.metrics = Metrics { agents: agents as u32, ..Metrics::default() };
-        self.cost_by_agent = 0.0;
+        (self.cost_by_agent, self.is_stronger) = (0.0, false);
         self.spent = TimeSplit::default();
         self.undone = Time::ZERO;
         self.service = Time::ZERO;
@@ -243,6 +270,9 @@ impl Observer for Stats {
     }
 
     fn incident(&mut self, incident: &Incident) {
+        if let Some(added) = AddedIncident::of(incident) {
+            return self.add_incident(added, incident.at);
+        }
         self.metrics.incidents.add(incident.kind);
         match incident.kind {
             IncidentKind::UpdateUnseen => self.unseen_ms += u64::from(incident.number),
@@ -265,7 +295,7 @@ impl Observer for Stats {
         if !self.prices.by_agent.is_empty() {
             cold_path();
             // The step counts these tokens as ordinary input.
-            let prices = self.prices.of(agent.index());
+            let prices = self.prices_of_step(agent);
             self.cost_by_agent += f64::from(parts.cache_write) * (prices.cache_write - prices.input) * 1e-6;
         }
         let metrics = &mut self.metrics;

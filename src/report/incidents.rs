@@ -3,7 +3,8 @@
 use serde_json::{Map, Value};
 
 use crate::experiment::PointResult;
-use crate::record::{Facts, INCIDENTS, Incident, IncidentCounts, IncidentRow};
+use crate::problem::plural;
+use crate::record::{AddedFigure, AddedIncident, Facts, INCIDENTS, Incident, IncidentCounts, IncidentRow};
 use crate::report::json_number;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column};
@@ -36,7 +37,8 @@ pub fn singular_name(row: &IncidentRow) -> String {
 /// Returns the sentence of an incident in a narrative, after the name of its agent.
 pub(in crate::report) fn told(facts: &Facts, incident: &Incident) -> String {
     let task = incident.task.map_or(String::new(), |task| format!("\"{}\"", facts.task(task)));
-    let story = incident.kind.row().story.replace("{task}", &task);
+    let story = AddedIncident::of(incident).map_or_else(|| incident.kind.row().story.to_owned(), AddedIncident::story);
+    let story = story.replace("{task}", &task);
     let story = story.replace("{other}", incident.other.map_or("", |id| facts.agent(id)));
     story.replace("{number}", &incident.number.to_string())
 }
@@ -44,9 +46,18 @@ pub(in crate::report) fn told(facts: &Facts, incident: &Incident) -> String {
 /// Returns the incidents of a run, such as `3 messages lost, 1 failover`, in lines of limited width; none without any.
 pub fn of_run(counts: &IncidentCounts) -> Option<String> {
     let mut lines = vec!["incidents:".to_owned()];
-    for (row, &count) in INCIDENTS.iter().zip(counts.all()).filter(|(_, count)| **count > 0) {
+    let counted = INCIDENTS.iter().zip(counts.all()).filter(|(_, count)| **count > 0).map(|(row, &count)| {
         let name = if count == 1 { singular_name(row) } else { plural_name(row) };
-        let part = format!(" {} {name},", number::count(u64::from(count)));
+        format!("{} {name}", number::count(u64::from(count)))
+    });
+    let added = |figure| Some(counts.added(figure)).filter(|&value| value > 0);
+    let others = [
+        added(AddedFigure::EscalatedTasks).map(|count| format!("{} escalated", plural(count, "task"))),
+        added(AddedFigure::PersonTasks).map(|count| format!("{count} done by a person")),
+        added(AddedFigure::QuotaWaitSeconds).map(|time| format!("{} without quota", number::seconds(time.into()))),
+    ];
+    for part in others.into_iter().flatten().chain(counted) {
+        let part = format!(" {part},");
         match lines.last_mut() {
             Some(line) if line.len() + part.len() <= MAX_WIDTH => line.push_str(&part),
             _ => lines.push(format!("  {part}")),

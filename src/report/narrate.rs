@@ -432,6 +432,7 @@ impl Narrator<'_> {
         let is_reassignment = |entry: &Entry| match entry {
             Entry::Incident(incident) => {
                 incident.kind == IncidentKind::Reassignment
+                    && incident.other.is_some()
                     && (incident.at, incident.task) == (event.at, Some(event.task))
             }
             _ => false,

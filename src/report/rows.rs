@@ -11,7 +11,7 @@ use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{INCIDENTS, METRICS, Metrics, TimeBudget};
+use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget};
 use crate::report::fits;
 use crate::report::render::table;
 use crate::report::sweep_answer::SweepAnswer;
@@ -111,13 +111,13 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
     all.push(Series::whole("timed_out", rows().map(|row| row.timed_out)));
     all.push(Series::real("unfinished_tokens".to_owned(), rows().map(|row| Some(row.unfinished.tokens))));
     all.push(Series::real("unfinished_cost".to_owned(), rows().map(|row| Some(row.unfinished.cost))));
-    for (index, metric) in METRICS.iter().enumerate() {
-        let summary = move |row: &PointResult| row.metrics.get(index).copied().flatten();
-        for (part, read) in SUMMARY {
-            let values = rows().map(move |row| summary(row).as_ref().map(read));
-            all.push(Series::real(format!("{}.{part}", metric.name), values));
-        }
-    }
+    let summaries = |index: usize| {
+        SUMMARY.map(|(part, read)| {
+            let values = rows().map(|row| row.metrics.get(index)?.as_ref().map(read));
+            Series::real(format!("{}.{part}", METRICS[index].name), values)
+        })
+    };
+    all.extend((0..INNER_METRICS).flat_map(summaries));
     for (kind, incident) in INCIDENTS.iter().enumerate() {
         all.push(Series::real(format!("{}.mean", incident.name), rows().map(move |row| row.incident(kind))));
     }
@@ -142,6 +142,7 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
         all.push(Series::real(name.to_owned(), rows().map(|row| (row.completed > 0).then(|| row.shares.cause(cause)))));
     }
     all.push(Series::whole("model_version", rows().map(|_| MODEL_VERSION as usize)));
+    all.extend((INNER_METRICS..METRICS.len()).flat_map(summaries));
     all
 }
 
@@ -189,15 +190,15 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
     all.push(Series::whole("agents", runs().map(|run| run.agents as usize)));
     all.push(Series::whole("replication", points.iter().flat_map(|(_, runs)| 0..runs.len())));
     all.push(Series::text("ending", runs().map(|run| run.ending.name().to_owned())));
-    for metric in METRICS {
-        all.push(Series::real(metric.name.to_owned(), runs().map(|run| Some((metric.of)(run)))));
-    }
+    let column = |metric: &Metric| Series::real(metric.name.to_owned(), runs().map(|run| Some((metric.of)(run))));
+    all.extend(METRICS[..INNER_METRICS].iter().map(column));
     for incident in INCIDENTS {
         let counts = runs().map(|run| run.incidents.of(incident.kind) as usize);
         all.push(Series::whole(incident.name, counts));
     }
     all.push(Series::text("digest", runs().map(|run| run.digest().to_string())));
     all.push(Series::whole("model_version", runs().map(|_| MODEL_VERSION as usize)));
+    all.extend(METRICS[INNER_METRICS..].iter().map(column));
     all
 }
 

@@ -4,7 +4,7 @@ use serde_json::{Map, Value};
 
 use crate::engine::Time;
 use crate::experiment::{Laws, PointResult, WorkBounds, sweep};
-use crate::record::{Ending, INCIDENTS, METRICS, Metrics, TimeBudget};
+use crate::record::{Ending, INCIDENTS, INNER_METRICS, METRICS, Metrics, TimeBudget};
 use crate::report::budget::{budget_lines, waiting_json};
 use crate::report::incidents;
 use crate::report::reached_limit::{ReachedLimit, certain_failure};
@@ -249,10 +249,11 @@ impl RunReport {
         };
         put(Column::number("agents", "agents"), Cell::count(u64::from(run.agents)));
         put(Column::text("ending", "ending"), Cell::text(run.ending.name()));
-        for metric in METRICS {
+        let mut metrics = METRICS.iter().map(|metric| {
             let value = (metric.of)(run);
-            put(Column::number(metric.name, title(metric.name)), Cell::number(value, shown(metric.unit, value)));
-        }
+            (Column::number(metric.name, title(metric.name)), Cell::number(value, shown(metric.unit, value)))
+        });
+        metrics.by_ref().take(INNER_METRICS).for_each(|(column, cell)| put(column, cell));
         for incident in INCIDENTS {
             let count = u64::from(run.incidents.of(incident.kind));
             put(Column::number(incident.name, incident.name), Cell::count(count));
@@ -270,6 +271,7 @@ impl RunReport {
         }
         put(Column::number("seed", "seed"), Cell::text(self.seed.to_string()));
         put(Column::text("digest", "digest"), Cell::text(run.digest().to_string()));
+        metrics.for_each(|(column, cell)| put(column, cell));
         let mut table = Table::new(columns);
         table.push(row);
         table

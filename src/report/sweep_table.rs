@@ -83,6 +83,8 @@ pub(in crate::report) fn wide_table(curve: &Curve<'_>, scaled: bool) -> Table {
         Column::number("conflicts", "conflicts"),
         Column::number("conflicts_noticed", "noticed"),
         Column::number("concurrent_writes", "concurrent writes"),
+        Column::number("escalated_tasks", "escalated"),
+        Column::number("quota_wait_s", "quota wait"),
         Column::number("completed", "completed"),
         Column::text("limit", "what limits it"),
         Column::number("makespan_s.p50", "makespan p50"),
@@ -104,9 +106,8 @@ pub(in crate::report) fn wide_table(curve: &Curve<'_>, scaled: bool) -> Table {
     let all_complete = curve.rows.iter().all(|row| row.completed == row.runs && row.runs == first);
     let over_one_agent = curve.rows.iter().all(|row| row.over_one_agent);
     table.retain(|column, cells| match column.key.as_str() {
-        "cost" | "cost.p50" | "cost.p90" | "lost_claims" | "conflicts" | "concurrent_writes" => {
-            cells.iter().any(|cell| !matches!(cell.raw.as_str(), "0" | ""))
-        }
+        "cost" | "cost.p50" | "cost.p90" | "lost_claims" | "conflicts" | "concurrent_writes" | "escalated_tasks"
+        | "quota_wait_s" => cells.iter().any(|cell| !matches!(cell.raw.as_str(), "0" | "")),
         // All conflicts are noticed, unless these are others.
         "conflicts_noticed" => curve.rows.iter().any(|row| differ(row, "conflicts", "conflicts_noticed")),
         "quality" => cells.iter().any(|cell| !matches!(cell.raw.as_str(), "1" | "")),
@@ -146,6 +147,8 @@ fn cells(row: &PointResult, is_fastest: bool, is_cheapest: bool) -> Vec<Cell> {
         mean("conflicts", number::mean_count),
         mean("conflicts_noticed", number::mean_count),
         mean("concurrent_writes", number::mean_count),
+        mean("escalated_tasks", number::mean_count),
+        mean("quota_wait_s", number::seconds),
         completed.tinted(if row.completed < row.runs { Tint::Bad } else { Tint::Plain }),
         Cell::optional(limit_in_short(row), Cell::text),
         quantile(row, "makespan_s", |summary| summary.p50, number::seconds),

@@ -142,7 +142,7 @@ fn livelock(log: &Log) -> Option<String> {
                 _ => continue,
             },
             Entry::Incident(incident) => match incident.kind {
-                IncidentKind::Reassignment if suspects_falsely => {
+                IncidentKind::Reassignment if suspects_falsely && incident.other.is_some() => {
                     "the detector takes tasks from agents that are still working"
                 }
                 IncidentKind::Failover => {

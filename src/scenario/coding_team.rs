@@ -40,12 +40,12 @@ impl CodingTeam {
         }
     }
 
-    /// Adapts the scenario to its agents' `loops`, of which the last also describes all further agents. Returns
-    /// [`AgentModel::Call`] if no agent loops.
+    /// Adapts the scenario to its agents' `loops`, of which the last also describes all further agents. `stronger`
+    /// is the loop of escalated tasks. Returns [`AgentModel::Call`] if no agent loops.
     pub(super) fn apply(
         &self,
         scenario: &mut Scenario,
-        loops: Vec<Option<Arc<ToolLoop>>>,
+        (loops, stronger): (Vec<Option<Arc<ToolLoop>>>, Option<&Arc<ToolLoop>>),
         workload: &Workload,
         source: Document<'_>,
     ) -> Result<AgentModel, Problems> {
@@ -61,8 +61,9 @@ impl CodingTeam {
             return Err(problem(source, "team.members", message, "tool_loop in all profiles of a team, or in none"));
         };
         // A pace that all agents share changes nothing, not even the identity of the scenario.
-        let pace =
-            workload.pace.filter(|pace| agents.iter().any(|it| it.seconds_per_call().to_bits() != pace.to_bits()));
+        let pace = workload
+            .pace
+            .filter(|pace| agents.iter().chain(stronger).any(|it| it.seconds_per_call().to_bits() != pace.to_bits()));
         let efforts = Arc::clone(&workload.efforts);
         let settings = LoopSettings { agents, efforts, setup: self.setup, teamwork: self.teamwork, pace };
         let calls = expected_calls(scenario, &settings, source)?;

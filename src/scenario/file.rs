@@ -10,6 +10,7 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::axes::{self, Axis};
 use crate::scenario::from_plan::workload_file::NamedPlan;
 use crate::scenario::from_plan::{PlanScenario, PlanSettings};
+use crate::scenario::hard_tasks;
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::library::{self, BuiltIn, Files, PUBLISHED, SCENARIOS};
 use crate::scenario::node::{Node, NodeKey, NodeKind};
@@ -287,7 +288,8 @@ impl ScenarioFile {
 
     /// Returns notes on keys that do not act on these points, or not as a reader might expect.
     pub(crate) fn key_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
-        [task_times::notes(self.source(&self.root), points), unused_keys::notes(&self.root, points)].concat()
+        let of_times = task_times::notes(self.source(&self.root), points);
+        [of_times, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat()
     }
 
     /// Returns the name.

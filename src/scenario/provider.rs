@@ -124,6 +124,7 @@ impl Resolver<'_> {
             counting: token_counting(root),
             errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
             retry: retry.map_or_else(RetryPolicy::default, |node| self.retry(node)),
+            quotas: self.quotas(),
         }
     }
 

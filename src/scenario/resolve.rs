@@ -10,11 +10,13 @@ use crate::scenario::architecture;
 use crate::scenario::coding_team::CodingTeam;
 use crate::scenario::consistency;
 use crate::scenario::failure;
+use crate::scenario::hard_tasks;
 use crate::scenario::keys::MAX_RESOURCES;
 use crate::scenario::mechanism_checks;
 use crate::scenario::node::{Node, NodeKey, NodeKind};
 use crate::scenario::prices;
 use crate::scenario::provider;
+use crate::scenario::quotas;
 use crate::scenario::resolver::{Document, Resolver, stem};
 use crate::scenario::team::TeamTemplate;
 use crate::scenario::team_checks;
@@ -136,6 +138,7 @@ impl Resolver<'_> {
             provider: self.provider(),
             quality: self.quality_control(),
             agreement: self.agreement(),
+            hard_tasks: self.hard_tasks(),
         }
     }
 
@@ -256,8 +259,12 @@ impl Parts {
             parallel_fraction,
         };
         let loops = self.team.tool_loops(size);
-        let agent_model = self.coding_team.apply(&mut scenario, loops, &self.workload, source)?;
-        Ok(scenario.with_rules(Rules { agent_model, ..rules.clone() }))
+        let stronger = rules.hard_tasks.stronger_loop.as_ref();
+        let agent_model = self.coding_team.apply(&mut scenario, (loops, stronger), &self.workload, source)?;
+        let rules = Rules { agent_model, ..rules.clone() };
+        hard_tasks::check(&rules, &scenario.team, source)?;
+        quotas::check(&rules.provider.quotas, &rules.team_prices(prices, &scenario.team), source)?;
+        Ok(scenario.with_rules(rules))
     }
 
     fn work_for(&self, size: u32, source: Document<'_>) -> Result<Work, Problems> {

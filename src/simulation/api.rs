@@ -2,6 +2,7 @@
 
 pub(super) use super::attempt::{
     Attempt, AttemptBill, AttemptState, AttemptVerdict, Conflict, Gate, Hold, Intent, Outcome, PlannedTask, Stage,
+    WorkedBy,
 };
 pub(super) use super::compiled_profile::CompiledProfile;
 pub(super) use super::context::{Context, draw};

@@ -37,6 +37,16 @@ pub(crate) enum Stage {
     Landing,
 }
 
+/// Who does the work of an attempt. Only an escalated task leaves the agent.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum WorkedBy {
+    #[default]
+    Agent,
+    /// The agent, with the stronger profile.
+    Stronger,
+    Person,
+}
+
 /// How an attempt ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Outcome {
@@ -164,6 +174,7 @@ pub(crate) struct Attempt {
     pub(crate) kind: StepKind,
     pub(crate) state: AttemptState,
     pub(crate) stage: Stage,
+    pub(crate) worked_by: WorkedBy,
     /// The outcome if nothing interrupts the attempt.
     pub(crate) fate: Outcome,
     /// The first task that it works on, answers or reviews.
@@ -319,7 +330,7 @@ impl Attempts {
         let (id, it) = self.acquire();
         (it.agent, it.kind, it.entity, it.client) = (agent, kind, entity, None);
         (it.state, it.stage, it.fate) = (AttemptState::Running, Stage::Sending, Outcome::Replied);
-        (it.task, it.ordinal, it.armed) = (TaskId::default(), 0, 0);
+        (it.task, it.ordinal, it.armed, it.worked_by) = (TaskId::default(), 0, 0, WorkedBy::Agent);
         (it.start, it.read, it.left, it.bill) = (now, now, Time::MAX, AttemptBill::default());
         it.tasks.clear();
         it.assignments.clear();

@@ -3,8 +3,8 @@
 use std::hint::cold_path;
 
 use crate::engine::Time;
-use crate::record::{InputParts, Service, Step, TimeSplit};
-use crate::simulation::attempt::{Attempt, AttemptBill, Stage};
+use crate::record::{AddedIncident, InputParts, Service, Step, TimeSplit};
+use crate::simulation::attempt::{Attempt, AttemptBill, Stage, WorkedBy};
 use crate::simulation::context::Context;
 use crate::simulation::event::AttemptId;
 
@@ -33,6 +33,13 @@ pub(super) fn record(
         for service in attempt.services.iter().filter(|service| service.start < now) {
             cx.observer.service(&Service { end: service.end.min(now), ..*service });
         }
+    }
+    match attempt.worked_by {
+        WorkedBy::Stronger => cx.observer.incident(&AddedIncident::StrongerStep.incident(agent, attempt.work(), now)),
+        WorkedBy::Person if !is_cut => {
+            cx.observer.incident(&AddedIncident::PersonStep.incident(agent, attempt.work(), now));
+        }
+        WorkedBy::Agent | WorkedBy::Person => {}
     }
     let InputParts { reading, briefing, messages, history, cache_write } = bill.parts;
     if reading | briefing | messages | history | cache_write != 0 {

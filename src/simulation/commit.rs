@@ -139,7 +139,7 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part) -> AttemptVerdict
         give_back(cx, task, agent, !is_early);
         return AttemptVerdict::Lost;
     }
-    let (draws, odds) = (cx.commit_draws(task), cx.faults_of(agent));
+    let (draws, odds) = (cx.commit_draws(task), cx.faults_in(id));
     cx.world.tasks[task].attempts += 1;
     if odds.orphan.sample_at(draws, draw::ORPHAN) && faults::forget_claim(cx, task, agent) {
         return AttemptVerdict::Lost;
@@ -149,7 +149,7 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part) -> AttemptVerdict
         return reject(cx, task, agent, TaskEventKind::Rejected);
     }
     let voted_right = m.panels.as_ref().and_then(|panels| panels.voted_right(id, index));
-    let mut right = conflict.is_none() && voted_right.unwrap_or(!odds.error.sample_at(draws, draw::ERROR));
+    let mut right = conflict.is_none() && voted_right.unwrap_or(!cx.is_error(odds, task, draws));
     if !right && (conflict == Some(Conflict::Stale) || notices(draw::DETECTION))
         || matches!(&m.panels, Some(panels) if panels.sends_back(cx, id, index, task, right))
     {

@@ -2,6 +2,7 @@
 
 use crate::engine::rng::Bernoulli;
 use crate::engine::{Dist, IdVec, Sampler, Samplers};
+use crate::simulation::difficulty::TaskErrorRates;
 use crate::team::{Fallibility, Latency, Profile, SpreadOf, Tokens};
 use crate::workload::{TaskGraph, TaskId};
 
@@ -57,15 +58,18 @@ pub(crate) enum CallTime {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct AttemptFaults {
     pub(crate) error: Bernoulli,
+    /// Replaces `error` if tasks differ in difficulty.
+    pub(crate) by_task: Option<TaskErrorRates>,
     pub(crate) detection: Bernoulli,
     pub(crate) premature: Bernoulli,
     pub(crate) orphan: Bernoulli,
 }
 
 impl AttemptFaults {
-    fn new(fallibility: &Fallibility) -> AttemptFaults {
+    pub(crate) fn new(fallibility: &Fallibility, correlation: f64) -> AttemptFaults {
         AttemptFaults {
             error: Bernoulli::new(fallibility.error_rate),
+            by_task: TaskErrorRates::new(fallibility.error_rate, correlation),
             detection: Bernoulli::new(fallibility.detection),
             premature: Bernoulli::new(fallibility.premature_completion),
             orphan: Bernoulli::new(fallibility.orphan_rate),
@@ -90,10 +94,10 @@ impl CompiledProfile {
             || self.us_per_input_token > 0.0
     }
 
-    pub(crate) fn new(profile: &Profile, graph: &TaskGraph, samplers: &Samplers) -> CompiledProfile {
+    pub(crate) fn new(profile: &Profile, correlation: f64, graph: &TaskGraph, samplers: &Samplers) -> CompiledProfile {
         let us = |dist: &Dist| samplers.get(&dist.scaled(1e6));
         let (tokens, rates) = (profile.tokens, &profile.fallibility);
-        let faults = AttemptFaults::new(rates);
+        let faults = AttemptFaults::new(rates, 0.0);
         let (never, always) = (Bernoulli::new(0.0), Bernoulli::new(1.0));
         let mut compiled = CompiledProfile {
             latency: match &profile.latency {
@@ -117,7 +121,7 @@ impl CompiledProfile {
             duplicate: Bernoulli::new(rates.duplicate_spawn),
             stall_time: us(&rates.stall),
             recovery: us(&rates.recovery),
-            attempt_faults: faults,
+            attempt_faults: AttemptFaults::new(rates, correlation),
             dictated_faults: [
                 AttemptFaults { error: never, orphan: never, ..faults },
                 AttemptFaults { error: always, detection: always, orphan: never, ..faults },

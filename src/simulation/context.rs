@@ -1,7 +1,7 @@
 //! All that a mechanism can reach: the model, the world and the observer, but no other mechanism and not the simulator.
 
 use crate::architecture::Architecture;
-use crate::engine::{Purpose, Stream, Time};
+use crate::engine::{Purpose, Stream, Time, key_of, rng};
 use crate::record::{Incident, IncidentKind, Sink, TaskEvent, TaskEventKind, TestRun, WaitCause, Write};
 use crate::simulation::attempt::{Attempt, AttemptState};
 use crate::simulation::compiled_profile::AttemptFaults;
@@ -96,10 +96,10 @@ impl<'a> Context<'a> {
     /// Counts the first `calls` calls of an attempt toward the budget of the run.
     #[cold]
     pub(crate) fn count_spending(&mut self, id: AttemptId, calls: u32) {
-        let (Attempt { agent, bill, .. }, totals) = (&mut self.world.attempts[id], &mut self.world.totals);
+        let prices = self.model.prices_in(&self.world.attempts[id]);
+        let (Attempt { bill, .. }, totals) = (&mut self.world.attempts[id], &mut self.world.totals);
         let (all, calls) = (u64::from(bill.calls.max(1)), u64::from(calls.min(bill.calls.max(1))));
         let [input, cached_input, cache_write, output] = bill.tokens_mut().map(|it| u64::from(*it) * calls / all);
-        let prices = self.model.source(*agent).prices.unwrap_or(self.model.scenario().prices);
         let cost = prices.cost(BilledTokens { input, cache_write, cached_input, output });
         let before = std::mem::replace(&mut bill.counted, (calls, input + output, cost));
         (totals.calls, totals.tokens) = (totals.calls + calls - before.0, totals.tokens + input + output - before.1);
@@ -185,6 +185,22 @@ impl<'a> Context<'a> {
     pub(crate) fn faults_of(&self, agent: AgentId) -> &'a AttemptFaults {
         let profile = self.model.profile(agent);
         self.world.dictated.map_or(&profile.attempt_faults, |reply| &profile.dictated_faults[reply as usize])
+    }
+
+    /// Returns the probabilities of faults in the work of an attempt, which may be escalated.
+    #[inline]
+    pub(crate) fn faults_in(&self, id: AttemptId) -> &'a AttemptFaults {
+        let attempt = &self.world.attempts[id];
+        if self.world.dictated.is_some() { self.faults_of(attempt.agent) } else { self.model.faults_in(attempt) }
+    }
+
+    /// Returns true if the work on a task that has these `draws` is wrong.
+    #[inline]
+    pub(crate) fn is_error(&self, odds: &AttemptFaults, task: TaskId, draws: Stream) -> bool {
+        let Some(rates) = odds.by_task else { return odds.error.sample_at(draws, draw::ERROR) };
+        std::hint::cold_path();
+        let rank = self.task_draws(Purpose::Fault, task, const { key_of("difficulty") }, 0).nth(0);
+        rates.is_error(rng::open_unit(rank), rng::open_unit(draws.nth(draw::ERROR)))
     }
 
     /// Records an event of a task.

@@ -14,6 +14,7 @@ mod commit;
 mod compat;
 mod compiled_profile;
 mod context;
+mod difficulty;
 mod event;
 pub mod explorer;
 mod fingerprint;

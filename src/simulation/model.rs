@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use crate::architecture::ProtocolSpec;
 use crate::engine::{IdVec, Samplers};
-use crate::simulation::compiled_profile::CompiledProfile;
+use crate::simulation::attempt::{Attempt, WorkedBy};
+use crate::simulation::compiled_profile::{AttemptFaults, CompiledProfile};
 use crate::spec::{DependencyCheck, Limits, Pacing, Rules, Spec};
-use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Profile, Reports, RunBy};
+use crate::team::{Agent, AgentId, AssignmentRule, Claims, Fallibility, Prices, Profile, Reports, RunBy};
 use crate::workload::{TaskGraph, TaskId};
 
 /// The immutable part of a simulation.
@@ -21,6 +22,9 @@ pub(crate) struct Model<'s> {
     profiles: Vec<CompiledProfile>,
     sources: Vec<&'s Profile>,
     profile_of: IdVec<AgentId, usize>,
+    /// The profile of escalated tasks, and the faults of a person.
+    stronger: Option<CompiledProfile>,
+    faultless: AttemptFaults,
 }
 
 impl<'s> Model<'s> {
@@ -41,7 +45,10 @@ impl<'s> Model<'s> {
             )
         };
         let profile_of = team.iter().map(index_of).collect();
-        let profiles = sources.iter().map(|it| CompiledProfile::new(it, scenario.graph, samplers)).collect();
+        let hard = &scenario.rules.hard_tasks;
+        let compile = |profile: &Profile| CompiledProfile::new(profile, hard.correlation, scenario.graph, samplers);
+        let (profiles, stronger) =
+            (sources.iter().copied().map(compile).collect(), hard.stronger.as_deref().map(compile));
         let reads_mail = spec.has_lead || spec.reports == Reports::Team || spec.handlers == Some(RunBy::Agents);
         let (limits, most) = (scenario.limits, Limits::generous(scenario.graph.len()));
         let has_budget = limits.tokens < most.tokens || limits.cost < most.cost || limits.calls < most.calls;
@@ -54,13 +61,15 @@ impl<'s> Model<'s> {
             profiles,
             sources,
             profile_of,
+            stronger,
+            faultless: AttemptFaults::new(&Fallibility::default(), 0.0),
         }
     }
 
     /// Switches, between two runs, to a graph that differs only in sizes and recorded costs.
     pub(crate) fn resize(&mut self, graph: &Arc<TaskGraph>) {
         self.graph = graph.clone();
-        self.profiles.iter_mut().for_each(|profile| profile.resize(graph));
+        self.profiles.iter_mut().chain(&mut self.stronger).for_each(|profile| profile.resize(graph));
     }
 
     /// The description of the run.
@@ -135,6 +144,31 @@ impl<'s> Model<'s> {
         }
         std::hint::cold_path();
         &self.profiles[self.profile_of[agent]]
+    }
+
+    /// Returns the profile that sizes the call of an attempt.
+    #[inline]
+    pub(crate) fn profile_in(&self, attempt: &Attempt) -> &CompiledProfile {
+        match &self.stronger {
+            Some(stronger) if attempt.worked_by == WorkedBy::Stronger => stronger,
+            _ => self.profile(attempt.agent),
+        }
+    }
+
+    /// Returns the probabilities of faults in the work of an attempt.
+    #[inline]
+    pub(crate) fn faults_in(&self, attempt: &Attempt) -> &AttemptFaults {
+        match attempt.worked_by {
+            WorkedBy::Agent => &self.profile(attempt.agent).attempt_faults,
+            WorkedBy::Stronger => &self.profile_in(attempt).attempt_faults,
+            WorkedBy::Person => &self.faultless,
+        }
+    }
+
+    /// Returns the prices of the calls of an attempt.
+    pub(crate) fn prices_in(&self, attempt: &Attempt) -> Prices {
+        let stronger = self.rules().hard_tasks.stronger.as_deref().filter(|_| attempt.worked_by == WorkedBy::Stronger);
+        stronger.unwrap_or(self.source(attempt.agent)).prices.unwrap_or(self.scenario.prices)
     }
 
     /// Returns true if agents pay for reading messages. Those that only the harness handles are free.

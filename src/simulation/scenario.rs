@@ -46,9 +46,12 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// Returns the prices of its team.
+    /// Returns the prices of its team. Those of `escalation.profile` follow the last agent's.
     pub fn team_prices(&self) -> TeamPrices {
-        TeamPrices::new(self.prices, self.team.iter().map(|agent| agent.profile.prices))
+        match self.architecture.attached() {
+            Some((extensions, _)) => extensions.rest.team_prices(self.prices, &self.team),
+            None => TeamPrices::new(self.prices, self.team.iter().map(|agent| agent.profile.prices)),
+        }
     }
 
     /// Returns true if tokens have a price.

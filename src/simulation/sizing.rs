@@ -23,20 +23,19 @@ pub(crate) struct Size {
     pub(crate) input_tokens: u32,
 }
 
-/// Sizes a call in which `agent` does the share `left` of some tasks and writes some messages. `ordinal` counts the
+/// Sizes a call in which an agent of this `profile` does the share `left` of some tasks and writes some messages. `ordinal` counts the
 /// earlier starts on the first task.
 ///
 /// Difficulty belongs to the task: all attempts share one draw, unless the profile draws per attempt.
 #[inline(always)]
 pub(crate) fn size_work(
     cx: &Context<'_>,
-    agent: AgentId,
+    profile: &CompiledProfile,
     tasks: &[PlannedTask],
     ordinal: u32,
     left: f64,
     messages: u32,
 ) -> Size {
-    let profile = cx.model.profile(agent);
     let draws = |cost: &TaskCost, nth: u32| {
         cx.world.keys.stream_nth(Purpose::Latency, cost.key, if profile.is_drawn_per_attempt { nth.into() } else { 0 })
     };

@@ -5,6 +5,7 @@
 
 mod agent;
 mod failure;
+mod hard_tasks;
 mod network;
 mod provider;
 mod run;
@@ -18,8 +19,9 @@ use crate::workload::TaskGraph;
 
 pub(crate) use agent::AgentModel;
 pub(crate) use failure::{Checkpointing, FailureSpec, ScriptedCrash};
+pub(crate) use hard_tasks::HardTaskSpec;
 pub(crate) use network::{BoardPlacement, Disruption, NetworkSpec, Severed};
-pub(crate) use provider::ProviderSpec;
+pub(crate) use provider::{ProviderSpec, QuotaSpec};
 pub use run::{DependencyCheck, GraphSource, Limits, Pacing};
 
 /// Everything that determines a run. It borrows the work and the team, so it is cheap to make and to clone.
@@ -55,6 +57,15 @@ settings! {
         pub(crate) provider: ProviderSpec,
         pub(crate) quality: QualityControl,
         pub(crate) agreement: Agreement,
+        pub(crate) hard_tasks: HardTaskSpec,
+    }
+}
+
+impl Rules {
+    /// Returns the prices of each agent, and then those of the stronger profile if there is one.
+    pub(crate) fn team_prices(&self, common: Prices, team: &[Agent]) -> TeamPrices {
+        let profiles = team.iter().map(|agent| &agent.profile).chain(&self.hard_tasks.stronger);
+        TeamPrices::new(common, profiles.map(|profile| profile.prices))
     }
 }
 
@@ -80,6 +91,6 @@ impl Spec<'_> {
     }
 
     pub(crate) fn team_prices(&self) -> TeamPrices {
-        TeamPrices::new(self.prices, self.team.iter().map(|agent| agent.profile.prices))
+        self.rules.team_prices(self.prices, self.team)
     }
 }

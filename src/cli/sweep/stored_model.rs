@@ -4,7 +4,7 @@ use crate::cli::sweep::plan::PlanFile;
 use crate::experiment::advice::Focus;
 use crate::experiment::sweep::{model1, model1_part};
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::Metrics;
+use crate::record::{Metrics, is_appended};
 use crate::report::parquet;
 use crate::report::rows::{self, Series};
 
@@ -37,7 +37,8 @@ pub(in crate::cli) fn to_json(sweep: &SweepResult, focus: &Focus, command: &str,
 }
 
 fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
-    model > 1 || head.axes.iter().any(|axis| axis == column) || !model1::lacks(column)
+    let is_newer = model < 4 && is_appended(column) || model == 1 && model1::lacks(column);
+    !is_newer || head.axes.iter().any(|axis| axis == column)
 }
 
 /// Returns the metadata of the Parquet files.

@@ -14,7 +14,7 @@ use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{Laws, PointResult, Spend, SweepResult};
 use crate::problem::{Problem, Problems};
-use crate::record::{INCIDENTS, METRICS, TimeBudget};
+use crate::record::{INCIDENTS, METRICS, TimeBudget, is_appended};
 use crate::scaling::{Interval, Summary};
 use crate::table::csv_cell;
 
@@ -111,7 +111,7 @@ impl ColumnIndex {
         let is_model1 = has("share.at_barrier") && !has("share.waiting_barrier");
         let mut index = |name: &str| {
             names.iter().position(|own| own == name).unwrap_or_else(|| {
-                if is_model1 && model1::lacks(name) {
+                if is_appended(name) || is_model1 && model1::lacks(name) {
                     return ABSENT;
                 }
                 let expected = format!("the columns of a sweep as brooks {VERSION} writes them");

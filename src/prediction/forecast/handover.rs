@@ -6,11 +6,10 @@ use serde::Serialize;
 
 use crate::engine::Time;
 use crate::experiment::LoggedRun;
-use crate::prediction::forecast::stalls::StretchedJob;
 use crate::prediction::forecast::teams::TeamForecast;
 use crate::problem::Problems;
-use crate::record::{Entry, Step, StepKind, TaskEventKind};
-use crate::scenario::{Node, NodeKind, Quota, ScenarioFile, TEAM_SIZE, median_share};
+use crate::record::{Entry, Step, StepKind, TaskEventKind, Wait, WaitCause};
+use crate::scenario::{Node, NodeKind, ScenarioFile, TEAM_SIZE, median_share};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::workload::TaskId;
@@ -43,31 +42,34 @@ pub(crate) struct Handover {
     /// In order of start.
     pub(crate) tasks: Vec<ScheduledTask>,
     pub(crate) loads: Vec<ResourceLoad>,
-    /// The run and its length, without waits for a quota.
+    /// The run and its length.
     pub(crate) run: LoggedRun,
     pub(crate) seconds: f64,
 }
 
 impl Handover {
-    pub(super) fn new(file: &ScenarioFile, team: &TeamForecast, quotas: &[Quota]) -> Result<Handover, Problems> {
+    pub(super) fn new(file: &ScenarioFile, team: &TeamForecast) -> Result<Handover, Problems> {
         let scenario = typical_job(file, team)?;
         let run = LoggedRun::simulate(&scenario, 0);
         let seconds = run.log.entries.last().and_then(Entry::time).map_or(0.0, Time::as_secs);
-        let rate = team.cost.map_or(0.0, |cost| cost.p50 / seconds.max(1.0));
-        // An instant later, so that a task which starts at an empty window waits for the reset.
-        let on_clock = |at: Time| (StretchedJob::new(quotas, at.as_secs() + 0.001, rate).seconds * 10.0).round() / 10.0;
+        let on_clock = |at: Time| (at.as_secs() * 10.0).round() / 10.0;
+        let held_back = run.log.entries.iter().filter_map(|entry| match entry {
+            Entry::Wait(wait) if wait.cause == WaitCause::Backoff => Some(*wait),
+            _ => None,
+        });
+        let held_back: Vec<Wait> = held_back.collect();
 
         let work = first_attempts(&run);
         let is_worker =
             |index: usize| !run.facts.agents[index].is_lead || work.values().any(|step| step.agent.index() == index);
         let mut tasks: Vec<ScheduledTask> = Vec::new();
         for (&id, step) in &work {
-            let is_detached = step.start + step.latency < step.end && !scenario.resources.is_empty();
+            let (start, end) = working_time(step, &held_back, !scenario.resources.is_empty());
             tasks.push(ScheduledTask {
                 task: run.facts.task(id).to_owned(),
                 agent: (0..=step.agent.index()).filter(|&index| is_worker(index)).count(),
-                start_s: on_clock(step.start),
-                end_s: on_clock(if is_detached { step.start + step.latency } else { step.end }),
+                start_s: on_clock(start),
+                end_s: on_clock(end),
                 id,
             });
         }
@@ -108,6 +110,15 @@ fn typical_job(file: &ScenarioFile, team: &TeamForecast) -> Result<Scenario, Pro
     }
     // Some workloads do not take these keys. Their schedule is that of an ordinary run.
     Ok(file.at(&point).unwrap_or(scenario))
+}
+
+/// Returns when the first call of a step is sent, and when its agent is done. If replies are `served`, that may be before
+/// the step ends. `held_back` are the waits for rate limits and quotas.
+fn working_time(step: &Step, held_back: &[Wait], served: bool) -> (Time, Time) {
+    let own = || held_back.iter().filter(|it| it.agent == step.agent && (step.start..step.end).contains(&it.start));
+    let start = own().find(|wait| wait.start == step.start).map_or(step.start, |wait| wait.end);
+    let done = step.start + step.latency + own().map(|wait| wait.end - wait.start).sum::<Time>();
+    (start, if served { done.min(step.end) } else { step.end })
 }
 
 /// Returns the first step that worked on each task.

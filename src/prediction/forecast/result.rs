@@ -6,12 +6,11 @@ use crate::experiment::oversized_calls;
 use crate::plan::{Plan, Reading, RepoHistory};
 use crate::prediction::forecast::handover::Handover;
 use crate::prediction::forecast::schedule::TaskSchedule;
+use crate::prediction::forecast::stalls::Stalls;
 use crate::prediction::forecast::teams::{self, TeamForecast};
 use crate::problem::{Problem, Problems, plural};
 use crate::scenario::library::no_files;
-use crate::scenario::{
-    CI, Node, PlanScenario, PlanSettings, Quota, REVIEW, ScenarioFile, SharedFiles, TEAM_SIZE, rewrite,
-};
+use crate::scenario::{CI, Node, PlanScenario, PlanSettings, REVIEW, ScenarioFile, SharedFiles, TEAM_SIZE, rewrite};
 use crate::spec::Spec;
 
 /// The review time per task at which the advice is checked if the user gives none.
@@ -32,7 +31,8 @@ pub struct Forecast {
     pub(crate) history: Option<RepoHistory>,
     /// The advice without the rate limit, if there is one.
     pub(crate) unlimited: Option<TeamForecast>,
-    pub(crate) quotas: Vec<Quota>,
+    /// How quotas hold up the advised team, if there are any.
+    pub(crate) stalls: Option<Stalls>,
     /// The advice without the quotas, if they hold up the job.
     pub(crate) without_quotas: Option<TeamForecast>,
     /// The advice with a short review of each task, if that is a smaller team.
@@ -55,12 +55,11 @@ impl Forecast {
     /// A setting or a task size is out of range, or as for [`Forecast::of_scenario`].
     pub fn new(plan: &Plan, settings: &PlanSettings, goal: AdviceGoal) -> Result<Forecast, Problems> {
         let (file, PlanScenario { yaml, mut assumptions }) = scenario_of(plan, settings)?;
-        assumptions.push(absent_limits(&file, settings));
+        assumptions.push(absent_limits(&file));
         let mut forecast = Forecast::simulate(file, settings, goal, assumptions)?;
         (forecast.yaml, forecast.history) = (Some(yaml), settings.history.clone());
-        let advise = |plan: &Plan, settings: &PlanSettings| {
-            forecast.side_advice(&scenario_of(plan, settings)?.0, &settings.quotas, u32::MAX)
-        };
+        let advise =
+            |plan: &Plan, settings: &PlanSettings| forecast.side_advice(&scenario_of(plan, settings)?.0, u32::MAX);
         let own = forecast.advice();
         let is_other = |team: &TeamForecast| (team.agents, &team.architecture) != (own.agents, &own.architecture);
 
@@ -129,7 +128,7 @@ impl Forecast {
         goal: AdviceGoal,
         mut assumptions: Vec<String>,
     ) -> Result<Forecast, Problems> {
-        let (scenario, quotas) = (file.scenario()?, settings.quotas.clone());
+        let scenario = file.scenario()?;
         if file.is_scaled() {
             return Err(refusal(
                 &file,
@@ -137,13 +136,13 @@ impl Forecast {
                 "scaling: fixed",
             ));
         }
-        if (goal.budget.or(goal.value_of_hour).is_some() || !quotas.is_empty()) && !scenario.has_prices() {
-            let message = "a budget, a quota or a value of time needs prices";
+        if goal.budget.or(goal.value_of_hour).is_some() && !scenario.has_prices() {
+            let message = "a budget or a value of time needs prices";
             return Err(refusal(&file, message, "a known --model, or --prices"));
         }
         assumptions.extend(given_limits(settings));
         let candidates: Vec<(u32, Node)> = teams::candidates(&file, &scenario);
-        let mut teams = teams::simulate(&file, &candidates, file.replications(), &quotas)?;
+        let mut teams = teams::simulate(&file, &candidates, file.replications())?;
         for team in &mut teams {
             team.candidate.is_eligible = teams::may_be_advised(&file, &team.setup);
         }
@@ -166,15 +165,22 @@ impl Forecast {
             assumptions.push(format!("overheads recorded for up to {LARGEST_RECORDED_TEAM} agents also hold for more"));
         }
         assumptions.extend(oversized_calls::note(&spec));
+        let advice = &teams[choice.team];
+        let stalls = if spec.rules.provider.quotas.is_empty() {
+            None
+        } else {
+            let team = file.at(&[(TEAM_SIZE, &Node::from(advice.agents)), ("architecture", &advice.setup)])?;
+            Some(Stalls::new(&team, file.replications()))
+        };
         let mut forecast = Forecast {
             schedule: TaskSchedule::new(&scenario, file.plan()),
-            handover: Handover::new(&file, &teams[choice.team], &quotas)?,
+            handover: Handover::new(&file, advice)?,
             file,
             goal,
             choice,
             history: None,
             unlimited: None,
-            quotas,
+            stalls,
             without_quotas: None,
             with_review: None,
             by_coupling: Vec::new(),
@@ -183,25 +189,21 @@ impl Forecast {
             alternative: None,
             yaml: None,
         };
-        if forecast.teams.iter().any(|team| team.stalls.is_some_and(|stalls| stalls.share > 0.0)) {
-            forecast.without_quotas = forecast.side_advice(&forecast.file, &[], u32::MAX)?;
+        if stalls.is_some_and(|stalls| stalls.share > 0.0) {
+            let unlimited = forecast.file.with(&[("quotas".to_owned(), "[]".to_owned())])?;
+            forecast.without_quotas = forecast.side_advice(&unlimited, u32::MAX)?;
         }
         forecast.with_review = if has_loops { forecast.advice_with_review() } else { None };
         Ok(forecast)
     }
 
     /// Returns the advice for a variant of the scenario. Only teams of up to `max_agents` compete.
-    fn side_advice(
-        &self,
-        file: &ScenarioFile,
-        quotas: &[Quota],
-        max_agents: u32,
-    ) -> Result<Option<TeamForecast>, Problems> {
+    fn side_advice(&self, file: &ScenarioFile, max_agents: u32) -> Result<Option<TeamForecast>, Problems> {
         let scenario = file.scenario()?;
         let mut candidates = teams::candidates(file, &scenario);
         candidates.retain(|(agents, setup)| *agents <= max_agents && teams::may_be_advised(file, setup));
         let replications = (SIDE_TASK_RUNS / scenario.graph.len().max(1) as u64).max(24).min(file.replications());
-        let mut teams = teams::simulate(file, &candidates, replications, quotas)?;
+        let mut teams = teams::simulate(file, &candidates, replications)?;
         Ok(best(&teams, &self.goal).map(|choice| teams.swap_remove(choice.team)))
     }
 
@@ -213,7 +215,7 @@ impl Forecast {
         }
         let settings = PlanSettings { review_seconds: Some(seconds), ..PlanSettings::default() };
         let file = self.file.with(&settings.scenario_keys()).ok()?;
-        self.side_advice(&file, &self.quotas, own.agents).ok()?.filter(|team| team.agents < own.agents)
+        self.side_advice(&file, own.agents).ok()?.filter(|team| team.agents < own.agents)
     }
 
     /// Returns the advised team.
@@ -293,10 +295,10 @@ fn has_resource(file: &ScenarioFile, name: &str) -> bool {
 }
 
 /// Says what the forecast of a plan leaves out.
-fn absent_limits(file: &ScenarioFile, settings: &PlanSettings) -> String {
+fn absent_limits(file: &ScenarioFile) -> String {
     let limits = [
         ("rate limit", file.root().key("rate_limits").is_some()),
-        ("quota", !settings.quotas.is_empty()),
+        ("quota", file.root().key("quotas").is_some()),
         ("human review", has_resource(file, REVIEW)),
         ("tests at merges", has_resource(file, CI) || has_resource(file, "merging")),
     ];
@@ -319,7 +321,7 @@ fn given_limits(settings: &PlanSettings) -> Vec<String> {
         settings
             .error_rate
             .map(|rate| format!("{} % of attempts are wrong and redone", (rate * 1000.0).round() / 10.0)),
-        (!settings.quotas.is_empty()).then(|| "the quota is spent evenly, and only on this job".to_owned()),
+        (!settings.quotas.is_empty()).then(|| "nothing else uses the quota during the job".to_owned()),
         (!set.is_empty()).then(|| format!("these keys override the above: {set}")),
     ];
     lines.into_iter().flatten().collect()

@@ -5,11 +5,10 @@ use serde::Serialize;
 use crate::experiment::Replications;
 use crate::experiment::advice::{COMPLETING, Candidate};
 use crate::experiment::replication::runner;
-use crate::prediction::forecast::stalls::{Stalls, StretchedJob};
 use crate::problem::Problems;
 use crate::record::Ending;
 use crate::scaling::stats::quantile;
-use crate::scenario::{Node, Quota, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
+use crate::scenario::{Node, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::workload::Measure;
@@ -64,9 +63,8 @@ pub struct TeamForecast {
     /// The agents that take tasks.
     #[serde(skip)]
     pub(crate) workers: usize,
-    /// How quotas hold the team up, if there are any.
-    #[serde(skip)]
-    pub(crate) stalls: Option<Stalls>,
+    /// The mean number of tasks that go to a stronger profile or to a person.
+    pub escalated_tasks: f64,
     /// The value of `architecture` in the scenario.
     #[serde(skip)]
     pub(super) setup: Node,
@@ -80,22 +78,12 @@ impl TeamForecast {
     }
 
     /// Returns none if too few runs finish: their figures would lack the longest ones.
-    fn new(
-        architecture: String,
-        setup: &Node,
-        scenario: &Scenario,
-        runs: &Replications,
-        quotas: &[Quota],
-    ) -> Option<TeamForecast> {
+    fn new(architecture: String, setup: &Node, scenario: &Scenario, runs: &Replications) -> Option<TeamForecast> {
         if (runs.count(Ending::Completed) as f64) < COMPLETING * runs.endings.len().max(1) as f64 {
             return None;
         }
-        let times_and_costs = runs.completed("makespan_s").into_iter().zip(runs.completed("cost"));
-        let jobs: Vec<StretchedJob> =
-            times_and_costs.map(|(time, cost)| StretchedJob::new(quotas, time, cost / time)).collect();
-        let time_s = Outlook::new(jobs.iter().map(|job| job.seconds).collect());
-        let [cost, calls, input_tokens, output_tokens, quality] =
-            ["cost", "llm_calls", "input_tokens", "output_tokens", "quality"]
+        let [time_s, cost, calls, input_tokens, output_tokens, quality, escalated] =
+            ["makespan_s", "cost", "llm_calls", "input_tokens", "output_tokens", "quality", "escalated_tasks"]
                 .map(|metric| Outlook::new(runs.completed(metric)));
         let cost = scenario.has_prices().then_some(cost);
         let spend = cost.map_or(input_tokens.mean + output_tokens.mean, |cost| cost.mean);
@@ -108,7 +96,7 @@ impl TeamForecast {
             input_tokens,
             output_tokens,
             workers: (scenario.team.len() - usize::from(scenario.architecture.spec().has_lead)).max(1),
-            stalls: (!quotas.is_empty()).then(|| Stalls::new(&jobs)),
+            escalated_tasks: escalated.mean,
             setup: setup.clone(),
             candidate: Candidate {
                 quality: quality.mean,
@@ -153,7 +141,6 @@ pub(super) fn simulate(
     file: &ScenarioFile,
     teams: &[(u32, Node)],
     replications: u64,
-    quotas: &[Quota],
 ) -> Result<Vec<TeamForecast>, Problems> {
     let at = |(agents, architecture): &(u32, Node)| {
         file.at(&[(TEAM_SIZE, &Node::from(*agents)), ("architecture", architecture)])
@@ -168,7 +155,5 @@ pub(super) fn simulate(
         if namesakes.all(|other| other == full) { short } else { full }
     };
     let all = teams.iter().zip(&scenarios).zip(&runs);
-    Ok(all
-        .filter_map(|((team, scenario), runs)| TeamForecast::new(name(&team.1), &team.1, scenario, runs, quotas))
-        .collect())
+    Ok(all.filter_map(|((team, scenario), runs)| TeamForecast::new(name(&team.1), &team.1, scenario, runs)).collect())
 }

@@ -56,7 +56,7 @@ pub fn to_markdown(forecast: &Forecast, all_teams: bool) -> String {
 
 /// Returns the object that `brooks forecast --format json` prints after its header.
 pub fn to_json(forecast: &Forecast) -> Value {
-    let (schedule, TeamForecast { agents, architecture, stalls, .. }) = (forecast.schedule(), forecast.advice());
+    let (schedule, TeamForecast { agents, architecture, .. }) = (forecast.schedule(), forecast.advice());
     let start: Vec<&String> = forecast.handover.first_tasks().map(|task| &task.task).collect();
     let by_coupling =
         forecast.by_coupling.iter().map(|(end, team)| json!({ "shared_files": end.name(), "team": team }));
@@ -82,7 +82,7 @@ pub fn to_json(forecast: &Forecast) -> Value {
         "replications": forecast.scenario().replications(),
         "teams": forecast.teams(),
         "schedule": forecast.handover.tasks,
-        "stalls": stalls,
+        "stalls": forecast.stalls,
         "by_shared_files": by_coupling.collect::<Value>(),
     })
 }
@@ -93,8 +93,7 @@ pub fn to_html(forecast: &Forecast, footer: &str) -> String {
         lines.iter().map(|line| [open, &escaped(line), close, "\n"].concat()).collect::<String>()
     };
     let (title, headline) = (format!("Forecast: {}", forecast.scenario().name()), headline(forecast));
-    let caption = if forecast.quotas.is_empty() { "A typical job" } else { "A typical job, without quota waits" };
-    let schedule = timeline::to_svg(caption, &forecast.handover.run.facts, &forecast.handover.run.log);
+    let schedule = timeline::to_svg("A typical job", &forecast.handover.run.facts, &forecast.handover.run.log);
     let body = [
         format!("<h1>{}</h1>\n", escaped(&title)),
         each("<p class=\"v\"><b>", &headline[..1], "</b></p>"),

@@ -72,6 +72,7 @@ pub fn full_table(forecast: &Forecast) -> Table {
         let keys = ["mean", "p10", "p50", "p80", "p90"].map(|statistic| format!("{figure}.{statistic}"));
         columns.extend(keys.iter().map(|key| Column::number(key, key)));
     }
+    columns.push(Column::number("escalated_tasks.mean", "escalated_tasks.mean"));
     let mut table = Table::new(columns);
     for team in forecast.teams() {
         let is_advised = team == forecast.advice();
@@ -83,6 +84,7 @@ pub fn full_table(forecast: &Forecast) -> Table {
             let values = figure.map_or([None; 5], |of| [of.mean, of.p10, of.p50, of.p80, of.p90].map(Some));
             row.extend(values.map(|value| Cell::shown(value, number::significant)));
         }
+        row.push(Cell::shown(Some(team.escalated_tasks), number::significant));
         table.push(row);
     }
     table

@@ -92,7 +92,13 @@ fn in_tokens(reason: &str) -> String {
 /// Returns what limits the job, where to start, which files may collide, and what another reading would change.
 pub fn findings(forecast: &Forecast) -> Vec<String> {
     let mut lines = vec![format!("Bottleneck: {}", bottleneck(forecast)), format!("Start with: {}.", start(forecast))];
-    lines.extend(quota(forecast).into_iter().chain(near_budget(forecast)).chain(team_cost(forecast)));
+    lines.extend(
+        quota(forecast)
+            .into_iter()
+            .chain(escalations(forecast))
+            .chain(near_budget(forecast))
+            .chain(team_cost(forecast)),
+    );
     let files = collisions(forecast);
     if !files.is_empty() {
         lines.push(format!("Likely to collide: {}.", files.join(", ")));
@@ -115,7 +121,7 @@ pub fn findings(forecast: &Forecast) -> Vec<String> {
 
 /// Says whether the job fits into the quotas, and when it stalls.
 fn quota(forecast: &Forecast) -> Option<String> {
-    let stalls = forecast.advice().stalls?;
+    let stalls = forecast.stalls?;
     let Some((first, waiting)) = stalls.first_s.zip(stalls.waiting_s) else {
         return Some("Quota: the job fits without a stall.".to_owned());
     };
@@ -125,6 +131,11 @@ fn quota(forecast: &Forecast) -> Option<String> {
     Some(format!(
         "Quota: the job {fits}. {share} % of jobs stall, first after about {first}, and wait {waiting} in all."
     ))
+}
+
+fn escalations(forecast: &Forecast) -> Option<String> {
+    let (mean, tasks) = (forecast.advice().escalated_tasks, forecast.schedule().graph.len());
+    (mean > 0.0).then(|| format!("Escalated: {} of {} on average.", number::mean_count(mean), plural(tasks, "task")))
 }
 
 /// Names a much faster team that only just misses the budget.

@@ -8,12 +8,25 @@ use crate::problem::quantity;
 /// the first call and allows a fixed amount of use, in dollars at API prices.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Quota {
-    pub(crate) seconds: f64,
-    pub(crate) dollars: f64,
+    seconds: f64,
+    dollars: f64,
     /// The share of the current window that is spent when the job starts.
-    pub(crate) used: f64,
+    used: f64,
     /// Seconds from the start of the job until the current window ends.
-    pub(crate) resets: f64,
+    resets: f64,
+}
+
+impl Quota {
+    /// Returns the window as an item of the scenario key `quotas`.
+    pub(super) fn to_yaml(self) -> String {
+        let Quota { seconds, dollars, used, resets } = self;
+        let time = |seconds: f64| {
+            if seconds % 3600.0 == 0.0 { format!("{}h", seconds / 3600.0) } else { format!("{seconds}s") }
+        };
+        let used = if used > 0.0 { format!(", used: {used}") } else { String::new() };
+        let resets = if resets < seconds { format!(", resets: {}", time(resets)) } else { String::new() };
+        format!("{{ every: {}, cost: {dollars}{used}{resets} }}", time(seconds))
+    }
 }
 
 impl FromStr for Quota {

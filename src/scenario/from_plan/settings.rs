@@ -64,7 +64,9 @@ impl PlanSettings {
         let review = self.review_seconds.map(|seconds| queue(REVIEW, seconds, self.reviewers.unwrap_or(1)));
         let ci = self.ci_seconds.map(|seconds| queue(CI, seconds, 1));
         let errors = self.error_rate.map(|rate| ("team.profile.error_rate".to_owned(), rate.to_string()));
-        [review, ci, errors].into_iter().flatten().chain(self.overrides.iter().cloned()).collect()
+        let windows: Vec<String> = self.quotas.iter().map(|quota| quota.to_yaml()).collect();
+        let quotas = (!windows.is_empty()).then(|| ("quotas".to_owned(), format!("[{}]", windows.join(", "))));
+        [review, ci, errors, quotas].into_iter().flatten().chain(self.overrides.iter().cloned()).collect()
     }
 }
 

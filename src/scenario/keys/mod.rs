@@ -16,6 +16,7 @@ use crate::problem::quantity::Unit;
 use crate::scenario::agreement::AGREEMENT;
 use crate::scenario::consistency::CONSISTENCY;
 use crate::scenario::failure::FAILURE;
+use crate::scenario::hard_tasks::ESCALATION;
 use crate::scenario::keys::check::{ASSERT, CHECK};
 use crate::scenario::keys::key::AGENTS;
 use crate::scenario::keys::prices::PRICES;
@@ -25,6 +26,7 @@ use crate::scenario::network::{KNOWLEDGE, NETWORK};
 use crate::scenario::node::{PathStep, steps};
 use crate::scenario::provider::{API_ERRORS, RATE_LIMITS, RETRY};
 use crate::scenario::quality::VERIFICATION;
+use crate::scenario::quotas::QUOTAS;
 use crate::scenario::tool_loop::TEAMWORK;
 use crate::workload::MAX_TASKS;
 
@@ -72,6 +74,7 @@ pub static SCENARIO: Section = section(
         ),
         key("knowledge", KNOWLEDGE, "shared", "Knowledge of the board on which agents decide."),
         key("rate_limits", RATE_LIMITS, "(none)", "Rate limits and quotas of the provider of the models."),
+        key("quotas", QUOTAS, "(none)", "Usage windows of a subscription, such as $40 every five hours."),
         key("api_errors", Expects::Section(&API_ERRORS), "(none)", "Failures of calls to the provider."),
         key("retry", Expects::Section(&RETRY), "(as below)", "Retries of failed calls."),
         key("verification", Expects::Section(&VERIFICATION), "(none)", "Verification of the outputs of tasks."),
@@ -81,6 +84,13 @@ pub static SCENARIO: Section = section(
             "0",
             "Probability that a wrong output makes a task wrong that depends on it.",
         ),
+        key(
+            "error_correlation",
+            Expects::Probability,
+            "0",
+            "Correlation between the errors of attempts on one task. Above 0, some tasks are much harder than others.",
+        ),
+        key("escalation", Expects::Section(&ESCALATION), "(none)", "Who takes over a task that keeps failing."),
         key("agreement", Expects::Section(&AGREEMENT), "(one answer)", "Agreement of several answers to each task."),
         key(
             "limits",
@@ -280,7 +290,7 @@ fn gather(above: &str, section: &'static Section, list: &mut Vec<(String, &'stat
             continue;
         }
         list.push((path.clone(), key));
-        if !["team.members[].profile", "workload.pace"].contains(&path.as_str()) {
+        if !["team.members[].profile", "workload.pace", "escalation.profile"].contains(&path.as_str()) {
             gather_below(&path, &key.expects, list);
         }
     }

@@ -12,7 +12,8 @@ const TOKENS: Expects = Expects::Count(0, u32::MAX as u64);
 /// Standard deviation of a logarithm.
 const SIGMA: Expects = Expects::Number(0.0, 5.0);
 
-pub(super) const PROFILE_OR_NAME: Expects = Expects::Either(&[Expects::ProfileName, Expects::Section(&PROFILE)]);
+pub(in crate::scenario) const PROFILE_OR_NAME: Expects =
+    Expects::Either(&[Expects::ProfileName, Expects::Section(&PROFILE)]);
 
 /// Profile, in a file of its own or inside a scenario.
 pub static PROFILE: Section = section(

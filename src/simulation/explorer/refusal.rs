@@ -103,6 +103,8 @@ fn refuse_mechanisms(spec: &Spec<'_>, all: &mut Refusals) {
     let is_copied = rules.knowledge != Knowledge::default();
     all.add(is_copied, "knowledge", "a copy of the board", "shared", Some("shared"));
     all.add(!rules.provider.limits.is_empty(), "rate_limits", "this mechanism", "none", Some("{}"));
+    all.add(!rules.provider.quotas.is_empty(), "quotas", "this mechanism", "none", Some("[]"));
+    all.add(rules.hard_tasks.after > 0, "escalation", "this mechanism", "none", None);
     all.add(rules.provider.errors != ApiErrors::default(), "api_errors", "this mechanism", "none", Some("{}"));
     let FailureSpec { hedge, checkpoint, breaker, .. } = rules.failure;
     let needs_time = hedge.is_some() || checkpoint.every.is_some() || breaker.is_some();

@@ -121,8 +121,8 @@ pub(crate) fn test_lost_claim(cx: &mut Context<'_>, id: AttemptId, index: usize)
         && cx.world.team.board.status(planned.task) != Status::Claimed(agent)
     {
         let draws = cx.task_draws(Purpose::Fault, planned.task, step_entity(agent, u32::MAX), attempt.ordinal);
-        let odds = cx.faults_of(agent);
-        if odds.error.sample_at(draws, draw::ERROR) && odds.detection.sample_at(draws, draw::DETECTION) {
+        let odds = cx.faults_in(id);
+        if cx.is_error(odds, planned.task, draws) && odds.detection.sample_at(draws, draw::DETECTION) {
             cx.emit_failed_test(agent);
         }
     }

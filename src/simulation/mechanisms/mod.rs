@@ -9,6 +9,7 @@ mod consistency;
 pub(super) mod coordination;
 mod discovery;
 mod dispatch;
+mod escalation;
 mod failure;
 pub(super) mod faults;
 mod learned;
@@ -25,7 +26,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{Samplers, Time};
 use crate::record::StepKind;
-use crate::simulation::attempt::{AttemptVerdict, Conflict, Gate, Hold, Outcome, Stage};
+use crate::simulation::attempt::{AttemptVerdict, Conflict, Gate, Hold, Outcome, Stage, WorkedBy};
 use crate::simulation::context::Context;
 use crate::simulation::event::{Activity, AttemptId};
 use crate::simulation::model::Model;
@@ -94,6 +95,7 @@ mechanisms! {
     contents: consistency::Contents,
     crashes: failure::Crashes,
     discovery: discovery::Discoveries,
+    escalation: escalation::Escalations,
     hedging: failure::Hedging,
     history: consistency::History,
     learned: learned::LearnedAgents,
@@ -195,6 +197,10 @@ impl Mechanisms {
             learned => if let Some(call_us) = learned.size(cx, id) {
                 return faults::settle_latency(cx, id, call_us, 0.0);
             },
+            escalation => if escalation.assign(cx, id) == WorkedBy::Person {
+                each!(self: loops.hand_to_person(cx, id));
+                return;
+            },
             checkpoints => {
                 let task = cx.world.attempts[id].task;
                 // Work under a lock must start from the current contents.
@@ -212,12 +218,12 @@ impl Mechanisms {
             },
         );
         let attempt = &cx.world.attempts[id];
-        let profile = cx.model.profile(attempt.agent);
+        let profile = cx.model.profile_in(attempt);
         let mut size = if attempt.tasks.is_empty() {
             size_talk(cx, id, messages)
         } else {
             let reports = if sizing::reports(cx, attempt.agent) { attempt.tasks.len() as u32 } else { 0 };
-            size_work(cx, attempt.agent, &attempt.tasks, attempt.ordinal, left, reports)
+            size_work(cx, profile, &attempt.tasks, attempt.ordinal, left, reports)
         };
         each!(self: panels => size = panels.resize(cx, id, size));
         reading::bill_prompt(cx, id, profile, &size);
@@ -257,6 +263,10 @@ impl Mechanisms {
         let mut later = Time::ZERO;
         each!(self:
             coordination => coordination.before_call(cx, id)?,
+            escalation => if cx.world.attempts[id].worked_by == WorkedBy::Person {
+                each!(self: locks.plan(cx, id));
+                return Continue(cx.now());
+            },
             cache.expire(cx, id),
             provider => provider.send(cx, id)?,
             cache.on_sent(cx, id),
@@ -284,6 +294,7 @@ impl Mechanisms {
         each!(self: provider => provider.next_call(cx, id)?, locks => locks.take_next(cx, id)?);
         cx.world.attempts[id].stage = Stage::Landing;
         each!(self:
+            escalation => escalation.await_person(cx, id)?,
             loops => if let Some(end) = loops.merge(cx, id) {
                 each!(self: provider => provider.add_calls(cx, id, end)?);
                 return Break(Hold::Until(end));

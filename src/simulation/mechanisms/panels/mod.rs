@@ -103,7 +103,7 @@ impl Panels {
             let (subject, alone) =
                 (subject.map(|id| &cx.world.attempts[id]), [PlannedTask { task, ..PlannedTask::default() }]);
             let (tasks, ordinal) = subject.map_or((&alone[..], 0), |subject| (&subject.tasks[..], subject.ordinal));
-            let work = size_work(cx, attempt.agent, tasks, ordinal, 1.0, 0);
+            let work = size_work(cx, cx.model.profile(attempt.agent), tasks, ordinal, 1.0, 0);
             (size.call_us, size.tool_us) = (work.call_us * rules.cost, work.tool_us * rules.cost);
             size.output_tokens = share(work.output_tokens);
         }
@@ -140,7 +140,7 @@ impl Panels {
         if let Some(panel) = self.roles[id].panel {
             self.hear(cx, panel, id);
         } else if let Some(rules) = verification(cx, VerifiedAt::Each).filter(|_| !self.has_votes)
-            && attempt.tasks.iter().any(|&planned| is_worth_a_review(cx, attempt.agent, planned, is_hedged))
+            && attempt.tasks.iter().any(|&planned| is_worth_a_review(cx, id, planned, is_hedged))
         {
             let request = Request { subject: Some(id), ..review(cx, rules, attempt.task, attempt.agent) };
             self.roles[id].panel = Some(self.seats.open(request));
@@ -335,10 +335,11 @@ fn review(cx: &Context<'_>, rules: &Verification, task: TaskId, author: AgentId)
 
 /// Returns true if a planned task can still be completed, and the author's own tests find nothing.
 #[inline(always)]
-fn is_worth_a_review(cx: &Context<'_>, author: AgentId, planned: PlannedTask, is_hedged: bool) -> bool {
-    let (board, draws, odds) = (&cx.world.team.board, cx.commit_draws(planned.task), cx.faults_of(author));
+fn is_worth_a_review(cx: &Context<'_>, id: AttemptId, planned: PlannedTask, is_hedged: bool) -> bool {
+    let author = cx.world.attempts[id].agent;
+    let (board, draws, odds) = (&cx.world.team.board, cx.commit_draws(planned.task), cx.faults_in(id));
     let status = board.status(planned.task);
     let is_open = status.is_open_to(status.holder().filter(|_| is_hedged).unwrap_or(author));
-    let fails = odds.error.sample_at(draws, draw::ERROR) && odds.detection.sample_at(draws, draw::DETECTION);
+    let fails = cx.is_error(odds, planned.task, draws) && odds.detection.sample_at(draws, draw::DETECTION);
     is_open && board.version(planned.task) == planned.seen && !fails
 }

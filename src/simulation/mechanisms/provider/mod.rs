@@ -8,10 +8,12 @@
 //! ```
 //!
 //! The calls of a tool loop take this path one after another. They share the time and tokens of their attempt equally.
+//! If nothing but a quota can stop them, several take it together while the quota is far from empty.
 
 mod allowance;
 mod limits;
 mod outages;
+mod quotas;
 mod retry_budget;
 
 use std::hint::cold_path;
@@ -23,9 +25,10 @@ use crate::engine::{IdVec, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{Incident, IncidentKind, WaitCause};
 use crate::simulation::api::{Attempt, AttemptBill, AttemptId, Context, Gate, Hold, Model, Outcome};
 
-use crate::team::{ApiErrors, Jitter, WhenLimited};
+use crate::team::{ApiErrors, BilledTokens, Jitter, WhenLimited};
 use limits::{LimitSet, Request};
 use outages::Outages;
+use quotas::QuotaWindows;
 use retry_budget::RetryBudget;
 
 /// Indices into the draws of a request.
@@ -71,6 +74,9 @@ struct Call {
     /// The number of calls of the attempt that were answered, and their input, cached and output tokens.
     answered: u32,
     served: [u32; 3],
+    /// The calls that the latest request covers besides its first, and what each of them took from the quotas.
+    ahead: u32,
+    cost_each: u64,
     /// The number of calls including repairs, once there are any.
     with_repairs: u32,
     /// The time of the calls of a tool loop that are still to come, and of the stall after the last.
@@ -94,7 +100,8 @@ impl Call {
         let AttemptBill { input_tokens: mut input, cached_tokens: mut cached, output_tokens: mut output, .. } = *bill;
         if bill.calls | self.with_repairs > 0 {
             cold_path();
-            let share = |all: u32, served| all.saturating_sub(served) / self.left(bill).max(1);
+            let (calls, left) = (u64::from(self.ahead + 1), u64::from(self.left(bill).max(self.ahead + 1)));
+            let share = |all: u32, served| (u64::from(all.saturating_sub(served)) * calls / left) as u32;
             let fresh = share(input.saturating_sub(cached), self.served[0] - self.served[1]);
             (cached, output) = (share(cached, self.served[1]), share(output, self.served[2]));
             input = cached + fresh;
@@ -105,7 +112,7 @@ impl Call {
     /// Books an answered request, and adds the input of its failed tries to the bill. `missed` tokens had left the cache.
     #[inline(always)]
     fn answer(&mut self, request: Request, missed: u32, bill: &mut AttemptBill) {
-        (self.phase, self.answered) = (Phase::Answered, self.answered + 1);
+        (self.phase, self.answered) = (Phase::Answered, self.answered + 1 + self.ahead);
         if bill.calls | self.with_repairs | self.wasted_input == 0 {
             self.served = [request.input, request.cached, request.output];
         } else {
@@ -119,9 +126,11 @@ impl Call {
         }
     }
 
-    /// Takes the time of the call just answered from that of the rest of its loop.
+    /// Takes the time of the calls just answered from that of the rest of its loop.
     fn take_time(&mut self, bill: &AttemptBill) -> Time {
-        let time = Time::from_us(self.time_left.as_us() / u64::from(self.left(bill) + 1));
+        let (calls, left) = (u64::from(self.ahead + 1), u64::from(self.left(bill)));
+        let each = self.time_left.as_us() / (left + calls);
+        let time = if left == 0 { self.time_left } else { Time::from_us(each * calls) };
         self.time_left = self.time_left - time;
         if self.left(bill) == 0 { time + take(&mut self.stall) } else { time }
     }
@@ -140,6 +149,9 @@ impl Call {
 pub(crate) struct ProviderState {
     awaited: Option<LimitSet>,
     enforced: Option<LimitSet>,
+    quotas: Option<QuotaWindows>,
+    /// Set if nothing but the quotas depends on single calls.
+    may_send_ahead: bool,
     /// Set if a request can fail or holds a slot.
     has_fate: bool,
     outages: Option<Outages>,
@@ -156,7 +168,10 @@ impl ProviderState {
         let has_slots = limits::slots(model).next().is_some();
         let loops = model.rules().agent_model.tool_loops();
         let lifetime = |agent| Some(Time::from_secs(loops?.agent(agent).cache_lifetime));
-        (rules.can_fail() || has_slots || loops.is_some() && model.has_budget()).then(|| ProviderState {
+        let follows_calls = rules.can_fail() || has_slots || loops.is_some() && model.has_budget();
+        (follows_calls || !rules.quotas.is_empty()).then(|| ProviderState {
+            quotas: QuotaWindows::new(model),
+            may_send_ahead: !follows_calls,
             awaited: LimitSet::new(model, WhenLimited::Wait),
             enforced: LimitSet::new(model, WhenLimited::Error),
             has_fate: has_slots || rules.errors != ApiErrors::default(),
@@ -170,6 +185,7 @@ impl ProviderState {
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
         self.awaited.iter_mut().chain(&mut self.enforced).for_each(LimitSet::reset);
         self.outages.iter_mut().for_each(Outages::clear);
+        self.quotas.iter_mut().for_each(QuotaWindows::reset);
         self.budget.clear();
     }
 
@@ -198,6 +214,24 @@ impl ProviderState {
         } else if call.phase == Phase::Retrying {
             report(cx, id, IncidentKind::CallRetried, call.tries + 1);
         }
+        if let Some(quotas) = &mut self.quotas {
+            cold_path();
+            if let Some(until) = quotas.blocks_until(cx, id) {
+                call.phase = Phase::Held;
+                cx.set_wait(id, None);
+                cx.world.attempts[id].wait(WaitCause::Backoff, now, until);
+                return Break(Hold::Until(until));
+            }
+            let attempt = &cx.world.attempts[id];
+            let left = u64::from(call.left(&attempt.bill));
+            call.cost_each = quota_cost(cx, &request, missed);
+            if self.may_send_ahead && left > 1 && missed == 0 {
+                let time = if call.answered == 0 { attempt.bill.latency } else { call.time_left };
+                let each = (call.cost_each, Time::from_us(time.as_us() / left));
+                call.ahead = quotas.stride(now, each, cx.model.agents()).min(left) as u32 - 1;
+                request = call.request(cx, id);
+            }
+        }
         if let Some(limits) = &mut self.awaited {
             limits.await_turn(cx, &request, replace(&mut call.phase, Phase::Held) == Phase::Held)?;
         }
@@ -210,6 +244,9 @@ impl ProviderState {
         }
         if self.has_fate {
             return self.submit(cx, request, missed);
+        }
+        if let Some(quotas) = &mut self.quotas {
+            quotas.charge(now, quota_cost(cx, &request, missed));
         }
         call.answer(request, missed, &mut cx.world.attempts[id].bill);
         self.charge(cx, &request);
@@ -248,7 +285,7 @@ impl ProviderState {
     fn send_next(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Gate {
         let call = &mut self.calls[id];
         if call.phase == Phase::Answered {
-            (call.phase, call.tries, call.errors) = (Phase::New, 0, 0);
+            (call.phase, call.tries, call.errors, call.ahead) = (Phase::New, 0, 0, 0);
             if cx.model.has_budget() && call.time_left > Time::ZERO {
                 cx.count_spending(id, call.answered);
             }
@@ -275,6 +312,10 @@ impl ProviderState {
             }
             limits.release_slots(cx, &request);
         }
+        if let Some(quotas) = &mut self.quotas {
+            let not_begun = call.answered.saturating_sub(cx.world.attempts[id].bill.calls).min(take(&mut call.ahead));
+            quotas.refund(call.cost_each.saturating_mul(not_begun.into()));
+        }
         if call.phase != Phase::Answered || call.left(&cx.world.attempts[id].bill) > 0 {
             call.bill_unanswered(&mut cx.world.attempts[id].bill);
         }
@@ -288,6 +329,10 @@ impl ProviderState {
         let (duration, is_read) = (end - cx.now(), matches!(failure, None | Some(Failure::TimedOut)));
         let used = if is_read { request } else { Request { input: 0, cached: 0, output: 0, ..request } };
         self.charge(cx, &Request { duration, ..used });
+        if let Some(quotas) = self.quotas.as_mut().filter(|_| is_read) {
+            let output = if failure.is_none() { request.output } else { 0 };
+            quotas.charge(cx.now(), quota_cost(cx, &Request { output, ..request }, missed));
+        }
         self.calls[id].busy_until = end;
         let Some(failure) = failure else {
             self.calls[id].answer(request, missed, &mut cx.world.attempts[id].bill);
@@ -375,6 +420,16 @@ impl ProviderState {
         let key = key ^ const { key_of("provider") }.wrapping_mul(2 * u64::from(call.answered) + 1);
         cx.world.keys.stream_nth(Purpose::Mishap, key, ordinal << 32 | u64::from(call.tries))
     }
+}
+
+/// Returns what a request takes from the quotas. `missed` tokens have left the cache, and are written to it again.
+fn quota_cost(cx: &Context<'_>, request: &Request, missed: u32) -> u64 {
+    let attempt = &cx.world.attempts[request.id];
+    let [input, cached_input, output, missed] = [request.input, request.cached, request.output, missed].map(u64::from);
+    let all_new = u64::from(attempt.bill.input_tokens.saturating_sub(attempt.bill.cached_tokens)).max(1);
+    let written = input.saturating_sub(cached_input + missed) * u64::from(attempt.bill.parts.cache_write) / all_new;
+    let tokens = BilledTokens { input, cache_write: written + missed, cached_input, output };
+    quotas::units(cx.model.prices_in(attempt).cost(tokens))
 }
 
 #[cold]

@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use crate::engine::{IdVec, Keys, Normals, Purpose, Samplers, Stream, Time, key_of};
 use crate::record::{Incident, IncidentKind, StepKind};
-use crate::simulation::api::{Attempt, AttemptBill, AttemptId, AttemptState, Context, Model, Outcome, World};
+use crate::simulation::api::{Attempt, AttemptBill, AttemptId, AttemptState, Context, Model, Outcome, WorkedBy, World};
 use crate::team::tool_loop::{LoopContext, LoopSettings, LoopUsage, Setup, TaskDraw, ToolLoop, lognormal_factor};
 use crate::team::{AgentId, VerifiedAt, Verifier};
 use crate::workload::TaskId;
@@ -102,29 +102,45 @@ impl ToolLoops {
 
     /// Bills the calls of an attempt that does the share `left` of its task, and returns their time.
     pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId, left: f64) -> Time {
-        let Attempt { agent, kind, task, .. } = cx.world.attempts[id];
+        let Attempt { agent, kind, task, worked_by, .. } = cx.world.attempts[id];
+        let stronger = cx.model.rules().hard_tasks.stronger_loop.as_deref().filter(|_| worked_by == WorkedBy::Stronger);
         self.begin(cx, id);
         let verification = cx.model.rules().quality.verification;
         let usage = match (kind, verification) {
             (StepKind::Work, _) => {
                 let own_check =
                     verification.filter(|rules| rules.by == Verifier::Author && rules.at == VerifiedAt::Each);
-                let draw = self.draw(cx, agent, task, left * (1.0 + own_check.map_or(0.0, |rules| rules.cost)));
+                let share = left * (1.0 + own_check.map_or(0.0, |rules| rules.cost));
+                let draw = self.draw(cx, stronger.unwrap_or(self.profile(agent)), task, share);
                 self.branches[id] = Branch::new(draw, Fork { merged: self.main.len(), at: cx.now() });
                 let mut usage = self.start_up(id, agent, draw);
                 // The orientation of an agent that works alone is part of the work.
                 cx.world.attempts[id].bill.overhead = self.setup.map_or(Time::ZERO, |_| Time::from_secs(usage.seconds));
                 self.members[agent].session.task = Some(task);
-                usage += self.run_task(agent, draw);
+                usage += match stronger {
+                    // Another model shares no cache with the agent's, so it works in a context of its own.
+                    Some(profile) => run_task(profile, draw, &mut LoopContext::default()),
+                    None => self.run_own_task(agent, draw),
+                };
                 usage
             }
-            (StepKind::Answer, _) => self.serve_panel(agent, self.draw(cx, agent, task, 1.0)),
-            (StepKind::Review, Some(rules)) => self.serve_panel(agent, self.draw(cx, agent, task, rules.cost)),
+            (StepKind::Answer, _) => self.serve_panel(agent, self.draw(cx, self.profile(agent), task, 1.0)),
+            (StepKind::Review, Some(rules)) => {
+                self.serve_panel(agent, self.draw(cx, self.profile(agent), task, rules.cost))
+            }
             (StepKind::Assign, _) => self.hand_out(id, agent, cx.world.attempts[id].assignments.len()),
             (StepKind::Merge, _) => self.integrate(cx.world, id, agent),
             _ => self.pay(agent, Overhead::new(1.0, self.profile(agent).model_seconds())),
         };
-        add_calls(&mut cx.world.attempts[id].bill, usage, self.profile(agent))
+        add_calls(&mut cx.world.attempts[id].bill, usage, stronger.unwrap_or(self.profile(agent)))
+    }
+
+    /// Opens the branch of a task that a person does. It takes no calls, but others still have to take it in.
+    pub(crate) fn hand_to_person(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+        let Attempt { agent, task, .. } = cx.world.attempts[id];
+        let draw = self.draw(cx, self.profile(agent), task, 1.0);
+        *self.branches.entry(id) = Branch::new(draw, Fork { merged: self.main.len(), at: cx.now() });
+        *self.payments.entry(id) = Payment::default();
     }
 
     /// Returns where the branch of an attempt left the main line.
@@ -308,7 +324,7 @@ impl ToolLoops {
 
     fn serve_panel(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
         self.members[agent].session.make_room(self.settings.agent(agent.index()));
-        self.run_task(agent, draw)
+        self.run_own_task(agent, draw)
     }
 
     fn hand_out(&mut self, id: AttemptId, lead: AgentId, tasks: usize) -> LoopUsage {
@@ -334,8 +350,8 @@ impl ToolLoops {
     }
 
     /// Draws are keyed by the task, so every team and every attempt meets the same task.
-    fn draw(&self, cx: &Context<'_>, agent: AgentId, task: TaskId, share: f64) -> TaskDraw {
-        let (profile, task) = (self.profile(agent), &cx.graph()[task]);
+    fn draw(&self, cx: &Context<'_>, profile: &ToolLoop, task: TaskId, share: f64) -> TaskDraw {
+        let task = &cx.graph()[task];
         let mut effort = self.settings.effort(task, cx.graph(), profile);
         effort.scale *= share;
         self.settings.efforts.draw(
@@ -347,10 +363,8 @@ impl ToolLoops {
         )
     }
 
-    fn run_task(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
-        let context = &mut self.members[agent].session.context;
-        let usage = self.settings.agent(agent.index()).run_at(draw.calls, draw.pace, context);
-        if draw.is_timed { LoopUsage { seconds: f64::from(draw.calls) * draw.pace, ..usage } } else { usage }
+    fn run_own_task(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
+        run_task(self.settings.agent(agent.index()), draw, &mut self.members[agent].session.context)
     }
 
     fn pay(&mut self, agent: AgentId, overhead: Overhead) -> LoopUsage {
@@ -374,6 +388,11 @@ impl ToolLoops {
         overhead += Overhead::new(teamwork.integrate * overlap * f64::from(draw.calls) * self.friction, draw.pace);
         overhead
     }
+}
+
+fn run_task(profile: &ToolLoop, draw: TaskDraw, context: &mut LoopContext) -> LoopUsage {
+    let usage = profile.run_at(draw.calls, draw.pace, context);
+    if draw.is_timed { LoopUsage { seconds: f64::from(draw.calls) * draw.pace, ..usage } } else { usage }
 }
 
 /// Adds calls and their tokens to a bill, and returns their time.

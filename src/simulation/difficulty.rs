@@ -1,0 +1,31 @@
+//! Correlated errors: every task has an error rate of its own, which all attempts on it share.
+//!
+//! The rates follow a beta distribution with the profile's mean, under which the errors of two attempts have the given
+//! correlation. A task has the same rank under every profile, so what is hard for one is hard for all.
+
+use crate::scaling::tails::betainc;
+
+/// A smaller correlation is indistinguishable from none.
+const NEGLIGIBLE: f64 = 1e-5;
+
+/// The distribution of the error rates of tasks.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TaskErrorRates {
+    mean: f64,
+    /// The sum of the two parameters of the beta distribution.
+    weight: f64,
+}
+
+impl TaskErrorRates {
+    /// Returns `None` if all tasks have the same rate.
+    pub(crate) fn new(mean: f64, correlation: f64) -> Option<TaskErrorRates> {
+        (correlation >= NEGLIGIBLE && mean > 0.0 && mean < 1.0)
+            .then(|| TaskErrorRates { mean, weight: 1.0 / correlation - 1.0 })
+    }
+
+    /// Returns true if `draw` is below the error rate of the task that is harder than the share `rank` of all tasks.
+    pub(crate) fn is_error(self, rank: f64, draw: f64) -> bool {
+        let (TaskErrorRates { mean, weight }, easy) = (self, 1.0 - self.mean);
+        rank > if weight > 0.0 { betainc(weight * mean, weight * easy, draw, 1.0 - draw) } else { easy }
+    }
+}

@@ -1,0 +1,85 @@
+//! The usage windows of a subscription. A call passes while every window has something left, and waits otherwise.
+//!
+//! For example, a window of $10 every 5 h lets four calls of $3 pass. The fifth waits until 5 h after the first.
+
+use crate::engine::Time;
+use crate::record::AddedIncident;
+use crate::simulation::api::{AttemptId, Context, Model};
+use crate::spec::QuotaSpec;
+
+/// Converts a cost to billionths, so that sums are exact.
+pub(super) fn units(cost: f64) -> u64 {
+    (cost * 1e9).round() as u64
+}
+
+#[derive(Clone, Debug)]
+struct Window {
+    spec: QuotaSpec,
+    size: u64,
+    used: u64,
+    end: Time,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct QuotaWindows {
+    windows: Vec<Window>,
+    /// The end of the latest stall that was recorded.
+    stalled_until: Time,
+}
+
+impl QuotaWindows {
+    pub(super) fn new(model: &Model<'_>) -> Option<QuotaWindows> {
+        let window = |&spec: &QuotaSpec| Window { spec, size: units(spec.cost).max(1), used: 0, end: Time::ZERO };
+        let windows: Vec<Window> = model.rules().provider.quotas.iter().map(window).collect();
+        (!windows.is_empty()).then_some(QuotaWindows { windows, stalled_until: Time::ZERO })
+    }
+
+    pub(super) fn reset(&mut self) {
+        self.stalled_until = Time::ZERO;
+        for Window { spec, used, end, .. } in &mut self.windows {
+            *used = units(spec.cost * spec.used);
+            *end = spec.resets.unwrap_or(if *used > 0 { spec.every } else { Time::ZERO });
+        }
+    }
+
+    /// Returns the time until which a call has to wait, if a window is empty. The first such call records the stall.
+    pub(super) fn blocks_until(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
+        let now = cx.now();
+        let until = self.windows.iter().filter(|it| now < it.end && it.used >= it.size).map(|it| it.end).max()?;
+        if until > self.stalled_until {
+            let seconds = (until - now.max(self.stalled_until)).as_secs().ceil() as u32;
+            let attempt = &cx.world.attempts[id];
+            cx.observer.incident(&AddedIncident::QuotaStall { seconds }.incident(attempt.agent, attempt.work(), now));
+            self.stalled_until = until;
+        }
+        Some(until)
+    }
+
+    /// Returns how many calls of this `cost` and `time` one of several `agents` may send at once. They end within the
+    /// current windows, and take at most the agent's share of what is left, so the last calls go one by one.
+    pub(super) fn stride(&self, now: Time, (cost, time): (u64, Time), agents: usize) -> u64 {
+        let calls = |window: &Window| {
+            let (room, time_left) = if now < window.end {
+                (window.size.saturating_sub(window.used), window.end - now)
+            } else {
+                (window.size, window.spec.every)
+            };
+            (room / agents as u64 / cost.max(1)).min(time_left.as_us() / time.as_us().max(1))
+        };
+        self.windows.iter().map(calls).min().unwrap_or_default().max(1)
+    }
+
+    pub(super) fn charge(&mut self, now: Time, cost: u64) {
+        for window in &mut self.windows {
+            if now >= window.end {
+                (window.end, window.used) = (now + window.spec.every, 0);
+            }
+            window.used = window.used.saturating_add(cost);
+        }
+    }
+
+    /// Gives back the cost of calls that were charged ahead and never made.
+    pub(super) fn refund(&mut self, cost: u64) {
+        self.windows.iter_mut().for_each(|window| window.used = window.used.saturating_sub(cost));
+    }
+}

@@ -1,0 +1,25 @@
+//! Tasks that fail again and again, and who takes them over.
+
+use std::sync::Arc;
+
+use crate::engine::Dist;
+use crate::team::Profile;
+use crate::team::settings::settings;
+use crate::team::tool_loop::ToolLoop;
+
+settings! {
+    /// The keys `error_correlation` and `escalation`. By default every attempt is a fresh chance.
+    #[derive(Clone, Default, PartialEq)]
+    pub(crate) struct HardTaskSpec {
+        /// The correlation between the errors of two attempts on one task.
+        pub(crate) correlation: f64,
+        /// The failed attempts after which a task moves up one level; 0 without escalation.
+        pub(crate) after: u32,
+        /// The first level, and its tool loop if the agents have one.
+        pub(crate) stronger: Option<Arc<Profile>>,
+        pub(crate) stronger_loop: Option<Arc<ToolLoop>>,
+        /// The last level: the seconds that a person needs for a task, and the number of people.
+        pub(crate) person: Option<Dist>,
+        pub(crate) people: u32,
+    }
+}
