@@ -39,11 +39,13 @@ def prices(entry: Entry, suffix: str = "") -> str:
 
 
 def row(entry: Entry) -> str:
-    """Format the prices of a model with its long-context tiers."""
+    """Format the prices of a model with its factor for fast mode and its long-context tiers."""
     tiers = ", ".join(
         f"{{ above: {tier[2]}k, {prices(entry, tier[1])} }}" for tier in map(TIER.fullmatch, entry) if tier
     )
-    return f"{prices(entry)}, tiers: [{tiers}]" if tiers else prices(entry)
+    factors = entry.get("provider_specific_entry")
+    fast = f", fast: {factors['fast']:g}" if isinstance(factors, dict) and "fast" in factors else ""
+    return prices(entry) + fast + (f", tiers: [{tiers}]" if tiers else "")
 
 
 def rows(catalogue: dict[str, Entry]) -> dict[str, str]:

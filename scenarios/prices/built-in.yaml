@@ -4,19 +4,19 @@ date: 2026-12-25
 models:
   claude-fable-5: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50 }
   claude-fable-5-1: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 0.25, output: 50 }
-  claude-fable-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40 }
+  claude-fable-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40, fast: 2 }
   claude-haiku-4-5: { input: 1, cache_write: 1.25, cache_write_1h: 2, cached_input: 0.1, output: 5 }
   claude-haiku-5-5: { input: 0.1, cache_write: 0.125, cache_write_1h: 0.2, cached_input: 0.01, output: 0.5, tiers: [{ above: 100k, input: 0.5, cache_write: 0.625, cache_write_1h: 1, cached_input: 0.05, output: 2.5 }] }
   claude-mythos-5: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50 }
   claude-mythos-5-1: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 0.25, output: 50 }
-  claude-mythos-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40 }
+  claude-mythos-5-2: { input: 8, cache_write: 10, cache_write_1h: 16, cached_input: 0.2, output: 40, fast: 2 }
   claude-mythos-preview: { input: 10, cache_write: 12.5, cache_write_1h: 20, cached_input: 1, output: 50 }
   claude-opus-4-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25 }
   claude-opus-4-6: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25 }
   claude-opus-4-7: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25 }
   claude-opus-4-8: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25 }
-  claude-opus-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25 }
-  claude-opus-5-5: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20 }
+  claude-opus-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, fast: 2 }
+  claude-opus-5-5: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20, fast: 2 }
   claude-sonnet-4-5: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
   claude-sonnet-4-6: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
   claude-sonnet-5: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.2, output: 10 }

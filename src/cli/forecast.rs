@@ -19,7 +19,7 @@ use crate::prediction::forecast::Forecast;
 use crate::problem::{Problem, Problems, quantity};
 use crate::report::{self, forecast as render};
 use crate::scenario::library::find_scenario;
-use crate::scenario::{MinuteLimits, PlanSettings, PriceFile, Quota, ScenarioFile, SharedFiles};
+use crate::scenario::{MAX_BYTES, MinuteLimits, PlanSettings, PriceFile, Quota, ScenarioFile, SharedFiles};
 
 #[derive(Debug, Args)]
 pub(super) struct ForecastArgs {
@@ -356,6 +356,13 @@ fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, comm
         console.write(path, render::to_schedule(forecast).as_bytes())?;
     }
     if let Some((path, yaml)) = args.save.as_ref().zip(forecast.to_yaml()) {
+        if yaml.len() > MAX_BYTES {
+            return Err(Failure::Usage(format!(
+                "--save: not written, because the scenario has {} bytes and at most {MAX_BYTES} can be read back; \
+                 give the plan itself to the other commands, or name it as workload.file in a scenario",
+                yaml.len()
+            )));
+        }
         console.write(path, yaml.as_bytes())?;
         if args.deadline.or(args.budget).or(args.value_of_time).is_some() {
             console.note("--deadline, --budget and --value-of-time are not saved; pass them again with the scenario");

@@ -74,13 +74,13 @@ impl PlanFormat {
         match self {
             PlanFormat::SpecKit => 75.0,
             PlanFormat::OpenSpec => 120.0,
-            PlanFormat::Kiro => 180.0,
             PlanFormat::Checklist | PlanFormat::ClaudeCode => 240.0,
             PlanFormat::Ralph => 260.0,
             PlanFormat::Beads | PlanFormat::Table => 390.0,
             PlanFormat::Gsd => 400.0,
             PlanFormat::TaskMaster => 480.0,
             PlanFormat::Backlog => 600.0,
+            PlanFormat::Kiro => 630.0,
             other => other.sized_like().task_seconds(),
         }
     }

@@ -14,7 +14,7 @@ use crate::record::entry::{
 use crate::record::incident::{AddedFigure, Incident, IncidentKind};
 use crate::record::metrics::Metrics;
 use crate::record::observer::Observer;
-use crate::team::{AgentId, BilledTokens, Prices, TeamPrices};
+use crate::team::{AgentId, BilledTokens, TeamPrices};
 use crate::workload::ArtifactId;
 
 #[doc(hidden)]
@@ -150,7 +150,7 @@ impl Stats {
         self.is_stronger = false;
     }
 
-    fn prices_of_step(&self, agent: AgentId) -> Prices {
+    fn prices_of_step(&self, agent: AgentId) -> crate::team::Prices {
         *self.prices.by_agent.last().filter(|_| self.is_stronger).unwrap_or(self.prices.of(agent.index()))
     }
 

@@ -73,6 +73,8 @@ pub struct ModelPrices {
     base: Tier,
     /// Prices of calls whose prompt exceeds a number of tokens, ascending.
     long_context: Vec<(u64, Tier)>,
+    /// Factor on all prices in fast mode; `None` if the table lists none.
+    pub(crate) fast: Option<f64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -105,7 +107,11 @@ impl ModelPrices {
         let base = Tier::DEFAULT.filling(ListedPrices { input: base.input.or(Some(0.0)), ..base });
         long_context.sort_by_key(|(above, _)| *above);
         let long_context = long_context.into_iter().map(|(above, listed)| (above, base.filling(listed))).collect();
-        ModelPrices { base, long_context }
+        ModelPrices { base, long_context, fast: None }
+    }
+
+    pub(crate) fn with_fast(self, fast: Option<f64>) -> ModelPrices {
+        ModelPrices { fast, ..self }
     }
 
     /// Returns the prices of a call with a prompt of `context_tokens`, if `hour_share` of its cache writes last an hour.
@@ -129,7 +135,7 @@ impl ModelPrices {
 impl From<Prices> for ModelPrices {
     fn from(prices: Prices) -> ModelPrices {
         let cache_write_1h = Tier::DEFAULT.cache_write_1h * prices.input;
-        ModelPrices { base: Tier { prices, cache_write_1h }, long_context: Vec::new() }
+        ModelPrices { base: Tier { prices, cache_write_1h }, long_context: Vec::new(), fast: None }
     }
 }
 

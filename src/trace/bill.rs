@@ -54,10 +54,11 @@ impl Bill {
             return;
         };
         let (input, cache_write) = (tokens.input(), tokens.cache_write + tokens.cache_write_1h);
+        let factor = prices.fast.filter(|_| tokens.is_fast).unwrap_or(1.0);
         let prices = prices.at(input, tokens.cache_write_1h as f64 / cache_write.max(1) as f64);
         let billed = BilledTokens { input, cache_write, cached_input: tokens.cache_read, output: tokens.output };
         for (sum, (_, cost)) in self.parts.iter_mut().zip(prices.bill(billed)) {
-            *sum += cost;
+            *sum += factor * cost;
         }
     }
 

@@ -19,6 +19,7 @@ pub mod model;
 mod names;
 pub mod native;
 mod person_time;
+mod quota_reading;
 pub mod replay;
 mod run_events;
 mod run_files;
@@ -39,6 +40,7 @@ pub use model::{
     TraceSource, TraceStep, TraceTask, TraceTest, Usage,
 };
 pub use person_time::time_for_persons;
+pub(crate) use quota_reading::QuotaReading;
 pub use summary::TraceSummary;
 pub use usage::TokenUsage;
 pub use work::{RecordedWork, work_of};

@@ -11,6 +11,9 @@ const CACHE_WRITE_1H: &str = "x.cache_write_1h_tokens";
 /// Step key that marks a side call.
 const SIDE_CALL: &str = "x.side_call";
 
+/// Step key that marks a call in fast mode.
+const FAST: &str = "x.fast";
+
 /// Token usage by billing category. No token is in two fields.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -25,6 +28,8 @@ pub struct TokenUsage {
     pub cache_write_1h: u64,
     /// Output, including reasoning.
     pub output: u64,
+    /// Set for a single call in fast mode, which has higher prices.
+    pub(crate) is_fast: bool,
 }
 
 impl TokenUsage {
@@ -57,6 +62,7 @@ impl TraceStep {
             cache_write: written - cache_write_1h,
             cache_write_1h,
             output: count(self.usage.output),
+            is_fast: self.more().extra.get(FAST) == Some(&Value::Bool(true)),
         })
     }
 
@@ -64,6 +70,13 @@ impl TraceStep {
     pub fn set_cache_write_1h(&mut self, tokens: u32) {
         if tokens > 0 {
             self.more_mut().extra.set(CACHE_WRITE_1H, tokens);
+        }
+    }
+
+    /// Records whether the call ran in fast mode.
+    pub(crate) fn set_fast(&mut self, is_fast: bool) {
+        if is_fast {
+            self.more_mut().extra.set(FAST, true);
         }
     }
 

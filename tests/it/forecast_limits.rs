@@ -124,7 +124,11 @@ fn review_and_tests_match_the_closed_form_of_a_pipeline() {
 
 #[test]
 fn a_quota_matches_its_closed_form() {
-    let run = |quota: &str| forecast(&[("p.csv", APART)], &format!("p.csv -r 10 --max-agents 1 {EXACT} {quota}"));
+    // Only output has a price, so the agent spends at an even rate and refills its cache for free.
+    let prices = "--set prices.input=0 --set prices.cache_write=0 --set prices.cached_input=0 \
+        --set team.profile.tool_loop.compact_at=9000k";
+    let run =
+        |quota: &str| forecast(&[("p.csv", APART)], &format!("p.csv -r 10 --max-agents 1 {EXACT} {prices} {quota}"));
     let free = run("");
     let cost = free["teams"][0]["cost"]["p50"].as_f64().expect("a cost");
     // Each window pays for 32 of the 80 minutes.
@@ -132,12 +136,46 @@ fn a_quota_matches_its_closed_form() {
     let found = run(&window);
     assert_near(minutes_in_worktrees(&found, 1), 600.0 + 16.0, 0.01);
     assert_near(found["stalls"]["first_s"].as_f64().expect("a stall"), 32.0 * 60.0, 0.03);
+    assert_near(found["stalls"]["waiting_s"].as_f64().expect("a stall"), 536.0 * 60.0, 0.01);
+    assert_near(found["schedule"][3]["end_s"].as_f64().expect("an end"), 616.0 * 60.0, 0.01);
     assert_says(&found, "findings", "Bottleneck: the quota");
     assert_near(minutes_in_worktrees(&run(&format!("{window},used=25%,resets=1h")), 1), 360.0 + 24.0, 0.01);
     let week = format!("{window} --quota 7d={}usd", 0.9 * cost);
     assert_near(minutes_in_worktrees(&run(&week), 1), 7.0 * 1440.0 + 8.0, 0.001);
     assert_eq!(run("--quota 5h=5000usd")["teams"], free["teams"]);
     brooks("forecast --quota 5h=40usd,resets=6h").run().fails(2, "resets within 5h");
+}
+
+#[test]
+fn the_answer_fits_a_screen() {
+    let limits = "--quota 5h=20usd --review 1m --ci 1m --error-rate 10% --rate-limit rpm=500 --budget 30usd";
+    for options in ["", limits] {
+        let text = brooks(&format!("forecast scenarios/plans/web-shop.md -r 10 {options}")).run().done();
+        assert!(text.lines().count() <= 24 && text.contains("Assumed: 12 open tasks"), "{text}");
+    }
+}
+
+#[test]
+fn a_scenario_that_could_not_be_read_back_is_not_saved() {
+    let name = "x".repeat(200);
+    let files = |task: usize| (0..110).map(|file| format!("{name}/{task}/{file}.rs")).collect::<Vec<_>>().join(" ");
+    let plan = (0..190).fold("id,files\n".to_owned(), |plan, task| plan + &format!("t{task},{}\n", files(task)));
+    let folder = project(&[("p.csv", &plan)]);
+    brooks("forecast p.csv -r 10 --max-agents 1 --save s.yaml").within(&folder).run().fails(2, "not written");
+    assert!(!folder.path().join("s.yaml").exists());
+}
+
+#[test]
+fn fast_mode_is_billed_by_the_factor_of_the_table() {
+    let log = r#"{"type":"user","sessionId":"s","uuid":"u","timestamp":"2026-11-01T10:00:00Z","message":{"role":"user","content":"go"}}
+{"type":"assistant","sessionId":"s","uuid":"a","parentUuid":"u","timestamp":"2026-11-01T10:00:09Z","message":{"id":"r","role":"assistant","model":"m","stop_reason":"end_turn","content":[{"type":"text","text":"done"}],"usage":{"input_tokens":1000,"output_tokens":1000,"speed":"fast"}}}
+"#;
+    for (factor, cost) in [("", 2.0), (", fast: 3", 6.0)] {
+        let prices = format!("models: {{m: {{input: 1000, output: 1000{factor}}}}}");
+        let folder = project(&[("s.jsonl", log), ("m.yaml", &prices)]);
+        let replay = brooks("replay s.jsonl --prices m.yaml --format json").within(&folder).run().json();
+        assert_near(replay["runs"][0]["cost"].as_f64().expect("a cost"), cost, 1e-9);
+    }
 }
 
 #[test]
@@ -150,8 +188,9 @@ fn wrong_attempts_are_redone() {
 fn a_saved_scenario_keeps_its_limits() {
     let folder = project(&[("p.csv", APART)]);
     let json = |line: &str| brooks(&format!("forecast {line} --format json")).within(&folder).run().json();
-    let first =
-        json("p.csv -r 10 --review 5m --ci 1m --error-rate 0.1 --set workload.scale=2 --set agents=3 --save s.yaml");
+    let first = json(
+        "p.csv -r 10 --review 5m --ci 1m --quota 5h=9usd,used=10%,resets=1h --error-rate 0.1 --set workload.scale=2 --set agents=3 --save s.yaml",
+    );
     let again = json("s.yaml");
     assert_eq!((&first["teams"], &first["schedule"]), (&again["teams"], &again["schedule"]));
 }

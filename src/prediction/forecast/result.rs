@@ -15,7 +15,9 @@ use crate::spec::Spec;
 
 /// The review time per task at which the advice is checked if the user gives none.
 pub(crate) const SHORT_REVIEW_MINUTES: u32 = 5;
-/// Tasks times replications per team for a side question, which needs less precision than the forecast.
+/// Replications per team that choose the team for a side question. All teams meet the same jobs, so few suffice.
+const SCREENING_RUNS: u64 = 24;
+/// Tasks times replications for the figures of that team, which need less precision than the forecast.
 const SIDE_TASK_RUNS: u64 = 1_600;
 /// The ratio of two times from which another assumption is worth reporting.
 const MATERIAL: f64 = 1.25;
@@ -202,9 +204,15 @@ impl Forecast {
         let scenario = file.scenario()?;
         let mut candidates = teams::candidates(file, &scenario);
         candidates.retain(|(agents, setup)| *agents <= max_agents && teams::may_be_advised(file, setup));
-        let replications = (SIDE_TASK_RUNS / scenario.graph.len().max(1) as u64).max(24).min(file.replications());
-        let mut teams = teams::simulate(file, &candidates, replications)?;
-        Ok(best(&teams, &self.goal).map(|choice| teams.swap_remove(choice.team)))
+        let replications =
+            (SIDE_TASK_RUNS / scenario.graph.len().max(1) as u64).max(SCREENING_RUNS).min(file.replications());
+        let mut teams = teams::simulate(file, &candidates, replications.min(SCREENING_RUNS))?;
+        let Some(team) = best(&teams, &self.goal).map(|choice| teams.swap_remove(choice.team)) else { return Ok(None) };
+        if replications <= SCREENING_RUNS {
+            return Ok(Some(team));
+        }
+        let precise = teams::simulate(file, &[(team.agents, team.setup)], replications)?.pop();
+        Ok(precise.map(|precise| TeamForecast { architecture: team.architecture, ..precise }))
     }
 
     fn advice_with_review(&self) -> Option<TeamForecast> {

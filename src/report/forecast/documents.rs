@@ -7,27 +7,72 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::plan::Plan;
 use crate::prediction::forecast::{Forecast, TeamForecast};
-use crate::report::forecast::figures::{charts, short_table};
+use crate::report::forecast::figures::{charts, short_table, shortest_table};
 use crate::report::forecast::words::{findings, headline};
 use crate::report::render::html;
-use crate::report::render::table::{TERMINAL_WIDTH, markdown};
+use crate::report::render::table::{TERMINAL_WIDTH, Table, markdown};
 use crate::report::render::xml::escaped;
 use crate::report::{task_graph, timeline};
+
+const SCREEN_LINES: usize = 24;
+const ASSUMED: &str = "Assumed: ";
+/// The first assumptions, which say what was read and how large a task is, are always shown.
+const MAIN_ASSUMPTIONS: usize = 3;
 
 fn warnings(forecast: &Forecast) -> Vec<String> {
     forecast.scenario().plan().into_iter().flat_map(Plan::warnings).map(ToString::to_string).collect()
 }
 
 /// Returns one screen of text, or more with `all_teams`.
+///
+/// To fit the screen, short assumptions share a line, then the table loses the other setups, and then the last
+/// assumptions are only counted.
 pub fn to_text(forecast: &Forecast, all_teams: bool, color: bool) -> String {
-    let mut text = headline(forecast).join("\n") + "\n\n" + &short_table(forecast, all_teams).to_text(color) + "\n";
-    for finding in findings(forecast) {
-        push_wrapped(&mut text, "", &finding);
+    let (headline, findings) = (headline(forecast).join("\n"), findings(forecast));
+    let text = |table: &Table, assumptions: &[String]| {
+        let mut text = format!("{headline}\n\n{}\n", table.to_text(color));
+        for finding in &findings {
+            push_wrapped(&mut text, "", finding);
+        }
+        for (index, assumption) in assumptions.iter().enumerate() {
+            push_wrapped(
+                &mut text,
+                &format!("{:1$}", if index == 0 { ASSUMED } else { "" }, ASSUMED.len()),
+                assumption,
+            );
+        }
+        text
+    };
+    let (table, assumptions) = (short_table(forecast, all_teams), forecast.assumptions());
+    let whole = text(&table, assumptions);
+    if all_teams || whole.lines().count() <= SCREEN_LINES {
+        return whole;
     }
-    for (index, assumption) in forecast.assumptions().iter().enumerate() {
-        push_wrapped(&mut text, if index == 0 { "Assumed: " } else { "         " }, assumption);
+    let mut shorter = text(&table, &packed(assumptions));
+    let table = shortest_table(forecast);
+    for kept in (assumptions.len().min(MAIN_ASSUMPTIONS)..=assumptions.len()).rev() {
+        if shorter.lines().count() <= SCREEN_LINES {
+            break;
+        }
+        let mut shown = assumptions[..kept].to_vec();
+        shown.extend((kept < assumptions.len()).then(|| format!("{} more with -v", assumptions.len() - kept)));
+        shorter = text(&table, &packed(&shown));
     }
-    text
+    shorter
+}
+
+/// Joins consecutive assumptions that fit on one line.
+fn packed(assumptions: &[String]) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for assumption in assumptions {
+        match lines.last_mut() {
+            Some(line) if ASSUMED.len() + line.width() + 2 + assumption.width() <= TERMINAL_WIDTH => {
+                let _ = write!(line, "; {assumption}");
+            }
+            _ => lines.push(assumption.clone()),
+        }
+    }
+    lines
 }
 
 fn push_wrapped(text: &mut String, prefix: &str, sentence: &str) {

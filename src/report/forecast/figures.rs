@@ -38,6 +38,18 @@ fn notable_teams(forecast: &Forecast) -> Vec<&TeamForecast> {
 /// Returns the median and p90 of time and cost for the teams worth comparing, or for `all` teams and with the means.
 /// A `>` marks the advice.
 pub fn short_table(forecast: &Forecast, all: bool) -> Table {
+    table_of(forecast, if all { forecast.teams().iter().collect() } else { notable_teams(forecast) }, all)
+}
+
+/// Returns the short table with only one agent and one setup: the advised one, if that is a team.
+pub(super) fn shortest_table(forecast: &Forecast) -> Table {
+    let mut teams = notable_teams(forecast);
+    let setup = teams[1..].iter().copied().find(|team| team.is_eligible()).map(|team| &team.architecture);
+    teams.retain(|team| team.agents == 1 || Some(&team.architecture) == setup);
+    table_of(forecast, teams, false)
+}
+
+fn table_of(forecast: &Forecast, teams: Vec<&TeamForecast>, with_means: bool) -> Table {
     let mut table = Table::new(vec![
         Column::text("advised", ""),
         Column::text("team", "team"),
@@ -48,7 +60,7 @@ pub fn short_table(forecast: &Forecast, all: bool) -> Table {
         Column::number("cost.mean", "mean"),
         Column::number("cost.p90", "p90"),
     ]);
-    for team in if all { forecast.teams().iter().collect() } else { notable_teams(forecast) } {
+    for team in teams {
         table.push(vec![
             Cell::text(if team == forecast.advice() { ">" } else { "" }),
             Cell::text(label(team)),
@@ -60,7 +72,7 @@ pub fn short_table(forecast: &Forecast, all: bool) -> Table {
             Cell::shown(team.cost.map(|cost| cost.p90), rough_money),
         ]);
     }
-    table.retain(|column, _| all || column.title != "mean");
+    table.retain(|column, _| with_means || column.title != "mean");
     table
 }
 

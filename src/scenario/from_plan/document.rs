@@ -22,6 +22,8 @@ const PROFILE: &str = "coding-agent";
 const MAX_AGENTS: u32 = 16;
 /// Tasks times replications per team. The luck of single tasks averages out in a long plan, so it needs fewer runs.
 const TASK_RUNS: u64 = 6_400;
+/// Longer plans get no titles as comments, to stay within the size limit of a scenario file.
+const MAX_TITLES: usize = 2_000;
 /// The assumed sigma of how many logged sessions make a task: in 8 of 10 projects, from half to twice the guess.
 const SESSION_SIGMA: f64 = 0.55;
 
@@ -159,7 +161,8 @@ impl PlanScenario {
             for (key, names) in [("depends_on", after), ("writes", files)] {
                 keys.extend((!names.is_empty()).then(|| format!("{key}: [{}]", names.join(", "))));
             }
-            let title: String = printable(&task.title).chars().take(80).collect();
+            let length = if plan.tasks().len() > MAX_TITLES { 0 } else { 80 };
+            let title: String = printable(&task.title).chars().take(length).collect();
             let comment = if title.is_empty() { title } else { format!("  # {title}") };
             self.line(&format!("    - {{ {} }}{comment}", keys.join(", ")));
         }

@@ -25,6 +25,7 @@ impl TaskSize {
             PlanFormat::Ralph => (0.65, 0.65, 0.73),
             PlanFormat::Beads => (0.85, 0.85, 1.02),
             PlanFormat::Checklist => (0.96, 0.42, 0.89),
+            PlanFormat::Kiro => (0.96, 0.60, 0.79),
             _ => (0.76, 0.60, 0.79),
         };
         let seconds = plan.task_seconds();

@@ -43,6 +43,7 @@ static LISTED: Section = section(
         key("cached_input", PRICE, "(as input)", "Input tokens read from the cache."),
         needed("output", PRICE, "Output tokens."),
         key("cache_write_1h", PRICE, "(twice the input)", "Input tokens written to the cache for one hour."),
+        key("fast", Expects::Number(1.0, 1e3), "(unknown)", "Factor on all prices for recorded calls in fast mode."),
         key("tiers", Expects::ListOf(&Expects::Section(&TIER)), "(none)", "Prices of calls with long prompts."),
     ],
 );

@@ -74,7 +74,8 @@ fn litellm(entry: &Value) -> Option<ModelPrices> {
     let by_range = ranges.as_array().into_iter().flatten().skip(1);
     let by_range = by_range.filter_map(|tier| Some((tier["range"][0].as_f64()? as u64, listed(tier, ""))));
     let base = [entry, &ranges[0]].into_iter().map(|entry| listed(entry, "")).find(ListedPrices::is_complete)?;
-    Some(ModelPrices::new(base, by_key.chain(by_range).collect()))
+    let fast = price(&entry["provider_specific_entry"]["fast"]).filter(|factor| *factor >= 1.0);
+    Some(ModelPrices::new(base, by_key.chain(by_range).collect()).with_fast(fast))
 }
 
 /// Reads prices per million tokens. Tiers are a list, or the older key `context_over_200k`.

@@ -199,5 +199,5 @@ pub(super) fn model_prices(node: &Node) -> ModelPrices {
     };
     let tiers = node.key("tiers").map_or(&[][..], Node::items).iter();
     let tiers = tiers.filter_map(|tier| Some((tier.key("above")?.whole()? as u64, listed(tier))));
-    ModelPrices::new(listed(node), tiers.collect())
+    ModelPrices::new(listed(node), tiers.collect()).with_fast(node.key("fast").and_then(Node::number))
 }

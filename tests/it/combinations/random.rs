@@ -64,6 +64,17 @@ const MECHANISMS: &[(&str, f64, &str)] = &[
         0.5,
         "network: {board: <quorum|available|{with: 1}>, resend: 2s, partitions: [{from: 40s, to: 300s, groups: [[<0|2>]]}]}",
     ),
+    (
+        "quota",
+        0.8,
+        "{prices: {input: 1, cached_input: 0.1, output: 100}, quotas: [{every: 300s, cost: <0.2|1>, used: <0|0.5|1>}]}",
+    ),
+    (
+        "escalation",
+        0.8,
+        "{team: {profile: {error_rate: 0.4}}, error_correlation: <0|0.7>, escalation: {after: <1|2>, person: 90s}}",
+    ),
+    ("escalation", 0.6, "{team: {profile: {error_rate: 0.4}}, escalation: {after: <1|2>, profile: STRONGER}}"),
 ];
 
 /// Settings without effect, and the mechanisms or architectures under which they do have one.
@@ -74,6 +85,8 @@ const NEUTRAL: &[(&str, &str)] = &[
     ("failure: {crashes: [{agent: 0, at: 900h}]}", "crash"),
     ("rate_limits: [{requests_per_minute: 1000000}]", "limit"),
     ("resources: {api: {capacity: 1000}}", "resource"),
+    ("{prices: {output: 100}, quotas: [{every: 100s, cost: 100000}]}", "quota"),
+    ("error_correlation: 0.5", "errors escalation"),
     ("agreement: {of: 1}", "agreement independent errors"),
     ("failure: {hedge: 120000}", "hedge"),
     ("failure: {breaker: {failures: 1000000, pause: 1s}}", "breaker"),
@@ -115,7 +128,10 @@ impl Case {
     fn add(&mut self, rng: &mut Stream, mechanisms: &[(&'static str, f64, &str)], density: f64, is_led: bool) {
         for &(mechanism, weight, settings) in mechanisms {
             if rng.uniform() < weight * density {
-                merge(&mut self.scenario, choose(rng, &settings.replace("IS_LED", &is_led.to_string())));
+                let has_loop = self.scenario["team"]["profile"]["tool_loop"].is_object();
+                let stronger = if has_loop { "{tool_loop: {output: 300, calls: 5}}" } else { "{latency: 40s}" };
+                let settings = settings.replace("IS_LED", &is_led.to_string()).replace("STRONGER", stronger);
+                merge(&mut self.scenario, choose(rng, &settings));
                 self.names.push(mechanism);
             }
         }

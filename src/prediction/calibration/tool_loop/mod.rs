@@ -3,6 +3,7 @@
 mod active_time;
 mod fit;
 mod profile_text;
+mod quota_size;
 mod self_check;
 mod session;
 
@@ -15,6 +16,7 @@ use crate::scenario::{PlanSettings, PriceFile};
 use crate::team::Prices;
 use crate::team::tool_loop::ToolLoop;
 use crate::trace::{Bill, TokenUsage};
+use quota_size::QuotaSize;
 use session::{TaskMeans, total};
 
 /// A profile learned from logs, with the result of its self-check.
@@ -28,6 +30,7 @@ pub struct LoopCalibration {
     model: Option<String>,
     prices: Option<Prices>,
     hour_share: f64,
+    quotas: Vec<QuotaSize>,
     notes: Vec<String>,
 }
 
@@ -70,9 +73,11 @@ pub fn calibrate(sessions: &[LoggedSession], table: &PriceFile) -> Result<LoopCa
     if sessions.len() < fit::ENOUGH_LOGS {
         agent = fit::pooled(&agent, sessions.len(), &prior);
     }
+    let quotas = QuotaSize::all(sessions, table);
+    notes.extend(quotas.iter().map(|quota| quota.note()));
     let calls = sessions.iter().map(|session| u64::from(session.calls)).sum();
     let (sessions, model) = (sessions.len(), model.map(str::to_owned));
-    Ok(LoopCalibration { agent, checks, calls, sessions, model, prices, hour_share, notes })
+    Ok(LoopCalibration { agent, checks, calls, sessions, model, prices, hour_share, quotas, notes })
 }
 
 impl LoopCalibration {
@@ -95,7 +100,11 @@ impl LoopCalibration {
             settings.recorded_prices = self.prices();
         }
         let pooled = if self.is_pooled() { ", pooled with the built-in agent" } else { "" };
-        Ok(format!("speed and token use as recorded in {logs}{pooled}"))
+        let options: Vec<String> = self.quotas.iter().filter_map(|quota| quota.option()).collect();
+        let is_news = !options.is_empty() && settings.quotas.is_empty();
+        let quotas =
+            if is_news { format!("; for your subscription, add {}", options.join(" ")) } else { String::new() };
+        Ok(format!("speed and token use as recorded in {logs}{pooled}{quotas}"))
     }
 
     /// Returns the profile as a YAML mapping in block style.

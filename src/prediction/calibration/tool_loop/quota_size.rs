@@ -68,7 +68,8 @@ impl QuotaSize {
 
     /// Returns the option that describes the window, if the logs allow an estimate.
     pub(super) fn option(self) -> Option<String> {
-        let dollars = Some(100.0 * self.cost / self.rise).filter(|&dollars| self.rise >= LEAST_RISE && dollars >= 0.1)?;
+        let dollars =
+            Some(100.0 * self.cost / self.rise).filter(|&dollars| self.rise >= LEAST_RISE && dollars >= 0.1)?;
         let digits = usize::from(dollars < 10.0);
         Some(format!("--quota {}={dollars:.digits$}usd", self.length()))
     }

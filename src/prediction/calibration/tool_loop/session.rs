@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::prediction::calibration::tool_loop::active_time::ActiveTime;
-use crate::trace::{AgentActivity, Operation, Quality, TokenUsage, Trace, TraceStep};
+use crate::trace::{AgentActivity, Operation, Quality, QuotaReading, TokenUsage, Trace, TraceStep};
 
 /// Formats of coding agents.
 const CODING_AGENTS: [&str; 9] =
@@ -23,6 +23,8 @@ pub struct LoggedSession {
     /// Usage of each billed step, by model.
     pub(super) billed: BTreeMap<String, Vec<TokenUsage>>,
     pub(super) tokens: TokenUsage,
+    /// The usage windows after each call, with its model and tokens.
+    pub(super) quota_readings: Vec<(QuotaReading, String, TokenUsage)>,
     /// Usage of the first call; `None` if calls record no input.
     pub(super) first: Option<TokenUsage>,
     pub(super) largest_context: u64,
@@ -59,6 +61,7 @@ impl LoggedSession {
             if tokens != TokenUsage::default() {
                 session.tokens += tokens;
                 session.billed.entry(model.to_owned()).or_default().push(tokens);
+                session.quota_readings.extend(step.quota_readings().map(|it| (it, model.to_owned(), tokens)));
             }
             let Some(conversation) = conversations.get_mut(step.agent.index()) else { continue };
             match step.activity(&trace.names) {

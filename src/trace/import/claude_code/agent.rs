@@ -195,6 +195,7 @@ impl<'a> StepBuilder<'a> {
             model,
             usage,
             cache_write_1h,
+            is_fast,
             iterations,
             stop,
             text,
@@ -210,6 +211,7 @@ impl<'a> StepBuilder<'a> {
         known.stop = stop.or(known.stop.take());
         known.usage = merge_usage(known.usage, usage);
         known.cache_write_1h = known.cache_write_1h.max(cache_write_1h);
+        known.is_fast |= is_fast;
         if iterations.len() >= known.iterations.len() {
             known.iterations = iterations;
         }
@@ -368,6 +370,7 @@ impl<'a> StepBuilder<'a> {
             step.model = model.as_deref().map(|model| self.builder.name(model));
             step.usage = iteration.usage;
             step.set_cache_write_1h(iteration.cache_write_1h);
+            step.set_fast(reply.is_fast && model == reply.model);
             step.set_side_call();
             self.facts.models.extend(model);
             self.facts.recorded_output += u64::from(step.usage.output.unwrap_or(0));
@@ -386,6 +389,7 @@ impl<'a> StepBuilder<'a> {
             step.usage = call.reply.usage;
             step.model = call.reply.model.as_deref().map(|model| self.builder.name(model));
             step.set_cache_write_1h(call.reply.cache_write_1h);
+            step.set_fast(call.reply.is_fast);
             if recorded == Some(0)
                 && call.tools + call.reply.text + call.reply.thinking == 0
                 && call.reply.stop.is_none()

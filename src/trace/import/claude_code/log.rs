@@ -231,7 +231,9 @@ impl Session {
     fn note(&self, id: &str, reading: &mut ImportContext) {
         if !self.fast.is_empty() {
             let calls = plural(self.fast.len(), "call");
-            reading.note(format!("{id}: {calls} in fast mode billed at standard prices; the real cost is higher"));
+            reading.note(format!(
+                "{id}: {calls} in fast mode; the cost is too low unless the price table has a fast price"
+            ));
         }
         if self.repeated > 0 {
             let lines = plural(self.repeated, "line");

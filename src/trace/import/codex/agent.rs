@@ -10,6 +10,7 @@ use crate::trace::import::codex::record::{Counted, RecordKind, ToolEnd};
 use crate::trace::import::codex::tool::{ToolArguments, ToolOutput};
 use crate::trace::import::session::{Ids, compaction, failed_call, length, lose_empty};
 use crate::trace::model::{Extra, FileUse, Operation, TraceStep, TraceTest, Usage};
+use crate::trace::quota_reading::QuotaReading;
 
 /// Builder of the steps of a thread, with its current state.
 pub(super) struct StepBuilder<'a> {
@@ -98,7 +99,7 @@ impl<'a> StepBuilder<'a> {
 
     pub(super) fn take(&mut self, at: Time, kind: RecordKind) {
         self.is_done = match kind {
-            RecordKind::Part | RecordKind::Call(_) => true,
+            RecordKind::Part | RecordKind::Call(..) => true,
             RecordKind::TurnEnds { is_aborted, .. } => self.is_done && !is_aborted,
             RecordKind::ToolEnd(_) | RecordKind::Subagent { .. } => self.is_done,
             _ => false,
@@ -114,7 +115,7 @@ impl<'a> StepBuilder<'a> {
                 self.model = Some(model);
                 self.input_received(at);
             }
-            RecordKind::Call(counted) => self.call(at, counted),
+            RecordKind::Call(counted, windows) => self.call(at, counted, windows),
             RecordKind::ToolCall { id, name, arguments } => self.tool_call(at, id, &name, *arguments),
             RecordKind::ToolOutput { id, output } => self.tool_output(at, &id, *output),
             RecordKind::ToolEnd(end) => self.tool_end(at, &end),
@@ -186,7 +187,7 @@ impl<'a> StepBuilder<'a> {
         if pending.is_empty() { self.previous.clone().into_iter().collect() } else { pending }
     }
 
-    fn call(&mut self, at: Time, counted: Counted) {
+    fn call(&mut self, at: Time, counted: Counted, mut windows: Vec<QuotaReading>) {
         // Records of limits repeat the tokens of the previous call.
         if self.last.as_ref() == Some(&counted) {
             return;
@@ -227,6 +228,10 @@ impl<'a> StepBuilder<'a> {
         if reasoning > 0 {
             step.more_mut().extra.set("x.reasoning_tokens", reasoning);
         }
+        for window in &mut windows {
+            window.at = at.as_secs().round();
+        }
+        step.set_quota_readings(&windows);
         step.model = self.model.as_deref().map(|model| self.builder.name(model));
         self.models.extend(self.model.clone());
         if output == 0 && self.answered.is_none() {

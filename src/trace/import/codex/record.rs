@@ -7,6 +7,7 @@ use crate::table::json::{at, list, number, text, tokens};
 use crate::trace::import::codex::tool::{self, ToolArguments, ToolOutput};
 use crate::trace::import::drift::Drift;
 use crate::trace::import::session::{fingerprint, identifier, path, runs_tests};
+use crate::trace::quota_reading::QuotaReading;
 
 /// Response items, events and completed items that repeat other records or say nothing about calls, tools or waits.
 const IRRELEVANT: &str = "ghost_snapshot compaction compaction_summary context_compaction context_compacted \
@@ -25,7 +26,8 @@ pub(super) enum RecordKind {
     /// Part of an answer.
     Part,
     Model(String),
-    Call(Counted),
+    /// A call, and the usage windows after it. Their time is not set yet.
+    Call(Counted, Vec<QuotaReading>),
     ToolCall {
         id: String,
         name: String,
@@ -77,7 +79,7 @@ pub(super) enum Mark {
 impl RecordKind {
     pub(super) fn mark(&self) -> Option<Mark> {
         match self {
-            RecordKind::Call(counted) => Some(Mark::Call(counted.clone())),
+            RecordKind::Call(counted, _) => Some(Mark::Call(counted.clone())),
             RecordKind::ToolCall { id, .. } => Some(Mark::Tool(id.clone())),
             _ => None,
         }
@@ -111,7 +113,8 @@ pub(super) fn item(payload: &Value, number: usize, drift: &mut Drift) -> Option<
 /// Parses an event.
 pub(super) fn event(payload: &Value, drift: &mut Drift) -> Option<RecordKind> {
     match text(payload, "type")? {
-        "token_count" => counted(payload, "info.last_token_usage", "info.total_token_usage").map(RecordKind::Call),
+        "token_count" => counted(payload, "info.last_token_usage", "info.total_token_usage")
+            .map(|counted| RecordKind::Call(counted, windows(payload))),
         "item_completed" => completed(at(payload, "item")?, drift),
         "user_message" => Some(RecordKind::Prompt(fingerprint(text(payload, "message").unwrap_or_default()))),
         "agent_reasoning" | "agent_message" => Some(RecordKind::Part),
@@ -181,6 +184,22 @@ fn tool_end(id: String, record: &Value) -> RecordKind {
         writes: changes.filter_map(|(file, _)| path(file)).map(str::to_owned).collect(),
         runs_tests: tool::command(record).is_some_and(|command| runs_tests(&command)),
     }))
+}
+
+/// Returns the windows of the subscription's general limit. Early versions write `primary_used_percent` for
+/// `primary.used_percent`.
+fn windows(payload: &Value) -> Vec<QuotaReading> {
+    let is_general = |limits: &&Value| text(limits, "limit_id").is_none_or(|id| id == "codex");
+    let Some(limits) = at(payload, "rate_limits").filter(is_general) else { return Vec::new() };
+    let window = |slot: &str| {
+        let field = |name: &str| match limits.get(slot) {
+            Some(window) => number(window, name),
+            None => number(limits, &format!("{slot}_{name}")),
+        };
+        let minutes = field("window_minutes").filter(|&minutes| minutes > 0.0)?;
+        Some(QuotaReading { at: 0.0, minutes, used_percent: field("used_percent")?, resets_at: field("resets_at") })
+    };
+    ["primary", "secondary"].into_iter().filter_map(window).collect()
 }
 
 /// Returns the tokens of a call; none for a record of limits or of a compacted context.

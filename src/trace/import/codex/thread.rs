@@ -71,7 +71,7 @@ impl Thread {
         lines(file, reading, |number, line, reading| thread.take(file, number, &line, reading));
         thread.drift.report(&file.path, reading);
         let usage = |record: &ThreadRecord| match &record.kind {
-            RecordKind::Call(counted) => Some(counted.last),
+            RecordKind::Call(counted, _) => Some(counted.last),
             _ => None,
         };
         let counted: BTreeSet<_> = thread.records.iter().map(usage).collect();
@@ -94,7 +94,8 @@ impl Thread {
             "response_item" => record::item(payload, number, &mut self.drift),
             "event_msg" => record::event(payload, &mut self.drift),
             "compacted" => Some(RecordKind::Compacted),
-            "token_usage_record" => record::counted(payload, "usage", "thread_token_usage").map(RecordKind::Call),
+            "token_usage_record" => record::counted(payload, "usage", "thread_token_usage")
+                .map(|counted| RecordKind::Call(counted, Vec::new())),
             _ => return self.drift.skip(kind, line, IRRELEVANT),
         };
         let records = if kind == "token_usage_record" { &mut self.ledger } else { &mut self.records };
