@@ -149,7 +149,7 @@ impl Forecast {
             team.candidate.is_eligible = teams::may_be_advised(&file, &team.setup);
         }
         if !teams.iter().all(TeamForecast::is_eligible) {
-            assumptions.push("peers are shown but not advised: recorded ones were slower than one agent".to_owned());
+            assumptions.push("peers are not advised: recorded ones were slower than one agent".to_owned());
         }
         let Some(choice) = best(&teams, &goal).filter(|_| teams[0].agents == 1) else {
             return Err(refusal(
