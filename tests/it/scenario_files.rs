@@ -153,10 +153,10 @@ impl Maker {
             // The name of a profile of the team; and what depends on the architecture, see tests/it/network.rs and agreement.rs.
             // Keys of tasks name other tasks or exclude each other, see tests/it/discovery.rs; a lease must outlast its call.
             // Keys of tool loops exclude many others, and have a test of their own below.
-            "tool_loop" | "teamwork" | "uncertainty" | "pace" | "scale" | "model" | "knowledge" | "omission"
-            | "equivocation" | "repeats" | "discovered_by" | "one_of" | "found_late" | "renew" | "release_after" => {
-                true
-            }
+            // Quotas need prices, and hard tasks exclude votes; see tests/it/quotas.rs and hard_tasks.rs.
+            "quotas" | "error_correlation" | "escalation" | "tool_loop" | "teamwork" | "uncertainty" | "pace"
+            | "scale" | "model" | "knowledge" | "omission" | "equivocation" | "repeats" | "discovered_by"
+            | "one_of" | "found_late" | "renew" | "release_after" => true,
             _ => false,
         }
     }
