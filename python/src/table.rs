@@ -22,6 +22,8 @@ use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyCapsule, PyTuple};
 
+use crate::work;
+
 /// Identity of a sweep: parts of the same plan can be merged.
 #[derive(Clone, PartialEq, FromPyObject, IntoPyObject)]
 #[pyo3(from_item_all)]
@@ -257,7 +259,7 @@ impl Table {
 
     /// The best team by conditions and the test of each scaling law: `summary` of `brooks sweep --format json`.
     fn summary<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
-        let text = py.detach(|| self.summary_text()).map_err(PyValueError::new_err)?;
+        let text = work::run(py, 0, None, |_| self.summary_text())?.map_err(PyValueError::new_err)?;
         py.import("json")?.getattr("loads")?.call1((text,))
     }
 

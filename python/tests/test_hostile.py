@@ -62,7 +62,12 @@ def test_threads_share_a_scenario():
     assert len(set(runs)) == 1
 
 
+def summary():
+    return brooks.sweep("hello", agents="1..6", reps=5).summary()
+
+
 def digests(results):
+    assert summary()["fixed"]
     assert brooks.prepare("hello").runs() > 0
     results.put((brooks.sweep("hello", **SWEEP).digest, brooks.simulate("hello", agents=3)["digest"]))
 
@@ -70,6 +75,8 @@ def digests(results):
 @pytest.mark.skipif("fork" not in multiprocessing.get_all_start_methods(), reason="no fork")
 @pytest.mark.filterwarnings("ignore:.*fork.*:DeprecationWarning")
 def test_a_forked_process_computes_the_same():
+    # Neither call may leave a global thread pool behind, whose threads a child would lack.
+    summary()
     expected = (brooks.sweep("hello", **SWEEP).digest, brooks.simulate("hello", agents=3)["digest"])
     context = multiprocessing.get_context("fork")
     results = context.SimpleQueue()
