@@ -21,6 +21,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Union
 
 from brooks._brooks import SCENARIOS, Scenario, Sweep, Table, __version__, merge
+from brooks._brooks import agent_states as _agent_states
 from brooks._brooks import explore as _explore
 from brooks._brooks import fit as _fit
 from brooks._brooks import narrate_run as _narrate
@@ -53,6 +54,7 @@ __all__ = [
     "narrate",
     "prepare",
     "simulate",
+    "states",
     "sweep",
 ]
 
@@ -183,6 +185,20 @@ def narrate(scenario: ScenarioLike, *, replication: int = 0, clocks: bool = Fals
     return Story(*_narrate(load(scenario, **options), _whole("replication", replication, 0), clocks))
 
 
+def states(scenario: ScenarioLike, *, replication: int = 0, **options: Any) -> list[tuple[float, int, dict[str, str]]]:
+    """Simulates the run of `narrate`. Returns each change of an agent's own state as seconds, agent index and state.
+
+    A protocol shows its state with `Protocol.describe_state`. `options` are those of `load`.
+    """
+    changes: list[tuple[float, int, dict[str, str]]] = []
+    latest: dict[int, dict[str, str]] = {}
+    for seconds, agent, pairs in _agent_states(load(scenario, **options), _whole("replication", replication, 0)):
+        if dict(pairs) != latest.get(agent, {}):
+            latest[agent] = dict(pairs)
+            changes.append((seconds, agent, latest[agent]))
+    return changes
+
+
 def explore(
     scenario: ScenarioLike,
     *,
@@ -191,16 +207,21 @@ def explore(
     time_outs: int | None = None,
     states: int = 1_000_000,
     clocks: bool = False,
+    properties: Sequence[str] | None = None,
     **options: Any,
 ) -> Exploration:
     """Tries every order of events in a small scenario, like `brooks explore`, in at most `states` states.
 
     `crashes`, `lost` (messages) and `time_outs` (timers that fire early) bound the faults in one run. By default there
-    is one fault of each kind that the scenario gives a rate, duplicates and lies included. `options` are those of `load`.
+    is one fault of each kind that the scenario gives a rate, duplicates and lies included. `properties` are the faults to
+    look for, such as `["deadlock"]`; a protocol's own errors and invariants always count. `options` are those of `load`.
     """
     given = {"crashes": crashes, "lost": lost, "time_outs": time_outs}
     faults = tuple(None if most is None else _whole(name, most, 0, 100) for name, most in given.items())
-    verdict, visited, passed, story = _explore(load(scenario, **options), faults, _whole("states", states, 1), clocks)
+    names = [properties] if isinstance(properties, str) else properties
+    sought = None if names is None else [*names, "invalid decision"]
+    limit = _whole("states", states, 1)
+    verdict, visited, passed, story = _explore(load(scenario, **options), faults, limit, clocks, sought)
     return Exploration(verdict, visited, passed, Story(*story) if story else None)
 
 

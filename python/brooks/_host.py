@@ -16,12 +16,16 @@ from types import TracebackType
 from typing import Any
 
 from brooks._protocol import Context, Protocol
+from brooks._random import Random
 
 Frozen = tuple[str, Any]
-Place = tuple[int, int, list[int]]
+Place = tuple[int, int, list[int], Any]
+"""The arguments of a `Context`, with the native source of random numbers."""
 Outcome = tuple[Frozen, list[tuple[str, float, Frozen]]]
 
 _PACKAGE = os.path.dirname(__file__) + os.sep
+_REPEATS = 30
+_ATOMS = frozenset({int, str, float, bool, type(None)})
 
 
 class Host:
@@ -35,9 +39,21 @@ class Host:
         return self.handle(self.template, place, "on_start")
 
     def handle(self, agent: Protocol, place: Place, handler: str, *arguments: Any) -> Outcome:
-        agent, ctx = copy.deepcopy(agent), Context(*place)
-        getattr(agent, handler)(ctx, *copy.deepcopy(arguments))
-        return _frozen(agent), [(kind, number, _frozen(payload)) for kind, number, payload in ctx.effects]
+        draws, before = place[3].copy(), random.getstate()
+        outcome = _run(agent, place, handler, arguments)
+        # Another thread may have used the module, so only a different answer is proof.
+        if random.getstate() != before:
+            repeats = (_run(agent, (*place[:3], draws.copy()), handler, arguments) for _ in range(_REPEATS))
+            if any(_texts(other) != _texts(outcome) for other in repeats):
+                raise AssertionError(
+                    "it answered the same event in two ways; use ctx.random instead of the random module"
+                )
+        return outcome
+
+    @staticmethod
+    def describe(agent: Protocol) -> list[tuple[str, str]]:
+        state = copy.deepcopy(agent).describe_state()
+        return [(str(name), value if isinstance(value, str) else canonical(value)) for name, value in state.items()]
 
     def check(self, agents: Sequence[Protocol]) -> None:
         result = self.protocol.invariant(agents)
@@ -77,32 +93,44 @@ def with_names(value: Any) -> Any:
     return [with_names(item) for item in value] if isinstance(value, (list, tuple)) else value
 
 
+def _run(agent: Protocol, place: Place, handler: str, arguments: tuple[Any, ...]) -> Outcome:
+    agent, ctx = copy.deepcopy(agent), Context(*place)
+    getattr(agent, handler)(ctx, *copy.deepcopy(arguments))
+    return _frozen(agent), [(kind, number, _frozen(payload)) for kind, number, payload in ctx.effects]
+
+
+def _texts(outcome: Outcome) -> object:
+    return outcome[0][0], [(kind, number, payload[0]) for kind, number, payload in outcome[1]]
+
+
 def _frozen(value: Any) -> Frozen:
-    return _canonical(value), value
+    return canonical(value), value
 
 
-def _canonical(value: Any) -> str:
+def canonical(value: Any) -> str:
     """Like `repr`, but complete and the same in every process: two states are equal if their texts are."""
     kind = type(value)
-    if value is None or isinstance(value, (int, str, float, bytes, range, enum.Enum, numbers.Number)):
+    if kind in _ATOMS:
+        return repr(value)
+    if isinstance(value, (int, str, float, bytes, range, enum.Enum, numbers.Number)):
         return repr(value)
     if isinstance(value, (tuple, list, deque)):
-        items = ", ".join(map(_canonical, value))
+        items = ", ".join(map(canonical, value))
         return f"[{items}]" if kind is list else f"{'' if kind is tuple else kind.__name__}({items})"
     if isinstance(value, (set, frozenset)):
-        return f"{kind.__name__}({', '.join(sorted(map(_canonical, value)))})"
+        return f"{kind.__name__}({', '.join(sorted(map(canonical, value)))})"
     if isinstance(value, dict):
         # Insertion order is state: a handler can iterate over it.
-        items = ", ".join(f"{_canonical(key)}: {_canonical(item)}" for key, item in value.items())
+        items = ", ".join(f"{canonical(key)}: {canonical(item)}" for key, item in value.items())
         return f"{'' if kind is dict else kind.__name__}{{{items}}}"
     if isinstance(value, random.Random):
         return f"Random({hash(value.getstate()[1])})"
-    return f"{kind.__name__}({', '.join(f'{name}={_canonical(item)}' for name, item in _attributes(value))})"
+    return f"{kind.__name__}({', '.join(f'{name}={canonical(item)}' for name, item in _attributes(value))})"
 
 
 def _attributes(value: Any) -> list[tuple[str, Any]]:
-    if isinstance(value, Context):
-        raise TypeError("a Context is valid for one event only; do not keep it in the state")
+    if isinstance(value, (Context, Random)):
+        raise TypeError("a Context and its random are valid for one event only; do not keep them in the state")
     if callable(value) or not (hasattr(value, "__dict__") or dataclasses.is_dataclass(value)):
         raise TypeError(f"a {type(value).__name__} cannot be part of a state or a message; use plain data")
     slots = [name for base in type(value).__mro__ for name in getattr(base, "__slots__", ()) if hasattr(value, name)]

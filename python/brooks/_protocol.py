@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import copy
 import operator
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
+
+from brooks._random import Draws, Random, SeededDraws
 
 _MAX_SECONDS = 1e9
 
@@ -27,7 +29,7 @@ class Effect(NamedTuple):
 class Context:
     """An agent's access to the world during one event. It has no clock and no view of the other agents."""
 
-    def __init__(self, me: int, agents: int, tasks: Sequence[int]) -> None:
+    def __init__(self, me: int, agents: int, tasks: Sequence[int], draws: Draws | None = None) -> None:
         self.me = me
         """This agent's index, from 0. Narration counts from 1: index 0 is "agent 1"."""
         self.agents = agents
@@ -35,6 +37,8 @@ class Context:
         self._task_count = len(tasks)
         self.tasks = list(tasks)
         """The indices of all tasks, each after its dependencies."""
+        self.random = Random(draws or SeededDraws(me))
+        """Random numbers: `choice`, `randrange`, `randint`, `sample`, `shuffle`, `random` and `uniform`."""
         self.effects: list[Effect] = []
         """What the handler has asked for so far."""
 
@@ -65,8 +69,9 @@ class Protocol:
     """One agent of a protocol. Pass a subclass as `architecture`; each agent gets an instance.
 
     The instance's attributes are the agent's state, and the arguments of `__init__` are the protocol's parameters.
-    State and messages are plain data: numbers, strings, containers, enums, and objects made of these. Handlers must be
-    deterministic and must not change globals or class attributes, because `explore` returns to earlier states.
+    State and messages are plain data: numbers, strings, containers, enums, and objects made of these. Handlers must
+    take random numbers from `ctx.random` and must not change globals or class attributes, because `explore` returns to
+    earlier states. It reports a handler that answers the same event in two ways.
     """
 
     def on_start(self, ctx: Context) -> None:
@@ -82,6 +87,10 @@ class Protocol:
 
     def on_done(self, ctx: Context, task: int) -> None:
         """A task passed to `ctx.work` is done, by this agent or by a faster one."""
+
+    def describe_state(self) -> Mapping[str, object]:
+        """Returns the names and values that show this agent's state. By default these are its public attributes."""
+        return {name: value for name, value in vars(self).items() if not name.startswith("_")}
 
     @staticmethod
     def invariant(agents: Sequence[Any]) -> bool | None:

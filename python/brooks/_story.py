@@ -15,6 +15,8 @@ class Story:
     """The space-time diagram."""
     failure: str | None
     """What went wrong; None if the run completed."""
+    is_violation: bool = field(default=False, repr=False)
+    """True if the failure is an exception in a handler or a broken invariant."""
 
     def __str__(self) -> str:
         return self.text

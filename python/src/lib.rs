@@ -8,6 +8,7 @@ mod errors;
 mod fit;
 mod forecast;
 mod protocol;
+mod random;
 mod scenario;
 mod shelf;
 mod story;
@@ -29,7 +30,7 @@ mod _brooks {
     #[pymodule_export]
     use crate::scenario::Scenario;
     #[pymodule_export]
-    use crate::story::{explore, narrate_run};
+    use crate::story::{agent_states, explore, narrate_run};
     #[pymodule_export]
     use crate::sweep::Sweep;
     #[pymodule_export]

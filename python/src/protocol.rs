@@ -11,6 +11,8 @@ use brooks::workload::TaskId;
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
+use crate::random::Draws;
+
 /// A Python object that nobody changes any more, identified by its canonical text.
 #[derive(Clone)]
 struct Frozen(Arc<(String, Py<PyAny>)>);
@@ -122,12 +124,26 @@ impl PythonProtocol {
             })
         })
     }
+
+    /// Runs a handler with the agent's random numbers, carries out its effects and returns the new state.
+    fn run_handler(
+        &self,
+        cx: &mut AgentContext<'_, Frozen>,
+        handler: impl for<'py> FnOnce(&Bound<'py, PyAny>, Place) -> PyResult<Bound<'py, PyAny>>,
+    ) -> ProtocolResult<Frozen> {
+        self.call(|host| {
+            let draws = Bound::new(host.py(), Draws(cx.random().clone()))?;
+            let tasks = cx.tasks().iter().map(|task| task.get()).collect();
+            let result = handler(host, (cx.me().get(), cx.agents(), tasks, draws.clone().unbind()));
+            // Also after an exception, which may be due to an outcome that the explorer has yet to choose.
+            cx.random().clone_from(&draws.borrow().0);
+            apply(&result?, cx)
+        })
+    }
 }
 
-/// Returns the arguments of a `brooks.Context`.
-fn context(cx: &AgentContext<'_, Frozen>) -> (u32, u32, Vec<u32>) {
-    (cx.me().get(), cx.agents(), cx.tasks().iter().map(|task| task.get()).collect())
-}
+/// The arguments of a `brooks.Context`.
+type Place = (u32, u32, Vec<u32>, Py<Draws>);
 
 /// Carries out the effects in a handler's result and returns the new state.
 fn apply(result: &Bound<'_, PyAny>, cx: &mut AgentContext<'_, Frozen>) -> PyResult<Frozen> {
@@ -151,23 +167,28 @@ impl Protocol for PythonProtocol {
     type Message = Frozen;
 
     fn start(&self, cx: &mut AgentContext<'_, Frozen>) -> ProtocolResult<Frozen> {
-        self.call(|host| apply(&host.call_method1("start", (context(cx),))?, cx))
+        self.run_handler(cx, |host, place| host.call_method1("start", (place,)))
     }
 
     fn on(&self, state: &mut Frozen, event: AgentEvent<Frozen>, cx: &mut AgentContext<'_, Frozen>) -> ProtocolResult {
-        *state = self.call(|host| {
-            let (agent, place) = (state.object(), context(cx));
-            let result = match &event {
-                AgentEvent::Message(from, message) => {
-                    host.call_method1("handle", (agent, place, "on_message", from.get(), message.object()))
-                }
-                AgentEvent::Timer(payload) => host.call_method1("handle", (agent, place, "on_timer", payload.object())),
-                AgentEvent::Done(task) => host.call_method1("handle", (agent, place, "on_done", task.get())),
-                _ => return Ok(state.clone()),
-            };
-            apply(&result?, cx)
-        })?;
+        let agent = state.object();
+        *state = match &event {
+            AgentEvent::Message(from, message) => self.run_handler(cx, |host, place| {
+                host.call_method1("handle", (agent, place, "on_message", from.get(), message.object()))
+            }),
+            AgentEvent::Timer(payload) => self.run_handler(cx, |host, place| {
+                host.call_method1("handle", (agent, place, "on_timer", payload.object()))
+            }),
+            AgentEvent::Done(task) => {
+                self.run_handler(cx, |host, place| host.call_method1("handle", (agent, place, "on_done", task.get())))
+            }
+            _ => return Ok(()),
+        }?;
         Ok(())
+    }
+
+    fn describe_state(&self, state: &Frozen) -> ProtocolResult<Vec<(String, String)>> {
+        self.call(|host| host.call_method1("describe", (state.object(),))?.extract())
     }
 
     fn invariant(&self, states: &[&Frozen]) -> ProtocolResult {

@@ -5,19 +5,30 @@ use brooks::record::{Ending, Entry};
 use brooks::report::explore::ExplorationReport;
 use brooks::report::witness;
 use brooks::report::{SpaceTime, narrate};
-use brooks::simulation::explorer::{self, ExplorationBounds};
+use brooks::simulation::explorer::{self, ExplorationBounds, Property};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 
 use crate::scenario::Scenario;
 
-/// The fields of a `brooks.Story`: text, diagram and failure.
-type Story = (String, String, Option<String>);
+/// The fields of a `brooks.Story`: text, diagram, failure, and whether that is an error of the protocol.
+type Story = (String, String, Option<String>, bool);
+type AgentState = (f64, u32, Vec<(String, String)>);
 
 fn story(scenario: &brooks::simulation::Scenario, run: &LoggedRun, failure: Option<String>, clocks: bool) -> Story {
     let diagram = SpaceTime::new(scenario, &run.facts, &run.log).with_clocks(clocks);
     let svg = failure.as_ref().map_or(diagram, |failure| diagram.with_verdict(failure)).to_svg();
-    (narrate::narrate(&run.facts, &run.log), svg, failure)
+    (narrate::narrate(&run.facts, &run.log), svg, failure, run.log.protocol_violation().is_some())
+}
+
+/// Returns the protocol's description of an agent's state at each change: seconds, agent, and names with values.
+#[pyfunction]
+pub(crate) fn agent_states(py: Python<'_>, loaded: &Scenario, replication: u64) -> PyResult<Vec<AgentState>> {
+    let scenario = loaded.file().scenario().map_err(|problems| loaded.problem(py, &problems))?;
+    let run = py.detach(|| LoggedRun::inspect(&scenario, replication));
+    loaded.protocols().clear_failure(py)?;
+    let changes = run.log.statuses().iter();
+    Ok(changes.map(|change| (change.at.as_secs(), change.agent.get(), change.status.protocol.clone())).collect())
 }
 
 /// Narrates one run.
@@ -33,17 +44,29 @@ pub(crate) fn narrate_run(py: Python<'_>, loaded: &Scenario, replication: u64, c
     Ok(story(&scenario, &run, run.log.protocol_violation().map(str::to_owned).or(incomplete), clocks))
 }
 
+fn property(name: &str) -> PyResult<Property> {
+    Property::from_name(name).ok_or_else(|| {
+        let known = Property::ALL.map(Property::name).join(", ");
+        PyValueError::new_err(format!("properties: {name:?} is unknown; expected some of {known}"))
+    })
+}
+
 /// Explores a scenario. Returns the fields of a `brooks.Exploration`.
 #[pyfunction]
+#[pyo3(signature = (loaded, faults, states, clocks, properties = None))]
 pub(crate) fn explore(
     py: Python<'_>,
     loaded: &Scenario,
     faults: (Option<u32>, Option<u32>, Option<u32>),
     states: usize,
     clocks: bool,
+    properties: Option<Vec<String>>,
 ) -> PyResult<(String, usize, bool, Option<Story>)> {
     let scenario = loaded.file().scenario().map_err(|problems| loaded.problem(py, &problems))?;
     let mut bounds = ExplorationBounds { states, ..ExplorationBounds::of(&scenario) };
+    if let Some(names) = properties {
+        bounds.excluded = names.iter().map(|name| property(name)).collect::<PyResult<_>>()?;
+    }
     let (budget, (crashes, lost, time_outs)) = (&mut bounds.faults, faults);
     budget.crashes = crashes.unwrap_or(budget.crashes);
     budget.lost_messages = lost.unwrap_or(budget.lost_messages);

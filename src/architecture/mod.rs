@@ -30,7 +30,7 @@ mod work_stealing;
 
 pub use consensus::{AgreementProtocol, Consensus};
 pub use contract_net::ContractNet;
-pub use custom::{AgentContext, AgentEvent, Hosted, Parameters, Protocol, ProtocolResult};
+pub use custom::{AgentContext, AgentEvent, AgentRandom, Hosted, Parameters, Protocol, ProtocolResult};
 pub use debate::Debate;
 pub use dispatcher::Dispatcher;
 pub use hierarchical::Hierarchical;

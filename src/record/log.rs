@@ -31,6 +31,7 @@ pub struct Log {
     statuses: Vec<StatusChange>,
     outages: Vec<NetworkOutage>,
     faults: Vec<InjectedFault>,
+    splits: Vec<SideChange>,
     /// What the scenario says about the end of the run, beyond the entries.
     circumstances: Vec<&'static str>,
     /// Calls of the steps that are tool loops, by the index of their entry.
@@ -39,6 +40,22 @@ pub struct Log {
 
 /// A fault that has no entry: the numbers of entries and transmissions before it, its time, agent and description.
 pub(crate) type InjectedFault = ((usize, usize), Time, AgentId, &'static str);
+
+/// A change in the sides of an available board.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct SideChange {
+    /// The number of entries before it.
+    pub(crate) entries: usize,
+    pub(crate) at: Time,
+    sides: Vec<usize>,
+}
+
+impl SideChange {
+    /// Returns true if two agents are on different sides from then on.
+    pub(crate) fn divides(&self, one: AgentId, other: AgentId) -> bool {
+        self.sides.get(one.index()).zip(self.sides.get(other.index())).is_some_and(|(one, other)| one != other)
+    }
+}
 
 impl Entry {
     /// Returns the time at which the entry was made; none for the parts of an input, which belong to the step that follows.
@@ -211,6 +228,10 @@ impl Log {
         })
     }
 
+    pub(crate) fn splits(&self) -> &[SideChange] {
+        &self.splits
+    }
+
     pub(crate) fn injected_faults(&self) -> &[InjectedFault] {
         &self.faults
     }
@@ -249,6 +270,7 @@ impl Observer for Log {
         self.transmissions.clear();
         self.descriptions.clear();
         self.faults.clear();
+        self.splits.clear();
         self.gone.clear();
         self.mailboxes.clear();
         self.statuses.clear();
@@ -297,6 +319,9 @@ impl Observer for Log {
         for waiting in self.mailboxes.remove(&agent).unwrap_or_default() {
             self.transmissions.push((self.entries.len(), Transmission { at, ..waiting }));
         }
+    }
+    fn split(&mut self, sides: &[usize], at: Time) {
+        self.splits.push(SideChange { entries: self.entries.len(), at, sides: sides.to_vec() });
     }
     fn incident(&mut self, incident: &Incident) {
         self.entries.push(Entry::Incident(*incident));

@@ -32,6 +32,8 @@ pub trait Observer {
     fn crash(&mut self, _agent: AgentId, _at: Time, _until: Time) {}
     /// An agent is back. It now handles the messages and timers that reached it since its crash.
     fn recovery(&mut self, _agent: AgentId, _at: Time) {}
+    /// An available board splits or merges. `sides` has the side of each agent, and is empty once the board is whole.
+    fn split(&mut self, _sides: &[usize], _at: Time) {}
     /// A mechanism has an incident.
     fn incident(&mut self, _incident: &Incident) {}
     /// An agent has waited.
@@ -95,6 +97,10 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn recovery(&mut self, agent: AgentId, at: Time) {
         self.0.recovery(agent, at);
         self.1.recovery(agent, at);
+    }
+    fn split(&mut self, sides: &[usize], at: Time) {
+        self.0.split(sides, at);
+        self.1.split(sides, at);
     }
     fn incident(&mut self, incident: &Incident) {
         self.0.incident(incident);

@@ -15,7 +15,7 @@ use crate::simulation::explorer::{
     Situation, Violation, has_letters, loses_messages,
 };
 use crate::spec::Spec;
-use crate::team::{AgentId, Consistency, Delivery, ProtocolMessage};
+use crate::team::{AgentId, Consistency, Delivery, ProtocolMessage, RandomDraw};
 
 /// Result of an exploration, to be told.
 #[derive(Clone, Copy)]
@@ -272,7 +272,10 @@ impl Findings<'_> {
                 json!({ "event": event, "agent": agent(to), "from": agent(from), "topic": topic, "task": about.map(task) })
             }
             Choice::TimeOut { message, .. } => match choice.disturbance() {
-                None => json!({ "event": "time_out", "agent": agent(message.from) }),
+                None => match RandomDraw::of(&message) {
+                    Some(draw) => json!({ "event": "draw", "agent": agent(message.from), "outcome": draw.outcome }),
+                    None => json!({ "event": "time_out", "agent": agent(message.from) }),
+                },
                 Some(Disturbance::NetworkChange) => json!({ "event": "network_change" }),
                 Some(Disturbance::ScriptedFault) => json!({ "event": "scripted_fault" }),
                 Some(Disturbance::Duplicate { to }) => json!({ "event": "duplicate", "agent": agent(to) }),

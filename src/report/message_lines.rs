@@ -2,7 +2,7 @@
 
 use crate::engine::Time;
 use crate::record::{Facts, Log, MessageStage, Transmission, message_label};
-use crate::team::AgentId;
+use crate::team::{AgentId, RandomDraw};
 
 /// Most recipients named in one line.
 const MAX_NAMED: usize = 3;
@@ -39,6 +39,7 @@ pub(super) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageLine> {
             MessageStage::Delivered if log.is_untimed() => format!("gets \"{label}\" from {sender}"),
             MessageStage::Delivered => format!("gets \"{label}\" from {sender} after {}", at.since(sent)),
             MessageStage::Lost => format!("never gets \"{label}\" from {sender}: it is lost"),
+            MessageStage::Timer if RandomDraw::of(&message).is_some() => label,
             MessageStage::Timer => format!("timer fires: {label}"),
         };
         let agent = if stage == MessageStage::Sent { message.from } else { to };

@@ -58,6 +58,7 @@ pub mod run_page;
 mod run_verdict;
 pub mod sensitivity;
 mod space_time;
+mod split_view;
 pub mod steps;
 pub mod sweep;
 pub mod sweep_answer;

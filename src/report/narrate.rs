@@ -19,6 +19,7 @@ use crate::report::incidents;
 use crate::report::message_lines::{MessageLine, message_lines};
 use crate::report::phrases::{activity, cause_of_wait};
 use crate::report::render::number;
+use crate::report::split_view::SplitView;
 use crate::team::AgentId;
 use crate::workload::TaskId;
 
@@ -82,6 +83,7 @@ fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<Line> {
         has_line: vec![false; facts.agents.len()],
         last: Time::ZERO,
         is_excerpt,
+        sides: SplitView::new(log),
         action: None,
         lines: Vec::new(),
     };
@@ -91,6 +93,7 @@ fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<Line> {
         while let Some(message) = messages.next_if(|message| message.entries <= index) {
             narrator.transmission(&message);
         }
+        narrator.merge_boards(index);
         narrator.narrate(index, entry);
         let transmissions = log.transmissions().partition_point(|(entries, _)| *entries <= index);
         narrator.finish_line(Some(index), index + 1, transmissions);
@@ -129,6 +132,7 @@ struct Narrator<'a> {
     last: Time,
     /// True if the entries are a choice, of which each has a line.
     is_excerpt: bool,
+    sides: SplitView<'a>,
     /// Subject and predicate of the text so far.
     action: Option<(AgentId, String)>,
     lines: Vec<Line>,
@@ -147,6 +151,15 @@ impl Narrator<'_> {
         self.add(line.at, line.agent, &line.text);
         self.action.take_if(|_| !line.is_fault);
         self.finish_line(None, line.entries, line.transmissions);
+    }
+
+    /// Tells what agents learn if sides of a split board meet before this entry.
+    fn merge_boards(&mut self, index: usize) {
+        for (at, it) in self.sides.advance(index) {
+            let (task, winner) = (self.task(it.task), self.facts.agent(it.winner));
+            self.add(at, it.agent, &format!("loses its work on {task} when the boards merge: {winner} did it too"));
+            self.finish_line(None, index, self.log.transmissions().partition_point(|(entries, _)| *entries < index));
+        }
     }
 
     fn narrate(&mut self, index: usize, entry: &Entry) {
@@ -251,6 +264,7 @@ impl Narrator<'_> {
                 format!("is given {task}")
             }
             TaskEventKind::LostClaim => self.lost_claim(event),
+            TaskEventKind::Reclaimed if self.sides.is_overtaken(index, event) => return,
             TaskEventKind::BlockedClaim => format!("is blocked on {task}{}", self.open_dependencies(event.task)),
             TaskEventKind::Completed { right } => {
                 self.owner[id] = Some(event.agent);
@@ -286,9 +300,13 @@ impl Narrator<'_> {
         self.add(event.at, event.agent, &what);
     }
 
-    fn lost_claim(&self, event: &TaskEvent) -> String {
+    fn lost_claim(&mut self, event: &TaskEvent) -> String {
         let (task, id) = (self.task(event.task), event.task.index());
         match self.owner[id] {
+            Some(owner) if self.is_done[id] && self.sides.divides(owner, event.agent) => {
+                self.sides.note_duplicate(event, owner);
+                format!("lands {task}: done on its side of the partition")
+            }
             Some(owner) if owner != event.agent && self.is_done[id] => {
                 format!("loses the claim on {task}: {} has done it", self.facts.agent(owner))
             }
@@ -328,6 +346,7 @@ impl Narrator<'_> {
     /// Records a write; it has a line if it overwrites a change that its writer has not seen, and in an excerpt always.
     fn write(&mut self, write: &Write) {
         let last = self.writers[write.artifact.index()].replace((write.agent, write.at));
+        let last = last.filter(|&(other, _)| !self.sides.divides(other, write.agent));
         if let Some((other, at)) = last.filter(|&(other, at)| other != write.agent && at > write.start) {
             let (artifact, other) = (self.facts.artifact(write.artifact), self.facts.agent(other));
             let what = format!("also writes {artifact}, which {other} wrote at {at}");

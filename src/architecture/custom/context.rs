@@ -1,5 +1,6 @@
 //! What a handler can see and do.
 
+use crate::architecture::custom::random::AgentRandom;
 use crate::engine::Time;
 use crate::team::{AgentId, View};
 use crate::workload::{TaskGraph, TaskId};
@@ -16,6 +17,7 @@ pub(super) enum AgentCommand<M> {
 pub struct AgentContext<'a, M> {
     pub(super) view: View<'a>,
     pub(super) effects: Vec<AgentCommand<M>>,
+    pub(super) random: AgentRandom,
 }
 
 impl<'a, M> AgentContext<'a, M> {
@@ -37,6 +39,11 @@ impl<'a, M> AgentContext<'a, M> {
     /// Returns the tasks with their sizes and dependencies.
     pub fn graph(&self) -> &'a TaskGraph {
         self.view.graph()
+    }
+
+    /// Returns the agent's random numbers. A run derives them from its seed; the explorer tries every outcome.
+    pub fn random(&mut self) -> &mut AgentRandom {
+        &mut self.random
     }
 
     /// Sends a message over the scenario's network.

@@ -1,25 +1,42 @@
 //! Runs a [`Protocol`] as an [`Architecture`].
+//!
+//! An agent's [`LocalState`] holds the number of its typed state in `value`, its count of random draws in `round`, and
+//! in `set` the number of the [`OpenEvent`] for which it awaits a draw of the explorer.
 
+use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use crate::architecture::custom::answers::{Answer, Answers, HandlerInput, OpenEvent};
 use crate::architecture::custom::context::{AgentCommand, AgentContext};
 use crate::architecture::custom::protocol::{AgentEvent, Protocol, ProtocolResult};
+use crate::architecture::custom::random::AgentRandom;
 use crate::architecture::custom::tables::{FALSIFIED, MessageTable, StateTable};
 use crate::architecture::{Architecture, ProtocolSpec};
-use crate::engine::Stream;
-use crate::team::{Action, LocalState, Outbox, ProtocolEvent, ProtocolMessage, RunBy, Status, Topic, View, WaitFor};
+use crate::engine::{Stream, Time};
+use crate::team::{
+    Action, AgentId, LocalState, Outbox, ProtocolEvent, ProtocolMessage, RandomDraw, RunBy, Status, Topic, View,
+    WaitFor,
+};
 use crate::workload::TaskId;
 
 const MESSAGE: Topic = Topic::Custom(0);
 const TIMER: Topic = Topic::Custom(1);
+/// The explorer's limits on the outcomes of one draw, and on the draws in one event.
+const MAX_OUTCOMES: u32 = 1_000;
+const MAX_DRAWS: usize = 32;
 
 /// A [`Protocol`] in the form that the simulator and the explorer run.
 pub struct Hosted<P: Protocol> {
     protocol: P,
     /// Outlives the runs, whose logs refer to it.
     messages: Mutex<MessageTable<P::Message>>,
+    /// Events that got two different answers. Also outlives the runs, so that a counterexample always shows the error.
+    ambiguous: Mutex<Vec<Occasion<P::State>>>,
 }
+
+/// An agent, its state unless it has yet to start, and the message or timer that it handles.
+type Occasion<S> = (AgentId, Option<Arc<Slot<S>>>, Option<ProtocolMessage>);
 
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Member<S> {
@@ -29,13 +46,13 @@ struct Member<S> {
     done: Vec<TaskId>,
 }
 
-/// An agent, or the error that stopped it. `LocalState::value` holds its number.
+/// An agent, or the error that stopped it.
 type Slot<S> = Result<Member<S>, String>;
 
 impl<P: Protocol> Hosted<P> {
     /// Wraps a protocol.
     pub fn new(protocol: P) -> Hosted<P> {
-        Hosted { protocol, messages: Mutex::new(MessageTable::new()) }
+        Hosted { protocol, messages: Mutex::new(MessageTable::new()), ambiguous: Mutex::default() }
     }
 
     fn messages(&self) -> MutexGuard<'_, MessageTable<P::Message>> {
@@ -52,76 +69,147 @@ impl<P: Protocol> Hosted<P> {
         Some(if message.value & FALSIFIED == 0 { Ok(payload) } else { guarded(|| self.protocol.falsify(&payload)) })
     }
 
-    fn start(&self, view: &View<'_>, out: &mut Outbox) -> Slot<P::State> {
-        let mut cx = AgentContext { view: *view, effects: Vec::new() };
-        let started = guarded(|| {
-            let mut member = Member { state: self.protocol.start(&mut cx)?, queue: Vec::new(), done: Vec::new() };
-            self.apply(&mut member, cx, out)?;
-            Ok(member)
-        });
-        started.map_err(|error| format!("agent {} failed at the start: {error}", view.me().get() + 1))
+    fn store(view: &View<'_>, slot: Slot<P::State>) -> u64 {
+        view.team.memory.with(|states: &mut StateTable<Slot<P::State>>| states.insert(slot))
     }
 
+    /// Returns the event that a message or timer is to the protocol; `None` for the kernel's own messages.
+    fn event(&self, message: Option<&ProtocolMessage>) -> Result<Option<AgentEvent<P::Message>>, String> {
+        let Some(message) = message else { return Ok(None) };
+        Ok(self.payload(message).transpose()?.map(|payload| {
+            if message.topic == TIMER { AgentEvent::Timer(payload) } else { AgentEvent::Message(message.from, payload) }
+        }))
+    }
+
+    /// Runs all handlers that are due: the start, the message, and the completions of queued tasks.
     fn advance(
         &self,
-        mut member: Member<P::State>,
-        view: &View<'_>,
-        event: &ProtocolEvent,
+        cx: &mut AgentContext<'_, P::Message>,
+        message: Option<&ProtocolMessage>,
         out: &mut Outbox,
     ) -> Slot<P::State> {
-        if let ProtocolEvent::Received(message) = event
-            && let Some(payload) = self.payload(message).transpose()?
-        {
-            let event = if message.topic == TIMER {
-                AgentEvent::Timer(payload)
-            } else {
-                AgentEvent::Message(message.from, payload)
-            };
-            self.handle(&mut member, view, &event, out)?;
+        let view = cx.view;
+        let mut member = Self::slot(&view, view.local()).map_or_else(|| self.start(cx, out), Arc::unwrap_or_clone)?;
+        if let Some(event) = self.event(message)? {
+            self.handle(&mut member, cx, &event, out)?;
         }
         while let Some(place) = member.queue.iter().position(|&task| view.status(task) == Status::Done) {
             let task = member.queue.remove(place);
             // Reported once, or a handler that queues the task again would loop forever.
             if let Err(place) = member.done.binary_search(&task) {
                 member.done.insert(place, task);
-                self.handle(&mut member, view, &AgentEvent::Done(task), out)?;
+                self.handle(&mut member, cx, &AgentEvent::Done(task), out)?;
             }
         }
         Ok(member)
     }
 
+    fn start(&self, cx: &mut AgentContext<'_, P::Message>, out: &mut Outbox) -> Slot<P::State> {
+        let started = guarded(|| {
+            let mut member = Member { state: self.protocol.start(cx)?, queue: Vec::new(), done: Vec::new() };
+            self.apply(&mut member, cx, out)?;
+            Ok(member)
+        });
+        started.map_err(|error| format!("agent {} failed at the start: {error}", cx.me().get() + 1))
+    }
+
     fn handle(
         &self,
         member: &mut Member<P::State>,
-        view: &View<'_>,
+        cx: &mut AgentContext<'_, P::Message>,
         event: &AgentEvent<P::Message>,
         out: &mut Outbox,
     ) -> Result<(), String> {
-        let mut cx = AgentContext { view: *view, effects: Vec::new() };
         let handled = guarded(|| {
-            self.protocol.on(&mut member.state, event.clone(), &mut cx)?;
+            self.protocol.on(&mut member.state, event.clone(), cx)?;
             self.apply(member, cx, out)
         });
-        handled.map_err(|error| {
-            let cause = match event {
-                AgentEvent::Message(from, message) => format!("message {message:?} from agent {}", from.get() + 1),
-                AgentEvent::Timer(payload) => format!("timer {payload:?}"),
-                AgentEvent::Done(task) => format!("the completion of \"{}\"", view.graph()[*task].id),
-            };
-            format!("agent {} failed on {cause}: {error}", view.me().get() + 1)
-        })
+        handled.map_err(|error| format!("agent {} failed on {}: {error}", cx.me().get() + 1, cause(&cx.view, event)))
+    }
+
+    /// Returns the answer to an event of an explored run. A new one is computed several times, and must not vary.
+    fn explore(&self, view: &View<'_>, message: Option<ProtocolMessage>) -> Answer {
+        let (agent, local, memory) = (view.me(), *view.local(), &view.team.memory);
+        let done = TaskId::all(view.graph().len()).filter(|&task| view.status(task) == Status::Done);
+        let question = HandlerInput { agent, local, message, done: done.fold(0, |all, task| all | 1 << task.get()) };
+        let (known, trials) = memory.with(|it: &mut Answers| (it.known.get(&question).cloned(), it.trials()));
+        if let Some(answer) = known {
+            return answer;
+        }
+        let open = memory.with(|events: &mut StateTable<OpenEvent>| events.get(local.set));
+        let event = match (open, message.as_ref().and_then(RandomDraw::of)) {
+            (Some(open), Some(draw)) => {
+                OpenEvent { message: open.message, outcomes: [&open.outcomes[..], &[draw.outcome]].concat() }
+            }
+            // The explorer delivers nothing else before the draw, and a completion is noticed after it.
+            (Some(_), None) => return Answer { local, commands: Vec::new() },
+            (None, _) => OpenEvent { message, outcomes: Vec::new() },
+        };
+        let occasion = (agent, Self::slot(view, &local), event.message);
+        let ambiguous = || self.ambiguous.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut answer = self.try_event(view, &event);
+        let is_known = ambiguous().contains(&occasion);
+        if is_known || (1..trials).any(|_| self.try_event(view, &event) != answer) {
+            ambiguous().extend((!is_known).then_some(occasion));
+            let problem = "it answered the same event in two ways; take random numbers from the context's `random`, \
+                and keep everything that changes in the agent's state";
+            answer = self.refuse(view, &event, problem);
+        }
+        memory.with(|it: &mut Answers| it.known.insert(question, answer.clone()));
+        answer
+    }
+
+    /// Runs the handlers with the outcomes so far. If they draw more, the agent keeps its state and asks the explorer.
+    fn try_event(&self, view: &View<'_>, event: &OpenEvent) -> Answer {
+        let random = AgentRandom::explored(view.me(), event.outcomes.clone());
+        let (mut cx, mut out) = (AgentContext { view: *view, effects: Vec::new(), random }, Outbox::default());
+        let next = self.advance(&mut cx, event.message.as_ref(), &mut out);
+        match cx.random.open {
+            None => {
+                let local = LocalState { value: Self::store(view, next), ..LocalState::default() };
+                Answer { local, commands: out.commands }
+            }
+            Some(RandomDraw { bound: Some(bound), .. }) if bound > MAX_OUTCOMES => {
+                let problem =
+                    format!("a random draw has {bound} outcomes, but the search tries at most {MAX_OUTCOMES}");
+                self.refuse(view, event, &problem)
+            }
+            Some(_) if event.outcomes.len() >= MAX_DRAWS => {
+                let problem = format!(
+                    "more than {MAX_DRAWS} random draws in one event; choose among the valid values instead of drawing again"
+                );
+                self.refuse(view, event, &problem)
+            }
+            Some(draw) => {
+                let set = view.team.memory.with(|events: &mut StateTable<OpenEvent>| events.insert(event.clone()));
+                out.commands.clear();
+                out.remind(Time::from_us(1), draw.message());
+                Answer { local: LocalState { set, ..*view.local() }, commands: out.commands }
+            }
+        }
+    }
+
+    /// Stops an agent whose answer to an event cannot be explored.
+    fn refuse(&self, view: &View<'_>, event: &OpenEvent, problem: &str) -> Answer {
+        let place = match self.event(event.message.as_ref()) {
+            Ok(Some(event)) => format!("on {}", cause(view, &event)),
+            _ if view.local().value == 0 => "at the start".to_owned(),
+            _ => "on the completion of a task".to_owned(),
+        };
+        let value = Self::store(view, Err(format!("agent {} failed {place}: {problem}", view.me().get() + 1)));
+        Answer { local: LocalState { value, ..LocalState::default() }, commands: Vec::new() }
     }
 
     fn apply(
         &self,
         member: &mut Member<P::State>,
-        cx: AgentContext<'_, P::Message>,
+        cx: &mut AgentContext<'_, P::Message>,
         out: &mut Outbox,
     ) -> ProtocolResult {
         let (agents, tasks) = (cx.agents(), cx.graph().len());
         let encode =
             |topic, payload| self.messages().insert(&payload).map(|number| ProtocolMessage::new(topic).with(number));
-        for effect in cx.effects {
+        for effect in cx.effects.drain(..) {
             match effect {
                 AgentCommand::Send(Some(to), _) if to.get() >= agents => {
                     return Err(format!("cannot send to index {}: the team size is {agents}", to.get()).into());
@@ -166,9 +254,20 @@ impl<P: Protocol> Architecture for Hosted<P> {
         if is_harness || matches!(event, ProtocolEvent::Started(_)) {
             return;
         }
-        let member = Self::slot(view, local).map_or_else(|| self.start(view, out), Arc::unwrap_or_clone);
-        let next = member.and_then(|member| self.advance(member, view, event, out));
-        local.value = view.team.memory.with(|states: &mut StateTable<Slot<P::State>>| states.insert(next));
+        let message = if let ProtocolEvent::Received(message) = event { Some(message) } else { None };
+        // The helpers read the agent's state from the view.
+        let before = *local;
+        let view = &View { local: &before, ..*view };
+        if let Some(stream) = view.team.memory.random {
+            let random = AgentRandom::seeded(stream, view.me(), local.round);
+            let mut cx = AgentContext { view: *view, effects: Vec::new(), random };
+            local.value = Self::store(view, self.advance(&mut cx, message, out));
+            local.round = cx.random.count;
+        } else {
+            let answer = self.explore(view, message.copied());
+            *local = answer.local;
+            out.commands.extend(answer.commands);
+        }
     }
 
     fn spec(&self) -> ProtocolSpec {
@@ -176,6 +275,9 @@ impl<P: Protocol> Architecture for Hosted<P> {
     }
 
     fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        if let Some(draw) = RandomDraw::of(message) {
+            return Some(draw.to_string());
+        }
         self.payload(message)?.ok().map(|payload| format!("{payload:?}"))
     }
 
@@ -187,7 +289,25 @@ impl<P: Protocol> Architecture for Hosted<P> {
     }
 
     fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
-        self.first_violation(view, locals).err().inspect(|violation| self.protocol.report(violation))
+        let memory = &view.team.memory;
+        let key = memory.random.is_none().then(|| locals.iter().map(|local| local.value).collect::<Vec<_>>());
+        if key.as_ref().is_some_and(|key| memory.with(|it: &mut Answers| it.valid.contains(key))) {
+            return None;
+        }
+        let violation = self.first_violation(view, locals).err();
+        if let (Some(key), None) = (key, &violation) {
+            memory.with(|it: &mut Answers| it.valid.insert(key));
+        }
+        violation.inspect(|violation| self.protocol.report(violation))
+    }
+}
+
+/// Names an event in an error message.
+fn cause<M: Debug>(view: &View<'_>, event: &AgentEvent<M>) -> String {
+    match event {
+        AgentEvent::Message(from, message) => format!("message {message:?} from agent {}", from.get() + 1),
+        AgentEvent::Timer(payload) => format!("timer {payload:?}"),
+        AgentEvent::Done(task) => format!("the completion of \"{}\"", view.graph()[*task].id),
     }
 }
 

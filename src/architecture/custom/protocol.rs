@@ -25,8 +25,9 @@ pub enum AgentEvent<M> {
 
 /// A state machine that every agent runs. Wrap it in [`Hosted`](super::Hosted) to simulate or explore it.
 ///
-/// Handlers must be deterministic and keep everything that changes in `State`, because the explorer returns to earlier
-/// states. An error or an unwinding panic ends the run and is reported with the event that caused it.
+/// Handlers must take random numbers from [`AgentContext::random`] and keep everything that changes in `State`, because
+/// the explorer returns to earlier states. It reports a handler that answers the same event in two ways. An error or an
+/// unwinding panic ends the run and is reported with the event that caused it.
 pub trait Protocol: Send + Sync + 'static {
     /// The memory of one agent. It survives a crash.
     type State: Clone + Eq + Hash + Send + Sync;

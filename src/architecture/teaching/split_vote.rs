@@ -2,6 +2,9 @@
 //!
 //! Agents vote for plan A and plan B alternately. An agent decides on a plan with a
 //! quorum of votes. The work starts once the first agent has heard everybody, with or without a decision.
+//!
+//! With `united`, all agents vote for plan A, and the work starts only when the first agent has decided. That tests
+//! progress instead of safety: can a liar block a team that agrees?
 
 use std::fmt;
 
@@ -11,11 +14,15 @@ use crate::architecture::teaching::shown::field;
 
 /// `quorum` is the number of equal votes that decide; by default more than two thirds of the team.
 pub(in crate::architecture) fn split_vote(parameters: &mut Parameters) -> ProtocolResult<impl Architecture + use<>> {
-    Ok(Hosted::new(SplitVote { quorum: parameters.take("quorum", None)? }))
+    Ok(Hosted::new(SplitVote {
+        quorum: parameters.take("quorum", None)?,
+        is_united: parameters.take("united", false)?,
+    }))
 }
 
 struct SplitVote {
     quorum: Option<usize>,
+    is_united: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -38,7 +45,7 @@ impl Protocol for SplitVote {
     type Message = Vote;
 
     fn start(&self, cx: &mut AgentContext<'_, Vote>) -> ProtocolResult<Voter> {
-        let vote = Vote(if cx.me().get().is_multiple_of(2) { 'A' } else { 'B' });
+        let vote = Vote(if self.is_united || cx.me().get().is_multiple_of(2) { 'A' } else { 'B' });
         let mut voter = Voter { votes: vec![None; cx.agents() as usize], decision: None };
         cx.broadcast(vote);
         self.on(&mut voter, AgentEvent::Message(cx.me(), vote), cx)?;
@@ -52,7 +59,8 @@ impl Protocol for SplitVote {
         if voter.votes.iter().filter(|&&other| other == Some(vote)).count() >= quorum {
             voter.decision.get_or_insert(vote.0);
         }
-        if cx.me().get() == 0 && !voter.votes.contains(&None) {
+        let may_start = if self.is_united { voter.decision.is_some() } else { !voter.votes.contains(&None) };
+        if cx.me().get() == 0 && may_start {
             cx.tasks().iter().for_each(|&task| cx.work(task));
         }
         Ok(())

@@ -2,6 +2,7 @@
 //!
 //! | event | when |
 //! |---|---|
+//! | outcome of a protocol's random draw | before anything else |
 //! | reply, recovery, lease of a forgotten claim, end of a rebase | at any time |
 //! | release, scripted fault, start or end of a partition | at any time, in the scenario's order |
 //! | merge | in the order of the merge queue |
@@ -20,7 +21,7 @@ use crate::simulation::explorer::pending::{InFlight, Pending, Reply, is_crashed}
 use crate::simulation::mechanisms::coordination::LetterKind;
 use crate::simulation::model::Model;
 use crate::simulation::run::State;
-use crate::team::{AgentId, Consistency, Delivery, RunBy};
+use crate::team::{AgentId, Consistency, Delivery, ProtocolMessage, RunBy};
 use crate::workload::TaskId;
 
 const REPLIES: [(ReplyContent, Option<Fault>); 3] = [
@@ -49,6 +50,13 @@ pub(super) struct Moves<'a> {
 
 impl Moves<'_> {
     pub(super) fn collect(mut self, pending: &Pending) -> Vec<Move> {
+        if let Some((letter, draw)) = pending.draw() {
+            for outcome in draw.outcomes() {
+                let message = ProtocolMessage { from: letter.to, ..outcome.message() };
+                self.add(Choice::TimeOut { message, is_early: false }, letter.delivery(), Some(letter.handle), None);
+            }
+            return self.list;
+        }
         for call in &pending.calls {
             self.add_replies(call);
             self.add_crashes(call.agent);

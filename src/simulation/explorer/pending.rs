@@ -11,7 +11,7 @@ use crate::simulation::model::Model;
 use crate::simulation::run::State;
 use crate::simulation::scenario::Scenario;
 use crate::spec::Spec;
-use crate::team::{AgentId, Delivery, MessageOrder, ProtocolMessage};
+use crate::team::{AgentId, Delivery, MessageOrder, ProtocolMessage, RandomDraw};
 use crate::workload::TaskId;
 
 /// Returns true if messages of a scenario are events of their own: a protocol handles them, or they travel.
@@ -125,9 +125,15 @@ impl Pending {
         all
     }
 
-    /// Returns the oldest reminder without a delay.
+    /// Returns the first random draw that a handler waits for.
+    pub(super) fn draw(&self) -> Option<(&InFlight, RandomDraw)> {
+        self.letters.iter().filter(|it| it.is_reminder()).find_map(|it| Some((it, RandomDraw::of(&it.message)?)))
+    }
+
+    /// Returns the oldest reminder without a delay, unless a draw comes first.
     pub(super) fn due_reminder(&self) -> Option<(Handle, Event)> {
-        self.letters.iter().filter(|it| it.is_due).min_by_key(|it| it.serial).map(|it| (it.handle, it.delivery()))
+        let oldest = self.letters.iter().filter(|it| it.is_due).min_by_key(|it| it.serial);
+        oldest.filter(|_| self.draw().is_none()).map(|it| (it.handle, it.delivery()))
     }
 
     pub(super) fn has_message(&self) -> bool {

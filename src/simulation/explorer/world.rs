@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::engine::Time;
 use crate::record::{Ending, Incident, IncidentKind, Observer, Sink, Start, TaskEvent, TaskEventKind, Wait, WaitCause};
-use crate::simulation::event::{AttemptId, Event, Timer};
+use crate::simulation::event::{AttemptId, CoordinationEvent, Event, Timer};
 use crate::simulation::explorer::choice::{Allowance, Choice, Fault, ReplyContent};
 use crate::simulation::explorer::moves::{Move, Moves};
 use crate::simulation::explorer::pending::{Pending, has_letters, is_crashed};
@@ -245,6 +245,12 @@ impl<'s> World<'s> {
         world.dictated = Some(chosen.choice.reply().unwrap_or_default());
         if let Some(handle) = chosen.consumes {
             world.agenda.cancel(handle);
+        }
+        if let (Choice::TimeOut { message, .. }, Event::Coordination(CoordinationEvent::Delivery(slot))) =
+            (chosen.choice, chosen.event)
+        {
+            // The choice carries the outcome of a random draw.
+            self.simulator.state.mechanisms.coordination.transport.rewrite(slot, message);
         }
         self.step(chosen.event, &mut transition, observer);
         transition

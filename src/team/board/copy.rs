@@ -23,6 +23,10 @@ pub(crate) static NO_STATE: LocalState =
     LocalState { term: 0, round: 0, leader: None, vote: None, value: 0, value_term: 0, set: 0, numbers: [0; 4] };
 
 impl TaskCell {
+    pub(crate) fn status(self) -> Status {
+        self.status
+    }
+
     /// Returns the cell as it looks to somebody who believes the task to have another status.
     pub(crate) fn with_status(self, status: Status) -> TaskCell {
         let owner = match status {

@@ -154,6 +154,39 @@ fn an_available_board_duplicates_work() {
     assert!(available.makespan < quorum.makespan);
 }
 
+/// Returns what agents 1 and 2 do in the first `seconds`, while the others take `latency` for a task.
+fn minority_story(architecture: &str, partitions: &str, latency: u32, seconds: u32) -> Vec<String> {
+    let text = format!(
+        "workload: {{ amdahl: {{ tasks: 60, parallel_fraction: 1, size: 100 }} }}\narchitecture: {architecture}
+team: {{ members: [{{ count: 2, profile: {{ latency: 30s }} }}, {{ count: 3, profile: {{ latency: {latency}s }} }}] }}
+network: {{ board: available, partitions: [{partitions}] }}\nlimits: {{ time: {seconds}s }}"
+    );
+    let story = brooks("run - --narrate").stdin(text.as_bytes()).run().stdout;
+    let lines = story.lines().filter(|line| line.contains("  agent 1  ") || line.contains("  agent 2  "));
+    // The narrator knows which side got to a task first, but the agents do not.
+    let lines = lines.filter(|line| !line.contains("is given"));
+    lines.map(|line| line.replace("claims and ", "").replace(" on its side of the partition", "")).collect()
+}
+
+#[test]
+fn no_news_crosses_a_partition() {
+    let once = "{ from: 0s, groups: [[0, 1]] }";
+    let twice = "{ from: 0s, groups: [[0, 1]] }, { from: 70s, groups: [[4]] }";
+    for (architecture, partitions) in [("self_claim", once), ("self_claim", twice), ("lead_dynamic", once)] {
+        let [fast, slow] = [19, 47].map(|latency| minority_story(architecture, partitions, latency, 200));
+        assert!(fast.len() > 10, "{fast:?}");
+        assert_eq!(fast, slow, "{architecture}, {partitions}");
+    }
+}
+
+#[test]
+fn duplicate_comes_to_light_when_the_partition_ends() {
+    let story = brooks("run lessons/cap --set network.board=available --narrate").run().done();
+    let news: Vec<_> = story.lines().filter(|line| line.contains("agent 1") && line.contains("agent 3")).collect();
+    assert_eq!(news, ["  1m 10s  agent 1  loses its work on \"setup\" when the boards merge: agent 3 did it too"]);
+    assert!(!story.contains("give up"), "{story}");
+}
+
 #[test]
 fn the_output_says_when_a_partition_spares_the_board() {
     for (board, is_noted) in [("everywhere", true), ("quorum", false)] {

@@ -9,8 +9,8 @@
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
-use crate::engine::Time;
-use crate::simulation::api::{Activity, Context, Model};
+use crate::engine::{Purpose, Time, key_of};
+use crate::simulation::api::{Activity, Context, Model, World};
 use crate::team::{AgentId, Board, LocalState, Outbox, ProtocolCommand, ProtocolEvent, ProtocolMessage, RunBy, View};
 
 /// Events that may be handled without any call or at one instant, and how many more per pair of agents and per agent
@@ -53,7 +53,9 @@ impl Handlers {
         Some(Handlers { locals, desks: (0..desks).map(desk).collect(), ..Handlers::default() })
     }
 
-    pub(super) fn reset(&mut self) {
+    pub(super) fn reset(&mut self, world: &mut World) {
+        world.team.memory.random =
+            world.dictated.is_none().then(|| world.keys.stream(Purpose::Choice, const { key_of("handlers") }));
         self.locals.fill(LocalState::default());
         for desk in &mut self.desks {
             desk.inbox.clear();

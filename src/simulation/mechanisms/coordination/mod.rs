@@ -132,7 +132,9 @@ impl Coordination {
         self.errands.reset();
         self.boards.handoffs.reset();
         self.boards.copies.iter_mut().for_each(|copies| copies.reset(&cx.world.team.board));
-        self.handlers.iter_mut().for_each(Handlers::reset);
+        if let Some(handlers) = &mut self.handlers {
+            handlers.reset(cx.world);
+        }
         self.detector.iter_mut().for_each(|detector| detector.reset(cx));
         self.replicas.iter_mut().for_each(Replicas::reset);
         (self.boards.split, self.contacts) = (BoardSplit::default(), Contacts::default());
@@ -384,15 +386,18 @@ impl Coordination {
         if verdict == AttemptVerdict::Rejected {
             self.report_rejection(cx, agent, task);
         }
-        if verdict == AttemptVerdict::Lost {
-            self.boards.split.on_lost(cx, agent, task);
+        // An agent cannot know that another side of a partition was faster, and goes on as after a success.
+        let is_done_on_side = verdict == AttemptVerdict::Lost && self.boards.split.on_lost(cx, agent, task);
+        if is_done_on_side {
+            self.report(cx, agent, task);
+        } else if verdict == AttemptVerdict::Lost {
             // A task that was given back stays taken in the eyes of those who only read messages.
             let is_free = cx.world.team.board.status(task) == Status::Pending;
             if is_free && cx.model.rules().knowledge == Knowledge::MessagesOnly {
                 self.report(cx, agent, task);
             }
         }
-        let is_accepted = verdict == AttemptVerdict::Accepted;
+        let is_accepted = verdict == AttemptVerdict::Accepted || is_done_on_side;
         self.notify(agent, ProtocolEvent::Committed { task, is_accepted });
         if is_accepted {
             self.tell_dependents(cx, agent, task);

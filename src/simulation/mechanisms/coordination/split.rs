@@ -25,12 +25,14 @@ impl BoardSplit {
     /// Merges the replicas and splits them anew, if the sides of the network have changed.
     pub(super) fn regroup(&mut self, cx: &mut Context<'_>, transport: &Transport) {
         let (side_of, count) = components(cx.model.agents(), transport);
-        if count == 1 {
-            *self = BoardSplit::default();
-        } else if side_of != self.side_of {
-            self.side_of = side_of;
-            self.sides = (0..count).map(|side| self.secede(cx, side)).collect();
-            self.truth = TaskId::all(cx.graph().len()).map(|task| cx.world.team.board.cell(task)).collect();
+        let side_of = if count == 1 { Vec::new() } else { side_of };
+        if side_of != self.side_of {
+            cx.observer.as_dyn().split(&side_of, cx.world.team.now);
+            let before = std::mem::replace(self, BoardSplit { side_of, ..BoardSplit::default() });
+            if count > 1 {
+                self.sides = (0..count).map(|side| self.secede(cx, side, &before)).collect();
+                self.truth = TaskId::all(cx.graph().len()).map(|task| cx.world.team.board.cell(task)).collect();
+            }
         }
         for (index, agent) in cx.world.agents.iter_mut().enumerate() {
             agent.side = self.side_of.get(index).map_or(0, |&side| side as u32 + 1);
@@ -42,10 +44,21 @@ impl BoardSplit {
         }
     }
 
-    fn secede(&self, cx: &mut Context<'_>, side: usize) -> SharedState {
+    fn secede(&self, cx: &mut Context<'_>, side: usize, before: &BoardSplit) -> SharedState {
         let is_here = |agent: &AgentId| self.side_of[agent.index()] == side;
         let mut team = cx.world.team.clone();
         team.board.keep_journal(false);
+        // If the board was split already, a side knows only what its agents have heard.
+        let mut earlier = cx.agents().filter(is_here).filter_map(|agent| before.team(agent));
+        if let Some(first) = earlier.next() {
+            team.board.clone_from(&first.board);
+            let mut lead = first.lead.filter(is_here);
+            for other in earlier {
+                merge(&mut team.board, &other.board, is_here);
+                lead = lead.or(other.lead.filter(is_here));
+            }
+            team.lead = team.lead.filter(is_here).or(lead).or(team.lead);
+        }
         // A protocol with handlers, or with a fixed plan, makes its own arrangements.
         if cx.model.spec().handlers.is_some() || cx.model.spec().assigned.is_some() {
             return team;
@@ -88,6 +101,7 @@ impl BoardSplit {
         let Some(&side) = self.side_of.get(agent.index()) else { return };
         let team = &mut self.sides[side];
         team.now = truth.now;
+        team.memory.clone_from(&truth.memory);
         team.lead = truth.lead.filter(|lead| self.side_of[lead.index()] == side).or(team.lead);
         team.mail.clone_from(&truth.mail);
         team.suspects.copy_from(&truth.suspects);
@@ -95,10 +109,12 @@ impl BoardSplit {
         others.for_each(|other| team.suspects.insert(other));
     }
 
-    /// Shows an agent's changes to its own side, and those of the harness to all sides.
+    /// Shows an agent's changes to its own side, and those of the harness to all sides. That the harness has freed a
+    /// task is news only on the side of the agent that held it.
     pub(super) fn follow(&mut self, board: &Board, changes: &[TaskId], by: Option<AgentId>) {
         for &task in changes {
             let Some(known) = self.truth.get_mut(task.index()) else { return };
+            let by = by.or(known.status().holder().filter(|_| board.status(task) == Status::Pending));
             let is_news = std::mem::replace(known, board.cell(task)) != *known;
             for (side, team) in self.sides.iter_mut().enumerate() {
                 team.board.follow_found(board);
@@ -137,10 +153,11 @@ impl BoardSplit {
         }
     }
 
-    /// Completes a task on an agent's side, if the agent lost it because another side had done it.
-    pub(super) fn on_lost(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) {
+    /// Completes a task on an agent's side, if the agent lost it because another side had done it. Returns true if so.
+    pub(super) fn on_lost(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId) -> bool {
         let (board, graph) = (&cx.world.team.board, cx.graph());
-        let Some(replica) = self.replica(agent).filter(|_| board.status(task) == Status::Done) else { return };
+        let Some(replica) = self.replica(agent).filter(|_| board.status(task) == Status::Done) else { return false };
+        let is_news = replica.status(task) != Status::Done;
         replica.learn(task, &board.cell(task));
         for &found in graph[task].dependents.iter().filter(|&&it| graph[it].discovered_by == Some(task)) {
             if !replica.is_visible(found) {
@@ -148,6 +165,7 @@ impl BoardSplit {
             }
         }
         cx.world.wait_sets.ready_signalled = true;
+        is_news
     }
 
     /// Releases the claims that an attempt held only on its own side.
@@ -160,6 +178,19 @@ impl BoardSplit {
                 replica.release(task, attempt.agent);
                 cx.world.wait_sets.ready_signalled = true;
             }
+        }
+    }
+}
+
+/// Adds what another replica knows: completions first, then the claims of agents on this side, then discovered tasks.
+fn merge(board: &mut Board, other: &Board, is_here: impl Fn(&AgentId) -> bool) {
+    for task in TaskId::all(board.len()) {
+        let rank = |it: &Board| {
+            let status = it.status(task);
+            (status == Status::Done, status.holder().as_ref().is_some_and(&is_here), it.is_visible(task))
+        };
+        if rank(other) > rank(board) {
+            board.learn(task, &other.cell(task));
         }
     }
 }

@@ -111,6 +111,11 @@ impl Transport {
         self.in_flight[slot].as_ref()
     }
 
+    /// Replaces the message of a letter in flight.
+    pub(crate) fn rewrite(&mut self, slot: LetterId, message: ProtocolMessage) {
+        self.in_flight[slot].iter_mut().for_each(|letter| letter.message = message);
+    }
+
     /// Sends a message to one member, or to all other agents.
     pub(super) fn post(&mut self, cx: &mut Context<'_>, to: Option<AgentId>, message: ProtocolMessage, cargo: Cargo) {
         let (from, at) = (message.from, cx.now());
