@@ -1,26 +1,155 @@
 """Correct solutions pass; typical mistakes fail with a counterexample."""
 
+import os
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from brooks.assignments import _grade
 from brooks.assignments.__main__ import main
 
 SOLUTIONS = Path(__file__).parent / "solutions"
 NAMES = ["leases", "election", "stealing"]
+STAND = "if 2 * len(self.votes) <= ctx.agents:"
+GRANT = "term > self.term:\n            self.term, self.votes = term, []"
+RETRY = "self.term))\n            ctx.set_timer(10 + 7 * ctx.me)"
+CURRENT = "self.tokens.get(task) == token"
+EXPIRED = "if task in self.tokens:\n            self.lease"
+VICTIMS = "[agent for agent in range(ctx.agents) if agent != ctx.me]"
+DEAL = """[]
+        for task in ctx.tasks[{keep}:]:
+            ctx.send({to}, task)
+        self.queue, self.is_busy = ctx.tasks[:{keep}], bool(ctx.tasks[:{keep}])"""
+TAKE = "self.queue.append(message)\n        self.proceed(ctx)"
+WHEN_FREE = """self.queue.append(message)
+        if not self.is_busy:
+            self.is_busy = True
+            self.proceed(ctx)"""
+# Each mistake is the expected complaint, then pairs of a correct solution's text and its replacement.
 MISTAKES = {
-    "no fencing": ("leases", "self.tokens.get(task) == token", "task in self.tokens", "rule 3"),
-    "no expiry": ("leases", "ctx.set_timer(10, task)", "pass", "2 of 4 tasks done"),
-    "votes twice in a term": (
-        "election",
-        "term > self.term:\n            self.term, self.votes = term, []",
-        "term >= self.term:\n            self.term = term",
-        "two lead",
-    ),
-    "counts a duplicate vote": ("election", " and sender not in self.votes", "", "rule 3"),
-    "victim keeps the task": ("stealing", "self.queue.pop() if", "self.queue[-1] if", "started twice"),
-    "asks forever": ("stealing", "self.victims.pop(0)", "self.victims.append(self.victims.pop(0))", "rule 4"),
-    "never steals": ("stealing", "elif self.victims", "elif False", "of 16 tasks done"),
+    "election": {
+        "votes twice in a term": ("two lead", GRANT, "term >= self.term:\n            self.term = term"),
+        "counts a duplicate vote": ("rule 3", " and sender not in self.votes", ""),
+        "counts a vote of an old term": (
+            "two lead",
+            "and term == self.term",
+            "and self.votes",
+            "lead(term)",
+            "lead(self.term)",
+        ),
+        "keeps its votes for the next term": (
+            "two lead",
+            "self.term + 1, [ctx.me]",
+            "self.term + 1, self.votes or [ctx.me]",
+            "ctx.agents // 2 + 1",
+            "ctx.agents // 2 + 1 and ctx.me in self.votes",
+            GRANT,
+            "term > self.term:\n            self.term = term",
+        ),
+        "goes back to an old term": ("two lead", "term > self.term", "term != self.term"),
+        "stands in the term of its vote": (
+            "two lead",
+            "self.term + 1, [",
+            "self.term + bool(self.votes or not self.term), [",
+        ),
+        "half is a majority": ("rule 3", "ctx.agents // 2 + 1", "(ctx.agents + 1) // 2"),
+        "waits for all votes": ("0 of 1", "ctx.agents // 2 + 1", "ctx.agents", STAND, "if True:"),
+        "stands only once": ("0 of 1", RETRY, "self.term))"),
+        "gives up after 50 terms": ("0 of 1", STAND, STAND[:-1] + " and self.term < 50:"),
+        "only the first three stand": ("0 of 1", STAND, STAND[:-1] + " and ctx.me < 3:"),
+        "equal timeouts": ("no end after", "10 + 7 * ctx.me", "10"),
+        "appoints itself in the end": (
+            "rule 3",
+            STAND,
+            "if self.term == 20:\n            ctx.lead(99 + ctx.me)\n        " + STAND,
+        ),
+    },
+    "leases": {
+        "no fencing": ("rule 3", CURRENT, "task in self.tokens"),
+        "no expiry": ("2 of 4 tasks done", "ctx.set_timer(10, task)", "pass"),
+        "gives up after 200 leases": (
+            "0 of 1",
+            EXPIRED,
+            EXPIRED.replace("task in self.tokens", "self.tokens.get(task, 200) < 200"),
+        ),
+        "always the same worker": ("2 of 4 tasks done", "(task + self.tokens[task])", "task"),
+        "alternates between two tokens": (
+            "rule 3",
+            "self.tokens[task] += 1",
+            "self.tokens[task] = 1 - self.tokens[task]",
+        ),
+        "tokens wrap around": ("rule 3", "self.tokens[task] += 1", "self.tokens[task] = (self.tokens[task] + 1) % 12"),
+        "accepts the previous lease too": ("rule 3", CURRENT, "self.tokens.get(task) in (token, token + 1)"),
+        "merges a duplicate": (
+            "rule 1",
+            "del self.tokens[task]",
+            "self.tokens[-1 - task] = 0",
+            EXPIRED,
+            EXPIRED.replace("task in", "-1 - task not in"),
+        ),
+        "leases a merged task": ("rule 2", EXPIRED, "if self.tokens.setdefault(task, 0) >= 0:\n            self.lease"),
+        "merges when the lease expires": (
+            "rule 3",
+            EXPIRED + "(ctx, task)",
+            "if self.tokens.pop(task, None):\n            ctx.work(task)",
+        ),
+        "renews on a stale draft": (
+            "rule 2",
+            "ctx.work(task)",
+            "ctx.work(task)\n        elif task in self.tokens:\n            self.lease(ctx, task)",
+        ),
+        "uses the random module": ("ctx.random", "(task + self.tokens[task])", "__import__('random').randrange(99)"),
+    },
+    "stealing": {
+        "victim keeps the task": ("started twice", "self.queue.pop() if", "self.queue[-1] if"),
+        "asks forever": ("rule 4", "self.victims.pop(0)", "self.victims.append(self.victims.pop(0))"),
+        "never steals": ("of 16 tasks done", "elif self.victims", "elif False"),
+        "deals in turn instead": (
+            "rule 5",
+            VICTIMS,
+            DEAL.format(keep=0, to="task % ctx.agents"),
+            TAKE,
+            WHEN_FREE,
+            "task):\n",
+            "task):\n        self.is_busy = bool(self.queue)\n",
+        ),
+        "deals all but one instead": (
+            "rule 5",
+            VICTIMS,
+            DEAL.format(keep=1, to="(ctx.me + 1 + task % (ctx.agents - 1)) % ctx.agents"),
+            TAKE,
+            WHEN_FREE,
+            "task):\n",
+            "task):\n        self.is_busy = bool(self.queue)\n",
+        ),
+        "robs only the first agent": ("of 16 tasks done", VICTIMS, "[0] if ctx.me else []"),
+        "steals once": ("of 16 tasks done", "self.queue.append(message)", "self.queue, self.victims = [message], []"),
+        "steals its share only": (
+            "rule 5",
+            "elif self.victims",
+            "elif self.victims and self.loot < 4",
+            "self.queue = ctx.tasks",
+            "self.queue, self.loot = ctx.tasks, 0",
+            "self.queue.append(message)",
+            "self.queue, self.loot = [message], self.loot + 1",
+        ),
+        "takes task 0 for a refusal": (
+            "tasks done",
+            "self.queue.pop() if",
+            "self.queue.pop(0) if",
+            "ctx.work(self.queue.pop(0))",
+            "ctx.work(self.queue.pop())",
+            'message == "empty"',
+            'message in ("empty", 0)',
+        ),
+        "robs everybody at once": (
+            "rule 2",
+            'ctx.send(self.victims[0], "steal")',
+            'ctx.broadcast("steal")',
+            "self.victims.pop(0)",
+            "return",
+        ),
+    },
 }
 
 
@@ -31,30 +160,48 @@ def folder(tmp_path, monkeypatch):
 
 def grade(name, text):
     Path("mine.py").write_text(text)
-    code = main(["grade", name, "mine.py", "--junit", "report.xml", "--diagram", "why.svg"])
+    code = main(["grade", name, "mine.py", "--junit", "report.xml", "--diagram", "why.svg", "--fail-fast"])
     return code, ElementTree.parse("report.xml")
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_correct_solution_passes(name):
-    code, report = grade(name, (SOLUTIONS / f"{name}.py").read_text())
-    assert (code, report.findall(".//failure")) == (0, [])
-    assert len(report.findall(".//testcase")) >= 5
+@pytest.mark.parametrize("file", sorted(path.stem for path in SOLUTIONS.glob("*.py")))
+def test_correct_solution_passes(file, capsys, monkeypatch):
+    if not os.environ.get("BROOKS_SLOW"):
+        monkeypatch.setattr(_grade, "_MAX_STATES", 600)
+        monkeypatch.setattr(_grade, "_CHECK_EVENTS", 300)
+    code, report = grade(file.split("_")[0], (SOLUTIONS / f"{file}.py").read_text())
+    output = capsys.readouterr().out
+    assert (code, report.findall(".//failure")) == (0, []), output
+    assert len(report.findall(".//testcase")) >= 10
+    assert all(part in output for part in [" runs, ", " states", "Not covered: "])
 
 
-@pytest.mark.parametrize("mistake", MISTAKES)
-def test_typical_mistake_fails_with_counterexample(mistake):
-    name, right, wrong, reason = MISTAKES[mistake]
-    code, report = grade(name, (SOLUTIONS / f"{name}.py").read_text().replace(right, wrong))
+@pytest.mark.parametrize(("name", "mistake"), [(name, mistake) for name in NAMES for mistake in MISTAKES[name]])
+def test_typical_mistake_fails_with_counterexample(name, mistake, monkeypatch):
+    # A mistake that a smaller search finds is also found by the full one.
+    monkeypatch.setattr(_grade, "_MAX_STATES", 3_500)
+    reason, *changes = MISTAKES[name][mistake]
+    text = (SOLUTIONS / f"{name}.py").read_text()
+    for right, wrong in zip(changes[::2], changes[1::2], strict=True):
+        assert right in text
+        text = text.replace(right, wrong)
+    code, report = grade(name, text)
     assert code == 1
-    assert any(reason in failure.get("message") and "agent" in failure.text for failure in report.iter("failure"))
+    [failure] = report.iter("failure")
+    assert reason in failure.get("message") and "agent" in failure.text
     assert ElementTree.parse("why.svg").getroot().tag.endswith("svg")
+
+
+def test_endless_handler_is_a_failure():
+    text = (SOLUTIONS / "leases.py").read_text().replace("del self.tokens[task]", "while True: pass")
+    code, report = grade("leases", text)
+    assert code == 1 and "did not return" in report.find(".//failure").get("message")
 
 
 @pytest.mark.parametrize("name", NAMES)
 def test_starter_fails_and_is_never_overwritten(name):
     assert [main(["start", name]), main(["start", name])] == [0, 2]
-    assert main(["grade", name, f"{name}.py"]) == 1
+    assert main(["grade", name, f"{name}.py", "--fail-fast"]) == 1
 
 
 @pytest.mark.parametrize("text", ["def (", "", "raise SystemExit(0)", "raise ValueError('\\x00<')"])

@@ -22,13 +22,14 @@ def main(arguments: list[str] | None = None) -> int:
     check.add_argument("solution", type=Path)
     check.add_argument("--junit", type=Path, metavar="FILE.xml", help="write a JUnit report")
     check.add_argument("--diagram", type=Path, metavar="FILE.svg", help="draw the shortest counterexample")
+    check.add_argument("--fail-fast", action="store_true", help="stop at the first check that fails")
     args = parser.parse_args(arguments)
     try:
         if args.command == "start":
             return _start(args.assignment)
         if any(path and path.resolve() == args.solution.resolve() for path in (args.junit, args.diagram)):
             parser.error(f"the report would overwrite {args.solution}")
-        return _grade(args.assignment, args.solution, args.junit, args.diagram)
+        return _grade(args.assignment, args.solution, args.junit, args.diagram, args.fail_fast)
     except OSError as error:
         print(f"error: {error.filename}: {error.strerror}", file=sys.stderr)
         return 2
@@ -42,12 +43,14 @@ def _start(assignment: str) -> int:
     return 0
 
 
-def _grade(assignment: str, solution: Path, report: Path | None, diagram: Path | None) -> int:
+def _grade(assignment: str, solution: Path, report: Path | None, diagram: Path | None, fail_fast: bool) -> int:
     results = []
     for result in grade(assignment, solution):
-        line = f"FAIL  {result.check}: {result.failure}" if result.failure else f"ok    {result.check}"
+        line = f"{'FAIL' if result.failure else 'ok':4}  {result.check}: {result.failure or result.coverage}"
         print(printable(line), flush=True)
         results.append(result)
+        if result.failure and fail_fast:
+            break
     if report:
         report.write_bytes(junit(assignment, results))
     stories = [(result.check, result.counterexample) for result in results if result.counterexample]
@@ -59,8 +62,12 @@ def _grade(assignment: str, solution: Path, report: Path | None, diagram: Path |
         if diagram:
             diagram.write_text(story.svg, encoding="utf-8")
     passed = sum(result.failure is None for result in results)
-    print(f"\n{passed} of {len(results)} checks passed")
-    return int(passed < len(results))
+    total = len(ASSIGNMENTS[assignment].checks)
+    if passed == total:
+        print("\nNot covered: other team sizes and more faults. A search follows one outcome of each random draw.")
+    rest = f"; {total - len(results)} did not run" if len(results) < total else ""
+    print(f"\n{passed} of {total} checks passed{rest}")
+    return int(passed < total)
 
 
 if __name__ == "__main__":

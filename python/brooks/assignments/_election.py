@@ -8,47 +8,69 @@ from typing import Any
 from brooks import Context
 from brooks.assignments._referee import Check, Referee, require
 
-_END_OF_TEST = "end of the test"
+_SLOW_NETWORK = {"delay": "lognormal(mean=2s, cv=2)", "loss": 0.1, "duplicate": 0.1}
+_ISOLATION = {"partitions": [{"from": "0s", "to": "450s", "groups": [[0], [1], [2]]}]}
+
+
+def _progress(name: str, agents: int, dead: Sequence[int], **options: Any) -> Check:
+    return Check(name, agents, tasks=1, referee={"dead": dead}, task_seconds=10, **options)
+
+
+def _minority(name: str, agents: int, dead: Sequence[int]) -> Check:
+    referee = {"dead": dead, "hurried": 50, "pace": 5}
+    return Check(name, agents, 1, referee, {"duplicate": 0.5}, seconds=200, runs=1, must_finish=False)
+
+
+def _rivals(name: str, agents: int, runs: int) -> Check:
+    referee = {"hurried": 4, "pace": 4, "last": True}
+    return Check(name, agents, 1, referee, _SLOW_NETWORK, seconds=60, runs=runs, must_finish=False, task_seconds=60)
 
 
 class Election(Referee):
     checks = (
-        Check("no faults", agents=5, tasks=1),
-        Check("first agents dead", agents=5, tasks=1, referee={"dead": [0, 1]}),
-        Check("last agents dead", agents=5, tasks=1, referee={"dead": [3, 4]}),
-        Check("lost messages", agents=3, tasks=1, referee={"dead": [1]}, network={"loss": 0.4}),
-        Check("half the team", agents=4, tasks=1, referee={"dead": [2, 3]}),
-        Check("minority with duplicates", agents=5, tasks=1, referee={"dead": [0, 1, 2]}, network={"duplicate": 0.5}),
-        Check("rival candidates", agents=3, tasks=1, explore={"time_outs": 1}),
+        _progress("no faults", 5, []),
+        _progress("first agents dead", 5, [0, 1]),
+        _progress("last agents dead", 5, [3, 4]),
+        _progress("three of seven dead", 7, [0, 1, 2], runs=2),
+        _progress("one of four dead", 4, [2]),
+        _progress("lost messages", 3, [1], network={"loss": 0.4}, runs=10),
+        Check("long partition", 3, 1, {"hurried": 120, "pace": 5}, _ISOLATION, runs=2, task_seconds=10),
+        _minority("first agent alone", 3, [1, 2]),
+        _minority("last agent alone", 3, [0, 1]),
+        _minority("half the team", 4, [2, 3]),
+        _minority("minority with duplicates", 5, [0, 1, 2]),
+        _minority("first two of five", 5, [2, 3, 4]),
+        Check("rival candidates", 3, 1, explore={"time_outs": 2}, runs=0),
+        _rivals("early timers, three agents", 3, runs=150),
+        _rivals("early timers, five agents", 5, runs=30),
     )
 
-    def __init__(self, dead: Sequence[int] = ()) -> None:
+    def __init__(self, dead: Sequence[int] = (), hurried: int = 0, pace: float = 0, last: bool = False) -> None:
+        """The first `hurried` timers of an agent take at most `pace` seconds. With `last`, later ones never fire."""
         super().__init__(dead)
+        self.hurried, self.pace, self.last = hurried, pace, last
         self.terms: set[float] = set()
 
-    def on_start(self, ctx: Context) -> None:
-        super().on_start(ctx)
-        # A minority passes by electing nobody. A dead agent then ends the run.
-        if not self._has_majority(ctx) and ctx.me == self.dead[0]:
-            ctx.set_timer(600, _END_OF_TEST)
-
-    def on_timer(self, ctx: Context, payload: Any) -> None:
-        if ctx.me in self.dead:
-            ctx.work(0)
-        else:
-            super().on_timer(ctx, payload)
+    def timer_length(self, ctx: Context, seconds: float) -> float:
+        if self.hurried:
+            return ctx.random.uniform(0 if self.last else 0.5, 1) * min(seconds, self.pace)
+        if self.last:
+            return 3600
+        # A solution that backs off without bound must not miss the end of the run.
+        is_too_long = seconds > 120 and not self.budget.is_search
+        return ctx.random.uniform(20, 120) if is_too_long else super().timer_length(ctx, seconds)
 
     def step(self, ctx: Context, handler: str, *arguments: Any) -> None:
+        if handler == "on_timer" and self.hurried:
+            self.hurried -= 1
         super().step(ctx, handler, *arguments)
         for kind, term, _ in list(ctx.effects):
             require(kind != "work", "the grader hands out the work; call ctx.lead instead of ctx.work")
             if kind == "lead":
-                require(self._has_majority(ctx), "rule 3: a leader without a majority")
+                require(term >= 1, "terms start at 1")
+                require(2 * len(self.dead) < ctx.agents, "rule 3: a leader without a majority")
                 self.terms.add(term)
                 ctx.work(0)
-
-    def _has_majority(self, ctx: Context) -> bool:
-        return 2 * len(self.dead) < ctx.agents
 
     @staticmethod
     def invariant(agents: Sequence[Election]) -> None:

@@ -8,34 +8,58 @@ from typing import Any
 from brooks import Context
 from brooks.assignments._referee import Check, Referee, require
 
+_OUTAGE = 300
+_HELD_LEASES = 20
+_UNANSWERED = " unanswered"
+_SLOW_NETWORK = {"delay": "lognormal(mean=10s, cv=2)", "duplicate": 0.2}
+
 
 class Leases(Referee):
     checks = (
         Check("no faults", agents=4, tasks=6),
         Check("first worker dead", agents=3, tasks=4, referee={"dead": [1]}),
         Check("last worker dead", agents=3, tasks=4, referee={"dead": [2]}),
-        Check("late drafts", agents=3, tasks=1, explore={"time_outs": 2}),
-        Check("lost messages", agents=3, tasks=2, network={"loss": 0.2}, explore={"lost": 1}),
+        Check("middle worker dead", agents=4, tasks=7, referee={"dead": [2]}),
         Check("duplicated messages", agents=3, tasks=4, network={"duplicate": 0.5}),
+        Check("dead worker and lost messages", agents=3, tasks=3, referee={"dead": [2]}, network={"loss": 0.2}),
+        Check("long outage", agents=3, tasks=1, referee={"outage": _OUTAGE}, seconds=100_000, runs=1),
+        Check("late drafts", agents=3, tasks=1, explore={"time_outs": 4}, runs=0),
+        Check("lost messages", agents=3, tasks=2, network={"loss": 0.2}, explore={"lost": 2, "time_outs": 1}),
+        Check("late duplicates", agents=3, tasks=2, network={"duplicate": 0.2}, explore={"time_outs": 2}, runs=0),
+        Check("slow network", agents=4, tasks=4, network=_SLOW_NETWORK, seconds=300, runs=20, must_finish=False),
     )
 
-    def __init__(self, dead: Sequence[int] = ()) -> None:
+    def __init__(self, dead: Sequence[int] = (), outage: int = 0) -> None:
+        """Workers answer nothing until `outage` timers have fired. Then they first send their late drafts."""
         super().__init__(dead)
+        self.outage = outage
+        self.held: list[tuple[Any, ...]] = []
         self.leases: dict[int, int] = {}
         self.merged: set[int] = set()
 
+    def timer_length(self, ctx: Context, seconds: float) -> float:
+        # A solution that backs off without bound must not miss the end of the run.
+        return min(seconds, 60)
+
     def step(self, ctx: Context, handler: str, *arguments: Any) -> None:
         if ctx.me == 0:
+            if handler == "on_timer" and self.outage:
+                self.outage -= 1
             super().step(ctx, handler, *arguments)
             self._judge(ctx, is_timer=handler == "on_timer", draft=None)
 
     def on_message(self, ctx: Context, sender: int, message: Any) -> None:
         _, task, token, serial = message
+        draft = ("draft", task, token, serial.removesuffix(_UNANSWERED))
         if ctx.me == 0:
-            self.solution.on_message(ctx, sender, ("draft", task, token))
+            super().step(ctx, "on_message", sender, draft[:3])
             self._judge(ctx, is_timer=False, draft=(task, serial))
+        elif serial.endswith(_UNANSWERED):
+            self.held = [*self.held, draft][-_HELD_LEASES:]
         elif ctx.me not in self.dead:
-            ctx.send(0, ("draft", task, token, serial))
+            for answer in self.held or [draft]:
+                ctx.send(0, answer)
+            self.held = []
 
     def _judge(self, ctx: Context, *, is_timer: bool, draft: tuple[int, str] | None) -> None:
         for index, effect in enumerate(ctx.effects):
@@ -44,7 +68,8 @@ class Leases(Referee):
                     require(task not in self.merged, f"rule 2: task {task} was leased after its merge")
                     require(is_timer or task not in self.leases, f"rule 2: task {task} is still leased")
                     self.leases[task] = self.leases.get(task, 0) + 1
-                    ctx.effects[index] = effect._replace(payload=("lease", task, token, f"#{self.leases[task]}"))
+                    serial = f"#{self.leases[task]}{_UNANSWERED if self.outage else ''}"
+                    ctx.effects[index] = effect._replace(payload=("lease", task, token, serial))
                 case ("send" | "broadcast", _, message):
                     raise AssertionError(f"sent {message!r}; expected ('lease', task, token) to one worker")
                 case ("work", number, _):

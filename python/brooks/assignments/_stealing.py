@@ -8,19 +8,36 @@ from typing import Any
 from brooks import Context
 from brooks.assignments._referee import Check, Referee, require
 
+_MAX_SLOW_TASKS = 2
+
+
+def _deadline(name: str, owner: int) -> Check:
+    return Check(f"deadline, {name} agent has all", agents=4, tasks=16, referee={"owners": [owner]}, seconds=180)
+
+
+def _slow(name: str, slow: int, owners: Sequence[int]) -> Check:
+    return Check(name, agents=4, tasks=16, referee={"owners": owners, "slow": slow}, slow_agent=slow)
+
 
 class Stealing(Referee):
     checks = (
-        Check("one thief", agents=2, tasks=3, referee={"owners": [0]}, explore={}),
-        Check("two thieves", agents=3, tasks=2, referee={"owners": [1]}, explore={}),
         Check("two victims", agents=3, tasks=8, referee={"owners": [0, 2]}),
-        Check("deadline, first agent has all", agents=4, tasks=16, referee={"owners": [0]}, seconds=180),
-        Check("deadline, third agent has all", agents=4, tasks=16, referee={"owners": [2]}, seconds=180),
+        *(_deadline(name, owner) for owner, name in enumerate(["first", "second", "third", "last"])),
+        _slow("slow agent has all", 1, [1]),
+        _slow("slow agent has one task", 2, [2] + [0] * 15),
+        _slow("slow agent has half", 3, [0, 3]),
+        Check("one thief", agents=2, tasks=4, referee={"owners": [0]}, explore={}),
+        Check("two thieves", agents=3, tasks=3, referee={"owners": [1]}, explore={}),
+        Check("victims steal too", agents=3, tasks=4, referee={"owners": [0, 2, 2, 2]}, explore={}),
+        Check(
+            "short tasks", 5, 12, {"owners": [1, 4, 4]}, {"delay": "lognormal(mean=1s, cv=1)"}, runs=20, task_seconds=2
+        ),
     )
 
-    def __init__(self, owners: Sequence[int]) -> None:
+    def __init__(self, owners: Sequence[int], slow: int | None = None) -> None:
+        """Task `t` is dealt to `owners[t % len(owners)]`."""
         super().__init__()
-        self.owners = tuple(owners)
+        self.owners, self.slow = tuple(owners), slow
         self.started: list[float] = []
         self.is_busy = False
         self.sent = 0
@@ -33,11 +50,14 @@ class Stealing(Referee):
         for kind, task, _ in ctx.effects:
             if kind in ("send", "broadcast"):
                 self.sent += 1
-                require(self.sent <= allowed, f"rule 4: more than {allowed} messages")
+                # The limit assumes tasks of the usual length.
+                require(self.sent <= allowed or self.slow is not None, f"rule 4: more than {allowed} messages")
             elif kind == "work":
                 require(not self.is_busy, f"rule 2: task {task} was started before the previous one was done")
                 self.is_busy = True
                 self.started.append(task)
+                is_stuck = ctx.me == self.slow and len(self.started) > _MAX_SLOW_TASKS
+                require(not is_stuck, f"rule 5: task {task} had to wait for the slow agent, and nobody stole it")
 
     @staticmethod
     def invariant(agents: Sequence[Stealing]) -> None:

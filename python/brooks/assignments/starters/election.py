@@ -12,10 +12,10 @@ may be so late that a timer fires first.
 
 Rules
   1. No term has two leaders.
-  2. If more than half of the team is alive, somebody becomes the leader.
+  2. If more than half of the team is alive, somebody becomes the leader, however many attempts have failed before.
   3. Otherwise nobody does: the silent agents may be electing their own behind a partition.
 
-Keep all state in attributes of self, and use no clock or random numbers: derive different timeouts from ctx.me.
+Keep all state in attributes of self, and use no clock. Derive different timeouts from ctx.me or ctx.random.uniform.
 Counterexamples call index 0 "agent 1".
 
 Grade it: python -m brooks.assignments grade election election.py

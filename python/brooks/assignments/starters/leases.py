@@ -12,11 +12,12 @@ A worker may hold several leases. One worker may be dead. A message may be lost 
 be so late that your timer fires first.
 
 Rules
-  1. Every task is merged exactly once.
+  1. Every task is merged exactly once, however many of its leases have expired.
   2. A task is leased again only from on_timer, and never after it has been merged.
   3. Only a draft written under the task's latest lease may be merged.
 
-Keep all state in attributes of self, and use no clock or random numbers. Counterexamples call index 0 "agent 1".
+Keep all state in attributes of self, and use no clock. Take random numbers from ctx.random.
+Counterexamples call index 0 "agent 1".
 
 Grade it: python -m brooks.assignments grade leases leases.py
 """

@@ -13,8 +13,10 @@ Rules
   2. An agent starts a task only when its previous one is done.
   3. Four agents finish 16 tasks within 6 task times, whichever of them was dealt all 16.
   4. Do not poll. With n agents and t tasks in all, an agent calls send or broadcast at most n * (n + t) times.
+  5. One of four agents may be ten times slower. If it was dealt any of 16 tasks, it ends up doing at most two.
 
-Keep all state in attributes of self, and use no clock or random numbers. Counterexamples call index 0 "agent 1".
+Keep all state in attributes of self, and use no clock. Take random numbers from ctx.random.
+Counterexamples call index 0 "agent 1".
 
 Grade it: python -m brooks.assignments grade stealing stealing.py
 """
