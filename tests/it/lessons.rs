@@ -12,7 +12,7 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book/lessons")
 }
 
-fn command(line: &str) -> Brooks {
+pub(crate) fn command(line: &str) -> Brooks {
     let pieces = line.strip_prefix("brooks ").expect("a brooks command").split('\'').enumerate();
     let words =
         pieces.flat_map(|(index, piece)| if index % 2 == 1 { vec![piece] } else { piece.split_whitespace().collect() });

@@ -1,0 +1,177 @@
+//! Runs the commands in the "Try" of every lesson, and asserts the answer that the exercise is meant to show.
+
+use std::path::Path;
+
+use brooks::report::Lesson;
+
+use crate::binary::Ran;
+use crate::lessons::command;
+
+/// Returns the code spans of a lesson's exercise.
+fn spans(lesson: Lesson) -> Vec<String> {
+    let exercise = lesson.markdown().split_once("**Try:**").expect("an exercise").1;
+    let exercise = exercise.split("\n\n").next().unwrap_or_default().replace('\n', " ");
+    exercise.split('`').skip(1).step_by(2).map(str::to_owned).collect()
+}
+
+fn commands<const N: usize>(lesson: Lesson) -> [String; N] {
+    let lines: Vec<String> = spans(lesson).into_iter().filter(|span| span.starts_with("brooks ")).collect();
+    lines.try_into().unwrap_or_else(|lines| panic!("{}: expected {N} commands in {lines:?}", lesson.name()))
+}
+
+fn output(line: &str) -> String {
+    command(line).run().done()
+}
+
+fn verdict(line: &str) -> String {
+    let Ran { stdout, .. } = command(line).run();
+    stdout.lines().next().unwrap_or_default().to_owned()
+}
+
+/// Returns some columns of a sweep with `N` rows.
+fn sweep<const N: usize, const M: usize>(line: &str, columns: [&str; M]) -> [[f64; N]; M] {
+    let text = output(&format!("{line} --format csv"));
+    // Counted from the right, because the values of axes may contain commas.
+    let rows: Vec<Vec<&str>> = text.lines().map(|row| row.rsplit(',').collect()).collect();
+    columns.map(|name| {
+        let column = rows[0].iter().position(|&title| title == name).expect("a column");
+        let values: Vec<f64> = rows[1..].iter().map(|row| row[column].parse().expect("a number")).collect();
+        values.try_into().unwrap_or_else(|values| panic!("{line}: expected {N} rows in {values:?}"))
+    })
+}
+
+/// Runs an exercise that is a single sweep.
+fn only_sweep<const N: usize, const M: usize>(lesson: Lesson, columns: [&str; M]) -> [[f64; N]; M] {
+    let [line] = commands(lesson);
+    sweep(&line, columns)
+}
+
+fn is_close(one: f64, other: f64, share: f64) -> bool {
+    (one - other).abs() <= share * other
+}
+
+const TIME: &str = "makespan_s.mean";
+const QUALITY: &str = "quality.mean";
+
+fn check_scaling(lesson: Lesson) -> Option<bool> {
+    Some(match lesson.name() {
+        "first-run" => {
+            let [run, sizes] = commands(lesson);
+            let [[four, eight, eighteen, more]] = sweep(&sizes, [TIME]);
+            output(&run).contains("all tasks are done")
+                && four > eight
+                && eight > eighteen
+                && is_close(more, eighteen, 0.001)
+        }
+        "work-and-span" => commands::<1>(lesson).iter().all(|it| output(it).contains("this team: waiting for a lock")),
+        // 19 = 45 (1 - p + p / 3)
+        "amdahl" => commands::<1>(lesson).iter().all(|it| output(it).starts_with("p = 0.867")),
+        "talk" => {
+            let [[lead, tree, debate, auction]] = only_sweep(lesson, ["input_tokens.mean"]);
+            auction > 2.0 * lead.max(tree).max(debate)
+        }
+        "stragglers" => {
+            let [[rounds, free]] = only_sweep(lesson, [TIME]);
+            is_close(rounds, free, 0.0)
+        }
+        "scheduling" => {
+            let [[listed, critical_first]] = only_sweep(lesson, [TIME]);
+            critical_first < 0.9 * listed
+        }
+        "one-or-many" => {
+            let [valued, cheapest] = commands(lesson);
+            verdict(&valued).starts_with("Use 8 agents") && verdict(&cheapest).starts_with("Use 1 agent:")
+        }
+        "retries" => {
+            let [[none, equal, full]] = only_sweep(lesson, [TIME]);
+            equal.max(full) <= none
+        }
+        "votes" => {
+            let [qualities] = only_sweep::<3, 1>(lesson, [QUALITY]);
+            qualities.iter().all(|quality| (0.65..0.85).contains(quality))
+        }
+        "verification" => {
+            let [[time, slower], [quality, worse]] = only_sweep(lesson, [TIME, QUALITY]);
+            slower > 1.2 * time && worse < quality - 0.02
+        }
+        _ => return None,
+    })
+}
+
+fn check_coordination(lesson: Lesson) -> Option<bool> {
+    Some(match lesson.name() {
+        "claims" => {
+            let [knowledge, picks] = commands(lesson);
+            let [[shared, stale], [cost, stale_cost]] = sweep(&knowledge, [TIME, "cost.mean"]);
+            let [[first, random]] = sweep(&picks, ["lost_claims.mean"]);
+            stale > shared && is_close(stale_cost, cost, 0.02) && 0.0 < random && random < first / 2.0
+        }
+        "lost-updates" => {
+            let [two] = commands(lesson);
+            let [[few, _]] = sweep(&two, ["conflicts.mean"]);
+            let [[optimistic, lock]] = sweep(&two, [TIME]);
+            let [[slow, fast], [many, _]] = sweep(&two.replace("-n 2", "-n 4"), [TIME, "conflicts.mean"]);
+            optimistic / lock < slow / fast && few < many
+        }
+        "deadlock" => {
+            let [search, speed] = commands(lesson);
+            let [[ordered, all]] = sweep(&speed, [TIME]);
+            verdict(&search).starts_with("no violation in all") && all > ordered
+        }
+        "message-order" => {
+            let [[causal, total], completed] = only_sweep(lesson, [TIME, "completed"]);
+            total > causal && completed.iter().all(|&runs| runs >= 100.0)
+        }
+        "logical-clocks" => has_concurrent_promises(lesson),
+        "crashes" => {
+            let [[short, medium, long]] = only_sweep(lesson, [TIME]);
+            short < medium && medium < long && long > 0.8 * 600.0
+        }
+        // python/tests/test_assignments.py does these exercises.
+        "fencing" | "election" => {
+            let name = spans(lesson)[0].replace("python -m brooks.assignments start ", "");
+            let has =
+                |folder| Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("python/{folder}/{name}.py")).is_file();
+            has("brooks/assignments/starters") && has("tests/solutions")
+        }
+        "consensus" => commands::<1>(lesson).iter().all(|it| verdict(it).starts_with("no violation in all")),
+        // Nobody has a quorum, so the work begins after 70 s. With an available board all three do the setup.
+        "cap" => {
+            let [[quorum, available], [none, twice]] = only_sweep(lesson, [TIME, "lost_claims.mean"]);
+            [quorum, available, none, twice].map(|value| value as u32) == [70 + 90, 150, 0, 2 + 2]
+        }
+        "liars" => {
+            let ([safety], united) = (commands(lesson), &spans(lesson)[1]);
+            let answers = [2, 3, 4].map(|quorum| {
+                let line = safety.replace("quorum=2", &format!("quorum={quorum}"));
+                [verdict(&line), verdict(&format!("{line} {united}"))].map(|it| it.split(' ').next().map(str::to_owned))
+            });
+            let expected = [["invariant", "no"], ["no", "no"], ["no", "deadlock"]];
+            answers == expected.map(|pair| pair.map(|word| Some(word.to_owned())))
+        }
+        _ => return None,
+    })
+}
+
+fn has_concurrent_promises(lesson: Lesson) -> bool {
+    let ([line], folder) = (commands(lesson), tempfile::tempdir().expect("a folder"));
+    command(&line).within(&folder).run().done();
+    let svg = std::fs::read_to_string(folder.path().join("paxos.svg")).expect("the diagram");
+    let text: String = svg.split('<').filter_map(|piece| Some(piece.split_once('>')?.1)).collect();
+    // Each has an entry above the other's.
+    ["[1, 0, 2] promise", "[1, 2, 0] promise"].iter().all(|label| text.contains(label))
+}
+
+#[test]
+fn slow_every_exercise_has_the_expected_answer() {
+    let is_wrong = |lesson: &&Lesson| check_scaling(**lesson).or_else(|| check_coordination(**lesson)) != Some(true);
+    let wrong: Vec<_> = Lesson::all().iter().filter(is_wrong).map(|lesson| lesson.name()).collect();
+    assert!(wrong.is_empty(), "no test, or another answer: {wrong:?}");
+}
+
+#[test]
+fn availability_gains_time_and_costs_a_duplicate() {
+    let columns = [TIME, "lost_claims.mean", "llm_calls.mean"];
+    let figures: [[f64; 2]; 3] = sweep("brooks sweep lessons/cap -r 2 --axis network.board=quorum,available", columns);
+    assert_eq!(figures.map(|pair| pair.map(|value| value as u32)), [[70 + 3 * 30, 4 * 30], [0, 1], [9, 10]]);
+}
