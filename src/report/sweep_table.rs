@@ -6,7 +6,7 @@ use crate::report::incidents;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::run::WORTH_NAMING;
-use crate::report::time_uses::{Limit, limits};
+use crate::report::time_uses::{Limit, blame_outside_waits, limits};
 use crate::scaling::Summary;
 
 /// Number of columns after those of incidents.
@@ -181,7 +181,9 @@ pub(in crate::report) fn tokens(row: &PointResult) -> Cell {
 
 /// Returns the largest cause of time that is not work.
 fn limit(row: &PointResult) -> Option<Limit> {
-    let limits = if row.completed > 0 { limits(&row.shares) } else { Vec::new() };
+    let mut limits = if row.completed > 0 { limits(&row.shares) } else { Vec::new() };
+    let has = |metric| row.metric(metric).is_some_and(|summary| summary.mean > 0.0);
+    blame_outside_waits(&mut limits, has("quota_wait_s"), has("person_tasks"));
     limits.into_iter().next().filter(|limit| limit.share >= WORTH_NAMING)
 }
 

@@ -4,7 +4,7 @@
 use crate::architecture::{ArchitectureEntry, ProtocolSpec, protocol};
 use crate::engine::Time;
 use crate::experiment::TimeShares;
-use crate::record::{Ending, IncidentKind, Metrics, WaitCause};
+use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, WaitCause};
 use crate::team::MERGE_QUEUE;
 
 /// Name and advice of time that lost claims cost.
@@ -16,6 +16,11 @@ const BLOCKED: (&str, &str) = ("blocked claims", "claim only what is ready");
 const REASSIGNED: (&str, &str) = ("work taken from agents that were only silent", "raise failure.detector.timeout");
 /// Name and advice of calls that were under way when the run reached a limit.
 const CUT_OFF: (&str, &str) = ("calls cut off at the limit", "raise the limit");
+
+/// Name and advice of the back-off in runs that use up a quota.
+const QUOTA: (&str, &str) = ("waiting for the quota or a retry", "use fewer tokens, a cheaper model or a larger quota");
+/// Advice against idle agents in runs in which a person does tasks.
+const PEOPLE: &str = "escalate fewer tasks to a person, raise escalation.people, or shorten the critical path";
 
 /// Advice against waiting in the merge queue, which serves one branch at a time.
 const MERGES: &str = "shorten the merges (consistency.worktree.merge), merge larger tasks less often, or keep tasks that write the same file apart";
@@ -217,6 +222,17 @@ pub(in crate::report) fn limits(shares: &TimeShares) -> Vec<Limit> {
     limits
 }
 
+/// Adapts the causes to runs that have used up a quota, or have given tasks to a person.
+pub(in crate::report) fn blame_outside_waits(limits: &mut [Limit], has_stalled: bool, has_person: bool) {
+    for limit in limits {
+        if has_stalled && limit.index == of_cause(WaitCause::Backoff) {
+            (limit.name, limit.own_advice) = (QUOTA.0.to_owned(), Some(QUOTA.1));
+        } else if has_person && [FIRST_CAUSE, NO_TASK].contains(&limit.index) {
+            limit.own_advice = Some(PEOPLE);
+        }
+    }
+}
+
 /// Returns the name of a queue: that of its resource, after the word "queue" unless it ends so itself.
 pub(in crate::report) fn queue_name(resource: &str) -> String {
     if resource.ends_with("queue") { resource.to_owned() } else { format!("queue {resource}") }
@@ -225,6 +241,8 @@ pub(in crate::report) fn queue_name(resource: &str) -> String {
 /// Returns the causes of a run. Its lost time is named by the claims that caused it.
 pub(in crate::report) fn limits_of_run(run: &Metrics, queues: &[String]) -> Vec<Limit> {
     let mut limits = limits(&TimeShares::new(&run.budget, queues));
+    let has = |figure| run.incidents.added(figure) > 0;
+    blame_outside_waits(&mut limits, has(AddedFigure::QuotaWaitSeconds), has(AddedFigure::PersonTasks));
     // In a completed run every task is done: a step that the end has cut off repeats the work of another one.
     let duplicates = run.lost_claims + if run.ending == Ending::Completed { run.cut_steps } else { 0 };
     let [suspected, reassigned] =

@@ -101,7 +101,8 @@ fn every_format_counts_escalated_tasks() {
     let csv = run("run s.yaml --format csv").done();
     assert!(csv.contains(",escalated_tasks\n") && csv.ends_with(",3\n"), "{csv}");
     assert!(run("sweep s.yaml -n 1,2 -r 2 --wide").done().contains("escalated"));
-    run("sweep s.yaml -n 1,2 -r 2 -o out").done();
+    let sweep = run("sweep s.yaml -n 1,2 -r 2 -o out").done();
+    assert!(sweep.contains("Tasks escalated per run: 3") && sweep.contains("escalation.people"), "{sweep}");
     assert_eq!(run("report out --format json").json()["rows"][0]["escalated_tasks.mean"].as_f64(), Some(3.0));
     assert!(run("forecast s.yaml -r 10").done().contains("Escalated: 3"));
     run("replay r.steps.jsonl").done();

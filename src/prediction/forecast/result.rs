@@ -280,6 +280,9 @@ fn scenario_of(plan: &Plan, settings: &PlanSettings) -> Result<(ScenarioFile, Pl
     if keys.is_empty() {
         return Ok((plain, written));
     }
+    if !settings.quotas.is_empty() && settings.overrides.is_empty() && !plain.scenario()?.has_prices() {
+        return Err(refusal(&plain, "a quota needs prices", "a known --model, or --prices"));
+    }
     let before = plain.root().clone();
     let file = with_keys(plain, &keys)?;
     written.yaml = rewrite::with_changes(&written.yaml, &before, file.root());

@@ -3,6 +3,7 @@
 use crate::experiment::Curve;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
+use crate::report::render::number;
 use crate::report::sweep_answer::view::SweepView;
 use crate::report::sweep_table::what_limits;
 use crate::report::{fits, idle_axes};
@@ -15,6 +16,10 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     if matches!(view.advice.metric.as_str(), "makespan_s" | "speedup") {
         lines.extend(view.choice().and_then(|choice| what_limits(&sweep.rows[choice.team])));
+    }
+    let escalated = view.choice().and_then(|choice| sweep.rows[choice.team].metric("escalated_tasks"));
+    if let Some(tasks) = escalated.filter(|tasks| tasks.mean > 0.0) {
+        lines.push(format!("Tasks escalated per run: {}.", number::mean_count(tasks.mean)));
     }
     if view.is_along_agents() {
         lines.extend(verdicts(view));
