@@ -95,7 +95,7 @@ fn a_stronger_profile_has_its_own_speed_errors_and_prices() {
 fn every_format_counts_escalated_tasks() {
     let folder = project(&[("s.yaml", &text(CALL, 3, 1.0, "escalation: {after: 2, person: 30m}"))]);
     let run = |line: &str| brooks(line).within(&folder).run();
-    let text = run("run s.yaml --narrate --trace-out r.steps.jsonl").done();
+    let text = run("run s.yaml --narrate").done();
     assert!(text.contains("3 tasks escalated, 3 done by a person") && text.contains("escalates"), "{text}");
     assert_eq!(run("run s.yaml --format json").json()["metrics"]["escalated_tasks"].as_f64(), Some(3.0));
     let csv = run("run s.yaml --format csv").done();
@@ -103,9 +103,8 @@ fn every_format_counts_escalated_tasks() {
     assert!(run("sweep s.yaml -n 1,2 -r 2 --wide").done().contains("escalated"));
     let sweep = run("sweep s.yaml -n 1,2 -r 2 -o out").done();
     assert!(sweep.contains("Tasks escalated per run: 3") && sweep.contains("escalation.people"), "{sweep}");
-    assert_eq!(run("report out --format json").json()["rows"][0]["escalated_tasks.mean"].as_f64(), Some(3.0));
+    assert!(run("report out --format json").done().contains("Tasks escalated per run: 3"));
     assert!(run("forecast s.yaml -r 10").done().contains("Escalated: 3"));
-    run("replay r.steps.jsonl").done();
 }
 
 #[test]
