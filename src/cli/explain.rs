@@ -113,7 +113,8 @@ fn meanings() -> Vec<Meaning> {
         Meaning { kind: "anomaly", name: anomaly.name.to_owned(), text }
     });
     let keys = keys::all().into_iter().map(|(path, key)| {
-        let default = key.default.map_or(String::new(), |default| format!("; default: {default}"));
+        let default = key.default.filter(|default| !default.is_empty());
+        let default = default.map_or(String::new(), |default| format!("; default: {default}"));
         let text = format!("{}\nexpects {}{default}", key.about, key.expects.describe());
         Meaning { kind: "scenario key", name: path, text }
     });

@@ -80,7 +80,8 @@ pub(super) fn plan(console: &Console, args: &PlanArgs, page: &PageArgs) -> Comma
         console.write(path, html(&scenario, file.plan(), &work, &sizes).as_bytes())?;
     }
     if args.lint && !lint.is_empty() {
-        return Err(Failure::Finding(format!("{} to mend:\n{}", measure.write_overlaps.value(), lint.join("\n"))));
+        let pairs = measure.write_overlaps.value();
+        return Err(Failure::Finding(format!("{} of tasks may conflict:\n{}", plural(pairs, "pair"), lint.join("\n"))));
     }
     Ok(())
 }
@@ -190,28 +191,34 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
     // For coding agents, sizes in tokens are only weights.
     if !Spec::of(scenario).has_tool_loops() {
         let (work, span) = (number::tokens(work.tokens.0), number::tokens(work.tokens.1));
-        let _ = write!(text, "  work T1 {work} tokens    span Tinf {span} tokens  ");
+        let _ = write!(text, "  work (T1) {work} tokens    critical path (Tinf) {span} tokens  ");
     }
     let _ = writeln!(
         text,
-        "  parallelism {}    p {}",
+        "  parallelism {}    parallel fraction {}",
         number::significant(expected.work / expected.span),
         number::significant(expected.parallel_fraction)
     );
     if work.is_time {
         let time = |seconds: f64| Time::from_secs(seconds);
-        let _ = writeln!(text, "  expected time T1 {}    Tinf {}", time(expected.work), time(expected.span));
+        let _ = writeln!(
+            text,
+            "  expected time: {} for one agent, {} along the critical path",
+            time(expected.work),
+            time(expected.span)
+        );
     }
     if measure.width.value() > 1 {
-        let _ = writeln!(text, "  tasks in progress by eighths of the span, with enough agents{drawn}: {}", busy(work));
+        let _ =
+            writeln!(text, "  tasks running in each eighth of the job, with unlimited agents{drawn}: {}", busy(work));
     }
     if scenario.graphs.is_some() {
-        let _ = writeln!(text, "  random work: T1 and Tinf are means over {PLANNED} replications");
+        let _ = writeln!(text, "  the work is random: work and critical path are means over {PLANNED} replications");
     }
     let _ = writeln!(text, "\n{}", bounds(expected, sizes).to_text(color).trim_end());
     let from_start = if arrivals.is_some() { ", if all tasks were there from the start" } else { "" };
-    let free = "greedy: what a team reaches at least if coordination is free";
-    let _ = writeln!(text, "\nspeedups over one agent{from_start}; {free}");
+    let free = "If coordination is free, a team reaches at least \"greedy\" and at most \"work-span\".";
+    let _ = writeln!(text, "\nThe table gives speedups over one agent{from_start}.\n{free}");
     text.push_str(&overlaps(scenario, work, lint, color));
     let _ = write!(text, "\n{}", footer(scenario.seed, &repeat(scenario.seed)));
     text
@@ -220,12 +227,12 @@ fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], 
 /// Advises on the size of a team that is given all tasks at the start, with what limits it.
 fn of_graph(scenario: &Scenario, work: &WorkAtHand, drawn: &str) -> String {
     let advice = match work.measure.width {
-        Count::Exact(1) => "use 1 agent: no two tasks can run at a time".to_owned(),
+        Count::Exact(1) => "Use 1 agent: no two tasks can run at the same time".to_owned(),
         Count::Exact(width) if Spec::of(scenario).has_tool_loops() => {
-            format!("at most {width} tasks can run at a time")
+            format!("At most {width} tasks can run at the same time")
         }
-        Count::Exact(width) => format!("use up to {width} agents: more can't all be busy"),
-        Count::AtLeast(width) => format!("use any number up to {width} agents or more: so many can be busy"),
+        Count::Exact(width) => format!("Use up to {width} agents: any more would be idle"),
+        Count::AtLeast(width) => format!("At least {width} agents can be busy at the same time"),
     };
     let most = number::significant(work.bounds.work / work.bounds.span);
     let names: Vec<&str> = work.measure.critical_path.iter().map(|&id| scenario.graph[id].id.as_str()).collect();
@@ -235,8 +242,8 @@ fn of_graph(scenario: &Scenario, work: &WorkAtHand, drawn: &str) -> String {
         names.join(" -> ")
     };
     format!(
-        "{advice}, and no team is more than {most} times as fast as one agent\n\
-         what limits it: the heaviest path, {path}{drawn}\n\n"
+        "{advice}, and no team is more than {most} times as fast as one agent.\n\
+         Bottleneck: the critical path, {path}{drawn}\n\n"
     )
 }
 
@@ -247,8 +254,8 @@ fn of_arrivals(expected: &WorkBounds, last: Time) -> String {
     let agents = plural(load.ceil().max(1.0) as u64, "agent");
     let work = Time::from_secs(expected.work);
     format!(
-        "use at least {agents}, to keep up: {work} of work arrives within {last}\n\
-         what limits it: the arrival of the tasks; on average {} agents are busy\n\n",
+        "Use at least {agents} to keep up: {work} of work arrives within {last}.\n\
+         Bottleneck: the arrival of tasks. On average {} agents are busy.\n\n",
         number::significant(load)
     )
 }
@@ -267,9 +274,12 @@ fn overlaps(scenario: &Scenario, work: &WorkAtHand, lint: &[String], color: bool
     }
     let table = contested_table(scenario, &work.contested, MAX_CONTESTED).to_text(color);
     let (lint, table) = (lint.join("\n  "), table.trim_end());
-    let legend =
-        if Spec::of(scenario).has_tool_loops() { "" } else { "tokens at risk: lost at most, if the last write wins\n" };
-    format!("\nto mend:\n  {lint}\n\n{table}\n{legend}")
+    let legend = if Spec::of(scenario).has_tool_loops() {
+        ""
+    } else {
+        "tokens at risk: the most work that is lost if the last write wins\n"
+    };
+    format!("\nTasks that may conflict (order them, or give the file to one task):\n  {lint}\n\n{table}\n{legend}")
 }
 
 fn bounds(work: &WorkBounds, sizes: &[u32]) -> Table {

@@ -105,7 +105,12 @@ fn between(runs: &[&RecordedRun], label: &str, figure: &'static str, of: FigureR
         groups.iter().filter_map(|(value, figures)| Some((*value, median(figures)?))).collect();
     let (most, least) =
         (medians.iter().max_by(|a, b| a.1.total_cmp(&b.1))?, medians.iter().min_by(|a, b| a.1.total_cmp(&b.1))?);
-    let direction = format!("{} {:.4} above {} {:.4} (medians)", most.0, most.1, least.0, least.1);
+    let rounded = |median: f64| (median * 100.0).round() / 100.0;
+    let direction = if most.1 > least.1 {
+        format!("higher for {}: median {}, against {} for {}", most.0, rounded(most.1), rounded(least.1), least.0)
+    } else {
+        format!("the distributions differ, although all medians are {}", rounded(most.1))
+    };
     let finding = |test, statistic, values, p| Finding {
         figure,
         label: label.to_owned(),

@@ -68,7 +68,7 @@ impl AnalyzeReport {
         if cut_off > 0 {
             let _ = write!(
                 text,
-                ", {} cut off: figures are of completed runs, \"all\" of every run (cut-off runs are too short there)",
+                ", {} cut off. The \"all\" columns include cut-off runs, which understates their length.",
                 count(cut_off)
             );
         }
@@ -84,14 +84,14 @@ impl AnalyzeReport {
         }
         if self.for_person_s > 0.0 {
             let waits = number::seconds(self.for_person_s);
-            let _ = write!(text, "\nlengths are without {waits} of waiting for a person\n");
+            let _ = write!(text, "\nlengths exclude {waits} of waiting for a person\n");
         }
         if self.findings.is_empty() {
             if self.groups.len() > 1 {
-                text.push_str("\nno tests: these are too few runs to tell any difference from chance\n");
+                text.push_str("\nno tests: there are too few runs to detect a difference\n");
             }
         } else {
-            text.push_str("\nwhat differs, over completed runs (p after Benjamini and Hochberg)\n");
+            text.push_str("\nTests for differences between completed runs (p adjusted by Benjamini-Hochberg):\n");
             let mut findings = self.finding_table();
             // The statistics are long, and in every other format.
             findings.retain(|column, _| width == usize::MAX || column.key != "statistic");
@@ -143,7 +143,7 @@ impl AnalyzeReport {
         let best = best.max_by(|a, b| speedup(a).unwrap_or(0.0).total_cmp(&speedup(b).unwrap_or(0.0)));
         match best.and_then(|group| Some((group, speedup(&group)?))) {
             Some((group, speedup)) => format!("largest speedup: {speedup:.2} ({})", self.named(group)),
-            None => "no speedups: there is no group of one agent that others can be held against".to_owned(),
+            None => "no speedups: there are no runs of one agent to compare with".to_owned(),
         }
     }
 
@@ -207,12 +207,11 @@ impl AnalyzeReport {
             Column::text("test", "test"),
             Column::text("statistic", "statistic"),
             Column::number("p", "p"),
-            Column::text("says", "what it says"),
+            Column::text("says", "result"),
         ]);
         for finding in &self.findings {
             let is_told = finding.adjusted_p < SIGNIFICANT;
-            let says =
-                if is_told { finding.direction.clone() } else { "no difference that could not be chance".to_owned() };
+            let says = if is_told { finding.direction.clone() } else { "no significant difference".to_owned() };
             table.push(vec![
                 Cell::text(finding.figure),
                 Cell::text(finding.label.clone()),
@@ -280,14 +279,14 @@ fn figures_json(figures: &GroupFigures) -> Map<String, Value> {
 fn baseline(baseline: &CorpusBaseline) -> String {
     match baseline {
         CorpusBaseline::Own => {
-            "mean length of one agent, all else the same, over mean length here (--baseline self)".to_owned()
+            "one agent's mean length under the same conditions, divided by the row's (--baseline self)".to_owned()
         }
         CorpusBaseline::Solo => {
-            "mean length of the fastest kind of single agent over mean length here (--baseline solo)".to_owned()
+            "mean length of the fastest kind of single agent, divided by the row's (--baseline solo)".to_owned()
         }
         CorpusBaseline::Labels(labels) => {
             let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name} {value}")).collect();
-            format!("mean length with {} over mean length here", labels.join(", "))
+            format!("mean length with {}, divided by the row's", labels.join(", "))
         }
     }
 }

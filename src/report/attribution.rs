@@ -26,7 +26,7 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     }
     if !is_known {
         return vec![format!(
-            "{first} and {second} take the same time, as far as {} runs tell: the difference is {}",
+            "{first} and {second} take the same time, as far as {} runs show: the difference is {}",
             number::count(answer.completed[0].min(answer.completed[1]) as u64),
             number::difference_seconds(by.estimate, by.half_width)
         )];
@@ -37,7 +37,7 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let causes = causes(answer);
     if let Some((index, _)) = causes.first() {
         let named = causes.iter().take(3).map(|(index, by)| format!("{} ({})", use_label(*index), signed(*by)));
-        verdict.push(format!("  mostly by {}", listed(&named.collect::<Vec<_>>())));
+        verdict.push(format!("  main causes: {}", listed(&named.collect::<Vec<_>>())));
         let side = usize::from(by.estimate > 0.0);
         let advice = advice(*index, &answer.architectures[side], answer.agents[side]);
         if !advice.is_empty() {
@@ -68,7 +68,8 @@ pub fn method(answer: &TimeAttribution) -> Vec<String> {
     } else {
         format!("{} and {} runs", number::count(first as u64), number::count(second as u64))
     };
-    let mut method = vec![format!("mean time of an agent in each use: the parts add up to the makespan; {runs}")];
+    let mut method =
+        vec![format!("The rows split an agent's mean time by activity, and add up to the makespan; {runs}.")];
     if has_long_names(answer) {
         method.insert(0, format!("A: {}\nB: {}", answer.labels[0], answer.labels[1]));
     }
@@ -93,7 +94,7 @@ fn has_long_names(answer: &TimeAttribution) -> bool {
 pub fn table(answer: &TimeAttribution, is_short: bool) -> Table {
     let [first, second] = if has_long_names(answer) { ["A", "B"] } else { [0, 1].map(|side| &*answer.labels[side]) };
     let mut table = Table::new(vec![
-        Column::text("part", "time of an agent"),
+        Column::text("part", "time per agent"),
         Column::number("first", first),
         Column::number("second", second),
         Column::number("difference", "difference [95 %]"),

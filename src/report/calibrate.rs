@@ -96,10 +96,10 @@ impl CalibrateReport<'_> {
             };
             let (makespans, speedups) = (errors("makespan"), errors("speedup"));
             if !makespans.is_empty() {
-                lines.push(format!("Error of the predicted time of {against}: {makespans}"));
+                lines.push(format!("Error in time, on {against}: {makespans}"));
             }
             if !speedups.is_empty() {
-                lines.push(format!("Error of the predicted speedup of {against}: {speedups}"));
+                lines.push(format!("Error in speedup, on {against}: {speedups}"));
             }
         }
         if lines.is_empty() {
@@ -264,7 +264,7 @@ fn error(entry: &Accuracy, figure: &str) -> Option<String> {
     let beside = |name: &str, error: Option<f64>| error.map_or_else(String::new, |error| format!(", {name} {error} %"));
     let corrected = beside("corrected", entry.figure(&format!("{figure}_corrected")));
     let no_change = beside("\"no change\"", entry.figure(&format!("{figure}_no_change")));
-    let floor = beside("a perfect model", *floor);
+    let floor = beside("noise floor", *floor);
     Some(format!("{value} % ({}{corrected}{no_change}{floor})", entry.architecture))
 }
 

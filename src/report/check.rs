@@ -147,7 +147,7 @@ fn verdict_of_points(checked: &Checked) -> String {
             format!("{} equivalent, the others identical", of(all - identical))
         };
     }
-    let parts = [(worse, "worse"), (better, "better"), (open, "can't be told")];
+    let parts = [(worse, "worse"), (better, "better"), (open, "inconclusive")];
     let parts = parts.iter().filter(|(count, _)| *count > 0).enumerate();
     let parts: Vec<String> = parts
         .map(|(k, (count, what))| format!("{} {what}", if k == 0 { of(*count) } else { count.to_string() }))
@@ -161,7 +161,7 @@ fn verdict_of_claims(claims: &[AssertOutcome]) -> String {
     match (with(ClaimStatus::Violated).count(), with(ClaimStatus::Inconclusive).count(), claims.len()) {
         (0, 0, 1) => "its claim holds".to_owned(),
         (0, 0, all) => format!("all {all} claims hold"),
-        (0, open, _) => format!("{} can't be told: {}", plural(open, "claim"), listed(ClaimStatus::Inconclusive)),
+        (0, open, _) => format!("{} inconclusive: {}", plural(open, "claim"), listed(ClaimStatus::Inconclusive)),
         (violated, ..) => format!("{} violated: {}", plural(violated, "claim"), listed(ClaimStatus::Violated)),
     }
 }

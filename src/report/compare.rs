@@ -87,7 +87,7 @@ pub(crate) fn fastest(comparison: &Comparison) -> String {
         return format!("{team}: no difference, all settings give the same runs, {makespan}{quality}");
     }
     if !alike.is_empty() {
-        return format!("{fastest}; {} can't be told apart from it", listed(&alike));
+        return format!("{fastest}; it is not measurably faster than {}", listed(&alike));
     }
     match completing.next() {
         Some(next) => format!("{fastest}; next is {}, slower by {}", next.row.architecture, slower(next)),

@@ -21,14 +21,14 @@ pub fn verdict(answer: &Crossovers) -> Vec<String> {
         more => {
             let figure = title(answer.question.of.name);
             let mut lines =
-                vec![format!("more than one crossing in {figure} of {} and {}: {}", names[0], names[1], more.len())];
+                vec![format!("The {figure} curves of {} and {} cross {} times.", names[0], names[1], more.len())];
             lines.extend(more.iter().map(|change| overtakes(answer, change)));
             lines
         }
     };
     let open = open(answer);
     if !answer.changes.is_empty() && !open.is_empty() {
-        lines.push(format!("which has less can't be told at {}", open.join(", ")));
+        lines.push(format!("The comparison is undecided at {}.", open.join(", ")));
     }
     lines
 }
@@ -42,8 +42,8 @@ pub fn is_open(answer: &Crossovers) -> bool {
 pub fn why_open(answer: &Crossovers) -> String {
     let most = number::count(answer.question.most);
     failing(answer).map_or_else(
-        || format!("whether they cross can't be told by {most} runs of each (--max-reps)"),
-        |why| format!("whether they cross can't be told: {why}"),
+        || format!("undecided after {most} runs of each; raise --max-reps"),
+        |why| format!("undecided: {why}"),
     )
 }
 
@@ -56,7 +56,7 @@ fn failing(answer: &Crossovers) -> Option<String> {
     let (which, many) = [failing(0), failing(1)].into_iter().max_by_key(|(_, many)| *many)?;
     let (names, all) = (answer.question.names(), answer.probes.len());
     let share = number::percent_of(COMPLETING);
-    (many > 0).then(|| format!("{} completes less than {share} of its runs at {many} of {all} places", names[which]))
+    (many > 0).then(|| format!("{} completes less than {share} of its runs at {many} of {all} values", names[which]))
 }
 
 /// Returns the values at which the sign is unknown, outside of the ranges in which it changes.
@@ -97,21 +97,22 @@ fn none(answer: &Crossovers) -> String {
     let wins = [0, 1].map(|which| count(AxisStanding::Less(which)));
     let (same, all) = (count(AxisStanding::Same), answer.probes.len());
     let open = open(answer);
-    let unknown = if open.is_empty() { String::new() } else { format!("; it can't be told at {}", open.join(", ")) };
+    let unknown = if open.is_empty() { String::new() } else { format!("; undecided at {}", open.join(", ")) };
     let first = usize::from(wins[1] > 0);
     match wins[first] {
-        0 if same == all => format!("no crossover: {} and {} are the same, run for run, {ends}", names[0], names[1]),
+        0 if same == all => format!("No crossover: {} and {} give identical runs {ends}.", names[0], names[1]),
         0 => {
-            let why = failing(answer).unwrap_or_else(|| format!("{} can't be told apart {ends}", names.join(" and ")));
-            format!("whether there is a crossover can't be told: {why}")
+            let why =
+                failing(answer).unwrap_or_else(|| format!("{} do not differ measurably {ends}", names.join(" and ")));
+            format!("Undecided: {why}.")
         }
         _ if open.is_empty() => {
-            let same = if same > 0 { ", or the same run for run" } else { "" };
-            format!("no crossover: {} is {}{same} at all {all} places {ends}", names[first], better(answer))
+            let same = if same > 0 { ", or identical," } else { "" };
+            format!("No crossover: {} is {}{same} at all {all} values tried {ends}.", names[first], better(answer))
         }
         many => {
             format!(
-                "no crossover found: {} is {} at {many} of {all} places {ends}{unknown}",
+                "No crossover found: {} is {} at {many} of {all} values tried {ends}{unknown}.",
                 names[first],
                 better(answer)
             )
@@ -133,8 +134,10 @@ fn overtakes(answer: &Crossovers, change: &Change) -> String {
     };
     let (before, behind) = (difference(change.low).unwrap_or_default(), difference(change.high).unwrap_or_default());
     let (overtaking, overtaken) = (&names[after], &names[1 - after]);
+    let (low, high) = (label(answer, change.low), label(answer, change.high));
     format!(
-        "{overtaking} overtakes {overtaken} between {between}: its {figure} is {before} more at the one and {behind} less at the other"
+        "{overtaking} overtakes {overtaken} between {between}.\n\
+         Its {figure} is {before} higher at {low}, and {behind} lower at {high}."
     )
 }
 
@@ -144,18 +147,20 @@ pub fn method(answer: &Crossovers) -> Vec<String> {
     let [runs, most] = [answer.runs(), question.most].map(number::count);
     let sure = number::percent_of(1.0 - ALPHA);
     let mut lines = vec![format!(
-        "{runs} runs at {} places, up to {most} of each, until the sign is known with {sure}; differences are paired, intervals 95 %",
+        "{runs} runs at {} values. Each value is repeated until the winner is {sure} certain, at most {most} times.",
         answer.probes.len()
     )];
     let scanned = question.scan;
     if !answer.is_whole || answer.probes.len() < (question.high - question.low) as usize {
         lines.push(format!(
-            "two crossings between neighbours of the {scanned} places of the scan would not show (--scan)"
+            "The scan starts from {scanned} values and can miss two crossings that are close together; --scan adds values."
         ));
     }
     let inside = |change: &&Change| answer.probes.iter().any(|probe| change.low < probe.at && probe.at < change.high);
     if answer.changes.iter().any(|change| inside(&change)) {
-        lines.push(format!("between those places it can't be told, even by {most} runs of each: --max-reps"));
+        lines.push(format!(
+            "Near the crossing, {most} runs of each were too few to decide; raise --max-reps to narrow it."
+        ));
     }
     lines.extend(common_noise(&answer.noise));
     lines
@@ -200,9 +205,14 @@ pub fn table(answer: &Crossovers) -> Table {
             AxisStanding::Unknown => "can't be told".to_owned(),
             AxisStanding::Incomplete(which) => format!("{} does not complete", names[which]),
         };
+        // Files keep the released spelling.
+        let less = match probe.standing {
+            AxisStanding::Unknown => Cell { shown: "undecided".to_owned(), ..Cell::text(less) },
+            _ => Cell::text(less),
+        };
         let mut row = vec![Cell::number(probe.at, probe.at.to_string()), mean(probe.means[0]), mean(probe.means[1])];
         row.extend(difference);
-        row.extend([Cell::text(less), Cell::count(probe.runs)]);
+        row.extend([less, Cell::count(probe.runs)]);
         row.extend(probe.completed.map(Cell::count));
         table.push(row);
     }

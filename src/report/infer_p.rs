@@ -69,9 +69,9 @@ impl TwoTimes {
         let (low, high) = self.range();
         let _ = writeln!(
             text,
-            "\nif each time may be off by 5 %, p is anything from {low:.3} to {high:.3}\n\
-             two numbers cannot separate serial work from overhead that grows with the team (waiting, merging, talking): with\n\
-             overhead, more agents buy less than this table says, or nothing. Time a third team size, then: brooks fit"
+            "\nIf each time is off by up to 5 %, p is between {low:.3} and {high:.3}.\n\
+             Two times cannot separate serial work from overhead that grows with the team, such as waiting and merging.\n\
+             With such overhead, larger teams gain less than the table shows. Time a third team size and run brooks fit."
         );
         text
     }
@@ -79,7 +79,7 @@ impl TwoTimes {
     fn limit_in_words(&self) -> String {
         let e = self.serial_fraction();
         if e < 1e-9 {
-            return "as good as linear: these two times set no limit".to_owned();
+            return "the speedup is linear so far, so these two times set no limit".to_owned();
         }
         let floor = number::seconds(self.one * e);
         format!("by Amdahl's law no team is faster than {floor}, a speedup of {}", number::significant(1.0 / e))

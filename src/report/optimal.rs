@@ -29,7 +29,7 @@ pub(crate) fn short_verdict(answer: &OptimalResult) -> Vec<String> {
 pub(crate) fn left_out(answer: &OptimalResult) -> Vec<String> {
     let incomplete: Vec<&CandidateTeam> = of(answer, |standing| standing == TeamStanding::Incomplete);
     let line = (!incomplete.is_empty())
-        .then(|| format!("left out, as they complete less than 99 % of their runs: {}", shares(&incomplete)));
+        .then(|| format!("Left out, because they complete less than 99 % of their runs: {}", shares(&incomplete)));
     line.into_iter().chain(refused::lines(&answer.refused)).collect()
 }
 
@@ -45,16 +45,16 @@ pub fn method(answer: &OptimalResult) -> Vec<String> {
             let longest = answer.teams.iter().map(|team| team.runs.len()).max().unwrap_or(0);
             let longest = number::count(longest as u64);
             let promise = if selection.end == End::RanOut {
-                "replications ran out before the choice was sure, so nothing is promised of it (--max-reps)".to_owned()
+                "the replications ran out before the choice was certain (raise --max-reps)".to_owned()
             } else {
                 format!("the best or one within {indifference_zone} of it with a probability of {sure}")
             };
             lines.push(format!(
-                "chosen among {} teams by Kim and Nelson's procedure: {promise}; {runs} runs, up to {longest} of a team",
+                "chosen among {} teams by Kim and Nelson's procedure: {promise}; {runs} runs, up to {longest} per team",
                 answer.choice
             ));
         }
-        _ => lines.push(format!("{runs} runs, {} of every team", number::count(question.pilot))),
+        _ => lines.push(format!("{runs} runs, {} per team", number::count(question.pilot))),
     }
     lines.extend(common_noise(&answer.noise));
     lines.push(
@@ -64,10 +64,7 @@ pub fn method(answer: &OptimalResult) -> Vec<String> {
     let twins = of(answer, |standing| matches!(standing, TeamStanding::Twin(_))).len();
     if twins > 0 {
         let are = if twins == 1 { "is" } else { "are" };
-        lines.push(format!(
-            "{} {are} left out, run for run the same as a smaller one or one named before",
-            plural(twins, "team")
-        ));
+        lines.push(format!("{} {are} left out for giving the same runs as another team", plural(twins, "team")));
     }
     lines
 }
@@ -77,14 +74,16 @@ pub fn common_noise(noise: &Variances) -> Option<String> {
     let (reduction, worth) = (noise.reduction()?, noise.worth()?);
     let by = number::percent(reduction.abs());
     Some(if reduction < 0.0 {
-        format!("common random numbers raise the variance of the differences by {by}: independent runs would do better")
+        format!(
+            "Common random numbers raise the variance of the differences by {by}; independent runs would do better."
+        )
     } else if worth.is_finite() {
         let times = number::significant(worth);
         format!(
-            "common random numbers cut the variance of the differences by {by}: worth {times} times the replications"
+            "Common random numbers cut the variance of the differences by {by}, as {times} times as many runs would."
         )
     } else {
-        "common random numbers leave no variance in the differences".to_owned()
+        "With common random numbers, the differences are the same in every run.".to_owned()
     })
 }
 
@@ -146,11 +145,11 @@ fn nothing(answer: &OptimalResult) -> String {
     };
     match runs_to_be_sure(answer) {
         Some(runs) => format!(
-            "too few runs to be sure that a team is inside {limits}; try --reps {runs}{}",
+            "too few runs to be sure that a team meets {limits}; try --reps {runs}{}",
             // The replications of the choice come after these.
             if runs + FIRST > answer.question.most { format!(" --max-reps {}", 2 * runs) } else { String::new() }
         ),
-        None => format!("no team is inside {limits}"),
+        None => format!("no team meets {limits}"),
     }
 }
 
@@ -180,7 +179,7 @@ fn edge(answer: &OptimalResult) -> Option<String> {
             let gain = if answer.question.objective == Objective::CostWithTime { "better" } else { "faster" };
             (team, answer.question.objective != Objective::Cost, gain)
         }
-        None => (closest(answer)?, answer.question.deadline.is_some(), "inside the deadline"),
+        None => (closest(answer)?, answer.question.deadline.is_some(), "fast enough"),
     };
     let sizes = || answer.teams.iter().map(|team| team.agents);
     let is_last = is_last && sizes().max()? == team.agents;
@@ -188,7 +187,7 @@ fn edge(answer: &OptimalResult) -> Option<String> {
     let more = u64::from(sizes().max()?) * 2;
     let more = answer.width.map_or(more, |width| more.min(width));
     (is_last && !is_full && sizes().min()? < team.agents)
-        .then(|| format!("larger teams may be {gain}: --max-agents {more} tries them"))
+        .then(|| format!("Larger teams may be {gain}; try --max-agents {more}."))
 }
 
 /// Returns the team whose runs come closest to the deadline.
@@ -206,7 +205,7 @@ fn paying(answer: &OptimalResult) -> Option<String> {
         let bargain = bargain(last, "", more == 1, answer.has_prices);
         let agents = if more == 1 { String::new() } else { format!("{more} ") };
         return Some(format!(
-            "under {best} every further agent pays up to {}, the largest team tried: the last {agents}{bargain}",
+            "under {best} each added agent is worthwhile up to {}, the largest team tried: the last {agents}{bargain}",
             last.to
         ));
     };
@@ -229,29 +228,29 @@ fn paying(answer: &OptimalResult) -> Option<String> {
             bargain(step, "", false, answer.has_prices),
             step.from
         ),
-        None => format!("{start}the next agent stops paying after {}: {next} {bargained}", stop.from),
+        None => format!("{start}an added agent is no longer worthwhile after {}: {next} {bargained}", stop.from),
     })
 }
 
-/// Describes a step in team size: `buys 3 s [1, 5] and costs $0.21 more a run`, with `why` after the time.
+/// Describes a step in team size: `saves 3 s [1, 5] and costs $0.21 more per run`, with `why` after the time.
 fn bargain(step: &SizeStep, why: &str, is_one: bool, has_prices: bool) -> String {
     let verb = |one: &str| if is_one { one.to_owned() } else { one.trim_end_matches('s').to_owned() };
     let Interval { estimate, half_width } = step.buys;
     let time = if step.buys.high() < 0.0 {
         format!("{} {}", verb("loses"), number::difference_seconds(-estimate, half_width))
     } else if estimate.abs() < 1e-9 && half_width < 1e-9 {
-        format!("{} no time", verb("buys"))
+        format!("{} no time", verb("saves"))
     } else {
-        format!("{} {}{why}", verb("buys"), number::difference_seconds(estimate, half_width))
+        format!("{} {}{why}", verb("saves"), number::difference_seconds(estimate, half_width))
     };
     let costs = step.costs.estimate;
     let price = cost(costs.abs(), has_prices);
     if costs.abs() < 1e-9 {
         format!("{time} and {} nothing more", verb("costs"))
     } else if costs < 0.0 {
-        format!("{time} and {} {price} a run", verb("saves"))
+        format!("{time} and {} {price} per run", verb("saves"))
     } else {
-        format!("{time} and {} {price} more a run", verb("costs"))
+        format!("{time} and {} {price} more per run", verb("costs"))
     }
 }
 
@@ -274,7 +273,7 @@ fn deadline(answer: &OptimalResult) -> Option<String> {
         });
         format!("{}{}", no_team(is_unsure), closest.unwrap_or_default())
     });
-    Some(format!("inside {deadline} in {share} of runs or more: {sentence}"))
+    Some(format!("within {deadline} in at least {share} of runs: {sentence}"))
 }
 
 fn budget(answer: &OptimalResult) -> Option<String> {
@@ -287,14 +286,14 @@ fn budget(answer: &OptimalResult) -> Option<String> {
         } else {
             cost(mean(team), answer.has_prices)
         };
-        format!("{} ({a_run} a run)", name(team))
+        format!("{} ({a_run} per run)", name(team))
     };
     let sentence = within(answer, |team| team.in_budget == Some(true), described).unwrap_or_else(|| {
         let closest = kept(answer).into_iter().min_by(|a, b| mean(a).total_cmp(&mean(b)));
         let closest = closest.map(|team| format!("; closest is {}", described(team)));
         format!("{}{}", no_team(is_unsure), closest.unwrap_or_default())
     });
-    Some(format!("inside {budget} a run on average: {sentence}"))
+    Some(format!("within {budget} per run on average: {sentence}"))
 }
 
 fn no_team(is_unsure: bool) -> &'static str {

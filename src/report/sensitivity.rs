@@ -25,13 +25,13 @@ pub fn verdict(answer: &Sensitivity) -> Vec<String> {
     if let Some((many, first)) = &answer.barren {
         let complete = if *many == 1 { "completes" } else { "complete" };
         return vec![format!(
-            "{} {complete} no run, so {figure} is not known there; the first is {first}",
+            "{} {complete} no run, so {figure} is unknown there. The first is {first}.",
             plural(many, "point")
         )];
     }
     let Some(found) = &answer.found else {
         let everywhere = shown(answer.question.of.unit, answer.mean);
-        return vec![format!("nothing moves {figure} on these axes: it is {everywhere} everywhere")];
+        return vec![format!("No axis affects {figure}: it is {everywhere} at every point.")];
     };
     let mut lines = vec![most(answer, found)];
     if let SensitivityResult::Indices(indices) = found {
@@ -40,7 +40,7 @@ pub fn verdict(answer: &Sensitivity) -> Vec<String> {
     let idle = order(found).into_iter().filter(|&axis| hardly(answer, found, axis));
     let idle: Vec<&str> = idle.filter_map(|axis| Some(answer.axes.get(axis)?.label.as_str())).collect();
     if !idle.is_empty() && idle.len() < answer.axes.len() {
-        lines.push(format!("hardly matters: {}", idle.join(", ")));
+        lines.push(format!("Little or no effect: {}.", idle.join(", ")));
     }
     lines
 }
@@ -53,22 +53,23 @@ fn most(answer: &Sensitivity, found: &SensitivityResult) -> String {
     let Some(&first) = order.first() else { return String::new() };
     let is_like = |axis: &&usize| **axis != first && sizes[**axis].overlaps(&sizes[first]);
     let like: Vec<&str> = order.iter().filter(is_like).map(|&axis| named(axis)).collect();
-    let like =
-        if like.is_empty() { String::new() } else { format!("; {} may as much: intervals overlap", listed(&like)) };
-    let measured = |axis: usize| match found {
-        SensitivityResult::Indices(indices) => index(&indices.total[axis]),
-        SensitivityResult::Effects(effects) => size(answer, &effects[axis]),
+    let like = if like.is_empty() {
+        String::new()
+    } else {
+        format!(" {} may matter as much, because the intervals overlap.", listed(&like))
     };
+    let share = |range: &Ranged| number::percent(range.estimate.clamp(0.0, 1.0));
     let name = named(first);
     match found {
         SensitivityResult::Indices(indices) => format!(
-            "{name} moves {figure} most: total index {}, {} by itself{like}",
-            measured(first),
-            index(&indices.first[first])
+            "{name} has the largest effect on {figure}: it explains {} of the variance alone, {} with interactions.{like}",
+            share(&indices.first[first]),
+            share(&indices.total[first])
         ),
         SensitivityResult::Effects(effects) => {
             let way = answer.axes.get(first).map_or("", |axis| way(axis, &effects[first]));
-            format!("{name} moves {figure} most: by {} on average over its range{way}{like}", measured(first))
+            let size = size(answer, &effects[first]);
+            format!("{name} has the largest effect on {figure}: {size} on average over its range{way}.{like}")
         }
     }
 }
@@ -86,7 +87,7 @@ fn together(indices: &Indices) -> String {
     let alone: f64 = indices.first.iter().map(|range| range.estimate).sum();
     let shared = number::percent((1.0 - alone).max(0.0));
     let alone = number::percent(alone.clamp(0.0, 1.0));
-    format!("each by itself the axes account for about {alone} of the variance; {shared} is interplay of two or more")
+    format!("Single axes explain about {alone} of the variance, and interactions between them {shared}.")
 }
 
 fn hardly(answer: &Sensitivity, found: &SensitivityResult, axis: usize) -> bool {
@@ -141,54 +142,53 @@ pub fn method(answer: &Sensitivity) -> Vec<String> {
     let [evaluations, points, counted] = [evaluations, points, runs].map(number::count);
     let how = match answer.question.method {
         SensitivityMethod::Morris(walks) => {
-            format!("{} walks (Morris): an axis changed at a time", number::count(walks as u64))
+            format!("Morris screening with {} trajectories", number::count(walks as u64))
         }
         SensitivityMethod::Sobol(rows) => {
-            format!("{} rows (Sobol indices after Saltelli and Jansen)", number::count(rows as u64))
+            format!("Sobol indices from {} samples", number::count(rows as u64))
         }
     };
-    let mut lines = vec![format!("{how}; {evaluations} evaluations of {points} different points, {counted} runs")];
+    let mut lines = vec![format!("{how}: {evaluations} evaluations of {points} distinct points, {counted} runs.")];
     if answer.completed < runs {
         let completed = number::count(answer.completed);
-        lines.push(format!("{completed} of {counted} runs completed, and the figures are of these only"));
+        lines.push(format!("{completed} of {counted} runs completed; only these are counted."));
     }
     let sd = shown(answer.question.of.unit, answer.variance.sqrt());
     let mean = shown(answer.question.of.unit, answer.mean);
     let figure = title(answer.question.of.name);
     let noise = match answer.noise {
-        None => "how much of it is noise can't be said from one run a point".to_owned(),
+        None => "with one run per point, the share of noise is unknown".to_owned(),
         Some(share) if share < NOISY => format!("{} of that variance is noise", number::percent_of(share)),
-        Some(share) => format!(
-            "{} of that variance is noise, which widens everything: more --reps would help",
-            number::percent_of(share)
-        ),
+        Some(share) => {
+            format!("{} of that variance is noise, so raise --reps for narrower intervals", number::percent_of(share))
+        }
     };
     if answer.found.is_some() {
-        lines.push(format!("over these points {figure} is {mean} with a standard deviation of {sd}; {noise}"));
+        lines.push(format!("The mean {figure} is {mean}, with a standard deviation of {sd}; {noise}."));
     }
     if matches!(answer.found, Some(SensitivityResult::Effects(_))) {
         lines.push(
-            "size: mean of |effect| over the whole range (mu*); mean: with its sign (mu); spread (sigma): as large as the \
-             size, the effect depends on where the others are"
+            "\"size\" is the mean absolute effect over the axis's range (mu*), and \"mean\" keeps the sign (mu).\n\
+             A \"spread\" (sigma) as large as the size means that the effect depends on the other axes."
                 .to_owned(),
         );
     }
     if let Some(SensitivityResult::Indices(indices)) = &answer.found
         && indices.total.iter().any(|range| range.high - range.low > WIDE)
     {
-        lines.push("the intervals are wide: four times the rows halve them".to_owned());
+        lines.push("The intervals are wide; four times as many samples would halve them.".to_owned());
     }
-    lines.push("all points share their random numbers; intervals are 95 %, from resampled rows".to_owned());
+    lines.push("All points use the same random numbers. Brackets are 95 % bootstrap intervals.".to_owned());
     lines
 }
 
 /// Builds a table with a row an axis, the largest effect first.
 pub fn table(answer: &Sensitivity) -> Table {
-    let mut columns = vec![Column::text("axis", "axis"), Column::text("range", "from, to")];
+    let mut columns = vec![Column::text("axis", "axis"), Column::text("range", "range")];
     columns.extend(match answer.question.method {
         SensitivityMethod::Sobol(_) => ["first", "total"]
             .map(|key| {
-                let title = if key == "first" { "by itself [95 %]" } else { "total [95 %]" };
+                let title = if key == "first" { "alone [95 %]" } else { "with interactions [95 %]" };
                 Column::number(key, title)
             })
             .to_vec(),

@@ -28,7 +28,7 @@ pub(in crate::report) fn incomplete_runs(sweep: &SweepResult) -> Option<String> 
     let mut spent = Spend::default();
     sweep.rows.iter().for_each(|row| spent += row.unfinished);
     let (of, all, spent) = (number::count(completed), number::count(runs), unfinished(runs - completed, spent));
-    (completed < runs).then(|| format!("{of} of {all} runs completed, and the figures are of these only{spent}."))
+    (completed < runs).then(|| format!("{of} of {all} runs completed, and only these are counted{spent}."))
 }
 
 /// Returns what the runs that did not complete have consumed; empty if that is nothing.

@@ -37,7 +37,7 @@ impl ValidateReport<'_> {
             text.push('\n');
             text.push_str(&table.to_text(color));
         }
-        text.push_str("\nassumed and left out\n");
+        text.push_str("\nNotes:\n");
         text.push_str(&self.notes().iter().fold(String::new(), |text, note| text + "  - " + note + "\n"));
         text
     }
@@ -92,7 +92,7 @@ impl ValidateReport<'_> {
         }
         let _ = writeln!(
             text,
-            "{}; {} simulated runs a cell, {} of {} recorded runs",
+            "{}; {} simulated runs for each of {} (recorded conditions), with {} recorded runs",
             self.model,
             number::count(self.validation.plan.replications),
             in_words(cells),
@@ -105,20 +105,17 @@ impl ValidateReport<'_> {
         let Some(value) = makespan.model.value else {
             return "no makespan could be predicted".to_owned();
         };
-        let mut text = format!("makespan within {} of the recorded in half of the cells", in_percent(value));
-        let floor = makespan.noise_floor.map(|floor| format!("noise floor {}", in_percent(floor)));
-        let named: Vec<String> = [floor, best(makespan)].into_iter().flatten().collect();
-        if !named.is_empty() {
-            let _ = write!(text, " ({})", named.join("; "));
-        }
+        let with_floor = |value: f64, row: &ValidationRow| {
+            let floor = row.noise_floor.map(|floor| format!(" (noise floor {})", in_percent(floor)));
+            in_percent(value) + &floor.unwrap_or_default()
+        };
+        let mut text = format!("the median error is {} in makespan", with_floor(value, makespan));
         if let Some(speedup) = self.validation.row("speedup", &makespan.architecture)
             && let Some(value) = speedup.model.value
         {
-            let _ = write!(text, "; speedup by work and size within {}", in_percent(value));
-            if let Some(floor) = speedup.noise_floor {
-                let _ = write!(text, " ({})", in_percent(floor));
-            }
+            let _ = write!(text, "; the mean error is {} in speedup", with_floor(value, speedup));
         }
+        text.extend(best(makespan).map(|best| format!("\n  {best}")));
         text
     }
 
@@ -165,17 +162,15 @@ impl ValidateReport<'_> {
     /// Returns the assumptions behind the figures, then the runs and cells left out.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = vec![
-            "errors are of means over completed runs; noise floor: what a perfect model would still show, as cells have \
-             few runs; log bias above 0: too much is predicted"
+            "errors compare the means of completed runs; a log bias above 0 means that predictions are too high".to_owned(),
+            "the noise floor is the error that a perfect model would show against so few recorded runs".to_owned(),
+            "the simple predictors start from one agent's recorded makespan; \"fitted\" and USL are fitted to other teams"
                 .to_owned(),
-            "the laws start from the recorded makespan of one agent; fitted and USL have seen the other curves of teams; \
-             the last value is carried forward from the next smaller team"
-                .to_owned(),
+            "\"last value\" repeats the result of the next smaller recorded team".to_owned(),
         ];
         if self.validation.rows.iter().any(|row| row.corrected.value.is_some()) {
             notes.push(
-                "corrected: the simulated speedup, as recorded teams of other groups (model and kind of work) correct it; \
-                 the group of a cell has no part in its correction"
+                "\"corrected\" adjusts the simulated speedup by the errors on other models and kinds of work"
                     .to_owned(),
             );
         }
@@ -335,11 +330,13 @@ fn best(row: &ValidationRow) -> Option<String> {
     let least = |laws: Vec<(&'static str, f64)>| laws.into_iter().min_by(|a, b| a.1.total_cmp(&b.1));
     let of_all = least(all().collect())?;
     let unseeing = least(all().filter(|(name, _)| UNSEEING.contains(name)).collect());
-    let shown = |(name, value): (&str, f64)| format!("{} {}", in_percent(value), name.replace('_', " "));
+    let shown = |(name, value): (&str, f64)| format!("{}, {}", name.replace('_', " "), in_percent(value));
     Some(match unseeing {
-        Some(law) if law.0 == of_all.0 => format!("best law {}", shown(law)),
-        Some(law) => format!("best law that has seen no team {}, of all {}", shown(law), shown(of_all)),
-        None => format!("best law {}", shown(of_all)),
+        Some(law) if law.0 == of_all.0 => format!("best simple predictor of makespan: {}", shown(law)),
+        Some(law) => {
+            format!("best simple predictor of makespan: {}; with data on teams: {}", shown(law), shown(of_all))
+        }
+        None => format!("best simple predictor of makespan: {}", shown(of_all)),
     })
 }
 

@@ -284,7 +284,7 @@ impl fmt::Display for NoRegime {
                 )
             }
             NoRegime::Flat { gain } => {
-                write!(f, "flat, the fastest team gains {:.1} % on the smallest", 100.0 * gain)
+                write!(f, "flat, the fastest team is {:.1} % faster than the smallest", 100.0 * gain)
             }
             NoRegime::Falling { gain } => {
                 write!(f, "falling, the largest team takes {} than the smallest", longer(*gain))
@@ -343,7 +343,7 @@ mod tests {
         assert_eq!(said(&[]), "too few team sizes for a law: 0; expected at least 3");
         assert_eq!(
             said(&[10.0, 10.2, 9.9, 10.1]),
-            "no scaling regime: flat, the fastest team gains 2.0 % on the smallest"
+            "no scaling regime: flat, the fastest team is 2.0 % faster than the smallest"
         );
         assert_eq!(
             said(&[10.0, 8.8, 8.0, 7.5, 6.9]),

@@ -170,7 +170,7 @@ fn exit_codes_say_what_happened() {
     assert!(said(&format!("run {forgetful}")).starts_with("stalled after"));
     fails(&format!("run {forgetful} --require-complete"), 1, "claimed and forgot");
     fails(&format!("sweep {forgetful} --reps 4 --require-complete"), 1, "4 runs did not complete");
-    fails("plan conflicts --lint", 1, "112 to mend");
+    fails("plan conflicts --lint", 1, "112 pairs of tasks may conflict");
     assert!(said("plan hello --lint").contains("no team is more than"));
 
     let broken = path(&folder, "broken.yaml");

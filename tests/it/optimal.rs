@@ -45,8 +45,8 @@ fn the_verdict_says_who_how_sure_and_where_to_stop() {
     let lines: Vec<&str> = text.lines().collect();
     assert!(lines[0].starts_with("Use ") && lines[0].contains("(preassigned): about "), "{text}");
     assert!(lines[3].contains("--max-agents 8"), "{text}");
-    assert!(lines[4].starts_with("under preassigned every further agent pays up to 4"), "{text}");
-    for part in ["Kim and Nelson", "2 % of it", "common random numbers cut the variance", "parallel_fraction = 0.9"] {
+    assert!(lines[4].starts_with("under preassigned each added agent is worthwhile up to 4"), "{text}");
+    for part in ["Kim and Nelson", "2 % of it", "Common random numbers cut the variance", "parallel_fraction = 0.9"] {
         assert!(text.contains(part), "{part}\n{text}");
     }
     assert!(text.trim_end().ends_with("--seed 42"), "{text}");
@@ -79,7 +79,7 @@ fn what_cannot_be_told_apart_is_named_and_the_cheapest_of_it() {
     assert_eq!(answer["best"]["agents"], 18, "of those that are the same the smallest");
     assert!(number(&answer["advised"]["agents"]) <= 18.0, "the smallest that is as good: {}", answer["advised"]);
     let text = ends("optimal hello --max-agents 20 -a preassigned", 0);
-    assert!(text.contains("within 10 % of the fastest (18 agents") && !text.contains("larger teams may"), "{text}");
+    assert!(text.contains("within 10 % of the fastest (18 agents") && !text.contains("Larger teams may"), "{text}");
     // An agent that buys nothing does not pay, and before it there is one that buys less than 2 %.
     assert!(number(&answer["stops_paying"]["agents"]) < 18.0, "{}", answer["stops_paying"]);
     let steps = answer["steps"].as_array().expect("a list");
@@ -120,7 +120,7 @@ fn slow_limits_leave_out_what_is_late_or_dear() {
         let is_inside = number(&team["on_time"]["ci95"][0]) >= 0.95;
         assert_eq!(team["standing"] == "late", !is_inside, "{team}");
     }
-    assert!(ends("optimal hello --deadline 9m", 0).contains("inside 9m 00s in 95 % of runs or more: "));
+    assert!(ends("optimal hello --deadline 9m", 0).contains("within 9m 00s in at least 95 % of runs: "));
 
     let answer = json("optimal paper --budget $0.11 -a preassigned", 0);
     assert!(number(&answer["best"]["cost"]["ci95"][1]) <= 0.11 && answer["best"]["agents"] == 2, "{}", answer["best"]);
@@ -133,7 +133,7 @@ fn slow_limits_leave_out_what_is_late_or_dear() {
         ("--budget 0.1", "closest is preassigned (deal: round_robin) with 1 agent"),
     ] {
         let text = ends(&format!("optimal hello -a preassigned,lead_dynamic {limit}"), 1);
-        assert!(text.starts_with("no team is inside the") && text.contains(closest), "{text}");
+        assert!(text.starts_with("no team meets the") && text.contains(closest), "{text}");
         assert_eq!(json(&format!("optimal hello {limit}"), 1)["best"], Value::Null);
     }
     // Where nothing has a price a run costs tokens, and that is what a budget is of.
@@ -239,7 +239,7 @@ fn what_is_wrong_is_said() {
     let Ran { code, stdout: out, stderr: err, .. } =
         brooks("optimal hello --agents 7,8 --max-reps 152 --indifference 0.01% -v").run();
     assert_eq!(code, 4, "{err}");
-    assert!(out.contains("nothing is promised") && err.contains("too few replications"), "{out}{err}");
+    assert!(out.contains("before the choice was certain") && err.contains("too few replications"), "{out}{err}");
 }
 
 #[test]
@@ -261,7 +261,7 @@ fn slow_replications_end_when_the_mean_is_known() {
     let (runs, share, _) = known("compare paper --precision 0.1% --max-reps 50");
     assert!(runs == 50 && share > 0.001);
     let text = ends("compare paper --reps 50 -v", 0);
-    assert!(text.contains("common random numbers cut the variance of the differences by"), "{text}");
+    assert!(text.contains("Common random numbers cut the variance of the differences by"), "{text}");
 }
 
 #[test]
@@ -362,13 +362,13 @@ fn slow_too_few_runs_are_no_proof_against_a_team() {
     let line = "optimal hello -a self_claim --agents 15,16 --deadline 6m50s";
     let Ran { code, stdout, .. } = brooks(line).run();
     assert_eq!(code, 4, "{stdout}");
-    assert!(stdout.starts_with("too few runs to be sure that a team is inside the deadline; try --reps "), "{stdout}");
+    assert!(stdout.starts_with("too few runs to be sure that a team meets the deadline; try --reps "), "{stdout}");
     assert!(stdout.contains(" of runs, 95 % interval 94.") && stdout.contains("no team for sure"), "{stdout}");
     let advised = stdout.split("--reps ").nth(1).and_then(|rest| rest.split_whitespace().next()).expect("a number");
     assert!(ends(&format!("{line} --reps {advised}"), 0).starts_with("Use "), "{advised}");
     // Larger teams than those tried may be in time.
     let text = ends("optimal hello -a self_claim --max-agents 4 --deadline 6m", 1);
-    assert!(text.contains("larger teams may be inside the deadline: --max-agents 8 tries them"), "{text}");
+    assert!(text.contains("Larger teams may be fast enough; try --max-agents 8."), "{text}");
 }
 
 /// The step from 6 to 12 agents was called that of the last agent.

@@ -58,7 +58,7 @@ fn slow_questions_that_have_no_answer() {
         ("sweep hello --sensitivity sobol:9 --of cots", 2, "did you mean \"cost\""),
         ("sweep hello --sensitivity morris:9 --pairs", 2, "expected --sensitivity sobol:N"),
         ("sweep hello --sensitivity morris:9 -o out", 2, "cannot be used with"),
-        ("sweep hello -n 4 -a solo --sensitivity sobol:4", 2, "has one value and cannot be varied"),
+        ("sweep hello -n 4 -a solo --sensitivity sobol:4", 2, "needs two or more values on each axis"),
         ("sweep hello --axis agents --sensitivity sobol:4", 2, "expected PATH=VALUES"),
         ("sweep hello --find crossover --between self_claim", 2, "expected two architectures"),
         ("sweep hello --find crossover --between self_claim,soloo", 2, "unknown architecture"),
@@ -79,7 +79,7 @@ fn slow_questions_that_have_no_answer() {
         (
             "sweep paper --find crossover --between self_claim,preassigned -n 4..5 --max-reps 100",
             4,
-            "self_claim completes less than 99 % of its runs at 2 of 2 places",
+            "self_claim completes less than 99 % of its runs at 2 of 2 values",
         ),
         ("sweep hello --axis team.profile.error_rate=0..1 --sensitivity morris:9 --reps 3", 1, "complete no run"),
     ] {
@@ -102,9 +102,9 @@ fn a_crossover_is_told_with_its_interval() {
     assert!(crossing["low"] == 2 && crossing["high"] == 3 && crossing["overtakes"] == "lead_dynamic", "{document}");
     // A lead is paid for asking: the team is never cheaper than one agent, nor faster than a team that asks nobody.
     let (cost, _) = ends(&format!("{line} --of cost"), 0);
-    assert!(cost.starts_with("no crossover: solo is cheaper, or the same run for run at all "), "{cost}");
+    assert!(cost.starts_with("No crossover: solo is cheaper, or identical, at all "), "{cost}");
     let (none, _) = ends(&line.replace("solo", "self_claim"), 0);
-    assert!(none.starts_with("no crossover: self_claim is faster, or the same run for run at all "), "{none}");
+    assert!(none.starts_with("No crossover: self_claim is faster, or identical, at all "), "{none}");
     let (csv, _) = ends(&format!("{line} --format csv"), 0);
     assert!(csv.starts_with("at,first.mean,second.mean,difference,"), "{csv}");
 }
@@ -114,7 +114,7 @@ fn slow_what_cannot_be_told_is_not_told() {
     // Where all runs are cut off nothing is known; ten runs know little.
     let line = "sweep hello --find crossover --between preassigned,self_claim --along team.profile.error_rate=0.97..1";
     let (text, error) = ends(&format!("{line} --max-reps 10 --no-progress"), 4);
-    assert!(text.contains("can't be told at") && error.contains("can't be told: "), "{text}{error}");
+    assert!(text.contains("undecided at") && error.contains("undecided: "), "{text}{error}");
 }
 
 /// No setting is ignored silently, and one that matters has no note.

@@ -277,7 +277,7 @@ fn columns_say_what_a_table_means() {
 #[test]
 fn few_runs_are_not_tested() {
     let text = said(&["analyze", "traces"]);
-    assert!(text.contains("no tests: these are too few runs") && !text.contains("Mann-Whitney"), "{text}");
+    assert!(text.contains("no tests: there are too few runs") && !text.contains("Mann-Whitney"), "{text}");
     assert!(text.starts_with("no speedups: ") && text.contains("\n2 recorded runs, 2 completed\n"), "{text}");
     assert!(said(&["analyze", SELF_CLAIM]).contains("\none recorded run, completed\n"));
 }

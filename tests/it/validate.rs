@@ -281,7 +281,7 @@ fn slow_the_command_on_recordings_of_brooks_itself() {
     // As text: the verdict first, how to repeat it last.
     let output = run(at, &["validate", "one.yaml", "runs", "-r", "40"]);
     let said = output.stdout;
-    assert!(said.starts_with("preassigned: makespan within "), "{said}");
+    assert!(said.starts_with("preassigned: the median error is "), "{said}");
     assert!(said.trim_end().ends_with("brooks validate one.yaml runs -r 40 --no-progress --seed 1"), "{said}");
     // The same on any number of threads.
     let one = json(at, &["validate", "one.yaml", "runs", "-r", "530", "--splits", "20", "-t", "1"]);

@@ -238,7 +238,7 @@ fn in_words(holdout: &Holdout, options: &Options, parts: usize) -> String {
             format!("calibrated on {seen}; each {label} predicted from all others ({parts} in turn)")
         }
         Holdout::Size => format!("calibrated on {seen}, and larger teams predicted"),
-        Holdout::Runs => format!("calibrated on every other one of the {seen}, and the rest predicted"),
+        Holdout::Runs => format!("calibrated on half of the {seen}, and tested on the other half"),
     }
 }
 

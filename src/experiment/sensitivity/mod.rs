@@ -131,7 +131,7 @@ impl Evaluations {
         }
         let varied: Vec<(VariedAxis, Vec<Level>)> = axes.iter().map(|axis| (range(axis), levels(axis))).collect();
         if let Some((axis, _)) = varied.iter().find(|(_, levels)| levels.len() < 2) {
-            return Err(format!("{} has one value and cannot be varied; expected two or more", axis.label));
+            return Err(format!("needs two or more values on each axis, but {} has one", axis.label));
         }
         let (mut evaluations, mut changes) = (Vec::new(), Vec::new());
         match question.method {

@@ -55,16 +55,16 @@ enum Rule {
 
 /// All figures, in the order of every table and file.
 pub static FIGURES: &[ErrorFigure] = &[
-    figure("makespan", "makespan a cell, median error", FigureUnit::Error, Rule::Cells(MAKESPAN)),
+    figure("makespan", "makespan per cell, median error", FigureUnit::Error, Rule::Cells(MAKESPAN)),
     figure("speedup", "speedup by work and team size, mean error", FigureUnit::Error, Rule::SpeedupByWork),
-    figure("rounds", "rounds a cell, median error", FigureUnit::Error, Rule::Cells(ROUNDS)),
-    figure("llm_calls", "calls a cell, median error", FigureUnit::Error, Rule::Cells(CALLS)),
-    figure("tokens", "tokens a cell, median error", FigureUnit::Error, Rule::Cells(TOKENS)),
+    figure("rounds", "rounds per cell, median error", FigureUnit::Error, Rule::Cells(ROUNDS)),
+    figure("llm_calls", "calls per cell, median error", FigureUnit::Error, Rule::Cells(CALLS)),
+    figure("tokens", "tokens per cell, median error", FigureUnit::Error, Rule::Cells(TOKENS)),
     figure("straggler_gap", "straggler gap by model and team size, mean error", FigureUnit::Error, Rule::ByModel(GAP)),
-    figure("concurrent_writes", "concurrent writes a cell, median error", FigureUnit::Error, Rule::Cells(WRITES)),
+    figure("concurrent_writes", "concurrent writes per cell, median error", FigureUnit::Error, Rule::Cells(WRITES)),
     figure("concurrent_writes_rank", "the same, rank correlation", FigureUnit::Correlation, Rule::Ranks(WRITES)),
-    figure("rewrites", "rewrites a cell, median error", FigureUnit::Error, Rule::Cells(REWRITES)),
-    figure("blocked_claims", "blocked claims a cell, median error", FigureUnit::Error, Rule::Cells(BLOCKED)),
+    figure("rewrites", "rewrites per cell, median error", FigureUnit::Error, Rule::Cells(REWRITES)),
+    figure("blocked_claims", "blocked claims per cell, median error", FigureUnit::Error, Rule::Cells(BLOCKED)),
     figure("completion", "completion rate by team size, mean difference", FigureUnit::Points, Rule::Completion),
     figure("coverage_80", "runs within the 80 % interval of a run", FigureUnit::Coverage, Rule::Coverage),
     figure("speedup_sign", "faster or slower than one agent, right", FigureUnit::Share, Rule::Sign),

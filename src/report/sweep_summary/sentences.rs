@@ -207,5 +207,5 @@ pub(crate) fn scope(summary: &SweepSummary) -> String {
         return all + ".";
     }
     let spent = unfinished(summary.runs - summary.completed, summary.unfinished);
-    format!("{all}; {} completed, and the figures are of these only{spent}.", number::count(summary.completed))
+    format!("{all}; {} completed, and only these are counted{spent}.", number::count(summary.completed))
 }

@@ -259,7 +259,7 @@ fn what_never_changes_is_moved_by_nothing() {
     for method in ["morris:8", "sobol:16"] {
         let line = format!("sweep hello -r 3 --sensitivity {method} --of quality --set workload.draw=once");
         let text = brooks(&line).run().done();
-        assert!(text.starts_with("nothing moves quality on these axes"), "{text}");
+        assert!(text.starts_with("No axis affects quality"), "{text}");
     }
 }
 
