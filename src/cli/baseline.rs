@@ -79,7 +79,7 @@ fn record(console: &Console, args: &RecordArgs) -> CommandResult {
     let points = plural(points, "point");
     let runs = number::count(replications);
     let mut text = format!(
-        "recorded {}: {points}, {runs} runs each, {} kB\nheld: {}\n",
+        "recorded {}: {points}, {runs} runs each, {} kB\nA check compares {}.\n",
         recorded.scenario,
         text.len().div_ceil(1000),
         held.join(", ")
@@ -87,11 +87,11 @@ fn record(console: &Console, args: &RecordArgs) -> CommandResult {
     if let Some(fraction) = detectable.filter(|fraction| *fraction > 0.0) {
         let _ = writeln!(
             text,
-            "under this seed every change shows; under another, makespans compare to about ±{} % (--reps for less)",
+            "With this seed it detects any change; with another, only changes in time of over {} % (raise --reps).",
             number::significant(100.0 * fraction)
         );
     }
-    let _ = writeln!(text, "commit it; {} holds the curve to it\n", check_command(&path));
+    let _ = writeln!(text, "Commit the file, and run {} in CI.\n", check_command(&path));
     print_prose(console, &(text + &crate::report::footer(recorded.seed, &repeat(recorded.seed))));
     Ok(())
 }

@@ -283,7 +283,7 @@ fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job, older_model:
             Some(_) => {
                 format!("{}: the scenario or its defaults differ; points are matched by their axes", recorded.scenario)
             }
-            None => format!("{}: compared although {what} changed since the recording", recorded.scenario),
+            None => format!("{}: {what} changed since the baseline was recorded", recorded.scenario),
         });
         let compared = pairs(recorded, &job.grid).len();
         if compared == 0 {

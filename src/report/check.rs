@@ -88,7 +88,7 @@ impl CheckedScenario {
                 let ((verdict, there), (other, here)) = (beyond(a), beyond(b));
                 verdict.cmp(&other).then(there.total_cmp(&here))
             });
-            parts.extend(gravest.map(|point| format!("most: {}", reason(self, point))));
+            parts.extend(gravest.map(|point| format!("largest change: {}", reason(self, point))));
             let changed: Vec<String> =
                 checked.rules.iter().filter(|rule| rule.verdict.is_change()).map(rule_name).collect();
             if !changed.is_empty() {

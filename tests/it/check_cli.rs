@@ -117,7 +117,7 @@ fn slow_a_failing_check_is_reviewed_and_accepted() {
     let before = place.read("baselines/mine.json");
     place.write("mine.yaml", &slower(SCENARIO));
     let (out, err) = place.gives("check --despite-changes", 1);
-    assert!(out.starts_with("fail: mine: 3 of 3 points worse; most: "), "{out}");
+    assert!(out.starts_with("fail: mine: 3 of 3 points worse; largest change: "), "{out}");
     assert!(
         out.contains("+5.00 % [+5.00, +5.00]") && out.contains("brooks baseline accept baselines/mine.json"),
         "{out}"
@@ -130,7 +130,7 @@ fn slow_a_failing_check_is_reviewed_and_accepted() {
     let review: Value = serde_json::from_str(&out).expect("JSON");
     assert_eq!(review["points"][0]["verdict"], "worse");
     let (out, _) = place.gives("baseline accept", 0);
-    assert!(out.starts_with("accepted baselines/mine.json: 3 of 3 points worse; most: "), "{out}");
+    assert!(out.starts_with("accepted baselines/mine.json: 3 of 3 points worse; largest change: "), "{out}");
     assert!(!place.has("baselines/mine.json.new"));
     place.gives("check --strict", 0);
     // There is nothing more to accept; named, that is a mistake.

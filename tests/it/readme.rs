@@ -40,11 +40,27 @@ fn slow_readme_picture_is_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
     brooks("sweep teams -o out").within(&folder).run().done();
     let drawn = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("the picture");
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/pictures/teams.svg");
-    if crate::golden::is_blessing() {
-        std::fs::write(&path, &drawn).expect("the picture can be written");
+    crate::golden::check("../../docs/pictures/teams.svg", &drawn);
+}
+
+#[test]
+fn readme_forecast_picture_is_current() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    let plan = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/plans/web-shop.md");
+    brooks(&["forecast", plan, "--html", "page.html"]).within(&folder).run().done();
+    let page = std::fs::read_to_string(folder.path().join("page.html")).expect("the page");
+    let first_chart = &page[page.find("<svg").expect("a chart")..page.find("</svg>").expect("a chart")];
+    crate::golden::check("../../docs/pictures/forecast.svg", &format!("{first_chart}</svg>\n"));
+}
+
+#[test]
+fn tutorials_show_the_files_that_they_run() {
+    let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/book");
+    let read = |path: &str| std::fs::read_to_string(book.join(path)).expect("a file of the book");
+    let shown = [("first-sweep", "translate.yaml"), ("first-forecast", "password-reset.md"), ("teaching", "wiki.yaml")];
+    for (page, file) in shown {
+        assert!(read(&format!("{page}.md")).contains(&read(&format!("examples/{file}"))), "{page}.md: {file}");
     }
-    assert!(std::fs::read_to_string(path).is_ok_and(|shown| shown == drawn), "BROOKS_BLESS=1 redraws teams.svg");
 }
 
 #[test]
@@ -93,7 +109,7 @@ fn check(page: &Path) -> usize {
     let number = shown.len();
     for (command, output) in shown {
         let words = words(&command);
-        let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).run().stdout;
+        let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).env("CI", "true").run().stdout;
         if crate::golden::is_blessing() {
             page = page.replacen(&format!("$ brooks {command}\n{output}"), &format!("$ brooks {command}\n{real}"), 1);
         } else {

@@ -402,3 +402,12 @@ fn scripts_run_the_same_command_in_shards() {
         assert!(!script.contains("--job-script") && !script.contains("--threads 3"), "{engine}\n{script}");
     }
 }
+
+#[test]
+fn waiting_for_retried_conflicts_counts_as_conflicts() {
+    let sweep = "sweep docs/book/examples/translate.yaml -a self_claim -n 1,8,24 -r 20";
+    let text = crate::binary::brooks(&format!("{sweep} --axis team.profile.conflict_probability=0,0.2")).run().done();
+    let cause = |row: &str| text.lines().find(|line| line.trim_start().starts_with(row)).unwrap().to_owned();
+    assert!(cause("conflict_probability 0  ").ends_with("stragglers"), "{text}");
+    assert!(cause("conflict_probability 0.2  ").ends_with("conflicts"), "{text}");
+}

@@ -1,4 +1,4 @@
-//! The examples of the mechanism pages give the figures that their tables state.
+//! The examples of the mechanism pages give the figures and pictures that the pages show.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -31,7 +31,20 @@ fn check_example(example: &str) -> usize {
             figures += 1;
         }
     }
+    for image in rest.lines().filter(|line| line.starts_with("![")) {
+        check_picture(scenario, image);
+    }
     figures
+}
+
+/// Runs the command in the title of an image, which ends with the name of the file that it draws.
+fn check_picture(scenario: &str, image: &str) {
+    let command = image.split_once("\"brooks ").unwrap().1.trim_end_matches("\")");
+    let name = command.rsplit(' ').next().unwrap();
+    let folder = tempfile::TempDir::new().unwrap();
+    brooks(command).within(&folder).stdin(scenario.as_bytes()).run().done();
+    let drawn = std::fs::read_to_string(folder.path().join(name)).unwrap();
+    crate::golden::check(&format!("../../docs/mechanisms/pictures/{name}"), &drawn);
 }
 
 #[test]

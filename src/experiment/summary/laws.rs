@@ -5,7 +5,7 @@
 
 use crate::experiment::replication::runner;
 use crate::experiment::summary::best_teams::evenly;
-use crate::experiment::summary::losses::{LOSSES, Loss, TimedTeam, divide_gap, largest_loss};
+use crate::experiment::summary::losses::{LOSSES, Loss, TimedTeam, divide_gap, divide_gap_beside, largest_loss};
 use crate::experiment::summary::points::{AxisRole, PointStore, mean_of};
 use crate::experiment::sweep::law_fits::{CurveJudgement, CurveShape, by_workers};
 use crate::scaling::stats::t95;
@@ -145,21 +145,42 @@ pub(super) fn rows(store: &PointStore, points: &[usize]) -> Vec<LawRow> {
     let architectures = store.varying(&[AxisRole::Architecture]);
     // Sampled points form no curves, so all points of an architecture are pooled into one.
     let others = if store.is_sampled { Vec::new() } else { store.varying(&[AxisRole::Choice, AxisRole::Condition]) };
-    let mut curves = store.groups(&measured, &[&architectures[..], &others].concat());
+    let axes = [&architectures[..], &others].concat();
+    let mut curves = store.groups(&measured, &axes);
     curves.retain(|curve| by_size(store, curve).len() >= 3);
+    let all = Curves { store, axes: &axes, sorted: &curves };
     if curves.len() <= FEW_CURVES {
         let named = |curve: &Vec<usize>| {
             let mut name = store.settings(curve[0], &others);
             if name.is_empty() || !architectures.is_empty() {
                 name.insert(0, store.architecture(curve[0]).to_owned());
             }
-            row(store, name.join(", "), std::slice::from_ref(curve))
+            row(&all, name.join(", "), std::slice::from_ref(curve))
         };
         return curves.iter().map(named).collect();
     }
     let key = |curve: &[usize]| architectures.first().map(|&axis| store.level(curve[0], axis));
     let same_architecture = curves.chunk_by(|a, b| key(a) == key(b));
-    same_architecture.map(|curves| row(store, store.architecture(curves[0][0]).to_owned(), curves)).collect()
+    same_architecture.map(|curves| row(&all, store.architecture(curves[0][0]).to_owned(), curves)).collect()
+}
+
+/// The curves of a sweep, sorted by their levels on `axes`.
+struct Curves<'a> {
+    store: &'a PointStore,
+    axes: &'a [usize],
+    sorted: &'a [Vec<usize>],
+}
+
+impl Curves<'_> {
+    /// Returns the curve that has no conflicts and otherwise equals `curve`, if the sweep varies conflicts.
+    fn without_conflicts(&self, curve: &[usize]) -> Option<&[usize]> {
+        let store = self.store;
+        let varied = *self.axes.iter().find(|&&axis| store.axes[axis].name.contains("conflict"))?;
+        let wanted = || self.axes.iter().map(|&axis| if axis == varied { 0 } else { store.level(curve[0], axis) });
+        let compare = |other: &Vec<usize>| self.axes.iter().map(|&axis| store.level(other[0], axis)).cmp(wanted());
+        let found = &self.sorted[self.sorted.binary_search_by(compare).ok()?];
+        found.iter().all(|&point| !store.points[point].has_conflicts).then_some(found)
+    }
 }
 
 /// Groups points by team size, ascending.
@@ -169,14 +190,15 @@ fn by_size(store: &PointStore, points: &[usize]) -> Vec<Vec<usize>> {
     sorted.chunk_by(|&a, &b| store.points[a].agents == store.points[b].agents).map(<[usize]>::to_vec).collect()
 }
 
-fn row(store: &PointStore, name: String, curves: &[Vec<usize>]) -> LawRow {
+fn row(all: &Curves<'_>, name: String, curves: &[Vec<usize>]) -> LawRow {
+    let store = all.store;
     let has_lead = curves[0].iter().any(|&point| store.points[point].has_lead);
     let sizes = by_size(store, &curves.concat());
     let agents: Vec<u32> = sizes.iter().map(|points| store.points[points[0]].agents).collect();
     let (mut findings, mut fitted) = (Vec::with_capacity(curves.len()), None);
     let mut lost = vec![([0.0; LOSSES], 0.0); sizes.len()];
     for batch in curves.chunks(BATCH) {
-        for (found, law, losses) in runner::map(batch, |curve| analyse(store, curve, has_lead)) {
+        for (found, law, losses) in runner::map(batch, |curve| analyse(all, curve, has_lead)) {
             findings.push(found);
             fitted = law.filter(|_| curves.len() == 1);
             for (size, losses) in losses {
@@ -225,8 +247,11 @@ type LossesBySize = Vec<(u32, [f64; LOSSES])>;
 /// The summed losses of the curves at one team size, and the number of those curves.
 type LossSums = ([f64; LOSSES], f64);
 
-fn analyse(store: &PointStore, curve: &[usize], has_lead: bool) -> (CurveFindings, Option<fit::Fit>, LossesBySize) {
-    let teams: Vec<(TimedTeam, Interval)> = by_size(store, curve).iter().map(|size| pooled(store, size)).collect();
+fn analyse(all: &Curves<'_>, curve: &[usize], has_lead: bool) -> (CurveFindings, Option<fit::Fit>, LossesBySize) {
+    let store = all.store;
+    let teams_of = |curve: &[usize]| by_size(store, curve).iter().map(|size| pooled(store, size)).collect();
+    let teams: Vec<(TimedTeam, Interval)> = teams_of(curve);
+    let conflict_free: Vec<(TimedTeam, Interval)> = all.without_conflicts(curve).map(teams_of).unwrap_or_default();
     let known: Vec<(f64, Interval)> = teams.iter().map(|(team, speedup)| (f64::from(team.agents), *speedup)).collect();
     let judgement = CurveJudgement::new(&known, store.points[curve[0]].is_scaled, has_lead);
     let errors = teams.iter().filter_map(|(team, _)| Some((team.measured / team.predicted? - 1.0).abs()));
@@ -237,7 +262,11 @@ fn analyse(store: &PointStore, curve: &[usize], has_lead: bool) -> (CurveFinding
         error: errors.reduce(f64::max),
         gunther: gunther(&known, has_lead),
     };
-    (findings, judgement.law, teams.iter().map(|(team, _)| (team.agents, divide_gap(team, alone))).collect())
+    let losses = |team: &TimedTeam| match conflict_free.binary_search_by_key(&team.agents, |(free, _)| free.agents) {
+        Ok(size) => divide_gap_beside(team, &conflict_free[size].0, alone),
+        Err(_) => divide_gap(team, alone),
+    };
+    (findings, judgement.law, teams.iter().map(|(team, _)| (team.agents, losses(team))).collect())
 }
 
 /// Averages the points of one size. Of several, the interval is that of their scatter.

@@ -103,6 +103,22 @@ pub(super) fn divide_gap(team: &TimedTeam, alone: Option<&[f64; LOSSES]>) -> [f6
     excess.map(|share| if total > 0.0 { (predicted - team.measured) * share / total } else { 0.0 })
 }
 
+/// Like [`divide_gap`], where the same team was also run without conflicts. The difference between the two is then the
+/// loss to conflicts, including the time in which agents wait for another's retry.
+pub(super) fn divide_gap_beside(
+    team: &TimedTeam,
+    conflict_free: &TimedTeam,
+    alone: Option<&[f64; LOSSES]>,
+) -> [f64; LOSSES] {
+    let reachable = team.predicted.map_or(0.0, |predicted| predicted.min(conflict_free.measured));
+    if reachable <= team.measured {
+        return divide_gap(team, alone);
+    }
+    let mut lost = divide_gap(conflict_free, alone);
+    lost[Loss::Conflicts as usize] += reachable - team.measured;
+    lost
+}
+
 /// Returns the largest of some losses, if there is any.
 pub(super) fn largest_loss(lost: &[f64; LOSSES]) -> Option<Loss> {
     let occurring = Loss::ALL.into_iter().filter(|loss| lost[*loss as usize] > 0.0);
