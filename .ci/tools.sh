@@ -28,6 +28,8 @@ need_debian() {
     "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${2:-$1}" >/dev/null
 }
 
+need_browser() { has google-chrome || has chromium-browser || need_debian chromium; }
+
 need_conda() {
     has "$1" && return
     has micromamba || fail "$1 is missing: install it, or install micromamba so that this script can"
