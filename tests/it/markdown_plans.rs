@@ -178,3 +178,10 @@ fn the_corpus_score_does_not_fall() {
     };
     assert!(figure("right ") >= 97 && figure("silent ") <= 1 && figure("a warning on ") <= 7, "{report}");
 }
+
+#[test]
+fn a_phase_that_labels_a_chain_is_not_part_of_it() {
+    let tasks = "## Phase 1: A\n### 1.1 a\n### 1.2 b\n### 1.3 c\n## Phase 2: B\n### 2.1 d\n### 2.2 e\n";
+    let plan = read(&format!("{tasks}## Execution order\n```\nPhase 1: [1.1] -> [1.2] -> [1.3]\n```\n"));
+    assert!(shape(&plan).starts_with("1.1 1.2<1.1 1.3<1.2 "), "{}", shape(&plan));
+}

@@ -32,7 +32,14 @@ pub(super) fn read_arrows(stated: &mut StatedOrder, names: &NodeNames, text: &st
     // A critical path leaves out the other dependencies.
     let declares = !words::mentions("critical", text);
     let text = text.replace(['→', '►', '▶', '⟶'], "->");
-    let stages: Vec<Vec<Referent>> = text.split("->").map(|stage| spans(names, stage)).collect();
+    // In "Phase 2: A -> B", the phase is a label and not a step of the chain.
+    let unlabelled = |stage: &str| {
+        let after_label = stage.split_once(':').map(|(_, rest)| spans(names, rest));
+        after_label.filter(|found| !found.is_empty()).unwrap_or_else(|| spans(names, stage))
+    };
+    let stages = text.split("->").enumerate();
+    let stages: Vec<Vec<Referent>> =
+        stages.map(|(place, stage)| if place == 0 { unlabelled(stage) } else { spans(names, stage) }).collect();
     let is_chain = stages.len() > 1 && stages.iter().all(|stage| !stage.is_empty());
     // "T3 -> T1" may mean "needs", so only arrows that follow the order of the file are read.
     let start = |stage: &[Referent]| if let Referent::Span(node, _) = stage[0] { node } else { 0 };
