@@ -87,6 +87,26 @@ fn a_scenario_is_what_it_says_and_not_how() {
     assert!(team.work == before.work && team.rules == before.rules && team.team != before.team);
 }
 
+/// The code of the identity names none of these settings. `releases` checks the baselines stored before they existed.
+#[test]
+fn newer_settings_enter_the_identity_only_when_set() {
+    let identity = |setting: &str| grid(&open(&format!("{ONE}{setting}"))).identity();
+    assert_eq!(identity("error_correlation: 0\nquotas: []"), identity(""));
+    let settings = [
+        "",
+        "error_correlation: 0.1",
+        "error_correlation: 0.2",
+        "escalation: { after: 2, person: 5m }",
+        "escalation: { after: 2, person: 6m }",
+        "quotas: [{ every: 5h, cost: 40 }]",
+        "quotas: [{ every: 5h, cost: 40, used: 0.5 }]",
+    ];
+    let identities = settings.map(identity);
+    for (index, setting) in settings.iter().enumerate() {
+        assert!(!identities[..index].contains(&identities[index]), "{setting}");
+    }
+}
+
 #[test]
 fn slow_what_did_not_change_is_identical() {
     // The thousands of points of `teams` would take minutes.
