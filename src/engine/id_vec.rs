@@ -16,7 +16,7 @@ impl<K: Id, T: Clone + Default> IdVec<K, T> {
     }
 
     /// Returns the element of `id`, growing the vector if necessary.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn entry(&mut self, id: K) -> &mut T {
         if id.index() < self.0.len() { &mut self.0[id.index()] } else { self.grow_to(id) }
     }
@@ -58,14 +58,14 @@ impl<K, T> DerefMut for IdVec<K, T> {
 
 impl<K: Id, T> Index<K> for IdVec<K, T> {
     type Output = T;
-    #[inline(always)]
+    #[inline]
     fn index(&self, id: K) -> &T {
         &self.0[id.index()]
     }
 }
 
 impl<K: Id, T> IndexMut<K> for IdVec<K, T> {
-    #[inline(always)]
+    #[inline]
     fn index_mut(&mut self, id: K) -> &mut T {
         &mut self.0[id.index()]
     }

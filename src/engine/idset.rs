@@ -72,7 +72,7 @@ impl<'a> Sparse<'a> {
     }
 
     /// Returns the least id above 63 that is in both sets.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn first_common_beyond(self, other: Sparse<'_>) -> Option<u32> {
         next_common(self.more, other.more, 0).map(|(word, bits)| word as u32 * 64 + bits.trailing_zeros())
     }
@@ -162,7 +162,7 @@ impl<K: Id> IdSet<K> {
         self.sparse().dense()
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn sparse(&self) -> Sparse<'_> {
         Sparse { first: self.first, more: &self.more }
     }
@@ -179,7 +179,7 @@ impl<K: Id> IdSet<K> {
     }
 
     /// Adds `id`.
-    #[inline(always)]
+    #[inline]
     pub fn insert(&mut self, id: K) {
         self.insert_all(id.word(), 1 << id.bit());
     }
@@ -229,7 +229,7 @@ impl<K: Id> IdSet<K> {
     }
 
     /// Returns true if the set is empty.
-    #[inline(always)]
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.first == 0 && (self.more.is_empty() || next_common(&self.more, &self.more, 0).is_none())
     }
@@ -332,13 +332,13 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
     }
 
     /// Adds `id` to a row.
-    #[inline(always)]
+    #[inline]
     pub fn insert(&mut self, row: R, id: K) {
         self.change(row, id.word(), 1 << id.bit(), 0);
     }
 
     /// Removes `id` from a row.
-    #[inline(always)]
+    #[inline]
     pub fn remove(&mut self, row: R, id: K) {
         self.change(row, id.word(), 0, 1 << id.bit());
     }
@@ -363,7 +363,7 @@ impl<R: Id, K: Id> BitMatrix<R, K> {
     }
 
     /// Returns true if a row has no element.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn is_empty(&self, row: R) -> bool {
         self.first[row] == 0 && (self.width == 0 || self.sparse(row).first_common_beyond(self.sparse(row)).is_none())
     }

@@ -60,14 +60,14 @@ impl<K: Id, T: Clone + Default> Slab<K, T> {
 
 impl<K: Id, T> Index<K> for Slab<K, T> {
     type Output = T;
-    #[inline(always)]
+    #[inline]
     fn index(&self, id: K) -> &T {
         &self.slots[id].0
     }
 }
 
 impl<K: Id, T> IndexMut<K> for Slab<K, T> {
-    #[inline(always)]
+    #[inline]
     fn index_mut(&mut self, id: K) -> &mut T {
         &mut self.slots[id].0
     }

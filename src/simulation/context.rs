@@ -46,7 +46,7 @@ impl<'a> Context<'a> {
     }
 
     /// Queues an effect.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn defer(&mut self, effect: KernelEffect) {
         self.world.effects.push_back(effect);
     }
@@ -163,13 +163,13 @@ impl<'a> Context<'a> {
     }
 
     /// Returns draws that belong to a task. `salt` separates the uses of one purpose.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn task_draws(&self, purpose: Purpose, task: TaskId, salt: u64, ordinal: u32) -> Stream {
         self.world.keys.stream_nth(purpose, self.graph()[task].key ^ salt, u64::from(ordinal))
     }
 
     /// Returns the draws that decide the next commit on a task.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn commit_draws(&self, task: TaskId) -> Stream {
         self.task_draws(Purpose::Fault, task, 0, self.world.tasks[task].attempts + 1)
     }
@@ -204,7 +204,7 @@ impl<'a> Context<'a> {
     }
 
     /// Records an event of a task.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn emit(&mut self, task: TaskId, agent: AgentId, kind: TaskEventKind) {
         self.observer.task(&TaskEvent { task, agent, at: self.world.team.now, kind });
     }

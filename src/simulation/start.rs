@@ -123,7 +123,7 @@ pub(super) fn fill_panels(cx: &mut Context<'_>, m: &mut Mechanisms) {
     }
 }
 
-#[inline(always)]
+#[inline]
 fn open(world: &mut World, agent: AgentId, kind: StepKind) -> (AttemptId, &mut Attempt) {
     world.attempts.open(agent, kind, step_entity(agent, world.agents[agent].steps), world.team.now)
 }

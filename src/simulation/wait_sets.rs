@@ -142,13 +142,13 @@ impl WaitSets {
     }
 
     /// An agent is free again.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn free(&mut self, agent: AgentId) {
         self.group(agent.word()).fresh |= bit(agent);
     }
 
     /// Takes an agent out of all sets.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn remove(&mut self, agent: AgentId) {
         self.group(agent.word()).remove(bit(agent));
     }

@@ -260,19 +260,19 @@ impl Board {
     }
 
     /// Status of a task.
-    #[inline(always)]
+    #[inline]
     pub fn status(&self, task: TaskId) -> Status {
         self.tasks[task].status
     }
 
     /// Version of a task, which a step remembers.
-    #[inline(always)]
+    #[inline]
     pub fn version(&self, task: TaskId) -> u32 {
         self.tasks[task].version
     }
 
     /// Returns true if a task waits for nothing.
-    #[inline(always)]
+    #[inline]
     pub fn is_startable(&self, task: TaskId) -> bool {
         self.tasks[task].waits_for == 0
     }
@@ -283,7 +283,7 @@ impl Board {
         self.tasks[task].waits_for
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn owned_sparse(&self, agent: AgentId) -> Sparse<'_> {
         self.owners().sparse(agent)
     }
@@ -371,7 +371,7 @@ impl Board {
     }
 
     /// A step begins on a task; returns the task's version, and how many steps have begun on it before.
-    #[inline(always)]
+    #[inline]
     pub fn start(&mut self, task: TaskId) -> (u32, u32) {
         self.tasks[task].start()
     }
@@ -475,7 +475,7 @@ impl Board {
     }
 
     /// Returns the set in which a task belongs while it is pending and waits for nothing.
-    #[inline(always)]
+    #[inline]
     fn pool_of(&mut self, task: TaskId) -> &mut IdSet<TaskId> {
         if self.barred.contains(task) { &mut self.barred_ready } else { &mut self.ready }
     }

@@ -42,7 +42,7 @@ pub struct View<'a> {
 
 impl<'a> View<'a> {
     /// View of an agent that reads the true board, under a protocol without handlers.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn of_all(me: AgentId, team: &'a SharedState) -> View<'a> {
         View { me, team, board: &team.board, local: &NO_STATE }
     }
@@ -94,7 +94,7 @@ impl<'a> View<'a> {
         AgentId::all(self.team.agents as usize).filter(move |&agent| view.is_worker(agent))
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn is_worker(&self, agent: AgentId) -> bool {
         Some(agent) != self.team.lead && !self.team.suspects.contains(agent)
     }
@@ -116,7 +116,7 @@ impl<'a> View<'a> {
     }
 
     /// The tasks that nobody has, that wait for nothing, and that I have the skill for.
-    #[inline(always)]
+    #[inline]
     pub fn ready(&self) -> TaskList<'a> {
         TaskList { tasks: self.board.ready().sparse(), among: self.team.able.sparse(self.me) }
     }
@@ -129,7 +129,7 @@ impl<'a> View<'a> {
     }
 
     /// The tasks that I own and that wait for nothing.
-    #[inline(always)]
+    #[inline]
     pub fn mine_ready(&self) -> TaskList<'a> {
         TaskList { tasks: self.board.owned_sparse(self.me), among: self.board.startable().sparse() }
     }
@@ -172,7 +172,7 @@ impl<'a> View<'a> {
 
     /// Returns true if an agent owns nothing that it could work on. Its tasks may wait for one that was reopened, and
     /// somebody must be free to take that one.
-    #[inline(always)]
+    #[inline]
     pub fn is_free(&self, agent: AgentId) -> bool {
         !self.board.owners().meets(agent, self.board.startable())
     }
@@ -288,7 +288,7 @@ impl TaskList<'_> {
     }
 
     /// Returns true if there is none.
-    #[inline(always)]
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.first().is_none()
     }

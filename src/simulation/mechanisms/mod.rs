@@ -167,7 +167,7 @@ impl Mechanisms {
         Some(if let Chore::Discuss(answers) = chore { answers } else { 0 })
     }
 
-    #[inline(always)]
+    #[inline]
     pub(super) fn has_vacancy(&self) -> bool {
         self.panels.as_ref().is_some_and(|panels| panels.has_vacancy())
     }

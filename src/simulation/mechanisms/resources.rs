@@ -56,7 +56,7 @@ impl Resources {
         self.behind.clear();
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
         *self.visits.entry(id) = Visit::default();
     }

@@ -54,7 +54,7 @@ impl History {
         self.last_write.fill(0);
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
         *self.branches.entry(id) = Branch { base: self.accepted.len(), ..Branch::default() };
     }

@@ -319,12 +319,12 @@ impl Locks {
         self.holders[artifact]
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn holds_any(&self, id: AttemptId) -> bool {
         !self.users[id].locked.is_empty()
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn has_expired(&self, id: AttemptId) -> bool {
         self.users[id].has_expired
     }

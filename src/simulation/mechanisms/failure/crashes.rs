@@ -46,7 +46,7 @@ impl Crashes {
         }
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn forget(&mut self, id: AttemptId) {
         self.0.get_mut(id.index()).map(Option::take);
     }

@@ -99,7 +99,7 @@ impl Hedging {
         cx.emit_incident(IncidentKind::Hedge, agent, Some(task));
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn is_hedged(&self, task: TaskId) -> bool {
         self.hedged.contains(task)
     }

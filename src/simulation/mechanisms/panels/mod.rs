@@ -217,12 +217,12 @@ impl Panels {
     }
 
     /// Returns whether a vote chose the right answer, if there was one. It covers the first task of an attempt.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn voted_right(&self, id: AttemptId, index: usize) -> Option<bool> {
         self.vote(id, index).map(|vote| vote == Tally::Decided(0))
     }
 
-    #[inline(always)]
+    #[inline]
     fn vote(&self, id: AttemptId, index: usize) -> Option<Tally> {
         if self.has_votes && index == 0 { self.roles[id].vote } else { None }
     }

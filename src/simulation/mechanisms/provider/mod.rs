@@ -88,7 +88,7 @@ struct Call {
 
 impl Call {
     /// Returns the number of calls of a tool loop or a repair that have not been answered.
-    #[inline(always)]
+    #[inline]
     fn left(&self, bill: &AttemptBill) -> u32 {
         bill.calls.max(self.with_repairs).saturating_sub(self.answered)
     }
@@ -189,7 +189,7 @@ impl ProviderState {
         self.budget.clear();
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn on_start(&mut self, id: AttemptId) {
         *self.calls.entry(id) = Call::default();
     }
