@@ -158,7 +158,7 @@ fn team_cost(forecast: &Forecast) -> Option<String> {
     let (team, (low, high)) = (forecast.advice(), COST_RATIOS);
     let (cost, alone) = (team.cost.filter(|_| team.agents > 1)?, forecast.teams()[0].cost?);
     Spec::of(&forecast.scenario().scenario().ok()?).rules.agent_model.tool_loops()?;
-    let percent = (100.0 * (cost.mean / alone.mean - 1.0)).round();
+    let percent = (100.0 * (cost.p50 / alone.p50 - 1.0)).round();
     let extra = match percent {
         1.0.. => format!("{percent} % more than"),
         ..=-1.0 => format!("{} % less than", -percent),
