@@ -140,7 +140,7 @@ impl LessonVersion {
 
     /// Returns the changes to that scenario, as paths and values. The axes of a sweep are left out.
     pub fn settings(self) -> Vec<(String, String)> {
-        self.options(&|flag, value| match flag {
+        self.options(|flag, value| match flag {
             "--set" => value.split_once('='),
             "-a" => Some(("architecture", value)),
             "-n" if !self.is_sweep() => Some(("team.agents", value)),
@@ -151,7 +151,7 @@ impl LessonVersion {
 
     /// Returns the axes of a sweep, as paths and lists of values.
     pub fn axes(self) -> Vec<(String, String)> {
-        self.options(&|flag, value| match flag {
+        self.options(|flag, value| match flag {
             "--axis" => value.split_once('='),
             "-n" if self.is_sweep() => Some(("agents", value)),
             _ => None,
@@ -160,7 +160,7 @@ impl LessonVersion {
 
     fn options(
         self,
-        read: &dyn Fn(&str, &'static str) -> Option<(&'static str, &'static str)>,
+        read: impl Fn(&str, &'static str) -> Option<(&'static str, &'static str)>,
     ) -> Vec<(String, String)> {
         let words: Vec<&str> = shell_words(self.command).map(|word| word.trim_matches('\'')).collect();
         let options = words.windows(2).filter_map(|pair| read(pair[0], pair[1]));

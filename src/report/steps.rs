@@ -77,7 +77,9 @@ impl<'a> Steps<'a> {
         let mut statuses = self.log.statuses_before(part.entries + part.transmissions);
         if self.has_locks {
             // These have a line of their own.
-            statuses.iter_mut().for_each(|status| status.holds.clear());
+            for status in &mut statuses {
+                status.holds.clear();
+            }
         }
         agent_status::to_text(self.facts, &statuses, Some(part.at))
     }
