@@ -34,6 +34,13 @@ pub(super) fn known(node: &Node, registry: &Registry) -> Option<Named> {
     ))
 }
 
+/// Returns true if a point of a sweep sets a parameter of the architecture that `node` names.
+pub(super) fn is_refined(node: &Node, point: &[(&str, &Node)]) -> bool {
+    let name = node.text().or_else(|| node.entries().first().map(|(key, _)| key.name.as_str()));
+    let owners = point.iter().filter_map(|(path, _)| path.strip_prefix("architecture.")?.split_once('.'));
+    owners.map(|(owner, _)| Some(owner)).any(|owner| owner == name)
+}
+
 /// Returns the canonical text of an architecture, with the values of all parameters.
 pub(super) fn canonical(node: &Node) -> String {
     let (name, given) = match &node.kind {

@@ -411,6 +411,8 @@ impl ScenarioFile {
             let path = canonical(path);
             match path.as_str() {
                 TEAM_SIZE if team::size_of(value).is_some() => agents = team::size_of(value),
+                // Its parameters are set on top of it.
+                ARCHITECTURE if architecture::is_refined(value, point) => others.insert(0, (path, value)),
                 ARCHITECTURE if is_protocol(value) => architecture = architecture::known(value, &self.registry),
                 _ => others.push((path, value)),
             }

@@ -411,3 +411,13 @@ fn waiting_for_retried_conflicts_counts_as_conflicts() {
     assert!(cause("conflict_probability 0  ").ends_with("stragglers"), "{text}");
     assert!(cause("conflict_probability 0.2  ").ends_with("conflicts"), "{text}");
 }
+
+#[test]
+fn a_parameter_axis_applies_to_the_swept_architecture() {
+    let sweep = ["sweep", "hello", "-n", "4", "-r", "2", "--format", "csv", "-a", "{self_claim: {claims: at_commit}}"];
+    let rows =
+        crate::binary::brooks(&[&sweep[..], &["--axis", "architecture.self_claim.pick=first,random"]].concat()[..]);
+    let rows = rows.run().done();
+    let last = rows.lines().last().unwrap();
+    assert!(last.contains("claims: at_commit") && last.contains("pick: random"), "{rows}");
+}
