@@ -188,7 +188,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns the probabilities of faults in the work of an attempt, which may be escalated.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn faults_in(&self, id: AttemptId) -> &'a AttemptFaults {
         let attempt = &self.world.attempts[id];
         if self.world.dictated.is_some() { self.faults_of(attempt.agent) } else { self.model.faults_in(attempt) }
@@ -204,7 +204,7 @@ impl<'a> Context<'a> {
     }
 
     /// Records an event of a task.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn emit(&mut self, task: TaskId, agent: AgentId, kind: TaskEventKind) {
         self.observer.task(&TaskEvent { task, agent, at: self.world.team.now, kind });
     }

@@ -63,7 +63,7 @@ pub(crate) fn size_work(
     Size { call_us, tool_us, output_tokens, input_tokens }
 }
 
-#[inline]
+#[inline(always)]
 fn task_us(latency: &CallTime, cost: &TaskCost, draws: Stream) -> f64 {
     if let CallTime::PerTask { task, .. } = latency { task.at(draws.nth(LATENCY)) * cost.weight } else { cost.weight }
 }

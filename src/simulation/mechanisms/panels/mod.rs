@@ -217,7 +217,7 @@ impl Panels {
     }
 
     /// Returns whether a vote chose the right answer, if there was one. It covers the first task of an attempt.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn voted_right(&self, id: AttemptId, index: usize) -> Option<bool> {
         self.vote(id, index).map(|vote| vote == Tally::Decided(0))
     }
