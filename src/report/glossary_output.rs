@@ -109,8 +109,8 @@ pub(super) static OUTPUT: &[(&str, &str, &[&str])] = &[
     ("Karp-Flatt e", "Serial fraction that a measured speedup implies: (1/S - 1/n)/(1 - 1/n).", &["serial fraction"]),
     ("note", "Remark on a row.", &[]),
     ("axis", "Value of a scenario that a sweep varies.", &["sweep", "point"]),
-    ("from, to", "Range of an axis.", &["axis"]),
-    ("by itself", "First-order Sobol index of an axis.", &["sobol index"]),
-    ("total", "Total Sobol index of an axis: its effect with all interactions.", &["sobol index"]),
+    ("range", "The lowest and highest value of an axis.", &["axis"]),
+    ("alone", "First-order Sobol index of an axis.", &["sobol index"]),
+    ("with interactions", "Total Sobol index of an axis: its effect with all interactions.", &["sobol index"]),
     ("mean", "Arithmetic mean. In a sensitivity analysis: mean effect with its sign (mu).", &["elementary effect"]),
 ];
