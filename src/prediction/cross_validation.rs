@@ -96,5 +96,5 @@ fn held_out(mut cases: Vec<Case>, options: &Options) -> Vec<Accuracy> {
     let refit = holdout.refit(&cases, &plan, &options);
     let validation = validate(&cases, &plan, &|cell, condition| refit.scenario(cell, condition, SEED), &|_| ());
     let runs: usize = validation.cells.iter().filter(|cell| cell.is_scored).map(|cell| cell.runs).sum();
-    accuracy(&validation, &format!("held-out halves of its {runs} runs"))
+    accuracy(&validation, &format!("every other one of its own {runs} runs, left out and predicted in turn"))
 }

@@ -375,9 +375,9 @@ fn slow_too_few_runs_are_no_proof_against_a_team() {
 #[test]
 fn a_step_of_several_agents_is_theirs() {
     let text = ends("optimal amdahl -a preassigned --agents 1,6,12 -v", 0);
-    assert!(text.contains("the largest team tried: the last 6 buy "), "{text}");
+    assert!(text.contains("the largest team tried: the last 6 save "), "{text}");
     let text = ends("optimal amdahl -a preassigned --agents 1,2 -v", 0);
-    assert!(text.contains("the largest team tried: the last buys "), "{text}");
+    assert!(text.contains("the largest team tried: the last saves "), "{text}");
 }
 
 /// One agent that reviews its own work is not the same as one alone.

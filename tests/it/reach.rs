@@ -43,7 +43,7 @@ fn a_profile_says_what_it_was_learned_from_and_how_far_off_it_is() {
     let folder = folder();
     let at = folder.path();
     let (said, _) = done(at, &["calibrate", "ones", "-o", "p.yaml", "--source", "runs of our own"]);
-    assert!(said.contains("Error in time, on held-out halves of its 6 runs"), "{said}");
+    assert!(said.contains("Error in time, on every other one of its own 6 runs"), "{said}");
     let text = std::fs::read_to_string(at.join("p.yaml")).expect("written");
     assert!(text.contains("runs of our own; by brooks"), "{text}");
     let calibration = parse(at, "p.yaml");
