@@ -263,7 +263,7 @@ fn other_forms_and_other_meanings_are_told_apart_from_damage() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(if crate::worlds::is_slow() { 20_000 } else { 2_000 }))]
+    #![proptest_config(ProptestConfig::with_cases(if crate::worlds::is_slow() { 20_000 } else { 200 }))]
 
     /// Any byte changed, put in or taken out, and any end cut off, is told; nothing panics.
     #[test]

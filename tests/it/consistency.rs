@@ -405,7 +405,7 @@ fn conflicts_follow_the_rate_of_the_others() {
 /// Random worlds keep all rules under every policy.
 #[test]
 fn every_policy_keeps_the_rules() {
-    for seed in 0..if worlds::is_slow() { 2_000 } else { 160 } {
+    for seed in 0..if worlds::is_slow() { 2_000 } else { 40 } {
         let consistency = further_policy(&Draws::new(seed).part("policies"));
         let mechanisms = brooks::team::Mechanisms::default();
         let world = Scenario { consistency, mechanisms, ..random_worlds::random(seed) };

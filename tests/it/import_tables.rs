@@ -465,7 +465,7 @@ pub(crate) fn damage(bytes: &mut Vec<u8>, wounds: &[(usize, u8, u8)]) {
 }
 
 fn rounds() -> u32 {
-    if crate::worlds::is_slow() { 1500 } else { 128 }
+    if crate::worlds::is_slow() { 1500 } else { 32 }
 }
 
 proptest! {

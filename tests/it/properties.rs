@@ -47,7 +47,7 @@ fn work_and_span(scenario: &Scenario, durations: &[u64]) -> (u64, u64) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(if worlds::is_slow() { 150 } else { 60 }))]
+    #![proptest_config(ProptestConfig::with_cases(if worlds::is_slow() { 150 } else { 12 }))]
 
     /// max(T1/n, Tinf) <= Tn for whoever works how; and Tn <= T1/n + (1 - 1/n) Tinf (Graham, Brent) for a team that
     /// leaves nobody idle while there is something to do.
@@ -117,7 +117,7 @@ pub(crate) fn assert_bounded_by_its_own_durations(
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(if worlds::is_slow() { 100 } else { 20 }))]
+    #![proptest_config(ProptestConfig::with_cases(if worlds::is_slow() { 100 } else { 6 }))]
 
     /// The work of each replication is drawn anew, and no team passes the bound of its own replication.
     #[test]

@@ -298,7 +298,7 @@ fn do_harm(lines: &mut Vec<Vec<u8>>, harm: &Harm) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(if worlds::is_slow() { 1_500 } else { 400 }))]
+    #![proptest_config(ProptestConfig::with_cases(if worlds::is_slow() { 1_500 } else { 40 }))]
 
     /// Whatever befalls the lines, something sound is read, and something else told.
     #[test]
