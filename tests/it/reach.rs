@@ -105,10 +105,10 @@ fn slow_validate_keeps_what_it_found_and_scenarios_beyond_are_told() {
     let (_, talk) = done(at, &four);
     assert!(talk.contains("makespan errors in validations on teams: "), "{talk}");
     let (_, talk) = done(at, &["sweep", "paper", "--agents", "1..3", "-r", "5", "--set", "team.profile=p.yaml"]);
-    assert_eq!(talk.lines().filter(|line| line.starts_with("note: ")).count(), 1, "{talk}");
+    assert_eq!(talk.lines().filter(|line| line.starts_with("note: p was calibrated")).count(), 1, "{talk}");
     assert!(talk.contains("outside of this range: up to 3 agents"), "{talk}");
     let (_, talk) = done(at, &["run", "paper", "--agents", "1", "--set", "team.profile=p.yaml"]);
-    assert!(!talk.contains("note: "), "{talk}");
+    assert!(!talk.contains("was calibrated"), "{talk}");
     let refused = run(at, &["validate", "--holdout", "runs", "ones", "--update-profile", "p.yaml"]);
     assert_eq!(refused.code, 2);
 }

@@ -418,6 +418,7 @@ fn a_parameter_axis_applies_to_the_swept_architecture() {
     let rows =
         crate::binary::brooks(&[&sweep[..], &["--axis", "architecture.self_claim.pick=first,random"]].concat()[..]);
     let rows = rows.run().done();
-    let last = rows.lines().last().unwrap();
-    assert!(last.contains("claims: at_commit") && last.contains("pick: random"), "{rows}");
+    let column = rows.split(',').position(|name| name == "makespan_s.mean").unwrap();
+    let time = |row: usize| rows.lines().nth(row).unwrap().split(',').nth(column).unwrap().parse::<f64>().unwrap();
+    assert!(time(2) < 0.7 * time(1), "random picks lose fewer claims: {rows}");
 }
