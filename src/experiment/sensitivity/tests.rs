@@ -137,7 +137,7 @@ fn walks_are_as_people_write_them() {
     let asked = question(SensitivityMethod::Sobol(4));
     assert!(Evaluations::new(&asked, &[], 1).is_err_and(|why| why.contains("no axis")));
     let single = axis("agents", vec![NodeKind::Int(4)]);
-    assert!(Evaluations::new(&asked, &[single], 1).is_err_and(|why| why.contains("agents has one value")));
+    assert!(Evaluations::new(&asked, &[single], 1).is_err_and(|why| why.contains("but agents has one")));
     assert!(Evaluations::new(&asked, &between(11, 0.0, 1.0), 1).is_err_and(|why| why.contains("up to 10")));
     assert!(Evaluations::new(&question(SensitivityMethod::Morris(4)), &between(11, 0.0, 1.0), 1).is_ok());
 }
