@@ -2,7 +2,8 @@
 
 use std::sync::{Arc, OnceLock};
 
-use crate::engine::math::normal_quantile;
+use crate::engine::Dist;
+use crate::engine::math::{exp, normal_quantile};
 use crate::engine::rng::open_unit;
 
 /// The number of draws that can be kept; enough for most draws of a forecast.
@@ -27,6 +28,14 @@ impl Normals {
         match self.0.as_ref().map(|slots| slots[bits as usize % SLOTS].get_or_init(|| (bits, compute()))) {
             Some(&(kept, draw)) if kept == bits => draw,
             _ => compute(),
+        }
+    }
+
+    /// Returns the exact draw of these bits from any distribution. Only a lognormal one profits from the kept draws.
+    pub(crate) fn sample(&self, dist: &Dist, bits: u64) -> f64 {
+        match *dist {
+            Dist::Lognormal { mu, sigma } => exp(mu + sigma * self.at(bits)),
+            _ => dist.quantile(open_unit(bits)),
         }
     }
 }

@@ -1,11 +1,11 @@
 //! Samplers of distributions: interpolated quantile tables, exact in the far tails.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
 use crate::engine::normals::Normals;
 use crate::engine::rng::{open_unit, unit};
-use crate::engine::{Dist, Stream};
+use crate::engine::{Dist, Stream, math};
 
 /// Cells of the quantile table; a power of two.
 const CELLS: usize = 1024;
@@ -35,13 +35,18 @@ enum SamplerForm {
 
 #[derive(Debug)]
 struct QuantileTable {
+    grid: Grid,
+    dist: Dist,
+}
+
+#[derive(Debug)]
+struct Grid {
     /// Quantiles at i / CELLS; the outermost are not read.
     body: [f64; CELLS + 1],
     /// Quantiles at and near the lower end, in steps of 2^-TAIL_CELL_BITS from 0.
     low: [f64; TAIL_CELLS + 1],
     /// The same near the upper end, up to 1.
     high: [f64; TAIL_CELLS + 1],
-    dist: Dist,
 }
 
 impl Sampler {
@@ -111,17 +116,32 @@ impl Samplers {
     }
 }
 
-impl QuantileTable {
-    fn new(dist: &Dist) -> QuantileTable {
+impl Grid {
+    fn new(quantile: impl Fn(f64) -> f64) -> Grid {
         // At 0 and 1 a quantile may be infinite; those entries are not read.
-        let at = |u: f64| if u > 0.0 && u < 1.0 { dist.quantile(u) } else { 0.0 };
+        let at = |u: f64| if u > 0.0 && u < 1.0 { quantile(u) } else { 0.0 };
         let step = 1.0 / f64::from(1 << TAIL_CELL_BITS);
-        QuantileTable {
+        Grid {
             body: std::array::from_fn(|i| at(i as f64 / CELLS as f64)),
             low: std::array::from_fn(|i| at(i as f64 * step)),
             high: std::array::from_fn(|i| at(1.0 - (TAIL_CELLS - i) as f64 * step)),
-            dist: dist.clone(),
         }
+    }
+
+    fn map(&self, change: impl Fn(f64) -> f64 + Copy) -> Grid {
+        Grid { body: self.body.map(change), low: self.low.map(change), high: self.high.map(change) }
+    }
+}
+
+impl QuantileTable {
+    fn new(dist: &Dist) -> QuantileTable {
+        // Most distributions are lognormal, and a normal quantile costs ten times as much as an exponential.
+        static NORMAL: LazyLock<Grid> = LazyLock::new(|| Grid::new(math::normal_quantile));
+        let grid = match *dist {
+            Dist::Lognormal { mu, sigma } => NORMAL.map(|normal| math::exp(mu + sigma * normal)),
+            _ => Grid::new(|u| dist.quantile(u)),
+        };
+        QuantileTable { grid, dist: dist.clone() }
     }
 
     #[inline(always)]
@@ -130,7 +150,7 @@ impl QuantileTable {
         if cell.wrapping_sub(TAIL) >= CELLS - 2 * TAIL {
             return self.tail(bits);
         }
-        between(self.body[cell], self.body[cell + 1], bits << CELL_BITS)
+        between(self.grid.body[cell], self.grid.body[cell + 1], bits << CELL_BITS)
     }
 
     #[cold]
@@ -141,7 +161,8 @@ impl QuantileTable {
         if cell.min(from_top) < EXACT {
             return self.dist.quantile(open_unit(bits));
         }
-        let (table, cell) = if cell < from_top { (&self.low, cell) } else { (&self.high, TAIL_CELLS - 1 - from_top) };
+        let Grid { low, high, .. } = &self.grid;
+        let (table, cell) = if cell < from_top { (low, cell) } else { (high, TAIL_CELLS - 1 - from_top) };
         between(table[cell], table[cell + 1], bits << TAIL_CELL_BITS)
     }
 }

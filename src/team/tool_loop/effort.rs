@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::{Normals, Stream, math, rng};
+use crate::engine::{Normals, Stream, math};
 use crate::team::settings::settings;
 use crate::team::tool_loop::agent::{LoopContext, ToolLoop};
 use crate::workload::{Task, TaskGraph};
@@ -113,16 +113,16 @@ impl Efforts {
                 calls,
                 lognormal_factor(self.job_spread, job) * lognormal_factor(self.task_spread, normals.at(draws.bits())),
             ),
-            None => (agent.calls.quantile(rng::open_unit(draws.bits())), lognormal_factor(agent.job_spread, job)),
+            None => (normals.sample(&agent.calls, draws.bits()), lognormal_factor(agent.job_spread, job)),
         };
         let factor = effort.scale * luck;
         // Rounding at random keeps the mean.
-        let calls = (base * factor + draws.uniform()).floor().clamp(1.0, 3.0 * Effort::MAX_CALLS);
+        let calls = (base * factor + draws.uniform()).clamp(1.0, 3.0 * Effort::MAX_CALLS) as u32;
         let pace = match effort.seconds {
-            Some(seconds) => seconds * factor / calls,
+            Some(seconds) => seconds * factor / f64::from(calls),
             None => agent.seconds_per_call() * lognormal_factor(agent.pace_spread, normals.at(draws.bits())),
         };
-        TaskDraw { calls: calls as u32, pace, is_timed: effort.seconds.is_some(), is_stated: stated.is_some() }
+        TaskDraw { calls, pace, is_timed: effort.seconds.is_some(), is_stated: stated.is_some() }
     }
 }
 
