@@ -26,7 +26,7 @@ pub(super) struct CommandLine {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum AnyCommand {
-    /// Forecast a plan: how many agents, organised how, and the time and cost to expect
+    /// Forecast the time and cost of a plan, and recommend a team size and architecture
     Forecast(ForecastArgs),
     #[command(flatten)]
     Released(Command),

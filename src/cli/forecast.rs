@@ -28,7 +28,7 @@ pub(super) struct ForecastArgs {
     plan: Option<String>,
     #[command(flatten)]
     flags: PlanFlags,
-    /// One agent's mean time on a task that states no size: 10m [default: by the plan's format]
+    /// Mean time for one agent to do a task that has no size in the plan: 10m [default: by the plan's format]
     #[arg(long, value_name = "TIME", value_parser = positive_duration)]
     task_time: Option<f64>,
     /// Learn task size, speed and token use from these agent logs (files or folders)
@@ -70,16 +70,16 @@ pub(super) struct ForecastArgs {
     /// Set a scenario key, repeatable: --set teamwork.dispatch=30s
     #[arg(long, value_name = "PATH=VALUE", value_parser = key_and_value)]
     set: Vec<(String, String)>,
-    /// Advise the cheapest team that finishes within this time in 9 of 10 jobs: 2h
+    /// Recommend the cheapest team that finishes within this time in 9 of 10 jobs: 2h
     #[arg(long, value_name = "TIME", value_parser = positive_duration)]
     deadline: Option<f64>,
-    /// Advise only teams whose mean cost is within this amount: 40usd
+    /// Recommend only teams whose mean cost is within this amount: 40usd
     #[arg(long, value_name = "MONEY", value_parser = quantity::money)]
     budget: Option<f64>,
-    /// Advise the team with the least cost plus time at this rate: 60usd/h
+    /// Recommend the team with the lowest total cost, valuing time at this rate: 60usd/h
     #[arg(long, value_name = "RATE", value_parser = quantity::money_per_hour)]
     value_of_time: Option<f64>,
-    /// Largest team to try, a lead included [default: 16]
+    /// Largest team to try, including the lead [default: 16]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1024))]
     max_agents: Option<u32>,
     /// Simulated jobs per team [default: 200, down to 64 for long plans]
@@ -90,7 +90,7 @@ pub(super) struct ForecastArgs {
     threads: Option<u16>,
     #[command(flatten)]
     page: PageArgs,
-    /// Write the scenario behind the forecast, for the other commands
+    /// Save the forecast's scenario to a file, for use with other commands
     #[arg(long, value_name = "FILE.yaml", value_parser = yaml_path)]
     save: Option<PathBuf>,
     /// Write the order of the tasks as Markdown, to hand to a lead agent

@@ -30,16 +30,16 @@ const MAX_WARNINGS: usize = 5;
 
 #[derive(Debug, Args)]
 pub(super) struct PlanFlags {
-    /// Count the finished tasks of a plan too
+    /// Include tasks that the plan marks as finished
     #[arg(long)]
     all: bool,
-    /// Take the list that has an item on this line as the tasks of a Markdown plan
+    /// In a Markdown plan, read the tasks from the list at this line number
     #[arg(long, value_name = "LINE")]
     tasks_at: Option<u32>,
     /// How to order a plan's tasks where it states no dependencies
     #[arg(long, value_name = "RULE", value_parser = readings())]
     reading: Option<Reading>,
-    /// Whose time a plan's estimates are; a person's are not used [default: person]
+    /// Whether the plan's time estimates are for a person (ignored) or an agent (used) [default: person]
     #[arg(long, value_name = "WHOSE", value_parser = estimates())]
     estimates: Option<PlanEstimates>,
     /// Task Master tag to read instead of the current one

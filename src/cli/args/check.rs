@@ -14,16 +14,16 @@ pub struct CheckArgs {
     /// Folder of the baselines
     #[arg(long, value_name = "DIR", default_value = "baselines")]
     pub baselines: PathBuf,
-    /// Tolerated relative difference of the makespan, or of a named metric: 5%, cost=10%, completed=0
+    /// Allowed relative change in the makespan, or in a named metric: 5%, cost=10%, completed=0
     #[arg(long, value_name = "[METRIC=]PERCENT")]
     pub tolerance: Vec<String>,
-    /// Maximum runs per point; beyond it the check is inconclusive [default: 10 times those of the baseline]
+    /// Maximum runs per point before the check ends as inconclusive [default: 10 times the runs in the baseline]
     #[arg(long, value_name = "RUNS", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: Option<u64>,
     /// Accept only identical results
     #[arg(long)]
     pub strict: bool,
-    /// Compare although the scenario differs from the recorded one: shows the effect of the change
+    /// Compare even if the scenario has changed since the baseline, to see the effect
     #[arg(long)]
     pub despite_changes: bool,
     /// Write the results as JUnit XML
@@ -46,7 +46,7 @@ pub enum BaselineCommand {
     Record(RecordArgs),
     /// Show the differences between baselines and the results of failed checks
     Review(PendingArgs),
-    /// Replace baselines by the results of failed checks
+    /// Replace baselines with the results of failed checks
     Accept(PendingArgs),
 }
 

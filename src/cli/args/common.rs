@@ -25,7 +25,7 @@ pub struct Global {
     /// Color on the terminal; NO_COLOR is respected
     #[arg(long, global = true, value_enum, default_value_t = Color::Auto)]
     pub color: Color,
-    /// Print every column of a table, also beyond 110 characters
+    /// Print all table columns, even if lines exceed 110 characters
     #[arg(long, global = true)]
     pub wide: bool,
     /// Print only results and errors
@@ -77,7 +77,7 @@ impl From<DecimalChoice> for DecimalMark {
 pub struct ScenarioArgs {
     /// Scenario file, plan, recorded run, name of a built-in scenario (see `brooks list scenarios`), or `-` for stdin
     pub scenario: String,
-    /// Team size, or several where a command accepts them: 4, 1..8, 1,2,4
+    /// Team size, such as 4; some commands also accept a range (1..8) or a list (1,2,4)
     #[arg(short = 'n', long)]
     pub agents: Option<String>,
     /// Set a scenario key, repeatable: --set team.profile.error_rate=0.2
@@ -111,7 +111,7 @@ pub(super) fn threads(text: &str) -> Result<usize, String> {
 /// Page of the answer.
 #[derive(Clone, Debug, Default, Args)]
 pub struct PageArgs {
-    /// Write the answer as a page with pictures, for a browser
+    /// Write the results as an HTML page with charts
     #[arg(long, value_name = "FILE.html", value_parser = file_of(&["html", "htm"]))]
     pub html: Option<PathBuf>,
 }

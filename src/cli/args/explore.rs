@@ -16,19 +16,22 @@ pub struct ExploreArgs {
     /// Architecture [default: the one in the scenario]
     #[arg(short, long)]
     pub architecture: Option<String>,
-    /// Wrong replies that the adversary may choose [default: 1 if the scenario has an error_rate, else 0]
+    /// Maximum wrong replies to inject [default: 1 if the scenario has an error_rate, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub wrong: Option<u32>,
-    /// Crashes during a call or, for the members of a protocol, at any time [default: 1 if the scenario has a crash_rate, else 0]
+    /// Maximum crashes to inject: during a call, or at any time for members of a protocol [default: 1 if the scenario
+    /// has a crash_rate, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub crashes: Option<u32>,
-    /// Replies whose claims are forgotten [default: 1 if the scenario has an orphan_rate, else 0]
+    /// Maximum replies in which an agent forgets its claims [default: 1 if the scenario has an orphan_rate, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub forgotten: Option<u32>,
-    /// Messages that the adversary may lose, under `delivery: at_most_once` [default: 1 if the network has a loss, else 0]
+    /// Maximum messages to drop; requires `delivery: at_most_once` [default: 1 if the network can lose messages, else
+    /// 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub lost: Option<u32>,
-    /// Time-outs that may run out while something else can still happen [default: 1 for elections and for a detector run by agents, else 0]
+    /// Maximum time-outs that fire early, while other events are still possible [default: 1 for elections and for a
+    /// detector run by agents, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     pub time_outs: Option<u32>,
     /// Maximum number of states
@@ -38,7 +41,7 @@ pub struct ExploreArgs {
     /// Maximum memory for the states: 500MB, 2GB
     #[arg(long, value_name = "SIZE", default_value = "1GB", value_parser = bytes)]
     pub memory: usize,
-    /// Fault to look for, such as lost-update [default: all that the consistency policy excludes]
+    /// Violation to look for, such as lost-update [default: all that the consistency policy should prevent]
     #[arg(long, value_name = "NAME", value_parser = property)]
     pub property: Option<Property>,
 }

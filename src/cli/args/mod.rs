@@ -36,31 +36,31 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Simulate one run: metrics, time budget, and the limiting factor
+    /// Simulate one run and show its metrics, where the time went, and the bottleneck
     Run(RunArgs),
-    /// Run every point of a scenario many times: the scaling curve
+    /// Simulate each team size and architecture many times to get the scaling curve
     Sweep(SweepArgs),
     /// Merge the shards of a sweep into one result
     Merge(MergeArgs),
-    /// Write the results of a sweep as one HTML page: verdict, charts, every point
+    /// Write the results of a sweep as an HTML page with a summary, charts and all points
     Report(ReportArgs),
-    /// Compare architectures with common random numbers
+    /// Compare architectures or settings, using the same random numbers for each
     Compare(CompareArgs),
-    /// Explain why one team takes longer than another: the difference by use of the agents' time
+    /// Explain why one team is slower than another by comparing where their time goes
     Diff(DiffArgs),
-    /// Find the best team for time, cost or quality, with its confidence and its marginal benefit per agent
+    /// Find the best team for time, cost or quality, and show what each extra agent adds
     Optimal(OptimalArgs),
-    /// Analyze the task graph without a run: work, span, width, bounds on the speedup
+    /// Analyze the task graph without simulating: work, span, width and maximum speedup
     Plan(PlanArgs),
-    /// Explore a small scenario under every order of events: deadlocks, lost updates, work done twice
+    /// Try every order of events in a small scenario to find deadlocks and lost updates
     Explore(ExploreArgs),
     /// Convert recorded runs (Claude Code, OpenTelemetry, Langfuse, tables) to the brooks trace format
     Import(ImportArgs),
-    /// Replay a recorded run exactly, or predict its work under another team
+    /// Replay a recorded run exactly, or predict how another team would do the same work
     Replay(ReplayArgs),
     /// Analyze recorded runs: metrics by group, with significance tests
     Analyze(AnalyzeArgs),
-    /// Find anomalies of a run, recorded or simulated: lost updates, stale reads, deadlocks and others
+    /// Find lost updates, stale reads, deadlocks and more in recorded or simulated runs
     Anomalies(AnomaliesArgs),
     /// Compare simulated with recorded teams: prediction error, noise floor, scaling laws
     Validate(ValidateArgs),
@@ -70,7 +70,7 @@ pub enum Command {
     Fit(FitArgs),
     /// Compute the serial fraction from two times (Karp-Flatt)
     InferP(InferPArgs),
-    /// Check curves against recorded baselines and against the claims of their scenarios, for CI
+    /// Check results against saved baselines and the scenario's assertions, for CI
     Check(CheckArgs),
     /// Record, review or accept the baselines of `check`
     Baseline {
@@ -83,7 +83,7 @@ pub enum Command {
         #[arg(value_enum)]
         table: Listed,
     },
-    /// Learn the ideas behind teams of agents: a question, your guess, the run that answers it
+    /// Take a short lesson on agent teams: guess the answer, then see it simulated
     Lesson(LessonArgs),
     /// Explain a term, a metric, a scenario key or an error code
     Explain {
@@ -120,14 +120,14 @@ pub struct RunArgs {
     /// Architecture [default: the one in the scenario]
     #[arg(short, long)]
     pub architecture: Option<String>,
-    /// Number of the replication to run
+    /// Which replication to run; each one uses different random numbers
     #[arg(long, default_value_t = 0)]
     pub replication: u64,
-    /// Print the run as a narrative
+    /// Print the events of the run in order, one per line
     #[arg(long)]
     pub narrate: bool,
-    /// Show the run step by step, forwards and backwards; reads commands such as `n n w 2` from a pipe, and lists all
-    /// steps without any
+    /// Step forwards and backwards through the run. Commands such as `n n w 2` can be piped in; if stdin is empty, all
+    /// steps are listed
     #[arg(long, conflicts_with_all = ["narrate", "timeline", "html", "trace_out", "require_complete"])]
     pub step: bool,
     /// Write a timeline chart with one row per agent
@@ -151,7 +151,7 @@ pub struct SweepArgs {
     /// Architectures, instead of those of the scenario: preassigned,self_claim
     #[arg(short, long)]
     pub architecture: Option<String>,
-    /// Folder for sweep.csv, sweep.parquet and curve.svg, and for finished points during the run
+    /// Folder for sweep.csv, sweep.parquet and curve.svg; progress is also saved there
     #[arg(short, long, value_name = "DIR")]
     pub output: Option<PathBuf>,
     #[command(flatten)]
@@ -159,19 +159,19 @@ pub struct SweepArgs {
     /// Replications per point [default: the number in the scenario]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
-    /// Replicate until the 95% interval of every mean makespan is within this fraction of it, such as 2%
+    /// Add replications until every mean makespan is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with_all = ["reps", "dry_run"], group = "until", value_parser = share)]
     pub precision: Option<f64>,
     /// Maximum replications with --precision
     #[arg(long, default_value_t = 100_000, requires = "until", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
-    /// Points to run: grid is every combination, lhs:K a Latin hypercube of K points, sobol:K a scrambled Sobol
-    /// sequence, both between the least and the greatest value of each axis
+    /// Points to run: grid (every combination), lhs:K (a Latin hypercube of K points) or sobol:K (a scrambled Sobol
+    /// sequence). lhs and sobol sample between the minimum and maximum of each axis
     #[arg(long, value_name = "grid|lhs:K|sobol:K", default_value = "grid")]
     pub design: String,
     #[command(flatten)]
     pub questions: Questions,
-    /// Use independent random numbers for every point, instead of common ones
+    /// Use different random numbers for each point instead of the same ones for all
     #[arg(long)]
     pub independent: bool,
     /// Number of threads [default: all cores]
@@ -183,8 +183,8 @@ pub struct SweepArgs {
     /// Interval between saves of finished points
     #[arg(long, value_name = "TIME", default_value = "1s")]
     pub save_every: String,
-    /// Run only shard I of N, with I from 1; auto reads both from the environment of Slurm, Kubernetes, CI or another
-    /// system, auto/N only I
+    /// Run only shard I of N, counting from 1. `auto` reads I and N from the environment (Slurm, Kubernetes, CI and
+    /// others); `auto/N` reads only I
     #[arg(long, value_name = "I/N|auto|auto/N", requires = "output", conflicts_with = "html")]
     pub shard: Option<String>,
     /// Print a job script that runs the sweep in shards
@@ -199,7 +199,7 @@ pub struct SweepArgs {
     /// Print axes and number of runs, without running
     #[arg(long, conflicts_with = "html")]
     pub dry_run: bool,
-    /// Run every point again on another number of threads, and compare the digests
+    /// Rerun every point with a different number of threads and check that the results match
     #[arg(long)]
     pub verify: bool,
     /// Exit with code 1 if a run does not complete
@@ -270,7 +270,8 @@ pub struct MergeArgs {
 
 #[derive(Debug, Args)]
 pub struct ReportArgs {
-    /// Folder of a sweep or a merge; for an unfinished sweep the page shows the finished points (exit code 3)
+    /// Output folder of `sweep` or `merge`. If the sweep is unfinished, the page shows the finished points and the exit
+    /// code is 3
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
     /// HTML page to write, or `-` for stdout [default: DIR/report.html]
@@ -282,11 +283,11 @@ pub struct ReportArgs {
 pub struct CompareArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
-    /// Architectures, separated by commas [default: those on the axis of the scenario, or all]
+    /// Architectures, separated by commas [default: those that the scenario sweeps, or all]
     #[arg(short, long, value_delimiter = ',')]
     pub architectures: Vec<String>,
-    /// Settings to compare instead of architectures: consistency=lock,consistency=optimistic; several at once are joined
-    /// by +
+    /// Settings to compare instead of architectures: consistency=lock,consistency=optimistic. Use + to combine several
+    /// settings on one side
     #[arg(long, value_name = "A,B", conflicts_with = "architectures")]
     pub between: Option<String>,
     #[command(flatten)]
@@ -294,7 +295,7 @@ pub struct CompareArgs {
     /// Replications [default: the number in the scenario]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
-    /// Replicate until the 95% interval of every mean makespan is within this fraction of it, such as 2%
+    /// Add replications until every mean makespan is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with = "reps", value_parser = share)]
     pub precision: Option<f64>,
     /// Maximum replications with --precision
@@ -309,21 +310,21 @@ pub struct CompareArgs {
 pub struct OptimalArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
-    /// Objective of the choice
+    /// What to optimize
     #[arg(long, value_enum, default_value_t = Goal::Time)]
     pub objective: Goal,
     /// Maximum team size; all sizes from 1 are candidates [default: the axis of the scenario, or 8]
     #[arg(long, value_name = "N", conflicts_with = "agents")]
     #[arg(value_parser = TypedCount(clap::value_parser!(u32).range(1..=100_000)))]
     pub max_agents: Option<u32>,
-    /// Architectures, separated by commas [default: those on the axis of the scenario, or all]
+    /// Architectures, separated by commas [default: those that the scenario sweeps, or all]
     #[arg(short, long, value_delimiter = ',')]
     pub architectures: Vec<String>,
-    /// Settings to compare instead of architectures: consistency=lock,consistency=optimistic; several at once are joined
-    /// by +
+    /// Settings to compare instead of architectures: consistency=lock,consistency=optimistic. Use + to combine several
+    /// settings on one side
     #[arg(long, value_name = "A,B", conflicts_with = "architectures")]
     pub between: Option<String>,
-    /// Search teams of two profiles, with every number of agents of each: strong,quick
+    /// Try every mix of agents with these two profiles: strong,quick
     #[arg(long, value_name = "PROFILE,PROFILE", conflicts_with = "between")]
     pub mix: Option<String>,
     /// Maximum time of a run: 45s, 19m
@@ -341,10 +342,10 @@ pub struct OptimalArgs {
     /// Minimum probability that the choice is right
     #[arg(long, value_name = "FRACTION", default_value = "95%", value_parser = share)]
     pub confidence: f64,
-    /// Indifference zone: smaller relative differences from the best do not matter
+    /// Treat teams within this fraction of the best as equally good
     #[arg(long, value_name = "FRACTION", default_value = "2%", value_parser = share)]
     pub indifference: f64,
-    /// Replications of every team before the choice [default: the number in the scenario, at least 100, or 1,000 with a
+    /// Initial replications per team [default: the number in the scenario, at least 100, or 1,000 with a
     /// deadline]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
@@ -412,7 +413,7 @@ pub struct FitArgs {
     /// where the work may grow with the team; named laws are always compared
     #[arg(long, value_name = "LAW,..", default_value = "all", value_delimiter = ',')]
     pub law: Vec<String>,
-    /// Columns that separate curves, by commas: one fit per combination of values
+    /// Columns to group by, separated by commas; each group is fitted separately
     #[arg(long, value_name = "COLUMN,..", value_delimiter = ',')]
     pub by: Vec<String>,
     /// Column of weights (inverse variances) [default: weight, if it exists]
@@ -425,7 +426,7 @@ pub struct FitArgs {
     /// Decimal separator of the numbers in a table [default: inferred]
     #[arg(long, value_enum)]
     pub decimal: Option<DecimalChoice>,
-    /// Fit without the rows that the others contradict
+    /// Exclude outliers from the fit
     #[arg(long)]
     pub robust: bool,
     /// Team sizes to predict, measured or not: 64,128

@@ -15,10 +15,10 @@ pub struct TraceArgs {
     /// Format of the files (see `brooks list importers`) [default: detected]
     #[arg(long, value_name = "FORMAT")]
     pub from: Option<String>,
-    /// Skip broken runs and report their number
+    /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Columns of a table by field: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
     /// Decimal separator of the numbers in a table [default: inferred]
@@ -40,10 +40,10 @@ pub struct ImportArgs {
     /// Output: one .steps.jsonl or .steps.jsonl.zst file for all runs, or a folder with one file per run
     #[arg(short, long, value_name = "F.steps.jsonl")]
     pub output: Option<PathBuf>,
-    /// Skip broken runs and report their number
+    /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Columns of a table by field: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
     /// Decimal separator of the numbers in a table [default: inferred]
@@ -71,10 +71,10 @@ pub struct ReplayArgs {
     pub traces: TraceArgs,
     #[command(flatten)]
     pub prices: PriceArgs,
-    /// Predict the recorded work (what-if) for this team size, or several: 4, 1..8, 1,2,4
+    /// Predict how a team of this size would do the recorded work: 4, 1..8, 1,2,4
     #[arg(short = 'n', long)]
     pub agents: Option<String>,
-    /// Predict the recorded work (what-if) under this architecture, or several
+    /// Predict how one or more other architectures would do the recorded work
     #[arg(short, long)]
     pub architecture: Option<String>,
     /// Write a timeline chart of the replayed run with one row per agent
@@ -103,7 +103,7 @@ pub struct AnalyzeArgs {
     pub baseline: String,
     #[command(flatten)]
     pub page: PageArgs,
-    /// Print the tables and statistics of a published study, by its definitions
+    /// Print the tables and statistics of a published study, using its definitions
     #[arg(long = "as", value_name = "PRESET")]
     pub preset: Option<StudyPreset>,
 }
@@ -120,8 +120,8 @@ pub struct ValidateArgs {
     /// Calibrated profile, then files and folders with recorded runs; the profile is optional with --holdout
     #[arg(required = true, value_name = "PROFILE.yaml TRACE")]
     pub inputs: Vec<PathBuf>,
-    /// Calibrate without a part of the recordings and predict that part: model, suite, p or another label (each value in
-    /// turn), n (the larger team sizes), runs (every other run of a cell)
+    /// Hold out part of the recordings, calibrate on the rest, and predict the held-out part. Choose a label such as
+    /// model, suite or p (each value in turn), n (the larger team sizes) or runs (every other run of a cell)
     #[arg(long, value_name = "PART")]
     pub holdout: Option<String>,
     /// Team sizes to score [default: all above 1]
@@ -148,8 +148,8 @@ pub struct ValidateArgs {
     /// Number of threads [default: all cores]
     #[arg(short, long, value_parser = threads)]
     pub threads: Option<usize>,
-    /// Write the profile with its measured errors to this file, usually the same one; extrapolating runs then print
-    /// them
+    /// Save the profile with its measured errors to this file (usually the input profile). Runs outside the calibrated
+    /// range then report those errors
     #[arg(long, alias = "into", value_name = "PROFILE.yaml", conflicts_with = "holdout")]
     pub update_profile: Option<PathBuf>,
     #[command(flatten)]
@@ -157,10 +157,10 @@ pub struct ValidateArgs {
     /// Format of the recordings (see `brooks list importers`) [default: detected]
     #[arg(long, value_name = "FORMAT")]
     pub from: Option<String>,
-    /// Skip broken runs and report their number
+    /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Columns of a table by field: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
 }
@@ -172,7 +172,7 @@ pub struct CalibrateArgs {
     /// Profile file to write, for `team: { profile: PROFILE.yaml }` in a scenario
     #[arg(short, long, value_name = "PROFILE.yaml")]
     pub output: PathBuf,
-    /// Sampling method of simulated calls; without it, the logs of coding agents give a tool-loop profile
+    /// How to sample simulated calls; if omitted, logs of coding agents produce a tool-loop profile
     #[arg(long, alias = "way", value_enum, default_value_t = CalibrateMethod::Resampled)]
     pub method: CalibrateMethod,
     /// Team sizes to learn from: 1 or 1..3
@@ -203,11 +203,11 @@ pub enum CalibrateMethod {
 
 #[derive(Debug, Args)]
 pub struct AnomaliesArgs {
-    /// Recorded runs: files and folders, in any format of `brooks list importers`; or one scenario to simulate: a file, the
-    /// name of a built-in one, or `-` for stdin
+    /// Files or folders with recorded runs (see `brooks list importers`), or one scenario to simulate (a file, a
+    /// built-in name, or `-` for stdin)
     #[arg(required = true, value_name = "RUN")]
     pub runs: Vec<PathBuf>,
-    /// Print the entries of all occurrences, not only of the most severe ones
+    /// Show the events of every occurrence, not just the most severe ones
     #[arg(long)]
     pub all: bool,
     /// Team size of the scenario
@@ -219,16 +219,16 @@ pub struct AnomaliesArgs {
     /// Set a scenario key, repeatable: --set consistency=lock
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub set: Vec<String>,
-    /// Replications of the scenario; the first is the run of `brooks run`
+    /// Number of runs to simulate; the first is the one that `brooks run` shows
     #[arg(short, long, default_value_t = 1, value_parser = TypedCount(clap::value_parser!(u64).range(1..)))]
     pub reps: u64,
     /// Format of the files (see `brooks list importers`) [default: detected]
     #[arg(long, value_name = "FORMAT")]
     pub from: Option<String>,
-    /// Skip broken runs and report their number
+    /// Skip invalid runs and report how many were skipped
     #[arg(long)]
     pub skip_bad: bool,
-    /// Columns of a table by field: start=begin_ms,end=end_ms,input_tokens=prompt
+    /// Map trace fields to the columns of a table: start=begin_ms,end=end_ms,input_tokens=prompt
     #[arg(long, value_name = "FIELD=COLUMN,..")]
     pub columns: Option<String>,
 }
