@@ -114,13 +114,13 @@ impl<'a> Choices<'a> {
 
 const DEAL: Parameter = Parameter {
     name: "deal",
-    about: "how tasks are dealt: in topological order keeping chains in one hand, in turn, longest first, or by upward rank to the agent that finishes first",
+    about: "how tasks are assigned: in topological order with one agent per chain, in turn, longest first, or by upward rank to the agent that finishes first",
     values: &["chain_affine", "round_robin", "lpt", "heft"],
 };
 
 const RUN_BY: Parameter = Parameter {
     name: "run_by",
-    about: "who plans and answers: the agents with their calls, or the harness in no time",
+    about: "who plans and answers: the agents with their calls, or the harness instantly",
     values: &["agents", "harness"],
 };
 
@@ -129,13 +129,13 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
     ArchitectureEntry { name: "solo", about: "one agent, every task", parameters: &[], make: |_| Box::new(Solo) },
     ArchitectureEntry {
         name: "preassigned",
-        about: "tasks are dealt before the start; no lead, no claims",
+        about: "tasks are assigned up front; no lead, no claims",
         parameters: &[DEAL],
         make: |choices| Box::new(Preassigned { deal: choices.deal() }),
     },
     ArchitectureEntry {
         name: "preassigned_lead",
-        about: "tasks are dealt before the start; a lead that does none of them monitors",
+        about: "tasks are assigned up front; the lead only monitors",
         parameters: &[DEAL],
         make: |choices| Box::new(PreassignedLead { deal: choices.deal() }),
     },
@@ -147,7 +147,7 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
     },
     ArchitectureEntry {
         name: "lead_dynamic",
-        about: "the lead hands each free worker one ready task, again and again",
+        about: "the lead assigns one ready task whenever a worker is free",
         parameters: &[Parameter {
             name: "per_call",
             about: "how much the lead hands out in one call: all that it can, or one task",
@@ -189,7 +189,7 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
     },
     ArchitectureEntry {
         name: "work_stealing",
-        about: "tasks are dealt before the start; an agent without work takes one from the agent that has most",
+        about: "tasks are assigned up front; an idle agent takes one from the agent with the most left",
         parameters: &[DEAL],
         make: |choices| Box::new(WorkStealing { deal: choices.deal() }),
     },
@@ -201,13 +201,13 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
     },
     ArchitectureEntry {
         name: "hierarchical",
-        about: "a tree of leads: the lead divides the tasks among group leads, and these among their workers",
+        about: "a tree of leads: the lead splits the tasks among group leads, who assign them to their workers",
         parameters: &[RUN_BY],
         make: |choices| Box::new(Hierarchical { run_by: choices.run_by() }),
     },
     ArchitectureEntry {
         name: "contract_net",
-        about: "the lead puts each ready task out to tender, and the agent with the best bid gets it",
+        about: "the lead asks for bids on each ready task, and the best bidder gets it",
         parameters: &[RUN_BY],
         make: |choices| Box::new(ContractNet { run_by: choices.run_by() }),
     },
@@ -222,7 +222,7 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
     },
     ArchitectureEntry {
         name: "pipeline",
-        about: "each agent does the tasks of one stage, by their depth in the graph",
+        about: "each agent handles one stage; a task's stage is its depth in the graph",
         parameters: &[],
         make: |_| Box::new(Pipeline),
     },
@@ -234,7 +234,7 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
     },
     ArchitectureEntry {
         name: "dispatcher",
-        about: "the harness gives each task to an agent when it arrives, and there it stays; no lead, no claims",
+        about: "the harness assigns each task on arrival and never moves it; no lead, no claims",
         parameters: &[Parameter {
             name: "to",
             about: "the agent that gets an arriving task: with the shortest queue, with the shorter queue of two random ones, expected to finish it first, the next in turn, or any",

@@ -50,7 +50,7 @@ fn architectures() -> Table {
         table.push(vec![Cell::text(row.name), Cell::text(row.about), Cell::text(parameters.join("; "))]);
     }
     for row in ORGANISATIONS {
-        let settings = format!("those of {}, with {}", row.protocol, row.keys());
+        let settings = format!("same as {}, with {}", row.protocol, row.keys());
         table.push(vec![Cell::text(row.name), Cell::text(row.about), Cell::text(settings)]);
     }
     table
@@ -101,7 +101,7 @@ fn importers() -> Table {
     let columns = vec![
         Column::text("name", "name"),
         Column::text("about", "reads"),
-        Column::text("obtain", "source of such files"),
+        Column::text("obtain", "where to find the files"),
     ];
     let mut table = Table::new(columns);
     for importer in IMPORTERS {

@@ -254,7 +254,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
         kind: IncidentKind::Deadlocked,
         name: "deadlocked_steps",
         story: "is in a deadlock: {task} waits for a lock of {other}",
-        about: "steps that waited for each other's locks in a circle",
+        about: "steps that waited for each other's locks in a cycle",
     },
     IncidentRow {
         kind: IncidentKind::LeaseExpired,
@@ -272,7 +272,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
         kind: IncidentKind::ReplicasAgree,
         name: "agreements_of_replicas",
         story: "has its update everywhere {number} ms after it: all replicas agree",
-        about: "times that all replicas contained all updates again",
+        about: "number of replica convergences",
     },
     IncidentRow {
         kind: IncidentKind::ErrorMade,
@@ -320,7 +320,7 @@ pub static INCIDENTS: &[IncidentRow] = &[
         kind: IncidentKind::MessageFalsified,
         name: "messages_falsified",
         story: "gives {other} another value than the others",
-        about: "messages with another value than other recipients got (equivocation)",
+        about: "messages whose value differed between recipients (equivocation)",
     },
 ];
 

@@ -90,7 +90,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "attempts",
         unit: "",
-        about: "landed attempts on tasks: claims granted, whatever came of them",
+        about: "finished attempts on granted claims, successful or not",
         of: |m| f64::from(m.attempts),
     },
     Metric {
@@ -114,7 +114,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "conflicts_noticed",
         unit: "",
-        about: "those of them that were rejected, or found to be overwritten",
+        about: "conflicts that were detected: rejected, or found to be overwritten",
         of: |m| f64::from(m.conflicts_noticed),
     },
     Metric { name: "messages_sent", unit: "", about: "messages sent", of: |m| f64::from(m.messages_sent) },
@@ -134,7 +134,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "rewrites_cross_agent",
         unit: "",
-        about: "those of them by another agent than the last writer",
+        about: "rewrites by an agent other than the previous writer",
         of: |m| f64::from(m.rewrites_cross_agent),
     },
     Metric {
@@ -146,13 +146,13 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "straggler_gap_s",
         unit: "s",
-        about: "slowest less mean latency, mean over the rounds with two replies or more",
+        about: "slowest latency minus mean latency, averaged over rounds with at least two replies",
         of: |m| m.straggler_gap_s,
     },
     Metric {
         name: "barrier_waste",
         unit: "",
-        about: "1 - mean/slowest latency, mean over the same rounds",
+        about: "1 - mean/slowest latency, averaged over rounds with at least two replies",
         of: |m| m.barrier_waste,
     },
     Metric {
@@ -210,7 +210,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "amplification",
         unit: "",
-        about: "wrong outputs at the end over those with an error of their own; 1 without `propagation`",
+        about: "wrong final outputs divided by those where an error originated; 1 without `propagation`",
         of: Metrics::amplification,
     },
     Metric {
@@ -240,7 +240,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "service_s",
         unit: "s",
-        about: "agent time held up by service at shared resources, the queue before it apart",
+        about: "agent time spent being served by shared resources, excluding time in the queue",
         of: |m| m.budget.service.as_secs(),
     },
     Metric {
@@ -252,7 +252,7 @@ pub static METRICS: &[Metric] = &[
     Metric {
         name: "waiting_s",
         unit: "s",
-        about: "agent time without work, service or a call; its causes follow",
+        about: "agent time without work, service or a call; the waiting_* metrics split it by cause",
         of: |m| m.budget.waiting.as_secs(),
     },
     Metric {
