@@ -20,7 +20,7 @@ pub(super) fn anomalies(console: &Console, args: &AnomaliesArgs) -> CommandResul
         runs => {
             if let Some(scenario) = runs.iter().find(|run| input::is_scenario(run)) {
                 let message = format!(
-                    "{}: a scenario is judged alone; expected one scenario, or recorded runs",
+                    "{}: a scenario cannot be combined with other inputs; expected one scenario, or recorded runs",
                     scenario.display()
                 );
                 return Err(Failure::Usage(message));
@@ -35,8 +35,8 @@ pub(super) fn anomalies(console: &Console, args: &AnomaliesArgs) -> CommandResul
     }
     match report.cut_runs() {
         0 => Ok(()),
-        1 => Err(Failure::Inconclusive("inconclusive: a limit has cut the run off before its end".to_owned())),
-        cut => Err(Failure::Inconclusive(format!("inconclusive: a limit has cut off {cut} runs before their end"))),
+        1 => Err(Failure::Inconclusive("inconclusive: the run hit a limit before it finished".to_owned())),
+        cut => Err(Failure::Inconclusive(format!("inconclusive: {cut} runs hit a limit before they finished"))),
     }
 }
 
@@ -74,8 +74,7 @@ fn simulate(console: &Console, args: &AnomaliesArgs, run: &Path, report: &mut An
 fn read(console: &Console, args: &AnomaliesArgs, report: &mut AnomalyReport) -> CommandResult {
     let of_scenarios = args.agents.is_some() || args.architecture.is_some() || !args.set.is_empty() || args.reps != 1;
     if of_scenarios {
-        let message =
-            "--agents, --architecture, --set and --reps apply to a scenario; recorded runs are judged as they are";
+        let message = "--agents, --architecture, --set and --reps apply to a scenario, not to recorded runs";
         return Err(Failure::Usage(message.to_owned()));
     }
     let traces = TraceArgs {

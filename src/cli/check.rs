@@ -373,7 +373,7 @@ fn update_pending(console: &Console, args: &CheckArgs, job: &Job, entry: &mut Ch
     if let Some(enough) = checked.enough {
         entry
             .advice
-            .push(format!("too few runs are recorded to tell; about {enough} would do: {}", record(Some(enough))));
+            .push(format!("the baseline has too few runs to decide; record about {enough}: {}", record(Some(enough))));
     } else if overall == Overall::Pass
         && checked.shared
         && checked.points.iter().any(|p| p.verdict == CheckVerdict::Equivalent)

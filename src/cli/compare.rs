@@ -87,7 +87,7 @@ fn has_prices(file: &ScenarioFile) -> Result<bool, Failure> {
 fn method(file: &ScenarioFile, comparisons: &[Comparison], replications: u64) -> Vec<String> {
     let baseline = describe(&file.baseline());
     let mut lines = vec![format!(
-        "{}, the same noise for all; differences are paired; speedup over {baseline}",
+        "{}, the same random numbers for all; differences are paired; speedup over {baseline}",
         plural(replications, "replication")
     )];
     lines.extend(report::compare::noise(comparisons));

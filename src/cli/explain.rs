@@ -57,7 +57,7 @@ pub(super) fn explain(console: &Console, wanted: &str) -> CommandResult {
     if matches.is_empty() {
         let near = suggestion(wanted, all.iter().map(|meaning| meaning.name.as_str()));
         let hint = if near.is_empty() { "; brooks explain lists all terms" } else { &near };
-        return Err(Failure::Usage(format!("\"{wanted}\" is not a term of brooks{hint}")));
+        return Err(Failure::Usage(format!("\"{wanted}\" is not a known term{hint}")));
     }
     if console.format != Format::Table {
         let columns = ["kind", "name", "text"].map(|name| Column::text(name, name));

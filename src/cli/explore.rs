@@ -23,13 +23,14 @@ const FIRST_STATES: usize = 1_000;
 /// Options of `explore` besides [`ExploreArgs`].
 #[derive(Debug, clap::Args)]
 pub(super) struct ExploreOptions {
-    /// Messages that may arrive twice [default: 1 if the network can duplicate one, else 0]
+    /// Maximum messages to deliver twice [default: 1 if the network can duplicate one, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
     duplicates: Option<u32>,
-    /// Messages that agents with `equivocation` may falsify [default: 1 if there is such an agent, else 0]
+    /// Maximum messages that agents with `equivocation` may falsify [default: 1 if there is such an agent, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
     lies: Option<u32>,
-    /// Play these events instead of searching, as in fire-2,deliver-1, and list those that can follow; '' is the start
+    /// Instead of searching, play these events (such as fire-2,deliver-1) and list the possible next ones. Pass '' to
+    /// list the possible first events
     #[arg(long, value_name = "LIST")]
     #[arg(conflicts_with_all = ["wrong", "crashes", "forgotten", "lost", "time_outs", "duplicates", "lies"])]
     #[arg(conflicts_with_all = ["states", "memory"])]
@@ -99,7 +100,9 @@ fn play(
     match console.format {
         Format::Table => console.print(&(report.to_text() + &footer(scenario.seed, &command))),
         Format::Json => console.print_document(Some(scenario.seed), &command, report.to_json()),
-        Format::Markdown | Format::Csv => return Err(Failure::Usage("--events prints text or JSON".to_owned())),
+        Format::Markdown | Format::Csv => {
+            return Err(Failure::Usage("--events supports only --format table or json".to_owned()));
+        }
     }
     let (picture, verdict) = (SpaceTime::new(scenario, &run.facts, &run.log), report.verdict());
     let is_broken = guided.violation.is_some();
@@ -137,7 +140,7 @@ fn outcome(console: &Console, file: &ScenarioFile, exploration: &Exploration, an
     }
     let fewer = FEW_TASKS.iter().find_map(|tasks| small_world(file, tasks, true));
     advise(console, fewer);
-    Err(Failure::Inconclusive(format!("{answer}: raise --states and --memory, or explore a smaller world")))
+    Err(Failure::Inconclusive(format!("{answer}: raise --states and --memory, or explore a smaller scenario")))
 }
 
 /// Returns the error of a scenario that can't be explored, after advice on how to change it.
@@ -166,9 +169,9 @@ fn advise(console: &Console, settings: Option<Vec<(String, String)>>) {
     if let Some(settings) = settings.filter(|settings| !settings.is_empty()) {
         let set = |(path, value): &(String, String)| format!(" --set {}", shell_word(&format!("{path}={value}")));
         let settings: String = settings.iter().map(set).collect();
-        console.note(&format!("a small world of this scenario: {}{settings}", command()));
+        console.note(&format!("to explore a reduced version: {}{settings}", command()));
     }
-    console.note("ready small worlds: brooks explore lost-update, brooks explore forgotten-claim");
+    console.note("small built-in examples: brooks explore lost-update, brooks explore forgotten-claim");
 }
 
 /// Returns the settings that make a world of a scenario that can be explored, if there are such; with `is_smaller`, one of

@@ -14,7 +14,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
         if paths.is_empty() {
             let folder = folder.display();
             return Err(Failure::Usage(format!(
-                "{folder}: no plan.json in it or in a folder shard-*; expected the folder of a sweep"
+                "{folder}: no plan.json in this folder or its shard-* subfolders; expected the folder of a sweep"
             )));
         }
         for path in paths {
@@ -29,7 +29,9 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     let output = std::fs::canonicalize(&args.output).ok();
     if output.is_some() && shards.iter().any(|(path, _)| std::fs::canonicalize(path).ok() == output) {
         let output = args.output.display();
-        return Err(Failure::Usage(format!("-o {output}: it is one of the folders to merge; expected another folder")));
+        return Err(Failure::Usage(format!(
+            "-o {output}: this is one of the input folders; expected a different folder"
+        )));
     }
     PlanFile::agree(&shards)?;
     if let Some(note) = plan.model_note() {
@@ -48,7 +50,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     let folders: Vec<PathBuf> = shards.into_iter().filter(|(_, plan)| plan.complete).map(|(path, _)| path).collect();
     let assembled = sweep::assemble(console, &plan, &folders, &args.output, &mut |_| ())?;
     if assembled.duplicates > 0 {
-        console.status(&format!("{} points existed more than once, with equal results", assembled.duplicates));
+        console.status(&format!("{} duplicate points had identical results", assembled.duplicates));
     }
     save_plan(plan.clone(), &args.output)?;
     if console.format == Format::Json && !assembled.result.rows.is_empty() {

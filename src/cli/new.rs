@@ -16,7 +16,7 @@ const MORE: &str = r#"
 # Prices in dollars per million tokens:
 # prices: { input: 3.00, cached_input: 0.30, output: 15.00 }
 #
-# Inside of `team`: members of different kinds, and faults of all others as probabilities:
+# Under `team`: members with their own profiles, and fault probabilities for all other agents:
 #   members: [{ name: senior, profile: strong }, { count: 2, name: junior, profile: quick }]
 #   profile: { base: plain, error_rate: 0.1, crash_rate: 0.01, orphan_rate: 0.01 }
 "#;

@@ -48,7 +48,7 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     if gathered.missing > 0 {
         let (missing, all) = (gathered.missing, plan.points);
         return Err(Failure::Incomplete(format!(
-            "{missing} of {all} points are missing, and marked on the page; {how_to_finish}"
+            "{missing} of {all} points are missing (marked on the page); {how_to_finish}"
         )));
     }
     if gathered.is_in_parts {

@@ -19,7 +19,9 @@ w: why do agents wait?   w 2: why does agent 2 wait?    q: quit";
 /// Shows a run step by step. Without any command it lists all steps.
 pub(super) fn step(console: &Console, scenario: &Scenario, facts: &Facts, log: &Log) -> CommandResult {
     if console.format != Format::Table {
-        return Err(Failure::Usage("--step shows text; use --trace-out for the entries of a run".to_owned()));
+        return Err(Failure::Usage(
+            "--step prints only text; use --trace-out to export the events of a run".to_owned(),
+        ));
     }
     let holds_locks = |locking: Locking| locking.held == LockHeld::Call;
     let has_locks = match scenario.consistency {
@@ -57,7 +59,7 @@ pub(super) fn step(console: &Console, scenario: &Scenario, facts: &Facts, log: &
     let words: Vec<&str> = text.split_whitespace().collect();
     if words.is_empty() {
         console.print(&steps.list());
-        console.status(&format!("\none step in full: echo 'g 3 w 2' | {}", crate::cli::console::command()));
+        console.status(&format!("\nto inspect one step: echo 'g 3 w 2' | {}", crate::cli::console::command()));
         return Ok(());
     }
     reader.obey(&words).map(|_| ())

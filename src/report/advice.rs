@@ -41,7 +41,7 @@ pub fn reason(goal: &AdviceGoal, choice: &TeamChoice) -> String {
 pub(in crate::report) fn nothing_completed(rows: &[&PointResult]) -> String {
     let sum = |count: fn(&PointResult) -> usize| rows.iter().map(|row| count(row)).sum::<usize>() as u64;
     let why = match (sum(|row| row.stalled), sum(|row| row.timed_out)) {
-        (_, 0) => "all stalled, as nobody could act any more; brooks run names the cause".to_owned(),
+        (_, 0) => "all stalled because no agent could act; brooks run shows the cause".to_owned(),
         (0, _) => "all reached a limit (keys `limits`)".to_owned(),
         (stalled, timed_out) => {
             format!(
@@ -86,7 +86,7 @@ pub(in crate::report) fn against(speedup: f64, half_width: f64, laws: &Laws) -> 
     let shown = if half_width.is_finite() { number::interval(speedup, half_width) } else { plain };
     if is_above {
         // Members may be faster than the one that works alone, or take more tasks a call.
-        format!("speedup {shown}, above the {bound} of agents that work as the one alone does")
+        format!("speedup {shown}, above the bound of {bound} for agents as fast as the baseline")
     } else {
         format!("speedup {shown} of at most {bound}")
     }

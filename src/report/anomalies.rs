@@ -111,15 +111,15 @@ impl AnomalyReport {
         let within = if self.runs == 1 { String::new() } else { format!(" in {} runs", number::count(self.runs)) };
         if let Some((first, sums)) = self.found().next() {
             let (found, all, advice) = (self.found().count(), ANOMALIES.len(), sums.advice(first));
-            return format!("{found} of {all} anomalies found{within}: {}; {advice}", self.found_names());
+            return format!("{found} of {all} anomaly types found{within}: {}; {advice}", self.found_names());
         }
         let unknown = self.sums.iter().filter(|sums| self.is_unknown(sums)).count();
         let known = ANOMALIES.len() - unknown;
-        let rest = if unknown == 0 { String::new() } else { format!("; the other {unknown} cannot be judged") };
+        let rest = if unknown == 0 { String::new() } else { format!("; not checked for lack of data: {unknown}") };
         if known == 0 {
-            return format!("no anomaly can be judged{within}: the recording lacks the fields that they need");
+            return format!("cannot check for anomalies{within}: the recording lacks the required fields");
         }
-        format!("none of {known} anomalies found{within}{rest}")
+        format!("no anomalies found{within} (types checked: {known}{rest})")
     }
 
     fn is_unknown(&self, sums: &AnomalySums) -> bool {
@@ -130,7 +130,7 @@ impl AnomalyReport {
     pub fn to_text(&self, color: bool) -> String {
         let mut text = format!("{}\n\n{}", self.verdict(), self.table().to_text(color));
         if self.sums.iter().any(|sums| sums.possible > 0) {
-            text.push_str("\npossible: the recording shows the circumstances, and not whether work was lost\n");
+            text.push_str("\npossible: work may have been lost, but the recording does not show whether it was\n");
         }
         let stories = self.shown_stories();
         for (anomaly, story) in &stories {
@@ -139,8 +139,12 @@ impl AnomalyReport {
         }
         let found: u64 = self.sums.iter().map(|sums| sums.found).sum();
         if found > stories.len() as u64 {
-            let _ =
-                write!(text, "\nshown: {} of {} occurrences; --all shows all\n", stories.len(), number::count(found));
+            let _ = write!(
+                text,
+                "\nshowing {} of {} occurrences; use --all to see all\n",
+                stories.len(),
+                number::count(found)
+            );
         }
         text
     }
@@ -206,7 +210,7 @@ impl AnomalyReport {
     fn evidence(&self, anomaly: &Anomaly, sums: &AnomalySums) -> String {
         let fields = listed(&sums.lacks.keys().collect::<Vec<_>>());
         if self.is_unknown(sums) {
-            return format!("cannot be judged: needs {fields}");
+            return format!("not checked: needs {fields}");
         }
         let mut parts = Vec::new();
         if let Some(story) = sums.stories.first() {
@@ -217,12 +221,12 @@ impl AnomalyReport {
             parts.push("none".to_owned());
         }
         if let Some(fairness) = self.fairness.filter(|_| anomaly.name == "starvation") {
-            let least = if self.runs > 1 { "least " } else { "" };
-            parts.push(format!("{least}Jain's index {fairness:.2}"));
+            let least = if self.runs > 1 { "lowest " } else { "" };
+            parts.push(format!("{least}Jain's fairness index {fairness:.2}"));
         }
         if !sums.lacks.is_empty() {
             let runs = number::count(sums.lacks.values().sum());
-            parts.push(format!("{runs} of {} runs cannot be judged: needs {fields}", number::count(self.runs)));
+            parts.push(format!("{runs} of {} runs not checked: needs {fields}", number::count(self.runs)));
         }
         parts.join("; ")
     }

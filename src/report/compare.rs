@@ -80,7 +80,7 @@ pub(crate) fn fastest(comparison: &Comparison) -> String {
     let quality = quality_of(&first.row, &rows);
     let fastest = format!("{team}: {} is fastest, {makespan}{quality}{}", first.row.architecture, warning(&first.row));
     if first.row.runs == 1 && comparison.entries.len() > 1 {
-        return format!("{fastest}, in a single run, which may be chance; --reps 100 compares means");
+        return format!("{fastest}, but one run may be luck; use --reps 100 to compare means");
     }
     let is_same = |entry: &ArchitectureResult| entry.row.digest == first.row.digest;
     if comparison.entries.len() > 1 && comparison.entries.iter().all(is_same) {

@@ -30,8 +30,7 @@ pub fn to_text(combinations: &[Combination], color: bool) -> String {
         table.push(cells);
     }
     let policies = of(|own| own.consistency).join(", ");
-    let mut text =
-        "architectures, with the defaults of their parameters, under each value of knowledge:\n\n".to_owned();
+    let mut text = "which architectures (with default parameters) support each `knowledge` setting:\n\n".to_owned();
     text.push_str(&table.to_text(color));
     text.push('\n');
     text.push_str(&folded(&format!("yes: with every consistency ({policies})")));

@@ -95,7 +95,7 @@ impl Findings<'_> {
             _ => "violation",
         };
         if bound.is_some() {
-            return format!("no {what} in the first {states} states; there are more");
+            return format!("no {what} in the first {states} states; the search is incomplete");
         }
         let ends = [Property::Deadlock, Property::Livelock, Property::Endless].into_iter().all(looked_for);
         let ends = ends && self.exploration.cut == 0;
@@ -327,17 +327,19 @@ impl Findings<'_> {
         }
         let mut notes = Vec::new();
         if lost_messages > 0 && !loses_messages(self.scenario) {
-            let sent_again = "a lost message is sent again and only late: --set network.delivery=at_most_once loses it";
+            let sent_again =
+                "lost messages are resent and only arrive late; to drop them: --set network.delivery=at_most_once";
             notes.push(sent_again.to_owned());
         }
         if self.exploration.cut > 0 {
             let states = plural(self.exploration.cut, "state");
             notes.push(format!(
-                "the search ends in {states} before a reminder that renews itself: --time-outs N goes on"
+                "the search stopped in {states} with only repeating timers left; raise --time-outs to go further"
             ));
         } else if early_time_outs == 0 {
-            notes
-                .push("a time-out runs out when nothing else can happen; --time-outs N lets N come earlier".to_owned());
+            notes.push(
+                "time-outs fire only when nothing else can happen; --time-outs N lets up to N fire early".to_owned(),
+            );
         }
         notes
     }
@@ -345,20 +347,20 @@ impl Findings<'_> {
     fn notes(&self) -> Vec<String> {
         let Exploration { states, events, depth, most_events, missed, violation, bound, memory, .. } = self.exploration;
         let count = |count: usize| number::count(count as u64);
-        let longest = most_events.map_or(String::new(), |most| format!(", the longest order has {most}"));
+        let longest = most_events.map_or(String::new(), |most| format!("; the longest run has {most}"));
         let mut notes = vec![
             format!(
-                "{} states and {} events between them, in {} kB; the farthest state is {} away{longest}",
+                "searched {} states and {} transitions ({} kB) to a depth of {}{longest}",
                 count(*states),
                 count(*events),
                 count(memory.div_ceil(1_000)),
                 plural(depth, "event"),
             ),
-            "time is order only: latencies, limits and prices play no part, and an event takes 1 µs".to_owned(),
+            "times only show the order of events (1 µs each); latencies, limits and prices are ignored".to_owned(),
         ];
         notes.extend(self.notes_on_messages());
         if self.messages.lies > 0 && MessageFaults::of(self.scenario).lies == 0 {
-            notes.push("--lies has no effect: only agents whose profile has equivocation lie".to_owned());
+            notes.push("--lies has no effect: no agent's profile sets equivocation".to_owned());
         }
         if self.messages.duplicates > 0
             && (!has_letters(self.scenario) || Spec::of(self.scenario).rules.network.delivery == Delivery::ExactlyOnce)
@@ -368,7 +370,7 @@ impl Findings<'_> {
         if violation.is_none() && bound.is_none() {
             notes.extend(missed.iter().map(|situation| {
                 let policy = policy(self.scenario.consistency);
-                format!("in no order {}: this world does not put {policy} to the test", situation.name())
+                format!("\"{}\" was never reached, so this scenario does not test {policy}", situation.name())
             }));
         }
         notes

@@ -126,7 +126,7 @@ impl ImportReport {
         if !self.estimated.is_empty() {
             let step = |steps: usize| plural(number::count(steps as u64), "step");
             let keys = self.estimated.iter().map(|(key, steps)| format!("{key} of {}", step(*steps)));
-            let _ = write!(text, "\nestimated, and marked as such: {}\n", keys.collect::<Vec<_>>().join(", "));
+            let _ = write!(text, "\nestimated values (marked in the trace): {}\n", keys.collect::<Vec<_>>().join(", "));
         }
         for overlap in self.overlaps.iter().take(5) {
             let _ = write!(text, "\nnote: {overlap}: several agents share the name, or one makes concurrent calls");

@@ -39,15 +39,15 @@ impl TwoTimes {
         if speedup < 1.0 {
             let slower = number::significant(1.0 / speedup);
             Some(format!(
-                "the team is slower than one agent ({slower} times the time): that has no parallel fraction, since by \
-                 Amdahl's law no team is slower than one. Coordination costs more than sharing gains; brooks fit on \
-                 several team sizes shows from where on"
+                "the team is slower than one agent (it takes {slower} times as long), which Amdahl's law cannot \
+                 explain. Coordination costs more than the extra agents save; time several team sizes and run \
+                 brooks fit to find the best size"
             ))
         } else if speedup > n * (1.0 + 1e-9) {
             let speedup = number::significant(speedup);
             Some(format!(
-                "superlinear: {} agents are {speedup} times as fast as one, which no parallel fraction explains. Is it the \
-                 same work, and was the single agent measured alike? (a warm cache, a truncated context, a retry)",
+                "superlinear: {} agents are {speedup} times as fast as one, which no parallel fraction explains. Check \
+                 that both runs did the same work under the same conditions (caching, context length, retries)",
                 number::count(n as u64)
             ))
         } else {

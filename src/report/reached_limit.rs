@@ -47,7 +47,7 @@ impl ReachedLimit {
 }
 
 const CHEAPER: &str = "raise the limit, or choose a cheaper team (brooks optimal --objective cost)";
-const FEWER_CALLS: &str = "raise the limit, or avoid calls that come to nothing (--narrate shows them)";
+const FEWER_CALLS: &str = "raise the limit, or reduce wasted calls (--narrate shows them)";
 const REFUSED: &str = "most calls were refused by a rate limit or quota; raise it, or set when_limited: wait";
 const FAILED: &str = "most calls failed at the provider; check api_errors, or use a longer retry.backoff";
 const FEWER_ROUNDS: &str = "raise the limit, or use more agents, so that a round does more of the work";

@@ -28,7 +28,7 @@ fn line(team: &RefusedTeam, sizes: &[String]) -> String {
     let first = reasons.first().map_or("", |reason| reason.message.as_str());
     let others = (reasons.len() + team.reasons.more()).saturating_sub(1);
     let more = if others > 0 { format!(" (and {})", plural(others, "more reason")) } else { String::new() };
-    format!("left out: {} with {} {noun}, as {first}{more}", team.architecture, listed(sizes))
+    format!("left out: {} with {} {noun}, because {first}{more}", team.architecture, listed(sizes))
 }
 
 /// Returns JSON for programs.

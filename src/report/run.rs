@@ -453,7 +453,7 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
         report.alone = Some(Metrics { makespan: Time::from_secs(98.6), ..report.run });
         assert!(report.verdict().ends_with(": in this run, speedup 0.88 of at most 4.00"), "{}", report.verdict());
         report.alone = Some(Metrics { makespan: Time::from_secs(504.0), ..report.run });
-        assert!(report.verdict().ends_with("speedup 4.50, above the 4.00 of agents that work as the one alone does"));
+        assert!(report.verdict().ends_with("speedup 4.50, above the bound of 4.00 for agents as fast as the baseline"));
         report.run.ending = Ending::Stalled;
         report.witness =
             Some("2 of 3 tasks done; everybody waits for \"parse\", which agent 1 claimed and forgot".to_owned());
@@ -466,7 +466,7 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
         report.run = Metrics { agents: 1, makespan: Time::from_secs(60.0), ..Metrics::default() };
         assert_eq!(
             report.verdict(),
-            "done in 1m 00s with 1 agent; no team is more than 10.0 times as fast (work and span)"
+            "done in 1m 00s with 1 agent; a team can be at most 10.0 times as fast (work / span)"
         );
         report.run.budget.work = Time::from_secs(60.0);
         assert_eq!(report.limits(), "what limits this agent: nothing but the work itself, 100 % of its time");

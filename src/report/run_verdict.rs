@@ -26,12 +26,12 @@ impl RunReport {
         }
         if run.agents == 1 && self.work.span > 0.0 {
             let most = number::significant(self.work.work / self.work.span);
-            return format!("{start}; no team is more than {most} times as fast (work and span)");
+            return format!("{start}; a team can be at most {most} times as fast (work / span)");
         }
         match (self.speedup(), &self.alone) {
             (Some(speedup), _) => format!("{start}: in this run, {}", against(speedup, f64::INFINITY, &self.laws())),
             (None, Some(alone)) if alone.ending != Ending::Completed => {
-                format!("{start}; one agent alone does not get it done")
+                format!("{start}; one agent alone does not finish")
             }
             _ => start,
         }

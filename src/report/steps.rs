@@ -132,7 +132,7 @@ impl<'a> Steps<'a> {
     pub fn list(&self) -> String {
         let columns =
             [Column::number("step", "step"), Column::number("done", "done"), Column::number("work", "at work")];
-        let mut table = Table::new(columns.into_iter().chain([Column::text("story", "story")]).collect());
+        let mut table = Table::new(columns.into_iter().chain([Column::text("story", "event")]).collect());
         let mut state = self.state(0);
         let mut told = 0;
         for (number, Line { entries: end, text: lines, .. }) in self.parts.iter().enumerate() {
@@ -190,9 +190,9 @@ impl<'a> Steps<'a> {
     fn agents(&self, state: &Snapshot) -> Table {
         let columns = [
             Column::text("agent", "agent"),
-            Column::text("does", "does"),
+            Column::text("does", "status"),
             Column::number("since", "since"),
-            Column::number("board", "knows the board of"),
+            Column::number("board", "board last seen at"),
             Column::number("unread", "unread messages"),
         ];
         let mut table = Table::new(columns.into());
@@ -246,7 +246,7 @@ fn figures(state: &Snapshot) -> String {
     let run = state.metrics();
     let under_way = run.budget.waiting_by_cause.unknown;
     let parts = run.budget.parts().map(|(name, time)| (name, if name == "waiting" { time - under_way } else { time }));
-    let parts = parts.into_iter().chain([("not over yet", under_way)]).filter(|(_, time)| *time > Time::ZERO);
+    let parts = parts.into_iter().chain([("in progress", under_way)]).filter(|(_, time)| *time > Time::ZERO);
     let parts: Vec<String> = parts.map(|(name, time)| format!("{name} {time}")).collect();
     let colon = if parts.is_empty() { "" } else { ": " };
     let cost = if run.cost > 0.0 { format!(", {}", number::money(run.cost)) } else { String::new() };
@@ -278,12 +278,12 @@ step 3 of 16
   ready      2  lint, 読む \"docs\"
   done       1  parse
 
-  agent      does                            since  knows the board of
+  agent      status                          since  board last seen at
   ann        waits for the end of the round  9.0 s                 0 s
   bo & <co>  works on \"parse\"                  0 s                 0 s
 
   locks: parse.rs (bo & <co>)
-  so far: agent-time 18.0 s: work 9.0 s, not over yet 9.0 s
+  so far: agent-time 18.0 s: work 9.0 s, in progress 9.0 s
   1 call, 2.0 k tokens in, 100 out
 ";
         assert_eq!(steps.show(3), expected);

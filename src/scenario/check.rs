@@ -335,7 +335,7 @@ fn wrong_type(node: &Node) -> ValueError {
         NodeKind::Null => "the value is missing".to_owned(),
         NodeKind::Bool(value) => format!("{value} is a boolean"),
         NodeKind::Int(_) | NodeKind::Float(_) => format!("{node} is a number"),
-        NodeKind::Text(text) => format!("{} is a text", quoted(text)),
+        NodeKind::Text(text) => format!("{} is a string", quoted(text)),
         NodeKind::List(_) => "is a list".to_owned(),
         NodeKind::Map(_) => "is a map".to_owned(),
     };

@@ -108,7 +108,7 @@ pub(super) fn check(
     let spec = architecture.spec();
     let learns = spec.informs || spec.reports == Reports::Team || team.len() == 1;
     if rules.knowledge == Knowledge::MessagesOnly && !learns {
-        let message = format!("under {name} no message says that a task is done, and agents would wait for ever");
+        let message = format!("under {name} no message reports finished tasks, so agents would wait forever");
         report("knowledge", message, "self_claim with announce: everybody, lead_dynamic, or another knowledge");
     }
     if rules.knowledge != Knowledge::Shared && team.iter().any(|agent| agent.profile.learned_policy.is_some()) {

@@ -390,14 +390,14 @@ fn every_sample_has_an_answer() {
 fn the_command_has_a_verdict_a_table_and_stories() {
     let ran = brooks("anomalies conflicts").run().fails(1, "anomalies found: 14 lost updates");
     let mut lines = ran.stdout.lines();
-    let verdict = "1 of 11 anomalies found: 14 lost updates; use consistency: optimistic or lock";
+    let verdict = "1 of 11 anomaly types found: 14 lost updates; use consistency: optimistic or lock";
     assert_eq!(lines.next(), Some(verdict));
     let story = "  54.7 s  agent 4  overwrites the work on \"t01\", and a test finds it";
     assert!(lines.any(|line| line == story), "{}", ran.stdout);
     assert!(ran.stdout.ends_with("repeat: brooks anomalies conflicts --seed 42\n"), "{}", ran.stdout);
     assert_eq!(brooks("anomalies conflicts --all").run().stdout.matches("lost update: ").count(), 14);
     brooks("anomalies conflicts --set consistency=optimistic").run().exits(0);
-    brooks("anomalies hello --reps 3 --set limits.time=60s").run().fails(4, "a limit has cut off 3 runs");
+    brooks("anomalies hello --reps 3 --set limits.time=60s").run().fails(4, "3 runs hit a limit");
     let json: Value = serde_json::from_str(&brooks("anomalies conflicts --format json").run().stdout).expect("JSON");
     assert_eq!((&json["anomalies"][3]["anomaly"], &json["anomalies"][3]["found"]), (&json!("lost update"), &json!(14)));
     assert_eq!(brooks("anomalies traces --format csv").run().stdout.lines().count(), ANOMALIES.len() + 1);

@@ -77,7 +77,7 @@ fn slow_every_exit_code() {
     }
     // 4: under another seed twenty runs are too few for half a per cent.
     let (out, err) = place.gives("check --seed 5 --tolerance 0.5% --max-reps 40", 4);
-    assert!(out.starts_with("inconclusive: mine: ") && out.contains("too few runs are recorded"), "{out}");
+    assert!(out.starts_with("inconclusive: mine: ") && out.contains("the baseline has too few runs"), "{out}");
     assert!(err.contains("inconclusive: mine"), "{err}");
     let (out, _) = place.gives("check --seed 5 --tolerance 20%", 0);
     assert!(out.starts_with("pass: mine: all 3 points equivalent"), "{out}");

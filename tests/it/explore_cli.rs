@@ -16,7 +16,7 @@ fn ends(line: &str) -> (i32, String, String) {
 fn a_small_world_of_an_organisation_is_named() {
     for organisation in ["independent", "peer_review", "planner_worker_judge", "merge_queue", "adaptive_graph"] {
         let (_, _, text) = ends(&format!("explore hello -a {organisation}"));
-        let command = text.lines().find_map(|line| line.strip_prefix("note: a small world of this scenario: brooks "));
+        let command = text.lines().find_map(|line| line.strip_prefix("note: to explore a reduced version: brooks "));
         let command = command.unwrap_or_else(|| panic!("{organisation}: {text}"));
         let (code, _, text) = ends(command);
         assert_eq!(code, 0, "{command}: {text}");
@@ -32,7 +32,8 @@ fn a_small_world_of_an_organisation_is_named() {
 fn a_lost_update_is_told_as_a_story() {
     let (code, text, err) = ends("explore lost-update");
     assert_eq!(code, 1, "{err}");
-    let expected = "lost update of \"login\" after 3 events: all tasks are done, and a file lacks the update of one
+    let expected =
+        "lost update of \"login\" after 3 events: all tasks are done, but one task's update is missing from a file
 
      0 s  agent 1  starts \"login\"
      0 s  agent 2  starts \"search\"
@@ -83,8 +84,8 @@ fn programs_get_the_events() {
 fn a_search_that_meets_its_bound_is_inconclusive() {
     let (code, text, err) = ends("explore forgotten-claim --states 50");
     assert_eq!(code, 4);
-    assert!(text.starts_with("no violation in the first 50 states; there are more\n"), "{text}");
-    assert!(err.contains("raise --states and --memory, or explore a smaller world"), "{err}");
+    assert!(text.starts_with("no violation in the first 50 states; the search is incomplete\n"), "{text}");
+    assert!(err.contains("raise --states and --memory, or explore a smaller scenario"), "{err}");
     assert_eq!(ends("explore forgotten-claim --memory 1kB").0, 4);
 }
 
@@ -96,12 +97,12 @@ fn a_scenario_that_cannot_be_explored_says_what_to_change() {
     for expected in [
         "hello:9: workload: 24 tasks can't be explored; expected at most 16 tasks",
         "network.order: total can't be explored; expected fifo or none",
-        "team.profile.no_progress: 0.1 can't be explored; expected 0: its outcome is random, and no choice of the adversary",
+        "team.profile.no_progress: 0.1 can't be explored; expected 0, because explore cannot enumerate its random outcomes",
         "brooks explore lost-update",
     ] {
         assert!(err.contains(expected), "{expected}\n{err}");
     }
-    let advice = err.lines().find_map(|line| line.strip_prefix("note: a small world of this scenario: brooks "));
+    let advice = err.lines().find_map(|line| line.strip_prefix("note: to explore a reduced version: brooks "));
     let (code, text, err) = ends(advice.unwrap_or_else(|| panic!("{err}")));
     assert!(code == 0 && text.starts_with("no violation in all "), "{text}{err}");
     for (line, expected) in [
@@ -119,7 +120,7 @@ fn a_scenario_that_cannot_be_explored_says_what_to_change() {
 #[test]
 fn advice_on_a_small_world_leaves_no_random_decision() {
     let (code, _, err) = ends("explore bench");
-    let advice = err.lines().find_map(|line| line.strip_prefix("note: a small world of this scenario: brooks "));
+    let advice = err.lines().find_map(|line| line.strip_prefix("note: to explore a reduced version: brooks "));
     let advice = advice.unwrap_or_else(|| panic!("{code}: {err}"));
     let (code, text, err) = ends(advice);
     assert!(code == 0 && text.starts_with("no violation in all "), "{advice}\n{text}{err}");
@@ -151,12 +152,12 @@ fn messages_are_events_too() {
     let line = "explore lost-update --architecture debate --set consistency=lock --lost 1";
     let (code, text, _) = ends(&format!("{line} --set network.delivery=at_most_once"));
     assert!(code == 1 && text.starts_with("deadlock after 7 events"), "{text}");
-    assert!(text.contains("it is lost\n") && text.contains("--time-outs N lets N come earlier"), "{text}");
+    assert!(text.contains("it is lost\n") && text.contains("--time-outs N lets up to N fire early"), "{text}");
     let output = brooks(&format!("{line} --set network.delivery=at_most_once --format json")).run();
     let document: Value = serde_json::from_str(&output.stdout).expect("a document");
     let events = document["violation"]["events"].as_array().expect("events");
     assert!(events.iter().any(|event| event["event"] == "lose" && event["topic"] == "proposal"), "{events:?}");
     let (code, text, _) = ends(line);
     assert!(code == 0 && text.contains("every order of replies and messages"), "{text}");
-    assert!(text.contains("a lost message is sent again and only late"), "{text}");
+    assert!(text.contains("lost messages are resent and only arrive late"), "{text}");
 }

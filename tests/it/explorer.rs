@@ -311,7 +311,7 @@ fn all_that_is_not_covered_is_named() {
     profile.fallibility.no_progress = 0.1;
     scenario.team = worlds::team(2, &profile);
     let bounds = ExplorationBounds::of(&scenario);
-    let expected = "team.profile.no_progress: 0.1 can't be explored, expected 0: its outcome is random, and no choice of the adversary
+    let expected = "team.profile.no_progress: 0.1 can't be explored, expected 0, because explore cannot enumerate its random outcomes
 team.profile.detection: 0.5 can't be explored, expected 0 or 1";
     assert_eq!(explore(&scenario, &bounds, &mut |_| {}).expect_err("a refusal").to_string(), expected);
     let scenario = world(&["x", "x"], 2, "self_claim at_commit random", LAST_WRITER_WINS, true);

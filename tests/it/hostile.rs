@@ -247,7 +247,7 @@ fn a_merge_leaves_its_inputs_alone() {
     }
     let plan = folder.path().join("out/shard-0001-of-0002/plan.json");
     let before = std::fs::read(&plan).expect("a plan");
-    run("merge out -o ./out/shard-0001-of-0002").fails(2, "one of the folders to merge; expected another folder");
+    run("merge out -o ./out/shard-0001-of-0002").fails(2, "one of the input folders; expected a different folder");
     assert_eq!(std::fs::read(&plan).expect("a plan"), before);
     run("merge out -o out").done();
 }

@@ -96,7 +96,7 @@ fn the_mechanisms_of_every_architecture_are_listed() {
     assert!(text.lines().all(|line| line.chars().count() <= 110), "{text}");
     let row = |name: &str| text.lines().find(|line| line.trim_start().starts_with(name)).expect("a row").to_owned();
     assert!(!row("lead_dynamic").contains("no") && row("preassigned ").contains("no (1)"), "{text}");
-    assert!(text.contains("\n1: under this protocol no message says that a task is done"), "{text}");
+    assert!(text.contains("\n1: under this protocol no message reports finished tasks"), "{text}");
     let json = brooks("list mechanisms --format json").run().json();
     let rows = json["mechanisms"].as_array().expect("rows");
     let refused = rows.iter().filter(|row| row["accepted"] == "no");

@@ -147,8 +147,9 @@ fn refused_teams_are_left_out_and_named() {
     // With two or three agents only the lead has some of the skills.
     let lead = "only the lead \"all-rounder\" has the skill";
     let out = ends("optimal specialists --max-agents 3", 0);
-    let reason =
-        format!("left out: lead_dynamic with 2 agents, as {lead} \"frontend\", which the task \"page-1\" requires");
+    let reason = format!(
+        "left out: lead_dynamic with 2 agents, because {lead} \"frontend\", which the task \"page-1\" requires"
+    );
     assert!(out.contains(&reason) && out.contains("(and 1 more reason)"), "{out}");
     let answer = json("optimal specialists --max-agents 3", 0);
     let refused = answer["refused"].as_array().expect("a list");

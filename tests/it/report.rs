@@ -93,7 +93,7 @@ fn what_is_not_finished_is_shown_and_named() {
     }
     fails(at, "report out", 3, "points are missing");
     let page = read(at.join("out/report.html"));
-    assert!(page.contains("of 12 points are there") && page.contains("Shards 1,3-4,6 of 6 are missing or unfinished."));
+    assert!(page.contains("of 12 points. Shards") && page.contains("Shards 1,3-4,6 of 6 are missing or unfinished."));
     let incomplete = brooks("report out --format json").within(at).run().exits(3);
     let json: Value = serde_json::from_str(&incomplete.stdout).expect("a document");
     assert_eq!(json["missing_shards"].as_str(), Some("1,3-4,6"));

@@ -57,14 +57,14 @@ pub(in crate::cli) fn gather(folder: &Path) -> Result<Gathered, Failure> {
     let missing_shards = PlanFile::missing(&plans);
     let folders: Vec<PathBuf> = plans.iter().map(|(path, _)| path.clone()).collect();
     let Some((_, plan)) = plans.into_iter().next() else {
-        return Err(no_sweep("no plan.json in it or in a folder shard-*"));
+        return Err(no_sweep("no plan.json in this folder or its shard-* subfolders"));
     };
     let rows = points(&plan, &folders)?;
     let missing = plan.points.saturating_sub(rows.len());
     if rows.is_empty() {
         let how = match (plan.complete, plan.shard.of) {
             (false, _) => plan.how_to_finish(),
-            (true, 1) => "neither sweep.csv nor parts; the sweep command with --resume runs them again",
+            (true, 1) => "neither sweep.csv nor parts; rerun the sweep with --resume to recreate them",
             (true, _) => "this shard has no points; expected the folder of all shards",
         };
         let (path, points) = (folder.display(), plan.points);

@@ -101,7 +101,7 @@ impl PlanFile {
     /// Returns the advice for completing an unfinished sweep.
     pub(in crate::cli) fn how_to_finish(&self) -> &'static str {
         if self.model_version == MODEL_VERSION {
-            "the sweep command with --resume continues"
+            "rerun the sweep with --resume to finish it"
         } else {
             "finish the sweep with the version that started it, or run it again in another folder"
         }

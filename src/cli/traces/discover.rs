@@ -116,7 +116,8 @@ impl Search {
             }
         }
         if recognized == 0 {
-            let mut message = format!("{}: none of its {} files is a recorded run", path.display(), files.len());
+            let mut message =
+                format!("{}: no recorded runs in this folder (files checked: {})", path.display(), files.len());
             message.extend(self.notes.iter().map(|note| format!("\n  {note}")));
             return Err(Failure::Usage(message));
         }
@@ -230,7 +231,9 @@ fn joined(units: Vec<ImportUnit>, marks: &BTreeMap<String, Vec<u64>>, notes: &mu
                 continue;
             }
             let path = unit.paths.first().map_or("", String::as_str);
-            notes.push(format!("{path} is read apart from the files with the same runs, which are too large together"));
+            notes.push(format!(
+                "{path} is read separately from other files of the same runs, because together they are too large"
+            ));
         }
         latest.insert(group, joined.len());
         joined.push((unit, size));
@@ -245,11 +248,11 @@ pub(super) fn size(path: &str) -> u64 {
 }
 
 fn unknown(name: &str, ends: &FileEnds) -> Failure {
-    let mut text = format!("{name}: unknown format; {}brooks reads", ends.nearest().unwrap_or_default());
+    let mut text = format!("{name}: unknown format; {}supported formats:", ends.nearest().unwrap_or_default());
     for importer in IMPORTERS {
         let _ = write!(text, "\n  {:14} {}", importer.name, importer.about);
     }
-    text.push_str("\n  and its own .steps.jsonl; for any other table: brooks import table FILE --columns ..");
+    text.push_str("\n  and brooks's own .steps.jsonl; for any other table: brooks import table FILE --columns ..");
     Failure::Usage(text)
 }
 

@@ -86,8 +86,8 @@ impl FileEnds {
         let is_json =
             self.start.trim_ascii_start().starts_with(b"{") || self.start.trim_ascii_start().starts_with(b"[");
         if !is_json && line.iter().any(|byte| b",;\t".contains(byte)) {
-            let needed = "no column has a usual name of a start with an end or a duration";
-            return Some(format!("the nearest is table, but {needed}: --columns start=NAME,end=NAME; "));
+            let needed = "its time columns were not recognized";
+            return Some(format!("it looks like a table, but {needed} (use --columns start=NAME,end=NAME); "));
         }
         let has = |key: &&&str| {
             let quoted = format!("\"{key}\"");
@@ -101,7 +101,7 @@ impl FileEnds {
         let list = |keys: Vec<&&str>| keys.into_iter().copied().collect::<Vec<_>>().join(", ");
         let missing =
             if missing.is_empty() { "its values differ".to_owned() } else { format!("it lacks {}", list(missing)) };
-        Some(format!("the nearest is {}: the file has {}, but {missing}; ", best.name, list(there)))
+        Some(format!("the closest match is {}: the file has {}, but {missing}; ", best.name, list(there)))
     }
 
     /// Returns the index of the importer that recognizes the file, and adds its evidence to `formats`.

@@ -199,9 +199,9 @@ impl Reader<'_> {
         let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
         let name = &trace.header.trace;
         if !self.seen.insert((name.clone(), trace.steps.len(), end)) {
-            self.intake.notes.push(format!(
-                "{name} occurs twice with the same steps and end: a run that is in two files counts twice"
-            ));
+            self.intake
+                .notes
+                .push(format!("{name} occurs twice with the same steps and end time; both copies are counted"));
         }
         (self.take)(trace)
     }

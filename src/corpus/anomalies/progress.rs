@@ -231,7 +231,7 @@ pub(super) fn starvations(history: &History<'_>) -> Judged {
             agent: Some(agent),
             number: (share * 100.0).round() as u64,
             entries: in_order(own.filter_map(HistoryEvent::entry).take(MAX_ENTRIES)),
-            ..Occurrence::new("{agent} gets to work for {number} % of the time for which it asks")
+            ..Occurrence::new("{agent} works for only {number} % of the time it asks for work")
         }
     };
     Judged::Known(found.map(occurrence).collect())

@@ -151,7 +151,7 @@ fn what_is_missing_is_said_first() {
     report.origin.command = None;
     report.origin.brooks = "0.0.1".to_owned();
     let page = page(&report);
-    let note = page.find("Incomplete: 6 of 24 points are there").expect("a note");
+    let note = page.find("Incomplete: these results cover only 6 of 24 points").expect("a note");
     assert!(note < page.find("Use 2 agents").expect("a verdict"));
     assert!(page.contains("Shards 3,7-9 of 12 are missing or unfinished."));
     assert!(

@@ -137,8 +137,8 @@ pub(super) fn missing(sweep: &SweepResult, origin: &Provenance) -> String {
         _ => String::new(),
     };
     format!(
-        "Incomplete: {there} of {points} points are there, and all that is said here is of these only.{shards} The command of \
-         the sweep with --resume goes on."
+        "Incomplete: these results cover only {there} of {points} points.{shards} Rerun the sweep with --resume to \
+         finish it."
     )
 }
 

@@ -29,18 +29,18 @@ macro_rules! named_enum {
 named_enum! {
     /// A fault of coordination that the explorer looks for.
     Property {
-        Deadlock: "deadlock" => "nothing can happen any more, and tasks are left",
-        Livelock: "livelock" => "events go on, but no order of them leads to the end",
-        Endless: "endless order" => "a state comes back: events can go on for ever",
-        DoneTwice: "done twice" => "a task that is done is accepted again",
+        Deadlock: "deadlock" => "tasks remain, but no event is possible",
+        Livelock: "livelock" => "events continue, but no order of them completes the run",
+        Endless: "endless order" => "a state repeats, so the run can loop forever",
+        DoneTwice: "done twice" => "a completed task is accepted again",
         NeverDone: "never done" => "a task counts as done without an accepted attempt",
-        LostUpdate: "lost update" => "all tasks are done, and a file lacks the update of one",
-        MiscountedLoss: "miscounted loss" => "the files that lack a task's update are counted wrongly",
+        LostUpdate: "lost update" => "all tasks are done, but one task's update is missing from a file",
+        MiscountedLoss: "miscounted loss" => "the count of files missing a task's update is wrong",
         StaleAcceptance: "stale acceptance" => "an attempt is accepted on files that have changed since it began",
         Overwrite: "overwrite" => "an accepted attempt removes the update of another task",
-        DiscardedReply: "discarded reply" => "a right reply is discarded, and nothing else has settled its task",
-        Disagreement: "disagreement" => "two members of an agreement decide differently",
-        InvalidDecision: "invalid decision" => "a member decides on a plan that is nobody's",
+        DiscardedReply: "discarded reply" => "a correct reply is discarded although its task is still open",
+        Disagreement: "disagreement" => "two members decide on different values",
+        InvalidDecision: "invalid decision" => "a member decides on a plan that nobody proposed",
         TwoLeads: "two leads" => "two members lead in one term",
     }
 }

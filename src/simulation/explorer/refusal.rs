@@ -121,7 +121,7 @@ fn refuse_votes(agreement: &Agreement, all: &mut Refusals) {
         VoteRule::Judge => "judge",
         VoteRule::Majority | VoteRule::Unanimity | VoteRule::Quorum(_) | VoteRule::FirstRight => "",
     };
-    let expected = "a rule without chance: majority, unanimity, first_right or a quorum";
+    let expected = "a deterministic rule: majority, unanimity, first_right or a quorum";
     all.add(!name.is_empty(), "agreement.vote", name, expected, Some("majority"));
     let options = agreement.options;
     all.add(options > 1, "agreement.options", &options.to_string(), "1: all wrong answers agree", Some("1"));
@@ -129,7 +129,7 @@ fn refuse_votes(agreement: &Agreement, all: &mut Refusals) {
 
 /// Refuses what spreads or judges outputs by chance. A review finds an error if the adversary says so.
 fn refuse_quality(quality: &QualityControl, all: &mut Refusals) {
-    let never = "0: its outcome is random, and no choice of the adversary";
+    let never = "0, because explore cannot enumerate its random outcomes";
     all.add(quality.propagation > 0.0, "propagation", &quality.propagation.to_string(), never, Some("0"));
     let Some(Verification { at, false_positives, .. }) = quality.verification else { return };
     all.add(at == VerifiedAt::End, "verification.at", "end", "each", Some("each"));
@@ -138,7 +138,7 @@ fn refuse_quality(quality: &QualityControl, all: &mut Refusals) {
 
 fn refuse_profile(profile: &Profile, all: &mut Refusals) {
     let fallibility = &profile.fallibility;
-    let never = "0: its outcome is random, and no choice of the adversary";
+    let never = "0, because explore cannot enumerate its random outcomes";
     let rates = [
         ("team.profile.conflict_probability", fallibility.conflict_probability),
         ("team.profile.premature_completion", fallibility.premature_completion),

@@ -34,7 +34,7 @@ pub(super) static ROW: Importer = Importer {
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     (shape.has_all(&["ts", "type"]) && shape.has_any(&["say", "ask"]))
-        .then_some("messages that say or ask, as in Cline")
+        .then_some("messages of type say or ask, as in Cline")
 }
 
 /// Kinds of messages that say nothing about calls, tools or waits.

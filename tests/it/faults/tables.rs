@@ -306,10 +306,10 @@ fn an_unknown_file_has_a_nearest_format() {
     let ran = run(&[("x.json", b"{\"spanId\": \"1\", \"traceId\": \"2\"}")], "import auto x.json");
     assert_eq!(ran.code, 2);
     assert!(
-        ran.stderr.contains("the nearest is otlp: the file has spanId, traceId, but it lacks resourceSpans"),
+        ran.stderr.contains("the closest match is otlp: the file has spanId, traceId, but it lacks resourceSpans"),
         "{}",
         ran.stderr
     );
     let ran = run(&[("x.csv", b"from,to\n1,2\n")], "import auto x.csv");
-    assert!(ran.stderr.contains("the nearest is table, but"), "{}", ran.stderr);
+    assert!(ran.stderr.contains("it looks like a table, but"), "{}", ran.stderr);
 }

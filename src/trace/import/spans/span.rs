@@ -122,8 +122,8 @@ impl SpanCounts {
         let mut parts = Vec::new();
         let rest = self.spans.saturating_sub(self.steps + self.wrappers + self.empty + self.events + self.copies);
         for (number, what) in [
-            (self.wrappers, "around a call or tool with a span of its own"),
-            (self.empty, "for agents without a call or a tool"),
+            (self.wrappers, "wrapping another call or tool span"),
+            (self.empty, "for agents with no calls or tools"),
             (self.events, "for events"),
             (self.copies, "repeated"),
             (rest, "of other kinds, such as requests and wrappers"),
