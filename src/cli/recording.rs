@@ -33,7 +33,7 @@ pub(super) struct Recording {
 static OPENED: Mutex<BTreeMap<String, Arc<Recording>>> = Mutex::new(BTreeMap::new());
 
 pub(super) fn evidence(argument: &str) -> Evidence {
-    let (path, _) = split(Path::new(argument));
+    let (path, _) = traces::split(Path::new(argument));
     let is_document = path.extension().is_some_and(|own| ["yaml", "yml", "md"].iter().any(|known| own == *known));
     if is_document || find_scenario(argument).is_some() {
         return Evidence::None;
@@ -46,15 +46,6 @@ pub(super) fn evidence(argument: &str) -> Evidence {
         return if has_run { Evidence::Ambiguous } else { Evidence::None };
     }
     if path.is_file() { traces::evidence_in(&path) } else { Evidence::None }
-}
-
-/// Splits `FILE#3` into the file and the number of one of its runs, unless a file has that very name.
-fn split(argument: &Path) -> (PathBuf, Option<usize>) {
-    let numbered = || {
-        let (path, number) = argument.to_str().filter(|_| !argument.exists())?.rsplit_once('#')?;
-        Some((PathBuf::from(path), Some(number.parse().ok()?)))
-    };
-    numbered().unwrap_or_else(|| (argument.to_owned(), None))
 }
 
 /// Opens a recording at list prices. `files` reads the files that settings name.
@@ -103,25 +94,15 @@ impl Recording {
     }
 }
 
-/// Returns the arguments without a `#N` after their only file, and that number.
-fn numbered(args: &TraceArgs) -> (TraceArgs, Option<usize>) {
-    let [only] = &args.traces[..] else { return (args.clone(), None) };
-    let (path, number) = split(only);
-    (TraceArgs { traces: vec![path], ..args.clone() }, number)
-}
-
 /// Reads the run whose number is given, or else the one with the most work.
 fn one_run(args: &TraceArgs, notes: &mut Vec<String>, import_notes: &mut Vec<String>) -> Result<Trace, Failure> {
-    let (args, wanted) = numbered(args);
     let mut best: Option<(Time, usize, Trace)> = None;
     let mut count = 0;
-    let intake = traces::each(&silent(), &args, |trace| {
+    let intake = traces::each(&silent(), args, |trace| {
         count += 1;
-        if wanted.is_none_or(|wanted| wanted == count) {
-            let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
-            if work > best.as_ref().map_or(Time::ZERO, |best| best.0) {
-                best = Some((work, count, trace));
-            }
+        let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
+        if work > best.as_ref().map_or(Time::ZERO, |best| best.0) {
+            best = Some((work, count, trace));
         }
         Ok(())
     })?;
@@ -130,15 +111,12 @@ fn one_run(args: &TraceArgs, notes: &mut Vec<String>, import_notes: &mut Vec<Str
         notes.push(format!("skipped as invalid:\n{}", intake.skipped));
     }
     let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
-    if let Some(wanted) = wanted.filter(|wanted| !(1..=count).contains(wanted)) {
-        return Err(Failure::Usage(format!("{name} has no run {wanted}; expected a number from 1 to {count}")));
-    }
     let Some((_, number, trace)) = best else {
         return Err(Failure::Usage(format!(
             "{name}: no step has a recorded duration, so there is no work to simulate"
         )));
     };
-    if wanted.is_none() && count > 1 {
+    if count > 1 {
         let other = if args.traces.len() == 1 { shell_word(&format!("{name}#N")) } else { "one file".to_owned() };
         let run = one_line(&trace.header.trace);
         notes.push(format!(

@@ -11,8 +11,10 @@ use crate::cli::threads::on_threads;
 use crate::cli::trace_format::TraceFormat;
 use crate::cli::{input, prices, traces};
 use crate::prediction::what_if::{SavedScenario, WhatIf};
+use crate::problem::one_line;
 use crate::record::Log;
 use crate::report;
+use crate::report::render::table::markdown;
 use crate::report::replay::{ReplayReport, log_timeline};
 use crate::report::timeline;
 use crate::report::what_if::WhatIfReport;
@@ -156,7 +158,7 @@ fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> Com
     }
     let mut documents = Vec::new();
     let mut left_out = 0;
-    for trace in &traces {
+    for (number, trace) in (1..).zip(&traces) {
         let mut what_if = match recorded_work(trace, console.seed) {
             Ok(what_if) => what_if,
             // Others may have work; the last one ends with the error if none has.
@@ -177,6 +179,11 @@ fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> Com
         let report = WhatIfReport { trace, what_if: &what_if, answer: &answer };
         if let Some(path) = &args.page.html {
             console.write(path, report.page(&command).to_html().as_bytes())?;
+        }
+        if traces.len() > 1 && matches!(console.format, Format::Table | Format::Markdown) {
+            let (gap, name) = (if number > left_out + 1 { "\n" } else { "" }, one_line(&trace.header.trace));
+            let name = if console.format == Format::Markdown { markdown(&name) } else { name.to_string() };
+            console.print(&format!("{gap}Run {number} of {}: {name}\n\n", traces.len()));
         }
         match console.format {
             Format::Table => console.print(&report.to_text(&command, console.color)),

@@ -94,6 +94,10 @@ fn one_run_of_several_is_chosen_by_work_or_by_number() {
     assert_near(figure(&longest.json(), 0, "makespan_s"), 960.0, 0.1);
     assert!(figure(&run("both.steps.jsonl#1").json(), 0, "makespan_s") < 60.0);
     run("both.steps.jsonl#3").fails(2, "has no run 3");
+    let replay = |arguments: &str| brooks(&format!("replay {arguments}")).within(folder.path()).run();
+    assert_eq!(replay("both.steps.jsonl#2 --format json").json()["runs"].as_array().map(Vec::len), Some(1));
+    let both = replay("both.steps.jsonl --agents 1,2").done();
+    assert!(both.starts_with("Run 1 of 2: ") && both.contains("\n\nRun 2 of 2: "), "{both}");
 }
 
 #[test]

@@ -248,6 +248,9 @@ pub(super) fn size(path: &str) -> u64 {
 }
 
 fn unknown(name: &str, ends: &FileEnds) -> Failure {
+    if size(name) == 0 && Path::new(name).is_file() {
+        return Failure::Usage(format!("{name}: unknown format, because the file is empty"));
+    }
     let mut text = format!("{name}: unknown format; {}supported formats:", ends.nearest().unwrap_or_default());
     for importer in IMPORTERS {
         let _ = write!(text, "\n  {:14} {}", importer.name, importer.about);

@@ -6,6 +6,7 @@ mod notes;
 mod read;
 
 use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use rayon::prelude::*;
 
@@ -50,7 +51,7 @@ pub(super) enum Evidence {
 }
 
 /// Examines the first and last bytes of a file.
-pub(super) fn evidence_in(path: &std::path::Path) -> Evidence {
+pub(super) fn evidence_in(path: &Path) -> Evidence {
     let (Ok(ends), name) = (FileEnds::read(path), path.to_string_lossy()) else { return Evidence::None };
     if name.contains(".steps.jsonl") || ends.is_native() {
         return Evidence::Certain;
@@ -66,7 +67,16 @@ pub(super) fn evidence_in(path: &std::path::Path) -> Evidence {
     }
 }
 
-/// Reads all traces of the files and folders and passes them to `take` one by one.
+/// Splits `FILE#3` into the file and the number of one of its runs, unless a file has that very name.
+pub(super) fn split(argument: &Path) -> (PathBuf, Option<usize>) {
+    let numbered = || {
+        let (path, number) = argument.to_str().filter(|_| !argument.exists())?.rsplit_once('#')?;
+        Some((PathBuf::from(path), Some(number.parse().ok()?)))
+    };
+    numbered().unwrap_or_else(|| (argument.to_owned(), None))
+}
+
+/// Reads all traces of the files and folders, or the one that `FILE#3` selects, and passes them to `take` one by one.
 ///
 /// # Errors
 ///
@@ -81,6 +91,26 @@ pub(super) fn each(
 
 /// Like [`each`]. Traces that will be written out need the checksums of their source files.
 pub(super) fn read_all(
+    console: &Console,
+    args: &TraceArgs,
+    with_checksums: bool,
+    take: &mut dyn FnMut(Trace) -> CommandResult,
+) -> Result<Intake, Failure> {
+    let numbered = if let [only] = &args.traces[..] { Some(split(only)) } else { None };
+    let Some((path, Some(wanted))) = numbered else { return read_files(console, args, with_checksums, take) };
+    let (name, mut count) = (path.display().to_string(), 0);
+    let whole = TraceArgs { traces: vec![path], ..args.clone() };
+    let intake = read_files(console, &whole, with_checksums, &mut |trace| {
+        count += 1;
+        if count == wanted { take(trace) } else { Ok(()) }
+    })?;
+    if !(1..=count).contains(&wanted) {
+        return Err(Failure::Usage(format!("{name} has no run {wanted}; expected a number from 1 to {count}")));
+    }
+    Ok(intake)
+}
+
+fn read_files(
     console: &Console,
     args: &TraceArgs,
     with_checksums: bool,
