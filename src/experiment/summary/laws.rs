@@ -172,14 +172,16 @@ struct Curves<'a> {
 }
 
 impl Curves<'_> {
-    /// Returns the curve that has no conflicts and otherwise equals `curve`, if the sweep varies conflicts.
+    /// Returns the curve without the conflicts that the sweep varies, which otherwise equals `curve`.
     fn without_conflicts(&self, curve: &[usize]) -> Option<&[usize]> {
         let store = self.store;
         let varied = *self.axes.iter().find(|&&axis| store.axes[axis].name.contains("conflict"))?;
         let wanted = || self.axes.iter().map(|&axis| if axis == varied { 0 } else { store.level(curve[0], axis) });
         let compare = |other: &Vec<usize>| self.axes.iter().map(|&axis| store.level(other[0], axis)).cmp(wanted());
         let found = &self.sorted[self.sorted.binary_search_by(compare).ok()?];
-        found.iter().all(|&point| !store.points[point].has_conflicts).then_some(found)
+        // Coding agents have merge conflicts even at a probability of 0, but the same ones on both curves.
+        let is_off = store.axes[varied].values[0] == "0";
+        (is_off || found.iter().all(|&point| !store.points[point].has_conflicts)).then_some(found)
     }
 }
 

@@ -65,6 +65,15 @@ fn losses_add_up_to_the_gap_and_name_the_mechanism() {
 }
 
 #[test]
+fn added_conflicts_are_the_cause_among_coding_agents_that_have_merge_conflicts_anyway() {
+    let scenario = "workload: { time: 5m, tasks: [{ id: a }, { id: b, depends_on: [a], writes: [x] }, \
+                    { id: c, depends_on: [a], writes: [x, y] }, { id: d, depends_on: [a] }] }\n\
+                    team: { profile: coding-agent }\narchitecture: worktrees";
+    let summary = summary(scenario, "-n 1..3 -r 40 --axis team.profile.conflict_probability=0,0.9");
+    assert_eq!(summary["fixed"]["laws"][1]["largest_loss"], "conflicts", "{summary}");
+}
+
+#[test]
 fn many_conditions_fit_one_screen_and_survive_a_saved_sweep() {
     let folder = TempDir::new().expect("a folder");
     let axes = "-n 1,2,4 -a self_claim,preassigned --set workload.amdahl.tasks=20 --axis team.profile.error_rate=0,0.01 \
