@@ -19,7 +19,7 @@ use crate::experiment::baseline::{
     usual_replications,
 };
 use crate::problem::suggest::suggestion;
-use crate::problem::{Problem, Problems};
+use crate::problem::{Problem, Problems, plural};
 use crate::report::check::{self as report, CheckedScenario};
 use crate::report::{VERSION, github, junit};
 use crate::scenario::ScenarioFile;
@@ -292,7 +292,8 @@ fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job, older_model:
         }
         let (gone, new) = (recorded.points.len() - compared, job.grid.points.len() - compared);
         if gone + new > 0 {
-            job.notes.push(format!("{}: not compared: {gone} removed points, {new} new points", recorded.scenario));
+            let (gone, new) = (plural(gone, "removed point"), plural(new, "new point"));
+            job.notes.push(format!("{}: not compared: {gone}, {new}", recorded.scenario));
         }
     }
     if recorded.brooks != VERSION && older_model.is_none() {

@@ -70,6 +70,7 @@ fn swept_sizes(file: &ScenarioFile) -> &[Node] {
 /// Names the swept sizes if only the scenario's own team was compared.
 fn other_sizes(file: &ScenarioFile, args: &CompareArgs, comparisons: &[Comparison]) -> Option<String> {
     let ([only], swept, None) = (comparisons, swept_sizes(file), &args.scenario.agents) else { return None };
+    only.entries.iter().find(|entry| entry.row.agents == only.agents)?;
     let sizes: Vec<i128> = swept.iter().filter_map(Node::whole).collect();
     let list = match sizes[..] {
         [] | [_] => return None,

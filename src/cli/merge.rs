@@ -40,8 +40,9 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     let missing = PlanFile::missing(&shards);
     if !missing.is_empty() {
         let (numbers, of) = (sweep::ranges(&missing), plan.shard.of);
+        let (shards, are, them) = if missing.len() == 1 { ("shard", "is", "it") } else { ("shards", "are", "them") };
         return Err(Failure::Incomplete(format!(
-            "shards {numbers} of {of} are missing or unfinished; run them with --resume and --shard I/{of} (sbatch \
+            "{shards} {numbers} of {of} {are} missing or unfinished; run {them} with --resume and --shard I/{of} (sbatch \
              --array={numbers} with --shard auto/{of})"
         )));
     }

@@ -30,7 +30,7 @@ pub fn reason(goal: &AdviceGoal, choice: &TeamChoice) -> String {
         }
         (None, None) => {
             format!(
-                "It is the cheapest team within {} of the fastest{budget}.",
+                "On average it is the cheapest team within {} of the fastest{budget}.",
                 number::percent_of(goal.time_tolerance)
             )
         }

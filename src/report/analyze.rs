@@ -143,7 +143,7 @@ impl AnalyzeReport {
         let best = best.max_by(|a, b| speedup(a).unwrap_or(0.0).total_cmp(&speedup(b).unwrap_or(0.0)));
         match best.and_then(|group| Some((group, speedup(&group)?))) {
             Some((group, speedup)) => format!("largest speedup: {speedup:.2} ({})", self.named(group)),
-            None => "no speedups: there are no runs of one agent to compare with".to_owned(),
+            None => "no speedups: no group consists of one-agent runs to compare with (--by agents)".to_owned(),
         }
     }
 

@@ -57,8 +57,9 @@ pub fn verdict(comparison: &Comparison) -> String {
 /// Returns one line: the fastest architecture of a team size, and its lead over the next.
 pub(crate) fn fastest(comparison: &Comparison) -> String {
     let sizes = comparison.entries.iter().map(|entry| entry.row.agents);
-    let is_mixed = sizes.clone().any(|agents| agents != comparison.agents);
-    let team = if is_mixed { "teams of different sizes".to_owned() } else { plural(comparison.agents, "agent") };
+    let size = sizes.clone().next().unwrap_or(comparison.agents);
+    let is_mixed = sizes.clone().any(|agents| agents != size);
+    let team = if is_mixed { "teams of different sizes".to_owned() } else { plural(size, "agent") };
     let mut completing = comparison.entries.iter().filter(|entry| entry.row.completed > 0);
     let Some(first) = completing.next() else {
         let is_refused = comparison.entries.is_empty();

@@ -323,7 +323,11 @@ impl Findings<'_> {
     fn notes_on_messages(&self) -> Vec<String> {
         let FaultBudget { lost_messages, early_time_outs, .. } = self.bounds.faults;
         if !has_letters(self.scenario) {
-            return Vec::new();
+            let is_asked = lost_messages > FaultBudget::of(self.scenario).lost_messages;
+            return is_asked
+                .then(|| "--lost has no effect: this scenario sends no messages".to_owned())
+                .into_iter()
+                .collect();
         }
         let mut notes = Vec::new();
         if lost_messages > 0 && !loses_messages(self.scenario) {

@@ -52,6 +52,9 @@ pub fn to_svg(schedule: &TaskSchedule) -> String {
         plural(schedule.measure.critical_path.len(), "task"),
         weight(schedule, schedule.measure.span)
     );
+    if schedule.is_time {
+        legend.push_str(" Times are means, which exceed medians.");
+    }
     if tasks.len() < schedule.graph.len() {
         let _ = write!(legend, " Showing the {} most critical of {} tasks.", tasks.len(), schedule.graph.len());
     }

@@ -246,7 +246,7 @@ impl WhatIfReport<'_> {
         let alone = match alone.map(|row| self.is_close(row, fastest)) {
             Some(true) => "; one agent is not measurably slower".to_owned(),
             None if fastest.agents == 1 && enough > 1 => {
-                format!("; {enough} agents are not measurably slower")
+                format!("; with {enough} agents the difference may be chance")
             }
             _ => String::new(),
         };

@@ -161,3 +161,9 @@ fn messages_are_events_too() {
     assert!(code == 0 && text.contains("every order of replies and messages"), "{text}");
     assert!(text.contains("lost messages are resent and only arrive late"), "{text}");
 }
+
+#[test]
+fn lost_messages_without_a_network_get_a_note() {
+    let says = |line: &str| crate::binary::brooks(line).run().stdout.contains("--lost has no effect");
+    assert!(says("explore lost-update --lost 1") && !says("explore lost-update"));
+}

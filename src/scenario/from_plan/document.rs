@@ -130,7 +130,7 @@ impl PlanScenario {
         let ratio = mean / default;
         let digits = if ratio < 1.0 { 2 } else { 1 };
         self.assumptions.push(format!(
-            "{time}, from the pace of {} ({}): {} on average, {ratio:.digits$} times the default of {}",
+            "{time}, a blend of the default and {} ({}): {} on average, {ratio:.digits$} times the default of {}",
             plural(finished.count(), "finished task"),
             finished.source(),
             minutes(mean),
