@@ -42,8 +42,8 @@ fn of_all(world: &Scenario, of: fn(&Metrics) -> f64) -> Vec<f64> {
 #[test]
 fn no_speedup_is_above_the_bound() {
     for sigma in [0.0, 0.5, 1.0, 2.0, 3.0] {
-        for agents in SIZES {
-            for replication in 0..if worlds::is_slow() { 4 } else { 2 } {
+        for agents in SIZES.into_iter().filter(|&agents| worlds::is_slow() || agents <= 16) {
+            for replication in 0..worlds::sample(1, 4) {
                 assert_bounded_by_its_own_durations(&bench(), agents, &noisy(sigma), replication);
             }
         }

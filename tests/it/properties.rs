@@ -100,12 +100,12 @@ pub(crate) fn assert_bounded_by_its_own_durations(
     profile: &Profile,
     replication: u64,
 ) {
+    let alone = worlds::scenario(specs, 1, profile, &Variant::called("solo"), ASYNC);
+    let (log, one) = invariants::check(&alone, &mut Simulator::new(&alone), replication);
+    let (work, span) = work_and_span(&alone, &durations(&log, specs.len()));
+    assert_eq!(one.makespan.as_us(), work, "one agent alone takes T1");
     for variant in variants() {
         for (_, pacing) in PACINGS {
-            let alone = worlds::scenario(specs, 1, profile, &Variant::called("solo"), ASYNC);
-            let (log, one) = invariants::check(&alone, &mut Simulator::new(&alone), replication);
-            let (work, span) = work_and_span(&alone, &durations(&log, specs.len()));
-            assert_eq!(one.makespan.as_us(), work, "one agent alone takes T1");
             let scenario = worlds::scenario(specs, agents, profile, &variant, pacing);
             let team = worlds::metrics(&scenario, replication);
             assert_eq!(team.ending, Ending::Completed, "{}", scenario.name);

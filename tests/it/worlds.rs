@@ -130,3 +130,8 @@ pub(crate) fn replicate(scenario: &Scenario, replications: u64) -> impl Iterator
 pub(crate) fn is_slow() -> bool {
     std::env::var_os("BROOKS_SLOW").is_some_and(|value| value != "0")
 }
+
+/// Returns the size of a sample: `quick` in `cargo test`, and `full` with `BROOKS_SLOW=1`.
+pub(crate) fn sample<T>(quick: T, full: T) -> T {
+    if is_slow() { full } else { quick }
+}

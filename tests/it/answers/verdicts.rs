@@ -132,7 +132,8 @@ fn slow_verdicts_on_built_in_scenarios_hold_to_128_agents() {
 
 #[test]
 fn slow_verdicts_on_random_scenarios_hold_to_128_agents() {
-    assert!(check((0..200).map(random_scenario)) >= 10);
+    let (scenarios, peaks) = crate::worlds::sample((40, 1), (200, 10));
+    assert!(check((0..scenarios).map(random_scenario)) >= peaks);
 }
 
 #[test]
