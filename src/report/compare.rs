@@ -57,8 +57,9 @@ pub fn verdict(comparison: &Comparison) -> String {
 /// Returns one line: the fastest architecture of a team size, and its lead over the next.
 pub(crate) fn fastest(comparison: &Comparison) -> String {
     let sizes = comparison.entries.iter().map(|entry| entry.row.agents);
-    let is_mixed = sizes.clone().any(|agents| agents != comparison.agents);
-    let team = if is_mixed { "teams of different sizes".to_owned() } else { plural(comparison.agents, "agent") };
+    let size = sizes.clone().next().unwrap_or(comparison.agents);
+    let is_mixed = sizes.clone().any(|agents| agents != size);
+    let team = if is_mixed { "teams of different sizes".to_owned() } else { plural(size, "agent") };
     let mut completing = comparison.entries.iter().filter(|entry| entry.row.completed > 0);
     let Some(first) = completing.next() else {
         let is_refused = comparison.entries.is_empty();
@@ -80,7 +81,7 @@ pub(crate) fn fastest(comparison: &Comparison) -> String {
     let quality = quality_of(&first.row, &rows);
     let fastest = format!("{team}: {} is fastest, {makespan}{quality}{}", first.row.architecture, warning(&first.row));
     if first.row.runs == 1 && comparison.entries.len() > 1 {
-        return format!("{fastest}, in a single run, which may be chance; --reps 100 compares means");
+        return format!("{fastest}, but one run may be luck; use --reps 100 to compare means");
     }
     let is_same = |entry: &ArchitectureResult| entry.row.digest == first.row.digest;
     if comparison.entries.len() > 1 && comparison.entries.iter().all(is_same) {
