@@ -164,6 +164,6 @@ fn messages_are_events_too() {
 
 #[test]
 fn lost_messages_without_a_network_get_a_note() {
-    let says = |line: &str| crate::binary::brooks(line).run().stdout.contains("--lost has no effect");
+    let says = |line: &str| brooks(line).run().stdout.contains("--lost has no effect");
     assert!(says("explore lost-update --lost 1") && !says("explore lost-update"));
 }
