@@ -84,7 +84,7 @@ impl Ledger {
     /// Returns the agents that may owe a call: the `lead`, and those with a call of their own.
     #[inline]
     pub(super) fn debtors(&self, lead: Option<AgentId>) -> impl Iterator<Item = AgentId> {
-        let all = AgentId::all(self.agents.len()).zip(self.agents.iter());
+        let all = self.agents.iter().enumerate().map(|(index, debts)| (AgentId::new(index as u32), debts));
         all.filter(move |&(agent, debts)| debts.due.calls >= 1.0 || Some(agent) == lead).map(|(agent, _)| agent)
     }
 
