@@ -24,7 +24,7 @@ use crate::workload::TaskId;
 /// ```
 /// use brooks::trace::native;
 ///
-/// let text = include_str!("../../../traces/self-claim.steps.jsonl");
+/// let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/traces/self-claim.steps.jsonl"));
 /// let traces: Vec<_> = native::read("self-claim.steps.jsonl", text.as_bytes()).collect();
 /// let trace = traces[0].as_ref().unwrap();
 /// assert_eq!((traces.len(), trace.header.agents.len()), (1, 3));

@@ -28,7 +28,7 @@ use crate::workload::TaskId;
 /// use brooks::record::Log;
 /// use brooks::trace::{native, replay};
 ///
-/// let text = include_str!("../../../traces/self-claim.steps.jsonl");
+/// let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/traces/self-claim.steps.jsonl"));
 /// let trace = native::read("self-claim", text.as_bytes()).next().unwrap()?;
 /// let mut log = Log::default();
 /// let replay = replay::replay(&trace, &mut log);
