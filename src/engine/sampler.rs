@@ -35,12 +35,12 @@ enum SamplerForm {
 
 #[derive(Debug)]
 struct QuantileTable {
-    grid: Grid,
+    grid: QuantileGrid,
     dist: Dist,
 }
 
 #[derive(Debug)]
-struct Grid {
+struct QuantileGrid {
     /// Quantiles at i / CELLS; the outermost are not read.
     body: [f64; CELLS + 1],
     /// Quantiles at and near the lower end, in steps of 2^-TAIL_CELL_BITS from 0.
@@ -116,30 +116,30 @@ impl Samplers {
     }
 }
 
-impl Grid {
-    fn new(quantile: impl Fn(f64) -> f64) -> Grid {
+impl QuantileGrid {
+    fn new(quantile: impl Fn(f64) -> f64) -> QuantileGrid {
         // At 0 and 1 a quantile may be infinite; those entries are not read.
         let at = |u: f64| if u > 0.0 && u < 1.0 { quantile(u) } else { 0.0 };
         let step = 1.0 / f64::from(1 << TAIL_CELL_BITS);
-        Grid {
+        QuantileGrid {
             body: std::array::from_fn(|i| at(i as f64 / CELLS as f64)),
             low: std::array::from_fn(|i| at(i as f64 * step)),
             high: std::array::from_fn(|i| at(1.0 - (TAIL_CELLS - i) as f64 * step)),
         }
     }
 
-    fn map(&self, change: impl Fn(f64) -> f64 + Copy) -> Grid {
-        Grid { body: self.body.map(change), low: self.low.map(change), high: self.high.map(change) }
+    fn map(&self, change: impl Fn(f64) -> f64 + Copy) -> QuantileGrid {
+        QuantileGrid { body: self.body.map(change), low: self.low.map(change), high: self.high.map(change) }
     }
 }
 
 impl QuantileTable {
     fn new(dist: &Dist) -> QuantileTable {
         // Most distributions are lognormal, and a normal quantile costs ten times as much as an exponential.
-        static NORMAL: LazyLock<Grid> = LazyLock::new(|| Grid::new(math::normal_quantile));
+        static NORMAL: LazyLock<QuantileGrid> = LazyLock::new(|| QuantileGrid::new(math::normal_quantile));
         let grid = match *dist {
             Dist::Lognormal { mu, sigma } => NORMAL.map(|normal| math::exp(mu + sigma * normal)),
-            _ => Grid::new(|u| dist.quantile(u)),
+            _ => QuantileGrid::new(|u| dist.quantile(u)),
         };
         QuantileTable { grid, dist: dist.clone() }
     }
@@ -161,7 +161,7 @@ impl QuantileTable {
         if cell.min(from_top) < EXACT {
             return self.dist.quantile(open_unit(bits));
         }
-        let Grid { low, high, .. } = &self.grid;
+        let QuantileGrid { low, high, .. } = &self.grid;
         let (table, cell) = if cell < from_top { (low, cell) } else { (high, TAIL_CELLS - 1 - from_top) };
         between(table[cell], table[cell + 1], bits << TAIL_CELL_BITS)
     }
