@@ -27,7 +27,7 @@ pub(crate) fn graphs(tasks: usize) -> impl Iterator<Item = Vec<TaskSpec>> {
 #[test]
 fn slow_every_small_world_completes() {
     let profile = Profile::with_latency("any", Dist::Exponential { mean: 1.0 });
-    for tasks in 1..=4 {
+    for tasks in 1..=crate::worlds::sample(3, 4) {
         for specs in graphs(tasks) {
             for agents in 1..=3 {
                 for variant in variants() {

@@ -151,7 +151,7 @@ fn slow_everything_comes_twice() {
         &["replay", SELF_CLAIM, "--agents", "1..3", "--architecture", "self_claim,preassigned"],
         &["analyze", "traces"],
     ] {
-        for format in ["table", "json", "csv", "markdown"] {
+        for format in ["json", "table", "csv", "markdown"].into_iter().take(crate::worlds::sample(1, 4)) {
             let args = [args, &["--format", format]].concat();
             assert_eq!(said(&args), said(&args), "{args:?}");
         }
