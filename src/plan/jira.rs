@@ -62,12 +62,22 @@ fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &BTreeMap<Strin
             (_, Some(_)) => {
                 draft.warn_once(file, field.line, format!("\"{}\" is not used; only Blocks orders work", field.name));
             }
-            ("originalestimate", _) => common.push(field.renamed("Original estimate (s)", text)),
+            ("originalestimate", _) => common.push(field.renamed("Original estimate (s)", &whole_seconds(text))),
             _ if key == "status" || PARENTS.contains(&key) => {}
             _ => common.push(field.clone()),
         }
     }
     Tree::Map(common)
+}
+
+/// Jira's estimates are whole seconds, so the point in `3.600` is a thousands separator that a spreadsheet has added.
+fn whole_seconds(text: &str) -> String {
+    let is_grouped = text.split('.').skip(1).all(|group| group.len() == 3);
+    if is_grouped && text.chars().all(|c| c == '.' || c.is_ascii_digit()) {
+        text.replace('.', "")
+    } else {
+        text.to_owned()
+    }
 }
 
 /// Turns an issue of the API into a row of the CSV export.

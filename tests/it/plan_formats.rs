@@ -252,6 +252,7 @@ fn estimates_count_only_as_an_agents() {
         ("t.csv", "id,estimate\na,1h\n", 3600.0, true),
         ("t.csv", "id,estimate\na,3h\n", 10_800.0, false),
         ("t.csv", "Issue key,Original estimate\nS-1,600\n", 600.0, false),
+        ("t.csv", "Issue key;Original estimate\nS-1;3.600\n", 3600.0, false),
         ("t.jsonl", r#"{"id":"a","issue_type":"task","estimated_minutes":10}"#, 600.0, false),
         ("t.md", "- [ ] a: A (1h)\n", 3600.0, true),
         ("t.md", "- [ ] a: A (time: 3h)\n", 10_800.0, true),
