@@ -63,7 +63,7 @@ impl Plan {
     }
 
     /// Says what was taken as the tasks of a Markdown plan, and what was left out.
-    pub fn selection(&self) -> Option<&str> {
+    pub(crate) fn selection(&self) -> Option<&str> {
         self.selection.as_deref()
     }
 

@@ -9,7 +9,7 @@ use crate::report::render::table::{Cell, Column, Table, markdown};
 use crate::workload::contention::contested;
 
 /// Returns the schedule as Markdown: the tasks in order of start, and those that must not run together.
-pub fn to_schedule(forecast: &Forecast) -> String {
+pub(crate) fn to_schedule(forecast: &Forecast) -> String {
     let (facts, graph) = (&forecast.handover.run.facts, &forecast.schedule().graph);
     let titles: BTreeMap<_, _> = graph.tasks().iter().map(|task| &task.id).zip(&forecast.schedule().titles).collect();
     let columns = ["task", "title", "agent", "start", "takes", "after", "files"];

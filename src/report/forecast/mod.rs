@@ -7,5 +7,5 @@ mod words;
 
 pub use documents::{to_html, to_json, to_markdown, to_text};
 pub use figures::{charts, full_table, short_table};
-pub use handover::to_schedule;
+pub(crate) use handover::to_schedule;
 pub use words::{findings, headline};
