@@ -81,13 +81,6 @@ impl Ledger {
         self.agents[agent].due.calls + lead.due.calls >= 1.0 || lead.has_results
     }
 
-    /// Returns the agents that may owe a call: the `lead`, and those with a call of their own.
-    #[inline]
-    pub(super) fn debtors(&self, lead: Option<AgentId>) -> impl Iterator<Item = AgentId> {
-        let all = self.agents.iter().enumerate().map(|(index, debts)| (AgentId::new(index as u32), debts));
-        all.filter(move |&(agent, debts)| debts.due.calls >= 1.0 || Some(agent) == lead).map(|(agent, _)| agent)
-    }
-
     /// Takes out all that an agent has to pay now.
     pub(super) fn take_due(&mut self, world: &World, agent: AgentId) -> Payment {
         let own = OwnDebts { due: take(&mut self.agents[agent].due), ..OwnDebts::default() };

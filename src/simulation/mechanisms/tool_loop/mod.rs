@@ -254,7 +254,7 @@ impl ToolLoops {
         if self.has_crashed {
             self.ledger.pass_on(cx.world);
         }
-        for agent in self.ledger.debtors(cx.world.team.lead) {
+        for agent in cx.agents() {
             if self.has_duty(cx.world, agent) {
                 cx.world.wait_sets.ask_again(agent);
             }
