@@ -17,14 +17,16 @@ pub(super) fn record(
     held_up: Option<(Time, Time)>,
     is_cut: bool,
 ) {
-    if cx.model.has_budget() {
+    let has_budget = cx.model.has_budget();
+    if has_budget {
         cx.count_spending(id, u32::MAX);
-    } else {
-        cx.world.totals.calls += u64::from(cx.world.attempts[id].bill.calls.max(1));
     }
     let world = &mut *cx.world;
     let (attempt, now) = (&world.attempts[id], world.team.now);
     let (agent, bill) = (attempt.agent, &attempt.bill);
+    if !has_budget {
+        world.totals.calls += u64::from(bill.calls.max(1));
+    }
     if held_up.is_some() {
         cold_path();
         for wait in &attempt.waits {

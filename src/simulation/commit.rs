@@ -176,7 +176,7 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part) -> AttemptVerdict
     let state = &mut world.tasks[task];
     (state.spent, state.is_right, state.is_premature, state.missing) = (state.spent + spent, right, is_premature, 0);
     cx.emit(task, agent, TaskEventKind::Completed { right });
-    m.on_accept(cx, id, index, task);
+    m.on_accept(cx, id, index, task, agent);
     AttemptVerdict::Accepted
 }
 

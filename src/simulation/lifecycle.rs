@@ -13,9 +13,20 @@ use crate::simulation::world::KernelEffect;
 use crate::simulation::{billing, commit, waits};
 use crate::team::{AgentId, Status};
 
-/// Makes an event happen.
+/// Makes an event happen. Most are the end of a call; the others stay out of the loop.
 #[inline(always)]
 pub(super) fn fire(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
+    match event {
+        Event::Attempt(id, Timer::Stage) => {
+            cx.world.attempts[id].disarm(Timer::Stage);
+            advance(cx, m, id);
+        }
+        _ => fire_other(cx, m, event),
+    }
+}
+
+#[inline(never)]
+fn fire_other(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
     match event {
         Event::Begin => {}
         Event::Fault(index) => {

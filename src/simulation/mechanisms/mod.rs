@@ -337,8 +337,14 @@ impl Mechanisms {
     }
 
     #[inline(always)]
-    pub(super) fn on_accept(&mut self, cx: &mut Context<'_>, id: AttemptId, index: usize, task: TaskId) {
-        let agent = cx.world.attempts[id].agent;
+    pub(super) fn on_accept(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: AttemptId,
+        index: usize,
+        task: TaskId,
+        agent: AgentId,
+    ) {
         self.on_done(cx, task, agent);
         each!(self: hedging.on_accept(cx, id, task), history.on_accept(cx, task), contents.write(cx, id, index, None));
         each!(self: reading.on_write(agent, || &cx.graph()[task].writes));
