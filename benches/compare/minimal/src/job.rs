@@ -82,7 +82,7 @@ impl Job {
         (self.idle, self.done, self.count) = (self.everyone(), 0, 0);
     }
 
-    /// Starts an attempt if an agent can take a task. Returns it with the microseconds of its model call.
+    /// Starts an attempt if an agent can take a task. Returns it with the microseconds of its call and its tool.
     pub fn start(&mut self) -> Option<(Attempt, u64)> {
         self.is_dealing = self.idle == self.everyone() || self.is_dealing && self.idle != 0;
         if self.idle == 0 || self.ready.is_empty() || self.workload == Workload::Rounds && !self.is_dealing {
@@ -93,12 +93,8 @@ impl Job {
         let agent = self.idle.trailing_zeros();
         self.idle &= !(1 << agent);
         let attempt = Attempt { agent, task, version: self.versions[(task % FILES) as usize] };
-        Some((attempt, (1e6 * self.call.sample(&mut self.rng)) as u64))
-    }
-
-    /// Draws the microseconds of the tool that follows a call.
-    pub fn tool_time(&mut self) -> u64 {
-        (1e6 * self.tool.sample(&mut self.rng)) as u64
+        let seconds = self.call.sample(&mut self.rng) + self.tool.sample(&mut self.rng);
+        Some((attempt, (1e6 * seconds) as u64))
     }
 
     pub fn finish(&mut self, Attempt { agent, task, version }: Attempt) {

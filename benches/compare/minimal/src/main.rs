@@ -1,4 +1,4 @@
-//! W3 on the desque crate, and in a bare loop over a binary heap.
+//! W3 on the desque crate, and in a bare loop over a binary heap. As in brooks, a call and its tool are one event.
 //!
 //! Usage: `w3-minimal desque|loop async|rounds|edits AGENTS RUNS`.
 
@@ -12,33 +12,18 @@ use desque::serial::{Event, Simulation};
 
 use crate::job::{Attempt, Job, Workload};
 
-/// The end of an attempt's model call, or of the tool that follows it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Stage {
-    Called(Attempt),
-    Landed(Attempt),
-}
-
 impl SimState<u64> for Job {}
 
-impl Event<Job, u64> for Stage {
+impl Event<Job, u64> for Attempt {
     fn execute(&mut self, simulation: &mut Simulation<Job, u64>) -> desque::Result {
-        match *self {
-            Stage::Called(attempt) => {
-                let delay = simulation.state_mut().tool_time();
-                simulation.schedule_with_delay(Stage::Landed(attempt), delay)
-            }
-            Stage::Landed(attempt) => {
-                simulation.state_mut().finish(attempt);
-                dispatch(simulation)
-            }
-        }
+        simulation.state_mut().finish(*self);
+        dispatch(simulation)
     }
 }
 
 fn dispatch(simulation: &mut Simulation<Job, u64>) -> desque::Result {
     while let Some((attempt, delay)) = simulation.state_mut().start() {
-        simulation.schedule_with_delay(Stage::Called(attempt), delay)?;
+        simulation.schedule_with_delay(attempt, delay)?;
     }
     Ok(())
 }
@@ -62,14 +47,11 @@ fn on_heap(mut job: Job) -> impl FnMut() -> (u64, u32) {
         let mut now = 0;
         loop {
             while let Some((attempt, delay)) = job.start() {
-                events.push(Reverse((now + delay, Stage::Called(attempt))));
+                events.push(Reverse((now + delay, attempt)));
             }
-            let Some(Reverse((time, stage))) = events.pop() else { return (now, job.count) };
+            let Some(Reverse((time, attempt))) = events.pop() else { return (now, job.count) };
             now = time;
-            match stage {
-                Stage::Called(attempt) => events.push(Reverse((now + job.tool_time(), Stage::Landed(attempt)))),
-                Stage::Landed(attempt) => job.finish(attempt),
-            }
+            job.finish(attempt);
         }
     }
 }
