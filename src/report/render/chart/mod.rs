@@ -127,8 +127,7 @@ impl Chart {
     pub(crate) fn to_svg(&self, frame: Frame) -> Option<String> {
         let marks = || self.marks().filter(|mark| mark.is_sound());
         let (least, most) = (marks().map(|m| m.x).reduce(f64::min)?, marks().map(|m| m.x).reduce(f64::max)?);
-        let reach = marks().map(|mark| mark.interval.map_or(mark.y, |(_, high)| high.clamp(mark.y, 2.0 * mark.y)));
-        let reach = reach.fold(0.0, f64::max);
+        let reach = marks().map(ChartMark::reach).fold(0.0, f64::max);
         let lines = self.lines.iter().flat_map(|line| &line.points).map(|point| point.1).filter(|y| y.is_finite());
         let top = lines.fold(reach, f64::max).min(HEADROOM * reach);
         let x_range = self.x.range(least, most);
@@ -253,6 +252,12 @@ impl Chart {
 impl ChartMark {
     fn is_sound(&self) -> bool {
         self.x.is_finite() && self.y.is_finite() && self.y >= 0.0
+    }
+
+    /// Returns how high the axis must go. A wide interval is cut off, but that of the advice is part of the answer.
+    fn reach(&self) -> f64 {
+        let most = if self.is_advised { 8.0 } else { 2.0 } * self.y;
+        self.interval.map_or(self.y, |(_, high)| high.clamp(self.y, most))
     }
 
     /// Its interval, if it is known.

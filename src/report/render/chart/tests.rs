@@ -120,3 +120,9 @@ fn lines_end_where_they_leave() {
     assert_eq!(below(&[(1.0, 1.0), (2.0, 2.0), (4.0, 4.0), (5.0, 1.0)], 3.0), [(1.0, 1.0), (2.0, 2.0), (3.0, 3.0)]);
     assert!(below(&[(1.0, 9.0)], 3.0).is_empty());
 }
+
+#[test]
+fn axis_covers_the_interval_of_the_advice_and_cuts_off_others() {
+    let mark = |is_advised| ChartMark { y: 10.0, interval: Some((4.0, 35.0)), is_advised, ..ChartMark::default() };
+    assert_eq!([true, false].map(|is_advised| mark(is_advised).reach() as u32), [35, 20]);
+}
