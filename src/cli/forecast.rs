@@ -270,7 +270,8 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
 
 fn read_history(path: &Path, read: plan::ReadFile<'_>) -> Result<FinishedTasks, Failure> {
     let name = path.to_string_lossy();
-    let bytes = read(&name).map_err(|why| Failure::Usage(format!("--history {name}: {why}")))?;
+    let hint = if path.is_dir() { "; expected a table of tasks. For a folder of logs, use --sessions" } else { "" };
+    let bytes = read(&name).map_err(|why| Failure::Usage(format!("--history {name}: {why}{hint}")))?;
     Ok(FinishedTasks::parse(&name, &bytes)?)
 }
 

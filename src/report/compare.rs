@@ -158,7 +158,7 @@ pub fn table(comparisons: &[Comparison], has_prices: bool) -> Table {
         Column::number("speedup.mean", "speedup"),
         Column::number("llm_calls.mean", "calls"),
         Column::number("tokens.mean", "tokens"),
-        Column::number("token_multiplier", if over_one_agent { "x one agent" } else { "x baseline" }),
+        Column::number("token_multiplier", if over_one_agent { "token ratio" } else { "x baseline" }),
         Column::number("cost.mean", "cost"),
         Column::number("quality.mean", "quality"),
         Column::number("lost", "lost"),

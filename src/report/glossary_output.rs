@@ -59,7 +59,8 @@ pub(super) static OUTPUT: &[(&str, &str, &[&str])] = &[
     ("messages", "Messages between agents. As a cause of waiting: time until an awaited message arrives.", &[]),
     ("slower by", "Makespan less that of the fastest, paired by replication.", &["common random numbers"]),
     ("worse by", "Difference from the best team in the objective, paired by replication.", &["common random numbers"]),
-    ("x one agent", "Tokens of a team divided by those of one agent alone on the same work.", &["token multiplier"]),
+    ("token ratio", "Tokens of a team divided by those of one agent alone on the same work.", &["token multiplier"]),
+    ("x one agent", "The token ratio, as in \"tokens: 2.3 x one agent\".", &["token ratio"]),
     ("x baseline", "Tokens of a team divided by those of the baseline.", &["token multiplier", "baseline"]),
     (
         "token multiplier",

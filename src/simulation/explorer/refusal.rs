@@ -58,7 +58,8 @@ pub fn refusals(scenario: &Scenario) -> Vec<UncoveredKey> {
     // The merge queue of the worktrees comes last.
     let merges = usize::from(matches!(spec.consistency, Consistency::Worktree { .. }));
     let resources = spec.resources.len().saturating_sub(merges);
-    all.add(resources > 0, "resources", &resources.to_string(), "none", Some("{}"));
+    // Coding agents bring a resource of their own, and are refused below.
+    all.add(resources > 0 && !spec.has_tool_loops(), "resources", &resources.to_string(), "none", Some("{}"));
     refuse_policy(spec.consistency, &mut all);
     refuse_mechanisms(&spec, &mut all);
     if let Some(task) = spec.graph.tasks().iter().find(|task| task.unfolds()) {
