@@ -103,6 +103,11 @@ fn slow_interface_of_39cf432_remains() {
     assert_interface_remains("39cf432", true);
 }
 
+#[test]
+fn slow_interface_of_bcd8bce_remains() {
+    assert_interface_remains("bcd8bce", true);
+}
+
 fn table(path: &Path) -> Vec<BTreeMap<String, String>> {
     csv::Reader::from_path(path).unwrap().deserialize().map(Result::unwrap).collect()
 }
@@ -223,4 +228,16 @@ fn saved_forecast_and_tool_loop_profile_open() {
     assert!((alone / 2160.0 - 1.0).abs() < 0.15, "{alone}");
     let line = "run saved.yaml -n 1 -a worktrees --set team.profile=tool-loop.yaml --format json";
     assert!(brooks(line).within(&folder).run().json()["metrics"]["llm_calls"].as_f64().unwrap() > 4.0);
+}
+
+#[test]
+fn scenario_and_trace_with_quotas_and_escalation_open() {
+    let folder = fixtures("bcd8bce");
+    let run = brooks("run limited.yaml").within(&folder).run().done();
+    assert!(run.contains("2 tasks escalated, 2 done by a person, 1h 27m without quota"), "{run}");
+    let replay = brooks("replay limited.steps.jsonl").within(&folder).run().done();
+    assert!(replay.contains("1h 50m") && replay.contains("136 k in, 2.1 k out"), "{replay}");
+    let check = brooks("check coding/limited.json").within(&folder).run();
+    assert_eq!(check.code, 0, "{}{}", check.stdout, check.stderr);
+    assert!(!check.stdout.contains("the scenario or its defaults differ"), "{}", check.stdout);
 }

@@ -41,6 +41,17 @@ network: { board: quorum, cuts: [{ between: [0, 1], from: 10s, to: 40s }] }
 failure: { checkpoint: 1m, checkpoint_cost: 2s, crashes: [{ agent: 1, at: 1m, recovery: 20s }] }
 prices: { input: 3, output: 15 }
 """
+# The quota runs out, and the tasks that keep failing go to a stronger profile and then to a person.
+LIMITED = """\
+name: limited
+workload: { amdahl: { tasks: 8, parallel_fraction: 0.75 } }
+team: { agents: 2, profile: { base: plain, error_rate: 0.6 } }
+error_correlation: 0.7
+escalation: { after: 2, profile: { base: plain, error_rate: 0.5 }, person: 10m }
+quotas: [{ every: 30m, cost: 0.1 }]
+prices: { input: 3, output: 15 }
+sweep: { agents: 1..2 }
+"""
 PLAN = """\
 - [ ] schema: Design the tables in `db.sql` (8 min)
 - [ ] api: Serve them in `api.ts`, `routes.ts` (after: schema; 12 min)
@@ -59,6 +70,8 @@ WRITERS = [
     "baseline record plan.md -n 1,2 --reps 30 -o coding/plan.json",
     "baseline record saved.yaml --reps 10 -o coding/saved.json",
     "baseline record settings.yaml --reps 30 -o coding/settings.json",
+    "run limited.yaml --trace-out limited.steps.jsonl",
+    "baseline record limited.yaml --reps 30 -o coding/limited.json",
 ]
 READERS = [
     "run mine.yaml",
@@ -71,7 +84,14 @@ READERS = [
     "plan plan.md",
     "forecast plan.md --max-agents 3 --reps 20",
     "forecast saved.yaml --deadline 2h --budget 40usd",
+    "forecast plan.md --max-agents 3 --reps 20 --review 5m --quota 5h=10usd",
     "run settings.yaml",
+    "run limited.yaml",
+    "sweep limited.yaml -r 5",
+    "sweep hello -r 5 -n 1,2,4,8 -a self_claim,preassigned --axis team.profile.error_rate=0,0.2",
+    "sweep session -n 1,2 -r 5",
+    "replay limited.steps.jsonl",
+    "plan plan.md --tasks",
     "replay session",
     "replay session --agents 1,2",
     "calibrate session -o learned-loop.yaml",
@@ -158,6 +178,7 @@ def main() -> None:
     folder.mkdir()
     (folder / "mine.yaml").write_text(SCENARIO)
     (folder / "settings.yaml").write_text(SETTINGS)
+    (folder / "limited.yaml").write_text(LIMITED)
     (folder / "plan.md").write_text(PLAN)
     (folder / "times.csv").write_text("agents,time\n1,100\n2,56\n3,43\n4,36\n6,33\n8,34\n12,40\n16,49\n")
     shutil.copytree(Path(sys.argv[2]) / "docs/book/runs", folder, dirs_exist_ok=True)
