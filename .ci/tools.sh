@@ -48,7 +48,6 @@ need_python() {
 need_web() {
     has npm || fail 'Node.js 20.19 or later is required'
     [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ] || rustup target add wasm32-unknown-unknown
-    [ -d "$(rustc --print sysroot)/lib/rustlib/src/rust/library" ] || rustup component add rust-src
     [ web/node_modules -nt web/package-lock.json ] || npm ci --prefix web --no-audit --no-fund
 }
 
@@ -59,6 +58,9 @@ need_semver_checks() {
         --config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false
 }
 
+# linted COMMAND.. runs clippy on a side crate as part of its build, which saves a second pass over brooks.
+linted() { RUSTC_WORKSPACE_WRAPPER="$(rustup which clippy-driver)" "$@"; }
+
 need_binary() {
     [ -x "$BROOKS_BIN" ] || fail "$BROOKS_BIN is missing: run cargo build --release, or set BROOKS_BIN"
 }
@@ -66,7 +68,7 @@ need_binary() {
 need_data() {
     export BROOKS_DATA="${BROOKS_DATA:-$PWD/../shared/data}"
     local name
-    for name in experiments faults outcomes paper plan-corpus plans samples teams; do
+    for name in causes experiments faults outcomes paper plan-corpus plans samples teams votes workflows; do
         [ -d "$BROOKS_DATA/$name" ] || fail "the data set $BROOKS_DATA/$name is missing: set BROOKS_DATA"
     done
 }

@@ -26,9 +26,17 @@ jobs:
         with:
           name: binary-${{ matrix.os }}
           path: brooks-*.tar.gz
+  checks:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+      - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
+      - run: .ci/release
   draft-release:
     if: github.ref_type == 'tag'
-    needs: build
+    needs: [build, checks]
     runs-on: ubuntu-latest
     permissions:
       contents: write

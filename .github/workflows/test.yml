@@ -20,7 +20,7 @@ jobs:
       - name: List what this workflow omits
         run: |
           {
-            echo 'Only .ci/run runs the acceptance cases, the instruction counts, fuzzing, the Ray partition test,'
+            echo 'Only .ci/run runs the acceptance cases, the instruction counts, the Ray partition test,'
             echo 'and these tests, which need recorded data or Python:'
             cargo test --locked --quiet -- --ignored --list | sed -n 's/^\(.*\): test$/- \1/p'
           } >>"$GITHUB_STEP_SUMMARY"
@@ -44,7 +44,6 @@ jobs:
       - run: cargo build --release --locked
       - run: .ci/lint
       - run: .ci/semver
-      - run: .ci/install
       - run: .ci/python --ignore tests/test_ray_cut_off.py
       - run: .ci/book
       - run: .ci/playground
