@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::cli::args::LessonArgs;
 use crate::cli::console::{CommandResult, Console, Failure};
-use crate::report::lesson::{Lesson, shell_words};
+use crate::report::narrative::lesson::{Lesson, shell_words};
 use crate::report::render::table::{Cell, Column, Table};
 
 const COLUMNS: usize = 80;

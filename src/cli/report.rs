@@ -12,7 +12,7 @@ use crate::cli::sweep;
 use crate::experiment::advice::Focus;
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::{Provenance, SweepReport};
-use crate::report::{footer, sweep_summary};
+use crate::report::{footer, sweeps::sweep_summary};
 
 pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     let is_stdout = args.output.as_deref() == Some(Path::new("-"));

@@ -1,84 +1,41 @@
 //! L10: results as text or picture. Values in, text or bytes out: no files, no simulation, no fitting. The same values
 //! give the same bytes.
 
-pub mod advice;
-mod agent_activity;
-mod agent_status;
-pub mod analyze;
-pub mod anomalies;
 pub mod answer_page;
-pub mod attribution;
-mod budget;
-pub mod calibrate;
-pub mod check;
-mod check_curves;
-pub mod compare;
-pub mod compatibility;
-pub mod corrected_speedups;
-mod critical_path;
-pub mod crossover;
-pub mod curve;
-pub mod explore;
-pub mod fit;
-pub mod fit_picture;
-mod fit_predict;
-mod fit_words;
-pub mod fits;
+pub(crate) mod checks;
+pub(crate) mod diagrams;
+pub(crate) mod faults;
 pub mod forecast;
-pub mod front_picture;
-pub mod github;
-pub mod glossary;
-mod glossary_faults;
-mod glossary_output;
-mod glossary_scaling;
-mod guided;
-mod idle_axes;
-pub mod import;
-pub mod incidents;
-pub mod infer_p;
-#[cfg(feature = "cli")]
-pub mod junit;
-pub(crate) mod lesson;
-mod message_lines;
-pub mod narrate;
-pub mod optimal;
-pub mod optimal_table;
-mod outcome;
-pub mod paper;
-#[cfg(feature = "parquet")]
-pub mod parquet;
-mod phrases;
-mod reached_limit;
-pub mod refused;
+pub(crate) mod laws;
+pub(crate) mod narrative;
+pub(crate) mod recordings;
+pub(crate) mod reference;
 pub mod render;
-pub mod replay;
-pub mod rows;
-pub mod run;
-pub mod run_page;
-mod run_verdict;
-pub mod sensitivity;
-mod space_time;
-mod split_view;
-pub mod steps;
-pub mod sweep;
-pub mod sweep_answer;
-pub mod sweep_page;
-pub(crate) mod sweep_summary;
-mod sweep_table;
-pub mod task_graph;
-mod team_names;
-pub mod time_uses;
-pub mod timeline;
-mod timeline_marks;
-mod token_parts;
-pub mod validate;
-pub mod validate_page;
-pub mod what_if;
-pub mod witness;
+pub(crate) mod runs;
+pub(crate) mod selection;
+pub(crate) mod sweeps;
+pub(crate) mod wording;
 
-pub use guided::GuidedReport;
-pub use lesson::{Lesson, LessonVersion};
-pub use space_time::SpaceTime;
+// The released paths of the modules.
+#[cfg(feature = "cli")]
+pub use checks::junit;
+pub use checks::{check, github};
+pub use diagrams::{task_graph, timeline};
+pub use faults::{anomalies, explore};
+pub use laws::{fit, fit_picture, infer_p};
+pub use narrative::{narrate, steps};
+pub use recordings::{analyze, calibrate, import, paper, replay, validate, validate_page, what_if};
+pub use reference::{compatibility, glossary};
+pub use runs::{attribution, run, run_page, witness};
+pub use selection::{compare, front_picture, optimal, optimal_table, refused};
+#[cfg(feature = "parquet")]
+pub use sweeps::parquet;
+pub use sweeps::{corrected_speedups, crossover, curve, fits, rows, sensitivity, sweep, sweep_answer, sweep_page};
+pub use wording::{advice, incidents, time_uses};
+
+pub use diagrams::space_time::SpaceTime;
+pub use faults::guided::GuidedReport;
+pub use narrative::lesson::{Lesson, LessonVersion};
 
 use serde_json::json;
 

@@ -17,7 +17,7 @@ use crate::experiment::{PointResult, SweepResult};
 use crate::report::curve;
 use crate::report::parquet::GROUP;
 use crate::report::sweep_answer::SweepAnswer;
-use crate::report::{rows, sweep_summary};
+use crate::report::{rows, sweeps::sweep_summary};
 
 /// Maximum curves of a chart.
 const MAX_CURVES: usize = 60;

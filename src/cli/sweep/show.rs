@@ -12,7 +12,7 @@ use crate::experiment::advice::Focus;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::{number, terminal_plot};
 use crate::report::sweep_answer::SweepAnswer;
-use crate::report::{self, rows, sweep_summary};
+use crate::report::{self, rows, sweeps::sweep_summary};
 
 /// Prints a result in the chosen format. CSV rows were printed while they passed.
 pub(in crate::cli) fn show(

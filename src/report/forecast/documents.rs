@@ -12,7 +12,7 @@ use crate::report::forecast::words::{findings, headline};
 use crate::report::render::html;
 use crate::report::render::table::{TERMINAL_WIDTH, Table, markdown};
 use crate::report::render::xml::escaped;
-use crate::report::{task_graph, timeline};
+use crate::report::{diagrams::task_graph, diagrams::timeline};
 
 const SCREEN_LINES: usize = 24;
 const ASSUMED: &str = "Assumed: ";

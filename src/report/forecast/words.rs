@@ -3,9 +3,9 @@
 use crate::plan::RepoHistory;
 use crate::prediction::forecast::{Forecast, SHORT_REVIEW_MINUTES, ScheduledTask, TeamForecast};
 use crate::problem::{one_line, plural};
-use crate::report::advice::reason_with_rival;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
+use crate::report::wording::advice::reason_with_rival;
 use crate::scenario::{CI, REVIEW, SharedFiles};
 use crate::spec::Spec;
 use crate::workload::contention::contested;

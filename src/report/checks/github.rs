@@ -1,0 +1,83 @@
+//! Annotations of a check for a GitHub workflow, one a finding.
+
+use crate::experiment::baseline::Overall;
+use crate::experiment::sweep::fingerprint::sha256;
+use crate::problem::one_line;
+use crate::report::checks::check::{CheckedScenario, claim_found, claim_name, overall_of, reason};
+
+/// Most annotations of one check; GitHub shows ten of a step.
+const MOST: usize = 10;
+
+/// Returns workflow commands, a line each: `::error file=..,line=..,title=..::..`.
+pub fn annotations(entries: &[CheckedScenario], strict: bool) -> String {
+    let mut lines = Vec::new();
+    for entry in entries {
+        let mut add = |overall: Overall, line: u32, text: String| {
+            let level = match overall {
+                Overall::Pass => return,
+                Overall::Inconclusive => "warning",
+                Overall::Fail => "error",
+            };
+            let line = if line > 0 { format!(",line={line}") } else { String::new() };
+            let (file, title) = (property(entry.file()), property(&format!("brooks check: {}", entry.scenario)));
+            lines.push(format!("::{level} file={file}{line},title={title}::{}", data(&text)));
+        };
+        for point in entry.points() {
+            add(Overall::new(point.verdict, strict), 1, format!("{}: {}", point.verdict.name(), reason(entry, point)));
+        }
+        for rule in entry.rules() {
+            let text =
+                format!("{} of {}: was {}, is {}; {}", rule.rule, rule.curve, rule.recorded, rule.now, rule.reason);
+            add(Overall::new(rule.verdict, strict), 1, text);
+        }
+        for claim in &entry.claims {
+            let text = format!("{}: {}; {}", claim.status.name(), claim_name(claim), claim_found(claim));
+            add(overall_of(claim.status), claim.claim.line.max(1), text);
+        }
+    }
+    limited(lines)
+}
+
+/// Returns the problems that kept a check from its results as errors: file, line and text; an empty file and line 0 if there
+/// is none.
+pub fn failures(problems: &[(String, u32, String)]) -> String {
+    let line = |(file, line, text): &(String, u32, String)| {
+        let file = if file.is_empty() { String::new() } else { format!("file={},", property(file)) };
+        let line = if *line > 0 { format!("line={line},") } else { String::new() };
+        format!("::error {file}{line}title=brooks check::{}", data(text))
+    };
+    limited(problems.iter().map(line).collect())
+}
+
+/// Joins the first annotations, errors first, as GitHub stops after ten.
+fn limited(mut lines: Vec<String>) -> String {
+    lines.sort_by_key(|line| !line.starts_with("::error"));
+    let more = lines.len().saturating_sub(MOST);
+    lines.truncate(MOST);
+    if more > 0 {
+        lines.push(format!("::notice title=brooks check::and {more} more: see the summary of this job"));
+    }
+    if lines.is_empty() { String::new() } else { lines.join("\n") + "\n" }
+}
+
+/// Returns a text in which GitHub finds no commands. If a line looks like one, because of a name, commands are off up to the
+/// end of the text.
+pub fn without_commands(text: &str) -> String {
+    let is_command = |line: &str| line.trim_start().starts_with("::") || line.contains("##[");
+    if !text.lines().any(is_command) {
+        return text.to_owned();
+    }
+    // No text can contain its own digest.
+    let token = sha256(text.as_bytes());
+    format!("::stop-commands::{token}\n{}\n::{token}::\n", text.trim_end())
+}
+
+/// Escapes the message after `::`.
+fn data(text: &str) -> String {
+    one_line(text).replace('%', "%25")
+}
+
+/// Escapes the value of a property after `=`.
+fn property(text: &str) -> String {
+    data(text).replace(':', "%3A").replace(',', "%2C")
+}

@@ -1,0 +1,121 @@
+//! The events of a space-time diagram in causal order, with their vector clocks.
+
+use std::collections::BTreeMap;
+
+use crate::engine::Time;
+use crate::record::{Entry, Facts, Flight, IncidentKind, Log, MessageStage, StepKind, WaitCause, message_label};
+use crate::report::narrative::narrate::{self, Line};
+use crate::team::AgentId;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Kind {
+    Send,
+    Receive,
+    /// Takes a row, but is no event of the recipient.
+    Loss,
+    Local,
+    /// A decision, an election, a fault.
+    Incident,
+    /// One edge of a cycle of waits, to the holder of the lock.
+    WaitsFor(AgentId),
+}
+
+/// One row of the diagram.
+pub(super) struct Row {
+    pub(super) kind: Kind,
+    pub(super) agent: AgentId,
+    pub(super) at: Time,
+    pub(super) label: String,
+}
+
+/// A message between two rows. It has no end if it is still under way at the last row.
+pub(super) struct Arrow {
+    pub(super) flight: Flight,
+    pub(super) start: usize,
+    pub(super) end: Option<usize>,
+}
+
+pub(super) struct Events {
+    pub(super) rows: Vec<Row>,
+    pub(super) arrows: Vec<Arrow>,
+    /// Number of rows beyond the limit.
+    pub(super) omitted: usize,
+}
+
+impl Events {
+    pub(super) fn new(facts: &Facts, log: &Log, limit: usize) -> Events {
+        let mut locals = narrate::lines(facts, log).into_iter().filter_map(|line| local_row(log, line)).peekable();
+        let mut rows: Vec<Row> = Vec::new();
+        let mut row_of_stage = BTreeMap::new();
+        let mut last_send = None;
+        for (position, &(_, it)) in log.transmissions().iter().enumerate() {
+            while let Some((_, row)) = locals.next_if(|(before, _)| *before <= position) {
+                rows.push(row);
+            }
+            let label = || message_label(facts, log, &it.message);
+            let (kind, agent, label) = match it.stage {
+                MessageStage::Sent => {
+                    let broadcast = last_send.filter(|&(sent, to, _)| sent == (it.message, it.at) && to < it.to);
+                    let row = broadcast.map_or(rows.len(), |(_, _, row)| row);
+                    last_send = Some(((it.message, it.at), it.to, row));
+                    if broadcast.is_some() {
+                        row_of_stage.insert(position, row);
+                        continue;
+                    }
+                    (Kind::Send, it.message.from, label())
+                }
+                MessageStage::Delivered => (Kind::Receive, it.to, String::new()),
+                MessageStage::Lost => (Kind::Loss, it.to, String::new()),
+                MessageStage::Timer if it.at == it.sent => continue,
+                MessageStage::Timer => (Kind::Local, it.to, format!("timer: {}", label())),
+            };
+            row_of_stage.insert(position, rows.len());
+            rows.push(Row { kind, agent, at: it.at, label });
+        }
+        rows.extend(locals.map(|(_, row)| row));
+        let omitted = rows.len().saturating_sub(limit);
+        rows.truncate(limit);
+        let shown = |stage: usize| row_of_stage.get(&stage).copied().filter(|&row| row < limit);
+        let arrows = Flight::all(facts, log).into_iter().filter_map(|flight| {
+            Some(Arrow { start: shown(flight.stages.0)?, end: flight.stages.1.and_then(shown), flight })
+        });
+        Events { rows, arrows: arrows.collect(), omitted }
+    }
+
+    /// Returns the vector clock of each row. Only messages carry causality here; the shared board does not.
+    pub(super) fn clocks(&self, lanes: usize) -> Vec<Vec<u32>> {
+        let mut current = vec![vec![0; lanes]; lanes];
+        let mut clocks: Vec<Vec<u32>> = Vec::new();
+        for (index, row) in self.rows.iter().enumerate() {
+            let own = &mut current[row.agent.index()];
+            if row.kind != Kind::Loss {
+                if let Some(arrow) = self.arrows.iter().find(|arrow| arrow.end == Some(index)) {
+                    own.iter_mut().zip(&clocks[arrow.start]).for_each(|(own, &sent)| *own = sent.max(*own));
+                }
+                own[row.agent.index()] += 1;
+            }
+            clocks.push(own.clone());
+        }
+        clocks
+    }
+}
+
+/// Returns the row for a line of the narrative, with the number of transmissions before it.
+fn local_row(log: &Log, line: Line) -> Option<(usize, Row)> {
+    let (agent, label) = line.action?;
+    let kind = match line.entry.map(|index| log.entries[index]) {
+        Some(Entry::Wait(wait)) if !matches!(wait.cause, WaitCause::Down | WaitCause::Lock) => return None,
+        Some(Entry::Start(start)) if start.kind == StepKind::Idle => return None,
+        Some(Entry::Step(step)) if step.is_cut => return None,
+        // The arrows show these.
+        Some(Entry::Incident(it)) if matches!(it.kind, IncidentKind::MessageRepeated | IncidentKind::MessageHeld) => {
+            return None;
+        }
+        Some(Entry::Incident(it)) if it.kind == IncidentKind::Deadlocked => {
+            it.other.map_or(Kind::Incident, Kind::WaitsFor)
+        }
+        Some(Entry::Incident(_) | Entry::Step(_)) | None => Kind::Incident,
+        _ => Kind::Local,
+    };
+    Some((line.transmissions, Row { kind, agent, at: line.at, label }))
+}

@@ -1,0 +1,198 @@
+//! Space-time diagram: a vertical line per agent, a row per event, and an arrow from each send to its arrival.
+//!
+//! Rows are evenly spaced and labelled with their time. On a linear axis, messages of milliseconds would vanish
+//! between calls of minutes.
+
+mod events;
+
+use crate::engine::Time;
+use crate::problem::plural;
+use crate::record::{Facts, Log, NetworkOutage};
+use crate::report::diagrams::space_time::events::{Arrow, Events, Kind};
+use crate::report::render::chart::svg::{self, Svg, cut};
+use crate::report::render::xml::escaped;
+use crate::simulation::Scenario;
+use crate::team::AgentId;
+
+const STYLE: &str = "text{font:12px Helvetica,Arial,sans-serif;fill:#1f2937}.paper{fill:#fff}.back{opacity:.85}\
+.title{font-size:16px}.title,.name,.alert{font-weight:600}.faint{fill:#5b6472}.mid{text-anchor:middle}\
+.end{text-anchor:end}.lane{stroke:#9ca3af;stroke-width:2}.dot{fill:#5b6472}.sent{fill:#0072b2}.alert{fill:#b3261e}\
+.arrow,.lost{fill:none;stroke-width:1.3}.arrow{stroke:#0072b2}.lost{stroke:#b3261e}.dashed{stroke-dasharray:4 4}\
+.partition{fill:#e69f00;opacity:.18}\
+@media screen and (prefers-color-scheme:dark){text{fill:#e5e7eb}.paper{fill:#14181f}.faint,.dot{fill:#a3acb9}\
+.lane{stroke:#5b6472}.sent{fill:#5aa9e6}.arrow{stroke:#5aa9e6}.alert{fill:#ff6b5e}.lost{stroke:#ff6b5e}}";
+
+const MAX_ROWS: usize = 400;
+const MAX_LABEL: usize = 64;
+const MARGIN: f64 = 16.0;
+const TOP: f64 = 100.0;
+const ROW: f64 = 20.0;
+
+/// A space-time diagram of a run or a counterexample.
+#[derive(Clone, Copy)]
+pub struct SpaceTime<'a> {
+    scenario: &'a Scenario,
+    facts: &'a Facts,
+    log: &'a Log,
+    has_clocks: bool,
+    verdict: Option<&'a str>,
+}
+
+impl<'a> SpaceTime<'a> {
+    /// Prepares the diagram of a run of `scenario`.
+    pub fn new(scenario: &'a Scenario, facts: &'a Facts, log: &'a Log) -> SpaceTime<'a> {
+        SpaceTime { scenario, facts, log, has_clocks: false, verdict: log.protocol_violation() }
+    }
+
+    /// Shows or hides the vector clock of every event.
+    pub fn with_clocks(self, has_clocks: bool) -> SpaceTime<'a> {
+        SpaceTime { has_clocks, ..self }
+    }
+
+    /// States what went wrong below the last event.
+    pub fn with_verdict(self, verdict: &'a str) -> SpaceTime<'a> {
+        SpaceTime { verdict: Some(verdict), ..self }
+    }
+
+    /// Draws the first 400 events.
+    pub fn to_svg(&self) -> String {
+        let events = Events::new(self.facts, self.log, MAX_ROWS);
+        let members = events.rows.iter().map(|row| row.agent).chain(events.arrows.iter().map(|arrow| arrow.flight.to));
+        let lanes = members.map(|agent| agent.index() + 1).fold(self.log.agents().max(1), usize::max);
+        let mut labels: Vec<String> = events.rows.iter().map(|row| cut(&row.label, MAX_LABEL)).collect();
+        if self.has_clocks {
+            for (label, clock) in labels.iter_mut().zip(events.clocks(lanes)) {
+                *label = format!("{clock:?} {label}");
+            }
+        }
+        let layout = Layout { pitch: (600.0 / lanes as f64).clamp(80.0, 200.0), events: &events };
+        let title = format!("{}: {}", self.scenario.name, self.scenario.architecture_name);
+        let key = "Time runs down, one row per event. A cross is a lost message; a dashed stub is still in flight.";
+        let notes = self.notes(&events);
+        let label_ends = events.rows.iter().zip(&labels).map(|(row, label)| layout.x(row.agent) + svg::width(label));
+        let width = label_ends
+            .chain(notes.iter().map(|(_, note)| svg::width(note)))
+            .chain([svg::width(&title) * 1.4, layout.x(AgentId::at(lanes - 1)) + 30.0])
+            .fold(570.0, f64::max)
+            + 2.0 * MARGIN;
+        let bottom = y(events.rows.len());
+        let mut svg = Svg::new(width, bottom + ROW * notes.len() as f64 + MARGIN, &title, key, Some(STYLE));
+        svg.text("title", MARGIN, 28.0, &title);
+        svg.text("faint", MARGIN, 48.0, key);
+        self.log.outages().iter().for_each(|outage| layout.outage(&mut svg, outage, self.log.agents()));
+        for agent in AgentId::all(lanes) {
+            let name = cut(self.facts.agent(agent), (layout.pitch / 7.5) as usize);
+            svg.text("name mid", layout.x(agent), TOP - 24.0, &name);
+            svg.path("lane", &format!("M{:.0} {}V{bottom}", layout.x(agent), TOP - 16.0));
+        }
+        events.arrows.iter().for_each(|arrow| layout.arrow(&mut svg, arrow));
+        for (index, label) in labels.iter().enumerate() {
+            layout.row(&mut svg, index, label, self.log);
+        }
+        for (index, (class, note)) in notes.iter().enumerate() {
+            svg.text(class, MARGIN, bottom + ROW * (index + 1) as f64, note);
+        }
+        svg.finish()
+    }
+
+    /// Returns the lines below the diagram, each with its class.
+    fn notes(&self, events: &Events) -> Vec<(&'static str, String)> {
+        let mut notes = Vec::new();
+        for outage in self.log.outages() {
+            let end = outage.to.map_or("on".to_owned(), |to| format!("to {}", moment(self.log, to)));
+            notes.push((
+                "faint",
+                format!("Shaded: {} from {} {end}", outage.name(self.facts), moment(self.log, outage.from)),
+            ));
+        }
+        if events.rows.iter().any(|row| matches!(row.kind, Kind::WaitsFor(_))) {
+            notes.push(("faint", "Red arrows lead from a waiting agent to the holder of the lock".to_owned()));
+        }
+        if events.omitted > 0 {
+            notes.push(("faint", format!("Not shown: {}", plural(events.omitted, "later event"))));
+        }
+        notes.extend(self.verdict.map(|verdict| ("alert", cut(verdict, 160))));
+        notes
+    }
+}
+
+fn moment(log: &Log, at: Time) -> String {
+    if log.is_untimed() { format!("event {}", at.as_us()) } else { at.to_string() }
+}
+
+fn y(row: usize) -> f64 {
+    TOP + ROW * row as f64
+}
+
+struct Layout<'a> {
+    /// Distance between two lanes.
+    pitch: f64,
+    events: &'a Events,
+}
+
+impl Layout<'_> {
+    fn x(&self, agent: AgentId) -> f64 {
+        110.0 + self.pitch * f64::from(agent.get())
+    }
+
+    fn outage(&self, svg: &mut Svg, outage: &NetworkOutage, agents: usize) {
+        let edge = |time| y(self.events.rows.iter().take_while(|row| row.at < time).count()) - ROW / 2.0;
+        let (top, bottom) = (edge(outage.from), edge(outage.to.unwrap_or(Time::MAX)) + 2.0);
+        for agent in outage.gaps(agents) {
+            let left = self.x(AgentId::new(agent)) - 0.75 * self.pitch;
+            svg.path("partition", &format!("M{left:.0} {top}h{:.0}V{bottom}H{left:.0}z", self.pitch / 2.0));
+        }
+    }
+
+    fn arrow(&self, svg: &mut Svg, Arrow { flight, start, end }: &Arrow) {
+        let (x0, y0, target) = (self.x(flight.from), y(*start), self.x(flight.to));
+        let short = target - (target - x0).signum() * self.pitch / 2.0;
+        let title = escaped(&flight.label);
+        svg.push(&format!("\n<g><title>{title}</title>"));
+        match end.map(y) {
+            None => svg.path("arrow dashed", &format!("M{x0:.0} {y0}L{short:.0} {}", y0 + 0.8 * ROW)),
+            Some(y1) if flight.lost.is_some() => {
+                svg.path("lost", &format!("M{x0:.0} {y0}L{short:.0} {y1}m-5 -5l10 10m0 -10l-10 10"));
+            }
+            Some(y1) => {
+                // A message to oneself bends away from the lane.
+                let bend = if flight.from == flight.to { 30.0 } else { 0.0 };
+                let (xm, ym) = (f64::midpoint(x0, target) - bend, f64::midpoint(y0, y1));
+                svg.path("arrow", &format!("M{x0:.0} {y0}Q{xm:.0} {ym} {target:.0} {y1}"));
+                let (dx, dy) = (target - xm, y1 - ym);
+                let scale = 4.0 / (dx * dx + dy * dy).sqrt();
+                let (dx, dy) = (dx * scale, dy * scale);
+                let corner =
+                    |side: f64| format!("{:.1} {:.1}", target - 3.0 * dx + side * dy, y1 - 3.0 * dy - side * dx);
+                svg.path("sent", &format!("M{target:.0} {y1}L{}L{}z", corner(1.0), corner(-1.0)));
+            }
+        }
+        svg.push("</g>");
+    }
+
+    fn row(&self, svg: &mut Svg, index: usize, label: &str, log: &Log) {
+        let row = &self.events.rows[index];
+        let (x, y) = (self.x(row.agent), y(index));
+        svg.push("\n");
+        if index == 0 || self.events.rows[index - 1].at != row.at {
+            svg.text("faint end", 70.0, y + 4.0, &moment(log, row.at));
+        }
+        let (dot, class) = match row.kind {
+            Kind::Loss => return,
+            Kind::Send | Kind::Receive => ("sent", "sent"),
+            Kind::Local => ("dot", ""),
+            Kind::Incident | Kind::WaitsFor(_) => ("alert", "alert"),
+        };
+        svg.push(&format!("<circle class=\"{dot}\" cx=\"{x:.0}\" cy=\"{y}\" r=\"3\"/>"));
+        if !label.is_empty() {
+            let width = 0.85 * svg::width(label);
+            svg.path("paper back", &format!("M{:.0} {y}v-13h{width:.0}v13z", x + 7.0));
+            svg.text(class, x + 8.0, y - 2.0, label);
+        }
+        if let Kind::WaitsFor(holder) = row.kind {
+            let (target, y) = (self.x(holder), y + 3.0);
+            let back = 8.0 * (x - target).signum();
+            svg.path("lost", &format!("M{x:.0} {y}H{target:.0}m{back} -3L{target:.0} {y}l{back} 3"));
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! Marks of a timeline on top of its bars: incidents, messages, partitions and cycles of waits.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use crate::engine::Time;
+use crate::record::{Entry, Facts, Flight, Incident, IncidentKind, Log, Message};
+use crate::report::render::chart::svg::Svg;
+use crate::report::render::xml::escaped;
+use crate::report::wording::incidents;
+use crate::team::AgentId;
+
+/// Style of the marks, for pictures that have some.
+pub(in crate::report) const STYLE: &str = "\n<style>.message{fill:none;stroke:#1f2937;stroke-width:1;stroke-opacity:.7}\
+.heard{stroke-width:4;stroke-linecap:round}\
+.event{fill:#b3261e;stroke:#fff;stroke-width:1}@media screen and (prefers-color-scheme:dark){.message{stroke:#e5e7eb}\
+.event{fill:#ff6b5e;stroke:#14181f}}</style>\n";
+/// Style of partitions and cycles of waits.
+pub(in crate::report) const BLOCKAGE_STYLE: &str = "\n<style>.outage,.waits{fill:none;stroke:#b3261e;stroke-width:2}\
+.outage{stroke-width:3;stroke-dasharray:5 3}\
+@media screen and (prefers-color-scheme:dark){.outage,.waits{stroke:#ff6b5e}}</style>\n";
+/// Most arrows of cycles of waits.
+const MOST_WAITS: usize = 100;
+/// Most messages with a line each.
+const MOST_MESSAGES: usize = 300;
+/// Most incidents in one description.
+const MOST_TOLD: usize = 6;
+
+/// Coordinates of the rows.
+pub(in crate::report) struct Rows<'a> {
+    pub(in crate::report) x: &'a dyn Fn(Time) -> f64,
+    pub(in crate::report) top: f64,
+    pub(in crate::report) pitch: f64,
+    pub(in crate::report) agents: usize,
+}
+
+impl Rows<'_> {
+    /// Top of an agent's row; none for the harness, which has no row.
+    fn top_of(&self, member: AgentId) -> Option<f64> {
+        (member.index() < self.agents).then(|| self.top + f64::from(member.get()) * self.pitch)
+    }
+
+    /// Middle of an agent's row. The harness is above all rows.
+    fn middle_of(&self, member: AgentId) -> f64 {
+        self.top_of(member).map_or(self.top - 5.0, |top| top + self.pitch / 2.0 - 2.0)
+    }
+}
+
+fn all_messages(log: &Log) -> impl Iterator<Item = &Message> {
+    log.entries.iter().filter_map(|entry| if let Entry::Message(message) = entry { Some(message) } else { None })
+}
+
+/// Returns the number of messages of a run, and true if each has a line.
+pub(in crate::report) fn messages_of(log: &Log) -> (usize, bool) {
+    let count = all_messages(log).count();
+    (count, count <= MOST_MESSAGES && log.transmissions().len() <= 20 * MOST_MESSAGES)
+}
+
+/// Returns true if a run has incidents.
+pub(in crate::report) fn has_incidents(log: &Log) -> bool {
+    log.entries.iter().any(|entry| matches!(entry, Entry::Incident(_)))
+}
+
+/// Draws a line from the sender of each message to its recipients: slanted if its flight is known, else upright.
+pub(in crate::report) fn messages(svg: &mut Svg, facts: &Facts, log: &Log, rows: &Rows<'_>) {
+    if !messages_of(log).1 {
+        return;
+    }
+    for flight in Flight::all(facts, log) {
+        let Some(arrived) = flight.arrived else { continue };
+        let point = |at, member| format!("{:.1} {:.0}", (rows.x)(at), rows.middle_of(member));
+        let (from, to) = (facts.agent(flight.from), facts.agent(flight.to));
+        let title = escaped(&format!("{} to {arrived}: {from} tells {to}: {}", flight.sent, flight.label));
+        svg.push(&format!("<g><title>{title}</title>"));
+        svg.path("message", &format!("M{}L{}", point(flight.sent, flight.from), point(arrived, flight.to)));
+        svg.path("message heard", &format!("M{}h0", point(arrived, flight.to)));
+        svg.push("</g>\n");
+    }
+    for message in all_messages(log).filter(|message| !log.has_details_of(&Entry::Message(**message))) {
+        let (x, from) = ((rows.x)(message.at), rows.middle_of(message.from));
+        let others = AgentId::all(rows.agents).filter(|other| *other != message.from);
+        let to: Vec<f64> = match message.to {
+            Some(to) => vec![rows.middle_of(to)],
+            None => others.map(|other| rows.middle_of(other)).collect(),
+        };
+        let (first, last) = to.iter().fold((from, from), |(first, last), &y| (first.min(y), last.max(y)));
+        let mut heard = String::new();
+        for y in to {
+            let _ = write!(heard, "M{x:.1} {y:.0}h0");
+        }
+        let to = message.to.map_or("everybody", |to| facts.agent(to));
+        let title = escaped(&format!("{}: {} tells {to}", message.at, facts.agent(message.from)));
+        svg.push(&format!("<g><title>{title}</title>"));
+        svg.path("message", &format!("M{x:.1} {first:.0}V{last:.0}"));
+        svg.path("message heard", &heard);
+        svg.push("</g>\n");
+    }
+}
+
+/// Draws a mark for each incident on the row of its agent. What the harness does is on the row of the agent that it concerns.
+/// Incidents at one place share a mark.
+pub(in crate::report) fn incidents(svg: &mut Svg, facts: &Facts, log: &Log, rows: &Rows<'_>) {
+    let mut places: BTreeMap<(u32, u32), Vec<&Incident>> = BTreeMap::new();
+    for entry in &log.entries {
+        let Entry::Incident(incident) = entry else { continue };
+        let row = [Some(incident.agent), incident.other].into_iter().flatten().find_map(|member| rows.top_of(member));
+        let x = (rows.x)(incident.at).round() as u32;
+        places.entry((row.unwrap_or(rows.top - 8.0) as u32, x)).or_default().push(incident);
+    }
+    let (half, height) = if rows.pitch > 20.0 { (4.5, 8) } else { (3.0, 5) };
+    for ((y, x), happened) in places {
+        let told = happened.iter().take(MOST_TOLD).map(|incident| {
+            let story = incidents::told(facts, incident);
+            format!("{}: {} {story}", incident.at, facts.agent(incident.agent))
+        });
+        let mut title = told.collect::<Vec<_>>().join("\n");
+        if happened.len() > MOST_TOLD {
+            let _ = write!(title, "\nand {} more", happened.len() - MOST_TOLD);
+        }
+        let path = mark(f64::from(x), f64::from(y), half, height);
+        svg.push(&format!("<path class=\"event\" d=\"{path}\"><title>{}</title></path>\n", escaped(&title)));
+    }
+}
+
+/// Draws a dashed line between the rows that each partition or cut link separates, for as long as it lasts.
+pub(in crate::report) fn outages(svg: &mut Svg, facts: &Facts, log: &Log, rows: &Rows<'_>, end: Time) {
+    for outage in log.outages().iter().filter(|outage| outage.from < end) {
+        let (from, to) = ((rows.x)(outage.from), (rows.x)(outage.to.map_or(end, |to| to.min(end))));
+        svg.push(&format!("<g><title>{}</title>", escaped(&outage.name(facts))));
+        for agent in outage.gaps(rows.agents) {
+            let y = rows.top + f64::from(agent) * rows.pitch - rows.pitch / 8.0;
+            svg.path("outage", &format!("M{from:.1} {y:.0}H{to:.1}"));
+        }
+        svg.push("</g>\n");
+    }
+}
+
+/// Returns the edges of all deadlocks: the time, the agent that waits and the holder of its lock.
+pub(in crate::report) fn waits(log: &Log) -> impl Iterator<Item = (Time, AgentId, AgentId)> {
+    log.entries.iter().filter_map(|entry| match entry {
+        Entry::Incident(it) if it.kind == IncidentKind::Deadlocked => Some((it.at, it.agent, it.other?)),
+        _ => None,
+    })
+}
+
+/// Draws an arrow for each edge of a deadlock. Those that lead down bend to the left, so that a cycle looks like one.
+pub(in crate::report) fn wait_cycles(svg: &mut Svg, log: &Log, rows: &Rows<'_>) {
+    for (at, agent, holder) in waits(log).take(MOST_WAITS) {
+        let (x, from, to) = ((rows.x)(at), rows.middle_of(agent), rows.middle_of(holder));
+        let side = (from - to).signum();
+        let (bend, back) = (x + 28.0 * side, 6.0 * side);
+        let curve = format!("M{x:.1} {:.0}C{bend:.0} {from:.0} {bend:.0} {to:.0} {x:.1} {to:.0}", from - 5.0 * side);
+        svg.path("waits", &format!("{curve}m{back} -4L{x:.1} {to:.0}l{back} 4"));
+    }
+}
+
+/// Returns a triangle that points down to a time.
+pub(in crate::report) fn mark(x: f64, y: f64, half: f64, height: u32) -> String {
+    format!("M{:.1} {y:.0}h{:.0}l-{half} {height}z", x - half, 2.0 * half)
+}

@@ -1,0 +1,290 @@
+//! Report of `brooks anomalies`: verdict with advice, a table of all anomalies, and the stories that show them.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use serde_json::{Value, json};
+
+use crate::corpus::anomalies::{ANOMALIES, Anomaly, Judged, Judgement, Occurrence};
+use crate::problem::{one_line, plural};
+use crate::record::{Ending, Facts};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::{listed, narrative::narrate};
+use crate::trace::{Trace, replay};
+
+/// Most stories that are printed without `--all`.
+const MAX_STORIES: usize = 3;
+
+/// Anomalies of one run or several.
+#[derive(Clone, Debug)]
+pub struct AnomalyReport {
+    runs: u64,
+    /// Number of runs that a limit has cut off.
+    cut: u64,
+    /// Most stories of an anomaly.
+    kept: usize,
+    /// Sums in the order of [`ANOMALIES`].
+    sums: Vec<AnomalySums>,
+    /// Least of Jain's indices.
+    fairness: Option<f64>,
+}
+
+/// Results for one anomaly.
+#[derive(Clone, Debug, Default)]
+struct AnomalySums {
+    found: u64,
+    /// Occurrences of which the recording shows the circumstances only.
+    possible: u64,
+    /// Runs with at least one occurrence.
+    runs: u64,
+    /// Runs that cannot be judged, by the field that they lack.
+    lacks: BTreeMap<&'static str, u64>,
+    /// Number of occurrences by the change that prevents them.
+    advice: BTreeMap<&'static str, u64>,
+    stories: Vec<AnomalyStory>,
+}
+
+/// Occurrence in words.
+#[derive(Clone, Debug)]
+struct AnomalyStory {
+    run: String,
+    sentence: String,
+    /// Entries that show it, a line each.
+    lines: String,
+}
+
+impl AnomalyReport {
+    /// Returns an empty report; `all` keeps the stories of all occurrences.
+    pub fn new(all: bool) -> AnomalyReport {
+        let kept = if all { usize::MAX } else { MAX_STORIES };
+        AnomalyReport { runs: 0, cut: 0, kept, sums: vec![AnomalySums::default(); ANOMALIES.len()], fairness: None }
+    }
+
+    /// Adds a run.
+    pub fn add(&mut self, trace: &Trace, judgement: &Judgement) {
+        self.runs += 1;
+        self.cut += u64::from(judgement.ending == Some(Ending::OutOfTime));
+        let fairness = self.fairness.into_iter().chain(judgement.fairness);
+        self.fairness = fairness.reduce(f64::min);
+        let mut facts = None;
+        for (sums, judged) in self.sums.iter_mut().zip(&judgement.anomalies) {
+            if let Judged::Lacks(field) = judged {
+                *sums.lacks.entry(field).or_default() += 1;
+            }
+            let occurrences = judged.occurrences();
+            sums.found += occurrences.len() as u64;
+            sums.possible += occurrences.iter().filter(|occurrence| occurrence.is_possible).count() as u64;
+            sums.runs += u64::from(!occurrences.is_empty());
+            for advice in occurrences.iter().filter_map(|occurrence| occurrence.advice) {
+                *sums.advice.entry(advice).or_default() += 1;
+            }
+            let room = self.kept - sums.stories.len();
+            for occurrence in occurrences.iter().take(room) {
+                let facts = facts.get_or_insert_with(|| replay::facts(trace));
+                sums.stories.push(AnomalyStory::new(&trace.header.trace, facts, occurrence));
+            }
+        }
+    }
+
+    /// Returns true if an anomaly was found.
+    pub fn has_found(&self) -> bool {
+        self.found().next().is_some()
+    }
+
+    /// Returns the number of runs that a limit has cut off.
+    pub fn cut_runs(&self) -> u64 {
+        self.cut
+    }
+
+    fn found(&self) -> impl Iterator<Item = (&'static Anomaly, &AnomalySums)> {
+        ANOMALIES.iter().zip(&self.sums).filter(|(_, sums)| sums.found > 0)
+    }
+
+    /// Returns the anomalies that were found, with their numbers: `7 lost updates and 1 deadlock`.
+    pub fn found_names(&self) -> String {
+        listed(&self.found().map(|(anomaly, sums)| counted(anomaly, sums)).collect::<Vec<_>>())
+    }
+
+    /// Returns one line: the anomalies that were found, and the advice against the most severe one.
+    pub fn verdict(&self) -> String {
+        let within = if self.runs == 1 { String::new() } else { format!(" in {} runs", number::count(self.runs)) };
+        if let Some((first, sums)) = self.found().next() {
+            let (found, all, advice) = (self.found().count(), ANOMALIES.len(), sums.advice(first));
+            return format!("{found} of {all} anomaly types found{within}: {}; {advice}", self.found_names());
+        }
+        let unknown = self.sums.iter().filter(|sums| self.is_unknown(sums)).count();
+        let known = ANOMALIES.len() - unknown;
+        let rest = if unknown == 0 { String::new() } else { format!("; not checked for lack of data: {unknown}") };
+        if known == 0 {
+            return format!("cannot check for anomalies{within}: the recording lacks the required fields");
+        }
+        format!("no anomalies found{within} (types checked: {known}{rest})")
+    }
+
+    fn is_unknown(&self, sums: &AnomalySums) -> bool {
+        sums.lacks.values().sum::<u64>() == self.runs
+    }
+
+    /// Returns text for a terminal.
+    pub fn to_text(&self, color: bool) -> String {
+        let mut text = format!("{}\n\n{}", self.verdict(), self.table().to_text(color));
+        if self.sums.iter().any(|sums| sums.possible > 0) {
+            text.push_str("\npossible: work may have been lost, but the recording does not show whether it was\n");
+        }
+        let stories = self.shown_stories();
+        for (anomaly, story) in &stories {
+            let run = if self.runs == 1 { String::new() } else { format!("{}: ", one_line(&story.run)) };
+            let _ = write!(text, "\n{}: {run}{}\n{}", anomaly.name, story.sentence, story.lines);
+        }
+        let found: u64 = self.sums.iter().map(|sums| sums.found).sum();
+        if found > stories.len() as u64 {
+            let _ = write!(
+                text,
+                "\nshowing {} of {} occurrences; use --all to see all\n",
+                stories.len(),
+                number::count(found)
+            );
+        }
+        text
+    }
+
+    /// Returns the stories to print: those of the most severe anomalies, of each the first before the second of any.
+    fn shown_stories(&self) -> Vec<(&'static Anomaly, &AnomalyStory)> {
+        let all = self.found().enumerate().flat_map(|(severity, (anomaly, sums))| {
+            sums.stories.iter().enumerate().map(move |(ordinal, story)| ((ordinal, severity), anomaly, story))
+        });
+        let mut all: Vec<_> = all.collect();
+        if self.kept == MAX_STORIES {
+            all.sort_by_key(|(order, ..)| *order);
+            all.truncate(MAX_STORIES);
+            all.sort_by_key(|((ordinal, severity), ..)| (*severity, *ordinal));
+        }
+        all.into_iter().map(|(_, anomaly, story)| (anomaly, story)).collect()
+    }
+
+    /// Builds the short table: found or not, and the evidence.
+    fn table(&self) -> Table {
+        let columns = [Column::text("anomaly", "anomaly"), Column::number("found", "found")];
+        let mut table = Table::new(columns.into_iter().chain([Column::text("evidence", "evidence")]).collect());
+        for (anomaly, sums) in ANOMALIES.iter().zip(&self.sums) {
+            let found = self.found_cell(sums);
+            table.push(vec![Cell::text(anomaly.name), found, Cell::text(self.evidence(anomaly, sums))]);
+        }
+        table
+    }
+
+    fn found_cell(&self, sums: &AnomalySums) -> Cell {
+        let tint = if sums.found > 0 { Tint::Bad } else { Tint::Plain };
+        if self.is_unknown(sums) { Cell::none() } else { Cell::count(sums.found).tinted(tint) }
+    }
+
+    /// Builds the full table, for programs.
+    pub fn full_table(&self) -> Table {
+        let mut table = Table::new(vec![
+            Column::text("anomaly", "anomaly"),
+            Column::number("found", "found"),
+            Column::number("possible", "of these possible"),
+            Column::number("runs", "runs with it"),
+            Column::number("judged_runs", "runs judged"),
+            Column::text("evidence", "evidence"),
+            Column::text("advice", "advice"),
+        ]);
+        for (anomaly, sums) in ANOMALIES.iter().zip(&self.sums) {
+            let is_unknown = self.is_unknown(sums);
+            let known = |count: u64| if is_unknown { Cell::none() } else { Cell::count(count) };
+            table.push(vec![
+                Cell::text(anomaly.name),
+                self.found_cell(sums),
+                known(sums.possible),
+                known(sums.runs),
+                Cell::count(self.runs - sums.lacks.values().sum::<u64>()),
+                Cell::text(self.evidence(anomaly, sums)),
+                Cell::text(sums.advice(anomaly)),
+            ]);
+        }
+        table
+    }
+
+    /// Returns the evidence for an anomaly, or the reason why it cannot be judged.
+    fn evidence(&self, anomaly: &Anomaly, sums: &AnomalySums) -> String {
+        let fields = listed(&sums.lacks.keys().collect::<Vec<_>>());
+        if self.is_unknown(sums) {
+            return format!("not checked: needs {fields}");
+        }
+        let mut parts = Vec::new();
+        if let Some(story) = sums.stories.first() {
+            let runs = plural(number::count(sums.runs), "run");
+            let runs = if self.runs > 1 { format!("in {runs}; ") } else { String::new() };
+            parts.push(format!("{runs}{}{}", possible(sums), story.sentence));
+        } else {
+            parts.push("none".to_owned());
+        }
+        if let Some(fairness) = self.fairness.filter(|_| anomaly.name == "starvation") {
+            let least = if self.runs > 1 { "lowest " } else { "" };
+            parts.push(format!("{least}Jain's fairness index {fairness:.2}"));
+        }
+        if !sums.lacks.is_empty() {
+            let runs = number::count(sums.lacks.values().sum());
+            parts.push(format!("{runs} of {} runs not checked: needs {fields}", number::count(self.runs)));
+        }
+        parts.join("; ")
+    }
+
+    /// Returns JSON for programs.
+    pub fn to_json(&self) -> Value {
+        let anomalies = ANOMALIES.iter().zip(&self.sums).map(|(anomaly, sums)| {
+            let is_unknown = self.is_unknown(sums);
+            let known = |count: u64| if is_unknown { Value::Null } else { count.into() };
+            let stories = sums.stories.iter().map(|story| {
+                let lines: Vec<&str> = story.lines.lines().map(str::trim).collect();
+                json!({ "run": story.run, "story": story.sentence, "entries": lines })
+            });
+            json!({
+                "anomaly": anomaly.name, "found": known(sums.found), "possible": known(sums.possible),
+                "runs": known(sums.runs), "judged_runs": self.runs - sums.lacks.values().sum::<u64>(),
+                "needs": sums.lacks.keys().collect::<Vec<_>>(), "advice": sums.advice(anomaly),
+                "stories": stories.collect::<Vec<_>>(),
+            })
+        });
+        json!({
+            "verdict": self.verdict(), "runs": self.runs, "cut_runs": self.cut, "jain_index": self.fairness,
+            "anomalies": anomalies.collect::<Vec<_>>(),
+        })
+    }
+}
+
+impl AnomalySums {
+    /// Returns the change that prevents most of the occurrences.
+    fn advice(&self, anomaly: &Anomaly) -> &'static str {
+        let most = self.advice.iter().rev().max_by_key(|(_, count)| **count);
+        most.map_or(anomaly.advice, |(advice, _)| advice)
+    }
+}
+
+impl AnomalyStory {
+    fn new(run: &str, facts: &Facts, occurrence: &Occurrence) -> AnomalyStory {
+        let agent = |id: Option<_>| id.map_or("another agent", |id| facts.agent(id));
+        let task = occurrence.task.map_or("a task".to_owned(), |task| format!("\"{}\"", facts.task(task)));
+        let sentence = occurrence
+            .story
+            .replace("{number}", &number::count(occurrence.number))
+            .replace("{agent}", agent(occurrence.agent))
+            .replace("{other}", agent(occurrence.other))
+            .replace("{file}", occurrence.file.map_or("a file", |file| facts.artifact(file)))
+            .replace("{task}", &task);
+        AnomalyStory { run: run.to_owned(), sentence, lines: narrate::excerpt(facts, &occurrence.entries) }
+    }
+}
+
+/// Returns a number with the name of an anomaly: `1 deadlock`, `17 possible lost updates`.
+fn counted(anomaly: &Anomaly, sums: &AnomalySums) -> String {
+    let name = if sums.found == 1 { anomaly.name } else { anomaly.plural };
+    let possible = if sums.possible == sums.found { "possible " } else { "" };
+    format!("{} {possible}{name}", number::count(sums.found))
+}
+
+/// Returns the mark of occurrences of which the recording shows the circumstances only.
+fn possible(sums: &AnomalySums) -> &'static str {
+    if sums.possible == sums.found { "possible: " } else { "" }
+}

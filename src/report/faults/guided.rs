@@ -1,0 +1,74 @@
+//! Report of `brooks explore --events`: where the chosen events lead, and what can happen next.
+
+use serde_json::{Value, json};
+
+use crate::experiment::LoggedRun;
+use crate::problem::plural;
+use crate::record::Ending;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::{narrative::agent_status, narrative::narrate, runs::witness};
+use crate::simulation::explorer::{GuidedRun, Property, Violation};
+use crate::team::AgentId;
+
+/// A run whose events the user has chosen.
+#[derive(Clone, Copy)]
+pub struct GuidedReport<'a> {
+    guided: &'a GuidedRun,
+    run: &'a LoggedRun,
+}
+
+impl<'a> GuidedReport<'a> {
+    /// Prepares the report. `run` comes from [`LoggedRun::guided`].
+    pub fn new(guided: &'a GuidedRun, run: &'a LoggedRun) -> GuidedReport<'a> {
+        GuidedReport { guided, run }
+    }
+
+    /// Describes what has gone wrong, such as "two leaders in term 1: agent 1 and agent 2".
+    pub fn fault(&self) -> Option<String> {
+        let (&Violation { property, task, .. }, LoggedRun { facts, log }) = (self.guided.violation.as_ref()?, self.run);
+        let task = task.map_or(String::new(), |task| format!(" of \"{}\"", facts.task(task)));
+        Some(witness::broken_invariant(facts, log).unwrap_or_else(|| match property {
+            Property::Deadlock => format!("stuck with {}", witness::cause(facts, log, Ending::Stalled)),
+            _ => format!("{}{task}: {}", property.name(), property.about()),
+        }))
+    }
+
+    /// Returns one line: the fault, or that there is none.
+    pub fn verdict(&self) -> String {
+        let usual =
+            if self.guided.is_completed { "no violation, and all tasks are done" } else { "no violation so far" };
+        format!("{} (after {})", self.fault().as_deref().unwrap_or(usual), plural(self.guided.choices.len(), "event"))
+    }
+
+    /// Returns the verdict, the narrative, the state of each agent and the events that can follow.
+    pub(crate) fn to_text(self) -> String {
+        let LoggedRun { facts, log } = self.run;
+        let states = agent_status::to_text(facts, &log.statuses_before(usize::MAX), None);
+        let next = if self.guided.next.is_empty() { String::new() } else { self.next().to_text(false) + "\n" };
+        format!("{}\n\n{}\n{states}{next}", self.verdict(), narrate::narrate(facts, log))
+    }
+
+    /// Returns the keys of the JSON document after the common ones.
+    pub(crate) fn to_json(self) -> Value {
+        let LoggedRun { facts, log } = self.run;
+        let statuses = log.statuses_before(usize::MAX);
+        json!({
+            "verdict": self.verdict(),
+            "fault": self.guided.violation.as_ref().map(|violation| violation.property.name()),
+            "story": narrate::narrate(facts, log).lines().collect::<Vec<_>>(),
+            "states": statuses.iter().map(|status| agent_status::parts(facts, status, None)).collect::<Vec<_>>(),
+            "next": self.next().to_json(),
+        })
+    }
+
+    fn next(self) -> Table {
+        let columns = [("event", "next event"), ("agent", "agent"), ("subject", "subject"), ("from", "from")];
+        let mut table = Table::new(columns.map(|(key, title)| Column::text(key, title)).to_vec());
+        let name = |agent: Option<AgentId>| Cell::optional(agent, |agent| Cell::text(self.run.facts.agent(agent)));
+        for event in self.guided.next.iter().filter(|event| event.is_expected) {
+            let (verb, subject) = (Cell::text(event.name.as_str()), Cell::text(event.subject.as_str()));
+            table.push(vec![verb, name(event.agent), subject, name(event.from)]);
+        }
+        table
+    }
+}

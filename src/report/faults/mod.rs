@@ -1,0 +1,5 @@
+//! Faults that `brooks explore` and `brooks anomalies` find.
+
+pub mod anomalies;
+pub mod explore;
+pub(super) mod guided;

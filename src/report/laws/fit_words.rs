@@ -1,0 +1,140 @@
+//! Confidence and methods of `brooks fit` in words.
+
+use std::fmt::Write as _;
+
+use crate::report::render::number;
+use crate::scaling::bootstrap::Resampling as Drawn;
+use crate::scaling::confidence::IntervalMethod;
+use crate::scaling::sample::Weighting;
+use crate::scaling::study::Fitted;
+use crate::scaling::{FTest, Study, verdict};
+
+/// Difference in the information criterion at which one law is twice as likely as the other: 2 ln 2.
+const TWICE: f64 = 2.0 * std::f64::consts::LN_2;
+
+/// Levels of confidence: in text, and at the start of `verdict.reason` in JSON.
+const HIGH: (&str, &str) = ("high confidence", "sure");
+const MEDIUM: (&str, &str) = ("medium confidence", "fairly sure");
+const LOW: (&str, &str) = ("low confidence", "in doubt");
+
+/// Reports the confidence in a verdict, and the tests behind it.
+pub(in crate::report) fn confidence(study: &Study, fitted: &Fitted) -> String {
+    let ((level, _), tests) = evidence(study, fitted);
+    format!("{level}{tests}")
+}
+
+/// Like [`confidence`], for JSON.
+pub(in crate::report) fn how_sure(study: &Study, fitted: &Fitted) -> String {
+    let ((_, level), tests) = evidence(study, fitted);
+    format!("{level}{tests}")
+}
+
+fn evidence(study: &Study, fitted: &Fitted) -> ((&'static str, &'static str), String) {
+    let law = fitted.fit.law.name;
+    let other = if law == "amdahl" { "usl" } else { "amdahl" };
+    let nested = if law == "linear" {
+        study.law("amdahl").and_then(|amdahl| verdict::needs(&fitted.fit, &amdahl.fit))
+    } else if law == "saturation" {
+        study.law("amdahl").and_then(|amdahl| verdict::needs(&amdahl.fit, &fitted.fit))
+    } else {
+        study.f_test
+    };
+    let least = study.least_aicc().map(|fitted| fitted.fit.law.name);
+    // AICc prefers the simpler of two equal laws, which counts as agreement. It is undefined for too few points.
+    let has_criterion = fitted.fit.aicc.is_some();
+    let agrees = !has_criterion || least.is_none_or(|least| least == law);
+    let misses = fitted.fit.lack_of_fit.filter(|test| test.p < 0.05);
+    let margin =
+        study.law(other).and_then(|other| Some(other.fit.aicc? - fitted.fit.aicc?)).map_or(0.0, |margin| margin);
+    let sure = match nested {
+        _ if misses.is_some() => LOW,
+        _ if !agrees => LOW,
+        _ if !has_criterion => MEDIUM,
+        Some(test) if law == "usl" && test.p < 0.01 => HIGH,
+        Some(test) if law != "usl" && test.p > 0.1 && margin > TWICE => HIGH,
+        _ if law == "gustafson" => HIGH,
+        _ => MEDIUM,
+    };
+    let mut text = String::new();
+    if let Some(test) = nested.filter(|_| law != "gustafson") {
+        let reason = match law {
+            "usl" | "saturation" => "it fits better than Amdahl's law",
+            "linear" => "Amdahl's law fits no better",
+            _ => "the USL fits no better",
+        };
+        let _ = write!(text, ": {reason}, {}", shown_test(test));
+    }
+    if let Some((least, own)) = study.least_aicc().zip(fitted.fit.aicc).filter(|_| !agrees) {
+        let aicc = least.fit.aicc.unwrap_or_default();
+        let _ = write!(text, "; but AICc prefers {}, {aicc:.2} to {own:.2}", least.fit.law.name);
+    } else if !has_criterion {
+        text.push_str("; too few points for AICc");
+    } else if study.least_aicc().is_some() && margin > 0.0 {
+        let _ = write!(text, "; AICc agrees, by {margin:.1}");
+    }
+    if let Some(test) = misses {
+        let _ = write!(
+            text,
+            "; but the curve misses the means by more than their noise explains (lack of fit, {})",
+            shown_test(test)
+        );
+    }
+    (sure, text)
+}
+
+fn shown_test(test: FTest) -> String {
+    let f = if test.f < 1e4 { format!("{:.2}", test.f) } else { number::significant(test.f) };
+    format!("F({}, {}) = {f}, p = {}", test.df1, test.df2, number::p_value(test.p))
+}
+
+/// Describes the data, the weights and the intervals.
+pub(in crate::report) fn methods(study: &Study) -> String {
+    let sample = &study.sample;
+    let mut text = format!("{} measurements at {} sizes", number::count(sample.runs() as u64), sample.points.len());
+    text.push_str(&weights(sample.weighting));
+    if sample.one().is_none() {
+        text.push_str("; n = 1 was not measured, so speedups are relative to the fitted value at 1");
+    }
+    text.push_str("; intervals are 95 %");
+    if study.laws.iter().any(|law| law.intervals.iter().flatten().any(|i| i.method == IntervalMethod::Profile)) {
+        text.push_str(", by profile likelihood where a bound is near");
+    }
+    if let Some(peak) = study.peak {
+        let drawn = match peak.method {
+            Drawn::Replications => "over replications",
+            Drawn::Normal => "over normal means",
+            Drawn::Residuals => "over residuals",
+        };
+        let _ = write!(
+            text,
+            "; the interval of the peak is a bootstrap {drawn} ({} resamples)",
+            number::count(peak.resamples.into())
+        );
+    }
+    text
+}
+
+/// Describes the weights of the measurements.
+fn weights(weighting: Weighting) -> String {
+    match weighting {
+        Weighting::Alike => ", equally weighted (use --error share if errors grow with the value)".to_owned(),
+        Weighting::Share => {
+            ", weighted for a constant relative error (use --error same for a constant absolute one)".to_owned()
+        }
+        Weighting::Own => ", weighted by the variance at each size".to_owned(),
+        Weighting::Given => ", weights as given".to_owned(),
+        Weighting::Pooled { power } => {
+            let goes = match power {
+                1.0 => "proportional to the throughput".to_owned(),
+                0.0 => "constant".to_owned(),
+                power => format!("proportional to throughput^{}", number::significant(power)),
+            };
+            format!(", weighted by a pooled standard deviation that is {goes}")
+        }
+    }
+}
+
+/// Formats a team size, without decimals if it is whole.
+pub(in crate::report) fn plain(n: f64) -> String {
+    if n.fract() == 0.0 { number::count(n as u64) } else { number::significant(n) }
+}

@@ -1,0 +1,7 @@
+//! Scaling laws fitted to measurements.
+
+pub mod fit;
+pub mod fit_picture;
+pub(super) mod fit_predict;
+pub(super) mod fit_words;
+pub mod infer_p;

@@ -1,0 +1,182 @@
+//! The lessons of the book, for the terminal and the playground.
+
+/// A lesson: a question, a guess, and the runs that answer it.
+#[derive(Clone, Copy, Debug)]
+pub struct Lesson {
+    name: &'static str,
+    /// Topics that it also covers, which find it too.
+    aliases: &'static [&'static str],
+    markdown: &'static str,
+}
+
+macro_rules! lessons {
+    ($($name:literal $(| $alias:literal)*),* $(,)?) => {
+        &[$(Lesson {
+            name: $name,
+            aliases: &[$($alias),*],
+            markdown: include_str!(concat!("../../../docs/book/lessons/", $name, ".md")),
+        }),*]
+    };
+}
+
+static LESSONS: &[Lesson] = lessons![
+    "first-run",
+    "work-and-span" | "discovery",
+    "amdahl" | "gustafson",
+    "talk" | "topology",
+    "stragglers",
+    "scheduling" | "load-balancing" | "specialists",
+    "one-or-many" | "money",
+    "claims" | "knowledge",
+    "lost-updates" | "consistency",
+    "deadlock",
+    "message-order",
+    "logical-clocks",
+    "crashes",
+    "retries",
+    "fencing",
+    "election",
+    "consensus",
+    "cap",
+    "liars",
+    "votes",
+    "verification" | "errors",
+];
+
+impl Lesson {
+    /// Returns all lessons in reading order.
+    pub fn all() -> &'static [Lesson] {
+        LESSONS
+    }
+
+    /// Finds a lesson by its name or an alias.
+    pub fn find(name: &str) -> Option<Lesson> {
+        LESSONS.iter().find(|lesson| lesson.name == name || lesson.aliases.contains(&name)).copied()
+    }
+
+    /// Returns its name on the command line and in links.
+    pub fn name(self) -> &'static str {
+        self.name
+    }
+
+    /// Returns its heading.
+    pub fn title(self) -> &'static str {
+        self.markdown.lines().next().unwrap_or_default().trim_start_matches("# ")
+    }
+
+    /// Returns its page of the book.
+    pub fn markdown(self) -> &'static str {
+        self.markdown
+    }
+
+    /// Returns the text up to the options of the guess, the replies to them, and the explanation, as Markdown.
+    pub fn parts(self) -> [&'static str; 3] {
+        let (question, rest) = self.markdown.split_once("<details><summary>Answer</summary>").unwrap_or_default();
+        let (replies, explanation) = rest.split_once("</details>").unwrap_or_default();
+        [question, replies, explanation]
+    }
+
+    /// Returns the runs that the playground switches between, or else that of the first picture.
+    ///
+    /// A comment such as `<!-- broken: No votes -->` labels the next command, which may also stand in the comment itself.
+    pub fn versions(self) -> Vec<LessonVersion> {
+        let version = |(start, _): (usize, &str)| {
+            let (kind, rest) = self.markdown[start + "<!-- ".len()..].split_once(": ")?;
+            let label = rest.split(" -->").next()?.split(": ").next()?;
+            let line = rest[rest.find("brooks ")?..].split(['"', '|', '\n']).next()?;
+            Some(LessonVersion { kind, label, command: line.trim_end().trim_end_matches(" -->") })
+        };
+        let versions: Vec<LessonVersion> = self.markdown.match_indices("<!-- ").filter_map(version).collect();
+        if versions.is_empty() { vec![self.picture()] } else { versions }
+    }
+
+    fn picture(self) -> LessonVersion {
+        LessonVersion { kind: "version", label: "", command: self.picture_command() }
+    }
+
+    /// Returns the name of the built-in scenario behind its first picture.
+    pub fn scenario(self) -> &'static str {
+        self.picture().scenario()
+    }
+
+    /// Returns the first picture's changes to that scenario, as paths and values. The axes of a sweep are left out.
+    pub fn settings(self) -> Vec<(String, String)> {
+        self.picture().settings()
+    }
+
+    /// Returns the axes that the first picture sets, as paths and lists of values.
+    pub fn axes(self) -> Vec<(String, String)> {
+        self.picture().axes()
+    }
+
+    /// Returns true if the lesson's picture is a curve over many runs, and false if it shows one run.
+    pub fn is_sweep(self) -> bool {
+        self.picture().is_sweep()
+    }
+
+    /// Returns the command that draws the first picture, which is the picture's title in the Markdown.
+    pub fn picture_command(self) -> &'static str {
+        self.markdown.split(".svg \"").nth(1).and_then(|rest| rest.split('"').next()).unwrap_or_default()
+    }
+}
+
+/// One side of a lesson's switch: a labelled command.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct LessonVersion {
+    /// `broken`, `correct`, or `version` for an alternative that is neither.
+    pub kind: &'static str,
+    /// Its name on the switch.
+    pub label: &'static str,
+    /// A command `brooks run`, `brooks sweep` or `brooks explore`.
+    pub command: &'static str,
+}
+
+impl LessonVersion {
+    /// Returns the name of the built-in scenario.
+    pub fn scenario(self) -> &'static str {
+        self.command.split(' ').nth(2).unwrap_or_default()
+    }
+
+    /// Returns the changes to that scenario, as paths and values. The axes of a sweep are left out.
+    pub fn settings(self) -> Vec<(String, String)> {
+        self.options(|flag, value| match flag {
+            "--set" => value.split_once('='),
+            "-a" => Some(("architecture", value)),
+            "-n" if !self.is_sweep() => Some(("team.agents", value)),
+            "--seed" => Some(("seed", value)),
+            _ => None,
+        })
+    }
+
+    /// Returns the axes of a sweep, as paths and lists of values.
+    pub fn axes(self) -> Vec<(String, String)> {
+        self.options(|flag, value| match flag {
+            "--axis" => value.split_once('='),
+            "-n" if self.is_sweep() => Some(("agents", value)),
+            _ => None,
+        })
+    }
+
+    fn options(
+        self,
+        read: impl Fn(&str, &'static str) -> Option<(&'static str, &'static str)>,
+    ) -> Vec<(String, String)> {
+        let words: Vec<&str> = shell_words(self.command).map(|word| word.trim_matches('\'')).collect();
+        let options = words.windows(2).filter_map(|pair| read(pair[0], pair[1]));
+        options.map(|(path, value)| (path.to_owned(), value.to_owned())).collect()
+    }
+
+    fn is_sweep(self) -> bool {
+        self.command.starts_with("brooks sweep ")
+    }
+}
+
+/// Splits a command of a lesson at the spaces outside single quotes. The words keep their quotes.
+pub(crate) fn shell_words(command: &str) -> impl Iterator<Item = &str> {
+    let mut is_quoted = false;
+    command.split(move |c| {
+        is_quoted ^= c == '\'';
+        c == ' ' && !is_quoted
+    })
+}

@@ -1,0 +1,70 @@
+//! The lines of a narrative about messages and timers.
+
+use crate::engine::Time;
+use crate::record::{Facts, Log, MessageStage, Transmission, message_label};
+use crate::team::{AgentId, RandomDraw};
+
+/// Most recipients named in one line.
+const MAX_NAMED: usize = 3;
+
+/// A line about one stage of a message, or about a whole broadcast.
+pub(in crate::report) struct MessageLine {
+    /// Number of entries before it.
+    pub(in crate::report) entries: usize,
+    /// Number of transmissions up to its end.
+    pub(in crate::report) transmissions: usize,
+    pub(in crate::report) at: Time,
+    pub(in crate::report) agent: AgentId,
+    pub(in crate::report) text: String,
+    /// True for an injected fault instead of a message.
+    pub(in crate::report) is_fault: bool,
+}
+
+/// Returns the lines in order. An instant delivery and an instant timer have none.
+pub(in crate::report) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageLine> {
+    let is_instant =
+        |it: &Transmission| matches!(it.stage, MessageStage::Delivered | MessageStage::Timer) && it.at == it.sent;
+    let shown: Vec<_> = log.transmissions().iter().enumerate().filter(|(_, (_, it))| !is_instant(it)).collect();
+    let groups = shown.chunk_by(|(_, (_, a)), (_, (_, b))| {
+        a.stage == MessageStage::Sent && a.to < b.to && Transmission { to: b.to, ..*a } == *b
+    });
+    let lines = groups.map(|group| {
+        let (position, &(entries, Transmission { stage, message, to, sent, at })) = group[group.len() - 1];
+        let (label, sender) = (message_label(facts, log, &message), facts.agent(message.from));
+        let text = match stage {
+            MessageStage::Sent => {
+                let to: Vec<AgentId> = group.iter().map(|(_, (_, it))| it.to).collect();
+                format!("sends \"{label}\" to {}", recipients(facts, message.from, &to))
+            }
+            MessageStage::Delivered if log.is_untimed() => format!("gets \"{label}\" from {sender}"),
+            MessageStage::Delivered => format!("gets \"{label}\" from {sender} after {}", at.since(sent)),
+            MessageStage::Lost => format!("never gets \"{label}\" from {sender}: it is lost"),
+            MessageStage::Timer if RandomDraw::of(&message).is_some() => label,
+            MessageStage::Timer => format!("timer fires: {label}"),
+        };
+        let agent = if stage == MessageStage::Sent { message.from } else { to };
+        MessageLine { entries, transmissions: position + 1, at, agent, text, is_fault: false }
+    });
+    let faults = log.injected_faults().iter().map(|&((entries, transmissions), at, agent, text)| MessageLine {
+        entries,
+        transmissions,
+        at,
+        agent,
+        text: text.to_owned(),
+        is_fault: true,
+    });
+    let mut lines: Vec<MessageLine> = lines.chain(faults).collect();
+    lines.sort_by_key(|line| (line.entries, line.transmissions));
+    lines
+}
+
+fn recipients(facts: &Facts, from: AgentId, to: &[AgentId]) -> String {
+    let others = AgentId::all(facts.agents.len()).filter(|&agent| agent != from);
+    if to.len() > 1 && others.eq(to.iter().copied()) {
+        "all".to_owned()
+    } else if to.len() > MAX_NAMED {
+        format!("{} agents", to.len())
+    } else {
+        to.iter().map(|&agent| facts.agent(agent)).collect::<Vec<_>>().join(", ")
+    }
+}

@@ -1,0 +1,10 @@
+//! A run told event by event, and the lessons built on that.
+
+pub(super) mod agent_activity;
+pub(super) mod agent_status;
+pub(crate) mod lesson;
+pub(super) mod message_lines;
+pub mod narrate;
+pub(super) mod phrases;
+pub(super) mod split_view;
+pub mod steps;

@@ -1,0 +1,587 @@
+//! Narrative of a run: one line an event, under the headings of its rounds.
+//!
+//! ```text
+//!     0 s  agent 1  starts "parse"
+//!  12.4 s  agent 1  lands "parse": done
+//!  13.0 s  agent 2  loses the claim on "parse": agent 1 has done it
+//! ```
+
+use std::fmt::Write as _;
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::engine::Time;
+use crate::record::{
+    Ending, Entry, Facts, Incident, IncidentKind, Log, Message, Round, Service, Start, Step, StepKind, TaskEvent,
+    TaskEventKind, Wait, WaitCause, Write,
+};
+use crate::report::narrative::message_lines::{MessageLine, message_lines};
+use crate::report::narrative::phrases::{activity, cause_of_wait};
+use crate::report::narrative::split_view::SplitView;
+use crate::report::render::number;
+use crate::report::wording::incidents;
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+/// Narrates a run. The same log gives the same text.
+pub fn narrate(facts: &Facts, log: &Log) -> String {
+    lines(facts, log).into_iter().map(|line| line.text).collect()
+}
+
+/// Narrates a run in parts: the lines of each entry that has any, with the index of the entry.
+pub fn by_entry(facts: &Facts, log: &Log) -> Vec<(usize, String)> {
+    let mut parts: Vec<(usize, String)> = Vec::new();
+    for line in lines(facts, log) {
+        // A line about a message goes with the entry before it.
+        let index = line.entries.saturating_sub(1);
+        match parts.last_mut() {
+            Some((last, text)) if *last == index => text.push_str(&line.text),
+            _ => parts.push((index, line.text)),
+        }
+    }
+    parts
+}
+
+/// Narrates a run in parts, each with its time.
+pub fn timed(facts: &Facts, log: &Log) -> Vec<(Time, String)> {
+    lines(facts, log).into_iter().map(|line| (line.at, line.text)).collect()
+}
+
+/// The text for one entry or one stage of a message.
+pub(in crate::report) struct Line {
+    /// Index of its entry; `None` for a message.
+    pub(in crate::report) entry: Option<usize>,
+    /// Numbers of entries and transmissions up to and including it.
+    pub(in crate::report) entries: usize,
+    pub(in crate::report) transmissions: usize,
+    pub(in crate::report) at: Time,
+    pub(in crate::report) text: String,
+    /// Who does what, if the line is about an agent and not about a message.
+    pub(in crate::report) action: Option<(AgentId, String)>,
+}
+
+pub(in crate::report) fn lines(facts: &Facts, log: &Log) -> Vec<Line> {
+    narrate_entries(facts, log, false)
+}
+
+/// Narrates some entries of a run, in order. Every write has a line, as it was chosen.
+pub fn excerpt(facts: &Facts, entries: &[Entry]) -> String {
+    let mut log = Log::default();
+    log.entries.extend_from_slice(entries);
+    narrate_entries(facts, &log, true).into_iter().map(|line| line.text).collect()
+}
+
+fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<Line> {
+    let mut narrator = Narrator {
+        facts,
+        log,
+        text: String::new(),
+        names: width_of_names(facts, log),
+        owner: vec![None; facts.tasks.len()],
+        is_done: vec![false; facts.tasks.len()],
+        writers: vec![None; facts.artifacts.len()],
+        has_line: vec![false; facts.agents.len()],
+        last: Time::ZERO,
+        is_excerpt,
+        sides: SplitView::new(log),
+        action: None,
+        lines: Vec::new(),
+    };
+    narrator.heading(0);
+    let mut messages = message_lines(facts, log).into_iter().peekable();
+    for (index, entry) in log.entries.iter().enumerate() {
+        while let Some(message) = messages.next_if(|message| message.entries <= index) {
+            narrator.transmission(&message);
+        }
+        narrator.merge_boards(index);
+        narrator.narrate(index, entry);
+        let transmissions = log.transmissions().partition_point(|(entries, _)| *entries <= index);
+        narrator.finish_line(Some(index), index + 1, transmissions);
+    }
+    messages.for_each(|message| narrator.transmission(&message));
+    narrator.lines
+}
+
+/// Width of the column of names. The harness has a name too, if it appears.
+fn width_of_names(facts: &Facts, log: &Log) -> usize {
+    let harness = AgentId::at(facts.agents.len());
+    let is_harness = |entry: &Entry| match entry {
+        Entry::Incident(incident) => incident.agent == harness,
+        Entry::Message(message) => message.from == harness,
+        _ => false,
+    };
+    let harness = Some(facts.agent(harness)).filter(|_| log.entries.iter().any(is_harness));
+    facts.agents.iter().map(|agent| agent.name.as_str()).chain(harness).map(UnicodeWidthStr::width).max().unwrap_or(0)
+}
+
+/// State of the narrative.
+struct Narrator<'a> {
+    facts: &'a Facts,
+    log: &'a Log,
+    text: String,
+    /// Width of the longest name.
+    names: usize,
+    /// Agent that holds or completed a task.
+    owner: Vec<Option<AgentId>>,
+    is_done: Vec<bool>,
+    /// Last writer of an artifact, and the time.
+    writers: Vec<Option<(AgentId, Time)>>,
+    /// True if the outcome of an agent's step has a line.
+    has_line: Vec<bool>,
+    /// Time of the last line.
+    last: Time,
+    /// True if the entries are a choice, of which each has a line.
+    is_excerpt: bool,
+    sides: SplitView<'a>,
+    /// Subject and predicate of the text so far.
+    action: Option<(AgentId, String)>,
+    lines: Vec<Line>,
+}
+
+impl Narrator<'_> {
+    fn finish_line(&mut self, entry: Option<usize>, entries: usize, transmissions: usize) {
+        if !self.text.is_empty() {
+            let at = entry.and_then(|index| self.log.entries[index].time()).unwrap_or(Time::ZERO).max(self.last);
+            let (text, action) = (std::mem::take(&mut self.text), self.action.take());
+            self.lines.push(Line { entry, entries, transmissions, at, text, action });
+        }
+    }
+
+    fn transmission(&mut self, line: &MessageLine) {
+        self.add(line.at, line.agent, &line.text);
+        self.action.take_if(|_| !line.is_fault);
+        self.finish_line(None, line.entries, line.transmissions);
+    }
+
+    /// Tells what agents learn if sides of a split board meet before this entry.
+    fn merge_boards(&mut self, index: usize) {
+        for (at, it) in self.sides.advance(index) {
+            let (task, winner) = (self.task(it.task), self.facts.agent(it.winner));
+            self.add(at, it.agent, &format!("loses its work on {task} when the boards merge: {winner} did it too"));
+            self.finish_line(None, index, self.log.transmissions().partition_point(|(entries, _)| *entries < index));
+        }
+    }
+
+    fn narrate(&mut self, index: usize, entry: &Entry) {
+        match entry {
+            _ if self.log.has_details_of(entry) => {}
+            // Durations mean nothing in a counterexample.
+            Entry::Wait(wait) if self.log.is_untimed() && !matches!(wait.cause, WaitCause::Down | WaitCause::Lock) => {}
+            Entry::Start(start) => self.start(index, start),
+            Entry::Task(event) => self.event(index, event),
+            Entry::Write(write) => self.write(write),
+            Entry::Message(message) => self.message(message),
+            Entry::Incident(incident) => self.incident(incident),
+            Entry::Wait(wait) => self.wait(index, wait),
+            Entry::Service(service) => self.service(index, service),
+            // The outcome of a test is in the line of its task.
+            Entry::Test(_) | Entry::Input(..) => {}
+            Entry::Step(step) => self.step(index, step),
+            Entry::Round(_) => self.heading(index + 1),
+            Entry::End(ending, at) => {
+                let end = match ending {
+                    Ending::Completed => "all tasks are done",
+                    Ending::Stalled => "nobody can act any more: stalled",
+                    Ending::OutOfTime => "a limit is reached",
+                };
+                self.text.push_str(&line(*at, self.log.protocol_violation().unwrap_or(end)));
+            }
+        }
+    }
+
+    /// Writes the heading of the round that begins at this index of the log, if one does.
+    fn heading(&mut self, index: usize) {
+        let following = self.log.entries.get(index..).unwrap_or_default();
+        let round =
+            following.iter().find_map(|entry| if let Entry::Round(round) = entry { Some(*round) } else { None });
+        let Some(Round { number, start, end }) = round else { return };
+        let steps = following.iter().filter_map(|entry| if let Entry::Step(step) = entry { Some(step) } else { None });
+        let last = steps.take_while(|step| step.round == number).last();
+        let gap = if self.lines.is_empty() { "" } else { "\n" };
+        let _ = write!(self.text, "{gap}round {number}, {start} to {end}");
+        if let Some(step) = last.filter(|_| self.facts.agents.len() > 1) {
+            let _ = write!(self.text, ": {} ends it", self.facts.agent(step.agent));
+        }
+        self.text.push('\n');
+    }
+
+    fn incident(&mut self, incident: &Incident) {
+        self.add(incident.at, incident.agent, &incidents::told(self.facts, incident));
+    }
+
+    /// Adds a line. A wait within a step is told when the step ends: no line has an earlier time than the one before.
+    fn add(&mut self, at: Time, agent: AgentId, what: &str) {
+        let at = at.max(self.last);
+        self.last = at;
+        self.action = Some((agent, what.to_owned()));
+        let name = self.facts.agent(agent);
+        let blank = " ".repeat(self.names.saturating_sub(name.width()));
+        self.text.push_str(&line(at, &format!("{name}{blank}  {what}")));
+    }
+
+    fn start(&mut self, index: usize, start: &Start) {
+        self.has_line[start.agent.index()] = false;
+        let what = match (start.kind, start.task) {
+            (StepKind::Work, Some(task)) => {
+                // A claim granted at once has its line just before.
+                let granted = self.log.entries[..index].iter().rev().map_while(|entry| match entry {
+                    Entry::Task(event) if event.agent == start.agent && event.at == start.at => Some(event),
+                    _ => None,
+                });
+                let is_granted = granted.into_iter().any(|event| is_claim(event) && event.task == task);
+                let verb = if is_granted { "claims and starts" } else { "starts" };
+                format!("{verb} {}", self.task(task))
+            }
+            _ => activity(self.facts, start),
+        };
+        self.add(start.at, start.agent, &what);
+    }
+
+    fn event(&mut self, index: usize, event: &TaskEvent) {
+        if let Some(what) = self.conflict(event) {
+            self.add(event.at, event.agent, &what);
+            return;
+        }
+        if matches!(event.kind, TaskEventKind::Released { .. }) {
+            return;
+        }
+        let task = self.task(event.task);
+        let id = event.task.index();
+        // These events do not depend on the agent's step.
+        let befalls =
+            matches!(event.kind, TaskEventKind::Assigned | TaskEventKind::Reclaimed | TaskEventKind::Reopened { .. });
+        self.has_line[event.agent.index()] |= !befalls;
+        let what = match event.kind {
+            TaskEventKind::Claimed => {
+                self.owner[id] = Some(event.agent);
+                if !self.is_claimed_ahead(index, event) {
+                    return;
+                }
+                format!("claims {task}")
+            }
+            TaskEventKind::Assigned => {
+                self.owner[id] = Some(event.agent);
+                format!("is given {task}")
+            }
+            TaskEventKind::LostClaim => self.lost_claim(event),
+            TaskEventKind::Reclaimed if self.sides.is_overtaken(index, event) => return,
+            TaskEventKind::BlockedClaim => format!("is blocked on {task}{}", self.open_dependencies(event.task)),
+            TaskEventKind::Completed { right } => {
+                self.owner[id] = Some(event.agent);
+                self.is_done[id] = true;
+                let what = if right { "done" } else { "reported as done, but wrong" };
+                format!("lands {task}: {what}")
+            }
+            TaskEventKind::Rejected => format!("lands {task}: wrong, and {} finds it", self.finder(index, event.task)),
+            TaskEventKind::Conflicted => format!("lands {task}: it clashes with what others have changed meanwhile"),
+            TaskEventKind::Orphaned => {
+                self.owner[id] = Some(event.agent);
+                format!("forgets its claim on {task}")
+            }
+            // The incident has a line.
+            TaskEventKind::Reclaimed if self.is_taken_away(index, event) => return,
+            TaskEventKind::Reclaimed if !self.is_forgotten(index, event.task) => format!("has to give up {task}"),
+            TaskEventKind::Reclaimed => {
+                let line = line(event.at, &format!("the forgotten claim on {task} runs out"));
+                self.text.push_str(&line);
+                return;
+            }
+            TaskEventKind::Reopened { .. } => {
+                self.is_done[id] = false;
+                let line = line(event.at, &format!("{task} turns out not to be done after all"));
+                self.text.push_str(&line);
+                return;
+            }
+            TaskEventKind::Released { .. }
+            | TaskEventKind::Overwritten { .. }
+            | TaskEventKind::Restored { .. }
+            | TaskEventKind::ConflictMissed => return,
+        };
+        self.add(event.at, event.agent, &what);
+    }
+
+    fn lost_claim(&mut self, event: &TaskEvent) -> String {
+        let (task, id) = (self.task(event.task), event.task.index());
+        match self.owner[id] {
+            Some(owner) if self.is_done[id] && self.sides.divides(owner, event.agent) => {
+                self.sides.note_duplicate(event, owner);
+                format!("lands {task}: done on its side of the partition")
+            }
+            Some(owner) if owner != event.agent && self.is_done[id] => {
+                format!("loses the claim on {task}: {} has done it", self.facts.agent(owner))
+            }
+            Some(owner) if owner != event.agent => format!("loses the claim on {task} to {}", self.facts.agent(owner)),
+            _ => format!("loses the claim on {task}: it has changed meanwhile"),
+        }
+    }
+
+    /// Returns the line of an event between the work of agents; none for other events. The outcome of the step has its own.
+    fn conflict(&self, event: &TaskEvent) -> Option<String> {
+        let task = self.task(event.task);
+        Some(match event.kind {
+            TaskEventKind::Overwritten { noticed: true, .. } => {
+                format!("overwrites the work on {task}, and a test finds it")
+            }
+            TaskEventKind::Overwritten { noticed: false, .. } => {
+                format!("overwrites the work on {task}, and nobody notices")
+            }
+            TaskEventKind::Restored { .. } => format!("brings the work on {task} back: its write contains it"),
+            TaskEventKind::ConflictMissed => format!("does not notice that {task} clashes with the work of others"),
+            _ => return None,
+        })
+    }
+
+    /// True if a claim has a line of its own: made at the decision, on a task other than the first of the step.
+    /// All others are in the line of their outcome.
+    fn is_claimed_ahead(&self, index: usize, event: &TaskEvent) -> bool {
+        let following = &self.log.entries[index + 1..];
+        let next = following.iter().find_map(|entry| match entry {
+            Entry::Start(start) if start.agent == event.agent => Some(start.task != Some(event.task)),
+            Entry::Step(step) if step.agent == event.agent => Some(false),
+            _ => None,
+        });
+        next.unwrap_or(false)
+    }
+
+    /// Records a write; it has a line if it overwrites a change that its writer has not seen, and in an excerpt always.
+    fn write(&mut self, write: &Write) {
+        let last = self.writers[write.artifact.index()].replace((write.agent, write.at));
+        let last = last.filter(|&(other, _)| !self.sides.divides(other, write.agent));
+        if let Some((other, at)) = last.filter(|&(other, at)| other != write.agent && at > write.start) {
+            let (artifact, other) = (self.facts.artifact(write.artifact), self.facts.agent(other));
+            let what = format!("also writes {artifact}, which {other} wrote at {at}");
+            self.add(write.at, write.agent, &what);
+        } else if self.is_excerpt {
+            self.add(write.at, write.agent, &format!("writes {}", self.facts.artifact(write.artifact)));
+        }
+    }
+
+    fn message(&mut self, message: &Message) {
+        let what = match message.to {
+            Some(to) => format!("tells {}", self.facts.agent(to)),
+            None if message.deliveries == 1 => "tells everybody: 1 delivery".to_owned(),
+            None => format!("tells everybody: {} deliveries", number::count(u64::from(message.deliveries))),
+        };
+        self.add(message.at, message.from, &what);
+    }
+
+    fn step(&mut self, index: usize, step: &Step) {
+        let is_last = self.log.entries[index..].iter().all(|entry| matches!(entry, Entry::Step(_) | Entry::End(..)));
+        if step.spent.lost > Time::ZERO && !self.has_line[step.agent.index()] {
+            let is_injected = |&(_, at, agent, _): &_| (at, agent) == (step.end, step.agent);
+            let what = match () {
+                () if self.log.injected_faults().iter().any(is_injected) => return,
+                () if step.is_cut || is_last => "is cut off",
+                () if self.has_crashed(index, step) => "crashes",
+                () => "comes back with nothing",
+            };
+            self.add(step.end, step.agent, what);
+        }
+    }
+
+    /// Returns true if the agent of a step is offline from its end on.
+    fn has_crashed(&self, index: usize, step: &Step) -> bool {
+        let next = self.log.entries[index + 1..].iter().find_map(|entry| match entry {
+            Entry::Wait(wait) if wait.agent == step.agent => {
+                Some(wait.cause == WaitCause::Down && wait.start == step.end)
+            }
+            Entry::Start(start) if start.agent == step.agent => Some(false),
+            _ => None,
+        });
+        next.unwrap_or(false)
+    }
+
+    /// Writes the line of a wait. The barrier is in the heading of its round, and the queue in the line of its service.
+    fn wait(&mut self, index: usize, wait: &Wait) {
+        // The waits of a tool loop are recorded together, and share one line.
+        let alike = |entry: &Entry| match entry {
+            Entry::Wait(it) if (it.agent, it.cause) == (wait.agent, wait.cause) => Some(it.end - it.start),
+            _ => None,
+        };
+        if self.log.entries.get(index + 1).and_then(alike).is_some() {
+            return;
+        }
+        let time: Time = self.log.entries[..=index].iter().rev().map_while(alike).sum();
+        let what = match wait.cause {
+            WaitCause::Barrier => return,
+            WaitCause::Queue(resource) if self.served(index, wait, resource) => return,
+            WaitCause::Down => format!("has been offline for {time} after a crash"),
+            WaitCause::Nothing => format!("has had nothing to do for {time}"),
+            cause => format!("has waited {time} {}", cause_of_wait(self.facts, cause)),
+        };
+        self.add(wait.end, wait.agent, &what);
+    }
+
+    /// True if the wait ends with a service, whose line contains the wait.
+    fn served(&self, index: usize, wait: &Wait, resource: u32) -> bool {
+        let following = self.log.entries[index + 1..].iter();
+        let services = following.filter_map(|entry| match entry {
+            Entry::Service(service) if service.agent == wait.agent => Some(service),
+            _ => None,
+        });
+        services.take(1).any(|service| service.resource == resource && service.start == wait.end)
+    }
+
+    fn service(&mut self, index: usize, service: &Service) {
+        let before = self.log.entries[..index].iter().rev();
+        let queued = before
+            .filter_map(|entry| match entry {
+                Entry::Wait(wait) if wait.agent == service.agent => Some(wait),
+                _ => None,
+            })
+            .find(|wait| wait.cause == WaitCause::Queue(service.resource) && wait.end == service.start);
+        let queued = queued.map_or(String::new(), |wait| format!(" after {} in the queue", wait.end - wait.start));
+        let name = self.facts.resource(service.resource).unwrap_or("service");
+        let beside = if service.is_held { "" } else { ", while the agent goes on" };
+        let what = format!("{name}: {}{queued}{beside}", service.end - service.start);
+        self.add(service.end, service.agent, &what);
+    }
+
+    /// Returns what finds an output wrong: the review of its task, if there was one since the work on it, or a test.
+    fn finder(&self, index: usize, task: TaskId) -> &'static str {
+        let mut starts = self.log.entries[..index].iter().rev().filter_map(|entry| match entry {
+            Entry::Start(start) if start.task.or(start.about) == Some(task) => Some(start.kind),
+            _ => None,
+        });
+        if starts.next() == Some(StepKind::Review) { "the review" } else { "a test" }
+    }
+
+    /// Returns true if the harness has just taken the task of an event from a suspected agent.
+    fn is_taken_away(&self, index: usize, event: &TaskEvent) -> bool {
+        let is_reassignment = |entry: &Entry| match entry {
+            Entry::Incident(incident) => {
+                incident.kind == IncidentKind::Reassignment
+                    && incident.other.is_some()
+                    && (incident.at, incident.task) == (event.at, Some(event.task))
+            }
+            _ => false,
+        };
+        index.checked_sub(1).and_then(|before| self.log.entries.get(before)).is_some_and(is_reassignment)
+    }
+
+    /// Returns true if the latest claim on a task was forgotten.
+    fn is_forgotten(&self, index: usize, task: TaskId) -> bool {
+        let mut kinds = self.log.entries[..index].iter().rev().filter_map(|entry| match entry {
+            Entry::Task(event) if event.task == task => Some(event.kind),
+            _ => None,
+        });
+        kinds.find(|kind| !matches!(kind, TaskEventKind::LostClaim | TaskEventKind::BlockedClaim))
+            == Some(TaskEventKind::Orphaned)
+    }
+
+    fn task(&self, task: TaskId) -> String {
+        format!("\"{}\"", self.facts.task(task))
+    }
+
+    /// Returns the first unfinished dependency of a task.
+    fn open_dependencies(&self, task: TaskId) -> String {
+        let depends_on = self.facts.tasks.get(task.index()).map_or(&[][..], |task| &task.depends_on);
+        let open = depends_on.iter().find(|&&on| self.is_done.get(on.index()) == Some(&false));
+        open.map_or(String::new(), |&on| format!(": {} is not done", self.task(on)))
+    }
+}
+
+fn is_claim(event: &TaskEvent) -> bool {
+    event.kind == TaskEventKind::Claimed
+}
+
+fn line(at: Time, what: &str) -> String {
+    format!("{:>8}  {what}\n", at.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::fixture;
+
+    #[test]
+    fn a_run_reads_as_a_story() {
+        let expected = "\
+round 1, 0 s to 12.4 s: bo & <co> ends it
+     0 s  ann        starts \"parse\"
+     0 s  bo & <co>  starts \"parse\"
+   9.0 s  ann        lands \"parse\": done
+  12.4 s  bo & <co>  also writes parse.rs, which ann wrote at 9.0 s
+  12.4 s  bo & <co>  loses the claim on \"parse\": ann has done it
+
+round 2, 12.4 s to 16.0 s: ann ends it
+  12.4 s  ann        starts \"lint\"
+  12.4 s  bo & <co>  starts \"読む \"docs\"\"
+  15.0 s  bo & <co>  forgets its claim on \"読む \"docs\"\"
+  16.0 s  ann        has waited 600 ms in a queue
+  16.0 s  ann        lands \"lint\": wrong, and a test finds it
+
+round 3, 16.0 s to 20.0 s: ann ends it
+  16.0 s  ann        starts \"lint\"
+  16.0 s  bo & <co>  is called and has nothing to do
+  20.0 s  ann        lands \"lint\": done
+  20.0 s  nobody can act any more: stalled
+";
+        assert_eq!(narrate(&fixture::facts(), &fixture::log()), expected);
+    }
+
+    #[test]
+    fn waits_have_their_causes_and_services_their_queues() {
+        const ANN: AgentId = AgentId::new(0);
+        let us = Time::from_us;
+        let wait = |cause, start, end| Entry::Wait(Wait { agent: ANN, cause, start: us(start), end: us(end) });
+        let service = |start, end, is_held| {
+            Entry::Service(Service { agent: ANN, resource: 0, start: us(start), end: us(end), is_held })
+        };
+        let event = |kind| Entry::Task(TaskEvent { task: TaskId::new(0), agent: ANN, at: us(80), kind });
+        let mut log = fixture::log();
+        log.entries = vec![
+            wait(WaitCause::Lead, 0, 4),
+            wait(WaitCause::Queue(0), 10, 30),
+            service(30, 61, true),
+            wait(WaitCause::Queue(0), 61, 63),
+            wait(WaitCause::Queue(1), 63, 66),
+            wait(WaitCause::Lock, 66, 67),
+            wait(WaitCause::Barrier, 67, 68),
+            service(70, 75, false),
+            event(TaskEventKind::Overwritten { right: true, noticed: true }),
+            event(TaskEventKind::Restored { right: true }),
+            event(TaskEventKind::ConflictMissed),
+            wait(WaitCause::Nothing, 80, 99),
+        ];
+        let facts = Facts { resources: vec!["tests".to_owned()], ..fixture::facts() };
+        let expected = "    4 µs  ann        has waited 4 µs for the lead
+   61 µs  ann        tests: 31 µs after 20 µs in the queue
+   63 µs  ann        has waited 2 µs in the queue tests
+   66 µs  ann        has waited 3 µs in a queue
+   67 µs  ann        has waited 1 µs for a lock
+   75 µs  ann        tests: 5 µs, while the agent goes on
+   80 µs  ann        overwrites the work on \"parse\", and a test finds it
+   80 µs  ann        brings the work on \"parse\" back: its write contains it
+   80 µs  ann        does not notice that \"parse\" clashes with the work of others
+   99 µs  ann        has had nothing to do for 19 µs
+";
+        assert_eq!(narrate(&facts, &log), expected);
+    }
+
+    #[test]
+    fn without_rounds_claims_can_be_granted_at_once() {
+        const ANN: AgentId = AgentId::new(0);
+        let event = |task, kind| Entry::Task(TaskEvent { task: TaskId::new(task), agent: ANN, at: Time::ZERO, kind });
+        let mut log = fixture::log();
+        log.entries = vec![
+            event(0, TaskEventKind::Claimed),
+            event(2, TaskEventKind::Claimed),
+            Entry::Start(Start {
+                agent: ANN,
+                kind: StepKind::Work,
+                task: Some(TaskId::new(0)),
+                about: None,
+                at: Time::ZERO,
+            }),
+            Entry::Message(Message { from: AgentId::new(1), to: None, deliveries: 1, at: Time::from_us(5) }),
+            event(1, TaskEventKind::BlockedClaim),
+        ];
+        let expected = "     0 s  ann        claims \"読む \"docs\"\"
+     0 s  ann        claims and starts \"parse\"
+    5 µs  bo & <co>  tells everybody: 1 delivery
+    5 µs  ann        is blocked on \"lint\": \"parse\" is not done
+";
+        assert_eq!(narrate(&fixture::facts(), &log), expected);
+    }
+}

@@ -1,0 +1,305 @@
+//! A run step by step. A step is an entry that has a line in the narrative, with the board, the agents and the figures after it.
+
+use std::fmt::Write as _;
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::engine::Time;
+use crate::problem::plural;
+use crate::record::{Facts, Flight, Log, Snapshot, TaskStage};
+use crate::report::narrative::agent_activity::{activity_at, explain_wait};
+use crate::report::narrative::agent_status;
+use crate::report::narrative::narrate::{self, Line};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
+use crate::team::{AgentId, TeamPrices};
+use crate::workload::TaskId;
+
+/// Width of a list of tasks.
+const NAMES_WIDTH: usize = 70;
+/// Most agents in the table of a step.
+const MOST_AGENTS: usize = 16;
+/// Most messages listed in a step.
+const MOST_FLIGHTS: usize = 8;
+
+/// Groups of the board, in the order in which they are shown.
+const GROUPS: [&str; 9] =
+    ["at work", "claimed", "assigned", "ready", "to do again", "forgotten", "blocked", "done", "not yet known"];
+
+/// Steps of a run.
+pub struct Steps<'a> {
+    facts: &'a Facts,
+    log: &'a Log,
+    prices: TeamPrices,
+    /// True if a call holds the locks of all that its task writes.
+    has_locks: bool,
+    /// The text of each step, and the number of entries up to its end.
+    parts: Vec<Line>,
+    flights: Vec<Flight>,
+}
+
+impl<'a> Steps<'a> {
+    /// Divides a run into steps.
+    pub fn new(facts: &'a Facts, log: &'a Log, prices: TeamPrices, has_locks: bool) -> Steps<'a> {
+        let mut parts = narrate::lines(facts, log);
+        for index in 0..parts.len() {
+            // Entries of the same time without a line belong to the one before them.
+            let last = parts.get(index + 1).map_or(log.entries.len(), |next| next.entry.unwrap_or(next.entries));
+            let part = &mut parts[index];
+            let silent = log.entries[part.entries..last].iter().take_while(|entry| entry.time() <= Some(part.at));
+            part.entries += silent.count();
+        }
+        Steps { facts, log, prices, has_locks, parts, flights: Flight::all(facts, log) }
+    }
+
+    /// Returns the number of steps.
+    pub fn count(&self) -> usize {
+        self.parts.len()
+    }
+
+    /// Returns the number of the last step that is not later than a time, at least 1.
+    pub fn at(&self, time: Time) -> usize {
+        self.parts.iter().position(|part| part.at > time).unwrap_or(self.count()).max(1)
+    }
+
+    fn part(&self, number: usize) -> Option<&Line> {
+        self.parts.get(number.checked_sub(1)?)
+    }
+
+    fn state(&self, number: usize) -> Snapshot {
+        let (end, at) = self.part(number).map_or((0, Time::ZERO), |part| (part.entries, part.at));
+        let mut state = Snapshot::after(self.log, end, self.prices.clone());
+        state.at = state.at.max(at);
+        state
+    }
+
+    fn own_states(&self, part: &Line) -> String {
+        let mut statuses = self.log.statuses_before(part.entries + part.transmissions);
+        if self.has_locks {
+            // These have a line of their own.
+            for status in &mut statuses {
+                status.holds.clear();
+            }
+        }
+        agent_status::to_text(self.facts, &statuses, Some(part.at))
+    }
+
+    /// Lists the messages that are under way after a step.
+    fn in_flight(&self, part: &Line) -> String {
+        let is_under_way = |flight: &&Flight| {
+            let (first, last) = flight.stages;
+            let is_open = first < part.transmissions && last.is_none_or(|last| last >= part.transmissions);
+            is_open && flight.arrived != Some(flight.sent)
+        };
+        let flights: Vec<&Flight> = self.flights.iter().filter(is_under_way).collect();
+        let mut text = String::new();
+        for flight in flights.iter().take(MOST_FLIGHTS) {
+            let (from, to) = (self.facts.agent(flight.from), self.facts.agent(flight.to));
+            let fate = flight.arrived.map_or("never arrives".to_owned(), |at| format!("arrives at {at}"));
+            let _ = writeln!(text, "  in flight: \"{}\", {from} to {to}, {fate}", flight.label);
+        }
+        if flights.len() > MOST_FLIGHTS {
+            let _ = writeln!(text, "  and {}", plural(flights.len() - MOST_FLIGHTS, "more message"));
+        }
+        text
+    }
+
+    /// Returns a step in full. The first one is number 1.
+    pub fn show(&self, number: usize) -> String {
+        let state = self.state(number);
+        let lines = self.part(number).map_or("", |part| &part.text);
+        let mut text = format!("step {number} of {}\n{}\n", self.count(), lines.trim_start_matches('\n'));
+        text.push_str(&self.board(&state).to_text(false));
+        text.push('\n');
+        text.push_str(&self.agents(&state).wrapped(TERMINAL_WIDTH).to_text(false));
+        if let Some(more) = self.facts.agents.len().checked_sub(MOST_AGENTS).filter(|more| *more > 0) {
+            let _ = writeln!(text, "  and {}", plural(more, "more agent"));
+        }
+        text.push('\n');
+        text.extend(self.part(number).map(|part| self.own_states(part)));
+        text.extend(self.part(number).map(|part| self.in_flight(part)));
+        text.push_str(&self.locks(&state));
+        text.push_str(&figures(&state));
+        text
+    }
+
+    /// Explains why an agent waits after a step.
+    pub fn why(&self, number: usize, agent: AgentId) -> String {
+        explain_wait(self.facts, self.log, &self.state(number), agent)
+    }
+
+    /// Returns all steps, one a line.
+    pub fn list(&self) -> String {
+        let columns =
+            [Column::number("step", "step"), Column::number("done", "done"), Column::number("work", "at work")];
+        let mut table = Table::new(columns.into_iter().chain([Column::text("story", "event")]).collect());
+        let mut state = self.state(0);
+        let mut told = 0;
+        for (number, Line { entries: end, text: lines, .. }) in self.parts.iter().enumerate() {
+            self.log.entries[told..*end].iter().for_each(|entry| entry.replay(&mut state));
+            told = *end;
+            let mut lines: Vec<&str> = lines.lines().filter(|line| !line.is_empty()).collect();
+            let last = lines.pop().unwrap_or_default();
+            for heading in lines {
+                table.push(vec![Cell::default(), Cell::default(), Cell::default(), Cell::text(heading)]);
+            }
+            let done = state.tasks.iter().filter(|task| task.stage == TaskStage::Done).count();
+            let busy = state.agents.iter().filter(|agent| agent.step.is_some()).count();
+            let counts = [number + 1, done, busy].map(|count| Cell::count(count as u64));
+            table.push(counts.into_iter().chain([Cell::text(last)]).collect());
+        }
+        table.to_text(false)
+    }
+
+    fn board(&self, state: &Snapshot) -> Table {
+        let mut groups: [Vec<String>; GROUPS.len()] = Default::default();
+        for id in TaskId::all(self.facts.tasks.len()) {
+            let (group, agents) = self.group(state, id);
+            let agents: Vec<&str> = agents.iter().map(|agent| self.facts.agent(*agent)).collect();
+            let by = if agents.is_empty() { String::new() } else { format!(" ({})", agents.join(", ")) };
+            groups[group].push(format!("{}{by}", self.facts.task(id)));
+        }
+        let columns = [Column::text("state", "board"), Column::number("count", "tasks"), Column::text("names", "")];
+        let mut table = Table::new(columns.into());
+        for (name, tasks) in GROUPS.iter().zip(&groups).filter(|(_, tasks)| !tasks.is_empty()) {
+            table.push(vec![Cell::text(*name), Cell::count(tasks.len() as u64), Cell::text(clipped(tasks))]);
+        }
+        table
+    }
+
+    /// Returns the group of a task on the board, and the agents that it is shown with.
+    fn group(&self, state: &Snapshot, id: TaskId) -> (usize, Vec<AgentId>) {
+        let task = state.tasks.get(id.index()).copied().unwrap_or_default();
+        let workers: Vec<AgentId> = state.workers(id).collect();
+        let owner: Vec<AgentId> = task.owner.into_iter().collect();
+        let is_done = |on: &TaskId| state.tasks.get(on.index()).is_some_and(|task| task.stage == TaskStage::Done);
+        let is_ready = self.facts.tasks[id.index()].depends_on.iter().all(is_done);
+        match task.stage {
+            TaskStage::Done => (7, Vec::new()),
+            _ if !workers.is_empty() => (0, workers),
+            TaskStage::Claimed => (1, owner),
+            TaskStage::Assigned => (2, owner),
+            TaskStage::Open if is_ready => (3, Vec::new()),
+            TaskStage::Rejected => (4, Vec::new()),
+            TaskStage::Forgotten => (5, owner),
+            TaskStage::Open => (6, Vec::new()),
+            TaskStage::Unknown => (8, Vec::new()),
+        }
+    }
+
+    fn agents(&self, state: &Snapshot) -> Table {
+        let columns = [
+            Column::text("agent", "agent"),
+            Column::text("does", "status"),
+            Column::number("since", "since"),
+            Column::number("board", "board last seen at"),
+            Column::number("unread", "unread messages"),
+        ];
+        let mut table = Table::new(columns.into());
+        for (id, agent) in AgentId::all(state.agents.len()).zip(&state.agents).take(MOST_AGENTS) {
+            let (does, since) = activity_at(self.facts, self.log, state, id);
+            let time = |time: Option<Time>| Cell::optional(time, |time| Cell::text(time.to_string()));
+            let unread = Cell::count(agent.unread.into());
+            table.push(vec![Cell::text(self.facts.agent(id)), Cell::text(does), time(since), time(agent.seen), unread]);
+        }
+        if state.metrics().messages_sent == 0 {
+            table.retain(|column, _| column.key != "unread");
+        }
+        table
+    }
+
+    /// Returns the locks that calls hold, if the policy has any.
+    fn locks(&self, state: &Snapshot) -> String {
+        let at_work =
+            TaskId::all(self.facts.tasks.len()).flat_map(|task| state.workers(task).map(move |by| (task, by)));
+        let holds = at_work.filter(|(_, by)| self.log.wait_at(*by, state.at).is_none());
+        let locks: Vec<String> = holds
+            .flat_map(|(task, by)| {
+                let writes = self.facts.tasks[task.index()].writes.iter();
+                writes.map(move |artifact| format!("{} ({})", self.facts.artifact(*artifact), self.facts.agent(by)))
+            })
+            .collect();
+        match locks.as_slice() {
+            _ if !self.has_locks => String::new(),
+            [] => "  locks: none\n".to_owned(),
+            locks => format!("  locks: {}\n", clipped(locks)),
+        }
+    }
+}
+
+/// Joins names up to a width, and counts the others.
+fn clipped(names: &[String]) -> String {
+    let mut text = String::new();
+    for (index, name) in names.iter().enumerate() {
+        let gap = if index == 0 { "" } else { ", " };
+        if index > 0 && text.width() + gap.len() + name.width() > NAMES_WIDTH {
+            let _ = write!(text, " and {} more", names.len() - index);
+            break;
+        }
+        let _ = write!(text, "{gap}{name}");
+    }
+    text
+}
+
+/// Returns the time budget, the calls, the tokens and the cost so far.
+fn figures(state: &Snapshot) -> String {
+    let run = state.metrics();
+    let under_way = run.budget.waiting_by_cause.unknown;
+    let parts = run.budget.parts().map(|(name, time)| (name, if name == "waiting" { time - under_way } else { time }));
+    let parts = parts.into_iter().chain([("in progress", under_way)]).filter(|(_, time)| *time > Time::ZERO);
+    let parts: Vec<String> = parts.map(|(name, time)| format!("{name} {time}")).collect();
+    let colon = if parts.is_empty() { "" } else { ": " };
+    let cost = if run.cost > 0.0 { format!(", {}", number::money(run.cost)) } else { String::new() };
+    format!(
+        "  so far: agent-time {}{colon}{}\n  {}, {} tokens in, {} out{cost}\n",
+        run.budget.total(),
+        parts.join(", "),
+        plural(run.llm_calls, "call"),
+        number::tokens(run.input_tokens as f64),
+        number::tokens(run.output_tokens as f64),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::fixture;
+
+    #[test]
+    fn a_step_shows_board_agents_and_figures() {
+        let (mut facts, log) = (fixture::facts(), fixture::log());
+        facts.tasks[0].writes = vec![crate::workload::ArtifactId::new(0)];
+        let steps = Steps::new(&facts, &log, TeamPrices::default(), true);
+        let expected = "\
+step 3 of 16
+   9.0 s  ann        lands \"parse\": done
+
+  board  tasks
+  ready      2  lint, 読む \"docs\"
+  done       1  parse
+
+  agent      status                          since  board last seen at
+  ann        waits for the end of the round  9.0 s                 0 s
+  bo & <co>  works on \"parse\"                  0 s                 0 s
+
+  locks: parse.rs (bo & <co>)
+  so far: agent-time 18.0 s: work 9.0 s, in progress 9.0 s
+  1 call, 2.0 k tokens in, 100 out
+";
+        assert_eq!(steps.show(3), expected);
+        assert!(steps.why(3, AgentId::new(0)).starts_with("ann waits for the end of the round from 9.0 s"));
+    }
+
+    #[test]
+    fn the_list_is_the_narrative_with_counts() {
+        let (facts, log) = (fixture::facts(), fixture::log());
+        let steps = Steps::new(&facts, &log, TeamPrices::default(), false);
+        let list = steps.list();
+        for line in narrate::narrate(&facts, &log).lines() {
+            assert!(list.contains(line), "{line}");
+        }
+        assert!(list.trim_end().ends_with("nobody can act any more: stalled"), "{list}");
+        assert_eq!(steps.at(Time::ZERO), 2, "both agents start at once");
+        assert_eq!((steps.at(Time::from_secs(9.5)), steps.at(Time::MAX)), (3, steps.count()));
+    }
+}

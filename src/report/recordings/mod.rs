@@ -1,0 +1,10 @@
+//! Recorded runs, and what is learned or predicted from them.
+
+pub mod analyze;
+pub mod calibrate;
+pub mod import;
+pub mod paper;
+pub mod replay;
+pub mod validate;
+pub mod validate_page;
+pub mod what_if;

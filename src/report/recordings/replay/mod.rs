@@ -1,0 +1,516 @@
+//! Report of `brooks replay` on recorded runs that were replayed unchanged.
+
+mod pictures;
+mod spending;
+
+use std::fmt::Write as _;
+
+use serde_json::{Value, json};
+
+use crate::engine::Time;
+use crate::problem::plural;
+use crate::report::answer_page::AnswerPage;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::runs::budget::{budget_lines, waiting_json};
+use crate::report::wording::time_uses::limits_of_run;
+use crate::report::{footer_without_seed, json_seconds};
+use crate::scaling::stats::quantile;
+use crate::scenario::PriceFile;
+use crate::trace::replay::{AgentTime, Replay};
+use crate::trace::{Bill, Trace};
+
+pub(crate) use pictures::log_timeline;
+use spending::{ACTIVITIES, Spending, Times};
+
+/// Most runs of the printed table: those with the largest errors.
+const MAX_ROWS: usize = 12;
+
+const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
+    while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.\n\
+    Cost is the recorded tokens at API list prices, or at those of --prices; a subscription is billed differently.";
+
+/// Replayed runs.
+#[derive(Clone, Debug, Default)]
+pub struct ReplayReport {
+    runs: Vec<ReplayedRun>,
+}
+
+#[derive(Clone, Debug)]
+struct ReplayedRun {
+    trace: String,
+    agents: Vec<String>,
+    /// Names of the resources.
+    queues: Vec<String>,
+    replay: Replay,
+    /// Bill, if prices are known.
+    bill: Option<Bill>,
+    /// For logs of real agents only.
+    spending: Option<Spending>,
+}
+
+impl ReplayReport {
+    /// Adds a run.
+    pub fn add(&mut self, trace: &Trace, mut replay: Replay, bill: Option<Bill>) {
+        if !self.runs.is_empty() {
+            // Rounds are shown for a single run only.
+            replay.rounds = Vec::new();
+            if let [first] = self.runs.as_mut_slice() {
+                first.replay.rounds = Vec::new();
+            }
+        }
+        let agents = trace.header.agents.iter().map(|agent| agent.name.clone()).collect();
+        let queues = trace.resources();
+        let spending = spending::is_log(trace).then(|| Spending::of(trace));
+        self.runs.push(ReplayedRun { trace: trace.header.trace.clone(), agents, queues, replay, bill, spending });
+    }
+
+    /// Breaks down the cost of the run that was added last by agent and by model.
+    pub(crate) fn itemize(&mut self, trace: &Trace, prices: &PriceFile) {
+        if let Some(spending) = self.runs.last_mut().and_then(|run| run.spending.as_mut()) {
+            spending.price(trace, prices);
+        }
+    }
+
+    /// Returns the spending of all runs if all are logs of real agents.
+    fn logs(&self) -> Option<Vec<&Spending>> {
+        self.runs.first()?;
+        self.runs.iter().map(|run| run.spending.as_ref()).collect()
+    }
+
+    /// Describes where time and money went.
+    fn headline(&self, logs: &[&Spending]) -> String {
+        let time = spending::time_line(&spending::elapsed(logs));
+        let cost = self
+            .total_bill()
+            .as_ref()
+            .map_or_else(|| "cost unknown; no call has a model and tokens".to_owned(), billed);
+        let cost = match logs.iter().map(|log| log.calls_without_input).sum::<usize>() {
+            0 => cost,
+            calls => {
+                format!("{cost}\nthe input of {} is not recorded, and missing from the cost", plural(calls, "call"))
+            }
+        };
+        match logs.len() {
+            1 => format!("{time}\n{cost}\n"),
+            runs => format!("{} runs, total {time}\ntotal {cost}\n", number::count(runs as u64)),
+        }
+    }
+
+    /// Describes how well the replay reproduces the recordings.
+    fn agreement(&self) -> String {
+        if let [run] = self.runs.as_slice() {
+            return run.agreement();
+        }
+        let (errors, runs) = (self.errors(), number::count(self.runs.len() as u64));
+        let length = if errors.is_empty() {
+            "their lengths were not recorded".to_owned()
+        } else {
+            let [median, high, worst] = [0.5, 0.95, 1.0].map(|share| fine_percent(quantile(&errors, share)));
+            format!(
+                "the error of the length is {median} at the median, {high} at the 95th percentile, {worst} at worst"
+            )
+        };
+        let contradictions = contradicted(self.runs.iter().map(|run| run.replay.contradictions).sum());
+        let equal = number::count(self.equal() as u64);
+        format!("{runs} runs replayed: {length}\ncounts equal in {equal} of {runs} runs{contradictions}\n")
+    }
+
+    /// Builds a table of the most expensive logged runs; of those without a price, the longest.
+    fn log_table(&self, most: usize) -> Table {
+        let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
+        let cost = |run: &ReplayedRun| run.bill.as_ref().map_or(0.0, Bill::cost);
+        runs.sort_by(|a, b| cost(b).total_cmp(&cost(a)).then(b.replay.replayed.cmp(&a.replay.replayed)));
+        let mut columns = vec![Column::text("trace", "run")];
+        columns.extend(["agents", "calls", "time", "cost"].map(|title| Column::number(title, title)));
+        let mut table = Table::new(columns);
+        for run in runs.into_iter().take(most) {
+            table.push(vec![
+                Cell::text(run.trace.clone()),
+                Cell::count(run.agents.len() as u64),
+                Cell::count(u64::from(run.replay.metrics.llm_calls)),
+                Cell::number(run.replay.replayed.as_secs(), run.replay.replayed.to_string()),
+                Cell::shown(run.bill.as_ref().and_then(Bill::total), number::money),
+            ]);
+        }
+        table
+    }
+
+    /// Returns true if there is no run.
+    pub fn is_empty(&self) -> bool {
+        self.runs.is_empty()
+    }
+
+    /// Returns the errors of the replayed length in percent, ascending.
+    fn errors(&self) -> Vec<f64> {
+        let mut errors: Vec<f64> = self.runs.iter().filter_map(|run| run.replay.error_percent()).collect();
+        errors.sort_by(f64::total_cmp);
+        errors
+    }
+
+    /// Returns the sum of all bills, if any run has one. The calls of the other runs count as unpriced.
+    fn total_bill(&self) -> Option<Bill> {
+        let mut total = Bill::default();
+        for run in &self.runs {
+            match (run.bill.as_ref().filter(|bill| bill.calls > 0), run.replay.metrics.llm_calls as usize) {
+                (Some(bill), _) => total.add(bill),
+                (None, 0) => {}
+                (None, calls) => {
+                    total.add(&Bill { calls, unpriced: calls, unknown: [String::new()].into(), ..Bill::default() });
+                }
+            }
+        }
+        self.runs.iter().any(|run| run.bill.is_some()).then_some(total)
+    }
+
+    fn equal(&self) -> usize {
+        self.runs.iter().filter(|run| run.replay.counts_equal()).count()
+    }
+
+    /// Returns text for a terminal.
+    pub fn to_text(&self, color: bool, command: &str) -> String {
+        let more = |which: &str| {
+            let is_cut = self.runs.len() > MAX_ROWS;
+            if is_cut { format!("  .. the {MAX_ROWS} {which}; --format csv has all\n") } else { String::new() }
+        };
+        let body = match (self.runs.as_slice(), self.logs()) {
+            ([], _) => "no runs to replay\n".to_owned(),
+            ([run], None) => run.to_text(color),
+            (_, None) => {
+                let total = self.total_bill().map_or_else(String::new, |bill| format!("total {}\n", billed(&bill)));
+                let table = self.table(MAX_ROWS).to_text(color);
+                format!("{}{total}\n{table}{}", self.agreement(), more("with the largest errors"))
+            }
+            (runs, Some(logs)) => {
+                let details = match runs {
+                    [run] => format!("{}\n{}", run.figures(), run.agent_table().to_text(color)),
+                    _ => self.log_table(MAX_ROWS).to_text(color) + &more("most expensive"),
+                };
+                format!("{}\n{details}\n{}", self.headline(&logs), self.agreement())
+            }
+        };
+        format!("{body}\n{}", footer_without_seed(command))
+    }
+
+    /// Returns the page of the replayed runs, with the timeline of a single one.
+    pub fn page(&self, timeline: Option<String>, command: &str) -> AnswerPage {
+        let text = self.to_text(false, command);
+        let mut verdict = vec![text.split("\n\n").next().unwrap_or_default().to_owned()];
+        let mut pictures: Vec<_> = timeline.map(|picture| ("Timeline".to_owned(), picture)).into_iter().collect();
+        let logs = self.logs();
+        let (heading, table, mut method) = match (self.runs.as_slice(), &logs) {
+            ([run], None) => {
+                verdict.extend(run.bill.as_ref().map(billed));
+                ("Figures", run.agent_table(), vec![budget_lines(&run.replay.metrics, &run.queues), run.figures()])
+            }
+            (_, None) => ("Figures", self.full_table(), Vec::new()),
+            ([run], Some(_)) => ("Agents", run.agent_table(), vec![run.figures()]),
+            (_, Some(_)) => ("Runs", self.log_table(usize::MAX), Vec::new()),
+        };
+        let mut tables = vec![(heading.to_owned(), table)];
+        if let Some(logs) = logs {
+            let breakdown = pictures::breakdown(&spending::elapsed(&logs), self.total_bill().as_ref());
+            pictures.insert(0, ("Where time and money went".to_owned(), breakdown));
+            tables.insert(0, ("Models".to_owned(), spending::model_table(&logs)));
+            method.extend([LOG_METHOD.to_owned(), self.agreement()]);
+        }
+        AnswerPage {
+            title: match self.runs.as_slice() {
+                [run] => format!("{}: replayed", run.trace),
+                runs => format!("{} replayed runs", runs.len()),
+            },
+            verdict,
+            pictures,
+            tables,
+            method,
+            footer: footer_without_seed(command),
+        }
+    }
+
+    /// Builds a table with a row a run; of more than `most`, those with the largest errors.
+    pub fn table(&self, most: usize) -> Table {
+        let mut table = Table::new(vec![
+            Column::text("trace", "run"),
+            Column::number("recorded_s", "recorded"),
+            Column::number("replayed_s", "replayed"),
+            Column::number("ape_percent", "error"),
+            Column::text("counts_equal", "counts equal"),
+            Column::number("cost", "cost"),
+        ]);
+        let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
+        if runs.len() > most {
+            runs.sort_by(|a, b| error(b).total_cmp(&error(a)));
+            runs.truncate(most);
+        }
+        for run in runs {
+            let replay = &run.replay;
+            let time = |time: Option<Time>| Cell::optional(time, |t| Cell::number(t.as_secs(), t.to_string()));
+            let equal = if replay.counts_equal() { Cell::text("yes") } else { Cell::text("no").tinted(Tint::Bad) };
+            table.push(vec![
+                Cell::text(run.trace.clone()),
+                time(replay.recorded),
+                time(Some(replay.replayed)),
+                Cell::shown(replay.error_percent(), fine_percent),
+                equal,
+                Cell::shown(run.bill.as_ref().and_then(Bill::total), number::money),
+            ]);
+        }
+        table.retain(|column, _| column.key != "cost" || self.runs.iter().any(|run| run.bill.is_some()));
+        table
+    }
+
+    /// Builds the table of all runs in the order of reading.
+    pub fn full_table(&self) -> Table {
+        self.table(usize::MAX)
+    }
+
+    /// Returns JSON for programs.
+    pub fn to_json(&self) -> (Value, Value) {
+        let runs = self.runs.iter().map(|run| {
+            let replay = &run.replay;
+            let counted = replay.counted.iter().map(|counted| {
+                (counted.what.to_owned(), json!({ "recorded": counted.recorded, "replayed": counted.replayed }))
+            });
+            let agents = run.agents.iter().zip(&replay.agents).enumerate().map(|(index, (name, time))| {
+                json!({
+                    "agent": name, "there_s": json_seconds(time.to - time.from), "for_person_s": json_seconds(time.for_person), "busy_s": json_seconds(time.busy), "waiting_s": json_seconds(time.waiting),
+                    "blocked_on_tests_s": json_seconds(time.blocked_on_tests),
+                    "activities": run.spending.as_ref().and_then(|spending| spending.agents.get(index)).map(times_json),
+                })
+            });
+            let budget = replay.metrics.budget.parts().map(|(name, time)| (format!("{name}_s"), json_seconds(time)));
+            let rounds = replay.rounds.iter().map(|round| {
+                json!({
+                    "round": round.number, "start_s": json_seconds(round.start), "end_s": json_seconds(round.end),
+                    "straggler": run.agents.get(round.straggler.index()), "gap_s": round.gap.map(json_seconds),
+                })
+            });
+            json!({
+                "trace": run.trace, "recorded_s": replay.recorded.map(json_seconds), "replayed_s": json_seconds(replay.replayed),
+                "ape_percent": replay.error_percent(), "counts_equal": replay.counts_equal(),
+                "counts": counted.collect::<serde_json::Map<_, _>>(), "contradictions": replay.contradictions,
+                "time_budget": budget.into_iter().collect::<serde_json::Map<_, _>>(),
+                "waiting_by_cause": run.waiting_json(),
+                "cost": run.bill.as_ref().and_then(Bill::total),
+                "agents": agents.collect::<Vec<_>>(), "rounds": rounds.collect::<Vec<_>>(),
+                "priced_cost": run.bill.as_ref().and_then(priced_cost),
+                "unpriced_models": run.bill.as_ref().map(|bill| &bill.unknown),
+                "wall_clock": run.spending.as_ref().map(|spending| times_json(&spending.elapsed)),
+            })
+        });
+        let errors = self.errors();
+        let at = |share: f64| (!errors.is_empty()).then(|| quantile(&errors, share));
+        let bill = self.total_bill();
+        let summary = json!({
+            "runs": self.runs.len(), "median_ape_percent": at(0.5), "p95_ape_percent": at(0.95),
+            "max_ape_percent": at(1.0), "counts_equal": self.equal(),
+            "cost": bill.as_ref().and_then(Bill::total), "priced_cost": bill.as_ref().and_then(priced_cost),
+        });
+        (runs.collect(), summary)
+    }
+}
+
+fn error(run: &ReplayedRun) -> f64 {
+    run.replay.error_percent().unwrap_or(0.0)
+}
+
+fn times_json(times: &Times) -> Value {
+    ACTIVITIES.iter().zip(times).map(|(activity, time)| (activity.1, json_seconds(*time))).collect()
+}
+
+impl ReplayedRun {
+    /// Returns the waiting by cause. The engine has no cause for a person, so that time moves out of `unknown_s`.
+    fn waiting_json(&self) -> Value {
+        let waiting = &self.replay.metrics.budget.waiting_by_cause;
+        let mut causes = waiting_json(waiting, &self.queues);
+        let person = self.replay.agents.iter().map(|agent| agent.for_person).sum::<Time>().min(waiting.unknown);
+        if person > Time::ZERO {
+            causes["unknown_s"] = json_seconds(waiting.unknown - person);
+            causes["person_s"] = json_seconds(person);
+        }
+        causes
+    }
+
+    fn agreement(&self) -> String {
+        let replay = &self.replay;
+        let mut text = match (replay.recorded, replay.error_percent()) {
+            (Some(recorded), Some(error)) => {
+                format!("replayed in {}, recorded {recorded}: error {}", replay.replayed, fine_percent(error))
+            }
+            _ => format!("replayed in {}; the recording has no total time", replay.replayed),
+        };
+        let unequal: Vec<String> = replay
+            .counted
+            .iter()
+            .filter(|counted| counted.recorded != counted.replayed)
+            .map(|counted| format!("{} {} recorded, {} replayed", counted.what, counted.recorded, counted.replayed))
+            .collect();
+        if unequal.is_empty() {
+            let _ = match replay.counted.as_slice() {
+                [] => Ok(()),
+                [one] => write!(text, "; the count of {} matches", one.what),
+                counted => write!(text, "; all {} counts match", counted.len()),
+            };
+        } else {
+            let _ = write!(text, "; counts differ: {}", unequal.join(", "));
+        }
+        text.push_str(&contradicted(replay.contradictions));
+        text + "\n"
+    }
+
+    fn to_text(&self, color: bool) -> String {
+        let (replay, mut text) = (&self.replay, self.agreement());
+        let team = if self.agents.len() == 1 { "agent" } else { "team" };
+        let causes: Vec<String> = self
+            .causes()
+            .into_iter()
+            .filter(|(_, share)| *share >= 0.05)
+            .take(3)
+            .map(|(cause, share)| format!("{cause} {}", number::percent(share)))
+            .collect();
+        let causes = if causes.is_empty() { "nothing but the work itself".to_owned() } else { causes.join(", ") };
+        let _ = write!(text, "what limited this {team}: {causes}\n\n");
+        text.push_str(&budget_lines(&replay.metrics, &self.queues));
+        text.push_str(&self.figures());
+        text.extend(self.bill.as_ref().map(|bill| format!("  {}\n", billed(bill))));
+        text.push('\n');
+        text.push_str(&self.agent_table().to_text(color));
+        text
+    }
+
+    /// Reports the shares of time other than work, the largest first.
+    fn causes(&self) -> Vec<(String, f64)> {
+        let budget = &self.replay.metrics.budget;
+        // Causes are known in rounds and in simulated runs.
+        if !self.replay.rounds.is_empty() || budget.waiting_by_cause.unknown < budget.waiting {
+            let limits = limits_of_run(&self.replay.metrics, &self.queues);
+            return limits.into_iter().map(|limit| (limit.name, limit.share)).collect();
+        }
+        let sum = |of: fn(&AgentTime) -> Time| self.replay.agents.iter().map(of).sum::<Time>();
+        let waiting = match self.agents.len() {
+            1 => "time in which nothing was recorded",
+            _ => "waiting for other agents, or for nothing that was recorded",
+        };
+        let mut causes = vec![
+            ("waiting for a person", sum(|agent| agent.for_person)),
+            (waiting, sum(|agent| agent.waiting)),
+            ("wasted calls", budget.lost),
+            ("rework", budget.rework),
+            ("coordination", budget.coordination),
+        ];
+        causes.sort_by_key(|(_, time)| std::cmp::Reverse(*time));
+        let whole = budget.total().as_secs().max(1e-9);
+        causes.into_iter().map(|(cause, time)| (cause.to_owned(), time.as_secs() / whole)).collect()
+    }
+
+    fn figures(&self) -> String {
+        let m = &self.replay.metrics;
+        let mut figures = vec![format!("calls {}", number::count(u64::from(m.llm_calls)))];
+        if m.rounds > 0 {
+            figures.insert(0, format!("rounds {} ({} idle)", m.rounds, m.idle_rounds));
+        }
+        if m.input_tokens + m.output_tokens > 0 {
+            let (input, output) = (number::tokens(m.input_tokens as f64), number::tokens(m.output_tokens as f64));
+            figures.push(format!("tokens {input} in, {output} out"));
+        }
+        let counts = [
+            ("tests failed", m.failed_tests),
+            ("blocked claims", m.temporal_violations),
+            ("concurrent writes", m.concurrent_writes),
+            ("rewrites", m.rewrites_any),
+        ];
+        let counts = counts.into_iter().filter(|(_, count)| *count > 0);
+        figures.extend(counts.map(|(name, count)| format!("{name} {}", number::count(u64::from(count)))));
+        if m.straggler_gap_s > 0.0 {
+            figures.push(format!("straggler gap {}", Time::from_secs(m.straggler_gap_s)));
+        }
+        format!("  {}\n", figures.join("    "))
+    }
+
+    fn agent_table(&self) -> Table {
+        if let Some(spending) = &self.spending {
+            return spending.agent_table(&self.agents);
+        }
+        let has_rounds = !self.replay.rounds.is_empty();
+        let has_person = self.replay.agents.iter().any(|agent| agent.for_person > Time::ZERO);
+        let mut columns = vec![
+            Column::text("agent", "agent"),
+            Column::number("there_s", "lifetime"),
+            Column::number("busy_s", "busy"),
+            Column::number("waiting_s", "waiting"),
+        ];
+        if has_person {
+            columns.push(Column::number("for_person_s", "for a person"));
+        }
+        if has_rounds {
+            columns.push(Column::number("blocked_on_tests_s", "blocked on tests"));
+            columns.push(Column::number("rounds_ended", "rounds it ended"));
+        }
+        let mut table = Table::new(columns);
+        for (index, (name, time)) in self.agents.iter().zip(&self.replay.agents).enumerate() {
+            let there = time.to - time.from;
+            let whole = there.as_secs().max(1e-9);
+            let cell = |time: Time| {
+                Cell::number(time.as_secs(), format!("{time} ({})", number::percent(time.as_secs() / whole)))
+            };
+            let mut row = vec![
+                Cell::text(name.clone()),
+                Cell::number(there.as_secs(), there.to_string()),
+                cell(time.busy),
+                cell(time.waiting),
+            ];
+            if has_person {
+                row.push(cell(time.for_person));
+            }
+            if has_rounds {
+                let ended = self.replay.rounds.iter().filter(|round| round.straggler.index() == index).count();
+                row.push(cell(time.blocked_on_tests));
+                row.push(Cell::count(ended as u64));
+            }
+            table.push(row);
+        }
+        table
+    }
+}
+
+/// Describes a bill: its parts, and the calls without a price.
+fn billed(bill: &Bill) -> String {
+    let names = ["input", "cache write", "cache read", "output"];
+    let parts = names.iter().zip(bill.parts).map(|(name, cost)| format!("{name} {}", number::money(cost)));
+    let bound = if bill.unpriced > 0 { " or more" } else { "" };
+    let mut text = match priced_cost(bill) {
+        Some(cost) => format!("cost {}{bound}: {}", number::money(cost), parts.collect::<Vec<_>>().join(", ")),
+        None if bill.calls == 0 => "cost unknown; no tokens are recorded".to_owned(),
+        None => "cost unknown".to_owned(),
+    };
+    if bill.unpriced > 0 {
+        let _ = write!(text, "; {} of {} calls have no price: {}", bill.unpriced, bill.calls, bill.unknown_models());
+    }
+    text
+}
+
+/// Returns the cost of the calls that have a price, if any has.
+fn priced_cost(bill: &Bill) -> Option<f64> {
+    (bill.calls > bill.unpriced).then(|| bill.cost())
+}
+
+fn contradicted(steps: usize) -> String {
+    match steps {
+        0 => String::new(),
+        1 => "; one step is recorded after another that ended later".to_owned(),
+        steps => format!("; {} steps are recorded after others that ended later", number::count(steps as u64)),
+    }
+}
+
+/// Formats a small percentage with its significant digits.
+fn fine_percent(percent: f64) -> String {
+    if !percent.is_finite() {
+        number::NONE.to_owned()
+    } else if percent == 0.0 {
+        "0 %".to_owned()
+    } else if percent < 0.0001 {
+        "<0.0001 %".to_owned()
+    } else {
+        format!("{percent:.4} %")
+    }
+}

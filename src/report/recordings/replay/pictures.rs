@@ -1,0 +1,203 @@
+//! Pictures of logged runs: time and cost by category, and a timeline that shows each agent only while it exists.
+
+use std::cmp::Reverse;
+use std::fmt::Write as _;
+
+use crate::engine::Time;
+use crate::report::recordings::replay::spending::{ACTIVITIES, Times, is_log, working_time};
+use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::style::STYLE;
+use crate::report::render::chart::svg::{self, Svg, cut};
+use crate::report::render::number;
+use crate::report::render::xml::escaped;
+use crate::trace::check::StepIndex;
+use crate::trace::{AgentActivity, AgentLifetime, Bill, Trace, time_split};
+
+const MARGIN: f64 = 16.0;
+/// Width of the time axis.
+const WIDTH: f64 = 860.0;
+/// Top of the first row, distance between rows, and height of a bar.
+const TOP: f64 = 88.0;
+const PITCH: f64 = 28.0;
+const BAR: f64 = 16.0;
+/// Width of a shortened pause, and the most pauses that are shortened.
+const PAUSE: f64 = 54.0;
+const MAX_PAUSES: usize = 6;
+
+/// Returns bar charts of wall-clock time by activity and of cost by token category.
+pub(super) fn breakdown(times: &Times, bill: Option<&Bill>) -> String {
+    let times = ACTIVITIES.iter().zip(times).map(|(&(_, _, label, class), time)| (label, class, time.as_secs()));
+    let costs = ["fresh input", "cache write", "cache read", "output"]
+        .into_iter()
+        .zip(bill.map_or([0.0; 4], |bill| bill.parts));
+    let costs = costs.map(|(label, cost)| (label, "p10", cost));
+    let time_chart = bars("Wall-clock time", times.collect(), number::seconds);
+    format!("<div class=\"grid\">{time_chart}{}</div>", bars("Cost", costs.collect(), number::money))
+}
+
+/// Draws a bar for each label, colour class and positive value, the largest first.
+fn bars(title: &str, mut parts: Vec<(&str, &str, f64)>, format: fn(f64) -> String) -> String {
+    const LEFT: f64 = 136.0;
+    parts.retain(|part| part.2 > 0.0);
+    parts.sort_by(|a, b| b.2.total_cmp(&a.2));
+    let Some(&(_, _, largest)) = parts.first() else { return String::new() };
+    let whole: f64 = parts.iter().map(|part| part.2).sum();
+    let mut svg = Svg::new(500.0, 30.0 + 22.0 * parts.len() as f64, title, "A bar for each category", None);
+    svg.text("small", LEFT, 14.0, title);
+    for (row, (label, class, value)) in parts.into_iter().enumerate() {
+        let (y, right) = (26.0 + 22.0 * row as f64, LEFT + (value / largest * 240.0).max(1.0));
+        svg.text("end", LEFT - 8.0, y + 12.0, label);
+        svg.path(class, &rectangle(LEFT, right, y, BAR));
+        svg.text("faint", right + 6.0, y + 12.0, &format!("{} ({})", format(value), number::percent(value / whole)));
+    }
+    svg.finish()
+}
+
+fn rectangle(from: f64, to: f64, y: f64, height: f64) -> String {
+    format!("M{from:.1} {y:.0}H{to:.1}v{height:.0}H{from:.1}z")
+}
+
+/// Returns the timeline of a logged run, or `None` for a simulated run or one in rounds.
+pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
+    let agents = is_log(trace).then(|| time_split(trace))?;
+    let names =
+        trace.header.agents.iter().map(|agent| match agent.extra.get("x.kind").and_then(|kind| kind.as_str()) {
+            Some(kind) => cut(&format!("{kind} {}", agent.name), 24),
+            None => cut(&agent.name, 24),
+        });
+    let names: Vec<String> = names.collect();
+    let left = MARGIN + 10.0 + names.iter().map(|name| svg::width(name)).fold(0.0, f64::max);
+    let scale = PausedScale::new(left, &working_time(&agents));
+    let bottom = row_top(agents.len());
+    let about = "A row for each agent while it exists, coloured by activity; arrows show who started a subagent";
+    let mut svg = Svg::new(left + WIDTH + 2.0 * MARGIN, bottom + 46.0, title, about, Some(STYLE));
+    svg.text("title", MARGIN, 28.0, &cut(title, 80));
+    let mut x = MARGIN;
+    for (activity, _, label, class) in ACTIVITIES {
+        if agents.iter().any(|agent| agent.total(activity) > Time::ZERO) {
+            svg.path(class, &rectangle(x, x + 12.0, 42.0, 12.0));
+            svg.text("faint", x + 16.0, 52.0, label);
+            x += svg::width(label) + 28.0;
+        }
+    }
+    scale.draw(&mut svg, bottom);
+    for (row, (name, agent)) in names.iter().zip(&agents).enumerate() {
+        svg.text("end", left - 8.0, row_top(row) + 12.0, name);
+        draw_row(&mut svg, &scale, name, agent, row_top(row));
+    }
+    if draw_spawns(&mut svg, &scale, trace, &agents) {
+        svg.text("faint", x, 52.0, "↓ starts a subagent");
+    }
+    Some(svg.finish())
+}
+
+/// Formats a time as `25:05:00`, which keeps the ticks after a long pause apart.
+fn clock(at: Time) -> String {
+    let seconds = at.as_secs().round() as u64;
+    format!("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60)
+}
+
+fn row_top(row: usize) -> f64 {
+    TOP + PITCH * row as f64
+}
+
+fn draw_row(svg: &mut Svg, scale: &PausedScale, name: &str, agent: &AgentLifetime, y: f64) {
+    for (activity, _, label, class) in ACTIVITIES {
+        // Joining what lies within a fraction of a pixel bounds the size of the file.
+        let mut ranges: Vec<(f64, f64)> = Vec::new();
+        for &(start, end, _) in agent.spans.iter().filter(|span| span.2 == activity) {
+            match (ranges.last_mut(), scale.x(start), scale.x(end)) {
+                (Some(last), from, to) if from - last.0 < 0.5 => last.1 += to - from,
+                (_, from, to) => ranges.push((from, to)),
+            }
+        }
+        if !ranges.is_empty() {
+            let data: String = ranges.into_iter().map(|(from, to)| rectangle(from, to, y, BAR)).collect();
+            let about = escaped(&format!("{name}: {label} {}", agent.total(activity)));
+            svg.push(&format!("<path class=\"{class}\" d=\"{data}\"><title>{about}</title></path>\n"));
+        }
+    }
+}
+
+/// Draws an arrow from each parent to the start of its subagent. Returns false if there is none.
+fn draw_spawns(svg: &mut Svg, scale: &PausedScale, trace: &Trace, agents: &[AgentLifetime]) -> bool {
+    let (index, mut data) = (StepIndex::new(trace), String::new());
+    for (row, (agent, time)) in trace.header.agents.iter().zip(agents).enumerate() {
+        let Some(step) = agent.spawned_by.as_deref().and_then(|id| index.find(id)) else { continue };
+        let parent = trace.steps[step].agent.index();
+        let (from, to, back) = if parent < row {
+            (row_top(parent) + BAR, row_top(row), -5)
+        } else {
+            (row_top(parent), row_top(row) + BAR, 5)
+        };
+        let x = scale.x(time.start.max(trace.steps[step].start));
+        let _ = write!(data, "M{x:.1} {from:.0}V{to:.0}m-3 {back}L{x:.1} {to:.0}l3 {back}");
+    }
+    if !data.is_empty() {
+        svg.path("guide spawn", &data);
+    }
+    !data.is_empty()
+}
+
+/// A time axis on which long pauses have a fixed width, so that a night between two prompts does not hide the work.
+struct PausedScale {
+    left: f64,
+    end: Time,
+    /// In order of time.
+    pauses: Vec<(Time, Time)>,
+    pixels_per_second: f64,
+}
+
+impl PausedScale {
+    fn new(left: f64, working: &AgentLifetime) -> PausedScale {
+        let work = (working.end - working.total(AgentActivity::Other)).as_secs();
+        let idle = working.spans.iter().filter(|span| span.2 == AgentActivity::Other).map(|span| (span.0, span.1));
+        let mut pauses: Vec<_> =
+            idle.filter(|&(start, end)| work > 0.0 && (end - start).as_secs() > work / 2.0).collect();
+        pauses.sort_by_key(|&(start, end)| Reverse(end - start));
+        pauses.truncate(MAX_PAUSES);
+        pauses.sort_unstable();
+        let rest = working.end - pauses.iter().map(|&(start, end)| end - start).sum::<Time>();
+        let pixels_per_second = (WIDTH - PAUSE * pauses.len() as f64) / rest.as_secs().max(1e-3);
+        PausedScale { left, end: working.end, pauses, pixels_per_second }
+    }
+
+    fn x(&self, at: Time) -> f64 {
+        let (mut x, mut to_scale) = (self.left, at);
+        for &(start, end) in &self.pauses {
+            let inside = at.clamp(start, end) - start;
+            x += PAUSE * inside.as_secs() / (end - start).as_secs();
+            to_scale = to_scale.since(inside);
+        }
+        x + to_scale.as_secs() * self.pixels_per_second
+    }
+
+    fn draw(&self, svg: &mut Svg, bottom: f64) {
+        let axis = ChartAxis::time("since the start");
+        let step = axis.steps(0.0, WIDTH / self.pixels_per_second, 9.0).get(1).copied().unwrap_or(1.0);
+        let (mut from, mut free) = (Time::ZERO, f64::MIN);
+        for &(start, end) in self.pauses.iter().chain([&(self.end, self.end)]) {
+            for tick in (from.as_secs() / step).ceil() as u64..=(start.as_secs() / step) as u64 {
+                let at = Time::from_secs(tick as f64 * step);
+                let x = self.x(at);
+                if x >= free {
+                    svg.path("rule", &format!("M{x:.1} {:.0}V{bottom:.0}", TOP - 4.0));
+                    svg.text(
+                        "mid faint",
+                        x,
+                        bottom + 16.0,
+                        &if self.end.as_secs() < 3600.0 { at.to_string() } else { clock(at) },
+                    );
+                    free = x + 64.0;
+                }
+            }
+            if start < end {
+                svg.path("p11", &rectangle(self.x(start), self.x(end), TOP - 22.0, bottom - TOP + 22.0));
+                svg.text("mid faint", self.x(start) + PAUSE / 2.0, TOP - 8.0, &(end - start).to_string());
+            }
+            from = end;
+        }
+        let remark = if self.pauses.is_empty() { "" } else { "; shaded pauses are not to scale" };
+        svg.text("mid faint", self.left + WIDTH / 2.0, bottom + 36.0, &format!("time since the start{remark}"));
+    }
+}

@@ -1,0 +1,7 @@
+//! Reference material: the glossary and the table of mechanisms.
+
+pub mod compatibility;
+pub mod glossary;
+pub(super) mod glossary_faults;
+pub(super) mod glossary_output;
+pub(super) mod glossary_scaling;

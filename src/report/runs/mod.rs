@@ -1,0 +1,11 @@
+//! One run: its verdict, figures and limits, and the difference between two teams.
+
+pub mod attribution;
+pub(super) mod budget;
+pub(super) mod critical_path;
+pub(super) mod reached_limit;
+pub mod run;
+pub mod run_page;
+pub(super) mod run_verdict;
+pub(super) mod token_parts;
+pub mod witness;

@@ -1,0 +1,65 @@
+//! Verdict of `brooks run`: the ending, the speedup with its bound, and the baseline.
+
+use crate::experiment::advice::{Focus, TeamOutcome};
+use crate::problem::plural;
+use crate::record::Ending;
+use crate::report::render::number;
+use crate::report::runs::run::RunReport;
+use crate::report::wording::advice::{above_amdahl, against};
+use crate::report::wording::outcome;
+
+impl RunReport {
+    /// Returns one line: the ending of this run, and its speedup with the bound.
+    pub fn verdict(&self) -> String {
+        let run = &self.run;
+        let team = plural(run.agents, "agent");
+        let how = match (run.ending, &self.limit) {
+            (Ending::Completed, _) => "done in".to_owned(),
+            (Ending::Stalled, _) => "stalled after".to_owned(),
+            (Ending::OutOfTime, Some(limit)) => format!("stopped at {} after", limit.name),
+            (Ending::OutOfTime, None) => "out of time after".to_owned(),
+        };
+        let with = if run.agents > 1 { format!(", {}", self.protocol) } else { String::new() };
+        let start = format!("{how} {} with {team}{with}", run.makespan);
+        if run.ending != Ending::Completed {
+            return self.witness.as_ref().map_or(start.clone(), |witness| format!("{start}: {witness}"));
+        }
+        if run.agents == 1 && self.work.span > 0.0 {
+            let most = number::significant(self.work.work / self.work.span);
+            return format!("{start}; a team can be at most {most} times as fast (work / span)");
+        }
+        match (self.speedup(), &self.alone) {
+            (Some(speedup), _) => format!("{start}: in this run, {}", against(speedup, f64::INFINITY, &self.laws())),
+            (None, Some(alone)) if alone.ending != Ending::Completed => {
+                format!("{start}; one agent alone does not finish")
+            }
+            _ => start,
+        }
+    }
+
+    /// Returns one line: the baseline, its time in this run, and Amdahl's law.
+    pub(in crate::report) fn comparison(&self) -> Option<String> {
+        let (speedup, alone) = (self.speedup().filter(|_| self.run.agents > 1)?, self.alone.as_ref()?);
+        let (law, p) = (self.laws().amdahl, trimmed(self.work.parallel_fraction));
+        let law = if alone.agents == 1 { format!("; Amdahl's law (p = {p}) gives {law:.2}") } else { String::new() };
+        let excess = above_amdahl(speedup, &self.laws()).filter(|_| alone.agents == 1);
+        let excess = excess.map_or(String::new(), |why| format!("\n{why}"));
+        Some(format!("speedup over {}, which needs {} in this run{law}{excess}", self.over, alone.makespan))
+    }
+
+    /// Returns one line on all replications of this team, as `brooks sweep` has them; none for a single one.
+    pub(in crate::report) fn all_runs(&self) -> Option<String> {
+        let point = self.point.as_ref().filter(|point| point.completed > 1)?;
+        let team = TeamOutcome::from_point(point, &Focus::default())?;
+        let speedup = point.speedup.map(|speedup| speedup.estimate).filter(|speedup| speedup.is_finite());
+        let speedup = speedup.map_or(String::new(), |speedup| format!(", speedup {speedup:.2}"));
+        let (runs, mean) = (number::count(point.completed as u64), number::seconds(team.time.mean));
+        Some(format!("mean of {runs} completed runs: {mean}{speedup}. {}", outcome::range(&team)))
+    }
+}
+
+/// Formats a number with up to three decimals, without trailing zeros.
+fn trimmed(value: f64) -> String {
+    let text = format!("{value:.3}");
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
+}

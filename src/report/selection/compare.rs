@@ -1,0 +1,244 @@
+//! Report of `brooks compare`: the fastest architecture at each team size, with paired differences.
+
+use serde_json::{Value, json};
+
+use crate::experiment::advice::is_reliable;
+use crate::experiment::compare::{ArchitectureResult, Comparison};
+use crate::experiment::{PointResult, SweepResult};
+use crate::problem::plural;
+use crate::report::render::chart::axis::ChartAxis;
+use crate::report::render::chart::bars::{BarChart, ValueBar};
+use crate::report::render::chart::style::for_architecture;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::selection::optimal::common_noise;
+use crate::report::wording::advice::quality_of;
+use crate::report::wording::incidents;
+use crate::report::{json_interval, json_noise, listed, runs::token_parts, selection::refused, sweeps::sweep_table};
+use crate::scaling::Variances;
+use crate::scaling::stats::{Interval, Summary};
+
+/// Columns by importance, for tables that have to be narrow.
+const IMPORTANT: [&str; 12] = [
+    "agents",
+    "architecture",
+    "makespan_s.mean",
+    "slower_by_s",
+    "speedup.mean",
+    "cost.mean",
+    "token_multiplier",
+    "completed",
+    "waiting",
+    "quality.mean",
+    "tokens.mean",
+    "llm_calls.mean",
+];
+
+/// Returns the columns by importance, for tables that have to be narrow. The quality comes early if some work is wrong.
+pub fn important(comparisons: &[Comparison]) -> Vec<&'static str> {
+    let mut columns = IMPORTANT.to_vec();
+    let rows = comparisons.iter().flat_map(|comparison| &comparison.entries).map(|entry| &entry.row);
+    let mut quality = rows.filter_map(|row| row.metric("quality"));
+    if quality.any(|quality| number::percent(quality.mean) != number::percent(1.0)) {
+        columns.retain(|key| *key != "quality.mean");
+        columns.insert(3, "quality.mean");
+    }
+    columns
+}
+
+/// Returns one line a team size, and one with the tokens of the fastest architecture beside one agent.
+pub fn verdict(comparison: &Comparison) -> String {
+    let mut completing = comparison.entries.iter().filter(|entry| entry.row.completed > 0);
+    let tokens = completing.next().and_then(|first| token_parts::of_point(&first.row));
+    let tokens = tokens.map_or(String::new(), |tokens| format!("\n  {tokens}"));
+    fastest(comparison) + &tokens
+}
+
+/// Returns one line: the fastest architecture of a team size, and its lead over the next.
+pub(crate) fn fastest(comparison: &Comparison) -> String {
+    let sizes = comparison.entries.iter().map(|entry| entry.row.agents);
+    let size = sizes.clone().next().unwrap_or(comparison.agents);
+    let is_mixed = sizes.clone().any(|agents| agents != size);
+    let team = if is_mixed { "teams of different sizes".to_owned() } else { plural(size, "agent") };
+    let mut completing = comparison.entries.iter().filter(|entry| entry.row.completed > 0);
+    let Some(first) = completing.next() else {
+        let is_refused = comparison.entries.is_empty();
+        return format!(
+            "{team}: {}",
+            if is_refused { "every architecture is refused" } else { "no architecture completes a run" }
+        );
+    };
+    let alike: Vec<&str> = completing
+        .clone()
+        .filter(|entry| entry.is_as_fast() && is_reliable(&entry.row))
+        .map(|entry| entry.row.architecture.as_str())
+        .collect();
+    let makespan = first
+        .row
+        .metric("makespan_s")
+        .map_or(String::new(), |makespan| format!("{} on average", number::seconds(makespan.mean)));
+    let rows: Vec<&PointResult> = comparison.entries.iter().map(|entry| &entry.row).collect();
+    let quality = quality_of(&first.row, &rows);
+    let fastest = format!("{team}: {} is fastest, {makespan}{quality}{}", first.row.architecture, warning(&first.row));
+    if first.row.runs == 1 && comparison.entries.len() > 1 {
+        return format!("{fastest}, but one run may be luck; use --reps 100 to compare means");
+    }
+    let is_same = |entry: &ArchitectureResult| entry.row.digest == first.row.digest;
+    if comparison.entries.len() > 1 && comparison.entries.iter().all(is_same) {
+        return format!("{team}: no difference, all settings give the same runs, {makespan}{quality}");
+    }
+    if !alike.is_empty() {
+        return format!("{fastest}; it is not measurably faster than {}", listed(&alike));
+    }
+    match completing.next() {
+        Some(next) => format!("{fastest}; next is {}, slower by {}", next.row.architecture, slower(next)),
+        None => fastest,
+    }
+}
+
+/// Returns a warning if the fastest team completes too rarely, or is slower than one agent.
+fn warning(row: &PointResult) -> String {
+    let is_slower = row.agents > 1 && row.over_one_agent && row.speedup.is_some_and(|speedup| speedup.high() < 1.0);
+    let slower = if is_slower { ", and slower than one agent alone" } else { "" };
+    if is_reliable(row) {
+        slower.to_owned()
+    } else {
+        format!("{slower}, of the {} of {} runs that completed", row.completed, row.runs)
+    }
+}
+
+fn slower(entry: &ArchitectureResult) -> String {
+    entry.slower_by.map_or("?".to_owned(), |by| number::difference_seconds(by.estimate, f64::INFINITY))
+}
+
+/// Draws how much longer each team takes than the fastest of its size; none with nothing to compare.
+pub fn differences(comparison: &Comparison, advised: Option<&PointResult>) -> Option<String> {
+    let bar = |(index, entry): (usize, &ArchitectureResult)| {
+        let row = &entry.row;
+        Some(ValueBar {
+            name: row.architecture.clone(),
+            style: for_architecture(&row.architecture),
+            value: if index == 0 { Interval { estimate: 0.0, half_width: 0.0 } } else { entry.slower_by? },
+            is_advised: advised.is_some_and(|team| team.agents == row.agents && team.architecture == row.architecture),
+            is_pale: !is_reliable(row),
+        })
+    };
+    let chart = BarChart {
+        title: format!("{}: extra time over the fastest", plural(comparison.agents, "agent")),
+        subtitle: "whiskers: 95 % interval of the mean paired difference".to_owned(),
+        axis: ChartAxis::time(""),
+        bars: comparison.entries.iter().enumerate().filter_map(bar).collect(),
+    };
+    chart.to_svg(false).filter(|_| chart.bars.len() > 1)
+}
+
+/// Builds [`table`] with a title that names the baseline of the speedups.
+pub fn table_over(baseline: &str, comparisons: &[Comparison], has_prices: bool) -> Table {
+    let mut table = table(comparisons, has_prices);
+    table.set_title("speedup.mean", sweep_table::speedup_title(baseline));
+    table
+}
+
+/// Returns a line on the variance reduction over all comparisons; none without variance.
+pub fn noise(comparisons: &[Comparison]) -> Option<String> {
+    let noise: Variances = comparisons.iter().map(|comparison| comparison.noise).sum();
+    common_noise(&noise)
+}
+
+/// Builds a table with a row an architecture and team size.
+pub fn table(comparisons: &[Comparison], has_prices: bool) -> Table {
+    let rows = comparisons.iter().flat_map(|comparison| &comparison.entries).map(|entry| &entry.row);
+    let over_one_agent = rows.clone().all(|row| row.over_one_agent);
+    let kinds = incidents::frequent(rows);
+    let mut columns = vec![
+        Column::number("agents", "agents"),
+        Column::text("architecture", "architecture"),
+        Column::number("makespan_s.mean", "mean time [95 %]"),
+        Column::number("slower_by_s", "slower by [95 %]"),
+        Column::number("speedup.mean", "speedup"),
+        Column::number("llm_calls.mean", "calls"),
+        Column::number("tokens.mean", "tokens"),
+        Column::number("token_multiplier", if over_one_agent { "token ratio" } else { "x baseline" }),
+        Column::number("cost.mean", "cost"),
+        Column::number("quality.mean", "quality"),
+        Column::number("lost", "lost"),
+        Column::number("waiting", "waiting"),
+        Column::number("completed", "completed"),
+    ];
+    columns.extend(incidents::columns(&kinds));
+    let mut table = Table::new(columns);
+    for comparison in comparisons {
+        for entry in &comparison.entries {
+            let row = &entry.row;
+            let mean = |name: &str, show: fn(f64) -> String| sweep_table::mean(row, name, show);
+            let share = |part: &str| Cell::number(row.shares.part(part), number::percent(row.shares.part(part)));
+            let mut cells = vec![
+                Cell::count(u64::from(row.agents)),
+                Cell::text(row.architecture.clone()),
+                sweep_table::makespan(row),
+                Cell::interval(entry.slower_by, number::difference_seconds),
+                Cell::ratio(row.speedup.map(|speedup| speedup.estimate)),
+                mean("llm_calls", number::mean_count),
+                sweep_table::tokens(row),
+                Cell::ratio(row.token_multiplier),
+                mean("cost", number::money),
+                mean("quality", number::percent),
+                share("lost"),
+                share("waiting"),
+                Cell::number(row.completed as f64, format!("{}/{}", row.completed, row.runs)),
+            ];
+            cells.extend(incidents::cells(&kinds, row));
+            table.push(cells);
+        }
+    }
+    table.retain(|column, _| has_prices || column.key != "cost.mean");
+    table
+}
+
+/// Returns the comparisons as a sweep over team size and architecture, for pictures.
+pub fn as_sweep(scenario: &str, seed: u64, baseline: &str, comparisons: &[Comparison]) -> SweepResult {
+    let row = |entry: &ArchitectureResult| {
+        let row = entry.row.clone();
+        PointResult { axes: vec![row.agents.to_string(), row.architecture.clone()], ..row }
+    };
+    SweepResult {
+        scenario: scenario.to_owned(),
+        question: None,
+        seed,
+        axes: vec!["agents".to_owned(), "architecture".to_owned()],
+        baseline: baseline.to_owned(),
+        scaled: false,
+        width: None,
+        rows: comparisons.iter().flat_map(|comparison| &comparison.entries).map(row).collect(),
+    }
+}
+
+/// Returns JSON for programs: means with intervals, and paired differences from the fastest.
+pub fn to_json(comparisons: &[Comparison]) -> Value {
+    let interval = |interval: Option<Interval>| interval.map(json_interval);
+    let entry = |entry: &ArchitectureResult| {
+        json!({
+            "architecture": entry.row.architecture,
+            "makespan_s": interval(entry.row.metric("makespan_s").map(Summary::interval)),
+            "slower_by_s": interval(entry.slower_by),
+            "dearer_by": interval(entry.dearer_by),
+            "speedup": interval(entry.row.speedup),
+            "token_multiplier": entry.row.token_multiplier,
+            "incidents": incidents::to_json(&entry.row),
+            "runs": entry.row.runs,
+            "completed": entry.row.completed,
+            "digest": entry.row.digest.to_string(),
+        })
+    };
+    comparisons
+        .iter()
+        .map(|c| {
+            json!({
+                "agents": c.agents,
+                "architectures": c.entries.iter().map(entry).collect::<Vec<_>>(),
+                "refused": refused::to_json(&c.refused),
+                "common_random_numbers": json_noise(&c.noise),
+            })
+        })
+        .collect()
+}

@@ -1,0 +1,273 @@
+//! Table and JSON of `brooks optimal`.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+
+use crate::experiment::optimal::{
+    CandidateTeam, OBJECTIVES, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops,
+};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::{json_interval, json_noise, selection::refused, wording::outcome, wording::team_names};
+use crate::scaling::kim_nelson::End;
+use crate::scaling::{Interval, Proportion};
+
+/// Columns by importance, for tables that have to be narrow.
+pub const IMPORTANT: [&str; 9] = [
+    "agents",
+    "architecture",
+    "makespan_s.mean",
+    "quality.mean",
+    "worse_by",
+    "standing",
+    "cost.mean",
+    "tokens.mean",
+    "on_time",
+];
+
+/// Formats a cost in dollars or tokens.
+pub(in crate::report) fn cost(value: f64, has_prices: bool) -> String {
+    if has_prices { number::money(value) } else { format!("{} tokens", number::tokens(value)) }
+}
+
+/// Formats a team's mean with its interval in the unit of the objective.
+pub(in crate::report) fn measured(team: &CandidateTeam, objective: Objective, has_prices: bool) -> String {
+    let Some(summary) = team.runs.summary(objective) else { return number::NONE.to_owned() };
+    let Interval { estimate, half_width } = summary.interval();
+    if objective == Objective::Time {
+        return number::interval_seconds(estimate, half_width);
+    }
+    let (low, high) = ((estimate - half_width).max(0.0), estimate + half_width);
+    if objective == Objective::Quality {
+        // Quality is at most 1.
+        return number::interval_percent(estimate, low, high.min(1.0));
+    }
+    let show = if has_prices { number::money } else { number::tokens };
+    if half_width.is_finite() { format!("{} [{}, {}]", show(estimate), show(low), show(high)) } else { show(estimate) }
+}
+
+fn standing(team: &CandidateTeam) -> &'static str {
+    match team.standing {
+        TeamStanding::Best => "best",
+        TeamStanding::Alike => "alike",
+        TeamStanding::Worse => "worse",
+        TeamStanding::Incomplete => "incomplete",
+        TeamStanding::Late => "late",
+        TeamStanding::Dear => "dear",
+        TeamStanding::Twin(_) => "twin",
+    }
+}
+
+/// Builds the table of the best team, its equals and the front, the best first; with the number of teams not shown.
+pub fn short(answer: &OptimalResult) -> (Table, usize) {
+    let is_shown =
+        |team: &&CandidateTeam| team.on_front || matches!(team.standing, TeamStanding::Best | TeamStanding::Alike);
+    let shown: Vec<&CandidateTeam> = ordered(answer).into_iter().filter(is_shown).collect();
+    (table(answer, &shown), answer.teams.len() - shown.len())
+}
+
+/// Returns a team's organisation, without parameters that distinguish it from no other.
+pub(in crate::report) fn short_organisation(answer: &OptimalResult, team: &CandidateTeam) -> String {
+    let all: Vec<&str> = answer.question.variants.iter().map(|variant| variant.label.as_str()).collect();
+    if team.mix.is_some() { team.organisation() } else { team_names::short_name(&team.architecture, &all).to_owned() }
+}
+
+/// Builds the default table: the advised team, the best one, and a sample of the front, smallest first.
+pub fn summary(answer: &OptimalResult) -> Table {
+    const MOST_ON_FRONT: usize = 10;
+    let advised = answer.advised().map(|(advice, _)| advice.team);
+    let front: Vec<usize> = (0..answer.teams.len()).filter(|&index| answer.teams[index].on_front).collect();
+    let sample = front.iter().copied().step_by(front.len().div_ceil(MOST_ON_FRONT).max(1));
+    let fastest = answer.rule_choice().map(|choice| choice.fastest);
+    let shown: BTreeSet<usize> = sample.chain(advised).chain(answer.best).chain(fastest).collect();
+    let more = vec![Column::number("on_time", "on time"), Column::text("note", "note")];
+    let mut table = Table::new([outcome::columns(), more].concat());
+    for index in shown {
+        let team = &answer.teams[index];
+        let name = team_names::in_short(team.agents, &short_organisation(answer, team));
+        let mut cells = outcome::cells(&name, answer.outcome(team).as_ref(), advised == Some(index));
+        cells.push(Cell::shown(team.on_time.map(|share| share.estimate()), number::percent_of));
+        cells.push(Cell::text(match team.standing {
+            TeamStanding::Late => "late",
+            TeamStanding::Dear => "over budget",
+            _ => "",
+        }));
+        table.push(cells);
+    }
+    outcome::drop_uninformative(&mut table);
+    table
+}
+
+/// Builds the table of all teams.
+pub fn full(answer: &OptimalResult) -> Table {
+    table(answer, &ordered(answer))
+}
+
+/// Orders teams by standing, then by the objective.
+fn ordered(answer: &OptimalResult) -> Vec<&CandidateTeam> {
+    let rank = |team: &CandidateTeam| match team.standing {
+        TeamStanding::Best => 0,
+        TeamStanding::Alike => 1,
+        TeamStanding::Worse | TeamStanding::Late | TeamStanding::Dear => 2,
+        TeamStanding::Incomplete | TeamStanding::Twin(_) => 3,
+    };
+    let objective = answer.question.objective;
+    let value = |team: &CandidateTeam| {
+        let mean = team.runs.summary(objective).map_or(f64::INFINITY, |summary| summary.mean);
+        if objective == Objective::Quality { -mean } else { mean }
+    };
+    let mut teams: Vec<(&CandidateTeam, u32, f64)> =
+        answer.teams.iter().map(|team| (team, rank(team), value(team))).collect();
+    teams.sort_by(|a, b| a.1.cmp(&b.1).then(a.2.total_cmp(&b.2)));
+    teams.into_iter().map(|(team, ..)| team).collect()
+}
+
+fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
+    let unit = if answer.has_prices { ("cost", "cost [95 %]") } else { ("tokens", "tokens [95 %]") };
+    let mut table = Table::new(vec![
+        Column::number("agents", "agents"),
+        Column::text("architecture", "architecture"),
+        Column::number("makespan_s.mean", "mean time [95 %]"),
+        Column::number(&format!("{}.mean", unit.0), unit.1),
+        Column::number("quality.mean", "quality [95 %]"),
+        Column::number("worse_by", "worse by [95 %]"),
+        Column::number("on_time", "on time [95 %]"),
+        Column::text("standing", "standing"),
+        Column::text("front", "front"),
+        Column::number("runs", "runs"),
+        Column::number("completed", "completed"),
+    ]);
+    for team in teams {
+        let value = |objective| {
+            let mean = team.runs.summary(objective).map(|summary| summary.mean);
+            Cell::shown(mean, |_| measured(team, objective, answer.has_prices))
+        };
+        let worse = |by: Interval| Cell::number(by.estimate, difference(by, answer));
+        let share = |s: Proportion| Cell::number(s.estimate(), number::interval_percent(s.estimate(), s.low, s.high));
+        let tint = match team.standing {
+            TeamStanding::Best => Tint::Good,
+            TeamStanding::Incomplete | TeamStanding::Late | TeamStanding::Dear => Tint::Bad,
+            _ => Tint::Plain,
+        };
+        table.push(vec![
+            Cell::count(u64::from(team.agents)),
+            Cell::text(team.organisation()),
+            value(Objective::Time),
+            value(Objective::Cost),
+            value(Objective::Quality),
+            Cell::optional(team.worse_by, worse),
+            Cell::optional(team.on_time, share),
+            Cell::text(standing(team)).tinted(tint),
+            Cell::text(if team.on_front { "yes" } else { "no" }),
+            Cell::count(team.runs.len() as u64),
+            Cell::count(team.runs.completed() as u64),
+        ]);
+    }
+    let all_complete = teams.iter().all(|team| team.runs.completed() == team.runs.len());
+    let has_deadline = answer.question.deadline.is_some();
+    table.retain(|column, cells| match column.key.as_str() {
+        "on_time" => has_deadline,
+        "completed" => !all_complete,
+        "quality.mean" => cells.iter().any(|cell| !matches!(cell.raw.as_str(), "1" | "")),
+        _ => true,
+    });
+    table
+}
+
+/// Formats the difference from the best team in the objective's unit.
+fn difference(by: Interval, answer: &OptimalResult) -> String {
+    let show = if answer.has_prices { number::money } else { number::tokens };
+    let signed = |value: f64| if value < 0.0 { format!("-{}", show(-value)) } else { show(value) };
+    match answer.question.objective {
+        Objective::Time => number::difference_seconds(by.estimate, by.half_width),
+        Objective::Quality => number::interval_percent(by.estimate, by.low(), by.high()),
+        Objective::Cost | Objective::CostWithTime if by.half_width.is_finite() => {
+            format!("{} [{}, {}]", signed(by.estimate), signed(by.low()), signed(by.high()))
+        }
+        Objective::Cost | Objective::CostWithTime => signed(by.estimate),
+    }
+}
+
+/// Returns JSON for programs.
+pub fn to_json(answer: &OptimalResult) -> Value {
+    let question = &answer.question;
+    let rate = match question.pays {
+        Pays::Worth(second) => Some(second * 3600.0),
+        Pays::Share(_) => None,
+    };
+    let alike: Vec<Value> = answer
+        .teams
+        .iter()
+        .filter(|team| team.standing == TeamStanding::Alike)
+        .map(|team| of_team(team, answer))
+        .collect();
+    let selection = answer.selection.as_ref().map(|selection| {
+        json!({
+            "procedure": "Kim-Nelson 2001",
+            "confidence": question.confidence,
+            "indifference": question.indifference_zone,
+            "indifference_zone": answer.indifference_zone,
+            "teams": answer.choice,
+            "replications": selection.replications,
+            "pilot": question.pilot,
+            "runs": answer.runs(),
+            "end": match selection.end {
+                End::Alone => "alone",
+                End::WithinZone => "within_zone",
+                End::RanOut => "ran_out",
+            },
+        })
+    });
+    json!({
+        "objective": question.objective.name(),
+        "cost_unit": if answer.has_prices { "$" } else { "tokens" },
+        "best": answer.best.and_then(|best| answer.team(best)).map(|team| of_team(team, answer)),
+        "advised": answer.advised().map(|(_, team)| of_team(team, answer)),
+        "indistinguishable": alike,
+        "selection": selection,
+        "deadline": question.deadline.map(|seconds| json!({ "seconds": seconds, "on_time": question.on_time })),
+        "budget": question.budget,
+        "value_of_time_per_hour": rate,
+        "stops_paying": stops(&answer.steps).map(of_step),
+        "pays_again": answer.later.as_ref().map(of_step),
+        "steps": answer.steps.iter().map(of_step).collect::<Vec<_>>(),
+        "front": ordered(answer).into_iter().filter(|team| team.on_front).map(|team| of_team(team, answer)).collect::<Vec<_>>(),
+        "common_random_numbers": json_noise(&answer.noise),
+        "teams": ordered(answer).into_iter().map(|team| of_team(team, answer)).collect::<Vec<_>>(),
+        "refused": refused::to_json(&answer.refused),
+    })
+}
+
+fn of_step(step: &SizeStep) -> Value {
+    let (seconds, costs) = (json_interval(step.buys), json_interval(step.costs));
+    json!({ "agents": step.from, "next": step.to, "buys_s": seconds, "costs": costs, "pays": step.pays })
+}
+
+fn of_team(team: &CandidateTeam, answer: &OptimalResult) -> Value {
+    let [makespan, cost, quality] =
+        OBJECTIVES.map(|objective| team.runs.summary(objective).map(|summary| json_interval(summary.interval())));
+    let has_value = matches!(answer.question.pays, Pays::Worth(_));
+    let with_time = team.runs.summary(Objective::CostWithTime).filter(|_| has_value);
+    let twin = match team.standing {
+        TeamStanding::Twin(index) => answer.team(index).map(|twin| json!([twin.agents, twin.organisation()])),
+        _ => None,
+    };
+    json!({
+        "agents": team.agents,
+        "architecture": team.architecture,
+        "profiles": team.mix,
+        "standing": standing(team),
+        "same_as": twin,
+        "makespan_s": makespan,
+        "cost": cost,
+        "quality": quality,
+        "cost_with_time": with_time.map(|summary| json_interval(summary.interval())),
+        "worse_by": team.worse_by.map(json_interval),
+        "on_front": team.on_front,
+        "on_time": team.on_time.map(|share| json!({ "share": share.estimate(), "ci95": [share.low, share.high] })),
+        "in_budget": team.in_budget,
+        "runs": team.runs.len(),
+        "completed": team.runs.completed(),
+    })
+}

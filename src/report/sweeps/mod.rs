@@ -1,0 +1,16 @@
+//! Sweeps: the answer, the summary, the page, and the rows for files.
+
+pub mod corrected_speedups;
+pub mod crossover;
+pub mod curve;
+pub mod fits;
+pub(super) mod idle_axes;
+#[cfg(feature = "parquet")]
+pub mod parquet;
+pub mod rows;
+pub mod sensitivity;
+pub mod sweep;
+pub mod sweep_answer;
+pub mod sweep_page;
+pub(crate) mod sweep_summary;
+pub(super) mod sweep_table;

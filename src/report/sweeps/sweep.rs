@@ -1,0 +1,141 @@
+//! The detailed report of `brooks sweep`: the advice, then verdict and table of each curve.
+
+use std::fmt::Write as _;
+
+use crate::experiment::advice::{AdviceGoal, Candidate, Focus, choose};
+use crate::experiment::sweep::law_fits::CurveVerdict;
+use crate::experiment::{Curve, SweepResult};
+use crate::problem::{one_line, plural};
+use crate::report::render::number;
+use crate::report::render::table::{Table, markdown};
+use crate::report::sweeps::sweep_answer::SweepAnswer;
+pub use crate::report::sweeps::sweep_table::table;
+use crate::report::sweeps::sweep_table::{incomplete_runs, speedup_title, what_limits, wide_table};
+use crate::report::wording::advice::above_amdahl;
+use crate::report::{footer, runs::token_parts, sweeps::fits, sweeps::idle_axes, sweeps::sweep_summary};
+
+/// Columns by importance, for tables that have to be narrow.
+const IMPORTANT: [&str; 12] = [
+    "agents",
+    "makespan_s",
+    "speedup",
+    "quality",
+    "limit",
+    "work_span_bound",
+    "cost",
+    "completed",
+    "tokens",
+    "amdahl_bound",
+    "lost_claims",
+    "llm_calls",
+];
+
+/// Returns text for a terminal: the advice, then verdict and table of every curve, and the command. Colours are optional;
+/// tables are at most `width` wide. [`SweepAnswer`] has the short form.
+pub fn to_text(sweep: &SweepResult, command: &str, color: bool, width: usize) -> String {
+    text_with(sweep, &Focus::default(), command, color, width)
+}
+
+pub(crate) fn text_with(sweep: &SweepResult, focus: &Focus, command: &str, color: bool, width: usize) -> String {
+    let answer = SweepAnswer::new(sweep, focus);
+    let mut text = answer.headline().join("\n") + "\n\n" + &sweep_summary::laws_as_text(answer.summary(), color, width);
+    for curve in sweep.curves() {
+        let mut table = curve_table(sweep, &curve, width == usize::MAX);
+        let note = table.fit(width, &IMPORTANT).map_or(String::new(), |note| format!("  {note}\n"));
+        let _ = writeln!(text, "{}\n\n{}{note}", details(sweep, &curve).join("\n"), table.to_text(color));
+    }
+    text + &method(sweep).join("\n") + "\n" + &footer(sweep.seed, command)
+}
+
+/// Returns Markdown.
+pub fn to_markdown(sweep: &SweepResult, command: &str) -> String {
+    markdown_with(sweep, &Focus::default(), command, true)
+}
+
+/// Returns Markdown. The curves of a large sweep follow its summary only with `every_curve`.
+pub(crate) fn markdown_with(sweep: &SweepResult, focus: &Focus, command: &str, every_curve: bool) -> String {
+    let paragraphs = |lines: &[String]| lines.iter().map(|line| markdown(line) + "\n\n").collect::<String>();
+    let section = |lines: Vec<String>| format!("**{}**\n\n{}", markdown(&lines[0]), paragraphs(&lines[1..]));
+    let answer = SweepAnswer::new(sweep, focus);
+    let (mut text, curves) = match answer.overview() {
+        Some(summary) if every_curve => (sweep_summary::to_markdown(summary, &answer.headline(), &[]), sweep.curves()),
+        Some(summary) => {
+            let more = format!("{} -v lists every curve.", sweep_summary::scope(summary));
+            (sweep_summary::to_markdown(summary, &answer.headline(), &[more]), Vec::new())
+        }
+        None => (section(answer.headline()) + &sweep_summary::laws_as_markdown(answer.summary()), sweep.curves()),
+    };
+    for curve in curves {
+        let _ =
+            writeln!(text, "{}{}", section(details(sweep, &curve)), curve_table(sweep, &curve, false).to_markdown());
+    }
+    text + &paragraphs(&method(sweep)) + &markdown(footer(sweep.seed, command).trim_end()) + "\n"
+}
+
+fn curve_table(sweep: &SweepResult, curve: &Curve<'_>, is_wide: bool) -> Table {
+    let is_scaled = sweep.is_scaled(curve.rows[0]);
+    let mut table = if is_wide { wide_table(curve, is_scaled) } else { table(curve, is_scaled) };
+    table.set_title("speedup", speedup_title(&sweep.baseline));
+    table
+}
+
+/// Returns the name and verdict of a curve, then the limits of its best team.
+fn details(sweep: &SweepResult, curve: &Curve<'_>) -> Vec<String> {
+    let mut lines = vec![one_line(curve.name()).into_owned()];
+    let is_scaled = sweep.is_scaled(curve.rows[0]);
+    if curve.rows.len() > 2 {
+        let _ = write!(lines[0], ": {}", fits::verdict_text(&CurveVerdict::new(curve, is_scaled), true));
+    }
+    if is_scaled {
+        return lines;
+    }
+    if let Some(choice) = choose(&Candidate::from_points(curve.rows.iter().copied()), &AdviceGoal::default()) {
+        let row = curve.rows[choice.team];
+        let remarks = [what_limits(row), token_parts::of_point(row)].into_iter().flatten();
+        lines.extend(remarks.map(|remark| format!("(n = {}) {remark}", row.agents)));
+    }
+    let mut teams = curve.rows.iter().filter(|row| row.over_one_agent);
+    lines.extend(teams.find_map(|row| above_amdahl(row.speedup?.estimate, &row.laws)).map(str::to_owned));
+    lines
+}
+
+fn method(sweep: &SweepResult) -> Vec<String> {
+    let mut lines = idle_axes::sentences(sweep);
+    lines.extend(incomplete_runs(sweep));
+    let runs = number::count(sweep.rows.iter().map(|row| row.runs as u64).sum());
+    let intervals = if sweep.rows.iter().all(|row| row.runs == 1) {
+        "single runs have no intervals: --reps 100"
+    } else {
+        "brackets are 95 % confidence intervals of the mean"
+    };
+    lines.push(format!("{}; speedup over {}; {intervals}", plural(runs, "run"), sweep.baseline));
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::report::tests::sweep;
+
+    #[test]
+    fn reports_advice_tables_and_incomplete_runs() {
+        let text = to_text(&sweep(), "brooks sweep try", false, 110);
+        assert!(text.starts_with("Use 2 agents with tasks assigned up front (preassigned): about 1m 07s and $1.00.\n"));
+        for part in [
+            "  2  1m 07s [1m 05s, 1m 08s]    1.80 [1.76, 1.84]    1.82       2.00",
+            "(n = 2) Bottleneck: waiting at the barrier, 20 % of the team's time",
+            "too few team sizes for a law: 2; expected at least 3",
+            "250 of 300 runs completed",
+            "repeat: brooks sweep try\n",
+        ] {
+            assert!(text.contains(part), "{part}: {text}");
+        }
+    }
+
+    #[test]
+    fn markdown_has_a_table_a_curve() {
+        let markdown = to_markdown(&sweep(), "brooks sweep try");
+        assert_eq!(markdown.matches("|   n |").count(), 2);
+        assert!(to_text(&sweep(), "", true, 110).contains("\x1b[32m"));
+    }
+}

@@ -1,0 +1,137 @@
+//! The first lines of the answer to a sweep.
+
+use crate::experiment::advice::{AdviceGoal, TeamChoice};
+use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::wording::advice::{nothing_completed, reason_with_rival};
+use crate::report::{listed, wording::outcome};
+
+/// Speedup below which the headline warns against every team.
+const CLEARLY_SLOWER: f64 = 0.95;
+/// Most conditions with a line of their own.
+const MOST_CONDITIONS: usize = 4;
+
+pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
+    let groups = &view.advice.groups;
+    let mut lines = match &groups[..] {
+        [] => vec!["The sweep has no finished point.".to_owned()],
+        [(rows, choice)] => for_group(view, rows, *choice),
+        _ if groups.iter().all(|(rows, _)| rows.len() == 1) => effect(view),
+        _ => by_condition(view),
+    };
+    lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
+    lines
+}
+
+/// Returns the advice on rows that share their conditions.
+pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Vec<String> {
+    let Some((choice, team)) = choice.and_then(|choice| Some((choice, view.advice.outcomes[choice.team]?))) else {
+        return unreliable(view, rows);
+    };
+    let summary = format!("{}: about {}.", view.team_in_words(choice.team), figures(view, choice.team));
+    if rows.len() == 1 {
+        return vec![summary, outcome::range(&team)];
+    }
+    let mut lines = vec![format!("Use {summary}"), outcome::range(&team)];
+    let other = |row: usize| format!("{}: {}", view.team(row), figures(view, row));
+    lines.push(if view.advice.minimises_metric() && choice.lower_quality.is_none() {
+        let tolerance = number::percent_of(AdviceGoal::default().time_tolerance);
+        format!("It has the lowest {} of the teams within {tolerance} of the fastest.", view.title)
+    } else {
+        reason_with_rival(&AdviceGoal::default(), &choice, &other)
+    });
+    if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
+        lines.extend(highest_quality(view, rows, choice.team));
+    }
+    let row = &view.sweep.rows[choice.team];
+    let has_teams_only = rows.iter().all(|&row| view.sweep.rows[row].agents > 1);
+    let speedup = row.speedup.filter(|_| row.over_one_agent && has_teams_only);
+    match speedup.map(|speedup| speedup.high() / team.correction.unwrap_or(1.0)) {
+        Some(..CLEARLY_SLOWER) => lines[0] = format!("One agent is faster than the best team tried, {summary}"),
+        Some(..=1.0) => lines.push("One agent alone is as fast.".to_owned()),
+        _ => {}
+    }
+    lines
+}
+
+/// Names the reliable point with the highest quality, if that reads higher than the advised one's.
+fn highest_quality(view: &SweepView<'_>, rows: &[usize], advised: usize) -> Option<String> {
+    let reliable = rows.iter().filter(|&&row| view.advice.outcomes[row].is_some_and(|team| team.is_eligible));
+    let (row, best) =
+        reliable.filter_map(|&row| Some((row, view.value(row)?.estimate))).max_by(|a, b| a.1.total_cmp(&b.1))?;
+    let best = (view.show)(best);
+    (best != (view.show)(view.value(advised)?.estimate))
+        .then(|| format!("The highest {}, {best} with {}, is not clearly better.", view.title, view.team(row)))
+}
+
+/// Returns time and cost of a row, and the metric in question.
+fn figures(view: &SweepView<'_>, row: usize) -> String {
+    let Some(team) = &view.advice.outcomes[row] else { return "no run completed".to_owned() };
+    let text = outcome::figures(team);
+    let is_missing = view.has_extra_metric() || view.advice.metric == "quality" && !text.contains("quality");
+    match view.value(row).filter(|_| is_missing) {
+        Some(value) => format!("{text}, {} {}", view.title, (view.show)(value.estimate)),
+        None => text,
+    }
+}
+
+fn unreliable(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
+    let all = &view.sweep.rows;
+    let share = |row: usize| all[row].completed as f64 / all[row].runs.max(1) as f64;
+    let best = rows.iter().copied().filter(|&row| share(row) > 0.0).min_by(|a, b| share(*b).total_cmp(&share(*a)));
+    let Some(best) = best else {
+        return vec![nothing_completed(&rows.iter().map(|&row| &all[row]).collect::<Vec<_>>())];
+    };
+    let (team, completed) = (view.team_in_words(best), number::percent(share(best)));
+    let figures = view.advice.outcomes[best].as_ref().map(outcome::figures).unwrap_or_default();
+    let line = format!("{team}: only {completed} of the runs complete, in about {figures}.");
+    if rows.len() == 1 {
+        return vec![line];
+    }
+    vec!["No team completes 99 % of its runs, so none is advised.".to_owned(), format!("The most reliable is {line}")]
+}
+
+/// Describes how the conditions move the metric, where there is nothing to choose.
+fn effect(view: &SweepView<'_>) -> Vec<String> {
+    let rows: Vec<usize> = (0..view.sweep.rows.len()).collect();
+    let mut known: Vec<(usize, f64)> = rows.iter().filter_map(|&row| Some((row, view.value(row)?.estimate))).collect();
+    known.sort_by(|a, b| a.1.total_cmp(&b.1));
+    let Some((&(low, least), &(high, most))) = known.first().zip(known.last()) else {
+        return if view.advice.outcomes.iter().any(Option::is_some) {
+            vec![format!("The {} is not known for any point.", view.title)]
+        } else {
+            unreliable(view, &rows)
+        };
+    };
+    let (title, least, most) = (view.title, (view.show)(least), (view.show)(most));
+    let at = |row: usize| view.label(row, &view.advice.conditions);
+    vec![if least == most {
+        format!("The {title} is {most} at every point with a completed run.")
+    } else {
+        format!("The {title} ranges from {least} ({}) to {most} ({}).", at(low), at(high))
+    }]
+}
+
+/// Returns one line for all conditions, then the advice under each.
+fn by_condition(view: &SweepView<'_>) -> Vec<String> {
+    let (groups, advised) = (&view.advice.groups, view.advised_rows());
+    let Some(&first) = advised.first() else {
+        return unreliable(view, &(0..view.sweep.rows.len()).collect::<Vec<_>>());
+    };
+    let conditions = listed(&view.advice.conditions.iter().map(|&axis| view.axis_name(axis)).collect::<Vec<_>>());
+    let is_same = advised.len() == groups.len() && advised.iter().all(|&row| view.team(row) == view.team(first));
+    let mut lines = vec![if is_same {
+        format!("Use {} for every {conditions} tried.", view.team_in_words(first))
+    } else {
+        format!("The best team depends on {conditions}.")
+    }];
+    if groups.len() <= MOST_CONDITIONS {
+        lines.extend(groups.iter().map(|(rows, choice)| {
+            let advice = choice.map_or("no team completes 99 % of its runs".to_owned(), |choice| {
+                format!("use {}: about {}", view.team(choice.team), figures(view, choice.team))
+            });
+            format!("With {}, {advice}.", view.label(rows[0], &view.advice.conditions))
+        }));
+    }
+    lines
+}

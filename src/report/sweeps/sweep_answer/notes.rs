@@ -1,0 +1,51 @@
+//! The lines below the table of a sweep: bottleneck, scaling verdicts and warnings.
+
+use crate::experiment::Curve;
+use crate::experiment::sweep::law_fits::CurveVerdict;
+use crate::problem::plural;
+use crate::report::render::number;
+use crate::report::sweeps::sweep_answer::view::SweepView;
+use crate::report::sweeps::sweep_table::what_limits;
+use crate::report::{sweeps::fits, sweeps::idle_axes};
+
+/// Most curves with a verdict of their own.
+const MOST_CURVES: usize = 6;
+
+pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
+    let sweep = view.sweep;
+    let mut lines = Vec::new();
+    if matches!(view.advice.metric.as_str(), "makespan_s" | "speedup") {
+        lines.extend(view.choice().and_then(|choice| what_limits(&sweep.rows[choice.team])));
+    }
+    let escalated = view.choice().and_then(|choice| sweep.rows[choice.team].metric("escalated_tasks"));
+    if let Some(tasks) = escalated.filter(|tasks| tasks.mean > 0.0) {
+        lines.push(format!("Tasks escalated per run: {}.", number::mean_count(tasks.mean)));
+    }
+    if view.is_along_agents() {
+        lines.extend(verdicts(view));
+    } else if let Some(row) = sweep.rows.first().filter(|first| sweep.rows.iter().all(|row| row.agents == first.agents))
+    {
+        lines.push(format!(
+            "Only one team size was run, {}; --agents 1..8 compares sizes.",
+            plural(row.agents, "agent")
+        ));
+    }
+    lines.extend(idle_axes::sentences(sweep));
+    lines
+}
+
+fn verdicts(view: &SweepView<'_>) -> Vec<String> {
+    let advised = view.choice().map(|choice| choice.team);
+    let is_shown = |rows: &&Vec<usize>| {
+        rows.len() > 2 && (view.curves.len() <= MOST_CURVES || advised.is_some_and(|row| rows.contains(&row)))
+    };
+    let verdict = |rows: &Vec<usize>| {
+        let curve = Curve { label: String::new(), rows: rows.iter().map(|&row| &view.sweep.rows[row]).collect() };
+        let name = if view.across.is_empty() { "Scaling".to_owned() } else { view.label(rows[0], &view.across) };
+        format!(
+            "{name}: {}.",
+            fits::verdict_text(&CurveVerdict::new(&curve, view.sweep.is_scaled(curve.rows[0])), false)
+        )
+    };
+    view.curves.iter().filter(is_shown).map(verdict).collect()
+}

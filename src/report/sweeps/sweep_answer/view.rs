@@ -1,0 +1,159 @@
+//! A sweep with its advice: the names of its points, and their values of the metric in question.
+
+use crate::experiment::SweepResult;
+use crate::experiment::advice::{Focus, SweepAdvice, TeamChoice, group_rows};
+use crate::experiment::result::{axis_name, axis_number, is_agents};
+use crate::problem::{one_line, plural};
+use crate::report::render::number;
+use crate::report::wording::team_names;
+use crate::scaling::{Interval, Summary};
+
+pub(super) struct SweepView<'a> {
+    pub(super) sweep: &'a SweepResult,
+    pub(super) advice: SweepAdvice,
+    /// Name and format of the metric in question.
+    pub(super) title: &'static str,
+    pub(super) show: fn(f64) -> String,
+    /// The axis along which curves run: the team size if it varies, else the numeric axis with the most values.
+    pub(super) along: Option<usize>,
+    /// The other axes with several values.
+    pub(super) across: Vec<usize>,
+    /// Rows that agree on `across`, each in the order of `along`.
+    pub(super) curves: Vec<Vec<usize>>,
+    pub(super) architectures: Vec<&'a str>,
+    /// True if the architecture makes a difference to one agent, for example by a review of its own work.
+    names_single_agents: bool,
+}
+
+impl<'a> SweepView<'a> {
+    pub(super) fn new(sweep: &'a SweepResult, focus: &Focus) -> SweepView<'a> {
+        let advice = SweepAdvice::new(sweep, focus);
+        let mut across = [advice.choices.clone(), advice.conditions.clone()].concat();
+        let numeric =
+            across.iter().copied().filter(|&axis| (0..sweep.rows.len()).all(|row| x(sweep, row, axis).is_some()));
+        let along = numeric.max_by_key(|&axis| (is_agents(&sweep.axes[axis]), group_rows(sweep, &[axis]).len()));
+        across.retain(|axis| Some(*axis) != along);
+        let mut architectures: Vec<&str> = sweep.rows.iter().map(|row| sweep.architecture(row)).collect();
+        architectures.sort_unstable();
+        architectures.dedup();
+        let settings: Vec<usize> = (0..sweep.axes.len()).filter(|&axis| sweep.axes[axis] != "architecture").collect();
+        let names_single_agents = group_rows(sweep, &settings).iter().any(|rows| {
+            let first = &sweep.rows[rows[0]];
+            first.agents == 1 && rows.iter().any(|&row| sweep.rows[row].digest != first.digest)
+        });
+        let mut curves = group_rows(sweep, &across);
+        let position = |row: &usize| along.and_then(|axis| x(sweep, *row, axis)).unwrap_or(0.0);
+        for curve in &mut curves {
+            curve.sort_by(|a, b| position(a).total_cmp(&position(b)));
+        }
+        let (title, show) = presentation(&advice.metric);
+        SweepView { sweep, advice, title, show, along, across, curves, architectures, names_single_agents }
+    }
+
+    /// Returns the choice among all points, if they share their conditions.
+    pub(super) fn choice(&self) -> Option<TeamChoice> {
+        if let [(_, choice)] = self.advice.groups[..] { choice } else { None }
+    }
+
+    /// Returns the advised row of every group that offers a choice.
+    pub(super) fn advised_rows(&self) -> Vec<usize> {
+        let groups = self.advice.groups.iter().filter(|(rows, _)| rows.len() > 1);
+        groups.filter_map(|(_, choice)| choice.map(|choice| choice.team)).collect()
+    }
+
+    pub(super) fn is_along_agents(&self) -> bool {
+        self.along.is_some_and(|axis| is_agents(&self.sweep.axes[axis]))
+    }
+
+    pub(super) fn x(&self, row: usize) -> Option<f64> {
+        x(self.sweep, row, self.along?)
+    }
+
+    /// Returns the mean of the metric in question.
+    pub(super) fn value(&self, index: usize) -> Option<Interval> {
+        let (row, outcome) = (&self.sweep.rows[index], self.advice.outcomes[index]);
+        let plain = |estimate: f64| Interval { estimate, half_width: f64::INFINITY };
+        match self.advice.metric.as_str() {
+            "makespan_s" => outcome.map(|team| team.time.interval()),
+            "tokens" => outcome.map(|team| plain(team.tokens)),
+            "completed" => Some(plain(row.completed as f64 / row.runs.max(1) as f64)),
+            "speedup" => row.speedup,
+            name => row.metric(name).map(Summary::interval),
+        }
+    }
+
+    /// True if time, cost and quality do not already include the metric in question.
+    pub(super) fn has_extra_metric(&self) -> bool {
+        match self.advice.metric.as_str() {
+            "makespan_s" | "cost" | "quality" => false,
+            "tokens" => self.advice.outcomes.iter().flatten().any(|team| team.cost.is_some()),
+            _ => true,
+        }
+    }
+
+    /// Returns the last word of an axis's path, or more where that alone would be unclear.
+    pub(super) fn axis_name(&self, axis: usize) -> &str {
+        axis_name(&self.sweep.axes, axis)
+    }
+
+    /// Names a row by its values on some axes.
+    pub(super) fn label(&self, row: usize, axes: &[usize]) -> String {
+        let row = &self.sweep.rows[row];
+        let part = |&axis: &usize| match self.sweep.axes[axis].as_str() {
+            "architecture" => team_names::short_name(self.sweep.architecture(row), &self.architectures).to_owned(),
+            path if is_agents(path) => plural(row.agents, "agent"),
+            _ => format!("{} {}", self.axis_name(axis), row.axes.get(axis).map_or("", String::as_str)),
+        };
+        one_line(&axes.iter().map(part).collect::<Vec<_>>().join(", ")).into_owned()
+    }
+
+    /// Describes the team of a row and its chosen settings, for a sentence.
+    pub(super) fn team_in_words(&self, row: usize) -> String {
+        let (agents, settings) = (self.sweep.rows[row].agents, self.settings(row, &self.advice.choices));
+        match settings.strip_prefix(", ") {
+            Some(settings) if self.architectures.len() == 1 => format!("{} with {settings}", plural(agents, "agent")),
+            _ => team_names::in_words(agents, self.architecture(row)) + &settings,
+        }
+    }
+
+    /// Names the team of a row and its chosen settings, for a table.
+    pub(super) fn team(&self, row: usize) -> String {
+        let architecture = if self.architectures.len() > 1 { self.architecture(row) } else { "" };
+        team_names::in_short(self.sweep.rows[row].agents, architecture) + &self.settings(row, &self.advice.choices)
+    }
+
+    fn architecture(&self, row: usize) -> &str {
+        let row = &self.sweep.rows[row];
+        let name = team_names::short_name(self.sweep.architecture(row), &self.architectures);
+        if row.agents > 1 || self.names_single_agents && name != "solo" || name.contains('=') { name } else { "" }
+    }
+
+    /// Returns the values of a row on those of `axes` that are neither size nor architecture, each after a comma.
+    pub(super) fn settings(&self, row: usize, axes: &[usize]) -> String {
+        let is_setting =
+            |axis: &&usize| self.sweep.axes[**axis] != "architecture" && !is_agents(&self.sweep.axes[**axis]);
+        axes.iter().filter(is_setting).fold(String::new(), |text, &axis| text + ", " + &self.label(row, &[axis]))
+    }
+}
+
+/// Reads a row's value on an axis as a number, a duration or a size.
+fn x(sweep: &SweepResult, row: usize, axis: usize) -> Option<f64> {
+    axis_number(sweep.rows[row].axes.get(axis)?)
+}
+
+fn presentation(metric: &str) -> (&'static str, fn(f64) -> String) {
+    match metric {
+        "makespan_s" => ("mean time", number::seconds),
+        "response_s" => ("response time", number::seconds),
+        "quality" => ("quality", number::percent),
+        "all_right" => ("success rate", number::percent),
+        "completed" => ("completion rate", number::percent),
+        "cost" => ("cost", number::money),
+        "tokens" => ("token use", number::tokens),
+        "speedup" => ("scaled speedup", number::plain),
+        "llm_calls" => ("call count", number::plain),
+        "conflicts" => ("conflict count", number::plain),
+        "failed_calls" => ("failed call count", number::plain),
+        _ => ("metric", number::plain),
+    }
+}

@@ -1,0 +1,267 @@
+//! Sweep as a self-contained page: verdict, pictures, all points, assumptions, command.
+
+mod facets;
+mod pictures;
+mod points;
+mod provenance;
+mod words;
+
+use std::fmt::Write as _;
+
+use serde_json::{Value, json};
+
+use crate::engine::Digest;
+use crate::experiment::SweepResult;
+use crate::experiment::advice::Focus;
+use crate::experiment::summary::SweepSummary;
+use crate::report::VERSION;
+use crate::report::render::chart::shares;
+use crate::report::render::table::Table;
+use crate::report::render::xml::escaped;
+use crate::report::render::{html, number};
+use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_page::facets::Layout;
+pub use crate::report::sweeps::sweep_page::provenance::Provenance;
+use crate::report::{sweeps::sweep_summary, unmodelled_effect};
+
+#[doc(hidden)]
+pub use crate::compat::paths::report_sweep_page::*;
+
+/// Most facets whose best teams need no table of their own.
+const MOST_JUDGED: usize = 12;
+
+/// Most rows of a table on a terminal.
+const MOST_SHOWN: usize = 40;
+
+/// Returns the style sheet of [`SweepReport::pictures`] and [`SweepReport::points`].
+pub fn style() -> String {
+    html::style()
+}
+
+/// A sweep and its origin.
+pub struct SweepReport<'a> {
+    /// Rows; of an unfinished sweep, the available ones.
+    pub sweep: &'a SweepResult,
+    /// Origin of the sweep.
+    pub origin: Provenance,
+}
+
+impl SweepReport<'_> {
+    /// Returns a summary: the advice, the verdicts on the curves, the endings of runs, and missing points.
+    pub fn verdict(&self) -> Vec<String> {
+        self.verdict_of(&SweepAnswer::new(self.sweep, &Focus::default()))
+    }
+
+    pub(crate) fn verdict_of(&self, answer: &SweepAnswer<'_>) -> Vec<String> {
+        let layout = Layout::of(self.sweep);
+        let mut lines = [answer.headline(), answer.notes()].concat();
+        lines.push(words::endings(self.sweep, &layout));
+        lines.extend(Some(words::missing(self.sweep, &self.origin)).filter(|line| !line.is_empty()));
+        lines
+    }
+
+    /// Builds a table with the best team of every facet.
+    pub fn table(&self) -> Table {
+        self.table_with(&Focus::default())
+    }
+
+    pub(crate) fn table_with(&self, focus: &Focus) -> Table {
+        points::facets(self.sweep, focus, &Layout::of(self.sweep), usize::MAX)
+    }
+
+    /// Builds this table for a terminal; none with one row, nothing to compare, or too many rows.
+    pub fn short_table(&self) -> Option<Table> {
+        let table = self.table();
+        let is_short = (2..=MOST_SHOWN).contains(&table.rows().len());
+        (is_short && !Layout::of(self.sweep).is_scattered()).then_some(table)
+    }
+
+    /// Returns the document for programs.
+    pub fn to_json(&self) -> Value {
+        self.json_with(&Focus::default())
+    }
+
+    pub(crate) fn json_with(&self, focus: &Focus) -> Value {
+        let (counts, answer) = (words::Counts::of(self.sweep.rows.iter()), SweepAnswer::new(self.sweep, focus));
+        json!({
+            "scenario": self.sweep.scenario,
+            "verdict": self.verdict_of(&answer),
+            "points": self.sweep.rows.len(),
+            "of_points": self.origin.points,
+            "missing_shards": self.origin.missing_shards.as_ref().map(|(shards, _)| shards),
+            "runs": counts.runs,
+            "completed": counts.completed,
+            "stalled": counts.stalled,
+            "timed_out": counts.timed_out,
+            "plan": self.origin.plan,
+            "digest": self.digest().to_string(),
+            "best": self.table_with(focus).to_json(),
+            "answer": answer.to_json(),
+            "summary": answer.summary_json(),
+        })
+    }
+
+    /// Returns the pictures of all points with their legends, as a part of an HTML page.
+    pub fn pictures(&self) -> String {
+        pictures(self.sweep)
+    }
+
+    /// Returns the table of the points, as a part of an HTML page.
+    pub fn points(&self) -> String {
+        let (table, is_all) = points::points(self.sweep);
+        html::table(&table, &points::caption(self.sweep, is_all))
+    }
+
+    /// Returns a digest of all runs of all points.
+    pub fn digest(&self) -> Digest {
+        let mut digest = Digest::default();
+        self.sweep.rows.iter().for_each(|row| digest.add(row.digest.value()));
+        digest
+    }
+
+    /// Returns the page.
+    pub fn to_html(&self) -> String {
+        self.html_with(&Focus::default())
+    }
+
+    /// Returns the page, with the metric and the corrections of the sweep's scenario.
+    pub fn html_with(&self, focus: &Focus) -> String {
+        let sweep = self.sweep;
+        let layout = Layout::of(sweep);
+        let mut page = shares::patterns();
+        let _ = writeln!(page, "<h1>{}</h1>", escaped(&sweep.scenario));
+        if let Some(question) = &sweep.question {
+            let _ = writeln!(page, "<p class=\"faint\">{}</p>", escaped(question));
+        }
+        let missing = words::missing(self.sweep, &self.origin);
+        if !missing.is_empty() {
+            let _ = writeln!(page, "<p class=\"note\" role=\"note\">{}</p>", escaped(&missing));
+        }
+        let answer = SweepAnswer::new(sweep, focus);
+        self.write_answer(&mut page, &layout, &answer);
+        page.push_str(&summary_sections(answer.summary()));
+        if answer.overview().is_none() {
+            page.push_str("<h2>Details</h2>\n");
+            page.push_str(&drawn(sweep, &layout));
+        }
+        if layout.facets.len() > MOST_JUDGED && !layout.is_scattered() {
+            let table = points::facets(sweep, focus, &layout, points::MOST_FACETS);
+            let [shown, all] = [table.rows().len(), layout.facets.len()].map(|n| number::count(n as u64));
+            let caption = if shown == all {
+                format!("The best team of {all} combinations")
+            } else {
+                format!("The first {shown} of {all} combinations")
+            };
+            let _ = writeln!(page, "<h2>Every combination</h2>\n{}", html::table(&table, &caption));
+        }
+        let _ = writeln!(page, "<section class=\"sheet\">\n<h2>Points</h2>\n{}</section>", self.points());
+        page.push_str("<h2>What was assumed</h2>\n");
+        page.push_str(&list(&words::assumed(self.sweep, &self.origin)));
+        self.write_repeat(&mut page);
+        html::page(&format!("{}: brooks report", sweep.scenario), &page)
+    }
+
+    fn write_answer(&self, page: &mut String, layout: &Layout<'_>, answer: &SweepAnswer<'_>) {
+        page.push_str("<section aria-label=\"Verdict\">\n");
+        page.push_str(&headline(&answer.headline(), answer.summary()));
+        if answer.overview().is_none() {
+            page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
+            page.push_str(&html::table(&answer.table(), "Main results"));
+        }
+        let unmodelled = self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row)));
+        page.push_str(&list(&answer.remarks().into_iter().chain(unmodelled.map(str::to_owned)).collect::<Vec<_>>()));
+        let _ = writeln!(page, "<p>{}</p>", escaped(&words::endings(self.sweep, layout)));
+        page.push_str("</section>\n");
+    }
+
+    fn write_repeat(&self, page: &mut String) {
+        let Provenance { plan, brooks, command, in_folder, .. } = &self.origin;
+        let this_page = if *in_folder { "<dt>this page</dt><dd><code>brooks report DIR</code></dd>" } else { "" };
+        let typed = match command {
+            Some(command) if *in_folder => format!("<code>{} -o DIR</code>", escaped(command)),
+            Some(command) => format!("<code>{}</code>", escaped(command)),
+            None => "not kept in this folder: it was written by an earlier version".to_owned(),
+        };
+        let version = if brooks == VERSION {
+            format!("brooks {}", escaped(VERSION))
+        } else {
+            format!("brooks {}; this page by brooks {}", escaped(brooks), escaped(VERSION))
+        };
+        let (seed, plan, digest) = (self.sweep.seed, escaped(plan), self.digest());
+        let _ = writeln!(
+            page,
+            "<h2>How to repeat it</h2>\n<dl><dt>the sweep</dt><dd>{typed}</dd>{this_page}<dt>seed</dt><dd>{seed}</dd><dt>version</dt><dd>{version}</dd><dt>plan</dt><dd><code>{plan}</code> \
+             (scenario, axes, runs, seed, files)</dd><dt>digest</dt><dd><code>{digest}</code> (of all runs of all points; the \
+             same command gives the same)</dd></dl>"
+        );
+    }
+}
+
+/// Returns the page of a sweep whose rows were too many to keep. `footer` has its seed and command.
+pub(crate) fn summary_page(scenario: &str, summary: &SweepSummary, footer: &str) -> String {
+    let body = format!(
+        "{}<h1>{}</h1>\n{}<p>{}</p>\n{}<p class=\"faint\"><code>{}</code></p>\n",
+        shares::patterns(),
+        escaped(scenario),
+        headline(&sweep_summary::headline(summary), summary),
+        escaped(&sweep_summary::scope(summary)),
+        summary_sections(summary),
+        escaped(footer.trim_end())
+    );
+    html::page(&format!("{scenario}: brooks report"), &body)
+}
+
+/// Returns the advice, followed by the score of the laws.
+fn headline(advice: &[String], summary: &SweepSummary) -> String {
+    let lines: Vec<String> =
+        advice.iter().chain(&sweep_summary::law_lines(summary)).map(|line| escaped(line)).collect();
+    let Some((first, others)) = lines.split_first() else { return String::new() };
+    format!("<p class=\"v\"><b>{first}</b></p>\n<p>{}</p>\n", others.join("<br/>"))
+}
+
+fn summary_sections(summary: &SweepSummary) -> String {
+    let tables = sweep_summary::law_tables(summary, usize::MAX);
+    sweep_summary::sections(
+        summary,
+        &tables.iter().map(|laws| html::table(&laws.table, &laws.caption)).collect::<String>(),
+    )
+}
+
+/// Returns the pictures of all points with their legends, as a part of a page.
+pub fn pictures(sweep: &SweepResult) -> String {
+    let summary = SweepSummary::new(sweep, &Focus::default());
+    shares::patterns()
+        + &if summary.needs_overview { summary_sections(&summary) } else { drawn(sweep, &Layout::of(sweep)) }
+}
+
+fn drawn(sweep: &SweepResult, layout: &Layout<'_>) -> String {
+    if sweep.rows.iter().all(|row| row.completed == 0) {
+        return "<p>No run completed, so there is nothing to draw.</p>\n".to_owned();
+    }
+    if layout.width() == 1 && sweep.rows.len() <= MOST_SHOWN {
+        return pictures::budget_rows(sweep);
+    }
+    if layout.facets.len() > pictures::MOST_FACETS || layout.width() == 1 {
+        return pictures::cloud(sweep, layout);
+    }
+    let mut page = format!("<p>Where the time goes:</p>\n{}", pictures::budget_key(sweep));
+    for facet in &layout.facets {
+        let name = layout.name(sweep, facet);
+        if !name.is_empty() {
+            let _ = writeln!(page, "<h3>{}</h3>", escaped(&name));
+        }
+        page.push_str(&pictures::of_facet(sweep, layout, facet));
+    }
+    page
+}
+
+fn list(lines: &[String]) -> String {
+    if lines.is_empty() {
+        return String::new();
+    }
+    let items: Vec<String> = lines.iter().map(|line| format!("<li>{}</li>\n", escaped(line))).collect();
+    format!("<ul>\n{}</ul>\n", items.concat())
+}
+
+#[cfg(test)]
+mod tests;

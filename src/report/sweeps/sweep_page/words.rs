@@ -1,0 +1,204 @@
+//! A sweep in words: the best team and its limits, missing points, assumptions.
+
+use crate::experiment::advice::{AdviceGoal, Candidate, Focus, TeamOutcome, choose, is_reliable};
+use crate::experiment::result::{is_agents, short};
+use crate::experiment::{PointResult, Spend, SweepResult};
+use crate::problem::plural;
+use crate::report::render::number;
+use crate::report::sweeps::sweep_page::facets::{Along, Facet, Layout};
+use crate::report::sweeps::sweep_page::provenance::Provenance;
+use crate::report::sweeps::sweep_table::unfinished;
+use crate::report::wording::advice::{above_amdahl, agents};
+
+/// Most teams or points named one by one.
+const NAMED: usize = 5;
+
+/// Returns the advised team of a facet, else the best point.
+pub(super) fn chosen<'a>(sweep: &SweepResult, focus: &Focus, facet: &Facet<'a>) -> Option<&'a PointResult> {
+    let teams: Vec<_> = facet.rows().filter_map(|row| Some((row, TeamOutcome::from_point(row, focus)?))).collect();
+    let has_prices = teams.iter().any(|(_, team)| team.cost.is_some());
+    let candidates: Vec<Candidate> = teams.iter().map(|(_, team)| team.candidate(has_prices)).collect();
+    let choice = choose(&candidates, &AdviceGoal::default()).filter(|_| !facet.rows().any(|row| sweep.is_scaled(row)));
+    choice.map(|choice| teams[choice.team].0).or_else(|| best(sweep, facet))
+}
+
+/// Name of a team.
+pub(super) fn team(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) -> String {
+    let team = format!("{}, {}", agents(row.agents), sweep.architecture(row));
+    match layout.along {
+        Along::Agents => team,
+        Along::Axis(index) => {
+            let value = row.axes.get(index).map_or("", String::as_str);
+            format!("{team}, {} {value}", layout.x_title(sweep))
+        }
+    }
+}
+
+/// Criterion of the comparison of teams: less is better.
+fn burden(sweep: &SweepResult, row: &PointResult) -> Option<f64> {
+    if sweep.is_scaled(row) {
+        row.speedup.map(|speedup| -speedup.estimate)
+    } else {
+        row.metric("makespan_s").map(|makespan| makespan.mean)
+    }
+}
+
+/// Returns the best of the reliable teams, or of all if none is reliable; of equal ones the smaller.
+fn best<'a>(sweep: &SweepResult, facet: &Facet<'a>) -> Option<&'a PointResult> {
+    let least = |wanted: bool| {
+        let rows = facet.rows().filter(|row| !wanted || is_reliable(row));
+        let known = rows.filter_map(|row| Some((burden(sweep, row)?, row)));
+        known.min_by(|a, b| a.0.total_cmp(&b.0).then(a.1.agents.cmp(&b.1.agents))).map(|(_, row)| row)
+    };
+    least(true).or_else(|| least(false))
+}
+
+/// Name of a point in a picture.
+pub(super) fn point_name(sweep: &SweepResult, row: &PointResult) -> String {
+    let axes = sweep.axes.iter().zip(&row.axes);
+    let others = axes.filter(|(path, _)| !is_agents(path) && *path != "architecture");
+    let others: Vec<String> = others.map(|(path, value)| format!(", {} {value}", short(path))).collect();
+    format!("{}, {}{}", agents(row.agents), sweep.architecture(row), others.concat())
+}
+
+/// Runs by their ending.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Counts {
+    pub(super) runs: u64,
+    pub(super) completed: u64,
+    pub(super) stalled: u64,
+    pub(super) timed_out: u64,
+    unfinished: Spend,
+}
+
+impl Counts {
+    pub(super) fn of<'a>(rows: impl Iterator<Item = &'a PointResult>) -> Counts {
+        let mut counts = Counts::default();
+        for row in rows {
+            counts.runs += row.runs as u64;
+            counts.completed += row.completed as u64;
+            counts.stalled += row.stalled as u64;
+            counts.timed_out += row.timed_out as u64;
+            counts.unfinished += row.unfinished;
+        }
+        counts
+    }
+
+    pub(super) fn in_words(self) -> String {
+        let [runs, completed, stalled, timed_out] =
+            [self.runs, self.completed, self.stalled, self.timed_out].map(number::count);
+        if self.completed == self.runs {
+            return format!("{}, all completed", plural(runs, "run"));
+        }
+        let spent = unfinished(self.runs - self.completed, self.unfinished);
+        format!("{runs} runs: {completed} completed, {stalled} stalled, {timed_out} reached a limit{spent}")
+    }
+}
+
+/// Reports the endings of the runs, and the points with incomplete runs.
+pub(super) fn endings(sweep: &SweepResult, layout: &Layout<'_>) -> String {
+    let counts = Counts::of(sweep.rows.iter());
+    let points = sweep.rows.len();
+    let text = format!("{}, {}", plural(number::count(points as u64), "point"), counts.in_words());
+    if counts.completed == counts.runs {
+        return text;
+    }
+    let share = |row: &PointResult| row.completed as f64 / row.runs.max(1) as f64;
+    let mut short: Vec<&PointResult> = sweep.rows.iter().filter(|row| row.completed < row.runs).collect();
+    short.sort_by(|a, b| share(a).total_cmp(&share(b)));
+    let named: Vec<String> = short
+        .iter()
+        .take(NAMED)
+        .map(|row| format!("{} ({} of {})", team_in_facet(sweep, layout, row), row.completed, row.runs))
+        .collect();
+    let more = short.len().saturating_sub(NAMED);
+    let more = if more > 0 { format!(", and {} points more", number::count(more as u64)) } else { String::new() };
+    format!("{text}. Figures are of completed runs only; fewest completed: {}{more}", named.join(", "))
+}
+
+/// Names a team and its facet.
+fn team_in_facet(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) -> String {
+    let values = layout.others.iter().map(|&index| row.axes.get(index).map_or("", String::as_str)).collect();
+    let facet = layout.name(sweep, &Facet { values, lines: Vec::new() });
+    let team = team(sweep, layout, row);
+    if facet.is_empty() { team } else { format!("{facet}: {team}") }
+}
+
+/// Notes missing points; empty if there are none.
+pub(super) fn missing(sweep: &SweepResult, origin: &Provenance) -> String {
+    let Provenance { points, missing_shards, .. } = origin;
+    let there = sweep.rows.len();
+    if there >= *points {
+        return String::new();
+    }
+    let [there, points] = [there, *points].map(|n| number::count(n as u64));
+    let shards = match missing_shards {
+        Some((shards, of)) if *of > 1 => format!(" Shards {shards} of {of} are missing or unfinished."),
+        _ => String::new(),
+    };
+    format!(
+        "Incomplete: these results cover only {there} of {points} points.{shards} Rerun the sweep with --resume to \
+         finish it."
+    )
+}
+
+/// Assumptions, and definitions of the figures.
+pub(super) fn assumed(sweep: &SweepResult, origin: &Provenance) -> Vec<String> {
+    let runs = || sweep.rows.iter().map(|row| row.runs as u64);
+    let (least, most) = (runs().min().unwrap_or(0), runs().max().unwrap_or(0));
+    let [least, most] = [least, most].map(number::count);
+    let each = if least == most {
+        format!("{} per point", plural(most, "run"))
+    } else {
+        format!("{least} to {most} runs per point")
+    };
+    let noise = match origin.command.as_deref() {
+        Some(command) if command.split(' ').any(|word| word == "--independent") => {
+            "; every point has random numbers of its own"
+        }
+        Some(_) => "; all points share their random numbers",
+        None => "",
+    };
+    let mut lines = vec![
+        "The teams are simulated: their agents are as the scenario's profiles have them, and the figures are as good as these."
+            .to_owned(),
+        format!("{each}{noise}. Brackets and whiskers are 95 % confidence intervals of the mean; single runs vary more."),
+        format!("Speedup is over {}, by the same runs.", sweep.baseline),
+    ];
+    lines.push(if sweep.scaled {
+        "The work grows with the team, so speedups are ratios of rates, and Gustafson's law is theirs.".to_owned()
+    } else {
+        "Amdahl's law takes tasks to be either serial or free, and nothing to be lost by working together; work and span bound \
+         every schedule of the same tasks. Both are over one agent."
+            .to_owned()
+    });
+    let mut teams = sweep.rows.iter().filter(|row| row.over_one_agent && !sweep.is_scaled(row));
+    let excess = teams.find_map(|row| above_amdahl(row.speedup?.estimate, &row.laws));
+    lines.extend(excess.map(|why| format!("At some points {why}.")));
+    lines.push(
+        "The advice is the cheapest team within 10 % of the fastest, among those that complete 99 % of their runs and have \
+         the best quality. Laws are fitted to the mean speedups with equal weights."
+            .to_owned(),
+    );
+    lines.extend(sweep.axes.iter().enumerate().map(|(index, path)| axis(sweep, index, path)));
+    lines.push("All else is as the scenario has it.".to_owned());
+    lines
+}
+
+/// The values on an axis.
+fn axis(sweep: &SweepResult, index: usize, path: &str) -> String {
+    let mut known = std::collections::BTreeSet::new();
+    let mut values: Vec<&str> = Vec::new();
+    for value in sweep.rows.iter().filter_map(|row| row.axes.get(index)) {
+        if known.insert(value.as_str()) {
+            values.push(value);
+        }
+    }
+    let shown = match values.as_slice() {
+        [first, .., last] if values.len() > 16 => {
+            format!("{} values, the first {first}, the last {last}", number::count(values.len() as u64))
+        }
+        values => values.join(", "),
+    };
+    format!("{path}: {shown}.")
+}

@@ -1,0 +1,87 @@
+//! The summary of a sweep for programs.
+
+use serde_json::{Map, Value, json};
+
+use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, WinningTeam};
+use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
+use crate::experiment::summary::losses::Loss;
+use crate::experiment::summary::{SweepSummary, WorkSummary};
+use crate::report::sweeps::sweep_summary::sentences::{headline, serial_law, shape_name, yardstick};
+
+/// Returns the value of the key `summary`.
+pub(crate) fn to_json(summary: &SweepSummary) -> Value {
+    let of_work = |is_scaled: bool| summary.parts.iter().find(|part| part.is_scaled == is_scaled).map(part);
+    json!({
+        "headline": headline(summary),
+        "points": summary.points,
+        "runs": summary.runs,
+        "completed": summary.completed,
+        "sampled": summary.is_sampled,
+        "fixed": of_work(false),
+        "scaled": of_work(true),
+    })
+}
+
+fn key(name: &str) -> String {
+    name.to_lowercase().replace(' ', "_")
+}
+
+fn part(part: &WorkSummary) -> Value {
+    let (best, grid) = (&part.best, &part.best.grid);
+    let winner = |WinningTeam { kind, agents, wins }: &WinningTeam| {
+        json!({
+            "architecture": kind.architecture, "settings": kind.settings,
+            "agents_least": agents.0, "agents_most": agents.1, "conditions": wins,
+        })
+    };
+    let effect = |ConditionEffect { name, from, to, .. }: &ConditionEffect| json!({ "condition": name, "from": { "value": from.0, "mean": from.1 }, "to": { "value": to.0, "mean": to.1 } });
+    let side = |side: &GridSide| json!({ "condition": side.name, "values": side.values, "of_values": side.all });
+    let cell = |cell: &Option<GridCell>| {
+        cell.as_ref().map_or(Value::Null, |GridCell { agents, kind, value }| {
+            json!({ "agents": agents, "architecture": kind.architecture, "settings": kind.settings, "value": value })
+        })
+    };
+    let cells: Value = grid.cells.iter().map(|row| row.iter().map(cell).collect::<Value>()).collect();
+    json!({
+        "figure": key(yardstick(part).0),
+        "conditions": best.conditions,
+        "best": best.winners.iter().map(winner).collect::<Value>(),
+        "effects": best.effects.iter().map(effect).collect::<Value>(),
+        "grid": {
+            "columns": grid.columns.as_ref().map(side), "rows": grid.rows.as_ref().map(side),
+            "held": grid.held, "cells": cells,
+        },
+        "laws": part.laws.iter().map(|row| laws(row, part.is_scaled)).collect::<Value>(),
+    })
+}
+
+fn range(range: ValueRange) -> Value {
+    json!({ "min": range.low, "median": range.median, "max": range.high })
+}
+
+fn laws(row: &LawRow, is_scaled: bool) -> Value {
+    let test = |test: PredictionTest| json!({ "error": range(test.error), "curves": test.curves, "holds": test.holds });
+    let size = |size: &SizeFigures| {
+        let lost: Map<String, Value> =
+            Loss::ALL.iter().zip(size.lost).map(|(loss, lost)| (key(loss.name()), lost.into())).collect();
+        json!({
+            "agents": size.agents, "measured": range(size.measured), "predicted": size.predicted.map(range),
+            "gunther": size.gunther, "lost": lost,
+        })
+    };
+    let shapes: Map<String, Value> =
+        row.shapes.iter().map(|&(shape, curves)| (key(shape_name(shape)), curves.into())).collect();
+    json!({
+        "name": row.name,
+        "architecture": row.architecture,
+        "has_lead": row.has_lead,
+        "curves": row.curves,
+        "law": key(serial_law(is_scaled)),
+        "prediction": row.serial_share.map(test),
+        "gunther": row.gunther.map(test),
+        "gunther_fitted_up_to": row.gunther.map(|_| row.gunther_up_to),
+        "shapes": shapes,
+        "largest_loss": row.largest_loss.map(|loss| key(loss.name())),
+        "sizes": row.sizes.iter().map(size).collect::<Value>(),
+    })
+}

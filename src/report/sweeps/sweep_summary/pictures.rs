@@ -1,0 +1,300 @@
+//! The pictures of a sweep's summary: heat maps of the best teams, the laws by architecture, and the losses.
+
+use std::fmt::Write as _;
+
+use crate::experiment::summary::best_teams::{GridCell, GridSide};
+use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawRow, SizeFigures};
+use crate::experiment::summary::losses::Loss;
+use crate::experiment::summary::{SweepSummary, WorkSummary};
+use crate::experiment::sweep::law_fits::CurveShape;
+use crate::problem::plural;
+use crate::record::WaitCause;
+use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
+use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
+use crate::report::render::chart::shares::{self, Bar, PATTERNS};
+use crate::report::render::chart::style::{Look, STYLES, for_architecture};
+use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
+use crate::report::render::number;
+use crate::report::render::xml::escaped;
+use crate::report::sweeps::sweep_summary::sentences::{
+    kind_name, serial_law, shape_name, shapes, speedup, speedups, yardstick,
+};
+use crate::report::sweeps::sweep_summary::tables::held;
+use crate::report::wording::time_uses::{COORDINATION, LOST, REWORK, SERVICE, UNKNOWN, WORK, of_cause};
+
+/// Most panels in a row.
+const COLUMNS: usize = 4;
+/// Most rows on the laws that are drawn for each kind of work.
+const MOST_PANELS: usize = 24;
+
+/// Draws the laws by architecture, or else the figure of the grid, with up to `columns` panels in a row.
+pub(crate) fn main_picture(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
+    law_panels(summary, columns, is_file).or_else(|| Some(value_map(summary.parts.first()?)?.to_svg(is_file)))
+}
+
+/// Draws the measured speedups of each architecture beside the predictions of the laws.
+fn law_panels(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
+    let group = |part: &WorkSummary| PanelGroup {
+        heading: if part.is_scaled { "Scaled speedup: the work grows with the team" } else { "Speedup on fixed work" }
+            .to_owned(),
+        panels: drawn(part).map(|row| panel(row, part.is_scaled)).collect(),
+    };
+    let parts = || summary.parts.iter().filter(|part| !part.laws.is_empty());
+    let mut notes = Vec::new();
+    if summary.law_rows().any(|row| row.largest().measured.low < row.largest().measured.high) {
+        notes.push("Line: the median over all conditions. Band: their range.".to_owned());
+    }
+    let laws: Vec<&str> = parts().map(|part| serial_law(part.is_scaled)).collect();
+    if summary.law_rows().any(|row| row.serial_share.is_some()) {
+        notes.push(format!("{}: predicted from the task graph.", laws.join(", ")));
+    }
+    let up_to = summary.law_rows().map(|row| row.gunther_up_to).max().filter(|agents| *agents > 0);
+    notes.extend(up_to.map(|agents| format!("Gunther: fitted up to {agents} agents, predicted beyond.")));
+    if summary.law_rows().any(|row| row.fitted_law.is_some()) {
+        notes.push("Fit: the law that describes all sizes.".to_owned());
+    }
+    let left_out: usize = parts().map(|part| part.laws.len().saturating_sub(MOST_PANELS)).sum();
+    notes.extend((left_out > 0).then(|| format!("{left_out} more architectures are in the table.")));
+    let chart = PanelChart {
+        title: "Measured speedup and the scaling laws".to_owned(),
+        groups: parts().map(group).collect(),
+        notes: vec![notes.join(" ")],
+    };
+    chart.to_svg(columns.unwrap_or(COLUMNS), is_file)
+}
+
+fn drawn(part: &WorkSummary) -> impl Iterator<Item = &LawRow> {
+    part.laws.iter().take(MOST_PANELS)
+}
+
+fn panel(row: &LawRow, is_scaled: bool) -> ChartPanel {
+    let mark = |size: &SizeFigures| ChartMark {
+        x: f64::from(size.agents),
+        y: size.measured.median,
+        interval: Some((size.measured.low, size.measured.high)),
+        title: format!("{} agents: {}", size.agents, speedups(size.measured)),
+        ..ChartMark::default()
+    };
+    let line = |name: &str, look: Look, of: fn(&SizeFigures) -> Option<f64>| {
+        let points: Vec<(f64, f64)> =
+            row.sizes.iter().filter_map(|size| Some((f64::from(size.agents), of(size)?))).collect();
+        (points.len() > 1).then(|| ChartLine { name: name.to_owned(), look, points })
+    };
+    let lines = [
+        line(serial_law(is_scaled), Look::Dashed, |size| Some(size.predicted?.median)),
+        line("Gunther", Look::Dotted, |size| size.gunther),
+        line("fit", Look::Thin, |size| size.fitted),
+    ];
+    let style = for_architecture(&row.architecture);
+    ChartPanel {
+        title: row.name.clone(),
+        subtitle: format!("{}: {}", if row.curves == 1 { "shape" } else { "curves" }, shapes(row)),
+        series: ChartSeries {
+            name: "measured".to_owned(),
+            // The first style of a colour has a solid line, unlike the laws.
+            style: style - style % STYLES,
+            is_joined: true,
+            has_band: true,
+            marks: row.sizes.iter().map(mark).collect(),
+        },
+        lines: lines.into_iter().flatten().collect(),
+    }
+}
+
+/// Maps the cells of the grid; none without conditions.
+fn grid_map(part: &WorkSummary, title: String, cell: impl Fn(&GridCell) -> HeatCell) -> Option<HeatMap> {
+    let grid = &part.best.grid;
+    let side = |side: &GridSide| (side.name.clone(), side.values.clone());
+    Some(HeatMap {
+        title,
+        columns: side(grid.columns.as_ref()?),
+        rows: grid.rows.as_ref().map_or_else(|| (String::new(), vec![String::new()]), side),
+        cells: grid.cells.iter().map(|row| row.iter().map(|own| own.as_ref().map(&cell)).collect()).collect(),
+    })
+}
+
+fn cells(part: &WorkSummary) -> impl Iterator<Item = &GridCell> {
+    part.best.grid.cells.iter().flatten().flatten()
+}
+
+fn team_map(part: &WorkSummary) -> Option<HeatMap> {
+    let largest = cells(part).map(|cell| cell.agents).max().filter(|_| part.best.has_choice)?;
+    grid_map(part, "Best team".to_owned(), |cell| HeatCell {
+        text: plural(cell.agents, "agent"),
+        detail: if cell.agents == 1 { cell.kind.settings.join(", ") } else { kind_name(&cell.kind) },
+        style: for_architecture(if cell.agents == 1 { "solo" } else { &cell.kind.architecture }),
+        strength: f64::from(cell.agents) / f64::from(largest),
+    })
+}
+
+fn value_map(part: &WorkSummary) -> Option<HeatMap> {
+    let (name, show) = yardstick(part);
+    let values = || cells(part).map(|cell| cell.value);
+    let (low, high) = (values().reduce(f64::min)?, values().reduce(f64::max)?);
+    let title = format!("{} {name}", if part.best.has_choice { "Its" } else { "Mean" });
+    grid_map(part, title, |cell| HeatCell {
+        text: show(cell.value),
+        detail: String::new(),
+        style: 0,
+        strength: if high > low { (cell.value - low) / (high - low) } else { 0.5 },
+    })
+}
+
+/// Maps the architectures against the condition along which `figure` differs most.
+fn breakdown_map(
+    part: &WorkSummary,
+    title: &str,
+    figure: impl Fn(&LawRow, &CurvesAtValue) -> Option<f64>,
+    cell: impl Fn(&CurvesAtValue) -> Option<HeatCell>,
+) -> Option<HeatMap> {
+    let rows: Vec<&LawRow> = drawn(part).filter(|row| !row.by_condition.is_empty()).collect();
+    let spread = |condition: usize| {
+        let of_row = |row: &&LawRow| {
+            let values = || row.by_condition[condition].values.iter().filter_map(|value| figure(row, value));
+            Some(values().reduce(f64::max)? - values().reduce(f64::min)?)
+        };
+        Some((condition, rows.iter().filter_map(of_row).reduce(|a, b| a + b)?))
+    };
+    let (condition, _) = (0..rows.first()?.by_condition.len()).filter_map(spread).max_by(|a, b| a.1.total_cmp(&b.1))?;
+    let ConditionBreakdown { name, values } = &rows[0].by_condition[condition];
+    Some(HeatMap {
+        title: title.to_owned(),
+        columns: (name.clone(), values.iter().map(|value| value.value.clone()).collect()),
+        rows: (String::new(), rows.iter().map(|row| row.name.clone()).collect()),
+        cells: rows.iter().map(|row| row.by_condition[condition].values.iter().map(&cell).collect()).collect(),
+    })
+}
+
+fn shape_map(part: &WorkSummary) -> Option<HeatMap> {
+    let total = |value: &CurvesAtValue| value.shapes.iter().map(|(_, curves)| curves).sum::<usize>();
+    let share_of_usual = |row: &LawRow, value: &CurvesAtValue| {
+        let usual = value.shapes.iter().find(|(shape, _)| *shape == row.shapes[0].0).map_or(0, |(_, curves)| *curves);
+        (total(value) > 0).then(|| usual as f64 / total(value) as f64)
+    };
+    breakdown_map(part, "Most frequent shape", share_of_usual, |value| {
+        let &(shape, curves) = value.shapes.first()?;
+        let style = match shape {
+            CurveShape::Amdahl => 0,
+            CurveShape::Gunther | CurveShape::OtherPeak => 1,
+            CurveShape::Gustafson => 2,
+            CurveShape::Plateau => 3,
+            _ => 5,
+        };
+        Some(HeatCell {
+            text: shape_name(shape).to_owned(),
+            detail: format!("{curves} of {}", total(value)),
+            style,
+            strength: curves as f64 / total(value) as f64,
+        })
+    })
+}
+
+fn parameter_map(
+    part: &WorkSummary,
+    title: &str,
+    of: fn(&CurvesAtValue) -> Option<f64>,
+    digits: usize,
+) -> Option<HeatMap> {
+    let all = drawn(part).flat_map(|row| &row.by_condition).flat_map(|condition| &condition.values);
+    let highest = all.filter_map(of).fold(f64::MIN_POSITIVE, f64::max);
+    let cell = |value: f64| HeatCell {
+        text: format!("{value:.digits$}"),
+        detail: String::new(),
+        style: 0,
+        strength: value / highest,
+    };
+    breakdown_map(part, title, |_, value| of(value), |value| of(value).map(cell))
+}
+
+/// Returns the pattern of a loss: that of the use of time which it mostly stands for.
+fn pattern(loss: Loss) -> usize {
+    match loss {
+        Loss::Dependencies => of_cause(WaitCause::Dependencies),
+        Loss::Stragglers => of_cause(WaitCause::Nothing),
+        Loss::Lead => of_cause(WaitCause::Lead),
+        Loss::Coordination => COORDINATION,
+        Loss::Conflicts => LOST,
+        Loss::Rework => REWORK,
+        Loss::Queues => of_cause(WaitCause::Queue(0)),
+        Loss::SlowerCalls => SERVICE,
+        Loss::Unrecorded => UNKNOWN,
+    }
+}
+
+fn loss_bar(size: &SizeFigures) -> Option<Bar> {
+    let predicted = size.predicted?.median;
+    let whole = size.lost.iter().sum::<f64>().max(predicted);
+    let mut shares = [0.0; PATTERNS];
+    let mut title = format!("{} agents, predicted {}", size.agents, speedup(predicted));
+    for (loss, lost) in Loss::ALL.into_iter().zip(size.lost) {
+        shares[pattern(loss)] = lost / whole;
+        if lost >= 0.005 * whole {
+            let _ = write!(title, "; {} {}", loss.name(), number::percent(lost / whole));
+        }
+    }
+    shares[WORK] = 1.0 - shares.iter().sum::<f64>();
+    Some(Bar { label: size.agents.to_string(), title, shares })
+}
+
+fn figure(caption: &str, svg: &str) -> String {
+    format!("<figure><figcaption><b>{}</b></figcaption>{svg}</figure>\n", escaped(caption))
+}
+
+fn maps(maps: impl IntoIterator<Item = Option<HeatMap>>) -> String {
+    let figures: String = maps.into_iter().flatten().map(|map| figure(&map.title, &map.to_svg(false))).collect();
+    if figures.is_empty() { figures } else { format!("<div class=\"maps\">\n{figures}</div>\n") }
+}
+
+fn losses(part: &WorkSummary) -> String {
+    let rows = || drawn(part).filter(|row| row.largest_loss.is_some());
+    let chart = |row: &LawRow| {
+        let bars: Vec<Bar> = row.sizes.iter().filter_map(loss_bar).collect();
+        Some(figure(&row.name, &shares::to_svg(&format!("Losses of {}", row.name), &bars, "agents")?))
+    };
+    let charts: String = rows().filter_map(chart).collect();
+    if charts.is_empty() {
+        return charts;
+    }
+    let occurs = |loss: &Loss| rows().flat_map(|row| &row.sizes).any(|size| size.lost[*loss as usize] > 0.005);
+    let lost = Loss::ALL.into_iter().filter(occurs).map(|loss| (pattern(loss), loss.name().to_owned()));
+    let key = shares::key(&std::iter::once((WORK, "speedup reached".to_owned())).chain(lost).collect::<Vec<_>>());
+    let law = serial_law(part.is_scaled);
+    format!("<p>Shares of the speedup that {law}'s law predicts:</p>\n{key}<div class=\"grid\">\n{charts}</div>\n")
+}
+
+/// Returns the pictures as sections of a page that has the patterns of [`shares`]. `tables` follow the panels.
+pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
+    let by_work = |draw: &dyn Fn(&WorkSummary) -> String| {
+        let drawn = summary.parts.iter().map(|part| (part.is_scaled, draw(part))).filter(|(_, html)| !html.is_empty());
+        let titled = |(is_scaled, html): (bool, String)| match (summary.parts.len(), is_scaled) {
+            (1, _) => html,
+            (_, false) => format!("<h3>Fixed work</h3>\n{html}"),
+            (_, true) => format!("<h3>Scaled work</h3>\n{html}"),
+        };
+        drawn.map(titled).collect::<String>()
+    };
+    let teams = |part: &WorkSummary| {
+        let place = |mut map: HeatMap| {
+            map.title += &held(summary, part);
+            map
+        };
+        if summary.needs_overview { maps([team_map(part).map(place), value_map(part)]) } else { String::new() }
+    };
+    let shapes = |part: &WorkSummary| {
+        let sigma = parameter_map(part, "Gunther's sigma (contention), median", |value| value.sigma, 3);
+        maps([
+            shape_map(part),
+            sigma,
+            parameter_map(part, "Gunther's kappa (coherence), median", |value| value.kappa, 4),
+        ])
+    };
+    let panels = law_panels(summary, None, false).map(|svg| format!("<figure>{svg}</figure>\n{tables}"));
+    let all = [
+        ("Which team?", by_work(&teams)),
+        ("Do the laws predict it?", panels.unwrap_or_default()),
+        ("Which law fits where?", by_work(&shapes)),
+        ("What is lost?", by_work(&losses)),
+    ];
+    let present = all.into_iter().filter(|(_, html)| !html.is_empty());
+    present.fold(String::new(), |page, (heading, html)| page + "<h2>" + heading + "</h2>\n" + &html)
+}

@@ -1,0 +1,167 @@
+//! The tables of a sweep's summary: the best team by conditions, and the laws by architecture.
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::experiment::summary::best_teams::{GridCell, GridSide, evenly};
+use crate::experiment::summary::laws::{LawRow, PredictionTest};
+use crate::experiment::summary::{SweepSummary, WorkSummary};
+use crate::problem::{one_line, plural};
+use crate::report::listed;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::sweeps::sweep_summary::sentences::{
+    count, error, kind_name, serial_law, shapes, speedups, yardstick,
+};
+
+/// Most rows of the grid in a terminal.
+const GRID_ROWS: usize = 5;
+
+/// A table under a caption.
+pub(in crate::report) struct CaptionedTable {
+    pub(in crate::report) caption: String,
+    pub(in crate::report) table: Table,
+}
+
+fn text(text: &str) -> Cell {
+    Cell::text(one_line(text))
+}
+
+/// Names the team of a cell: `8 self_claim`, or `8 agents` if all cells have the same kind.
+fn team_name(part: &WorkSummary, cell: &GridCell) -> String {
+    if part.best.winners.len() > 1 && cell.agents > 1 {
+        format!("{} {}", cell.agents, kind_name(&cell.kind))
+    } else {
+        cell.kind.settings.iter().fold(plural(cell.agents, "agent"), |text, setting| text + ", " + setting)
+    }
+}
+
+/// Says where the conditions outside the grid are held.
+pub(super) fn held(summary: &SweepSummary, part: &WorkSummary) -> String {
+    match &part.best.grid.held[..] {
+        _ if summary.is_sampled => ", from pooled samples".to_owned(),
+        [] => String::new(),
+        held => format!(", at {}", listed(held)),
+    }
+}
+
+/// Builds the table of the best teams, with as many columns as fit into `width`. None without conditions.
+pub(in crate::report) fn grid_table(summary: &SweepSummary, width: usize) -> Option<CaptionedTable> {
+    let part = summary.parts.first().filter(|part| !part.best.advised.is_empty())?;
+    let (grid, (figure, show)) = (&part.best.grid, yardstick(part));
+    let first = grid.columns.as_ref()?;
+    let cell = |row: usize, column: usize, has_figure: bool| match &grid.cells[row][column] {
+        Some(cell) if !part.best.has_choice => Cell::text(show(cell.value)),
+        Some(cell) if has_figure => text(&format!("{} ({})", team_name(part, cell), show(cell.value))),
+        Some(cell) => text(&team_name(part, cell)),
+        None => Cell::none(),
+    };
+    let mut left_out = Vec::new();
+    let mut pick = |side: &GridSide, most: usize| {
+        let picked = evenly(side.values.len(), most);
+        if picked.len() < side.all {
+            left_out.push(format!("{} of {} values of {}", picked.len(), count(side.all), side.name));
+        }
+        picked
+    };
+    let (mut table, by, has_figure);
+    if let Some(second) = &grid.rows {
+        let rows = pick(second, if width == usize::MAX { usize::MAX } else { GRID_ROWS });
+        let labels = second.values.iter().chain([&second.name]).map(|label| label.width() + 2).max().unwrap_or(0);
+        let fits = |most: usize, has_figure: bool| {
+            let column_width = |column: usize| {
+                let cells = rows.iter().map(|&row| cell(row, column, has_figure).shown.width());
+                cells.fold(first.values[column].width(), usize::max) + 2
+            };
+            labels + evenly(first.values.len(), most).into_iter().map(column_width).sum::<usize>() <= width
+        };
+        // The figures give way before the columns do.
+        has_figure = fits(first.values.len(), true);
+        let columns = pick(first, (2..=first.values.len()).rev().find(|&most| fits(most, has_figure)).unwrap_or(2));
+        let titles = std::iter::once(&second.name).chain(columns.iter().map(|&column| &first.values[column]));
+        table = Table::new(titles.map(|title| Column::text(title, &one_line(title))).collect());
+        for &row in &rows {
+            let cells = columns.iter().map(|&column| cell(row, column, has_figure));
+            table.push(std::iter::once(text(&second.values[row])).chain(cells).collect());
+        }
+        by = format!("{} (rows) and {} (columns)", second.name, first.name);
+    } else {
+        let title = if part.best.has_choice { "team" } else { figure };
+        table = Table::new(vec![Column::text("condition", &one_line(&first.name)), Column::text("team", title)]);
+        for column in pick(first, usize::MAX) {
+            table.push(vec![text(&first.values[column]), cell(0, column, true)]);
+        }
+        (by, has_figure) = (first.name.clone(), true);
+    }
+    let subject = match (part.best.has_choice, has_figure) {
+        (true, true) => format!("Best team (and its {figure})"),
+        (true, false) => "Best team".to_owned(),
+        (false, _) => format!("Mean {figure}"),
+    };
+    let shown =
+        if left_out.is_empty() { String::new() } else { format!("; {} (--format csv has all)", listed(&left_out)) };
+    let caption = one_line(&format!("{subject} by {by}{}{shown}:", held(summary, part))).into_owned();
+    Some(CaptionedTable { caption, table })
+}
+
+/// Builds a table on the laws for each kind of work, with up to `most` rows in all.
+pub(in crate::report) fn law_tables(summary: &SweepSummary, most: usize) -> Vec<CaptionedTable> {
+    let parts = summary.parts.iter().filter(|part| !part.laws.is_empty());
+    parts.map(|part| law_table(summary, part, most / summary.parts.len())).collect()
+}
+
+fn law_table(summary: &SweepSummary, part: &WorkSummary, most: usize) -> CaptionedTable {
+    let rows = &part.laws[..part.laws.len().min(most)];
+    let agents = rows.iter().map(|row| row.largest().agents).max().unwrap_or(0);
+    let up_to = rows.iter().map(|row| row.gunther_up_to).max().unwrap_or(0);
+    let law = serial_law(part.is_scaled);
+    let mut table = Table::new(vec![
+        Column::text("name", ""),
+        Column::number("agents", "agents"),
+        Column::number("measured", "measured"),
+        Column::number("predicted", law),
+        Column::text("loss", "cause of the gap"),
+        Column::number("gunther", "Gunther's error"),
+        Column::text("shapes", "fitted shape"),
+    ]);
+    for row in rows {
+        table.push(law_cells(row));
+    }
+    // A single curve has a verdict of its own below the table.
+    let has_shapes = summary.needs_overview || rows.iter().any(|row| row.curves > 1);
+    table.retain(|column, cells| match column.key.as_str() {
+        "agents" => rows.iter().any(|row| row.largest().agents != agents),
+        "shapes" => has_shapes,
+        _ => cells.iter().any(|cell| !cell.raw.is_empty()),
+    });
+    let work = if part.is_scaled { "Scaled speedup" } else { "Speedup" };
+    let team = if rows.iter().all(|row| row.largest().agents == agents) {
+        plural(agents, "agent")
+    } else {
+        "the largest team".to_owned()
+    };
+    let mut clauses = vec![format!("{work} of {team}")];
+    if rows.iter().any(|row| row.largest().predicted.is_some()) {
+        let source = if rows.iter().any(|row| row.has_lead) { "tasks and workers" } else { "the task graph" };
+        clauses.push(format!("{law} predicts from {source}"));
+    }
+    clauses.extend((up_to > 0).then(|| format!("Gunther from up to {up_to} agents")));
+    let left_out = part.laws.len() - rows.len();
+    clauses.extend((left_out > 0).then(|| format!("--format markdown has {left_out} more")));
+    CaptionedTable { caption: clauses.join("; ") + ":", table }
+}
+
+fn law_cells(row: &LawRow) -> Vec<Cell> {
+    let size = row.largest();
+    let off = |test: PredictionTest| match (error(test.error.median), error(test.error.high)) {
+        (median, most) if median == most => Cell::text(median),
+        (median, most) => Cell::text(format!("{median} (max {most})")),
+    };
+    vec![
+        text(&row.name),
+        Cell::count(u64::from(size.agents)),
+        Cell::text(speedups(size.measured)),
+        Cell::optional(size.predicted, |range| Cell::text(speedups(range))),
+        Cell::optional(row.largest_loss, |loss| Cell::text(loss.name())),
+        Cell::optional(row.gunther, off),
+        Cell::text(shapes(row)),
+    ]
+}

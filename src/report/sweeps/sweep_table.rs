@@ -1,0 +1,203 @@
+//! The full table of a curve, and the cells and remarks that other reports share with it.
+
+use crate::experiment::advice::is_reliable;
+use crate::experiment::{Curve, PointResult, Spend, SweepResult};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::runs::run::WORTH_NAMING;
+use crate::report::wording::incidents;
+use crate::report::wording::time_uses::{Limit, blame_outside_waits, limits};
+use crate::scaling::Summary;
+
+/// Number of columns after those of incidents.
+const AFTER_INCIDENTS: usize = 6;
+
+/// Returns the title of a column of speedups, which names any baseline other than one agent alone.
+pub(in crate::report) fn speedup_title(baseline: &str) -> &'static str {
+    match baseline.split(':').next() {
+        Some("solo") => "speedup",
+        Some("self") => "speedup vs own n=1",
+        _ => "speedup vs baseline",
+    }
+}
+
+/// Warns of runs that did not complete; none if all did.
+pub(in crate::report) fn incomplete_runs(sweep: &SweepResult) -> Option<String> {
+    let runs: u64 = sweep.rows.iter().map(|row| row.runs as u64).sum();
+    let completed: u64 = sweep.rows.iter().map(|row| row.completed as u64).sum();
+    let mut spent = Spend::default();
+    sweep.rows.iter().for_each(|row| spent += row.unfinished);
+    let (of, all, spent) = (number::count(completed), number::count(runs), unfinished(runs - completed, spent));
+    (completed < runs).then(|| format!("{of} of {all} runs completed, and only these are counted{spent}."))
+}
+
+/// Returns what the runs that did not complete have consumed; empty if that is nothing.
+pub(in crate::report) fn unfinished(runs: u64, spent: Spend) -> String {
+    let cost = if spent.cost > 0.0 { format!(" and {}", number::money(spent.cost)) } else { String::new() };
+    let others = if runs == 1 { "the other one".to_owned() } else { format!("the other {}", number::count(runs)) };
+    if spent.tokens > 0.0 {
+        format!("; {others} spent {} tokens{cost}", number::tokens(spent.tokens))
+    } else {
+        String::new()
+    }
+}
+
+/// Returns the reliable row with the least mean makespan; of equal ones the smaller team.
+fn fastest<'a>(curve: &Curve<'a>) -> Option<&'a PointResult> {
+    best(curve, |row| Some(row.metric("makespan_s")?.mean))
+}
+
+/// Returns the reliable row that costs least, unfinished runs included; of equal ones the smaller team.
+fn cheapest<'a>(curve: &Curve<'a>) -> Option<&'a PointResult> {
+    best(curve, PointResult::cost_per_completed)
+}
+
+fn best<'a>(curve: &Curve<'a>, figure: impl Fn(&PointResult) -> Option<f64>) -> Option<&'a PointResult> {
+    let rows = curve.rows.iter().filter(|row| is_reliable(row)).filter_map(|row| Some((*row, figure(row)?)));
+    rows.reduce(|best, other| if other.1 < best.1 { other } else { best }).map(|(row, _)| row)
+}
+
+/// Builds a table with a row a team size. Columns without information are left out.
+pub fn table(curve: &Curve<'_>, scaled: bool) -> Table {
+    let mut table = wide_table(curve, scaled);
+    table.retain(|column, _| !column.key.contains(".p"));
+    table
+}
+
+/// Builds the table with the quantiles of time and cost.
+pub(in crate::report) fn wide_table(curve: &Curve<'_>, scaled: bool) -> Table {
+    let kinds = incidents::frequent(curve.rows.iter().copied());
+    let mut columns = vec![
+        Column::number("agents", "n"),
+        Column::number("makespan_s", "mean time [95 %]"),
+        Column::number("speedup", "speedup"),
+        Column::number("amdahl_bound", "Amdahl"),
+        Column::number("gustafson", "Gustafson"),
+        Column::number("work_span_bound", "work-span"),
+        Column::number("llm_calls", "calls"),
+        Column::number("tokens", "tokens"),
+        Column::number("cost", "cost"),
+        Column::number("cost_per_completed", "cost a success"),
+        Column::number("quality", "quality"),
+        Column::number("lost_claims", "lost claims"),
+        Column::number("conflicts", "conflicts"),
+        Column::number("conflicts_noticed", "noticed"),
+        Column::number("concurrent_writes", "concurrent writes"),
+        Column::number("escalated_tasks", "escalated"),
+        Column::number("quota_wait_s", "quota wait"),
+        Column::number("completed", "completed"),
+        Column::text("limit", "what limits it"),
+        Column::number("makespan_s.p50", "makespan p50"),
+        Column::number("makespan_s.p90", "p90"),
+        Column::number("cost.p50", "cost p50"),
+        Column::number("cost.p90", "cost p90"),
+    ];
+    let place = columns.len() - AFTER_INCIDENTS;
+    columns.splice(place..place, incidents::columns(&kinds));
+    let mut table = Table::new(columns);
+    let (fastest, cheapest) = (fastest(curve).map(|row| row.agents), cheapest(curve).map(|row| row.agents));
+    for row in &curve.rows {
+        let mut cells = cells(row, fastest == Some(row.agents), cheapest == Some(row.agents));
+        cells.splice(place..place, incidents::cells(&kinds, row));
+        table.push(cells);
+    }
+    // Points with a precision target may have different numbers of runs.
+    let first = curve.rows.first().map_or(0, |row| row.runs);
+    let all_complete = curve.rows.iter().all(|row| row.completed == row.runs && row.runs == first);
+    let over_one_agent = curve.rows.iter().all(|row| row.over_one_agent);
+    table.retain(|column, cells| match column.key.as_str() {
+        "cost" | "cost.p50" | "cost.p90" | "lost_claims" | "conflicts" | "concurrent_writes" | "escalated_tasks"
+        | "quota_wait_s" => cells.iter().any(|cell| !matches!(cell.raw.as_str(), "0" | "")),
+        // All conflicts are noticed, unless these are others.
+        "conflicts_noticed" => curve.rows.iter().any(|row| differ(row, "conflicts", "conflicts_noticed")),
+        "quality" => cells.iter().any(|cell| !matches!(cell.raw.as_str(), "1" | "")),
+        "completed" => !all_complete,
+        "cost_per_completed" => curve.rows.iter().any(|row| row.unfinished.cost > 0.0),
+        "gustafson" => scaled,
+        "amdahl_bound" => !scaled && over_one_agent,
+        "work_span_bound" => over_one_agent,
+        _ => true,
+    });
+    table
+}
+
+/// True if the means of two metrics differ.
+fn differ(row: &PointResult, first: &str, second: &str) -> bool {
+    let mean = |name| row.metric(name).map(|summary| summary.mean);
+    mean(first) != mean(second)
+}
+
+fn cells(row: &PointResult, is_fastest: bool, is_cheapest: bool) -> Vec<Cell> {
+    let good = |is: bool| if is { Tint::Good } else { Tint::Plain };
+    let mean = |name: &str, show: fn(f64) -> String| mean(row, name, show);
+    let completed = Cell::text(format!("{}/{}", row.completed, row.runs));
+    vec![
+        Cell::count(u64::from(row.agents)),
+        makespan(row).tinted(good(is_fastest)),
+        Cell::interval(row.speedup, number::interval),
+        Cell::ratio(Some(row.laws.amdahl)),
+        Cell::ratio(Some(row.laws.gustafson)),
+        Cell::ratio(Some(row.laws.work_span)),
+        mean("llm_calls", number::mean_count),
+        tokens(row),
+        mean("cost", number::money).tinted(good(is_cheapest)),
+        Cell::shown(row.cost_per_completed(), number::money),
+        mean("quality", number::percent),
+        mean("lost_claims", number::mean_count),
+        mean("conflicts", number::mean_count),
+        mean("conflicts_noticed", number::mean_count),
+        mean("concurrent_writes", number::mean_count),
+        mean("escalated_tasks", number::mean_count),
+        mean("quota_wait_s", number::seconds),
+        completed.tinted(if row.completed < row.runs { Tint::Bad } else { Tint::Plain }),
+        Cell::optional(limit_in_short(row), Cell::text),
+        quantile(row, "makespan_s", |summary| summary.p50, number::seconds),
+        quantile(row, "makespan_s", |summary| summary.p90, number::seconds),
+        quantile(row, "cost", |summary| summary.p50, number::money),
+        quantile(row, "cost", |summary| summary.p90, number::money),
+    ]
+}
+
+/// Returns the cell of a quantile of a metric.
+fn quantile(row: &PointResult, metric: &str, of: fn(&Summary) -> f64, show: fn(f64) -> String) -> Cell {
+    Cell::shown(row.metric(metric).map(of), show)
+}
+
+/// Returns the cell of a metric's mean.
+pub(in crate::report) fn mean(row: &PointResult, metric: &str, show: fn(f64) -> String) -> Cell {
+    Cell::shown(row.metric(metric).map(|summary| summary.mean), show)
+}
+
+/// Returns the cell of the mean makespan with its interval.
+pub(in crate::report) fn makespan(row: &PointResult) -> Cell {
+    Cell::interval(row.metric("makespan_s").map(Summary::interval), number::interval_seconds)
+}
+
+/// Returns the cell of the mean number of input and output tokens.
+pub(in crate::report) fn tokens(row: &PointResult) -> Cell {
+    let tokens = row.metric("input_tokens").zip(row.metric("output_tokens"));
+    Cell::shown(tokens.map(|(input, output)| input.mean + output.mean), number::tokens)
+}
+
+/// Returns the largest cause of time that is not work.
+fn limit(row: &PointResult) -> Option<Limit> {
+    let mut limits = if row.completed > 0 { limits(&row.shares) } else { Vec::new() };
+    let has = |metric| row.metric(metric).is_some_and(|summary| summary.mean > 0.0);
+    blame_outside_waits(&mut limits, has("quota_wait_s"), has("person_tasks"));
+    limits.into_iter().next().filter(|limit| limit.share >= WORTH_NAMING)
+}
+
+/// Returns the largest cause of time that is not work in a word, with its share.
+pub(in crate::report) fn limit_in_short(row: &PointResult) -> Option<String> {
+    limit(row).map(|limit| format!("{} {}", limit.short, number::percent(limit.share)))
+}
+
+/// Returns one line: the largest cause of time that is not work, and the change that would help.
+pub(in crate::report) fn what_limits(row: &PointResult) -> Option<String> {
+    let limit = limit(row)?;
+    let advice = match limit.advice(&row.architecture, row.agents) {
+        "" => String::new(),
+        advice => format!(". Remedy: {advice}"),
+    };
+    Some(format!("Bottleneck: {}, {} of the team's time{advice}.", limit.name, number::percent(limit.share)))
+}
