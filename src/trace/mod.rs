@@ -3,6 +3,7 @@
 //! | to | look in |
 //! |---|---|
 //! | replay a recorded run through the engine | [`replay`] |
+//! | turn a framework's recording into a graph of calls | `workflow` |
 //! | read and write the native format | [`native`] |
 //! | read other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
 //! | write other formats | [`export`] |
@@ -25,10 +26,12 @@ mod run_events;
 mod run_files;
 mod run_steps;
 mod run_times;
+mod span_tree;
 pub mod summary;
 mod usage;
 mod vocabulary;
 mod work;
+pub(crate) mod workflow;
 
 pub use activity::{AgentActivity, AgentLifetime, time_split};
 pub use bill::Bill;

@@ -7,6 +7,7 @@ use crate::trace::leads;
 use crate::trace::model::{Extra, Header};
 use crate::trace::run_events;
 use crate::trace::run_times;
+use crate::trace::span_tree;
 
 /// Reports the keys of a header that have another form.
 pub(super) fn check_header(header: &Header, position: &mut ObjectPosition<'_>) {
@@ -15,6 +16,8 @@ pub(super) fn check_header(header: &Header, position: &mut ObjectPosition<'_>) {
     let names: Vec<&str> = header.agents.iter().map(|agent| agent.name.as_str()).collect();
     let are_leads = |value: &Value| leads::leads(value, &names).is_some();
     check_extra(extra, leads::LEADS, are_leads, leads::LEADS_FORM, position);
+    let are_spans = |value: &Value| span_tree::parse(value).is_some();
+    check_extra(extra, span_tree::SPANS, are_spans, span_tree::SPANS_FORM, position);
     run_times::check_header(extra, &names, |key, value, expected| position.bad(key, value, expected));
     run_events::check(extra, header, |key, value, expected| position.bad(key, value, expected));
 }

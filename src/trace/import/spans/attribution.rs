@@ -14,6 +14,8 @@ use crate::trace::model::Quality;
 pub(super) struct Attribution {
     /// Agent of each span.
     pub(super) agents: Vec<String>,
+    /// Agent that each span or one around it names, without the number of a concurrent agent.
+    pub(super) named: Vec<Option<String>>,
     /// Quality of the names.
     pub(super) quality: Quality,
 }
@@ -42,6 +44,7 @@ pub(super) fn attribute(spans: &[Span], tree: &Tree, ends: &[Time]) -> Attributi
         let begins = span.kind == SpanKind::Agent && around.is_none_or(|lifetime| names[lifetime] != names[at]);
         lifetimes[at] = if begins { Some(at) } else { around };
     }
+    let named = names.iter().map(|name| (!name.is_empty()).then(|| name.clone())).collect();
     for &at in &tree.order {
         if names[at].is_empty() {
             let around = tree.parent[at].map(|parent| names[parent].clone());
@@ -68,7 +71,7 @@ pub(super) fn attribute(spans: &[Span], tree: &Tree, ends: &[Time]) -> Attributi
             }
         }
     }
-    Attribution { agents: names, quality }
+    Attribution { agents: names, named, quality }
 }
 
 /// Returns new names for overlapping lifetimes with the same name; the first keeps its own.

@@ -1,9 +1,15 @@
 //! Selection of the model spans that are calls. A framework, a client library and a gateway can each write a span for one
 //! call. The innermost is the call; outer ones are left out, with the tokens that they repeat or add up.
 
+use std::collections::BTreeMap;
+
+use super::facts::SpanField;
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
+
+/// Shorter response ids can be the constant of a mock model.
+const SHORTEST_RANDOM_ID: usize = 20;
 
 /// Keeps the innermost of nested model spans, and the outermost of nested spans of the same tool. Returns the number of
 /// spans left out.
@@ -40,7 +46,35 @@ pub(super) fn keep_innermost(spans: &mut [Span], tree: &Tree) -> usize {
     for &at in &twice {
         spans[at].kind = SpanKind::Other;
     }
-    left_out + twice.len()
+    left_out + twice.len() + merge_same_response(spans)
+}
+
+/// Keeps the first of the calls that overlap and have one response id: two instrumentations can write them side by side.
+/// They must overlap and agree on the output, because caches and mocks repeat ids.
+/// Returns the number of spans left out.
+fn merge_same_response(spans: &mut [Span]) -> usize {
+    let mut calls: Vec<usize> =
+        (0..spans.len()).filter(|&at| spans[at].kind.is_call() && !spans[at].is_own()).collect();
+    calls.sort_by_key(|&at| spans[at].start.at);
+    let mut latest: BTreeMap<String, usize> = BTreeMap::new();
+    let mut left_out = 0;
+    for at in calls {
+        let Some(id) = spans[at].facts.id(SpanField::ResponseId) else { continue };
+        let is_random = id.len() >= SHORTEST_RANDOM_ID;
+        let first = latest.entry(id).or_insert(at);
+        let (kept, span) = (&spans[*first], &spans[at]);
+        let agrees = |field| kept.facts.tokens(field).zip(span.facts.tokens(field)).is_none_or(|(a, b)| a == b);
+        let is_twin = (is_random || kept.name != span.name) && agrees(SpanField::Output);
+        if *first != at && is_twin && kept.end.is_some_and(|end| span.start.at < end.at) {
+            let facts = span.facts.clone();
+            spans[*first].facts.borrow(&facts);
+            spans[at].kind = SpanKind::Other;
+            left_out += 1;
+        } else {
+            *first = at;
+        }
+    }
+    left_out
 }
 
 /// Calls inside a span.

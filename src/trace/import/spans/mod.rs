@@ -6,7 +6,7 @@
 //! | keys of attributes and columns | [`facts`]: the tables of aliases |
 //! | formats of times, positions in files | [`moment`], [`position`] |
 //! | a span and its kind | `span`, `kind` |
-//! | nesting of spans | `tree` |
+//! | nesting of spans | `tree`; as stored for workflows, `nesting` |
 //! | model spans that are calls | `calls`, `event_spans` |
 //! | agents of spans | `attribution`, `agents` |
 //! | tokens | `usage` |
@@ -21,6 +21,7 @@ mod event_spans;
 pub(super) mod facts;
 mod kind;
 pub(super) mod moment;
+mod nesting;
 pub(super) mod position;
 mod sniff;
 mod span;

@@ -9,13 +9,13 @@ use super::kind::SpanKind;
 use super::moment::Moment;
 use super::span::{Span, SpanCounts};
 use super::tree::Tree;
-use super::{agents, calls, claude_code, dependencies, event_spans, usage};
+use super::{agents, calls, claude_code, dependencies, event_spans, nesting, usage};
 use crate::engine::Time;
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::trace::Builder;
 use crate::trace::import::session;
-use crate::trace::model::{Class, Operation, Quality, Trace, TraceStep, Usage};
+use crate::trace::model::{Class, Operation, Outcome, Quality, Trace, TraceStep, Usage};
 
 /// Source of spans.
 pub(super) struct SpanSource<'a> {
@@ -226,6 +226,8 @@ impl Converter<'_> {
             }
             *builder.steps() = steps;
             self.tokens_of_agents(&mut builder, reading);
+            builder.header().set_spans(&nesting::stored(spans, self.tree, self.ends, self.attribution));
+            builder.header().outcome = self.failure();
         }
         set_quality(&mut builder, spans, self.ends, self.attribution, own.is_some());
         builder.quality(
@@ -241,6 +243,20 @@ impl Converter<'_> {
             builder.began(timestamp::parse(origin).map_or(Time::ZERO, |instant| instant.at));
         }
         builder.finish(origin.is_none_or(|origin| origin != "start"))
+    }
+
+    /// Returns the outcome of a run that ended in an error: that of its last root, or of a call that nothing followed.
+    fn failure(&self) -> Option<Outcome> {
+        let last = |is_wanted: &dyn Fn(usize) -> bool| {
+            (0..self.spans.len())
+                .filter(|&at| is_wanted(at))
+                .max_by_key(|&at| self.ends[at].at)
+                .map(|at| &self.spans[at])
+        };
+        let root = last(&|at| self.tree.parent[at].is_none());
+        let work = last(&|at| self.spans[at].kind.is_call() || self.spans[at].kind == SpanKind::Tool);
+        let reason = root.and_then(error).or_else(|| work.filter(|span| span.kind.is_call()).and_then(error))?;
+        Some(Outcome { success: Some(false), reason: Some(reason.to_owned()), ..Outcome::default() })
     }
 
     /// Counts the tokens of agents if no call has any. The sum over the agents inside another one is not counted twice.

@@ -1,0 +1,78 @@
+//! What the order of a workflow is inferred from: the spans around calls and tools, graph steps and roles.
+
+use super::attribution::Attribution;
+use super::facts::SpanField;
+use super::kind::SpanKind;
+use super::moment::Moment;
+use super::span::Span;
+use super::tree::Tree;
+use crate::engine::Time;
+use crate::trace::span_tree::StoredSpan;
+
+/// Nodes of the prebuilt agents of `LangGraph`. The agent or the node around them is a better name for the role.
+const GENERIC_NODES: [&str; 4] = ["agent", "model", "model_request", "tools"];
+
+/// What a span inherits from the spans around it.
+#[derive(Clone, Copy, Default)]
+struct Scope<'a> {
+    /// Execution of a graph node: its name, step and namespace.
+    execution: Option<(&'a str, Option<u32>, Option<&'a str>)>,
+    /// Innermost node with a name of its own.
+    node: Option<&'a str>,
+    /// Innermost named task of `OpenLLMetry`.
+    task: Option<&'a str>,
+    /// Index of the innermost stored span.
+    stored: Option<usize>,
+}
+
+/// Returns the calls, tools and waits with all spans around them, parents first.
+pub(super) fn stored(spans: &[Span], tree: &Tree, ends: &[Moment], attribution: &Attribution) -> Vec<StoredSpan> {
+    let inside = times_inside(spans, tree, ends);
+    let mut scopes = vec![Scope::default(); spans.len()];
+    let mut list = Vec::new();
+    for &at in &tree.order {
+        let (span, facts) = (&spans[at], &spans[at].facts);
+        if span.kind == SpanKind::Other && inside[at].is_none() {
+            continue;
+        }
+        let mut scope = tree.parent[at].map_or_else(Scope::default, |parent| scopes[parent]);
+        let mut stored = StoredSpan { parent: scope.stored, ..StoredSpan::default() };
+        if let Some(node) = facts.name(SpanField::Node) {
+            let step = facts.tokens(SpanField::GraphStep);
+            let execution = Some((node, step, facts.text(SpanField::GraphNamespace)));
+            if std::mem::replace(&mut scope.execution, execution) != execution {
+                stored.graph_step = step;
+            }
+            scope.node = Some(node).filter(|node| !GENERIC_NODES.contains(node)).or(scope.node);
+        }
+        if span.kind == SpanKind::Other {
+            scope.task = facts.name(SpanField::Entity).or(scope.task);
+            stored.before_us = inside[at].map(|(first, _)| (first - span.start.at).as_us());
+            stored.after_us = inside[at].map(|(_, last)| (ends[at].at - last).as_us());
+        } else {
+            let (agent, named) = (attribution.agents[at].as_str(), attribution.named[at].as_deref());
+            let role = scope.node.or(named).or(scope.execution.map(|(node, ..)| node)).or(scope.task);
+            let is_work = !matches!(span.kind, SpanKind::Agent | SpanKind::Workflow);
+            stored.role = role.filter(|role| is_work && *role != agent).map(str::to_owned);
+            stored.step = Some(span.step_id().to_owned());
+        }
+        scope.stored = Some(list.len());
+        scopes[at] = scope;
+        list.push(stored);
+    }
+    list
+}
+
+/// Returns the first start and the last end among the children of each span that are steps or contain one.
+fn times_inside(spans: &[Span], tree: &Tree, ends: &[Moment]) -> Vec<Option<(Time, Time)>> {
+    let mut inside: Vec<Option<(Time, Time)>> = vec![None; spans.len()];
+    let cover = |known: Option<(Time, Time)>, (start, end): (Time, Time)| {
+        known.map_or((start, end), |(first, last)| (first.min(start), last.max(end)))
+    };
+    for &at in tree.order.iter().rev() {
+        if let Some(parent) = tree.parent[at].filter(|_| spans[at].kind != SpanKind::Other || inside[at].is_some()) {
+            inside[parent] = Some(cover(inside[parent], cover(inside[at], (spans[at].start.at, ends[at].at))));
+        }
+    }
+    inside
+}

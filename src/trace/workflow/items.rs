@@ -1,0 +1,130 @@
+//! Changes to the number of items of a fan-out.
+
+use std::collections::BTreeMap;
+
+use super::step::{Part, Step, role_stem};
+use crate::engine::{Keys, Purpose, Time, math};
+
+/// Returns the number of items of the fan-out with the most calls, and whether they all begin in one role. Such fan-outs
+/// are preferred to unlike branches.
+pub(super) fn main_fan_out(part: &Part, steps: &[Step], roles: &[String]) -> Option<(usize, bool)> {
+    let mut best = None;
+    part.visit(&mut |part| {
+        if let Part::FanOut(items) = part {
+            let rank = (are_alike(items, steps, roles), part.steps(steps).iter().filter(|step| step.is_call).count());
+            if best.is_none_or(|(known, _)| rank > known) {
+                best = Some((rank, items.len()));
+            }
+        }
+    });
+    best.map(|((are_alike, _), count)| (count, are_alike))
+}
+
+fn are_alike(items: &[Part], steps: &[Step], roles: &[String]) -> bool {
+    let first_call = |item: &Part| item.steps(steps).into_iter().find(|step| step.is_call);
+    let mut stems = items.iter().filter_map(first_call).map(|step| role_stem(&roles[step.role]));
+    stems.next().is_some_and(|first| stems.all(|stem| stem == first))
+}
+
+/// Tokens that later calls gain, if they read the replies of a fan-out.
+#[derive(Clone, Copy)]
+struct Replies {
+    /// Smallest recorded input of a call that read them.
+    least_input: u64,
+    added: i64,
+}
+
+/// Gives every fan-out like the main one another number of items: the stages of a job have the same items.
+pub(super) struct Resizer<'a> {
+    pub(super) steps: &'a mut Vec<Step>,
+    pub(super) roles: &'a [String],
+    /// The result of [`main_fan_out`].
+    pub(super) main: (usize, bool),
+    pub(super) count: usize,
+    pub(super) keys: Keys,
+}
+
+impl Resizer<'_> {
+    pub(super) fn resize(&mut self, part: &mut Part) {
+        self.walk(part, &mut None, true);
+    }
+
+    fn walk(&mut self, part: &mut Part, replies: &mut Option<Replies>, may_resize: bool) {
+        match part {
+            Part::Step(index) => {
+                let step = &mut self.steps[*index];
+                if let Some(input) = step.usage.input.filter(|_| step.is_call) {
+                    // A later call with at least this input continues the conversation.
+                    *replies = replies.filter(|replies| u64::from(input) >= replies.least_input);
+                    if let Some(replies) = replies {
+                        step.set_input((i64::from(input) + replies.added) as f64);
+                        replies.least_input = input.into();
+                    }
+                }
+            }
+            Part::Sequence(parts) => parts.iter_mut().for_each(|part| self.walk(part, replies, may_resize)),
+            Part::FanOut(items) => {
+                let is_resized = may_resize && (items.len(), are_alike(items, self.steps, self.roles)) == self.main;
+                let before = *replies;
+                for item in items.iter_mut() {
+                    *replies = before;
+                    self.walk(item, replies, may_resize && !is_resized);
+                }
+                if is_resized {
+                    let recorded = self.output(items);
+                    self.set_count(items);
+                    let Replies { least_input, added } = replies.unwrap_or(Replies { least_input: 0, added: 0 });
+                    let added = added + self.output(items) as i64 - recorded as i64;
+                    *replies = Some(Replies { least_input: least_input + recorded, added });
+                }
+            }
+        }
+    }
+
+    /// Returns the tokens of the last replies of items.
+    fn output(&self, items: &[Part]) -> u64 {
+        let last = |item: &Part| item.steps(self.steps).iter().rfind(|step| step.is_call)?.usage.output;
+        items.iter().filter_map(last).map(u64::from).sum()
+    }
+
+    /// Drops the last items, or adds copies that draw their times from a log-normal fit by role.
+    fn set_count(&mut self, items: &mut Vec<Part>) {
+        let recorded: Vec<Step> = items.iter().flat_map(|item| item.steps(self.steps)).collect();
+        let roles = self.roles;
+        let kind = |step: &Step| (role_stem(&roles[step.role]), step.is_call);
+        let mut logs: BTreeMap<_, Vec<f64>> = BTreeMap::new();
+        for step in recorded.iter().filter(|step| step.time > Time::ZERO) {
+            logs.entry(kind(step)).or_default().push(math::ln(step.time.as_secs()));
+        }
+        let fits: BTreeMap<_, _> = logs.iter().map(|(kind, logs)| (*kind, mean_and_sd(logs))).collect();
+        let last_start = recorded.iter().map(|step| step.start).max().unwrap_or_default();
+        let known = items.len();
+        items.truncate(self.count);
+        for index in known..self.count {
+            let mut draws = self.keys.stream_nth(Purpose::Workload, last_start.as_us(), index as u64);
+            let copy = copy(&items[index % known], self.steps, &mut |step| {
+                let fit = fits.get(&kind(&step)).filter(|_| step.time > Time::ZERO);
+                let time = fit.map_or(step.time, |(mean, sd)| Time::from_secs(math::exp(mean + sd * draws.normal())));
+                Step { time, start: last_start, ..step }
+            });
+            items.push(copy);
+        }
+    }
+}
+
+fn copy(part: &Part, steps: &mut Vec<Step>, change: &mut impl FnMut(Step) -> Step) -> Part {
+    match part {
+        Part::Step(index) => {
+            steps.push(change(steps[*index]));
+            Part::Step(steps.len() - 1)
+        }
+        Part::Sequence(parts) => Part::Sequence(parts.iter().map(|part| copy(part, steps, change)).collect()),
+        Part::FanOut(parts) => Part::FanOut(parts.iter().map(|part| copy(part, steps, change)).collect()),
+    }
+}
+
+fn mean_and_sd(values: &[f64]) -> (f64, f64) {
+    let mean = values.iter().sum::<f64>() / values.len() as f64;
+    let squares: f64 = values.iter().map(|value| (value - mean) * (value - mean)).sum();
+    (mean, (squares / (values.len() - 1).max(1) as f64).sqrt())
+}

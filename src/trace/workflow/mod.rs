@@ -1,0 +1,178 @@
+//! Workflows: recordings of frameworks such as `LangGraph`, as graphs of model calls and tools with roles. The rules are in
+//! docs/mechanisms/workflows.md.
+//!
+//! | step | file |
+//! |---|---|
+//! | the span tree, with roles | `tree` |
+//! | sequences and fan-outs | `order`, from `overlap`, `repetition` and `conversation` |
+//! | tasks that hold a slot, and gaps | `tasks` |
+//! | other numbers of items and speakers | `items`, `speakers` |
+
+mod conversation;
+mod items;
+mod order;
+mod overlap;
+mod repetition;
+mod speakers;
+mod step;
+mod tasks;
+mod tree;
+
+pub(crate) use order::Reading;
+pub(crate) use step::{Step, role_stem};
+pub(crate) use tasks::Task;
+
+use self::step::Part;
+use crate::engine::{Keys, Time};
+use crate::trace::model::{Operation, Trace, TraceStep};
+
+/// Formats in which frameworks are recorded.
+const FORMATS: [&str; 3] = ["otlp", "observations", "adk"];
+/// Services that export spans but are no frameworks: coding agents, and brooks itself.
+const OTHER_SERVICES: [&str; 9] = [
+    "brooks",
+    "claude-code",
+    "claude_code",
+    "codex",
+    "github-copilot",
+    "copilot-chat",
+    "gemini-cli",
+    "opencode",
+    "qwen-code",
+];
+/// Tools with which coding agents edit files.
+const EDITORS: [&str; 7] = [
+    "Edit",
+    "MultiEdit",
+    "NotebookEdit",
+    "apply_patch",
+    "replace_in_file",
+    "str_replace_editor",
+    "str_replace_based_edit_tool",
+];
+/// Most steps of a workflow with added items or speakers.
+const MAX_STEPS: usize = 1_000_000;
+
+/// Returns true for a recording of a framework, and false for a coding agent's log, a task board or a simulation. The
+/// evidence is the format, the program that wrote it, and edits of files; a tool call alone is none.
+pub(crate) fn is_workflow(trace: &Trace) -> bool {
+    let (header, source) = (&trace.header, &trace.header.source);
+    let is_service = |name: &&str| {
+        source
+            .producer
+            .strip_prefix(name)
+            .is_some_and(|rest| rest.is_empty() || *name != "brooks" && rest.starts_with(['-', '_']))
+    };
+    let edits = |step: &TraceStep| {
+        !step.writes.is_empty() || step.more().tool.is_some_and(|tool| EDITORS.contains(&trace.name(tool)))
+    };
+    let is_attempt = |step: &TraceStep| matches!(step.operation, Operation::Other(_)) && step.more().error.is_some();
+    FORMATS.contains(&source.format.as_str())
+        && header.tasks.is_empty()
+        && !OTHER_SERVICES.iter().any(is_service)
+        && !trace.steps.iter().any(edits)
+        && trace.steps.iter().any(|step| step.is_call() || is_attempt(step))
+}
+
+/// One run of a workflow.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Workflow {
+    /// Tasks by recorded start. Of the ready ones, the first starts first.
+    pub(crate) tasks: Vec<Task>,
+    /// Names of roles in order of first use: nodes of a graph, or agents.
+    pub(crate) roles: Vec<String>,
+    pub(crate) models: Vec<String>,
+    /// Most tasks that were under way at once.
+    pub(crate) width: usize,
+    /// Time from the end of the last step to the end of the run.
+    pub(crate) tail: Time,
+    /// Time of the recorded run, from the start of its outermost span.
+    pub(crate) recorded: Time,
+    /// True if the run ended in an error.
+    pub(crate) failed: bool,
+    arrangement: Part,
+    /// Steps that the arrangement refers to.
+    steps: Vec<Step>,
+}
+
+impl Workflow {
+    /// Returns the workflow of a trace; none without a model call.
+    pub(crate) fn of(trace: &Trace, reading: Reading) -> Option<Workflow> {
+        let tree::Run { root, mut steps, roles, models, end } = tree::Run::of(trace)?;
+        steps.iter().find(|step| step.is_call)?;
+        let arrangement = order::arrange(&root, reading, &mut steps);
+        let (width, last_end) = tasks::set_gaps(&arrangement, &mut steps);
+        Some(Workflow {
+            tasks: tasks::tasks(&arrangement, &steps),
+            roles,
+            models,
+            width,
+            tail: end - last_end,
+            recorded: end,
+            failed: trace.header.outcome.as_ref().is_some_and(|outcome| outcome.success == Some(false)),
+            arrangement,
+            steps,
+        })
+    }
+
+    /// Returns the model calls.
+    pub(crate) fn calls(&self) -> impl Iterator<Item = &Step> {
+        self.tasks.iter().flat_map(|task| &task.steps).filter(|step| step.is_call)
+    }
+
+    /// Returns true if no two calls overlapped, so that the recording leaves the order of unlike steps open.
+    pub(crate) fn is_sequential(&self) -> bool {
+        tasks::most_at_once(self.calls().map(|call| (call.start, call.end()))) == 1
+    }
+
+    /// Returns true if another reading of the same run has the same tasks.
+    pub(crate) fn same_graph(&self, other: &Workflow) -> bool {
+        self.tasks == other.tasks
+    }
+
+    /// Returns the most tasks that can be under way at once. More slots cannot help.
+    pub(crate) fn widest(&self) -> usize {
+        self.arrangement.widest()
+    }
+
+    /// Returns the number of items of the main fan-out.
+    pub(crate) fn items(&self) -> Option<usize> {
+        items::main_fan_out(&self.arrangement, &self.steps, &self.roles).map(|(count, _)| count)
+    }
+
+    /// Returns the number of speakers of the chat.
+    pub(crate) fn speakers(&self) -> Option<usize> {
+        speakers::count(&self.arrangement, &self.steps)
+    }
+
+    /// Returns the workflow with another number of items. Added ones draw their times with the seed.
+    pub(crate) fn with_items(&self, count: usize, seed: u64) -> Result<Workflow, String> {
+        let main = items::main_fan_out(&self.arrangement, &self.steps, &self.roles);
+        let main = main.ok_or("the recording has no fan-out, so it has no items")?;
+        self.changed(main.0, count, |part, steps| {
+            items::Resizer { steps, roles: &self.roles, main, count, keys: Keys::new(seed, 0) }.resize(part);
+        })
+    }
+
+    /// Returns the workflow with another number of speakers, who speak as often as the recorded ones.
+    pub(crate) fn with_speakers(&self, count: usize) -> Result<Workflow, String> {
+        let recorded = self.speakers().ok_or("the recording has no chat in which several roles take turns")?;
+        self.changed(recorded, count, |part, steps| speakers::resize(part, steps, recorded, count))
+    }
+
+    fn changed(
+        &self,
+        recorded: usize,
+        count: usize,
+        change: impl FnOnce(&mut Part, &mut Vec<Step>),
+    ) -> Result<Workflow, String> {
+        let most = (MAX_STEPS / self.steps.len().div_ceil(recorded)).max(recorded);
+        if !(1..=most).contains(&count) {
+            return Err(format!("{count} is not between 1 and {most}"));
+        }
+        let mut changed = self.clone();
+        change(&mut changed.arrangement, &mut changed.steps);
+        changed.tasks = tasks::tasks(&changed.arrangement, &changed.steps);
+        Ok(changed)
+    }
+}

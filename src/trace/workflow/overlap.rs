@@ -1,0 +1,86 @@
+//! Order among sibling spans from their times. Spans that overlap are independent, and a moment in which nothing runs is
+//! a barrier.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::tree::{NO_CALLS, Node, Shape};
+use crate::engine::Time;
+
+/// Spans start "together" if a slot was idle for less than this share of their median time.
+const TOGETHER: f64 = 0.15;
+
+/// Cuts siblings into blocks wherever nothing is under way, unless all slots merely came free together.
+pub(super) fn blocks(children: &[Node]) -> Vec<&[Node]> {
+    let mut starts: Vec<usize> = Vec::new();
+    let mut busy_until = Time::ZERO;
+    for (index, child) in children.iter().enumerate() {
+        if index == 0 || child.opened >= busy_until {
+            starts.push(index);
+        }
+        busy_until = busy_until.max(child.firm_end());
+    }
+    starts.push(children.len());
+    let mut cuts = vec![0];
+    for wave in starts.windows(3) {
+        if !is_next_wave(&children[wave[0]..wave[1]], &children[wave[1]..wave[2]]) {
+            cuts.push(wave[1]);
+        }
+    }
+    cuts.push(children.len());
+    cuts.windows(2).map(|cut| &children[cut[0]..cut[1]]).collect()
+}
+
+/// Returns true if `next` only waited for the slots of `wave`: it does the same work, took a slot as soon as one was
+/// free, and did not read the replies.
+fn is_next_wave(wave: &[Node], next: &[Node]) -> bool {
+    let ([_, .., last], Some(first)) = (wave, next.first()) else { return false };
+    let free = wave.iter().filter(|node| node.overlaps(last)).map(|node| node.end).fold(last.end, Time::min);
+    let mut times: Vec<Time> = wave.iter().map(|node| node.end - node.start).collect();
+    times.sort_unstable();
+    let mut grown: BTreeMap<Shape, u64> = BTreeMap::new();
+    for node in wave.iter().filter(|node| node.shape != NO_CALLS) {
+        let input = grown.entry(node.shape).or_default();
+        *input = node.turn.map_or(u64::MAX, super::conversation::Turn::grown).max(*input);
+    }
+    let is_more_of_the_same =
+        |node: &Node| grown.get(&node.shape).is_some_and(|&grown| node.turn.is_none_or(|turn| turn.input < grown));
+    (first.opened - free).as_secs() < TOGETHER * times[times.len() / 2].as_secs()
+        && next.iter().any(is_more_of_the_same)
+}
+
+/// Splits a block into independent branches. A role that opened the block opens a branch. Any other continues the branch
+/// that ended last, by preference one that ended in the role that it usually follows.
+pub(super) fn branches(block: &[Node]) -> Vec<Vec<&Node>> {
+    let first_end = block.iter().map(Node::firm_end).min().unwrap_or_default();
+    let heads: BTreeSet<Shape> = block.iter().filter(|node| node.opened < first_end).map(|node| node.shape).collect();
+    let mut counts: BTreeMap<(Shape, Shape), usize> = BTreeMap::new();
+    for branch in chain(block, &heads, &BTreeMap::new()) {
+        for pair in branch.windows(2) {
+            *counts.entry((pair[1].shape, pair[0].shape)).or_default() += 1;
+        }
+    }
+    let mut pairs: Vec<_> = counts.into_iter().collect();
+    pairs.sort_by_key(|&((_, before), count)| (count, std::cmp::Reverse(before)));
+    chain(block, &heads, &pairs.into_iter().map(|(pair, _)| pair).collect())
+}
+
+fn chain<'a>(block: &'a [Node], heads: &BTreeSet<Shape>, usual: &BTreeMap<Shape, Shape>) -> Vec<Vec<&'a Node>> {
+    let mut branches: Vec<Vec<&Node>> = Vec::new();
+    // Each branch by its end, twice: under the shape of its last node, and under none.
+    let mut ends: BTreeSet<(Option<Shape>, Time, usize)> = BTreeSet::new();
+    for node in block {
+        let ended_last = |shape| ends.range((shape, Time::ZERO, 0)..=(shape, node.opened, usize::MAX)).next_back();
+        let found = ended_last(usual.get(&node.shape).copied()).or_else(|| ended_last(None));
+        let index = found.filter(|_| !heads.contains(&node.shape)).map_or(branches.len(), |&(_, _, index)| index);
+        if index == branches.len() {
+            branches.push(Vec::new());
+        }
+        if let Some(last) = branches[index].last() {
+            ends.remove(&(None, last.firm_end(), index));
+            ends.remove(&(Some(last.shape), last.firm_end(), index));
+        }
+        ends.extend([None, Some(node.shape)].map(|shape| (shape, node.firm_end(), index)));
+        branches[index].push(node);
+    }
+    branches
+}

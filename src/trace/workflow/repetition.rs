@@ -1,0 +1,79 @@
+//! Order among sibling spans that ran one after another. Repeated roles are the items of a fan-out, unless they are a
+//! conversation or a tool loop.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, BinaryHeap};
+
+use super::conversation::{Turn, is_conversation, refines, rounds};
+use super::tree::{NO_CALLS, Node};
+
+/// Most spans in one item.
+const MAX_PERIOD: usize = 8;
+
+/// A stretch of siblings.
+pub(super) enum Stretch<'r, 'a> {
+    /// Spans that show no dependency and no repetition.
+    Unrelated(&'r [&'a Node]),
+    /// A conversation or a tool loop.
+    Loop(&'r [&'a Node]),
+    /// Items of a fan-out.
+    Items(Vec<&'r [&'a Node]>),
+}
+
+/// Cuts siblings in sequence into stretches.
+pub(super) fn stretches<'r, 'a>(row: &'r [&'a Node]) -> Vec<Stretch<'r, 'a>> {
+    let (mut stretches, mut done) = (Vec::new(), 0);
+    for (start, end, period) in repetitions(row) {
+        stretches.push(Stretch::Unrelated(&row[done..start]));
+        let nodes = &row[start..end];
+        let items: Vec<&[&Node]> = nodes.chunks(period).collect();
+        let turn = |item: &&[&Node]| Turn::spanning(item.iter().filter_map(|node| node.turn));
+        let turns: Vec<Option<Turn>> = items.iter().map(turn).collect();
+        let known: Vec<Turn> = turns.iter().flatten().copied().collect();
+        let each: Vec<Turn> = nodes.iter().filter_map(|node| node.turn).collect();
+        let has_tool = items[0].iter().any(|node| node.shape == NO_CALLS);
+        if has_tool || known.len() < 2 || is_conversation(&known) || refines(&each) {
+            stretches.push(Stretch::Loop(nodes));
+        } else {
+            let mut items = items.into_iter();
+            let lengths = rounds(&turns).into_iter();
+            stretches.extend(lengths.map(|length| Stretch::Items(items.by_ref().take(length).collect())));
+        }
+        done = end;
+    }
+    stretches.push(Stretch::Unrelated(&row[done..]));
+    stretches
+}
+
+/// Returns the start, end and period of repetitions of shapes, in order. Where they overlap, the longest wins.
+fn repetitions(row: &[&Node]) -> BTreeSet<(usize, usize, usize)> {
+    let candidate = |start: usize, end: usize, period: usize| {
+        let start = (start..end).find(|&at| row[at].shape != NO_CALLS)?;
+        let count = (end - start) / period;
+        // An item that repeats a role itself is a round with its own fan-out.
+        let is_round = || row[start..start + period].windows(2).any(|pair| pair[0].shape == pair[1].shape);
+        (count > 1 && !is_round()).then_some((count * period, Reverse(period), Reverse(start), end))
+    };
+    let mut candidates = BinaryHeap::new();
+    for period in 1..=MAX_PERIOD.min(row.len() / 2) {
+        let mut start = 0;
+        for end in period..=row.len() {
+            if row.get(end).is_none_or(|node| node.shape != row[end - period].shape) {
+                candidates.extend(candidate(start, end, period));
+                start = end + 1 - period;
+            }
+        }
+    }
+    let (mut found, mut is_taken) = (BTreeSet::new(), vec![false; row.len()]);
+    while let Some((length, Reverse(period), Reverse(start), end)) = candidates.pop() {
+        if is_taken[start..start + length].contains(&true) {
+            // A longer repetition can only have taken its ends.
+            let start = (start..end).find(|&at| !is_taken[at]).unwrap_or(end);
+            candidates.extend(candidate(start, (start..end).find(|&at| is_taken[at]).unwrap_or(end), period));
+        } else {
+            is_taken[start..start + length].fill(true);
+            found.insert((start, start + length, period));
+        }
+    }
+    found
+}

@@ -1,0 +1,114 @@
+//! Steps of a workflow, and their arrangement in sequences and fan-outs.
+
+use crate::engine::Time;
+use crate::trace::model::Usage;
+
+/// Longest overlap that is put down to rounding.
+const TOUCH: Time = Time::from_us(10_000);
+
+/// A model call, a tool, or program time before a fan-out.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Step {
+    /// Index of the role.
+    pub(crate) role: usize,
+    /// True for a model call. An attempt that failed without a reply is none.
+    pub(crate) is_call: bool,
+    /// Number of tools, which can have run side by side.
+    pub(crate) tools: usize,
+    /// Index of the model.
+    pub(crate) model: Option<usize>,
+    /// Program time before the step, while its slot is held.
+    pub(crate) gap: Time,
+    /// Duration.
+    pub(crate) time: Time,
+    /// Tokens of a call.
+    pub(crate) usage: Usage,
+    /// True if it ended in an error.
+    pub(crate) failed: bool,
+    /// Recorded start, from the start of the run.
+    pub(crate) start: Time,
+}
+
+impl Step {
+    /// Returns the recorded end.
+    pub(crate) fn end(&self) -> Time {
+        self.start + self.time
+    }
+
+    /// Sets the input of a call. The cached part stays, as far as it fits.
+    pub(super) fn set_input(&mut self, tokens: f64) {
+        let input = (tokens.round() as u32).max(1);
+        let cache_read = self.usage.cache_read.map(|read| read.min(input));
+        let cache_write = self.usage.cache_write.map(|written| written.min(input - cache_read.unwrap_or(0)));
+        self.usage = Usage { input: Some(input), cache_read, cache_write, ..self.usage };
+    }
+
+    /// Returns true for a step that only carries a gap.
+    pub(super) fn is_gap(&self) -> bool {
+        !self.is_call && self.tools == 0 && !self.failed && self.time == Time::ZERO
+    }
+}
+
+/// An arrangement of steps.
+#[derive(Clone, Debug)]
+pub(super) enum Part {
+    /// A step, by its index.
+    Step(usize),
+    /// Parts that wait for each other; none of them is a sequence.
+    Sequence(Vec<Part>),
+    /// Independent sequences.
+    FanOut(Vec<Part>),
+}
+
+impl Default for Part {
+    fn default() -> Part {
+        Part::Sequence(Vec::new())
+    }
+}
+
+impl Part {
+    /// Returns the parts directly inside.
+    pub(super) fn parts(&self) -> &[Part] {
+        match self {
+            Part::Step(_) => &[],
+            Part::Sequence(parts) | Part::FanOut(parts) => parts,
+        }
+    }
+
+    /// Calls `each` with this part and all parts inside it, in order.
+    pub(super) fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Part)) {
+        each(self);
+        for part in self.parts() {
+            part.visit(each);
+        }
+    }
+
+    /// Returns all steps inside, in order.
+    pub(super) fn steps(&self, all: &[Step]) -> Vec<Step> {
+        let mut steps = Vec::new();
+        self.visit(&mut |part| {
+            if let Part::Step(index) = part {
+                steps.push(all[*index]);
+            }
+        });
+        steps
+    }
+
+    /// Returns the most steps that can be under way at once.
+    pub(super) fn widest(&self) -> usize {
+        let widths = self.parts().iter().map(Part::widest);
+        if matches!(self, Part::FanOut(_)) { widths.sum() } else { widths.max().unwrap_or(1) }
+    }
+}
+
+/// Returns the time from which a start no longer counts as overlapping an interval.
+pub(super) fn firm_end(start: Time, end: Time) -> Time {
+    end - TOUCH.min(Time::from_us((end - start).as_us() / 10))
+}
+
+/// Returns a role without its number: `worker3`, `worker_3` and `worker 3` are all `worker`.
+pub(crate) fn role_stem(role: &str) -> &str {
+    let unnumbered = role.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let stem = unnumbered.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+    if unnumbered.len() == role.len() || stem.is_empty() { role } else { stem }
+}

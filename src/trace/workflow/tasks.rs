@@ -1,0 +1,118 @@
+//! Tasks of an arrangement, and the gaps before their steps.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use super::step::{Part, Step, firm_end};
+use crate::engine::Time;
+
+/// Steps in sequence that hold one slot. A task without steps joins two fan-outs.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Task<S = Step> {
+    pub(crate) steps: Vec<S>,
+    /// Indices of the tasks that it waits for, which all come earlier.
+    pub(crate) after: Vec<usize>,
+}
+
+/// Returns the tasks of an arrangement by recorded start, without the steps that take no time.
+pub(super) fn tasks(part: &Part, steps: &[Step]) -> Vec<Task> {
+    let is_idle = |step: &Step| step.is_gap() && step.gap == Time::ZERO;
+    let fill = |task: Task<usize>| Task {
+        steps: task.steps.iter().map(|&index| steps[index]).filter(|step| !is_idle(step)).collect(),
+        after: task.after,
+    };
+    cut(part, steps, is_idle).into_iter().map(fill).collect()
+}
+
+/// Sets the gap of each step: the time that remains after the wait for its predecessors and for a slot. Returns the most
+/// tasks that were under way at once, and the end of the last step.
+pub(super) fn set_gaps(part: &Part, steps: &mut [Step]) -> (usize, Time) {
+    let tasks = cut(part, steps, |_| false);
+    let width = most_at_once(tasks.iter().filter_map(|task| {
+        let mut work = task.steps.iter().map(|&index| &steps[index]).filter(|step| !step.is_gap());
+        let first = work.next()?;
+        Some((first.start, work.next_back().unwrap_or(first).end()))
+    }));
+    let mut slots: BinaryHeap<Reverse<Time>> = vec![Reverse(Time::ZERO); width].into();
+    let mut ends: Vec<Time> = Vec::with_capacity(tasks.len());
+    for task in &tasks {
+        let free = slots.pop().map_or(Time::ZERO, |Reverse(free)| free);
+        let mut now = task.after.iter().map(|&before| ends[before]).fold(free, Time::max);
+        for &index in &task.steps {
+            let step = &mut steps[index];
+            step.gap = step.start - now;
+            now = now.max(step.end());
+        }
+        slots.push(Reverse(now));
+        ends.push(now);
+    }
+    (width, ends.into_iter().max().unwrap_or_default())
+}
+
+/// Returns the most intervals that overlap; at least 1.
+pub(super) fn most_at_once(intervals: impl Iterator<Item = (Time, Time)>) -> usize {
+    let mut changes: Vec<(Time, isize)> =
+        intervals.flat_map(|(start, end)| [(start, 1), (firm_end(start, end), -1)]).collect();
+    changes.sort_unstable();
+    let (mut count, mut most) = (0, 1);
+    for (_, change) in changes {
+        count += change;
+        most = most.max(count);
+    }
+    most as usize
+}
+
+/// Cuts an arrangement into tasks, sorted by start and after their predecessors.
+fn cut(part: &Part, steps: &[Step], is_idle: fn(&Step) -> bool) -> Vec<Task<usize>> {
+    let mut cutter = Cutter { steps, is_idle, tasks: Vec::new() };
+    cutter.add(part, &mut Vec::new(), &mut false);
+    let mut tasks = cutter.tasks;
+    let mut starts: Vec<Time> = Vec::with_capacity(tasks.len());
+    for task in &tasks {
+        starts.push(task.after.iter().map(|&before| starts[before]).fold(steps[task.steps[0]].start, Time::max));
+    }
+    let mut order: Vec<usize> = (0..tasks.len()).collect();
+    order.sort_by_key(|&index| starts[index]);
+    let mut place = vec![0; tasks.len()];
+    for (new, &old) in order.iter().enumerate() {
+        place[old] = new;
+    }
+    let moved = |&old: &usize| {
+        let Task { steps, after } = std::mem::take(&mut tasks[old]);
+        Task { steps, after: after.into_iter().map(|before| place[before]).collect() }
+    };
+    order.iter().map(moved).collect()
+}
+
+struct Cutter<'a> {
+    steps: &'a [Step],
+    /// Selects the steps that are only needed to join several tasks.
+    is_idle: fn(&Step) -> bool,
+    tasks: Vec<Task<usize>>,
+}
+
+impl Cutter<'_> {
+    /// Adds a part after the tasks `last`, and replaces them with its own last ones. `has_slot` is true while a step may
+    /// extend the last task.
+    fn add(&mut self, part: &Part, last: &mut Vec<usize>, has_slot: &mut bool) {
+        match part {
+            Part::Step(step) if (self.is_idle)(&self.steps[*step]) && last.len() < 2 => {}
+            Part::Step(step) if *has_slot => self.tasks[last[0]].steps.push(*step),
+            Part::Step(step) => {
+                let after = std::mem::replace(last, vec![self.tasks.len()]);
+                self.tasks.push(Task { steps: vec![*step], after });
+                *has_slot = true;
+            }
+            Part::Sequence(parts) => parts.iter().for_each(|part| self.add(part, last, has_slot)),
+            Part::FanOut(branches) => {
+                let before = std::mem::take(last);
+                for branch in branches {
+                    let mut ends = before.clone();
+                    self.add(branch, &mut ends, &mut false);
+                    last.extend(ends);
+                }
+                *has_slot = false;
+            }
+        }
+    }
+}

@@ -1,0 +1,248 @@
+//! The span tree of a run, reduced to calls, tools and the spans that contain several of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::conversation::Turn;
+use super::step::{Step, firm_end, role_stem};
+use crate::engine::Time;
+use crate::trace::model::{Operation, Trace, TraceStep};
+use crate::trace::span_tree::StoredSpan;
+
+/// Spans below this depth become siblings, which bounds all recursion over the tree.
+const MAX_DEPTH: usize = 100;
+
+/// The roles of the calls in a span, without their numbers, as an index. Spans with equal ones do the same kind of work.
+pub(super) type Shape = usize;
+/// Shape of a span without calls.
+pub(super) const NO_CALLS: Shape = 0;
+
+/// A step, or a span around several.
+#[derive(Debug, Default)]
+pub(super) struct Node {
+    /// Start of the outermost span that contains nothing else.
+    pub(super) opened: Time,
+    /// Start of the first step.
+    pub(super) start: Time,
+    /// End of the last step.
+    pub(super) end: Time,
+    /// Step of the graph, if the span is a node of one.
+    pub(super) graph_step: Option<u32>,
+    /// Index of the step of a leaf.
+    pub(super) step: Option<usize>,
+    /// Children, in the order in which they opened.
+    pub(super) children: Vec<Node>,
+    pub(super) shape: Shape,
+    pub(super) turn: Option<Turn>,
+    /// True if it contains a call or an attempt at one.
+    pub(super) has_call: bool,
+    /// True for a tool, also one that runs an agent.
+    pub(super) is_tool: bool,
+}
+
+impl Node {
+    /// Returns true if another node opened before this one had ended.
+    pub(super) fn overlaps(&self, later: &Node) -> bool {
+        later.opened < self.firm_end()
+    }
+
+    pub(super) fn firm_end(&self) -> Time {
+        firm_end(self.start, self.end)
+    }
+}
+
+/// A recorded run. Times count from the start of its outermost span.
+pub(super) struct Run {
+    pub(super) root: Node,
+    pub(super) steps: Vec<Step>,
+    pub(super) roles: Vec<String>,
+    pub(super) models: Vec<String>,
+    pub(super) end: Time,
+}
+
+impl Run {
+    /// Returns the run of a trace; none without a step.
+    pub(super) fn of(trace: &Trace) -> Option<Run> {
+        let (spans, recorded) = spans(trace);
+        let order = parents_first(&spans);
+        // A wrapper can open before the first step, which is time zero of the trace.
+        let times = intervals(&order, &spans, &recorded);
+        let lead = Time::from_us(times.iter().flatten().map(|(start, _)| -start).max()?.max(0) as u64);
+        let at = |us: i64| Time::from_us((us + lead.as_us() as i64) as u64);
+        let mut builder = TreeBuilder { trace, lead, steps: Vec::new(), names: Names::default() };
+        let mut own: Vec<Option<Node>> = spans.iter().map(|_| None).collect();
+        let mut by_start: Vec<(usize, &TraceStep)> =
+            recorded.iter().enumerate().filter_map(|(index, step)| Some((index, (*step)?))).collect();
+        by_start.sort_by_key(|(_, step)| step.start);
+        for (index, step) in by_start.into_iter().filter(|(_, step)| !step.operation.is_container()) {
+            own[index] = Some(builder.leaf(step, spans[index].role.as_deref()));
+        }
+        let mut children: Vec<Vec<Node>> = spans.iter().map(|_| Vec::new()).collect();
+        let mut roots = Vec::new();
+        for &(index, parent) in order.iter().rev() {
+            let Some(mut node) = builder.around(own[index].take(), std::mem::take(&mut children[index])) else {
+                continue;
+            };
+            node.opened = times[index].map_or(node.opened, |(start, _)| at(start));
+            node.graph_step = spans[index].graph_step;
+            node.is_tool |= recorded[index].is_some_and(|step| step.operation == Operation::ExecuteTool);
+            parent.map_or(&mut roots, |parent| &mut children[parent]).push(node);
+        }
+        let root = builder.around(None, roots)?;
+        let end = at(times.iter().flatten().map(|(_, end)| *end).max()?);
+        let Names { roles, models, .. } = builder.names;
+        Some(Run { root, steps: builder.steps, roles: roles.list, models: models.list, end })
+    }
+}
+
+/// Returns the stored spans and one more for each step that they lack, and the step of each span.
+fn spans(trace: &Trace) -> (Vec<StoredSpan>, Vec<Option<&TraceStep>>) {
+    let mut spans = trace.header.spans();
+    let mut missing: BTreeMap<&str, &TraceStep> = trace.steps.iter().map(|step| (&*step.id, step)).collect();
+    let mut steps: Vec<_> = spans.iter().map(|span| missing.remove(span.step.as_deref()?)).collect();
+    let stored = spans.len();
+    steps.extend(trace.steps.iter().filter(|step| missing.contains_key(&*step.id)).map(Some));
+    let index_of: BTreeMap<&str, usize> =
+        steps.iter().enumerate().filter_map(|(index, step)| Some((&*(*step)?.id, index))).collect();
+    for step in steps[stored..].iter().flatten() {
+        let parent = step.more().parent.as_deref().and_then(|id| index_of.get(id)).copied();
+        spans.push(StoredSpan { parent, ..StoredSpan::default() });
+    }
+    (spans, steps)
+}
+
+/// Returns each span with its parent, parents first. Cycles are cut, and the depth is limited.
+fn parents_first(spans: &[StoredSpan]) -> Vec<(usize, Option<usize>)> {
+    let mut children = vec![Vec::new(); spans.len()];
+    for (index, span) in spans.iter().enumerate() {
+        if let Some(parent) = span.parent {
+            children[parent].push(index);
+        }
+    }
+    let (mut order, mut is_placed) = (Vec::with_capacity(spans.len()), vec![false; spans.len()]);
+    let roots = (0..spans.len()).filter(|&index| spans[index].parent.is_none());
+    for root in roots.chain(0..spans.len()) {
+        let mut open = vec![(root, None, 0)];
+        while let Some((index, parent, depth)) = open.pop() {
+            if !std::mem::replace(&mut is_placed[index], true) {
+                order.push((index, parent));
+                let parent = if depth < MAX_DEPTH { Some(index) } else { parent };
+                open.extend(children[index].iter().map(|&child| (child, parent, depth + 1)));
+            }
+        }
+    }
+    order
+}
+
+/// Returns the start and end of each span with everything inside it, in microseconds on the clock of the trace.
+fn intervals(
+    order: &[(usize, Option<usize>)],
+    spans: &[StoredSpan],
+    steps: &[Option<&TraceStep>],
+) -> Vec<Option<(i64, i64)>> {
+    let us = |us: u64| us.min(Time::LONGEST.as_us()) as i64;
+    let cover =
+        |a: Option<(i64, i64)>, b: Option<(i64, i64)>| a.zip(b).map(|(a, b)| (a.0.min(b.0), a.1.max(b.1))).or(a).or(b);
+    let mut times: Vec<Option<(i64, i64)>> = vec![None; spans.len()];
+    for &(index, parent) in order.iter().rev() {
+        let (before, after) = (us(spans[index].before_us.unwrap_or(0)), us(spans[index].after_us.unwrap_or(0)));
+        let own = steps[index].map(|step| (us(step.start.as_us()), us(step.end.as_us())));
+        times[index] = cover(times[index], own).map(|(start, end)| (start - before, end + after));
+        if let Some(parent) = parent {
+            times[parent] = cover(times[parent], times[index]);
+        }
+    }
+    times
+}
+
+/// Values, numbered in the order in which they were added.
+#[derive(Default)]
+struct Numbered<T> {
+    list: Vec<T>,
+    numbers: BTreeMap<T, usize>,
+}
+
+impl<T: Ord + Clone> Numbered<T> {
+    fn number(&mut self, value: T) -> usize {
+        *self.numbers.entry(value).or_insert_with_key(|value| {
+            self.list.push(value.clone());
+            self.list.len() - 1
+        })
+    }
+}
+
+#[derive(Default)]
+struct Names {
+    roles: Numbered<String>,
+    stems: Numbered<String>,
+    models: Numbered<String>,
+    /// Sets of stems; a [`Shape`] is one more than their number.
+    shapes: Numbered<BTreeSet<usize>>,
+}
+
+struct TreeBuilder<'a> {
+    trace: &'a Trace,
+    /// Time from the start of the run to time zero of the trace.
+    lead: Time,
+    steps: Vec<Step>,
+    names: Names,
+}
+
+impl TreeBuilder<'_> {
+    fn leaf(&mut self, recorded: &TraceStep, role: Option<&str>) -> Node {
+        let (trace, names) = (self.trace, &mut self.names);
+        let agent = trace.header.agents.get(recorded.agent.index()).map_or("agent", |agent| &agent.name);
+        let role = role.unwrap_or(agent);
+        let (is_call, failed) = (recorded.is_call(), recorded.more().error.is_some());
+        let has_call = is_call || failed && matches!(recorded.operation, Operation::Other(_));
+        let model = trace.model_of(recorded).filter(|_| is_call);
+        let step = Step {
+            role: names.roles.number(role.to_owned()),
+            is_call,
+            tools: usize::from(recorded.operation == Operation::ExecuteTool),
+            model: model.map(|model| names.models.number(model.to_owned())),
+            gap: Time::ZERO,
+            time: recorded.end - recorded.start,
+            usage: recorded.usage,
+            failed,
+            start: recorded.start + self.lead,
+        };
+        let mut node = Node { opened: step.start, start: step.start, end: step.end(), has_call, ..Node::default() };
+        if has_call && !recorded.is_side_call() {
+            let stem = names.stems.number(role_stem(role).to_owned());
+            (node.shape, node.turn) = (1 + names.shapes.number([stem].into()), Turn::of(&step));
+        }
+        node.step = Some(self.steps.len());
+        self.steps.push(step);
+        node
+    }
+
+    /// Returns the node of a span, from its own step and its children.
+    fn around(&mut self, own: Option<Node>, mut children: Vec<Node>) -> Option<Node> {
+        let first = children.iter().map(|child| child.opened).min();
+        // A tool that runs an agent is only a wrapper. A call that stays open for its tools ends with the first.
+        if let Some(mut own) = own.filter(|own| own.has_call || !children.iter().any(|child| child.has_call)) {
+            if let (Some(step), Some(first), true) = (own.step, first, own.has_call) {
+                own.end = first.clamp(own.start, own.end);
+                self.steps[step].time = own.end - own.start;
+            }
+            children.push(own);
+        }
+        if children.len() < 2 {
+            return children.pop();
+        }
+        children.sort_by_key(|child| (child.opened, child.start, child.end, child.step));
+        let shapes: BTreeSet<Shape> = children.iter().map(|child| child.shape).collect();
+        let sets = shapes.iter().filter_map(|shape| self.names.shapes.list.get(shape.checked_sub(1)?));
+        let stems: BTreeSet<usize> = sets.flatten().copied().collect();
+        Some(Node {
+            opened: children[0].opened,
+            start: children.iter().map(|child| child.start).min()?,
+            end: children.iter().map(|child| child.end).max()?,
+            shape: if stems.is_empty() { NO_CALLS } else { 1 + self.names.shapes.number(stems) },
+            turn: Turn::spanning(children.iter().filter_map(|child| child.turn)),
+            has_call: children.iter().any(|child| child.has_call),
+            children,
+            ..Node::default()
+        })
+    }
+}
