@@ -370,7 +370,7 @@ impl Mechanisms {
     #[inline(always)]
     pub(super) fn on_verdict(&mut self, cx: &mut Context<'_>, agent: AgentId, task: TaskId, verdict: AttemptVerdict) {
         each!(self: checkpoints.on_verdict(task, verdict), breaker.on_verdict(cx, agent, verdict));
-        each!(self: coordination.on_verdict(cx, agent, task, verdict));
+        each!(self: coordination.on_verdict(cx, agent, task, verdict), learned.on_verdict(agent, task, verdict));
         if verdict == AttemptVerdict::Accepted && cx.model.spec().reports != Reports::Nobody {
             self.coordination.report(cx, agent, task);
         }

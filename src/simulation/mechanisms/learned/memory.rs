@@ -14,7 +14,9 @@ pub(super) struct Memory {
     pub(super) begun: IdSet<TaskId>,
     pub(super) asked: IdSet<TaskId>,
     pub(super) finished: IdSet<TaskId>,
-    /// Number of those.
+    /// Tasks at which an attempt of its own was rejected.
+    pub(super) rejected: IdSet<TaskId>,
+    /// Number of the finished ones.
     pub(super) has_finished: u16,
     pub(super) trajectory: u32,
     /// True if its calls draw residuals of their own, as another agent follows the same trajectory.
@@ -34,14 +36,15 @@ pub(super) struct Memory {
 
 impl Memory {
     pub(super) fn new(tasks: usize) -> Memory {
-        let [begun, asked, finished] = [tasks; 3].map(IdSet::empty);
-        Memory { begun, asked, finished, window: vec![(0, 0); REMEMBERED], ..Memory::default() }
+        let [begun, asked, finished, rejected] = [tasks; 4].map(IdSet::empty);
+        Memory { begun, asked, finished, rejected, window: vec![(0, 0); REMEMBERED], ..Memory::default() }
     }
 
     pub(super) fn clear(&mut self, trajectory: u32) {
         self.begun.clear();
         self.asked.clear();
         self.finished.clear();
+        self.rejected.clear();
         (self.trajectory, self.last) = (trajectory, None);
         (self.has_finished, self.idle, self.history, self.calls) = (0, 0, 0.0, 0);
     }

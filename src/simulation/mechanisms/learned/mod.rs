@@ -10,7 +10,9 @@ use std::sync::Arc;
 
 use crate::engine::{IdSet, IdVec, Purpose, Samplers, Time, math, rng};
 use crate::record::{StepKind, TaskEventKind, TestRun, TimeSplit, WaitCause};
-use crate::simulation::api::{AttemptId, Conflict, Context, Gate, Hold, Model, Outcome, PlannedTask};
+use crate::simulation::api::{
+    AttemptId, AttemptVerdict, Conflict, Context, Gate, Hold, Intent, Model, Outcome, PlannedTask,
+};
 use crate::spec::AgentModel;
 use crate::team::{AgentId, CallModel, Observation, RecordedCall, Status, TASK_CLASSES, TaskClass};
 use crate::workload::{ArtifactId, TaskId};
@@ -157,6 +159,19 @@ impl LearnedAgents {
         }
         let attempt = &mut cx.world.attempts[id];
         call.plan_tasks(recorded, &self.by_class, &self.done, &mut attempt.tasks);
+        // No recording shows what follows a rejection, so the first call that would complete nothing repeats the work.
+        let board = &cx.world.team.board;
+        let is_open = |task: TaskId| board.is_startable(task) && board.status(task) != Status::Done;
+        if !attempt.tasks.iter().any(|planned| planned.intent.completes && is_open(planned.task)) {
+            let was_tried = |task: TaskId| memory.rejected.contains(task) || memory.finished.contains(task);
+            let again = self.by_class.iter().flatten().filter(|&&task| was_tried(task) && is_open(task));
+            for &task in again.take(files_a_reply.max(1.0) as usize) {
+                let intent = Intent { writes: true, claims: true, completes: true };
+                attempt.tasks.retain(|planned| planned.task != task);
+                attempt.tasks.push(PlannedTask { task, intent, ..PlannedTask::default() });
+                call.is_completed = true;
+            }
+        }
         attempt.tasks.iter_mut().for_each(|planned| planned.seen = cx.world.team.board.version(planned.task));
         let first = attempt.acted_on().next();
         if let Some(task) = first {
@@ -237,6 +252,12 @@ impl LearnedAgents {
             }
         }
         self.plans[id].held = held(cx, id);
+    }
+
+    pub(crate) fn on_verdict(&mut self, agent: AgentId, task: TaskId, verdict: AttemptVerdict) {
+        if verdict == AttemptVerdict::Rejected {
+            self.memories[agent].rejected.insert(task);
+        }
     }
 
     /// Remembers what a call has achieved, and books its `busy` time accordingly.
