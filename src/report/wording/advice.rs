@@ -41,7 +41,7 @@ pub fn reason(goal: &AdviceGoal, choice: &TeamChoice) -> String {
 pub(in crate::report) fn nothing_completed(rows: &[&PointResult]) -> String {
     let sum = |count: fn(&PointResult) -> usize| rows.iter().map(|row| count(row)).sum::<usize>() as u64;
     let why = match (sum(|row| row.stalled), sum(|row| row.timed_out)) {
-        (_, 0) => "all stalled because no agent could act; brooks run shows the cause".to_owned(),
+        (_, 0) => "all stalled, with nothing left to try or in a livelock; brooks run shows the cause".to_owned(),
         (0, _) => "all reached a limit (keys `limits`)".to_owned(),
         (stalled, timed_out) => {
             format!(

@@ -12,7 +12,7 @@
 //! otherwise on the largest side.
 
 use crate::engine::{IdVec, Purpose, Time, key_of};
-use crate::record::{Incident, IncidentKind, TaskEventKind};
+use crate::record::{Incident, IncidentKind, TaskEventKind, WaitCause};
 use crate::simulation::api::{Context, CoordinationEvent, Event, KernelEffect, Model};
 use crate::simulation::mechanisms::coordination::routes::Routes;
 use crate::simulation::mechanisms::coordination::transport::expect_repair;
@@ -133,11 +133,16 @@ impl Detector {
         Some((since, routes.separated_until(agent, seat, at)?))
     }
 
-    /// Returns when an agent that speaks for itself was last heard. It does so whenever it is not in a call.
+    /// Returns when an agent that speaks for itself was last heard. It does so whenever it is not in a call, and so
+    /// also while it waits for a quota, a rate limit or a retry.
     fn last_word(&self, cx: &Context<'_>, routes: &Routes, agent: AgentId) -> Time {
         let (life, state) = (&self.agents[agent], &cx.world.agents[agent]);
         let until = if state.is_crashed { life.offline.0 } else { cx.now() };
-        let mut sent = state.running.or(state.crashed_in).map_or(until, |id| cx.world.attempts[id].call_start(until));
+        let mut sent = state.running.or(state.crashed_in).map_or(until, |id| {
+            let attempt = &cx.world.attempts[id];
+            let held_back = attempt.waits.iter().rfind(|wait| wait.cause == WaitCause::Backoff);
+            attempt.call_start(until).max(held_back.map_or(Time::ZERO, |wait| wait.end.min(until)))
+        });
         while let Some((since, _)) = self.cut_off(routes, agent, sent).filter(|_| sent > Time::ZERO) {
             sent = since - Time::from_us(1);
         }
