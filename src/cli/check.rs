@@ -379,6 +379,14 @@ fn update_pending(console: &Console, args: &CheckArgs, job: &Job, entry: &mut Ch
         && checked.shared
         && checked.points.iter().any(|p| p.verdict == CheckVerdict::Equivalent)
     {
+        entry.notes.extend(checked.unresolved().map(|most| {
+            format!(
+                "the runs differ by no more than noise, as after renaming a task; the baseline's {} runs cannot rule out a \
+                 change of up to {:.1} %",
+                recorded.replications,
+                100.0 * most
+            )
+        }));
         entry.advice.push(format!("to update the baseline: {}", record(Some(recorded.replications))));
     }
     Ok(())
