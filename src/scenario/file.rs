@@ -1,6 +1,7 @@
 //! Validated scenario file, and the scenarios of its points.
 
 use std::borrow::Cow;
+use std::fmt::Write as _;
 use std::sync::Arc;
 
 use crate::architecture::Registry;
@@ -13,8 +14,9 @@ use crate::scenario::from_plan::{PlanScenario, PlanSettings};
 use crate::scenario::hard_tasks;
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::library::{self, BuiltIn, Files, PUBLISHED, SCENARIOS};
+use crate::scenario::memo::Memo;
 use crate::scenario::node::{Node, NodeKey, NodeKind};
-use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, put};
+use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, put};
 use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::Document;
 use crate::scenario::unused_keys;
@@ -44,6 +46,30 @@ pub struct ScenarioFile {
     axes: Vec<Axis>,
     plan: Option<Arc<Plan>>,
     plan_options: ReadOptions,
+    /// What earlier points have resolved, by the text of their settings: all settings, and those of the workload.
+    resolved: Memo<String, Arc<ResolvedSettings>>,
+    workloads: Memo<String, Arc<ResolvedSettings>>,
+}
+
+/// The document under some settings, for any team size and protocol.
+struct ResolvedSettings {
+    parts: Parts,
+    /// The whole document, if its workload differs from the file's.
+    root: Option<Node>,
+}
+
+/// The settings that the workload depends on.
+const OF_WORKLOAD: [&str; 5] = ["workload", "order", "seed", "scaling", "limits"];
+
+/// Returns a text that differs for different settings.
+fn settings_key<'a>(settings: impl Iterator<Item = &'a (String, &'a Node)>) -> String {
+    let mut key = String::new();
+    for (path, value) in settings {
+        key.push_str(path);
+        // Writing to a string does not fail.
+        let _ = write!(key, "={}:{:?};", value.line, value.kind);
+    }
+    key
 }
 
 impl ScenarioFile {
@@ -271,6 +297,8 @@ impl ScenarioFile {
                     axes,
                     plan,
                     plan_options,
+                    resolved: Memo::default(),
+                    workloads: Memo::default(),
                 })
             }
             (parts, axes) => {
@@ -324,6 +352,16 @@ impl ScenarioFile {
     /// Returns the number of runs of each point.
     pub fn replications(&self) -> u64 {
         self.root.key("replications").and_then(Node::whole).map_or(100, |value| value as u64)
+    }
+
+    /// Returns true if the scenario asks for adaptive runs in a sweep.
+    pub fn is_adaptive(&self) -> bool {
+        self.root.key("adaptive").is_some_and(|value| value.kind == NodeKind::Bool(true))
+    }
+
+    /// Returns the runs that every point of an adaptive sweep starts with: the stated replications, or else ten.
+    pub fn first_replications(&self) -> u64 {
+        if self.root.key("replications").is_some() { self.replications() } else { 10 }
     }
 
     /// Returns the seed of all random streams.
@@ -392,8 +430,8 @@ impl ScenarioFile {
         self.parts.scenario(self.source(&self.root), None, None)
     }
 
-    /// Returns the scenario at a point: with these values at these paths. Points share graphs and profiles if possible. If only
-    /// team size and architecture differ, nothing is parsed again.
+    /// Returns the scenario at a point: with these values at these paths. Points share graphs and profiles if possible. If two
+    /// differ only in team size and architecture, nothing is parsed again.
     ///
     /// # Errors
     ///
@@ -420,29 +458,54 @@ impl ScenarioFile {
         if others.is_empty() {
             return self.parts.scenario(self.source(&self.root), agents, architecture);
         }
-        let touches = |part: &str| others.iter().any(|(path, _)| path.starts_with(part));
-        let same_graph = !["workload", "order", "seed", "scaling", "limits"].into_iter().any(touches);
-        let mut root = base_of_point(&self.root, !same_graph);
         // Members must fit the size in the file or that of the point. A smaller team takes the first members.
-        let declared = self.root.get(TEAM_SIZE).and_then(team::size_of).filter(|_| touches("team"));
+        let touches_team = others.iter().any(|(path, _)| path.starts_with("team"));
+        let declared = self.root.get(TEAM_SIZE).and_then(team::size_of).filter(|_| touches_team);
         let size = agents.zip(declared).map(|(agents, declared)| Node::from(agents.max(declared)));
-        let size = size.iter().map(|size| (TEAM_SIZE.to_owned(), size));
-        for (path, value) in size.chain(others.iter().map(|(path, value)| (path.clone(), *value))) {
-            if let Err((at, why)) = put(&mut root, &path, value.clone()) {
+        others.splice(..0, size.iter().map(|size| (TEAM_SIZE.to_owned(), size)));
+        // What is switched off stays off, whatever else the point sets in it.
+        others.sort_by_key(|(_, value)| is_none(value));
+        let key = settings_key(others.iter());
+        let resolved = if let Some(known) = self.resolved.get(&key) {
+            known
+        } else {
+            let resolved = self.resolve(&others)?;
+            let tasks = if resolved.root.is_some() { resolved.parts.tasks() } else { 0 };
+            self.resolved.keep(key, Arc::clone(&resolved), tasks);
+            resolved
+        };
+        resolved.parts.scenario(self.source(resolved.root.as_ref().unwrap_or(&self.root)), agents, architecture)
+    }
+
+    fn resolve(&self, settings: &[(String, &Node)]) -> Result<Arc<ResolvedSettings>, Problems> {
+        let of_workload = |(path, _): &&(String, &Node)| OF_WORKLOAD.iter().any(|part| path.starts_with(part));
+        let workload_key = settings_key(settings.iter().filter(of_workload));
+        let same_graph = workload_key.is_empty();
+        let mut given = base_of_point(&self.root, !same_graph);
+        for (path, value) in settings {
+            if let Err((at, why)) = put(&mut given, path, (*value).clone()) {
                 let (file, message) = (self.file.clone(), format!("\"{at}\" {why}"));
-                let (line, expected) = (value.line, String::new());
+                let (line, path, expected) = (value.line, path.clone(), String::new());
                 return Err(Problems::one(Problem { code: "path", file, line, path, message, expected }));
             }
         }
-        let given = root;
         let root = organisation::organised(&self.file, &given)?;
         check::check_with(&self.file, &root, &SCENARIO, &self.registry).or(())?;
         let named = NamedPlan::find(&root, &self.files, self.plan_options)?;
         let root = with_tasks_of(named.as_ref(), self.source(&root), &self.registry)?;
-        let keep = Keep { parts: &self.parts, graph: same_graph, team: !touches("team") };
+        // The tasks of a plan depend on the kind of agents.
+        let is_shareable = !same_graph && named.is_none();
+        let earlier = self.workloads.get(&workload_key).filter(|_| is_shareable);
+        let keep = Keep {
+            graph: if same_graph { Some(&self.parts) } else { earlier.as_ref().map(|earlier| &earlier.parts) },
+            team: (!settings.iter().any(|(path, _)| path.starts_with("team"))).then_some(&self.parts),
+        };
         let parts = resolve::parts(self.source(&root), &given, Some(keep), &self.registry)?;
-        let whole = if same_graph { &self.root } else { &*root };
-        parts.scenario(self.source(whole), agents, architecture)
+        let resolved = Arc::new(ResolvedSettings { parts, root: (!same_graph).then(|| root.into_owned()) });
+        if is_shareable && earlier.is_none() {
+            self.workloads.keep(workload_key, Arc::clone(&resolved), resolved.parts.tasks());
+        }
+        Ok(resolved)
     }
 
     fn source<'a>(&'a self, root: &'a Node) -> Document<'a> {

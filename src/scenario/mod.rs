@@ -23,6 +23,7 @@ pub mod keys;
 pub mod learned_profile;
 pub mod library;
 mod mechanism_checks;
+mod memo;
 mod network;
 mod node;
 mod organisation;

@@ -193,6 +193,16 @@ impl Node {
         Ok(())
     }
 
+    /// Removes some keys from the map at a path of names, if there is one.
+    pub(super) fn remove(&mut self, path: &str, is_removed: &dyn Fn(&str) -> bool) {
+        let NodeKind::Map(entries) = &mut self.kind else { return };
+        if path.is_empty() {
+            return entries.retain(|(key, _)| !is_removed(&key.name));
+        }
+        let (name, rest) = path.split_once('.').unwrap_or((path, ""));
+        entries.iter_mut().filter(|(key, _)| key.name == name).for_each(|(_, node)| node.remove(rest, is_removed));
+    }
+
     /// Replaces a name or a missing value by a map, so that `name` can be set in it.
     fn open_for(&mut self, name: &str, step: Option<PathStep<'_>>) {
         let key = |name: &str| NodeKey { name: name.to_owned(), line: self.line, column: self.column };

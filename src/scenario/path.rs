@@ -1,6 +1,6 @@
 //! Paths of values in a scenario document, such as `team.agents`.
 
-use crate::scenario::keys::SCENARIO;
+use crate::scenario::keys::{Expects, Key, SCENARIO};
 use crate::scenario::node::{Node, NodeKind};
 use crate::scenario::typed_numbers;
 
@@ -9,14 +9,29 @@ pub const TEAM_SIZE: &str = "team.agents";
 /// Path of the architecture.
 pub(super) const ARCHITECTURE: &str = "architecture";
 
+/// Keys that mean nothing without another key of their section, and so go with it.
+const COMPANIONS: [(&str, &[&str]); 4] = [
+    ("checkpoint", &["checkpoint_cost"]),
+    ("detector", &["reassign", "failover"]),
+    ("requests_per_minute", &["burst"]),
+    ("timeout_rate", &["timeout"]),
+];
+
 /// Returns the full path of a shorthand: `agents` is `team.agents`, `profile.latency` is `team.profile.latency`.
 pub(super) fn canonical(path: &str) -> String {
     let first = path.split(['.', '[']).next().unwrap_or_default();
     if matches!(first, "agents" | "profile" | "members") { format!("team.{path}") } else { path.to_owned() }
 }
 
-/// Sets a value. A missing profile is first set to its default, so that only this value changes.
+/// Sets a value. A missing profile is first set to its default, so that only this value changes. `none` removes
+/// a key that is off when it is left out.
 pub(super) fn put(root: &mut Node, path: &str, mut value: Node) -> Result<(), (String, String)> {
+    if is_none(&value) && !path.contains("profile.") && key_at(path).is_some_and(is_off_by_default) {
+        let (section, name) = path.rsplit_once('.').unwrap_or(("", path));
+        let companions = COMPANIONS.iter().find(|(key, _)| *key == name).map_or(&[][..], |(_, keys)| keys);
+        root.remove(section, &|key| key == name || companions.contains(&key));
+        return Ok(());
+    }
     typed_numbers::convert_at(&mut value, &SCENARIO, path);
     if let Some(end) = path.find("profile.").map(|start| start + "profile".len())
         && root.get(&path[..end]).is_none()
@@ -26,6 +41,38 @@ pub(super) fn put(root: &mut Node, path: &str, mut value: Node) -> Result<(), (S
         root.set(&path[..end], default)?;
     }
     root.set(path, value)
+}
+
+pub(super) fn is_none(value: &Node) -> bool {
+    value.text() == Some("none")
+}
+
+/// Finds the row of a key by a path of names.
+fn key_at(path: &str) -> Option<&'static Key> {
+    fn inside(expects: &'static Expects, name: &str) -> Option<&'static Key> {
+        match expects {
+            Expects::Section(section) => section.find(name).filter(|_| !section.exactly_one.contains(&name)),
+            Expects::Either(options) => options.iter().find_map(|option| inside(option, name)),
+            _ => None,
+        }
+    }
+    let mut names = path.split('.');
+    let first = SCENARIO.find(names.next()?)?;
+    names.try_fold(first, |key, name| inside(&key.expects, name))
+}
+
+/// Returns true for an optional key that has no default value, and for which `none` is not a value of its own.
+fn is_off_by_default(key: &Key) -> bool {
+    fn takes_none(expects: &Expects) -> bool {
+        match expects {
+            Expects::Text | Expects::File | Expects::Recording => true,
+            Expects::OneOf(words) => words.iter().any(|(word, _)| *word == "none"),
+            Expects::Either(options) => options.iter().any(takes_none),
+            _ => false,
+        }
+    }
+    let has_no_value = |default: &str| matches!(default, "" | "[]") || default.starts_with('(');
+    key.default.is_some_and(has_no_value) && !takes_none(&key.expects)
 }
 
 /// Returns the document without its sweep. If the graph is known, the workload, which may be long, is replaced by a

@@ -64,9 +64,9 @@ struct Work {
 /// Parts that are reused.
 #[derive(Clone, Copy)]
 pub(super) struct Keep<'a> {
-    pub(super) parts: &'a Parts,
-    pub(super) graph: bool,
-    pub(super) team: bool,
+    /// Parts with the same workload, and with the same team.
+    pub(super) graph: Option<&'a Parts>,
+    pub(super) team: Option<&'a Parts>,
 }
 
 /// Resolves the parts of a document. `given` is the document without the settings that its architecture brings.
@@ -91,13 +91,12 @@ impl Resolver<'_> {
         let word = |key: &str| root.key(key).and_then(Node::text);
         let name = word("name").map_or_else(|| stem(&self.file).to_owned(), ToOwned::to_owned);
         let seed = root.key("seed").and_then(Node::whole).map_or(1, |seed| seed as u64);
-        let kept = |wanted: fn(&Keep<'_>) -> bool| keep.filter(wanted).map(|keep| keep.parts);
-        let team = match kept(|keep| keep.team) {
+        let team = match keep.and_then(|keep| keep.team) {
             Some(parts) => parts.team.clone(),
             None => self.team(),
         };
         let same_scaling = |parts: &&Parts| parts.workload.grows.is_some() == (word("scaling") == Some("scaled"));
-        let workload = match kept(|keep| keep.graph).filter(same_scaling) {
+        let workload = match keep.and_then(|keep| keep.graph).filter(same_scaling) {
             Some(parts) => Some(parts.workload.clone()),
             None => self.workload(seed),
         };
@@ -202,6 +201,10 @@ impl Resolver<'_> {
 }
 
 impl Parts {
+    pub(super) fn tasks(&self) -> usize {
+        self.workload.graph.len()
+    }
+
     /// Returns the scenario of a point: this team size and architecture, or those of the document.
     pub(super) fn scenario(
         &self,
@@ -284,7 +287,7 @@ impl Parts {
             return Err(problem(message, expected));
         }
         let parallel_fraction = self.workload.rules.parallel_fraction(Some(&generator));
-        let grown = self.workload.grown(generator, self.seed);
+        let grown = self.workload.grown(generator, size, self.seed);
         let (graph, graphs) = grown.map_err(|errors| problem(errors[0].to_string(), String::new()))?;
         Ok(Work { graph, graphs, parallel_fraction })
     }

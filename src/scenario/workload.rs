@@ -7,6 +7,7 @@ use crate::engine::{Dist, Keys, Sampler, Time, key_of};
 use crate::problem::Problem;
 use crate::problem::quantity::{self, Unit};
 use crate::scenario::keys::WORKLOAD;
+use crate::scenario::memo::Memo;
 use crate::scenario::node::Node;
 use crate::scenario::resolver::Resolver;
 use crate::scenario::unfolding::is_dynamic;
@@ -35,6 +36,8 @@ pub(super) struct Workload {
     pub(super) efforts: Arc<Efforts>,
     /// The seconds per call at which times are stated.
     pub(super) pace: Option<f64>,
+    /// The larger workloads that were built, by team size.
+    by_size: Memo<u32, Graphs>,
 }
 
 /// Rules by which the work of the replications is drawn.
@@ -191,9 +194,14 @@ fn possible_size(size: f64) -> f64 {
 }
 
 impl Workload {
-    /// Builds the work of a larger workload. Its reference size is that of the document.
-    pub(super) fn grown(&self, generator: Generator, seed: u64) -> Result<Graphs, Vec<GraphError>> {
-        self.rules.generated(generator, seed, self.graph.reference_size())
+    /// Returns the larger workload of `generator`, which is for so many `agents`. Its reference size is that of the document.
+    pub(super) fn grown(&self, generator: Generator, agents: u32, seed: u64) -> Result<Graphs, Vec<GraphError>> {
+        if let Some(known) = self.by_size.get(&agents) {
+            return Ok(known);
+        }
+        let graphs = self.rules.generated(generator, seed, self.graph.reference_size())?;
+        self.by_size.keep(agents, graphs.clone(), graphs.0.len());
+        Ok(graphs)
     }
 }
 
@@ -274,6 +282,7 @@ impl Resolver<'_> {
                 rules,
                 efforts,
                 pace,
+                by_size: Memo::default(),
             }),
             Err(errors) => {
                 for error in &errors {

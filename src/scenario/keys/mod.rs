@@ -102,6 +102,12 @@ pub static SCENARIO: Section = section(
         key("baseline", BASELINE, "solo", "Reference of the speedup."),
         key("sweep", Expects::MapOf("the path of an axis", &Expects::Axis), "(one point)", SWEEP_ABOUT),
         key("replications", Expects::Count(1, MAX_REPLICATIONS), "100", "Runs of each point."),
+        key(
+            "adaptive",
+            Expects::Bool,
+            "false",
+            "With true, `sweep` adds runs where the advice is close, after `replications` (here 10 by default) of each point.",
+        ),
         key("seed", Expects::Count(0, u64::MAX), "1", "Seed of all random streams."),
         key(
             "assert",

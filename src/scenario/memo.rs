@@ -1,0 +1,39 @@
+//! A bounded cache of what the points of a sweep have in common.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// Most tasks in the graphs of one cache, and the number of tasks that take as much memory as any entry.
+const TASKS: (usize, usize) = (200_000, 50);
+
+/// Values by key, shared by all clones. It starts afresh when it is full.
+pub(super) struct Memo<K, V>(Arc<Mutex<(BTreeMap<K, V>, usize)>>);
+
+impl<K, V> Default for Memo<K, V> {
+    fn default() -> Self {
+        Memo(Arc::default())
+    }
+}
+
+impl<K, V> Clone for Memo<K, V> {
+    fn clone(&self) -> Self {
+        Memo(Arc::clone(&self.0))
+    }
+}
+
+impl<K: Ord, V: Clone> Memo<K, V> {
+    pub(super) fn get(&self, key: &K) -> Option<V> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).0.get(key).cloned()
+    }
+
+    /// Keeps a value that holds a graph of so many `tasks`.
+    pub(super) fn keep(&self, key: K, value: V, tasks: usize) {
+        let (known, weight) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if *weight > TASKS.0 {
+            known.clear();
+            *weight = 0;
+        }
+        *weight += tasks + TASKS.1;
+        known.insert(key, value);
+    }
+}
