@@ -97,6 +97,11 @@ impl Samplers {
         }
     }
 
+    /// Returns true if further samplers are not kept.
+    pub(crate) fn is_full(&self) -> bool {
+        self.known.lock().unwrap_or_else(PoisonError::into_inner).len() >= Samplers::KEPT
+    }
+
     /// Returns the sampler of `dist`.
     pub fn get(&self, dist: &Dist) -> Sampler {
         let known =

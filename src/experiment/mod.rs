@@ -18,6 +18,7 @@
 pub mod advice;
 pub mod attribution;
 pub mod baseline;
+pub(crate) mod batches;
 pub mod compare;
 pub mod crossover;
 pub mod incident_sums;

@@ -6,12 +6,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::Digest;
 use crate::experiment::Replications;
+use crate::experiment::batches::BatchMeans;
 use crate::experiment::spend::Spend;
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::quantity;
-use crate::record::METRICS;
+use crate::record::{INCIDENTS, METRICS};
 use crate::scaling::stats::{Interval, Summary, paired_ratio};
 use crate::scaling::{amdahl, bounds, gustafson};
 
@@ -39,7 +40,8 @@ pub struct PointResult {
     pub unfinished: Spend,
     /// Summary by metric, in the order of [`METRICS`]; none if no run completed.
     pub metrics: Vec<Option<Summary>>,
-    /// Mean numbers of incidents of a completed run, in the order of [`INCIDENTS`](crate::record::INCIDENTS).
+    /// Mean numbers of incidents of a completed run, in the order of [`INCIDENTS`]. A sweep that compares teams appends
+    /// private data, so read only as many as that table has, or use [`PointResult::incident`].
     pub incidents: Vec<f64>,
     /// Mean fractions of the team's time.
     pub shares: TimeShares,
@@ -155,7 +157,17 @@ impl PointResult {
 
     /// Returns the mean number of incidents of a kind, by its index in the table; none if no run completed.
     pub fn incident(&self, kind: usize) -> Option<f64> {
-        self.incidents.get(kind).copied().filter(|_| self.completed > 0)
+        self.incidents.get(kind).copied().filter(|_| self.completed > 0 && kind < INCIDENTS.len())
+    }
+
+    /// Returns what a sweep has kept for paired comparisons. This struct cannot gain a field, so it follows the incidents.
+    pub(crate) fn batch_means(&self) -> Option<BatchMeans> {
+        BatchMeans::from_numbers(self.incidents.get(INCIDENTS.len()..)?)
+    }
+
+    pub(crate) fn set_batch_means(&mut self, batches: BatchMeans) {
+        self.incidents.resize(INCIDENTS.len(), 0.0);
+        self.incidents.extend(batches.to_numbers());
     }
 
     /// Cost of a completed run if those that did not complete are paid too: the cost of all runs over the number of

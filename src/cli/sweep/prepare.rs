@@ -34,7 +34,12 @@ pub(super) fn with_axes(file: ScenarioFile, args: &SweepArgs) -> Result<Scenario
 
 /// Returns the sweep over the axes of a scenario file.
 pub(super) fn sweep<'a>(file: &'a ScenarioFile, args: &SweepArgs) -> Result<Sweep<'a>, Failure> {
-    let sweep = Sweep::new(file, 1).with_replications(replications(args, file)?);
+    let is_stated = args.reps.is_some() || args.precision.is_some() || args.questions.sensitivity.is_some();
+    let sweep = if file.is_adaptive() && !is_stated {
+        Sweep::new(file, file.first_replications()).adaptive(args.max_reps)
+    } else {
+        Sweep::new(file, 1).with_replications(replications(args, file)?)
+    };
     Ok(if args.independent { sweep.independent() } else { sweep })
 }
 

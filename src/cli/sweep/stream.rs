@@ -37,7 +37,7 @@ impl SweepJob<'_> {
         sink: &mut (dyn FnMut(Vec<Finished>) -> CommandResult + Send),
     ) -> Result<bool, Failure> {
         interrupt::listen();
-        let by_points = self.args.precision.is_some();
+        let by_points = self.counts_points();
         let progress = self.progress(points)?;
         let interval = duration(&self.args.save_every).unwrap_or(1.0);
         let counted = AtomicU64::new(0);
@@ -70,9 +70,14 @@ impl SweepJob<'_> {
         failed.map_or(Ok(is_complete), Err)
     }
 
-    /// Progress by runs, or by points where precision decides the number of runs.
+    /// Returns true if the number of runs is not known in advance.
+    fn counts_points(&self) -> bool {
+        self.args.precision.is_some() || self.sweep.is_adaptive()
+    }
+
     fn progress(&self, points: usize) -> Result<Progress, Failure> {
-        if self.args.precision.is_some() {
+        if self.counts_points() {
+            self.sweep.check()?;
             return Ok(Progress::by_points(self.console, points as u64));
         }
         // Shared baselines are counted in proportion: some belong to finished points or to other shards.

@@ -1,9 +1,12 @@
 //! The few figures of a point that the rule needs, and the metric by which a sweep is judged.
 
-use crate::experiment::PointResult;
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
 use crate::experiment::advice::rule::Candidate;
+use crate::experiment::advice::ties::Contender;
+use crate::experiment::batches::{BatchMeans, BatchSums};
+use crate::experiment::{PointResult, Replications};
+use crate::record::Ending;
 use crate::scaling::Interval;
 
 /// Counts that take the place of the cost if a scenario asks about them.
@@ -21,6 +24,7 @@ pub(crate) struct RuleFigures {
     quality_half_width: f64,
     /// The metric that the scenario names, or else the response time: its mean, and its margin or 90th percentile.
     named: Option<(f64, f64)>,
+    batches: Option<BatchMeans>,
 }
 
 impl RuleFigures {
@@ -36,6 +40,7 @@ impl RuleFigures {
             price: outcome.cost.map_or(0.0, |cost| cost.mean),
             quality_half_width: outcome.quality.half_width,
             named,
+            batches: row.batch_means(),
         }
     }
 }
@@ -84,5 +89,46 @@ impl Criterion {
             _ => {}
         }
         Some(team)
+    }
+
+    /// Returns the [candidate](Self::candidate) with the noise of its figures.
+    pub(crate) fn contender(&self, point: &RuleFigures) -> Option<Contender> {
+        Some(Contender { team: self.candidate(point)?, batches: point.batches })
+    }
+}
+
+/// The metrics that stand for time, cost and quality in the runs of one team, as [`Criterion`] will read them.
+#[derive(Clone, Copy)]
+pub(crate) struct RuleMetrics {
+    time: &'static str,
+    /// None for tokens.
+    cost: Option<&'static str>,
+    quality: &'static str,
+}
+
+impl RuleMetrics {
+    pub(crate) fn new(focus: &Focus, has_prices: bool) -> RuleMetrics {
+        let metric = focus.metric.as_deref().unwrap_or(if focus.has_arrivals { "response_s" } else { "" });
+        let count = COUNTS.into_iter().find(|count| *count == metric);
+        RuleMetrics {
+            time: if metric == "response_s" { "response_s" } else { "makespan_s" },
+            cost: count.or((has_prices && metric != "tokens").then_some("cost")),
+            quality: if metric == "all_right" { "all_right" } else { "quality" },
+        }
+    }
+
+    pub(crate) fn is_money(&self) -> bool {
+        self.cost == Some("cost")
+    }
+
+    /// Adds the runs that follow to `sums`.
+    pub(crate) fn add(&self, sample: &Replications, sums: &mut BatchSums) {
+        let (time, quality) = (sample.all(self.time), sample.all(self.quality));
+        let cost = sample.all(self.cost.unwrap_or("input_tokens"));
+        let output = if self.cost.is_none() { sample.all("output_tokens") } else { &[] };
+        for (run, ending) in sample.endings.iter().enumerate() {
+            let figures = [time[run], cost[run] + output.get(run).unwrap_or(&0.0), quality[run]];
+            sums.add((*ending == Ending::Completed).then_some(figures));
+        }
     }
 }

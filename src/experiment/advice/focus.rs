@@ -16,6 +16,8 @@ pub struct Focus {
     pub(crate) has_arrivals: bool,
     /// True if the workload can grow with the team.
     pub(crate) can_scale: bool,
+    /// True if the runs were adaptive.
+    pub(crate) is_adaptive: bool,
     corrections: Vec<Regression>,
 }
 
@@ -54,6 +56,7 @@ impl Focus {
         Focus {
             metric: file.root().key("metric").and_then(Node::text).map(str::to_owned),
             has_arrivals,
+            is_adaptive: false,
             can_scale: file.at(&[("scaling", &Node::from("scaled")), ("agents", &Node::from(2u32))]).is_ok(),
             corrections: architectures.into_iter().filter_map(regression).collect(),
         }

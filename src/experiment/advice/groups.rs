@@ -6,6 +6,7 @@ use crate::experiment::advice::figures::{COUNTS, Criterion, RuleFigures};
 use crate::experiment::advice::focus::Focus;
 use crate::experiment::advice::outcome::TeamOutcome;
 use crate::experiment::advice::rule::{AdviceGoal, Candidate, TeamChoice, choose};
+use crate::experiment::advice::ties::{Contender, TeamDecision};
 use crate::experiment::result::{SweepResult, is_agents};
 
 /// Keys that a user chooses. Any other axis, such as an error rate, is a condition of the job.
@@ -41,7 +42,9 @@ pub(crate) struct SweepAdvice {
     pub(crate) conditions: Vec<usize>,
     /// Rows under equal conditions, with the choice among them.
     pub(crate) groups: Vec<(Vec<usize>, Option<TeamChoice>)>,
-    candidates: Vec<Option<Candidate>>,
+    /// For each group, the ties of its choice and whether that is settled.
+    pub(crate) decisions: Vec<Option<TeamDecision>>,
+    contenders: Vec<Option<Contender>>,
 }
 
 impl SweepAdvice {
@@ -56,14 +59,26 @@ impl SweepAdvice {
         let figures: Vec<_> =
             figures.map(|(outcome, row)| Some(RuleFigures::new(row, outcome.as_ref()?, focus))).collect();
         let criterion = Criterion::new(&figures.iter().flatten(), focus, sweep.scaled);
-        let candidates = figures.iter().map(|point| criterion.candidate(point.as_ref()?)).collect();
-        let metric = criterion.metric;
-        let mut advice = SweepAdvice { metric, outcomes, choices, conditions, groups: Vec::new(), candidates };
-        for rows in group_rows(sweep, &advice.conditions) {
-            let choice = advice.choose(&rows);
-            advice.groups.push((rows, choice));
-        }
-        advice
+        // Adaptive runs rank scaled teams by another rule, so their verdicts do not apply here.
+        let contender = |point: &Option<RuleFigures>| {
+            let own = criterion.contender(point.as_ref()?)?;
+            Some(Contender { batches: own.batches.filter(|_| !sweep.scaled), ..own })
+        };
+        let contenders: Vec<Option<Contender>> = figures.iter().map(contender).collect();
+        let decide = |rows: Vec<usize>| {
+            let (known, teams): (Vec<usize>, Vec<Contender>) =
+                rows.iter().filter_map(|&row| Some((row, contenders[row]?))).unzip();
+            let decision = TeamDecision::new(&teams, &AdviceGoal::default()).map(|made| made.reindexed(&known));
+            ((rows, decision.as_ref().map(|decision| decision.choice)), decision)
+        };
+        let (groups, decisions) = group_rows(sweep, &conditions).into_iter().map(decide).unzip();
+        SweepAdvice { metric: criterion.metric, outcomes, choices, conditions, groups, decisions, contenders }
+    }
+
+    /// Returns the decision under the conditions of exactly these rows.
+    pub(crate) fn decision(&self, rows: &[usize]) -> Option<&TeamDecision> {
+        let is_same = |own: &[usize]| own.len() == rows.len() && rows.iter().all(|row| own.binary_search(row).is_ok());
+        self.decisions[self.groups.iter().position(|(own, _)| is_same(own))?].as_ref()
     }
 
     /// True if the rule minimises the metric in question instead of the cost.
@@ -73,8 +88,11 @@ impl SweepAdvice {
 
     /// Applies the rule to some rows. The indices of the result are those of the sweep's rows.
     pub(crate) fn choose(&self, rows: &[usize]) -> Option<TeamChoice> {
+        if let Some(decision) = self.decision(rows) {
+            return Some(decision.choice);
+        }
         let (rows, teams): (Vec<usize>, Vec<Candidate>) =
-            rows.iter().filter_map(|&row| Some((row, self.candidates[row]?))).unzip();
+            rows.iter().filter_map(|&row| Some((row, self.contenders[row]?.team))).unzip();
         Some(choose(&teams, &AdviceGoal::default())?.reindexed(&rows))
     }
 }

@@ -6,16 +6,20 @@ mod figures;
 mod focus;
 mod groups;
 mod outcome;
+mod race;
 mod rule;
+mod ties;
 
 use crate::experiment::PointResult;
 
-pub(crate) use figures::{Criterion, RuleFigures};
+pub(crate) use figures::{Criterion, RuleFigures, RuleMetrics};
 pub(crate) use focus::Correction;
 pub use focus::Focus;
 pub(crate) use groups::{SweepAdvice, group_rows, is_choice};
 pub(crate) use outcome::TeamOutcome;
+pub(crate) use race::TeamRace;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
+pub(crate) use ties::{Contender, TeamDecision, goal_for};
 
 /// A team that was tried.
 #[derive(Clone, Copy, Debug)]

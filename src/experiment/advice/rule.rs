@@ -133,6 +133,12 @@ pub fn choose(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
     Some(TeamChoice { team, fastest, lower_quality, misses_deadline, misses_budget, wins_by_size })
 }
 
+/// Returns the indices of the eligible teams whose quality does not rule them out.
+pub(super) fn of_good_quality(teams: &[Candidate]) -> Vec<usize> {
+    let eligible = Field(teams.iter().enumerate().filter(|(_, team)| team.is_eligible).collect());
+    eligible.with_good_quality().0.into_iter().map(|(index, _)| index).collect()
+}
+
 /// The candidates that are still in the running, with their indices.
 struct Field<'a>(Vec<(usize, &'a Candidate)>);
 

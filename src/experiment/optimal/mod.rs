@@ -3,7 +3,8 @@
 //! All teams first run the same pilot replications. The pilot determines which teams complete, which meet the deadline
 //! and the budget, the indifference zone in the unit of the objective, the Pareto front, and the last agent that pays.
 //! Then [Kim and Nelson's procedure](crate::scaling::kim_nelson) selects among the remaining teams on replications of
-//! its own, so that decisions of the pilot do not weaken its guarantee. All teams share their random numbers.
+//! its own, so that decisions of the pilot do not weaken its guarantee. If the advice is close, the teams that may
+//! get it then race as in an adaptive sweep. All teams share their random numbers.
 
 mod front;
 mod runs;
@@ -12,7 +13,7 @@ mod steps;
 use std::ops::Range;
 
 use crate::experiment::advice::{
-    AdviceGoal, Candidate, TeamAdvice, TeamChoice, TeamOutcome, TriedTeam, advise, choose,
+    AdviceGoal, Contender, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TeamRace, TriedTeam, advise,
 };
 use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
 use crate::experiment::replication::runner;
@@ -215,6 +216,7 @@ pub fn optimal(
         width,
     };
     answer.compare();
+    trial.settle(&mut answer);
     answer.set_front();
     answer.set_steps();
     Ok(answer)
@@ -309,6 +311,26 @@ impl Trial<'_> {
         let samples = runner::more(&chosen, replications, self.progress.done);
         for (&index, sample) in indices.iter().zip(&samples) {
             teams[index].runs.append(sample, self.has_prices, self.second);
+        }
+    }
+
+    /// Adds runs until the advice for the least time is settled.
+    fn settle(&self, answer: &mut OptimalResult) {
+        let OptimalQuestion { objective: Objective::Time, deadline: None, pilot, most, .. } = answer.question else {
+            return;
+        };
+        let (entered, mut standing) = answer.contenders();
+        let mut race = TeamRace::new(entered.len(), AdviceGoal::default(), pilot, most);
+        while let Some(runs) = race.next(&standing) {
+            for (place, &index) in entered.iter().enumerate() {
+                answer.teams[index].runs.is_dropped = race.is_dropped(place);
+                if !race.is_dropped(place) {
+                    let have = answer.teams[index].runs.len() as u64;
+                    self.run(&[index], have..runs.max(have), &mut answer.teams);
+                    answer.teams[index].runs.advised_on = Some(runs as usize);
+                }
+            }
+            standing = answer.contenders().1;
         }
     }
 
@@ -410,6 +432,11 @@ impl OptimalResult {
 
     /// Applies the rule of all commands to the teams within the limits; none if the objective is cost or quality alone.
     pub(crate) fn rule_choice(&self) -> Option<TeamChoice> {
+        self.decision().map(|decision| decision.choice)
+    }
+
+    /// Returns the [choice](Self::rule_choice) with its ties.
+    pub(crate) fn decision(&self) -> Option<TeamDecision> {
         let value_of_hour = match self.question.objective {
             Objective::Time => None,
             Objective::CostWithTime => Some(3600.0 * self.question.pays.second()),
@@ -421,14 +448,31 @@ impl OptimalResult {
             value_of_hour,
             ..AdviceGoal::default()
         };
-        let candidate = |index: usize| Some((index, self.outcome(&self.teams[index])?.candidate(self.has_prices)));
-        let (indices, teams): (Vec<usize>, Vec<Candidate>) = (0..self.teams.len()).filter_map(candidate).unzip();
-        Some(choose(&teams, &goal)?.reindexed(&indices))
+        let (indices, teams) = self.contenders();
+        Some(TeamDecision::new(&teams, &goal)?.reindexed(&indices))
     }
 
-    /// Returns a team's figures over the pilot: the runs that every team has, and that a sweep has too.
+    /// Returns the teams within the limits as the rule sees them, and their indices.
+    fn contenders(&self) -> (Vec<usize>, Vec<Contender>) {
+        let contender = |(index, team): (usize, &CandidateTeam)| {
+            let mut candidate = self.outcome(team).filter(|outcome| outcome.is_eligible)?.candidate(self.has_prices);
+            let sums = team.runs.batch_sums(self.advised_on(team));
+            candidate.is_eligible = sums.completing() >= COMPLETING;
+            Some((
+                index,
+                Contender { team: candidate, batches: Some(sums.batch_means().dropped(team.runs.is_dropped)) },
+            ))
+        };
+        self.teams.iter().enumerate().filter_map(contender).unzip()
+    }
+
+    fn advised_on(&self, team: &CandidateTeam) -> usize {
+        team.runs.advised_on.unwrap_or(self.question.pilot as usize)
+    }
+
+    /// Returns a team's figures over the runs that an adaptive sweep has too: the pilot, and more in a close decision.
     pub(crate) fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
-        let runs = team.runs.first(self.question.pilot as usize);
+        let runs = team.runs.first(self.advised_on(team));
         let cost = runs.summary(Objective::Cost)?;
         let outcome = TeamOutcome {
             agents: team.agents,

@@ -2,6 +2,7 @@
 
 use crate::experiment::Replications;
 use crate::experiment::advice::Correction;
+use crate::experiment::batches::BatchSums;
 use crate::record::Ending;
 use crate::scaling::stats::{Summary, paired_difference};
 use crate::scaling::{Interval, Variances};
@@ -46,6 +47,10 @@ pub struct Runs {
     completed: Vec<bool>,
     /// Correction of the times by recorded teams, for the advice.
     pub(super) correction: Option<Correction>,
+    /// The replications that the advice uses, if a close decision has needed more than the pilot.
+    pub(super) advised_on: Option<usize>,
+    /// True if the team was clearly out before that decision was made.
+    pub(super) is_dropped: bool,
 }
 
 impl Runs {
@@ -78,6 +83,15 @@ impl Runs {
         let mut runs = self.clone();
         runs.truncate(replications);
         runs
+    }
+
+    /// Sums the first `replications` by batch.
+    pub(super) fn batch_sums(&self, replications: usize) -> BatchSums {
+        let (mut sums, [time, cost, quality, _]) = (BatchSums::default(), &self.columns);
+        for (run, is_completed) in self.completed.iter().enumerate().take(replications) {
+            sums.add(is_completed.then(|| [time[run], cost[run], quality[run]]));
+        }
+        sums
     }
 
     /// Number of replications.
@@ -170,7 +184,7 @@ pub(super) mod tests {
     pub(in crate::experiment::optimal) fn runs(rows: &[(f64, f64, f64)]) -> Runs {
         let column = |of: fn(&(f64, f64, f64)) -> f64| rows.iter().map(of).collect();
         let columns = [column(|r| r.0), column(|r| r.1), column(|r| r.2), column(|r| r.1)];
-        Runs { columns, completed: vec![true; rows.len()], correction: None }
+        Runs { columns, completed: vec![true; rows.len()], ..Runs::default() }
     }
 
     #[test]

@@ -7,6 +7,7 @@ use crate::experiment::advice::Focus;
 use crate::experiment::replication::runner;
 use crate::experiment::result::SweepResult;
 use crate::experiment::sweep::points::{PointValues, baseline_settings, describe, key_of, shard_of, with};
+use crate::experiment::sweep::rivals::conditions_key;
 use crate::experiment::work_bounds;
 use crate::problem::Problems;
 use crate::scaling::Precision;
@@ -36,19 +37,32 @@ pub struct Sweep<'a> {
     pub(super) is_independent: bool,
     pub(super) has_baselines: bool,
     /// Values of every point, if they are not all combinations of those on the axes.
-    chosen: Option<Vec<Vec<Node>>>,
+    pub(super) chosen: Option<Vec<Vec<Node>>>,
+    /// With adaptive runs, the most replications of a point.
+    pub(super) adaptive: Option<u64>,
 }
 
 impl<'a> Sweep<'a> {
     /// Creates the sweep of a scenario; without an axis it has one point, the scenario itself.
     pub fn new(file: &'a ScenarioFile, replications: u64) -> Sweep<'a> {
         let replications = ReplicationCount::Fixed(replications);
-        Sweep { file, replications, is_independent: false, has_baselines: true, chosen: None }
+        Sweep { file, replications, is_independent: false, has_baselines: true, chosen: None, adaptive: None }
     }
 
     /// Sets the rule for the number of replications.
     pub fn with_replications(self, replications: ReplicationCount) -> Sweep<'a> {
         Sweep { replications, ..self }
+    }
+
+    /// Makes the runs adaptive. After the replications of every point, the teams that may still be advised under their
+    /// conditions get more, up to `most`, until the advice is settled.
+    pub fn adaptive(self, most: u64) -> Sweep<'a> {
+        Sweep { adaptive: Some(most), ..self }
+    }
+
+    /// Returns true if the runs are adaptive.
+    pub fn is_adaptive(&self) -> bool {
+        self.adaptive.is_some()
     }
 
     /// Gives every point random numbers of its own, in place of common ones.
@@ -72,7 +86,7 @@ impl<'a> Sweep<'a> {
         self.chosen.as_ref().map_or_else(all, Vec::len)
     }
 
-    /// Replications of each point; the greatest number if their precision decides.
+    /// Replications of each point; the greatest number if their precision decides, and the least with adaptive runs.
     pub fn replications(&self) -> u64 {
         match self.replications {
             ReplicationCount::Fixed(replications) => replications,
@@ -168,7 +182,9 @@ impl<'a> Sweep<'a> {
 
     /// Returns what the advice needs beside the rows: the metric in question and the corrections of the profile.
     pub fn focus(&self) -> Focus {
-        Focus::new(self.file, self.learned().as_deref())
+        let mut focus = Focus::new(self.file, self.learned().as_deref());
+        focus.is_adaptive = self.is_adaptive();
+        focus
     }
 
     /// Returns scenarios that contain every value of every axis, one after the other.
@@ -212,16 +228,21 @@ impl<'a> Sweep<'a> {
         work_bounds::width(&self.file.scenario().ok()?)
     }
 
-    /// Numbers of the points of shard `index`, from 0, of `shards`; assigned by the points' identity.
+    /// Numbers of the points of shard `index`, from 0, of `shards`; assigned by the points' identity. With adaptive
+    /// runs, the points under the same conditions are in one shard.
     pub fn shard(&self, index: u32, shards: u32) -> impl Iterator<Item = usize> + '_ {
-        (0..self.points()).filter(move |&number| shards == 1 || shard_of(&key_of(&self.point(number)), shards) == index)
+        let key = |point: PointValues<'_>| match self.adaptive {
+            Some(_) => conditions_key(self.axes(), point.iter().map(|(_, value)| *value)),
+            None => key_of(&point),
+        };
+        (0..self.points()).filter(move |&number| shards == 1 || shard_of(&key(self.point(number)), shards) == index)
     }
 
     /// Text of everything that its rows depend on, except for the version and the files of the scenario: settings,
     /// axes, points and replications. Descriptions are left out.
     pub fn identity(&self) -> String {
         let mut text = String::new();
-        let describes = ["name", "about", "question", "metric", "assert", "sweep", "replications"];
+        let describes = ["name", "about", "question", "metric", "assert", "sweep", "replications", "adaptive"];
         let mut settings: Vec<_> =
             self.file.root().entries().iter().filter(|(key, _)| !describes.contains(&key.name.as_str())).collect();
         settings.sort_by(|(a, _), (b, _)| a.name.cmp(&b.name));
@@ -245,6 +266,13 @@ impl<'a> Sweep<'a> {
             }
         };
         let _ = writeln!(text, "independent: {}", self.is_independent);
+        if let Some(most) = self.adaptive {
+            let _ = writeln!(text, "adaptive: up to {most}");
+        }
+        if let Some(metric) = self.file.root().key("metric") {
+            // It decides which figures the batch means are of.
+            let _ = writeln!(text, "metric: {metric}");
+        }
         if !self.has_baselines {
             text.push_str("no baselines\n");
         }

@@ -2,12 +2,15 @@
 //!
 //! [`Sweep::stream`] runs any subset of the points and returns each as it is finished, in order; memory holds one block
 //! of points in flight. [`Sweep::run`] keeps all of them. The result of a point depends on its identity alone: not on
-//! its neighbours, on threads, or on the set of points that are run together.
+//! its neighbours, on threads, or on the set of points that are run together. With adaptive runs, its number of
+//! replications also depends on its rivals, which are run with it whether or not they were asked for.
 
 pub mod accumulator;
+mod adaptive;
 mod definition;
 pub mod design;
 pub mod fingerprint;
+mod job;
 pub mod law_fits;
 pub(crate) mod model1;
 #[cfg(feature = "cli")]
@@ -15,13 +18,14 @@ pub(crate) mod model1_part;
 #[cfg(feature = "cli")]
 pub mod part;
 mod points;
+mod rivals;
 mod stream;
 pub mod table_reader;
 
 pub use definition::{ReplicationCount, Sweep};
+pub use job::{Control, Finished};
 pub(crate) use points::{baseline_settings, key_of, with};
 pub use points::{describe, label, name_of};
-pub use stream::{Control, Finished};
 
 #[doc(hidden)]
 pub use crate::compat::paths::experiment_sweep::*;

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::engine::MODEL_VERSION;
 use crate::experiment::PointResult;
+use crate::experiment::batches::BatchMeans;
 use crate::experiment::sweep::model1_part::{StoredRow, StoredRun};
 use crate::experiment::sweep::{Finished, model1};
 use crate::record::{INCIDENTS, METRICS, Metrics};
@@ -61,7 +62,9 @@ impl PartLayout<'_> {
         let incidents: Vec<_> = INCIDENTS.iter().map_while(|row| position(&self.incidents, row.name)).collect();
         let arranged = points.into_iter().map(|(number, mut row, runs)| {
             row.metrics = metrics.iter().map(|&index| *row.metrics.get(index?)?).collect();
+            let batches = row.incidents.get(self.incidents.len()..).and_then(BatchMeans::from_numbers);
             row.incidents = incidents.iter().map_while(|&index| row.incidents.get(index).copied()).collect();
+            batches.into_iter().for_each(|batches| row.set_batch_means(batches));
             Finished { number, row, runs }
         });
         arranged.collect()

@@ -1,71 +1,31 @@
 //! Runs the points of a sweep block by block, in bounded memory.
 //!
-//! The budget limits the points of a block. Their replications run in pieces on all threads, and are added to one
-//! [`PointAccumulator`] per point in order of replication. Then the rows are returned. Only shared baselines of later
-//! points are kept; dropped ones are run again.
+//! The budget limits the points of a block. When their runs are finished, the rows are returned. Only shared baselines
+//! and rivals among later points are kept; dropped ones are run again.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::ops::Range;
 use std::sync::Arc;
 
-use crate::engine::{Digest, Samplers};
-use crate::experiment::Replications;
-use crate::experiment::replication::runner::{self, PIECE};
+use crate::engine::Samplers;
+use crate::experiment::advice::{Focus, RuleMetrics};
+use crate::experiment::batches::BatchSums;
+use crate::experiment::replication::runner;
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::experiment::sweep::accumulator::{PointAccumulator, Reference};
+use crate::experiment::sweep::adaptive::{AdaptiveRuns, BlockPlan, RaceScale};
 use crate::experiment::sweep::definition::{ReplicationCount, Sweep};
+use crate::experiment::sweep::job::{Control, Finished, PointJob, advance, round};
 use crate::experiment::sweep::points::{PointValues, baseline_settings, key_of, label, with};
+use crate::experiment::sweep::rivals::{RivalIndex, has_choice};
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
-use crate::record::Metrics;
-use crate::scaling::stats::t95;
+use crate::scaling::stats::{paired_ratio, t95};
 use crate::scenario::Node;
-use crate::simulation::Scenario;
 
-/// Runs in memory with every figure, for each four threads.
-const ROUND: u64 = 1 << 18;
 /// Greatest number of points of a block.
 const MAX_POINTS: usize = 2048;
 /// Memory limit of kept baselines, bytes.
 const BASELINE_BYTES: usize = 64 << 20;
-
-/// Control of a running sweep.
-pub struct Control<'a> {
-    /// Receives the number of runs of every finished piece.
-    pub done: &'a (dyn Fn(u64) + Sync),
-    /// Returns true to stop; points in flight are then dropped.
-    pub stop: &'a (dyn Fn() -> bool + Sync),
-    /// Returns the number of runs of the next block; changes no result.
-    pub budget: &'a (dyn Fn() -> u64 + Sync),
-    /// Keeps the figures of every single run.
-    pub keep_runs: bool,
-}
-
-impl Default for Control<'_> {
-    fn default() -> Self {
-        Control { done: &|_| (), stop: &|| false, budget: &|| u64::MAX, keep_runs: false }
-    }
-}
-
-/// A finished point.
-#[derive(Clone, Debug)]
-pub struct Finished {
-    /// Number of the point in the sweep.
-    pub number: usize,
-    /// Row.
-    pub row: PointResult,
-    /// Single runs, if kept.
-    pub runs: Vec<Metrics>,
-}
-
-/// A scenario and its replications so far.
-struct PointJob {
-    scenario: Scenario,
-    sums: PointAccumulator,
-    /// Number of replications to reach.
-    want: u64,
-    runs: Vec<Metrics>,
-}
 
 /// A baseline shared by points: its replications and its work. None if it is invalid.
 type SharedBaseline = Option<Arc<(Reference, WorkBounds)>>;
@@ -96,6 +56,17 @@ impl Baselines {
     }
 }
 
+/// What all blocks of a sweep use.
+struct SharedState<'c> {
+    /// The settings that turn a point into its baseline.
+    settings: Vec<(&'static str, Node)>,
+    baselines: Baselines,
+    samplers: Samplers,
+    /// None if no points compete.
+    focus: Option<Focus>,
+    control: &'c Control<'c>,
+}
+
 impl Sweep<'_> {
     /// Runs the sweep on the threads of the current pool and keeps every row. `done` receives the number of runs of
     /// every finished piece.
@@ -124,77 +95,123 @@ impl Sweep<'_> {
         control: &Control<'_>,
         sink: &mut dyn FnMut(Vec<Finished>),
     ) -> Result<bool, Problems> {
-        let settings = baseline_settings(&self.file.baseline());
-        let mut baselines = Baselines::default();
+        let focus = || if self.is_adaptive() { self.focus() } else { Focus::new(self.file, None) };
+        let mut state = SharedState {
+            settings: baseline_settings(&self.file.baseline()),
+            baselines: Baselines::default(),
+            samplers: Samplers::default(),
+            focus: has_choice(self.axes()).then(focus),
+            control,
+        };
+        let rivals = || RivalIndex::new(self.axes(), self.chosen.as_deref());
+        let mut adaptive = (self.is_adaptive() && state.focus.is_some()).then(|| AdaptiveRuns::new(rivals()));
         loop {
-            let block = self.next_block(numbers, (control.budget)());
-            if block.is_empty() {
+            let points = self.block_size((control.budget)());
+            let plan = match &mut adaptive {
+                Some(adaptive) => adaptive.plan(numbers, points),
+                None => BlockPlan { numbers: numbers.take(points).collect(), ..BlockPlan::default() },
+            };
+            let Some(finished) = self.run_block(&plan, &mut state)? else { return Ok(false) };
+            let finished = match &mut adaptive {
+                Some(adaptive) => adaptive.exchange(finished),
+                None => finished,
+            };
+            if finished.is_empty() {
                 return Ok(true);
             }
-            match self.run_block(&block, &settings, &mut baselines, control)? {
-                Some(finished) => sink(finished),
-                None => return Ok(false),
-            }
+            sink(finished);
         }
     }
 
-    fn next_block(&self, numbers: &mut dyn Iterator<Item = usize>, budget: u64) -> Vec<usize> {
+    /// Returns the number of points that a budget of runs allows.
+    fn block_size(&self, budget: u64) -> usize {
         let expected = match self.replications {
-            ReplicationCount::Fixed(replications) => replications,
+            ReplicationCount::Fixed(replications) => replications * if self.is_adaptive() { 2 } else { 1 },
             ReplicationCount::Precise(precision) => 20 * precision.least,
         };
-        let points = budget.min(round()) / expected.max(1);
-        numbers.take((points as usize).clamp(1, MAX_POINTS)).collect()
+        ((budget.min(round()) / expected.max(1)) as usize).clamp(1, MAX_POINTS)
     }
 
-    fn run_block(
-        &self,
-        numbers: &[usize],
-        settings: &[(&'static str, Node)],
-        baselines: &mut Baselines,
-        control: &Control<'_>,
-    ) -> Result<Option<Vec<Finished>>, Problems> {
-        let points: Vec<PointValues<'_>> = numbers.iter().map(|&number| self.point(number)).collect();
+    fn run_block(&self, plan: &BlockPlan, state: &mut SharedState<'_>) -> Result<Option<Vec<Finished>>, Problems> {
+        let points: Vec<PointValues<'_>> = plan.numbers.iter().map(|&number| self.point(number)).collect();
         let mut jobs = Vec::with_capacity(points.len());
         let mut problems = Problems::default();
         for made in runner::map(&points, |point| self.make(point)) {
             match made {
                 Ok(scenario) => {
-                    jobs.push(PointJob { scenario, sums: PointAccumulator::for_point(), want: 0, runs: Vec::new() });
+                    let metrics = state.focus.as_ref().map(|focus| RuleMetrics::new(focus, scenario.has_prices()));
+                    let batches = metrics.map(|metrics| (metrics, BatchSums::default()));
+                    jobs.push(PointJob { batches, ..PointJob::new(scenario, PointAccumulator::for_point(), 0) });
                 }
                 Err(wrong) => problems.append(wrong),
             }
         }
         problems.or(())?;
-        if !self.run_points(&mut jobs, control) {
+        if state.samplers.is_full() {
+            state.samplers = Samplers::default();
+        }
+        if !self.run_points(&mut jobs, &state.samplers, state.control) {
             return Ok(None);
         }
-        let works: Vec<WorkBounds> = jobs.iter().map(|job| WorkBounds::new(&job.scenario)).collect();
-        let shared = if self.has_baselines {
-            self.run_baselines(&points, &jobs, &works, settings, baselines, control)
-        } else {
-            Some(vec![None; jobs.len()])
-        };
-        let Some(shared) = shared else { return Ok(None) };
-        let mut parts: Vec<_> = numbers.iter().zip(&points).zip(&mut jobs).zip(works.iter().zip(&shared)).collect();
+        let works: Vec<WorkBounds> = runner::map(&jobs, |job| WorkBounds::new(&job.scenario));
+        if let Some(most) = self.adaptive.filter(|_| state.focus.is_some()) {
+            let Some(scales) = self.race_scales(&points, &jobs, &works, state) else { return Ok(None) };
+            if !plan.race(&mut jobs, &scales, most, &state.samplers, state.control) {
+                return Ok(None);
+            }
+        }
+        let Some(shared) = self.run_baselines(&points, &jobs, &works, state) else { return Ok(None) };
+        let mut parts: Vec<_> =
+            plan.numbers.iter().zip(&points).zip(&mut jobs).zip(works.iter().zip(&shared)).collect();
         let finished = runner::map_mut(&mut parts, |(((number, point), job), (work, shared))| {
             let axes = point.iter().map(|(_, value)| label(value)).collect();
             let baseline = shared.as_ref().map(|shared| (&shared.0, shared.1));
-            let row =
-                PointResult::from_accumulator(axes, &job.scenario.architecture_name, &mut job.sums, baseline, work);
+            let mut sums = std::mem::take(&mut job.sums);
+            let mut row =
+                PointResult::from_accumulator(axes, &job.scenario.architecture_name, &mut sums, baseline, work);
+            if let Some((_, batches)) = &job.batches {
+                row.set_batch_means(batches.batch_means().dropped(job.is_dropped));
+            }
             Finished { number: **number, row, runs: std::mem::take(&mut job.runs) }
         });
         Ok(Some(finished))
     }
 
+    /// Returns how the time of each point enters its race, after the first replications; none if stopped.
+    fn race_scales(
+        &self,
+        points: &[PointValues<'_>],
+        jobs: &[PointJob],
+        works: &[WorkBounds],
+        state: &mut SharedState<'_>,
+    ) -> Option<Vec<RaceScale>> {
+        let has_corrections = state.focus.as_ref().is_some_and(Focus::has_corrections);
+        let baselines = if has_corrections { self.run_baselines(points, jobs, works, state)? } else { Vec::new() };
+        let correction = |index: usize| {
+            let (job, alone) = (&jobs[index], &baselines.get(index)?.as_ref()?.0);
+            let speedup = paired_ratio(job.sums.reference.paired(alone)).filter(|_| alone.agents == 1)?;
+            let found = state.focus.as_ref()?.correction(&job.scenario.architecture_name, speedup.estimate)?;
+            (job.sums.reference.agents > 1).then_some(found.factor)
+        };
+        let scale = |index: usize| {
+            let scaling = points[index].iter().find(|(path, _)| *path == "scaling");
+            if scaling.map_or(self.file.is_scaled(), |(_, value)| value.text() == Some("scaled")) {
+                RaceScale::Rate(works[index].amount)
+            } else {
+                RaceScale::Time(correction(index).unwrap_or(1.0))
+            }
+        };
+        Some((0..jobs.len()).map(scale).collect())
+    }
+
     /// Runs the required replications of every point. Returns false if stopped.
-    fn run_points(&self, jobs: &mut [PointJob], control: &Control<'_>) -> bool {
+    fn run_points(&self, jobs: &mut [PointJob], samplers: &Samplers, control: &Control<'_>) -> bool {
         match self.replications {
             ReplicationCount::Fixed(replications) => {
                 for job in jobs.iter_mut() {
                     job.want = replications;
                 }
-                advance(jobs, control)
+                advance(jobs, samplers, control)
             }
             ReplicationCount::Precise(precision) => loop {
                 let mut is_done = true;
@@ -213,7 +230,7 @@ impl Sweep<'_> {
                 if is_done {
                     return true;
                 }
-                if !advance(jobs, control) {
+                if !advance(jobs, samplers, control) {
                     return false;
                 }
             },
@@ -226,10 +243,12 @@ impl Sweep<'_> {
         points: &[PointValues<'_>],
         jobs: &[PointJob],
         works: &[WorkBounds],
-        settings: &[(&'static str, Node)],
-        baselines: &mut Baselines,
-        control: &Control<'_>,
+        state: &mut SharedState<'_>,
     ) -> Option<Vec<SharedBaseline>> {
+        if !self.has_baselines {
+            return Some(vec![None; jobs.len()]);
+        }
+        let SharedState { settings, baselines, samplers, control, .. } = state;
         let bases: Vec<PointValues<'_>> = points.iter().map(|point| with(point, settings)).collect();
         let keys: Vec<String> = bases.iter().map(|base| key_of(base)).collect();
         let own: BTreeMap<String, usize> = points.iter().map(|point| key_of(point)).zip(0..).collect();
@@ -255,7 +274,7 @@ impl Sweep<'_> {
                     Ok(scenario) => {
                         let reference = known.flatten().map(|known| known.0.clone()).unwrap_or_default();
                         let sums = PointAccumulator::for_baseline(reference);
-                        missing.push((key, PointJob { scenario, sums, want, runs: Vec::new() }));
+                        missing.push((key, PointJob::new(scenario, sums, want)));
                     }
                     // An invalid baseline (one agent where two are needed) is none; the point is kept.
                     Err(_) => {
@@ -265,7 +284,7 @@ impl Sweep<'_> {
             }
         }
         let (names, mut missing): (Vec<&str>, Vec<PointJob>) = missing.into_iter().unzip();
-        if !advance(&mut missing, &Control { keep_runs: false, ..*control }) {
+        if !advance(&mut missing, samplers, &Control { keep_runs: false, ..**control }) {
             return None;
         }
         for (key, job) in names.into_iter().zip(missing) {
@@ -278,89 +297,4 @@ impl Sweep<'_> {
         }
         Some(all)
     }
-}
-
-/// Number of runs in memory at a time.
-fn round() -> u64 {
-    ROUND * (runner::threads() as u64).div_ceil(4)
-}
-
-/// Runs all jobs up to their number of replications. Returns false if stopped.
-fn advance(jobs: &mut [PointJob], control: &Control<'_>) -> bool {
-    let samplers = Samplers::default();
-    loop {
-        let pieces = next_pieces(jobs);
-        if pieces.is_empty() {
-            return true;
-        }
-        let known: &[PointJob] = jobs;
-        let samples = runner::map(&pieces, |piece| {
-            if (control.stop)() {
-                return None;
-            }
-            let mut runs = Vec::new();
-            let scenario = &known.get(piece.job)?.scenario;
-            let each = &mut |metrics: &Metrics| {
-                if control.keep_runs {
-                    runs.push(*metrics);
-                }
-            };
-            let sample = Replications::run_until(
-                scenario,
-                piece.replications.clone(),
-                &samplers,
-                piece.digest,
-                each,
-                control.stop,
-            );
-            if (control.stop)() {
-                return None;
-            }
-            (control.done)(piece.replications.end - piece.replications.start);
-            Some((sample, runs))
-        });
-        let Some(samples) = samples.into_iter().collect::<Option<Vec<_>>>() else { return false };
-        let mut samples = pieces.iter().map(|piece| piece.job).zip(samples).peekable();
-        let mut folds: Vec<(&mut PointJob, Vec<FinishedPiece>)> = Vec::new();
-        for (index, job) in jobs.iter_mut().enumerate() {
-            let mut own = Vec::new();
-            while let Some((_, sample)) = samples.next_if(|(job, _)| *job == index) {
-                own.push(sample);
-            }
-            if !own.is_empty() {
-                folds.push((job, own));
-            }
-        }
-        runner::map_mut(&mut folds, |(job, samples)| {
-            for (sample, runs) in samples.drain(..) {
-                job.sums.add(&sample);
-                job.runs.extend(runs);
-            }
-        });
-    }
-}
-
-/// A finished piece, with its single runs if kept.
-type FinishedPiece = (Replications, Vec<Metrics>);
-
-/// Replications of a job, at most [`PIECE`], within one piece.
-struct JobPiece {
-    job: usize,
-    replications: Range<u64>,
-    digest: Digest,
-}
-
-fn next_pieces(jobs: &[PointJob]) -> Vec<JobPiece> {
-    let (mut pieces, mut left) = (Vec::new(), round());
-    for (index, job) in jobs.iter().enumerate() {
-        let mut start = job.sums.len();
-        let mut digest = job.sums.open_digest();
-        while start < job.want && left > 0 {
-            let end = (start / PIECE * PIECE + PIECE).min(job.want);
-            left = left.saturating_sub(end - start);
-            pieces.push(JobPiece { job: index, replications: start..end, digest });
-            (start, digest) = (end, Digest::default());
-        }
-    }
-    pieces
 }

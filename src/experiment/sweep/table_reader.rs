@@ -9,6 +9,7 @@ use csv::StringRecord;
 
 use crate::engine::Digest;
 use crate::engine::VERSION;
+use crate::experiment::batches::BatchMeans;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
@@ -20,6 +21,11 @@ use crate::table::csv_cell;
 
 /// Index of a column that the file does not have. Its cells read as empty.
 const ABSENT: usize = usize::MAX;
+
+/// The columns for paired comparisons, which models before 5 did not write.
+pub(crate) const PAIRING_COLUMNS: [&str; 2] = ["dropped", "batch_means"];
+/// The cell of a row without batch means.
+pub(crate) const NO_BATCH_MEANS: &str = "none";
 
 /// Counts of runs, in the order of the file.
 const COUNTS: [&str; 4] = ["runs", "completed", "stalled", "timed_out"];
@@ -101,6 +107,7 @@ struct ColumnIndex {
     /// Columns of barrier and queue time in a table of model 1.
     model1_causes: Option<[usize; 2]>,
     digest: usize,
+    pairing: [usize; 2],
     names: StringRecord,
 }
 
@@ -111,7 +118,7 @@ impl ColumnIndex {
         let is_model1 = has("share.at_barrier") && !has("share.waiting_barrier");
         let mut index = |name: &str| {
             names.iter().position(|own| own == name).unwrap_or_else(|| {
-                if is_appended(name) || is_model1 && model1::lacks(name) {
+                if is_appended(name) || PAIRING_COLUMNS.contains(&name) || is_model1 && model1::lacks(name) {
                     return ABSENT;
                 }
                 let expected = format!("the columns of a sweep as brooks {VERSION} writes them");
@@ -145,6 +152,7 @@ impl ColumnIndex {
             model1_causes: is_model1.then(|| model1::SHARE_COLUMNS.map(|(name, _)| index(name))),
             queues: queues(names),
             digest: index("digest"),
+            pairing: PAIRING_COLUMNS.map(&mut index),
             names: names.clone(),
         };
         missing.or(columns)
@@ -192,7 +200,7 @@ impl ColumnIndex {
             *law = cells.real(index)?.unwrap_or(f64::NAN);
         }
         let [amdahl, gustafson, work_span, greedy] = laws;
-        Ok(PointResult {
+        let mut row = PointResult {
             axes: axes.collect(),
             agents,
             architecture: csv_cell::text(cells.text(self.architecture)).to_owned(),
@@ -210,7 +218,14 @@ impl ColumnIndex {
             over_one_agent: speedup.is_none() || cells.real(self.amdahl_share)?.is_some(),
             laws: Laws { amdahl, gustafson, work_span, greedy },
             digest: cells.digest(self.digest)?,
-        })
+        };
+        let [dropped, batches] = self.pairing;
+        if !["", NO_BATCH_MEANS].contains(&cells.text(batches)) {
+            let wrong = |()| cells.wrong(batches, "batch means as brooks writes them");
+            let means: BatchMeans = cells.text(batches).parse().map_err(wrong)?;
+            row.set_batch_means(means.dropped(cells.real(dropped)?.is_some_and(|flag| flag > 0.0)));
+        }
+        Ok(row)
     }
 
     fn unfinished(&self, cells: &Cells<'_>) -> Result<Spend, Problem> {

@@ -9,6 +9,7 @@ use crate::experiment::advice::Focus;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::sweep::model1;
+use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
 use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget};
@@ -59,7 +60,13 @@ impl Series {
         let _ = match &self.values {
             Values::Text(values) => write!(text, "{}", csv_cell::cell(&values[row])),
             Values::Whole(values) => write!(text, "{}", values[row]),
-            Values::Real(values) => values[row].map_or(Ok(()), |value| write!(text, "{value}")),
+            Values::Real(values) => match values[row] {
+                None => Ok(()),
+                // Most figures are 0, and many others are whole. Integers are formatted much faster.
+                Some(value) if value.to_bits() == 0 => text.write_char('0'),
+                Some(value) if value.to_bits() == f64::from(value as u32).to_bits() => write!(text, "{}", value as u32),
+                Some(value) => write!(text, "{value}"),
+            },
         };
     }
 
@@ -143,6 +150,9 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
     }
     all.push(Series::whole("model_version", rows().map(|_| MODEL_VERSION as usize)));
     all.extend((INNER_METRICS..METRICS.len()).flat_map(summaries));
+    let (batches, [dropped, means]) = (|| rows().map(PointResult::batch_means), PAIRING_COLUMNS);
+    all.push(Series::whole(dropped, batches().map(|own| own.is_some_and(|own| own.is_dropped).into())));
+    all.push(Series::text(means, batches().map(|own| own.map_or(NO_BATCH_MEANS.to_owned(), |own| own.to_string()))));
     all
 }
 

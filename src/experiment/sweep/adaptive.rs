@@ -1,0 +1,142 @@
+//! Adaptive runs in a sweep: rivals race in one block, and their rows wait until they are asked for.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use crate::engine::Samplers;
+use crate::experiment::advice::{Contender, TeamRace, goal_for};
+use crate::experiment::sweep::job::{Control, Finished, PointJob, advance};
+use crate::experiment::sweep::rivals::RivalIndex;
+
+/// Most rows that wait; ten single runs count as a row. Of further points only the outcome of the race is kept.
+const MOST_WAITING: usize = 20_000;
+
+/// The replications of a point whose race is over, and whether it was dropped.
+type RaceOutcome = (u64, bool);
+
+/// The points to run in a block.
+#[derive(Default)]
+pub(super) struct BlockPlan {
+    pub(super) numbers: Vec<usize>,
+    /// The ranges of `numbers` that race.
+    pub(super) races: Vec<Range<usize>>,
+    /// Indices into `numbers` of points that have raced in an earlier block.
+    pub(super) repeats: Vec<(usize, RaceOutcome)>,
+}
+
+/// How the time of a team enters its race.
+#[derive(Clone, Copy)]
+pub(super) enum RaceScale {
+    /// Fixed work: multiplied by this correction.
+    Time(f64),
+    /// Scaled work: this amount of work is divided by it.
+    Rate(f64),
+}
+
+impl BlockPlan {
+    /// Continues after the first replications until every race is over. Returns false if stopped.
+    pub(super) fn race(
+        &self,
+        jobs: &mut [PointJob],
+        scales: &[RaceScale],
+        most: u64,
+        samplers: &Samplers,
+        control: &Control<'_>,
+    ) -> bool {
+        for &(index, outcome) in &self.repeats {
+            (jobs[index].want, jobs[index].is_dropped) = outcome;
+        }
+        let start = |range: &Range<usize>| {
+            let goal = goal_for(matches!(scales[range.start], RaceScale::Rate(_)));
+            (range.clone(), TeamRace::new(range.len(), goal, jobs[range.start].want, most))
+        };
+        let mut races: Vec<_> = self.races.iter().filter(|range| range.len() > 1).map(start).collect();
+        loop {
+            races.retain_mut(|(range, race)| {
+                let own = &mut jobs[range.clone()];
+                let Some(runs) = race.next(&contenders(own, &scales[range.clone()])) else { return false };
+                for (team, job) in own.iter_mut().enumerate() {
+                    job.is_dropped = race.is_dropped(team);
+                    job.want = if job.is_dropped { job.want } else { job.want.max(runs) };
+                }
+                true
+            });
+            if !advance(jobs, samplers, control) {
+                return false;
+            }
+            if races.is_empty() {
+                return true;
+            }
+        }
+    }
+}
+
+fn contenders(jobs: &[PointJob], scales: &[RaceScale]) -> Vec<Contender> {
+    let has_prices = jobs.iter().any(|job| job.batches.as_ref().is_some_and(|(metrics, _)| metrics.is_money()));
+    let contender = |(job, scale): (&PointJob, &RaceScale)| {
+        let (metrics, sums) = job.batches.as_ref()?;
+        let mut own = Contender::from_sums(job.sums.reference.agents, sums);
+        if has_prices && !metrics.is_money() {
+            own.team.cost = 0.0;
+        }
+        match *scale {
+            RaceScale::Time(correction) => own.team.time *= correction,
+            RaceScale::Rate(amount) => own = own.by_rate(amount / own.team.time),
+        }
+        Some(own)
+    };
+    jobs.iter().zip(scales).filter_map(contender).collect()
+}
+
+/// Turns the points that are asked for into blocks of whole races, and the results back.
+pub(super) struct AdaptiveRuns<'a> {
+    rivals: RivalIndex<'a>,
+    /// The points that the current block was asked for.
+    asked: Vec<usize>,
+    waiting: BTreeMap<usize, Finished>,
+    outcomes: BTreeMap<usize, RaceOutcome>,
+}
+
+impl<'a> AdaptiveRuns<'a> {
+    pub(super) fn new(rivals: RivalIndex<'a>) -> AdaptiveRuns<'a> {
+        AdaptiveRuns { rivals, asked: Vec::new(), waiting: BTreeMap::new(), outcomes: BTreeMap::new() }
+    }
+
+    /// Takes the next of `numbers`, until about so many `points` have to be run for them.
+    pub(super) fn plan(&mut self, numbers: &mut dyn Iterator<Item = usize>, points: usize) -> BlockPlan {
+        let (mut plan, mut planned) = (BlockPlan::default(), BTreeSet::new());
+        while plan.numbers.len() < points
+            && let Some(number) = numbers.next()
+        {
+            self.asked.push(number);
+            let start = plan.numbers.len();
+            if let Some(outcome) = self.outcomes.remove(&number) {
+                plan.repeats.push((start, outcome));
+                plan.numbers.push(number);
+            } else if !self.waiting.contains_key(&number) && !planned.contains(&number) {
+                plan.numbers.extend(self.rivals.group(number));
+                planned.extend(plan.numbers[start..].iter().copied());
+                plan.races.push(start..plan.numbers.len());
+            }
+        }
+        plan
+    }
+
+    /// Takes the results of the plan, and returns the points that were asked for.
+    pub(super) fn exchange(&mut self, finished: Vec<Finished>) -> Vec<Finished> {
+        self.waiting.extend(finished.into_iter().map(|point| (point.number, point)));
+        let asked: Vec<Finished> = self.asked.drain(..).filter_map(|number| self.waiting.remove(&number)).collect();
+        // Numbers ascend, so earlier points will not be asked for.
+        self.waiting = self.waiting.split_off(&asked.last().map_or(0, |point| point.number));
+        let weight = |point: &Finished| 1 + point.runs.len() / 10;
+        let mut held: usize = self.waiting.values().map(weight).sum();
+        while held > MOST_WAITING
+            && let Some((number, point)) = self.waiting.pop_last()
+        {
+            held -= weight(&point);
+            let is_dropped = point.row.batch_means().is_some_and(|batches| batches.is_dropped);
+            self.outcomes.insert(number, (point.row.runs as u64, is_dropped));
+        }
+        asked
+    }
+}

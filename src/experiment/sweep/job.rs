@@ -1,0 +1,151 @@
+//! The runs of the points of a block: in pieces on all threads, and added to each point in order of replication.
+
+use std::ops::Range;
+
+use crate::engine::{Digest, Samplers};
+use crate::experiment::Replications;
+use crate::experiment::advice::RuleMetrics;
+use crate::experiment::batches::BatchSums;
+use crate::experiment::replication::runner::{self, PIECE};
+use crate::experiment::result::PointResult;
+use crate::experiment::sweep::accumulator::PointAccumulator;
+use crate::record::Metrics;
+use crate::simulation::Scenario;
+
+/// Runs in memory with every figure, for each four threads.
+const ROUND: u64 = 1 << 18;
+
+/// Control of a running sweep.
+pub struct Control<'a> {
+    /// Receives the number of runs of every finished piece.
+    pub done: &'a (dyn Fn(u64) + Sync),
+    /// Returns true to stop; points in flight are then dropped.
+    pub stop: &'a (dyn Fn() -> bool + Sync),
+    /// Returns the number of runs of the next block; changes no result.
+    pub budget: &'a (dyn Fn() -> u64 + Sync),
+    /// Keeps the figures of every single run.
+    pub keep_runs: bool,
+}
+
+impl Default for Control<'_> {
+    fn default() -> Self {
+        Control { done: &|_| (), stop: &|| false, budget: &|| u64::MAX, keep_runs: false }
+    }
+}
+
+/// A finished point.
+#[derive(Clone, Debug)]
+pub struct Finished {
+    /// Number of the point in the sweep.
+    pub number: usize,
+    /// Row.
+    pub row: PointResult,
+    /// Single runs, if kept.
+    pub runs: Vec<Metrics>,
+}
+
+/// A scenario and its replications so far.
+pub(super) struct PointJob {
+    pub(super) scenario: Scenario,
+    pub(super) sums: PointAccumulator,
+    /// Number of replications to reach.
+    pub(super) want: u64,
+    pub(super) runs: Vec<Metrics>,
+    /// For a point with rivals, the figures that it is compared by.
+    pub(super) batches: Option<(RuleMetrics, BatchSums)>,
+    /// True if adaptive runs have stopped it early.
+    pub(super) is_dropped: bool,
+}
+
+impl PointJob {
+    pub(super) fn new(scenario: Scenario, sums: PointAccumulator, want: u64) -> PointJob {
+        PointJob { scenario, sums, want, runs: Vec::new(), batches: None, is_dropped: false }
+    }
+}
+
+/// Number of runs in memory at a time.
+pub(super) fn round() -> u64 {
+    ROUND * (runner::threads() as u64).div_ceil(4)
+}
+
+/// Runs all jobs up to their number of replications. Returns false if stopped.
+pub(super) fn advance(jobs: &mut [PointJob], samplers: &Samplers, control: &Control<'_>) -> bool {
+    loop {
+        let pieces = next_pieces(jobs);
+        if pieces.is_empty() {
+            return true;
+        }
+        let known: &[PointJob] = jobs;
+        let samples = runner::map(&pieces, |piece| {
+            if (control.stop)() {
+                return None;
+            }
+            let mut runs = Vec::new();
+            let scenario = &known.get(piece.job)?.scenario;
+            let each = &mut |metrics: &Metrics| {
+                if control.keep_runs {
+                    runs.push(*metrics);
+                }
+            };
+            let sample = Replications::run_until(
+                scenario,
+                piece.replications.clone(),
+                samplers,
+                piece.digest,
+                each,
+                control.stop,
+            );
+            if (control.stop)() {
+                return None;
+            }
+            (control.done)(piece.replications.end - piece.replications.start);
+            Some((sample, runs))
+        });
+        let Some(samples) = samples.into_iter().collect::<Option<Vec<_>>>() else { return false };
+        let mut samples = pieces.iter().map(|piece| piece.job).zip(samples).peekable();
+        let mut folds: Vec<(&mut PointJob, Vec<FinishedPiece>)> = Vec::new();
+        for (index, job) in jobs.iter_mut().enumerate() {
+            let mut own = Vec::new();
+            while let Some((_, sample)) = samples.next_if(|(job, _)| *job == index) {
+                own.push(sample);
+            }
+            if !own.is_empty() {
+                folds.push((job, own));
+            }
+        }
+        runner::map_mut(&mut folds, |(job, samples)| {
+            for (sample, runs) in samples.drain(..) {
+                job.sums.add(&sample);
+                if let Some((metrics, batches)) = &mut job.batches {
+                    metrics.add(&sample, batches);
+                }
+                job.runs.extend(runs);
+            }
+        });
+    }
+}
+
+/// A finished piece, with its single runs if kept.
+type FinishedPiece = (Replications, Vec<Metrics>);
+
+/// Replications of a job, at most [`PIECE`], within one piece.
+struct JobPiece {
+    job: usize,
+    replications: Range<u64>,
+    digest: Digest,
+}
+
+fn next_pieces(jobs: &[PointJob]) -> Vec<JobPiece> {
+    let (mut pieces, mut left) = (Vec::new(), round());
+    for (index, job) in jobs.iter().enumerate() {
+        let mut start = job.sums.len();
+        let mut digest = job.sums.open_digest();
+        while start < job.want && left > 0 {
+            let end = (start / PIECE * PIECE + PIECE).min(job.want);
+            left = left.saturating_sub(end - start);
+            pieces.push(JobPiece { job: index, replications: start..end, digest });
+            (start, digest) = (end, Digest::default());
+        }
+    }
+    pieces
+}
