@@ -1,22 +1,13 @@
 //! `brooks compare`: architectures, or any settings, with common random numbers.
 
-use std::fmt::Write;
-
 use crate::cli::args::{CompareArgs, Format, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::idle_settings::{self, Question};
 use crate::cli::progress::Progress;
 use crate::cli::{input, threads};
 use crate::experiment::compare::{self, Comparison};
-use crate::experiment::refused::RefusedTeam;
 use crate::experiment::result::is_agents;
-use crate::experiment::sweep::describe;
-use crate::experiment::{PointResult, Sweep, SweepResult};
-use crate::problem::plural;
-use crate::report;
-use crate::report::answer_page::AnswerPage;
-use crate::report::sweep_answer::SweepAnswer;
-use crate::report::sweep_page;
+use crate::report::selection::compare_report::CompareReport;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 
 pub(super) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
@@ -39,7 +30,21 @@ pub(super) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
     })??;
     let took = progress.finish();
     console.verbose(&format!("{} runs in {:.2} s", 2 * points * replications, took.as_secs_f64()));
-    show(console, args, &file, &comparisons, replications)?;
+    let report = CompareReport {
+        file: &file,
+        comparisons: &comparisons,
+        replications,
+        has_prices: file.scenario()?.has_prices(),
+        are_sizes_given: args.scenario.agents.is_some(),
+        other_sizes: other_sizes(&file, args, &comparisons),
+        command: repeat(file.seed()),
+    };
+    if console.format == Format::Csv {
+        for line in report.left_out() {
+            console.note(&line);
+        }
+    }
+    console.emit(&report, args.page.html.as_deref())?;
     let ask = |given: &ScenarioArgs| {
         let file = input::scenario(console, given, &[])?;
         let variants = input::variants(&file, &args.architectures, args.between.as_deref())?;
@@ -78,106 +83,4 @@ fn other_sizes(file: &ScenarioFile, args: &CompareArgs, comparisons: &[Compariso
         _ => sizes.iter().map(ToString::to_string).collect::<Vec<_>>().join(","),
     };
     Some(format!("Only teams of {} were compared; -n {list} compares the sizes that the scenario sweeps.", only.agents))
-}
-
-fn has_prices(file: &ScenarioFile) -> Result<bool, Failure> {
-    Ok(file.scenario()?.has_prices())
-}
-
-/// Returns the method.
-fn method(file: &ScenarioFile, comparisons: &[Comparison], replications: u64) -> Vec<String> {
-    let baseline = describe(&file.baseline());
-    let mut lines = vec![format!(
-        "{}, the same random numbers for all; differences are paired; speedup over {baseline}",
-        plural(replications, "replication")
-    )];
-    lines.extend(report::compare::noise(comparisons));
-    lines
-}
-
-fn left_out(comparisons: &[Comparison]) -> Vec<String> {
-    let refused: Vec<RefusedTeam> = comparisons.iter().flat_map(|comparison| comparison.refused.clone()).collect();
-    report::refused::lines(&refused)
-}
-
-/// Returns the one size to print if the scenario sweeps more than fit a screen: the advised one, or the smallest team.
-fn focus<'a>(
-    console: &Console,
-    args: &CompareArgs,
-    comparisons: &'a [Comparison],
-    advised: Option<&PointResult>,
-) -> Option<&'a Comparison> {
-    const MOST_SIZES: usize = 3;
-    let is_long = !console.verbose && args.scenario.agents.is_none() && comparisons.len() > MOST_SIZES;
-    let agents = advised.map_or(2, |team| team.agents.max(2));
-    comparisons.iter().filter(|size| is_long && size.agents >= agents).min_by_key(|size| size.agents)
-}
-
-/// Prints the answer, and writes its page if one is asked for.
-fn show(
-    console: &Console,
-    args: &CompareArgs,
-    file: &ScenarioFile,
-    comparisons: &[Comparison],
-    replications: u64,
-) -> CommandResult {
-    let (command, baseline) = (repeat(file.seed()), describe(&file.baseline()));
-    let footer = report::footer(file.seed(), &command);
-    let sweep = report::compare::as_sweep(file.name(), file.seed(), &baseline, comparisons);
-    let sweep = SweepResult { scaled: file.is_scaled(), ..sweep };
-    let answer = SweepAnswer::new(&sweep, &Sweep::new(file, replications).focus());
-    let mut table = report::compare::table_over(&baseline, comparisons, has_prices(file)?);
-    let by_size = if console.verbose { report::compare::verdict } else { report::compare::fastest };
-    let verdict = [answer.headline(), comparisons.iter().map(by_size).collect()].concat();
-    let mut notes = vec!["Brackets are 95 % confidence intervals of the mean, for comparing teams.".to_owned()];
-    notes.extend(other_sizes(file, args, comparisons));
-    notes.extend(left_out(comparisons));
-    let method = [notes.clone(), method(file, comparisons, replications)].concat();
-    if let Some(path) = &args.page.html {
-        let differences = comparisons.iter().filter_map(|size| report::compare::differences(size, answer.advised()));
-        let pictures = [
-            ("Teams".to_owned(), answer.figure().unwrap_or_default()),
-            ("Differences".to_owned(), differences.collect()),
-            ("Details".to_owned(), sweep_page::pictures(&sweep)),
-        ];
-        let page = AnswerPage {
-            title: format!("{}: a comparison", file.name()),
-            verdict: verdict.clone(),
-            pictures: pictures.into_iter().filter(|(_, picture)| !picture.is_empty()).collect(),
-            tables: vec![("Figures".to_owned(), table.clone())],
-            method: method.clone(),
-            footer: footer.clone(),
-        };
-        console.write(path, page.to_html().as_bytes())?;
-    }
-    if matches!(console.format, Format::Markdown | Format::Csv) {
-        for line in left_out(comparisons) {
-            console.note(&line);
-        }
-    }
-    match console.format {
-        Format::Table => {
-            let mut text = verdict.join("\n") + "\n\n";
-            if let Some(size) = focus(console, args, comparisons, answer.advised()) {
-                text = format!("{}\n{}\n\n", answer.headline().join("\n"), by_size(size));
-                table = report::compare::table_over(&baseline, std::slice::from_ref(size), has_prices(file)?);
-                notes.push(format!("Showing 1 of {} team sizes; -v shows all.", comparisons.len()));
-            }
-            let shown = table.fit(console.width, &report::compare::important(comparisons));
-            text.push_str(&table.to_text(console.color));
-            let shown = shown.map_or(String::new(), |note| format!("  {note}\n"));
-            let _ = write!(text, "{shown}\n{}\n\n{footer}", if console.verbose { method } else { notes }.join("\n"));
-            console.print(&text);
-        }
-        Format::Markdown => console.print(&table.to_markdown()),
-        Format::Csv => console.print(&table.to_csv()),
-        Format::Json => {
-            let mut document = report::document(Some(file.seed()), &command);
-            document["scenario"] = file.name().into();
-            document["comparisons"] = report::compare::to_json(comparisons);
-            document["answer"] = answer.to_json();
-            console.print_json(&document);
-        }
-    }
-    Ok(())
 }

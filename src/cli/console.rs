@@ -13,6 +13,7 @@ use crate::cli::atomic_file::{self, WriteError};
 use crate::cli::safe_output;
 use crate::plan::ReadOptions;
 use crate::problem::{Problems, is_obeyed, one_line};
+use crate::report::document::{Detail, Document, Report};
 pub(super) use crate::report::render::shell::{shell_os_word, shell_word};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 
@@ -118,6 +119,29 @@ impl Console {
         error.map_or(Ok(()), |error| Err(stdout_failure(error)))
     }
 
+    /// Prints a report in the chosen format, and writes its page if one is asked for.
+    pub(super) fn emit(&self, report: &dyn Report, page: Option<&Path>) -> CommandResult {
+        match self.format {
+            Format::Json => self.print_json(&report.json()),
+            Format::Csv => Some(report.csv()).iter().filter(|csv| !csv.is_empty()).for_each(|csv| self.print(csv)),
+            _ => self.show(&report.document(self.detail())),
+        }
+        let Some(path) = page else { return Ok(()) };
+        self.write(path, report.document(Detail::PAGE.verbose(self.verbose)).to_html().as_bytes())
+    }
+
+    /// Returns the room that a printed document has.
+    pub(super) fn detail(&self) -> Detail {
+        if self.format == Format::Markdown { Detail::MARKDOWN } else { Detail::terminal(self.width) }
+            .verbose(self.verbose)
+    }
+
+    /// Prints a document as Markdown if that is the format, and otherwise as text.
+    pub(super) fn show(&self, document: &Document) {
+        let is_text = self.detail().is_terminal();
+        self.print(&if is_text { document.to_text(self.color, self.width) } else { document.to_markdown() });
+    }
+
     /// Prints a table in the chosen format; JSON has a list of objects under `name`, and the keys of `more` beside it.
     pub(super) fn print_table(&self, name: &str, table: &Table, more: Value) {
         match self.format {
@@ -136,11 +160,7 @@ impl Console {
 
     /// Prints a JSON document: the header of every document, then `contents`.
     pub(super) fn print_document(&self, seed: Option<u64>, command: &str, contents: Value) {
-        let mut document = crate::report::document(seed, command);
-        if let (Some(document), Value::Object(contents)) = (document.as_object_mut(), contents) {
-            document.extend(contents);
-        }
-        self.print_json(&document);
+        self.print_json(&crate::report::with_header(seed, command, contents));
     }
 
     pub(super) fn print_json(&self, value: &Value) {

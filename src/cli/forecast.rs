@@ -7,7 +7,7 @@ use clap::{Args, Parser};
 use serde_json::Value;
 
 use crate::architecture::Registry;
-use crate::cli::args::{Format, Global, PageArgs};
+use crate::cli::args::{Global, PageArgs};
 use crate::cli::calibrate::sessions;
 use crate::cli::console::{CommandResult, Console, Failure, repeat, shell_os_word};
 use crate::cli::input::{self, PlanFlags};
@@ -17,6 +17,8 @@ use crate::experiment::advice::AdviceGoal;
 use crate::plan::{self, FinishedTasks, Plan};
 use crate::prediction::forecast::Forecast;
 use crate::problem::{Problem, Problems, quantity};
+use crate::report::document::Report;
+use crate::report::forecast::ForecastReport;
 use crate::report::{self, forecast as render};
 use crate::scenario::library::find_scenario;
 use crate::scenario::{MAX_BYTES, MinuteLimits, PlanSettings, PriceFile, Quota, ScenarioFile, SharedFiles};
@@ -139,12 +141,7 @@ pub(super) fn forecast(console: &Console, args: &ForecastArgs) -> CommandResult 
     let stdin = stdin.map_err(|error| Failure::Io { path: "stdin".into(), error })?;
     let forecast = compute(console, args, stdin.map(|bytes| ("stdin", bytes)))?;
     let seed = forecast.scenario().seed();
-    match console.format {
-        Format::Table => console.print(&render::to_text(&forecast, console.verbose, console.color)),
-        Format::Markdown => console.print(&render::to_markdown(&forecast, console.verbose)),
-        Format::Csv => console.print(&render::full_table(&forecast).to_csv()),
-        Format::Json => console.print_document(Some(seed), &repeat(seed), render::to_json(&forecast)),
-    }
+    console.emit(&ForecastReport { forecast: &forecast, command: &repeat(seed) }, None)?;
     console.verbose(report::footer(seed, &repeat(seed)).trim_end());
     write_files(console, args, &forecast, &repeat(seed))
 }
@@ -193,10 +190,7 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
             Failure::Usage(message) | Failure::Finding(message) => problem("usage", "forecast", message),
             other => problem("usage", "forecast", format!("{other:?}")),
         })?;
-    let mut document = report::document(Some(forecast.scenario().seed()), &command);
-    for (key, value) in render::to_json(&forecast).as_object().into_iter().flatten() {
-        document[key] = value.clone();
-    }
+    let mut document = ForecastReport { forecast: &forecast, command: &command }.json();
     document["text"] = render::to_text(&forecast, false, false).into();
     Ok(document)
 }

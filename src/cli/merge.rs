@@ -62,7 +62,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
             plan.model_version,
         ));
     } else {
-        sweep::show(console, &assembled.result, &plan.focus, &assembled.total, Some(&args.output), &repeat(plan.seed));
+        sweep::show(console, &assembled.result, &plan.focus, &assembled.total, Some(&args.output), &repeat(plan.seed))?;
     }
     assembled.total.check_complete(args.require_complete)
 }

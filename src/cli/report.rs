@@ -10,9 +10,9 @@ use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::sweep;
 use crate::experiment::advice::Focus;
+use crate::report::footer;
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::{Provenance, SweepReport};
-use crate::report::{footer, sweeps::sweep_summary};
 
 pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     let is_stdout = args.output.as_deref() == Some(Path::new("-"));
@@ -72,16 +72,9 @@ fn check_name(output: &Path) -> CommandResult {
 fn print(console: &Console, report: &SweepReport<'_>, focus: &Focus, output: &Path, model: u32) {
     let (answer, seed) = (SweepAnswer::new(report.sweep, focus), report.sweep.seed);
     let more = format!("charts, all points and assumptions: {}", output.display());
-    match (console.format, answer.overview()) {
-        (Format::Table, Some(_)) => {
-            let more = format!("Charts and all points: {}", output.display());
-            return console.print(&(answer.screen(&more, console.color, console.width) + &footer(seed, &command())));
-        }
-        (Format::Markdown, Some(summary)) => {
-            let notes = [sweep_summary::scope(summary), more, footer(seed, &command()).trim_end().to_owned()];
-            return console.print(&sweep_summary::to_markdown(summary, &answer.headline(), &notes));
-        }
-        _ => {}
+    if answer.overview().is_some() && !matches!(console.format, Format::Json | Format::Csv) {
+        let more = format!("Charts and all points: {}", output.display());
+        return console.show(answer.screen(&more, console.detail()).footer(&footer(seed, &command())));
     }
     let mut json = report.json_with(focus);
     if let Value::Object(json) = &mut json {

@@ -48,19 +48,14 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
     if report.run.ending != Ending::Completed {
         report.witness = Some(witness::cause(&facts, &log, report.run.ending));
     }
-    if console.format == Format::Table {
+    if !matches!(console.format, Format::Json | Format::Csv) {
         report.anomalies = anomalies(&scenario, args, &log);
     }
     if args.narrate {
         let story = narrate::narrate(&facts, &log);
         if console.format == Format::Table { console.print(&story) } else { console.status(story.trim_end()) }
     }
-    match console.format {
-        Format::Table => console.print(&report.to_text()),
-        Format::Json => console.print_json(&report.to_json()),
-        Format::Csv => console.print(&report.to_csv()),
-        Format::Markdown => console.print(&report.to_markdown()),
-    }
+    console.emit(&report, None)?;
     if let Some(note) = witness::disagreement(&facts, &log) {
         console.note(&note);
     }

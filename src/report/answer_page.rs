@@ -1,10 +1,7 @@
 //! Page of an answer: verdict, pictures, tables, assumptions, and the command that repeats it.
 
-use std::fmt::Write as _;
-
-use crate::report::render::html;
+use crate::report::document::{Document, TableFit};
 use crate::report::render::table::Table;
-use crate::report::render::xml::escaped;
 
 /// Contents of a page. Texts may have several lines.
 #[derive(Clone, Debug, Default)]
@@ -26,32 +23,23 @@ pub struct AnswerPage {
 impl AnswerPage {
     /// Returns the page as a self-contained file.
     pub fn to_html(&self) -> String {
-        let mut page = format!("<h1>{}</h1>\n", escaped(&self.title));
-        for (index, line) in lines(&self.verdict).enumerate() {
-            let line = escaped(line);
-            let _ = if index == 0 {
-                writeln!(page, "<p class=\"v\"><b>{line}</b></p>")
-            } else {
-                writeln!(page, "<p>{line}</p>")
-            };
-        }
+        self.document().to_html()
+    }
+
+    pub(crate) fn document(&self) -> Document {
+        let mut page = Document::titled(&self.title);
+        page.headline(lines(&self.verdict));
         for (heading, picture) in &self.pictures {
-            let _ = writeln!(page, "<h2>{}</h2>\n<figure>{picture}</figure>", escaped(heading));
+            page.figure(heading, picture);
         }
         for (heading, table) in self.tables.iter().filter(|(_, table)| !table.rows().is_empty()) {
-            page.push_str(&html::table_under(heading, table));
+            page.heading(heading).table(table.clone(), TableFit::Whole);
         }
         if lines(&self.method).next().is_some() {
-            page.push_str("<h2>Method</h2>\n<ul>\n");
-            for line in lines(&self.method) {
-                // Columns of a terminal are a list here.
-                let parts: Vec<&str> = line.split("  ").map(str::trim).filter(|part| !part.is_empty()).collect();
-                let _ = writeln!(page, "<li>{}</li>", escaped(&parts.join(" · ")));
-            }
-            page.push_str("</ul>\n");
+            page.heading("Method").details(&self.method);
         }
-        let _ = writeln!(page, "<p class=\"faint\"><code>{}</code></p>", escaped(self.footer.trim_end()));
-        html::page(&self.title, &page)
+        page.footer(&self.footer);
+        page
     }
 }
 

@@ -4,6 +4,7 @@
 pub mod answer_page;
 pub(crate) mod checks;
 pub(crate) mod diagrams;
+pub(crate) mod document;
 pub(crate) mod faults;
 pub mod forecast;
 pub(crate) mod laws;
@@ -67,6 +68,15 @@ pub fn document(seed: Option<u64>, command: &str) -> serde_json::Value {
         document.remove("seed");
     }
     document.into()
+}
+
+/// Returns a JSON document with the common first keys, and then the keys of `contents`.
+pub(crate) fn with_header(seed: Option<u64>, command: &str, contents: serde_json::Value) -> serde_json::Value {
+    let mut document = document(seed, command);
+    if let (Some(document), serde_json::Value::Object(contents)) = (document.as_object_mut(), contents) {
+        document.extend(contents);
+    }
+    document
 }
 
 /// Returns the common first keys of JSON documents.

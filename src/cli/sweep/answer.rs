@@ -29,7 +29,7 @@ pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResul
 pub(super) fn answer(job: SweepJob<'_>, result: &SweepResult, total: &Total, output: Option<&Path>) -> CommandResult {
     let SweepJob { console, args, sweep, command } = job;
     let focus = sweep.focus();
-    show(console, result, &focus, total, output, command);
+    show(console, result, &focus, total, output, command)?;
     let note = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));
     if let Some(note) =
         note.filter(|_| console.format != Format::Csv && (console.verbose || console.format != Format::Table))

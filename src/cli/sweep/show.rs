@@ -5,13 +5,12 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::cli::args::Format;
-use crate::cli::command_output::print_prose;
-use crate::cli::console::Console;
+use crate::cli::console::{CommandResult, Console};
 use crate::cli::sweep::totals::{SHOWN, SUMMARISED, Total};
 use crate::experiment::advice::Focus;
 use crate::experiment::{PointResult, SweepResult};
+use crate::report::document::{Detail, Document, Report};
 use crate::report::render::{number, terminal_plot};
-use crate::report::sweep_answer::SweepAnswer;
 use crate::report::{self, rows, sweeps::sweep_summary};
 
 /// Prints a result in the chosen format. CSV rows were printed while they passed.
@@ -22,46 +21,54 @@ pub(in crate::cli) fn show(
     total: &Total,
     output: Option<&Path>,
     command: &str,
-) {
-    let is_short = total.points <= SHOWN;
-    match console.format {
-        Format::Csv => {}
-        Format::Table if is_short && !console.verbose && console.width < usize::MAX => {
-            console.print(&SweepAnswer::new(result, focus).to_text(command, console.color, console.width));
+) -> CommandResult {
+    let is_detailed = total.points <= SHOWN && (console.verbose || console.width == usize::MAX);
+    let has_plot = console.format == Format::Table && console.is_terminal && is_detailed;
+    if has_plot && result.curves().iter().any(|curve| curve.rows.len() > 1) {
+        console.print(&(terminal_plot::to_text(result, console.color) + "\n"));
+    }
+    console.emit(&FinishedSweep { result, focus, total, output, command }, None)
+}
+
+struct FinishedSweep<'a> {
+    result: &'a SweepResult,
+    focus: &'a Focus,
+    total: &'a Total,
+    /// The folder with all rows.
+    output: Option<&'a Path>,
+    command: &'a str,
+}
+
+impl Report for FinishedSweep<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        if self.total.points <= SHOWN {
+            return report::sweep::document(self.result, self.focus, self.command, detail);
         }
-        Format::Table if is_short => {
-            let mut text = report::sweep::text_with(result, focus, command, console.color, console.width);
-            if console.is_terminal && result.curves().iter().any(|curve| curve.rows.len() > 1) {
-                text = format!("{}\n{text}", terminal_plot::to_text(result, console.color));
-            }
-            console.print(&text);
+        let rows = self.output.map_or("-o DIR or --format csv gives every row.".to_owned(), |output| {
+            format!("All rows: {}", output.join("sweep.csv").display())
+        });
+        let mut document = Document::default();
+        if let Some(summary) = &self.total.summary {
+            let notes = [format!("{} {rows}", sweep_summary::scope(summary))];
+            document = sweep_summary::document(summary, &sweep_summary::headline(summary), &notes, detail);
+        } else {
+            let [points, most] = [self.total.points, SUMMARISED].map(|points| number::count(points as u64));
+            document.line(format!("{points} points; a summary covers up to {most}. {rows}"));
         }
-        Format::Json if is_short => console.print_json(&rows::json_with(result, focus, command)),
-        Format::Markdown if is_short => {
-            console.print(&report::sweep::markdown_with(result, focus, command, console.verbose));
+        document.footer(&report::footer(self.result.seed, self.command));
+        document
+    }
+
+    fn json(&self) -> Value {
+        if self.total.points <= SHOWN {
+            rows::json_with(self.result, self.focus, self.command)
+        } else {
+            overview(self.result, self.total, self.command)
         }
-        Format::Json => console.print_json(&overview(result, total, command)),
-        Format::Table | Format::Markdown => {
-            let rows = output.map_or("-o DIR or --format csv gives every row.".to_owned(), |output| {
-                format!("All rows: {}", output.join("sweep.csv").display())
-            });
-            let footer = report::footer(result.seed, command);
-            let Some(summary) = &total.summary else {
-                let [points, most] = [total.points, SUMMARISED].map(|points| number::count(points as u64));
-                return print_prose(
-                    console,
-                    &format!("{points} points; a summary covers up to {most}. {rows}\n{footer}"),
-                );
-            };
-            let (headline, notes) =
-                (sweep_summary::headline(summary), [format!("{} {rows}", sweep_summary::scope(summary))]);
-            console.print(&if console.format == Format::Markdown {
-                sweep_summary::to_markdown(summary, &headline, &notes)
-            } else {
-                sweep_summary::to_text(summary, &headline, &notes, console.color, console.width)
-            });
-            print_prose(console, &footer);
-        }
+    }
+
+    fn csv(&self) -> String {
+        String::new()
     }
 }
 

@@ -7,15 +7,14 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::plan::Plan;
 use crate::prediction::forecast::{Forecast, TeamForecast};
-use crate::report::forecast::figures::{charts, short_table, shortest_table};
+use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::forecast::figures::{charts, full_table, short_table, shortest_table};
 use crate::report::forecast::words::{findings, headline};
-use crate::report::render::html;
-use crate::report::render::table::{TERMINAL_WIDTH, Table, markdown};
-use crate::report::render::xml::escaped;
+use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::{diagrams::task_graph, diagrams::timeline};
 
 const SCREEN_LINES: usize = 24;
-const ASSUMED: &str = "Assumed: ";
+const ASSUMED: &str = "Assumed:";
 /// The first assumptions, which say what was read and how large a task is, are always shown.
 const MAIN_ASSUMPTIONS: usize = 3;
 
@@ -23,42 +22,85 @@ fn warnings(forecast: &Forecast) -> Vec<String> {
     forecast.scenario().plan().into_iter().flat_map(Plan::warnings).map(ToString::to_string).collect()
 }
 
+/// A forecast with the command that repeats it.
+pub(crate) struct ForecastReport<'a> {
+    pub(crate) forecast: &'a Forecast,
+    pub(crate) command: &'a str,
+}
+
+impl Report for ForecastReport<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = document(self.forecast, detail);
+        if detail.is_page() {
+            document.footer(&crate::report::footer(self.forecast.scenario().seed(), self.command));
+        }
+        document
+    }
+
+    fn json(&self) -> Value {
+        crate::report::with_header(Some(self.forecast.scenario().seed()), self.command, to_json(self.forecast))
+    }
+
+    fn csv(&self) -> String {
+        full_table(self.forecast).to_csv()
+    }
+}
+
 /// Returns one screen of text, or more with `all_teams`.
-///
+pub fn to_text(forecast: &Forecast, all_teams: bool, color: bool) -> String {
+    document(forecast, Detail::terminal(TERMINAL_WIDTH).verbose(all_teams)).to_text(color, TERMINAL_WIDTH)
+}
+
 /// To fit the screen, short assumptions share a line, then the table loses the other setups, and then the last
 /// assumptions are only counted.
-pub fn to_text(forecast: &Forecast, all_teams: bool, color: bool) -> String {
-    let (headline, findings) = (headline(forecast).join("\n"), findings(forecast));
-    let text = |table: &Table, assumptions: &[String]| {
-        let mut text = format!("{headline}\n\n{}\n", table.to_text(color));
-        for finding in &findings {
-            push_wrapped(&mut text, "", finding);
-        }
-        for (index, assumption) in assumptions.iter().enumerate() {
-            push_wrapped(
-                &mut text,
-                &format!("{:1$}", if index == 0 { ASSUMED } else { "" }, ASSUMED.len()),
-                assumption,
-            );
-        }
-        text
+fn document(forecast: &Forecast, detail: Detail) -> Document {
+    let (mut headline, findings) = (headline(forecast), findings(forecast));
+    if !detail.is_terminal() {
+        headline = vec![headline[0].clone(), headline[1..].join(" ")];
+    }
+    let mut start = Document::titled(format!("Forecast: {}", forecast.scenario().name()));
+    start.headline(headline).gap();
+    if detail.is_page() {
+        return page(forecast, start, &findings);
+    }
+    let with = |table: &Table, assumptions: &[String]| {
+        let mut document = start.clone();
+        document.table(table.clone(), TableFit::Whole).gap().list("", &findings).list(ASSUMED, assumptions);
+        document
     };
-    let (table, assumptions) = (short_table(forecast, all_teams), forecast.assumptions());
-    let whole = text(&table, assumptions);
-    if all_teams || whole.lines().count() <= SCREEN_LINES {
+    let fits = |document: &Document| document.to_text(false, TERMINAL_WIDTH).lines().count() <= SCREEN_LINES;
+    let (table, assumptions) = (short_table(forecast, detail.is_verbose), forecast.assumptions());
+    let whole = with(&table, assumptions);
+    if !detail.is_screen() || fits(&whole) {
         return whole;
     }
-    let mut shorter = text(&table, &packed(assumptions));
+    let mut shorter = with(&table, &packed(assumptions));
     let table = shortest_table(forecast);
     for kept in (assumptions.len().min(MAIN_ASSUMPTIONS)..=assumptions.len()).rev() {
-        if shorter.lines().count() <= SCREEN_LINES {
+        if fits(&shorter) {
             break;
         }
         let mut shown = assumptions[..kept].to_vec();
         shown.extend((kept < assumptions.len()).then(|| format!("{} more with -v", assumptions.len() - kept)));
-        shorter = text(&table, &packed(&shown));
+        shorter = with(&table, &packed(&shown));
     }
     shorter
+}
+
+/// Adds to the headline what a page shows.
+fn page(forecast: &Forecast, mut page: Document, findings: &[String]) -> Document {
+    for warning in warnings(forecast) {
+        page.warning(&warning);
+    }
+    let schedule = timeline::to_svg("A typical job", &forecast.handover.run.facts, &forecast.handover.run.log);
+    let caption = "Medians, and what 9 in 10 jobs stay below (p90)";
+    page.captioned_table(caption, short_table(forecast, false), TableFit::Whole).list("", findings);
+    page.markup(format!("<div class=\"grid\">{}</div>", charts(forecast).concat()));
+    page.heading("Assumptions").list("", forecast.assumptions());
+    page.heading("Schedule").markup(format!("<div class=\"wide\" tabindex=\"0\">{schedule}</div>"));
+    page.heading("Task graph").markup(task_graph::to_html(forecast.schedule()));
+    page.heading("All teams").table(short_table(forecast, true), TableFit::Whole);
+    page
 }
 
 /// Joins consecutive assumptions that fit on one line.
@@ -66,7 +108,7 @@ fn packed(assumptions: &[String]) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for assumption in assumptions {
         match lines.last_mut() {
-            Some(line) if ASSUMED.len() + line.width() + 2 + assumption.width() <= TERMINAL_WIDTH => {
+            Some(line) if ASSUMED.len() + 1 + line.width() + 2 + assumption.width() <= TERMINAL_WIDTH => {
                 let _ = write!(line, "; {assumption}");
             }
             _ => lines.push(assumption.clone()),
@@ -75,28 +117,9 @@ fn packed(assumptions: &[String]) -> Vec<String> {
     lines
 }
 
-fn push_wrapped(text: &mut String, prefix: &str, sentence: &str) {
-    let mut line = prefix.to_owned();
-    for word in sentence.split_whitespace() {
-        if line.width() + word.width() > TERMINAL_WIDTH && !line.trim().is_empty() {
-            let _ = writeln!(text, "{}", line.trim_end());
-            line = " ".repeat(prefix.len() + 2);
-        }
-        let _ = write!(line, "{word} ");
-    }
-    let _ = writeln!(text, "{}", line.trim_end());
-}
-
 /// Returns the content of [`to_text`] as Markdown.
 pub fn to_markdown(forecast: &Forecast, all_teams: bool) -> String {
-    let list = |lines: &[String]| lines.iter().map(|line| ["- ", &markdown(line), "\n"].concat()).collect::<String>();
-    format!(
-        "{}\n\n{}\n{}\nAssumed:\n\n{}",
-        markdown(&headline(forecast).join(" ")),
-        short_table(forecast, all_teams).to_markdown(),
-        list(&findings(forecast)),
-        list(forecast.assumptions())
-    )
+    document(forecast, Detail::MARKDOWN.verbose(all_teams)).to_markdown()
 }
 
 /// Returns the object that `brooks forecast --format json` prints after its header.
@@ -134,24 +157,5 @@ pub fn to_json(forecast: &Forecast) -> Value {
 
 /// Returns a self-contained page that ends with `footer`.
 pub fn to_html(forecast: &Forecast, footer: &str) -> String {
-    let each = |open: &str, lines: &[String], close: &str| {
-        lines.iter().map(|line| [open, &escaped(line), close, "\n"].concat()).collect::<String>()
-    };
-    let (title, headline) = (format!("Forecast: {}", forecast.scenario().name()), headline(forecast));
-    let schedule = timeline::to_svg("A typical job", &forecast.handover.run.facts, &forecast.handover.run.log);
-    let body = [
-        format!("<h1>{}</h1>\n", escaped(&title)),
-        each("<p class=\"v\"><b>", &headline[..1], "</b></p>"),
-        each("<p>", &[headline[1..].join(" ")], "</p>"),
-        each("<p class=\"note\">", &warnings(forecast), "</p>"),
-        html::table(&short_table(forecast, false), "Medians, and what 9 in 10 jobs stay below (p90)"),
-        format!("<ul>\n{}</ul>\n", each("<li>", &findings(forecast), "</li>")),
-        format!("<div class=\"grid\">{}</div>\n", charts(forecast).concat()),
-        format!("<h2>Assumptions</h2>\n<ul>\n{}</ul>\n", each("<li>", forecast.assumptions(), "</li>")),
-        format!("<h2>Schedule</h2>\n<div class=\"wide\" tabindex=\"0\">{schedule}</div>\n"),
-        format!("<h2>Task graph</h2>\n{}\n", task_graph::to_html(forecast.schedule())),
-        html::table_under("All teams", &short_table(forecast, true)),
-        format!("<p class=\"faint\"><code>{}</code></p>\n", escaped(footer.trim_end())),
-    ];
-    html::page(&title, &body.concat())
+    document(forecast, Detail::PAGE).footer(footer).to_html()
 }

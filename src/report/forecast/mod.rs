@@ -5,6 +5,7 @@ mod figures;
 mod handover;
 mod words;
 
+pub(crate) use documents::ForecastReport;
 pub use documents::{to_html, to_json, to_markdown, to_text};
 pub use figures::{charts, full_table, short_table};
 pub(crate) use handover::to_schedule;

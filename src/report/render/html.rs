@@ -46,12 +46,8 @@ pub(crate) fn table(table: &Table, caption: &str) -> String {
     region(table, caption, true)
 }
 
-/// Returns a table under a heading that is its name for screen readers.
-pub(crate) fn table_under(heading: &str, table: &Table) -> String {
-    format!("<h2>{}</h2>\n{}", escaped(heading), region(table, heading, false))
-}
-
-fn region(table: &Table, caption: &str, is_shown: bool) -> String {
+/// Returns a table whose caption is its name for screen readers, and may be shown.
+pub(crate) fn region(table: &Table, caption: &str, is_shown: bool) -> String {
     let class = |column: &Column| if column.align == Align::Right { " class=\"n\"" } else { "" };
     let caption = escaped(caption);
     let mut text = format!("<div class=\"wide\" role=\"region\" tabindex=\"0\" aria-label=\"{caption}\"><table>");

@@ -5,8 +5,9 @@ use serde_json::{Map, Value};
 use crate::engine::Time;
 use crate::experiment::{Laws, PointResult, WorkBounds, sweep};
 use crate::record::{Ending, INCIDENTS, INNER_METRICS, METRICS, Metrics, TimeBudget};
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table, markdown};
+use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table};
 use crate::report::render::wrap::wrapped;
 use crate::report::runs::budget::{budget_lines, waiting_json};
 use crate::report::runs::reached_limit::{ReachedLimit, certain_failure};
@@ -104,25 +105,30 @@ impl RunReport {
 
     /// Returns text for a terminal.
     pub fn to_text(&self) -> String {
-        let comparison =
-            [self.comparison(), self.all_runs()].into_iter().flatten().map(|line| line + "\n").collect::<String>();
-        let (verdict, limits, times) = (self.verdict(), self.limits(), budget_lines(&self.run, &self.queues));
-        let advice = self.advice().map_or(String::new(), |advice| advice + "\n");
-        let more = [self.billed(), self.tokens(), incidents::of_run(&self.run.incidents), self.anomalies.clone()];
-        let more = more.iter().flatten().map(|line| format!("  {line}\n"));
-        let figures = wrapped(&self.figures()) + &more.collect::<String>();
-        format!("{verdict}\n{comparison}{limits}\n{advice}\n{times}{figures}\n{}", footer(self.seed, &self.command))
+        self.document(Detail::terminal(TERMINAL_WIDTH)).to_text(false, TERMINAL_WIDTH)
+    }
+
+    /// Returns the answer: verdict, speedup, what limits the team and what would help.
+    pub(in crate::report) fn answer(&self) -> Vec<String> {
+        let lines = [Some(self.verdict()), self.comparison(), self.all_runs(), Some(self.limits()), self.advice()];
+        lines.into_iter().flatten().collect()
+    }
+
+    /// Returns the lines on cost, tokens, incidents and anomalies.
+    pub(in crate::report) fn remarks(&self) -> Vec<String> {
+        let lines = [self.billed(), self.tokens(), incidents::of_run(&self.run.incidents), self.anomalies.clone()];
+        lines.into_iter().flatten().map(|line| format!("  {line}")).collect()
     }
 
     /// Returns one line: the cost by kind of token.
-    pub(in crate::report) fn billed(&self) -> Option<String> {
+    fn billed(&self) -> Option<String> {
         let parts = self.bill.as_ref()?.iter().filter(|(_, cost)| *cost > 0.0);
         let parts: Vec<String> = parts.map(|(name, cost)| format!("{name} {}", number::money(*cost))).collect();
         (!parts.is_empty()).then(|| format!("cost {}: {}", number::money(self.run.cost), parts.join(", ")))
     }
 
     /// Returns one line: the tokens beside those of one agent alone, if that is known.
-    pub(in crate::report) fn tokens(&self) -> Option<String> {
+    fn tokens(&self) -> Option<String> {
         token_parts::of_run(&self.run, self.completed_alone()?)
     }
 
@@ -284,18 +290,7 @@ impl RunReport {
 
     /// Returns Markdown: verdict, main figures, command.
     pub fn to_markdown(&self) -> String {
-        let mut table = self.table();
-        table.retain(|column, _| MAIN.contains(&column.key.as_str()));
-        let (verdict, limits) = (markdown(&self.verdict()), markdown(&self.limits()));
-        let more = [self.advice(), self.all_runs(), self.tokens(), incidents::of_run(&self.run.incidents)];
-        let more: Vec<String> = more.iter().flatten().map(|line| markdown(line)).collect();
-        let first: Vec<String> =
-            [Some(format!("**{verdict}**")), self.comparison().map(|line| markdown(&line)), Some(limits)]
-                .into_iter()
-                .flatten()
-                .collect();
-        let paragraphs = [first, more, vec![table.to_markdown()]].concat();
-        format!("{}\n{}\n", paragraphs.join("\n\n"), markdown(footer(self.seed, &self.command).trim_end()))
+        self.document(Detail::MARKDOWN).to_markdown()
     }
 
     pub(in crate::report) fn laws(&self) -> Laws {
@@ -307,6 +302,29 @@ impl RunReport {
         let alone = self.alone.as_ref().filter(|alone| alone.ending == Ending::Completed)?;
         let makes_sense = self.run.ending == Ending::Completed && self.run.makespan > Time::ZERO;
         makes_sense.then(|| alone.makespan.as_secs() / self.run.makespan.as_secs())
+    }
+}
+
+impl Report for RunReport {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = Document::titled(format!("{}: one run", self.scenario));
+        document.headline(self.answer()).gap();
+        if !detail.is_terminal() {
+            let mut table = self.table();
+            table.retain(|column, _| MAIN.contains(&column.key.as_str()));
+            document.table(table, TableFit::Whole);
+        }
+        let figures = [budget_lines(&self.run, &self.queues), wrapped(&self.figures())];
+        document.details(figures.into_iter().chain(self.remarks())).gap().footer(&footer(self.seed, &self.command));
+        document
+    }
+
+    fn json(&self) -> Value {
+        self.to_json()
+    }
+
+    fn csv(&self) -> String {
+        self.to_csv()
     }
 }
 

@@ -6,20 +6,15 @@ use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::runs::budget::budget_lines;
 use crate::report::runs::run::{MAIN, RunReport};
-use crate::report::wording::incidents;
 
 /// Returns the page of a run with its timeline, an SVG.
 pub fn page(report: &RunReport, timeline: String) -> AnswerPage {
-    let verdict =
-        [Some(report.verdict()), report.comparison(), report.all_runs(), Some(report.limits()), report.advice()];
-    let further =
-        [report.billed(), report.tokens(), incidents::of_run(&report.run.incidents), report.anomalies.clone()];
     let mut method = vec![budget_lines(&report.run, &report.queues)];
-    method.extend(further.into_iter().flatten());
+    method.extend(report.remarks());
     method.push(format!("one run; speedup over {}", report.over));
     AnswerPage {
         title: format!("{}: one run", report.scenario),
-        verdict: verdict.into_iter().flatten().collect(),
+        verdict: report.answer(),
         pictures: vec![("Timeline".to_owned(), timeline)],
         tables: vec![("Figures".to_owned(), figures(report))],
         method,

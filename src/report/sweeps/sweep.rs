@@ -6,8 +6,9 @@ use crate::experiment::advice::{AdviceGoal, Candidate, Focus, choose};
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, SweepResult};
 use crate::problem::{one_line, plural};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
-use crate::report::render::table::{Table, markdown};
+use crate::report::render::table::Table;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
 use crate::report::sweeps::sweep_table::{incomplete_runs, speedup_title, what_limits, wide_table};
@@ -33,43 +34,43 @@ const IMPORTANT: [&str; 12] = [
 /// Returns text for a terminal: the advice, then verdict and table of every curve, and the command. Colours are optional;
 /// tables are at most `width` wide. [`SweepAnswer`] has the short form.
 pub fn to_text(sweep: &SweepResult, command: &str, color: bool, width: usize) -> String {
-    text_with(sweep, &Focus::default(), command, color, width)
-}
-
-pub(crate) fn text_with(sweep: &SweepResult, focus: &Focus, command: &str, color: bool, width: usize) -> String {
-    let answer = SweepAnswer::new(sweep, focus);
-    let mut text = answer.headline().join("\n") + "\n\n" + &sweep_summary::laws_as_text(answer.summary(), color, width);
-    for curve in sweep.curves() {
-        let mut table = curve_table(sweep, &curve, width == usize::MAX);
-        let note = table.fit(width, &IMPORTANT).map_or(String::new(), |note| format!("  {note}\n"));
-        let _ = writeln!(text, "{}\n\n{}{note}", details(sweep, &curve).join("\n"), table.to_text(color));
-    }
-    text + &method(sweep).join("\n") + "\n" + &footer(sweep.seed, command)
+    detailed(sweep, &Focus::default(), command, Detail::terminal(width).verbose(true)).to_text(color, width)
 }
 
 /// Returns Markdown.
 pub fn to_markdown(sweep: &SweepResult, command: &str) -> String {
-    markdown_with(sweep, &Focus::default(), command, true)
+    detailed(sweep, &Focus::default(), command, Detail::MARKDOWN.verbose(true)).to_markdown()
 }
 
-/// Returns Markdown. The curves of a large sweep follow its summary only with `every_curve`.
-pub(crate) fn markdown_with(sweep: &SweepResult, focus: &Focus, command: &str, every_curve: bool) -> String {
-    let paragraphs = |lines: &[String]| lines.iter().map(|line| markdown(line) + "\n\n").collect::<String>();
-    let section = |lines: Vec<String>| format!("**{}**\n\n{}", markdown(&lines[0]), paragraphs(&lines[1..]));
-    let answer = SweepAnswer::new(sweep, focus);
-    let (mut text, curves) = match answer.overview() {
-        Some(summary) if every_curve => (sweep_summary::to_markdown(summary, &answer.headline(), &[]), sweep.curves()),
-        Some(summary) => {
-            let more = format!("{} -v lists every curve.", sweep_summary::scope(summary));
-            (sweep_summary::to_markdown(summary, &answer.headline(), &[more]), Vec::new())
-        }
-        None => (section(answer.headline()) + &sweep_summary::laws_as_markdown(answer.summary()), sweep.curves()),
-    };
-    for curve in curves {
-        let _ =
-            writeln!(text, "{}{}", section(details(sweep, &curve)), curve_table(sweep, &curve, false).to_markdown());
+/// Returns the report of a sweep: one screen, or else its curves one by one.
+pub(crate) fn document(sweep: &SweepResult, focus: &Focus, command: &str, detail: Detail) -> Document {
+    if detail.is_screen() && detail.width < usize::MAX {
+        return SweepAnswer::new(sweep, focus).document(command, detail);
     }
-    text + &paragraphs(&method(sweep)) + &markdown(footer(sweep.seed, command).trim_end()) + "\n"
+    detailed(sweep, focus, command, detail)
+}
+
+/// In Markdown, a large sweep starts with its summary, and its curves follow only under `--verbose`.
+fn detailed(sweep: &SweepResult, focus: &Focus, command: &str, detail: Detail) -> Document {
+    let answer = SweepAnswer::new(sweep, focus);
+    let overview = answer.overview().filter(|_| !detail.is_terminal());
+    let more = overview.filter(|_| !detail.is_verbose);
+    let more = more.map(|summary| format!("{} -v lists every curve.", sweep_summary::scope(summary)));
+    let mut document = Document::default();
+    if let Some(summary) = overview {
+        document = sweep_summary::document(summary, &answer.headline(), more.as_slice(), detail);
+    } else {
+        sweep_summary::add_laws(document.headline(answer.headline()).gap(), answer.summary(), detail);
+        if !detail.is_terminal() {
+            document.lines(sweep_summary::law_lines(answer.summary()));
+        }
+    }
+    for curve in sweep.curves().iter().filter(|_| more.is_none()) {
+        let table = curve_table(sweep, curve, detail.is_terminal() && detail.width == usize::MAX);
+        document.headline(details(sweep, curve)).gap().table(table, TableFit::Drop(IMPORTANT.to_vec())).gap();
+    }
+    document.lines(method(sweep)).footer(&footer(sweep.seed, command));
+    document
 }
 
 fn curve_table(sweep: &SweepResult, curve: &Curve<'_>, is_wide: bool) -> Table {

@@ -8,14 +8,13 @@ mod notes;
 mod table;
 mod view;
 
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
 
 use crate::experiment::advice::{Focus, group_rows};
 use crate::experiment::result::{curve_of, is_agents};
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::{PointResult, SweepResult};
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::table::Table;
 use crate::report::sweeps::sweep_table::incomplete_runs;
 use crate::report::{footer, sweeps::idle_axes, sweeps::sweep_summary, wording::outcome};
@@ -121,6 +120,11 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns about one screen of text, with tables that are at most `width` wide.
     pub fn to_text(&self, command: &str, color: bool, width: usize) -> String {
+        self.document(command, Detail::terminal(width)).to_text(color, width)
+    }
+
+    /// Returns about one screen.
+    pub(crate) fn document(&self, command: &str, detail: Detail) -> Document {
         let (shown, all) = (self.table().rows().len(), self.view.sweep.rows.len());
         let more = if self.overview().is_some() {
             "-v lists every curve; --html FILE draws them.".to_owned()
@@ -129,24 +133,28 @@ impl<'a> SweepAnswer<'a> {
         } else {
             "-v shows more columns, confidence intervals and the method.".to_owned()
         };
-        self.screen(&more, color, width) + &footer(self.view.sweep.seed, command)
+        let mut document = self.screen(&more, detail);
+        document.footer(&footer(self.view.sweep.seed, command));
+        document
     }
 
-    /// Returns the text without its footer. It ends with `more`, which says where the rest is.
-    pub(crate) fn screen(&self, more: &str, color: bool, width: usize) -> String {
+    /// Returns the screen without its footer. It ends with `more`, which says where the rest is.
+    pub(crate) fn screen(&self, more: &str, detail: Detail) -> Document {
         let summary = &self.summary;
         if summary.needs_overview {
             let notes = [self.remarks(), vec![format!("{} {more}", sweep_summary::scope(summary))]].concat();
-            return sweep_summary::to_text(summary, &self.headline(), &notes, color, width);
+            return sweep_summary::document(summary, &self.headline(), &notes, detail);
         }
-        let mut text = self.headline().join("\n") + "\n\n";
-        text.extend(chart::MainChart::new(&self.view).and_then(|chart| chart.to_text()).map(|chart| chart + "\n"));
-        let mut table = self.table();
-        table.fit(width, &table::IMPORTANT);
-        let _ = write!(text, "{}\n{}", table.to_text(color), sweep_summary::laws_as_text(summary, color, width));
-        let notes = self.remarks().into_iter().chain(sweep_summary::law_lines(summary));
-        text.extend(notes.chain(incomplete_runs(self.view.sweep)).map(|note| note + "\n"));
-        text + more + "\n"
+        let mut document = Document::default();
+        document.headline(self.headline()).gap();
+        if let Some(chart) = chart::MainChart::new(&self.view).and_then(|chart| chart.to_text()) {
+            document.verbatim(chart).gap();
+        }
+        document.table(self.table(), TableFit::DropQuietly(table::IMPORTANT.to_vec())).gap();
+        sweep_summary::add_laws(&mut document, summary, detail);
+        document.lines(self.remarks()).lines(sweep_summary::law_lines(summary));
+        document.lines(incomplete_runs(self.view.sweep)).line(more);
+        document
     }
 
     /// Returns the summary as JSON: the best team by conditions, and each architecture beside the scaling laws.

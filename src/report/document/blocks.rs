@@ -1,0 +1,189 @@
+//! The content of a report, without any layout or markup.
+
+use crate::report::render::table::Table;
+
+/// A report as a sequence of blocks. All text in it is plain: the renderers escape, wrap and colour it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Document {
+    /// Title of the page; terminals and Markdown start with the answer instead.
+    pub(super) title: String,
+    pub(super) blocks: Vec<Block>,
+    pub(super) footer: Option<String>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Block {
+    Heading(String),
+    /// One line or paragraph.
+    Text {
+        text: String,
+        tone: Tone,
+        is_wrapped: bool,
+    },
+    List {
+        items: Vec<String>,
+        style: ListStyle,
+    },
+    Table {
+        table: Table,
+        caption: String,
+        fit: TableFit,
+    },
+    /// Trusted SVG or HTML, which only a page shows.
+    Figure(String),
+    /// Lines whose spacing matters.
+    Verbatim(String),
+    /// An empty line on a terminal.
+    Gap,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Tone {
+    Plain,
+    Strong,
+    Warning,
+}
+
+/// How a terminal shows a list.
+#[derive(Clone, Debug)]
+pub(super) enum ListStyle {
+    /// Each item as it is. Two or more spaces separate its columns.
+    Lines,
+    /// Wrapped items, the first one after this label.
+    Labelled(&'static str),
+}
+
+/// What to do with a table that is wider than the terminal.
+#[derive(Clone, Debug)]
+pub(crate) enum TableFit {
+    /// Print it as it is.
+    Whole,
+    /// Break long cells.
+    Wrap,
+    /// Drop columns, except the first of these keys, and say so below the table.
+    Drop(Vec<&'static str>),
+    /// Drop columns without a note, as the report says where to find them.
+    DropQuietly(Vec<&'static str>),
+}
+
+impl Document {
+    /// Creates a document whose page has this title.
+    pub(crate) fn titled(title: impl Into<String>) -> Document {
+        Document { title: title.into(), ..Document::default() }
+    }
+
+    fn push(&mut self, block: Block) -> &mut Document {
+        self.blocks.push(block);
+        self
+    }
+
+    /// Adds a block for each line of the texts. Only the first has the tone `first`.
+    fn texts(&mut self, texts: impl IntoIterator<Item: AsRef<str>>, first: Tone, is_wrapped: bool) -> &mut Document {
+        let mut tone = first;
+        for text in texts {
+            for line in text.as_ref().lines() {
+                self.push(if line.is_empty() {
+                    Block::Gap
+                } else {
+                    Block::Text { text: line.to_owned(), tone, is_wrapped }
+                });
+                tone = Tone::Plain;
+            }
+        }
+        self
+    }
+
+    /// Adds the answer. Its first line is emphasised.
+    pub(crate) fn headline(&mut self, lines: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
+        self.texts(lines, Tone::Strong, false)
+    }
+
+    /// Adds the answer as [`paragraphs`](Self::paragraphs).
+    pub(crate) fn wrapped_headline(&mut self, lines: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
+        self.texts(lines, Tone::Strong, true)
+    }
+
+    /// Adds a line that is never broken, so that a command in it can be copied.
+    pub(crate) fn line(&mut self, line: impl AsRef<str>) -> &mut Document {
+        self.lines([line])
+    }
+
+    /// Adds [lines](Self::line), from a list or an `Option`.
+    pub(crate) fn lines(&mut self, lines: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
+        self.texts(lines, Tone::Plain, false)
+    }
+
+    /// Adds paragraphs, which a terminal wraps.
+    pub(crate) fn paragraphs(&mut self, texts: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
+        self.texts(texts, Tone::Plain, true)
+    }
+
+    /// Adds a line that a page highlights.
+    pub(crate) fn warning(&mut self, line: &str) -> &mut Document {
+        self.texts([line], Tone::Warning, false)
+    }
+
+    /// Adds the heading of a section.
+    pub(crate) fn heading(&mut self, heading: &str) -> &mut Document {
+        self.push(Block::Heading(heading.to_owned()))
+    }
+
+    /// Adds an empty line on a terminal.
+    pub(crate) fn gap(&mut self) -> &mut Document {
+        self.push(Block::Gap)
+    }
+
+    /// Adds a list with an item for each line. A terminal keeps their indentation and columns.
+    pub(crate) fn details(&mut self, lines: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
+        let mut items = Vec::new();
+        for text in lines {
+            items.extend(text.as_ref().lines().map(str::to_owned));
+        }
+        self.push(Block::List { items, style: ListStyle::Lines })
+    }
+
+    /// Adds a list whose items a terminal wraps. The label, such as `Assumed:`, may be empty.
+    pub(crate) fn list(&mut self, label: &'static str, items: &[String]) -> &mut Document {
+        self.push(Block::List { items: items.to_vec(), style: ListStyle::Labelled(label) })
+    }
+
+    /// Adds a table.
+    pub(crate) fn table(&mut self, table: Table, fit: TableFit) -> &mut Document {
+        self.captioned_table("", table, fit)
+    }
+
+    /// Adds a table below a caption.
+    pub(crate) fn captioned_table(&mut self, caption: &str, table: Table, fit: TableFit) -> &mut Document {
+        self.push(Block::Table { table, caption: caption.to_owned(), fit })
+    }
+
+    /// Adds a picture under a heading, unless it is empty. Only a page shows it.
+    pub(crate) fn figure(&mut self, heading: &str, picture: &str) -> &mut Document {
+        if picture.is_empty() {
+            return self;
+        }
+        let heading = crate::report::render::xml::escaped(heading);
+        self.markup(format!("<h2>{heading}</h2>\n<figure>{picture}</figure>"))
+    }
+
+    /// Adds HTML that the chart code has drawn and escaped. Only a page shows it.
+    pub(crate) fn markup(&mut self, html: String) -> &mut Document {
+        self.push(Block::Figure(html))
+    }
+
+    /// Adds text in a fixed-width font: a character plot, a transcript or a file.
+    pub(crate) fn verbatim(&mut self, text: impl Into<String>) -> &mut Document {
+        self.push(Block::Verbatim(text.into()))
+    }
+
+    /// Sets the last line, from [`footer`](crate::report::footer). It stays last when more blocks are added.
+    pub(crate) fn footer(&mut self, footer: &str) -> &mut Document {
+        self.footer = Some(footer.trim_end().to_owned());
+        self
+    }
+}
+
+/// Returns the text of a list item outside a terminal, where columns do not line up.
+pub(super) fn without_columns(item: &str) -> String {
+    item.split("  ").map(str::trim).filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
+}

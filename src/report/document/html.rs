@@ -1,0 +1,57 @@
+//! A document as a self-contained page.
+
+use std::fmt::Write as _;
+
+use crate::report::document::blocks::{Block, Document, ListStyle, Tone, without_columns};
+use crate::report::render::html;
+use crate::report::render::xml::escaped;
+
+impl Document {
+    /// Returns a page in which all text stays text.
+    pub(crate) fn to_html(&self) -> String {
+        let mut body = format!("<h1>{}</h1>\n", escaped(&self.title));
+        // Screen readers name a table without a caption after its section.
+        let mut section = &self.title;
+        for block in &self.blocks {
+            let _ = match block {
+                Block::Heading(text) => {
+                    section = text;
+                    writeln!(body, "<h2>{}</h2>", escaped(text))
+                }
+                Block::Text { text, tone, .. } => {
+                    let (open, close) = match tone {
+                        Tone::Plain => ("<p>", "</p>"),
+                        Tone::Strong => ("<p class=\"v\"><b>", "</b></p>"),
+                        Tone::Warning => ("<p class=\"note\">", "</p>"),
+                    };
+                    writeln!(body, "{open}{}{close}", escaped(text.trim()))
+                }
+                Block::List { items, style } => body.write_str(&list(items, style)),
+                Block::Table { table, caption, .. } if caption.is_empty() => {
+                    body.write_str(&html::region(table, section, false))
+                }
+                Block::Table { table, caption, .. } => body.write_str(&html::table(table, caption)),
+                Block::Figure(markup) => writeln!(body, "{markup}"),
+                Block::Verbatim(text) => {
+                    let lines: Vec<String> = text.lines().map(escaped).collect();
+                    writeln!(body, "<pre class=\"wide\" tabindex=\"0\">{}</pre>", lines.join("\n"))
+                }
+                Block::Gap => Ok(()),
+            };
+        }
+        if let Some(footer) = &self.footer {
+            let _ = writeln!(body, "<p class=\"faint\"><code>{}</code></p>", escaped(footer));
+        }
+        html::page(&self.title, &body)
+    }
+}
+
+fn list(items: &[String], style: &ListStyle) -> String {
+    let items = items.iter().map(|item| without_columns(item)).filter(|item| !item.is_empty());
+    let items: String = items.map(|item| ["<li>", &escaped(&item), "</li>\n"].concat()).collect();
+    match style {
+        _ if items.is_empty() => items,
+        ListStyle::Labelled(label) if !label.is_empty() => format!("<p>{}</p>\n<ul>\n{items}</ul>\n", escaped(label)),
+        _ => format!("<ul>\n{items}</ul>\n"),
+    }
+}

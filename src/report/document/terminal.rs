@@ -1,0 +1,66 @@
+//! A document as text for a terminal.
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::report::document::blocks::{Block, Document, ListStyle, TableFit};
+use crate::report::render::table::{Table, broken};
+
+impl Document {
+    /// Returns text whose paragraphs and tables are at most `width` wide where possible.
+    pub(crate) fn to_text(&self, color: bool, width: usize) -> String {
+        let mut out = String::new();
+        for block in &self.blocks {
+            match block {
+                Block::Text { text, is_wrapped: true, .. } => push_lines(&mut out, broken(text, width)),
+                Block::Heading(text) | Block::Text { text, .. } => push_lines(&mut out, [text]),
+                Block::List { items, style: ListStyle::Lines } => push_lines(&mut out, items),
+                Block::List { items, style: ListStyle::Labelled(label) } => push_list(&mut out, label, items, width),
+                Block::Table { table, caption, fit } => {
+                    if !caption.is_empty() {
+                        push_lines(&mut out, broken(caption, width));
+                    }
+                    out.push_str(&fitted(table, fit, color, width));
+                }
+                Block::Figure(_) => {}
+                Block::Verbatim(text) => push_lines(&mut out, text.lines()),
+                Block::Gap => out.push('\n'),
+            }
+        }
+        push_lines(&mut out, &self.footer);
+        out
+    }
+}
+
+fn push_lines(out: &mut String, lines: impl IntoIterator<Item: AsRef<str>>) {
+    for line in lines {
+        out.extend([line.as_ref(), "\n"]);
+    }
+}
+
+/// Aligns the items after the label, and indents their further lines by two more columns.
+fn push_list(out: &mut String, label: &str, items: &[String], width: usize) {
+    let indent = if label.is_empty() { 0 } else { label.width() + 1 };
+    for (index, item) in items.iter().enumerate() {
+        let mut line = format!("{:indent$}", if index == 0 { label } else { "" });
+        for word in item.split_whitespace() {
+            if line.width() + word.width() > width && !line.trim().is_empty() {
+                push_lines(out, [line.trim_end()]);
+                line = " ".repeat(indent + 2);
+            }
+            line.extend([word, " "]);
+        }
+        push_lines(out, [line.trim_end()]);
+    }
+}
+
+fn fitted(table: &Table, fit: &TableFit, color: bool, width: usize) -> String {
+    match fit {
+        TableFit::Whole => table.to_text(color),
+        TableFit::Wrap => table.wrapped(width).to_text(color),
+        TableFit::Drop(important) | TableFit::DropQuietly(important) => {
+            let mut table = table.clone();
+            let note = table.fit(width, important).filter(|_| matches!(fit, TableFit::Drop(_)));
+            table.to_text(color) + &note.map_or(String::new(), |note| format!("  {note}\n"))
+        }
+    }
+}
