@@ -1,14 +1,21 @@
-//! Atomic writes: under its name a file is either complete or absent.
+//! The one writer of files. Under its name a file is either complete or absent, and an input is never replaced.
 //!
 //! Bytes go to a temporary file beside the target. [`AtomicFile::keep`] flushes it to the disk, renames it and flushes
-//! the folder. An earlier file of the same name survives until then, and after every error.
+//! the folder. An earlier file of the same name survives until then, and after every error. A symbolic link stays, and
+//! its target is replaced. A pipe or a device is written directly.
 
 use std::fs::File;
 use std::io::{BufWriter, Error, ErrorKind, Result as IoResult, Write};
 use std::path::{Path, PathBuf};
 
+use crate::cli::{interrupt, regular_file};
+
 /// Part of the name of every temporary file.
 pub(super) const UNFINISHED: &str = ".tmp-";
+/// The longest chain of symbolic links, as in Linux.
+const MAX_LINKS: usize = 40;
+/// Names of open descriptors. The file behind one is already being written, so it must not be replaced.
+const DESCRIPTORS: [&str; 4] = ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc/self/fd"];
 
 /// Error of a write, with the file that was asked for.
 #[derive(Debug)]
@@ -17,19 +24,29 @@ pub(super) struct WriteError {
     pub(super) error: Error,
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("this would overwrite an input of the command; choose another name")]
+pub(super) struct ReplacesInput;
+
 /// New file without its name yet; dropped without [`AtomicFile::keep`], it is removed.
 pub(super) struct AtomicFile {
     path: PathBuf,
-    /// Empty once renamed.
-    temporary: PathBuf,
+    /// None for a pipe or a device.
+    pending: Option<PendingRename>,
     file: BufWriter<File>,
+}
+
+struct PendingRename {
+    temporary: PathBuf,
+    target: PathBuf,
 }
 
 impl AtomicFile {
     /// Creates the temporary file, and the folder of the target if it is missing.
     pub(super) fn create(path: PathBuf) -> Result<AtomicFile, WriteError> {
-        match create_temporary(&path) {
-            Ok((temporary, file)) => Ok(AtomicFile { path, temporary, file: BufWriter::with_capacity(1 << 16, file) }),
+        refuse_input(&path)?;
+        match open(&path) {
+            Ok((pending, file)) => Ok(AtomicFile { path, pending, file: BufWriter::with_capacity(1 << 16, file) }),
             Err(error) => Err(WriteError { path, error }),
         }
     }
@@ -40,23 +57,34 @@ impl AtomicFile {
 
     /// Gives the file its name and returns it.
     pub(super) fn keep(mut self) -> Result<PathBuf, WriteError> {
-        let flushed = self.file.flush().and_then(|()| self.file.get_ref().sync_all());
-        let path = std::mem::take(&mut self.path);
-        match flushed.and_then(|()| rename(&self.temporary, &path)) {
-            Ok(()) => {
-                self.temporary.clear();
-                Ok(path)
-            }
-            Err(error) => Err(WriteError { path, error }),
+        // The command may have read more inputs since the file was created.
+        refuse_input(&self.path)?;
+        let kept = self.file.flush().and_then(|()| match &mut self.pending {
+            Some(pending) => self.file.get_ref().sync_all().and_then(|()| pending.finish()),
+            None => Ok(()),
+        });
+        match kept {
+            Ok(()) => Ok(self.path),
+            Err(error) => Err(WriteError { path: self.path, error }),
         }
     }
 }
 
-impl Drop for AtomicFile {
+impl PendingRename {
+    fn finish(&mut self) -> IoResult<()> {
+        rename(&self.temporary, &self.target)?;
+        interrupt::unfinished_files().remove(&self.temporary);
+        self.temporary.clear();
+        Ok(())
+    }
+}
+
+impl Drop for PendingRename {
     fn drop(&mut self) {
         if !self.temporary.as_os_str().is_empty() {
             // The error that led here is the one to report.
             let _ = std::fs::remove_file(&self.temporary);
+            interrupt::unfinished_files().remove(&self.temporary);
         }
     }
 }
@@ -78,6 +106,43 @@ pub(super) fn write(path: PathBuf, bytes: &[u8]) -> Result<(), WriteError> {
     file.keep().map(drop)
 }
 
+/// Refuses an output that is an input of the command. A command that runs for long can call this early.
+pub(super) fn refuse_input(path: &Path) -> Result<(), WriteError> {
+    if regular_file::is_input(path) {
+        return Err(WriteError { path: path.to_owned(), error: Error::other(ReplacesInput) });
+    }
+    Ok(())
+}
+
+fn open(path: &Path) -> IoResult<(Option<PendingRename>, File)> {
+    let existing = std::fs::metadata(path).ok();
+    let is_special = existing.as_ref().is_some_and(|about| !about.is_file() && !about.is_dir());
+    let Some(target) = follow_links(path)?.filter(|_| !is_special) else {
+        return Ok((None, File::options().append(true).open(path)?));
+    };
+    let (temporary, file) = create_temporary(&target)?;
+    if let Some(about) = existing.filter(std::fs::Metadata::is_file) {
+        // Some file systems have no permissions.
+        let _ = file.set_permissions(about.permissions());
+    }
+    Ok((Some(PendingRename { temporary, target }), file))
+}
+
+/// Returns the end of a chain of links, which need not exist, or none if the chain leads to an open descriptor.
+fn follow_links(path: &Path) -> IoResult<Option<PathBuf>> {
+    let mut path = path.to_owned();
+    for _ in 0..MAX_LINKS {
+        if DESCRIPTORS.iter().any(|name| path.starts_with(name)) {
+            return Ok(None);
+        }
+        match std::fs::read_link(&path) {
+            Ok(target) => path = folder(&path).join(target),
+            Err(_) => return Ok(Some(path)),
+        }
+    }
+    Err(Error::new(ErrorKind::InvalidInput, "too many levels of symbolic links"))
+}
+
 /// Renames a complete file and flushes its folder, without which a crash may undo the rename.
 pub(super) fn rename(from: &Path, to: &Path) -> IoResult<()> {
     std::fs::rename(from, to)?;
@@ -94,13 +159,17 @@ fn folder(path: &Path) -> &Path {
 fn create_temporary(path: &Path) -> IoResult<(PathBuf, File)> {
     let Some(name) = path.file_name() else { return Err(Error::new(ErrorKind::InvalidInput, "it names no file")) };
     std::fs::create_dir_all(folder(path))?;
+    let mut unfinished = interrupt::unfinished_files();
     let mut number = 0_u32;
     loop {
         let mut name = name.to_owned();
         name.push(format!("{UNFINISHED}{}-{number}", std::process::id()));
         let temporary = path.with_file_name(name);
         match File::create_new(&temporary) {
-            Ok(file) => return Ok((temporary, file)),
+            Ok(file) => {
+                unfinished.insert(temporary.clone());
+                return Ok((temporary, file));
+            }
             Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
             Err(error) => return Err(error),
         }

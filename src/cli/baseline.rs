@@ -48,8 +48,10 @@ fn record(console: &Console, args: &RecordArgs) -> CommandResult {
     let scenario = open(&source, console.seed)?;
     input::describe_plan(console, &scenario);
     let path = args.output.clone().unwrap_or_else(|| Path::new("baselines").join(file_name(scenario.name())));
+    atomic_file::refuse_input(&path)?;
     if !args.replace {
         keep_others(&path, &source.scenario)?;
+        regular_file::allow_update(&path);
     }
     let replications = args.reps.unwrap_or_else(|| usual_replications(&scenario));
     let grid = Grid::new(&scenario)?;

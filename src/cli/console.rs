@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::cli::args::{Color, Format, Global};
 use crate::cli::arguments;
-use crate::cli::atomic_file::{self, WriteError};
+use crate::cli::atomic_file::{self, ReplacesInput, WriteError};
 use crate::cli::safe_output;
 use crate::plan::ReadOptions;
 use crate::problem::{Problems, is_obeyed, one_line};
@@ -46,6 +46,9 @@ impl From<Problems> for Failure {
 
 impl From<WriteError> for Failure {
     fn from(WriteError { path, error }: WriteError) -> Failure {
+        if error.get_ref().is_some_and(<dyn std::error::Error + Send + Sync>::is::<ReplacesInput>) {
+            return Failure::Usage(format!("{}: {error}", one_line(&path.display().to_string())));
+        }
         Failure::Io { path, error }
     }
 }

@@ -8,7 +8,7 @@ pub(super) const USAGE: u8 = 2;
 pub(super) const INCOMPLETE: u8 = 3;
 pub(super) const INCONCLUSIVE: u8 = 4;
 pub(super) const IO: u8 = 5;
-pub(super) const INTERRUPTED: u8 = 130;
+pub(super) const INTERRUPTED: u8 = crate::cli::interrupt::EXIT_CODE;
 
 /// Returns the exit code of a failure.
 pub(super) fn from_failure(failure: &Failure) -> u8 {

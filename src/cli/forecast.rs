@@ -182,8 +182,10 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
     let console = Console::new(&Global { quiet: true, ..call.global });
     let words: Vec<String> = arguments.iter().map(|word| shell_os_word(word)).collect();
     let command = format!("brooks forecast {}", words.join(" "));
-    let forecast = compute(&console, &call.args, text.map(|bytes| ("<text>", bytes)))
-        .and_then(|forecast| write_files(&console, &call.args, &forecast, &command).map(|()| forecast))
+    let forecast = crate::cli::regular_file::scoped(|| {
+        let forecast = compute(&console, &call.args, text.map(|bytes| ("<text>", bytes)))?;
+        write_files(&console, &call.args, &forecast, &command).map(|()| forecast)
+    })
         .map_err(|failure| match failure {
             Failure::Problems(problems) => problems,
             Failure::Io { path, error } => problem("io", &path.to_string_lossy(), error.to_string()),
@@ -196,10 +198,6 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
 }
 
 fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) -> Result<Forecast, Failure> {
-    let named = args.prices.iter().chain(&args.history).chain(&args.sessions).map(PathBuf::as_path);
-    for input in named.chain(args.plan.as_deref().map(Path::new)) {
-        protect(args, input)?;
-    }
     let goal = AdviceGoal {
         deadline: args.deadline,
         budget: args.budget,
@@ -225,7 +223,6 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
         (None, None) => Plan::open(&project(&*files), &*files, options)?,
     };
     if text.is_none() && args.plan.as_deref() != Some(plan.path()) {
-        protect(args, Path::new(plan.path()))?;
         console.note(&format!("reading {}", plan.path()));
     }
     input::print_warnings(console, &plan);
@@ -267,20 +264,6 @@ fn read_history(path: &Path, read: plan::ReadFile<'_>) -> Result<FinishedTasks, 
     let hint = if path.is_dir() { "; expected a table of tasks. For a folder of logs, use --sessions" } else { "" };
     let bytes = read(&name).map_err(|why| Failure::Usage(format!("--history {name}: {why}{hint}")))?;
     Ok(FinishedTasks::parse(&name, &bytes)?)
-}
-
-/// Refuses an output that is the file `input`, however its path is spelt.
-fn protect(args: &ForecastArgs, input: &Path) -> CommandResult {
-    let Ok(real) = input.canonicalize() else { return Ok(()) };
-    for (option, output) in [("--save", &args.save), ("--html", &args.page.html), ("--schedule", &args.schedule)] {
-        if output.as_ref().is_some_and(|path| path.canonicalize().is_ok_and(|path| path == real)) {
-            return Err(Failure::Usage(format!(
-                "{option} would overwrite the input {}; choose another name",
-                input.display()
-            )));
-        }
-    }
-    Ok(())
 }
 
 fn is_scenario(name: &str, read: plan::ReadFile<'_>) -> bool {

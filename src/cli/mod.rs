@@ -26,6 +26,7 @@ mod idle_settings;
 mod import;
 mod infer_p;
 mod input;
+mod interrupt;
 mod lesson;
 mod list;
 mod merge;

@@ -1,15 +1,65 @@
-//! Files that a command reads. A named pipe is refused: opening it waits for a writer, perhaps for ever.
+//! Files that a command reads. They are remembered, so that no output replaces one. A named pipe is refused: opening
+//! it waits for a writer, perhaps for ever.
 
+use std::collections::BTreeSet;
 use std::fs::{File, Metadata};
 use std::io::{Error, ErrorKind, Read, Result as IoResult};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Opens a file for reading.
+struct Inputs {
+    /// Canonical paths.
+    paths: BTreeSet<PathBuf>,
+    /// Calls of [`scoped`] in progress.
+    scopes: usize,
+}
+
+fn inputs() -> MutexGuard<'static, Inputs> {
+    static INPUTS: Mutex<Inputs> = Mutex::new(Inputs { paths: BTreeSet::new(), scopes: 0 });
+    INPUTS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Runs one of several commands of a process. Its inputs are forgotten once no command is running.
+pub(super) fn scoped<T>(command: impl FnOnce() -> T) -> T {
+    inputs().scopes += 1;
+    let result = command();
+    let mut inputs = inputs();
+    inputs.scopes -= 1;
+    if inputs.scopes == 0 {
+        inputs.paths.clear();
+    }
+    result
+}
+
+/// Returns true if the command has opened this file, however its path is spelt.
+pub(super) fn is_input(path: &Path) -> bool {
+    path.canonicalize().is_ok_and(|path| inputs().paths.contains(&path))
+}
+
+/// Allows an output to replace this input, for a command whose purpose is to update it.
+pub(super) fn allow_update(path: &Path) {
+    if let Ok(path) = path.canonicalize() {
+        inputs().paths.remove(&path);
+    }
+}
+
+/// Opens an input.
 ///
 /// # Errors
 ///
 /// Those of the system, and a named pipe.
 pub(super) fn open(path: &Path) -> IoResult<File> {
+    let file = peek(path)?;
+    inputs().paths.extend(path.canonicalize());
+    Ok(file)
+}
+
+/// Opens a file that is no input: one whose format is being guessed, or the command's own earlier output.
+///
+/// # Errors
+///
+/// Those of [`open`].
+pub(super) fn peek(path: &Path) -> IoResult<File> {
     if is_pipe(&std::fs::metadata(path)?) {
         return Err(Error::new(ErrorKind::InvalidInput, "a pipe; expected a file with the output of its writer"));
     }

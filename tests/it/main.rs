@@ -64,6 +64,7 @@ mod optimal;
 mod optimal_coverage;
 mod oracles;
 mod organisations;
+mod output_files;
 mod own_protocol;
 mod pages;
 mod paper_runs;

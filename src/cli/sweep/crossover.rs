@@ -7,7 +7,7 @@ use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::input;
 use crate::cli::progress::Progress;
-use crate::cli::sweep::interrupt;
+use crate::cli::interrupt;
 use crate::cli::sweep::sensitivity::metric;
 use crate::cli::threads::on_threads;
 use crate::experiment::crossover::{CrossoverQuestion, Crossovers, crossover as find};

@@ -79,7 +79,7 @@ fn whole(plan: PlanFile, table: &Path) -> Result<Gathered, Failure> {
     if plan.points > MAX_POINTS {
         return Err(too_many(plan.points));
     }
-    let file = regular_file::open(table).map_err(|error| Failure::Io { path: table.to_owned(), error })?;
+    let file = regular_file::peek(table).map_err(|error| Failure::Io { path: table.to_owned(), error })?;
     let head = plan.head();
     let rows = table_reader::read(&head, &table.display().to_string(), file, MAX_POINTS)?;
     if rows.len() != plan.points {

@@ -12,7 +12,6 @@ mod folder_lock;
 mod gather;
 mod in_folder;
 mod in_memory;
-mod interrupt;
 mod job_script;
 mod merged_points;
 mod part;

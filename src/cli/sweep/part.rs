@@ -38,7 +38,7 @@ pub(super) fn read(plan: &PlanFile, path: &Path) -> Result<Vec<Finished>, Failur
 }
 
 fn open(path: &Path) -> Result<BufReader<File>, Failure> {
-    let file = regular_file::open(path).map_err(|error| Failure::Io { path: path.to_owned(), error })?;
+    let file = regular_file::peek(path).map_err(|error| Failure::Io { path: path.to_owned(), error })?;
     Ok(BufReader::new(file))
 }
 

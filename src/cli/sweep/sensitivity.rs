@@ -8,7 +8,7 @@ use crate::cli::args::{Format, SweepArgs};
 use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::progress::Progress;
-use crate::cli::sweep::interrupt;
+use crate::cli::interrupt;
 use crate::cli::threads::on_threads;
 use crate::experiment::sensitivity::{Evaluations, SensitivityMethod, SensitivityQuestion, sensitivity as find};
 use crate::experiment::sweep::design::widened;

@@ -29,8 +29,8 @@ impl FileEnds {
         let fail = |error| io(path, error);
         let mut start = Vec::with_capacity(HEAD);
         // The importer reports a damaged file.
-        let _ = stream(path)?.take(HEAD as u64).read_to_end(&mut start);
-        let mut file = regular_file::open(path).map_err(fail)?;
+        let _ = stream(path, regular_file::peek)?.take(HEAD as u64).read_to_end(&mut start);
+        let mut file = regular_file::peek(path).map_err(fail)?;
         let mut mark = Vec::new();
         file.by_ref().take(2).read_to_end(&mut mark).map_err(fail)?;
         let length = file.metadata().map_err(fail)?.len();
@@ -45,10 +45,10 @@ impl FileEnds {
         if ends.start.len() == HEAD && matches!(ends.start.trim_ascii_start().first(), Some(b'{' | b'[')) {
             // A long prompt or a long first record can hide the keys that identify the format and the session.
             if memchr::memchr_iter(b'\n', &ends.start).nth(3).is_none() {
-                ends.start = shorten_strings(stream(path)?, HEAD);
+                ends.start = shorten_strings(stream(path, regular_file::peek)?, HEAD);
             }
             if !ends.is_native() && ends.detect(&path.to_string_lossy(), &mut Vec::new()).is_none() {
-                ends.start = shorten_strings(stream(path)?, LONG_HEAD);
+                ends.start = shorten_strings(stream(path, regular_file::peek)?, LONG_HEAD);
             }
         }
         Ok(ends)

@@ -191,7 +191,7 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn read_native(&mut self, path: &str) -> CommandResult {
-        for trace in native::read(path, read::stream(path)?) {
+        for trace in native::read(path, read::stream(path, crate::cli::regular_file::open)?) {
             self.add(trace)?;
         }
         Ok(())

@@ -17,10 +17,10 @@ use crate::trace::import::{ImportUnit, Importer, decompress};
 const MAX_BYTES: usize = 1 << 30;
 
 /// Opens a file as a stream; decompresses zstd and gzip, and converts marked UTF-16.
-pub(super) fn stream(path: impl AsRef<Path>) -> Result<Box<dyn BufRead>, Failure> {
+pub(super) fn stream(path: impl AsRef<Path>, open: fn(&Path) -> std::io::Result<std::fs::File>) -> Result<Box<dyn BufRead>, Failure> {
     let path = path.as_ref();
     let fail = |error| io(path, error);
-    let mut file = BufReader::with_capacity(1 << 16, regular_file::open(path).map_err(fail)?);
+    let mut file = BufReader::with_capacity(1 << 16, open(path).map_err(fail)?);
     let magic = file.fill_buf().map_err(fail)?;
     let mut text: Box<dyn BufRead> = if magic.starts_with(&[0x28, 0xb5, 0x2f, 0xfd]) {
         let decoder = zstd::stream::read::Decoder::with_buffer(file).map_err(fail)?;

@@ -116,6 +116,7 @@ fn update_profile(
     let (name, origin) = title(&path.to_string_lossy(), bytes);
     let text = calibration.to_yaml(&name, &origin);
     calibrate::fits(into, &text)?;
+    regular_file::allow_update(path);
     console.write(into, text.as_bytes())
 }
 

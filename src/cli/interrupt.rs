@@ -1,0 +1,46 @@
+//! Ctrl-C and SIGTERM. They remove unfinished files and end the process. During a sweep, the first one only stops the
+//! sweep at the next block, so that it keeps its finished points.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, Once, PoisonError};
+
+/// Exit code after a signal.
+pub(super) const EXIT_CODE: u8 = 130;
+
+static IS_POLLED: AtomicBool = AtomicBool::new(false);
+static REQUESTED: AtomicBool = AtomicBool::new(false);
+static UNFINISHED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+fn handle() {
+    if IS_POLLED.load(Ordering::Relaxed) && !REQUESTED.swap(true, Ordering::Relaxed) {
+        return;
+    }
+    // The lock is held until the exit, so that no other file is started.
+    let files = UNFINISHED.lock().unwrap_or_else(PoisonError::into_inner);
+    for file in files.iter() {
+        let _ = std::fs::remove_file(file);
+    }
+    std::process::exit(i32::from(EXIT_CODE));
+}
+
+/// From now on the first signal does not end the process, and the caller polls [`is_requested`].
+pub(super) fn listen() {
+    IS_POLLED.store(true, Ordering::Relaxed);
+    // This fails if the handler is already installed.
+    drop(ctrlc::set_handler(handle));
+}
+
+/// Returns true after a request to stop.
+pub(super) fn is_requested() -> bool {
+    REQUESTED.load(Ordering::Relaxed)
+}
+
+/// Returns the files that a signal removes. Hold the lock while creating one.
+pub(super) fn unfinished_files() -> MutexGuard<'static, BTreeSet<PathBuf>> {
+    static INSTALL: Once = Once::new();
+    // Signals that the caller ignores or handles itself, as `nohup` and Python do, are left alone.
+    INSTALL.call_once(|| drop(ctrlc::try_set_handler(handle)));
+    UNFINISHED.lock().unwrap_or_else(PoisonError::into_inner)
+}
