@@ -35,6 +35,8 @@ pub mod architecture;
 #[expect(clippy::unnecessary_wraps, reason = "every command has the same form")]
 #[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod cli;
+#[cfg_attr(not(brooks_internals), doc(hidden))]
+pub mod commands;
 mod compat;
 #[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod corpus;

@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use brooks::experiment::{Sweep, named_architecture, solo_baseline};
+use brooks::commands::Changes;
+use brooks::experiment::{Sweep, solo_baseline};
 use brooks::problem::Problems;
 use brooks::record::{Ending, Facts, Log};
 use brooks::report::run::RunReport;
 use brooks::report::witness;
 use brooks::scenario::ScenarioFile;
-use brooks::scenario::given_by;
 use brooks::simulation::{Simulator, simulate};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
@@ -68,41 +68,11 @@ impl Scenario {
     }
 }
 
-/// Returns the dedicated argument of a path, which error messages name.
-fn flag(path: &str) -> Option<&'static str> {
-    match path {
-        "team.agents" | "agents" => Some("--agents"),
-        "architecture" => Some("--architecture"),
-        _ => None,
-    }
-}
-
-/// Applies `steps` in the order of the command line: first all settings, then the axes.
-fn changed(mut file: ScenarioFile, steps: &[Step]) -> Result<ScenarioFile, Problems> {
-    let set = steps.iter().filter(|(kind, ..)| kind == "set");
-    let named = |path: &str, text: &str| {
-        if path == "architecture" { named_architecture::value(&file, text) } else { text.to_owned() }
+fn changed(file: ScenarioFile, steps: &[Step]) -> Result<ScenarioFile, Problems> {
+    let add = |changes: Changes, (kind, path, text): &Step| {
+        if kind == "axis" { changes.axis(path, text) } else { changes.choose(path, text) }
     };
-    let settings: Vec<(String, String)> = set.map(|(_, path, text)| (path.clone(), named(path, text))).collect();
-    if !settings.is_empty() {
-        let by = |wrong, (path, _): &(String, String)| match flag(path) {
-            Some(argument) => given_by(argument, Some(path), wrong),
-            None => wrong,
-        };
-        file = file.with(&settings).map_err(|wrong| settings.iter().fold(wrong, by))?;
-    }
-    for (path, text) in &settings {
-        // A set value replaces the axis of the same path, which would override it otherwise.
-        let full = format!("team.{path}");
-        if file.axes().iter().any(|axis| axis.path == *path || axis.path == full) {
-            file = file.with_axis(path, text)?;
-        }
-    }
-    for (_, path, text) in steps.iter().filter(|(kind, ..)| kind == "axis") {
-        let text = if path == "architecture" { named_architecture::axis(&file, text) } else { text.clone() };
-        file = file.with_axis(path, &text).map_err(|wrong| given_by(flag(path).unwrap_or("--axis"), None, wrong))?;
-    }
-    Ok(file)
+    steps.iter().fold(Changes::default(), add).apply(file)
 }
 
 #[pymethods]

@@ -186,12 +186,12 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
         let forecast = compute(&console, &call.args, text.map(|bytes| ("<text>", bytes)))?;
         write_files(&console, &call.args, &forecast, &command).map(|()| forecast)
     })
-        .map_err(|failure| match failure {
-            Failure::Problems(problems) => problems,
-            Failure::Io { path, error } => problem("io", &path.to_string_lossy(), error.to_string()),
-            Failure::Usage(message) | Failure::Finding(message) => problem("usage", "forecast", message),
-            other => problem("usage", "forecast", format!("{other:?}")),
-        })?;
+    .map_err(|failure| match failure {
+        Failure::Problems(problems) => problems,
+        Failure::Io { path, error } => problem("io", &path.to_string_lossy(), error.to_string()),
+        Failure::Usage(message) | Failure::Finding(message) => problem("usage", "forecast", message),
+        other => problem("usage", "forecast", format!("{other:?}")),
+    })?;
     let mut document = ForecastReport { forecast: &forecast, command: &command }.json();
     document["text"] = render::to_text(&forecast, false, false).into();
     Ok(document)

@@ -13,10 +13,11 @@ use crate::cli::console::{Console, Failure};
 use crate::cli::recording;
 use crate::cli::regular_file;
 use crate::cli::traces::Evidence;
+use crate::commands::Changes;
+use crate::experiment::compare;
 use crate::experiment::result::is_agents;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::experiment::variant::{self, Variant};
-use crate::experiment::{compare, named_architecture};
 use crate::plan::{Plan, PlanEstimates, PlanTag, ReadOptions, Reading};
 use crate::prediction::what_if::SavedScenario;
 use crate::scenario::library::{Files, find_scenario};
@@ -129,25 +130,22 @@ pub(super) fn with_settings(
     more: &[Given<'_>],
     seed: Option<u64>,
 ) -> Result<ScenarioFile, Failure> {
-    let mut settings = Vec::new();
-    for set in &args.set {
-        let Some((path, value)) = set.split_once('=') else {
-            return Err(Failure::Usage(format!("--set {set}: expected PATH=VALUE, such as team.agents=8")));
-        };
-        settings.push((path.trim().to_owned(), value.to_owned()));
+    let mut changes = settings(&args.set)?;
+    for (argument, path, value) in more {
+        changes = changes.set_by(argument, path, value);
     }
-    settings.extend(more.iter().map(|(_, path, value)| {
-        let value = if *path == "architecture" { named_architecture::value(&file, value) } else { (*value).to_owned() };
-        ((*path).to_owned(), value)
-    }));
     if let Some(seed) = seed {
-        settings.push(("seed".to_owned(), seed.to_string()));
+        changes = changes.set("seed", &seed.to_string());
     }
-    if settings.is_empty() {
-        return Ok(file);
-    }
-    let given = |wrong, (argument, path, _): &Given<'_>| given_by(argument, Some(path), wrong);
-    Ok(file.with(&settings).map_err(|wrong| more.iter().fold(wrong, given))?)
+    Ok(changes.apply_settings(file)?)
+}
+
+/// Parses the values of `--set`.
+fn settings(set: &[String]) -> Result<Changes, Failure> {
+    set.iter().try_fold(Changes::default(), |changes, set| match set.split_once('=') {
+        Some((path, value)) => Ok(changes.set(path, value)),
+        None => Err(Failure::Usage(format!("--set {set}: expected PATH=VALUE, such as team.agents=8"))),
+    })
 }
 
 /// Returns the variants that a question compares: those of `--between`, or architectures.
@@ -194,7 +192,7 @@ pub(super) fn with_axis(
     path: &str,
     values: &str,
 ) -> Result<ScenarioFile, Failure> {
-    Ok(file.with_axis(path, values).map_err(|wrong| given_by(argument, None, wrong))?)
+    Ok(Changes::default().axis_by(argument, path, values).apply(file.clone())?)
 }
 
 /// Describes the axes that keep the value of the scenario: all but the axis of the question and the settings that are
@@ -302,24 +300,12 @@ pub(super) fn files_read() -> Vec<(String, String)> {
 /// Returns the scenario with the axes of the command line added or replaced. A `--set` value replaces the axis of the
 /// same path, which would override it otherwise.
 pub(super) fn with_axes(
-    mut file: ScenarioFile,
+    file: ScenarioFile,
     set: &[String],
     agents: Option<&str>,
     architecture: Option<&str>,
 ) -> Result<ScenarioFile, Failure> {
-    for (path, value) in set.iter().filter_map(|set| set.split_once('=')) {
-        let (path, full) = (path.trim(), format!("team.{}", path.trim()));
-        if file.axes().iter().any(|axis| axis.path == path || axis.path == full) {
-            file = file.with_axis(path, value)?;
-        }
-    }
-    let architecture = architecture.map(|names| named_architecture::axis(&file, names));
-    for (argument, path, values) in
-        [("--architecture", "architecture", architecture.as_deref()), ("--agents", "agents", agents)]
-    {
-        if let Some(values) = values {
-            file = with_axis(&file, argument, path, values)?;
-        }
-    }
-    Ok(file)
+    let axes = [("architecture", architecture), ("agents", agents)].into_iter();
+    let axes = axes.filter_map(|(path, values)| Some((path, values?)));
+    Ok(axes.fold(settings(set)?, |changes, (path, values)| changes.axis(path, values)).apply_axes(file)?)
 }

@@ -1,4 +1,4 @@
-//! L11: the command line, with one file per subcommand. Only this layer uses files, environment, clock and terminal.
+//! L12: the command line, with one file per subcommand. Only this layer uses files, environment, clock and terminal.
 
 mod analyze;
 mod anomalies;

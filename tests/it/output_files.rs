@@ -13,7 +13,7 @@ fn project() -> TempDir {
     let folder = TempDir::new().unwrap();
     fs::write(folder.path().join("plan.md"), PLAN).unwrap();
     fs::write(folder.path().join("team.yaml"), "name: team\nworkload: { file: plan.md }\n").unwrap();
-    fs::write(folder.path().join("times.svg"), "agents,time\n1,100\n2,56\n4,36\n8,34\n").unwrap();
+    fs::write(folder.path().join("times.html"), "agents,time\n1,100\n2,56\n4,36\n8,34\n").unwrap();
     brooks("run hello --trace-out run.steps.jsonl").within(&folder).run().done();
     folder
 }
@@ -29,19 +29,17 @@ fn names(folder: &Path) -> Vec<String> {
 fn no_command_replaces_an_input() {
     let folder = project();
     for (line, input) in [
-        ("forecast team.yaml -r 5 --schedule plan.md", "plan.md"),
-        ("run team.yaml --html ./team.yaml", "team.yaml"),
-        ("plan team.yaml --html plan.md", "plan.md"),
-        ("sweep team.yaml -n 1,2 -r 2 --html plan.md", "plan.md"),
+        ("forecast team.yaml -r 10 --schedule plan.md", "plan.md"),
+        ("forecast team.yaml -r 10 --save ./team.yaml", "team.yaml"),
         ("baseline record team.yaml --replace -o team.yaml", "team.yaml"),
         ("replay run.steps.jsonl --trace-out run.steps.jsonl", "run.steps.jsonl"),
-        ("fit times.svg --html times.svg", "times.svg"),
+        ("fit times.html --html times.html", "times.html"),
     ] {
         let before = fs::read(folder.path().join(input)).unwrap();
         brooks(line).within(&folder).run().fails(2, "would overwrite an input");
         assert_eq!(fs::read(folder.path().join(input)).unwrap(), before, "{line}");
     }
-    assert_eq!(names(folder.path()), ["plan.md", "run.steps.jsonl", "team.yaml", "times.svg"]);
+    assert_eq!(names(folder.path()), ["plan.md", "run.steps.jsonl", "team.yaml", "times.html"]);
 }
 
 #[test]
@@ -68,29 +66,31 @@ mod unix {
         let at = |name: &str| folder.path().join(name);
         fs::write(at("page.html"), "earlier").unwrap();
         fs::set_permissions(at("page.html"), fs::Permissions::from_mode(0o600)).unwrap();
-        for (link, target) in [("link", "page.html"), ("dangling", "new.html"), ("input", "plan.md"), ("loop", "loop")] {
-            symlink(target, at(link)).unwrap();
+        for (link, target) in
+            [("link", "page.html"), ("dangling", "new.html"), ("input", "plan.md"), ("loop", "loop.html")]
+        {
+            symlink(target, at(&format!("{link}.html"))).unwrap();
         }
-        for (link, target) in [("link", "page.html"), ("dangling", "new.html")] {
+        for (link, target) in [("link.html", "page.html"), ("dangling.html", "new.html")] {
             brooks(&format!("plan plan.md --html {link}")).within(&folder).run().done();
             assert!(at(link).is_symlink() && fs::read_to_string(at(target)).unwrap().contains("<html"));
         }
         assert_eq!(fs::metadata(at("page.html")).unwrap().permissions().mode() & 0o777, 0o600);
-        brooks("plan plan.md --html input").within(&folder).run().fails(2, "would overwrite an input");
-        brooks("plan plan.md --html loop").within(&folder).run().fails(5, "symbolic links");
-        assert!(at("loop").is_symlink());
+        brooks("plan plan.md --html input.html").within(&folder).run().fails(2, "would overwrite an input");
+        brooks("plan plan.md --html loop.html").within(&folder).run().fails(5, "symbolic links");
+        assert!(at("loop.html").is_symlink());
     }
 
     #[test]
     fn writes_into_a_pipe() {
         let folder = project();
-        let pipe = folder.path().join("pipe");
+        let pipe = folder.path().join("pipe.html");
         assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
         let reader = std::thread::spawn({
             let pipe = pipe.clone();
             move || fs::read_to_string(pipe).unwrap()
         });
-        brooks("plan plan.md --html pipe").within(&folder).run().done();
+        brooks("plan plan.md --html pipe.html").within(&folder).run().done();
         assert!(fs::metadata(&pipe).unwrap().file_type().is_fifo());
         assert!(reader.join().unwrap().contains("</html>"));
     }

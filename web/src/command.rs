@@ -12,7 +12,11 @@ pub(crate) fn command(name: &str, setup: &Setup, changes: &Changes, more: &[(&st
         push("--set", &format!("{path}={value}"));
     }
     for (path, values) in &changes.axes {
-        if path == "agents" { push("-n", values) } else { push("--axis", &format!("{path}={values}")) }
+        match path.as_str() {
+            "agents" => push("-n", values),
+            "architecture" => push("--architecture", values),
+            _ => push("--axis", &format!("{path}={values}")),
+        }
     }
     for (argument, value) in more {
         push(argument, value);

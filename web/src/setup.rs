@@ -56,8 +56,7 @@ impl Setup {
         if self.text.is_some() { EDITED } else { &self.preset }
     }
 
-    /// Reads the scenario and applies the changes in the order of `brooks sweep`: settings, seed, then axes. A setting
-    /// replaces the axis of the same path.
+    /// Reads the scenario and applies the changes.
     pub(crate) fn scenario(&self) -> Result<Changed, Problems> {
         let files = library::no_files();
         let original = match &self.text {
@@ -73,17 +72,11 @@ impl Setup {
                 given.iter().filter(|(path, _)| own.iter().all(|(other, _)| other != path)).cloned().collect();
             own.splice(..0, kept);
         }
-        let seed = self.seed.iter().map(|seed| ("seed".to_owned(), seed.clone()));
-        let settings: Vec<(String, String)> = changes.settings.iter().cloned().chain(seed).collect();
-        let mut file = if settings.is_empty() { original.clone() } else { original.with(&settings)? };
-        for (path, value) in &changes.settings {
-            if file.axes().iter().any(|axis| axis.path == *path) {
-                file = file.with_axis(path, value)?;
-            }
-        }
-        for (path, values) in &changes.axes {
-            file = file.with_axis(path, values)?;
-        }
+        let mut all = brooks::commands::Changes::default();
+        all = changes.settings.iter().fold(all, |all, (path, value)| all.set(path, value));
+        all = self.seed.iter().fold(all, |all, seed| all.set("seed", seed));
+        all = changes.axes.iter().fold(all, |all, (path, values)| all.axis(path, values));
+        let file = all.apply(original.clone())?;
         Ok(Changed { original, changes, file })
     }
 }

@@ -113,7 +113,7 @@ test('controls show the scenario and change it', () => {
     moved.command,
     'brooks sweep hello --set team.profile.error_rate=0.3 --set network.topology=star ' +
       "--set 'team.profile.latency.task=lognormal(mean=60s, cv=0.5)' -n 1,2,3,4,6,8,12 " +
-      `--axis 'architecture=debate, {self_claim: {claims: at_commit}}' -r 3 --seed ${seed}`,
+      `--architecture 'debate, {self_claim: {claims: at_commit}}' -r 3 --seed ${seed}`,
   );
   assert.equal(moved.seed, seed);
   assert.equal(moved.runs, 2 * 7 * 3);

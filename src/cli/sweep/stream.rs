@@ -4,8 +4,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use crate::cli::args::SweepArgs;
 use crate::cli::console::{CommandResult, Console, Failure};
-use crate::cli::progress::Progress;
 use crate::cli::interrupt;
+use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
 use crate::experiment::Sweep;
 use crate::experiment::sweep::{Control, Finished};

@@ -17,7 +17,10 @@ use crate::trace::import::{ImportUnit, Importer, decompress};
 const MAX_BYTES: usize = 1 << 30;
 
 /// Opens a file as a stream; decompresses zstd and gzip, and converts marked UTF-16.
-pub(super) fn stream(path: impl AsRef<Path>, open: fn(&Path) -> std::io::Result<std::fs::File>) -> Result<Box<dyn BufRead>, Failure> {
+pub(super) fn stream(
+    path: impl AsRef<Path>,
+    open: fn(&Path) -> std::io::Result<std::fs::File>,
+) -> Result<Box<dyn BufRead>, Failure> {
     let path = path.as_ref();
     let fail = |error| io(path, error);
     let mut file = BufReader::with_capacity(1 << 16, open(path).map_err(fail)?);

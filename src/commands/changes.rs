@@ -1,0 +1,120 @@
+//! Changes to a scenario: settings, the seed and axes.
+
+use crate::experiment::named_architecture;
+use crate::problem::Problems;
+use crate::scenario::{ScenarioFile, given_by};
+
+/// Settings and axes, with values written as on the command line. All settings apply before the axes.
+///
+/// ```
+/// use brooks::{ScenarioFile, commands::Changes, no_files};
+///
+/// let changes = Changes::default().set("team.profile.error_rate", "0.1").axis("agents", "1..4");
+/// let file = changes.apply(ScenarioFile::open("hello", &no_files())?)?;
+/// # Ok::<(), brooks::Problems>(())
+/// ```
+#[derive(Clone, Debug, Default)]
+pub struct Changes {
+    settings: Vec<Change>,
+    axes: Vec<Change>,
+}
+
+#[derive(Clone, Debug)]
+struct Change {
+    path: String,
+    value: String,
+    /// The option that errors name, unless it is `--set`.
+    option: Option<String>,
+}
+
+impl Change {
+    fn new(path: &str, value: &str, option: Option<&str>) -> Change {
+        Change { path: path.trim().to_owned(), value: value.to_owned(), option: option.map(str::to_owned) }
+    }
+}
+
+/// Returns the option of a path that has one of its own.
+fn own_option(path: &str) -> Option<&'static str> {
+    match path {
+        "team.agents" | "agents" => Some("--agents"),
+        "architecture" => Some("--architecture"),
+        _ => None,
+    }
+}
+
+impl Changes {
+    /// Sets a key, as `--set PATH=VALUE` does. The value also replaces an axis over that key.
+    pub fn set(mut self, path: &str, value: &str) -> Changes {
+        self.settings.push(Change::new(path, value, None));
+        self
+    }
+
+    /// Sets a key as its own option does, if it has one. The name of an architecture then keeps the parameters that the
+    /// scenario gives it.
+    pub fn choose(self, path: &str, value: &str) -> Changes {
+        match own_option(path) {
+            Some(option) => self.set_by(option, path, value),
+            None => self.set(path, value),
+        }
+    }
+
+    /// Adds or replaces an axis, as `--agents`, `--architecture` and `--axis` do.
+    pub fn axis(self, path: &str, values: &str) -> Changes {
+        self.axis_by(own_option(path).unwrap_or("--axis"), path, values)
+    }
+
+    pub(crate) fn set_by(mut self, option: &str, path: &str, value: &str) -> Changes {
+        self.settings.push(Change::new(path, value, Some(option)));
+        self
+    }
+
+    pub(crate) fn axis_by(mut self, option: &str, path: &str, values: &str) -> Changes {
+        self.axes.push(Change::new(path, values, Some(option)));
+        self
+    }
+
+    /// Returns the scenario with these changes.
+    ///
+    /// # Errors
+    ///
+    /// Unknown keys and invalid values.
+    pub fn apply(&self, file: ScenarioFile) -> Result<ScenarioFile, Problems> {
+        self.apply_axes(self.apply_settings(file)?)
+    }
+
+    /// The first half of [`Changes::apply`], for a command that chooses its own points.
+    pub(crate) fn apply_settings(&self, file: ScenarioFile) -> Result<ScenarioFile, Problems> {
+        if self.settings.is_empty() {
+            return Ok(file);
+        }
+        let settings: Vec<_> = self.settings.iter().map(|set| (set.path.clone(), setting_value(&file, set))).collect();
+        let blame = |wrong, set: &Change| match &set.option {
+            Some(option) => given_by(option, Some(&set.path), wrong),
+            None => wrong,
+        };
+        file.with(&settings).map_err(|wrong| self.settings.iter().fold(wrong, blame))
+    }
+
+    /// The second half of [`Changes::apply`].
+    pub(crate) fn apply_axes(&self, mut file: ScenarioFile) -> Result<ScenarioFile, Problems> {
+        // An axis would override a setting of the same key.
+        for set in &self.settings {
+            let in_team = format!("team.{}", set.path);
+            if file.axes().iter().any(|axis| axis.path == set.path || axis.path == in_team) {
+                file = file.with_axis(&set.path, &setting_value(&file, set))?;
+            }
+        }
+        for Change { path, value, option } in &self.axes {
+            let option = option.as_deref().unwrap_or("--axis");
+            let values =
+                if option == "--architecture" { named_architecture::axis(&file, value) } else { value.clone() };
+            file = file.with_axis(path, &values).map_err(|wrong| given_by(option, None, wrong))?;
+        }
+        Ok(file)
+    }
+}
+
+fn setting_value(file: &ScenarioFile, set: &Change) -> String {
+    let is_named = set.option.is_some() && set.path == "architecture";
+    if is_named { named_architecture::value(file, &set.value) } else { set.value.clone() }
+}
