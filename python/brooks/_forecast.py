@@ -46,6 +46,7 @@ def forecast(
     shared_files: str | None = None,
     set: Mapping[str, Any] | None = None,
     schedule: PathLike | None = None,
+    tasks_at: int | None = None,
 ) -> dict[str, Any]:
     """Forecasts a plan. Returns the document of `brooks forecast --format json`, with the terminal output in `text`.
 
@@ -66,6 +67,7 @@ def forecast(
         "reading": reading,
         "estimates": estimates,
         "tag": tag,
+        "tasks-at": tasks_at,
         "task-time": _with_unit(task_time, "s"),
         "model": model,
         "rate-limit": rate_limit,

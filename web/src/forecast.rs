@@ -102,6 +102,10 @@ fn set_option(
         "budget" => goal.budget = Some(quantity::money(text)?),
         "model" => settings.model = Some(text.to_owned()),
         "rate-limit" => settings.rate_limit = Some(text.parse()?),
+        "review" => settings.review_seconds = Some(quantity::duration(text)?),
+        "ci" => settings.ci_seconds = Some(quantity::duration(text)?),
+        "quota" => settings.quotas = vec![text.parse()?],
+        "tasks-at" => options.tasks_at = Some(text.parse().map_err(|_| "expected a line number")?),
         "max-agents" => {
             let agents = text.parse().ok().filter(|agents| (1..=1024).contains(agents));
             settings.max_agents = Some(agents.ok_or("expected a whole number from 1 to 1024")?);
