@@ -165,7 +165,7 @@ pub static ARCHITECTURES: &[ArchitectureEntry] = &[
         parameters: &[
             Parameter {
                 name: "claims",
-                about: "when a claim is granted: at once, or when the reply lands (two can want one task)",
+                about: "when a claim is granted: at once, or when the reply arrives (two can want one task)",
                 values: &["at_decision", "at_commit"],
             },
             Parameter {

@@ -37,11 +37,11 @@ fn a_lost_update_is_told_as_a_story() {
 
      0 s  agent 1  starts \"login\"
      0 s  agent 2  starts \"search\"
-    1 µs  agent 1  lands \"login\": done
+    1 µs  agent 1  commits \"login\": done
     1 µs  agent 1  starts \"logout\"
-    2 µs  agent 1  lands \"logout\": done
+    2 µs  agent 1  commits \"logout\": done
     3 µs  agent 2  also writes api.rs, which agent 1 wrote at 2 µs
-    3 µs  agent 2  lands \"search\": done
+    3 µs  agent 2  commits \"search\": done
 ";
     assert!(text.starts_with(expected), "{text}");
     assert!(

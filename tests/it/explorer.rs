@@ -96,11 +96,11 @@ fn an_update_is_lost_after_three_commits() {
     assert_eq!(exploration.states, 7);
     let expected = "     0 s  agent-0  starts \"task-0\"
      0 s  agent-1  starts \"task-1\"
-    1 µs  agent-0  lands \"task-0\": done
+    1 µs  agent-0  commits \"task-0\": done
     1 µs  agent-0  starts \"task-2\"
-    2 µs  agent-0  lands \"task-2\": done
+    2 µs  agent-0  commits \"task-2\": done
     3 µs  agent-1  also writes x, which agent-0 wrote at 2 µs
-    3 µs  agent-1  lands \"task-1\": done
+    3 µs  agent-1  commits \"task-1\": done
     3 µs  agent-1  overwrites the work on \"task-2\", and nobody notices
     3 µs  agent-1  overwrites the work on \"task-0\", and nobody notices
     3 µs  agent-0  has had nothing to do for 1 µs

@@ -34,7 +34,7 @@ fn a_wait_is_explained_by_the_entries() {
     let why = stepped("g 4 w 2");
     assert!(why.contains("agent 2 waits for dependencies from 24.7 s to 5m 47s, for 5m 22s\n"), "{why}");
     assert!(why.contains("\"check\" needs \"parse\", which agent 1 has forgotten\n"), "{why}");
-    assert!(why.ends_with("5m 47s  agent 1  lands \"parse\": done\n"), "{why}");
+    assert!(why.ends_with("5m 47s  agent 1  commits \"parse\": done\n"), "{why}");
 }
 
 #[test]

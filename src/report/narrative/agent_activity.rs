@@ -205,7 +205,7 @@ mod tests {
         let expected = "bo & <co> waits for dependencies from 0 s to 50 µs, for 50 µs
   \"lint\" needs \"parse\", which ann works on
   the wait ends with:
-     50 µs  ann        lands \"parse\": done
+     50 µs  ann        commits \"parse\": done
 ";
         assert_eq!(explain_wait(&fixture::facts(), &log, &state, bo), expected);
     }

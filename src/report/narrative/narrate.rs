@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!     0 s  agent 1  starts "parse"
-//!  12.4 s  agent 1  lands "parse": done
+//!  12.4 s  agent 1  commits "parse": done
 //!  13.0 s  agent 2  loses the claim on "parse": agent 1 has done it
 //! ```
 
@@ -270,10 +270,10 @@ impl Narrator<'_> {
                 self.owner[id] = Some(event.agent);
                 self.is_done[id] = true;
                 let what = if right { "done" } else { "reported as done, but wrong" };
-                format!("lands {task}: {what}")
+                format!("commits {task}: {what}")
             }
-            TaskEventKind::Rejected => format!("lands {task}: wrong, and {} finds it", self.finder(index, event.task)),
-            TaskEventKind::Conflicted => format!("lands {task}: it clashes with what others have changed meanwhile"),
+            TaskEventKind::Rejected => format!("commits {task}: wrong, and {} finds it", self.finder(index, event.task)),
+            TaskEventKind::Conflicted => format!("commits {task}: it clashes with what others have changed meanwhile"),
             TaskEventKind::Orphaned => {
                 self.owner[id] = Some(event.agent);
                 format!("forgets its claim on {task}")
@@ -305,7 +305,7 @@ impl Narrator<'_> {
         match self.owner[id] {
             Some(owner) if self.is_done[id] && self.sides.divides(owner, event.agent) => {
                 self.sides.note_duplicate(event, owner);
-                format!("lands {task}: done on its side of the partition")
+                format!("commits {task}: done on its side of the partition")
             }
             Some(owner) if owner != event.agent && self.is_done[id] => {
                 format!("loses the claim on {task}: {} has done it", self.facts.agent(owner))
@@ -500,7 +500,7 @@ mod tests {
 round 1, 0 s to 12.4 s: bo & <co> ends it
      0 s  ann        starts \"parse\"
      0 s  bo & <co>  starts \"parse\"
-   9.0 s  ann        lands \"parse\": done
+   9.0 s  ann        commits \"parse\": done
   12.4 s  bo & <co>  also writes parse.rs, which ann wrote at 9.0 s
   12.4 s  bo & <co>  loses the claim on \"parse\": ann has done it
 
@@ -509,12 +509,12 @@ round 2, 12.4 s to 16.0 s: ann ends it
   12.4 s  bo & <co>  starts \"読む \"docs\"\"
   15.0 s  bo & <co>  forgets its claim on \"読む \"docs\"\"
   16.0 s  ann        has waited 600 ms in a queue
-  16.0 s  ann        lands \"lint\": wrong, and a test finds it
+  16.0 s  ann        commits \"lint\": wrong, and a test finds it
 
 round 3, 16.0 s to 20.0 s: ann ends it
   16.0 s  ann        starts \"lint\"
   16.0 s  bo & <co>  is called and has nothing to do
-  20.0 s  ann        lands \"lint\": done
+  20.0 s  ann        commits \"lint\": done
   20.0 s  nobody can act any more: stalled
 ";
         assert_eq!(narrate(&fixture::facts(), &fixture::log()), expected);

@@ -272,7 +272,7 @@ mod tests {
         let steps = Steps::new(&facts, &log, TeamPrices::default(), true);
         let expected = "\
 step 3 of 16
-   9.0 s  ann        lands \"parse\": done
+   9.0 s  ann        commits \"parse\": done
 
   board  tasks
   ready      2  lint, 読む \"docs\"
