@@ -130,6 +130,15 @@ fn a_lead_waits_for_all_subagents_before_it_spawns_more() {
 }
 
 #[test]
+fn a_subagent_votes_with_a_fresh_context() {
+    let input = |keep: &str| {
+        let team = "architecture=subagents; team.agents=4; agreement.of=3";
+        exact("[{ id: a }, { id: b }, { id: c }]", &format!("{team}; loop.keep_context={keep}")).input_tokens
+    };
+    assert_eq!(input("80k"), input("0"));
+}
+
+#[test]
 fn conflict_probability_follows_the_write_sets() {
     let some = "[{ id: a, writes: [x, p, q] }, { id: b, writes: [x, r, s] }]";
     for (tasks, expected) in [(APART, 0.0), ("[{ id: a }, { id: b }]", 0.08), (some, 0.126), (COUPLED, 0.75)] {

@@ -124,9 +124,9 @@ impl ToolLoops {
                 };
                 usage
             }
-            (StepKind::Answer, _) => self.serve_panel(agent, self.draw(cx, self.profile(agent), task, 1.0)),
+            (StepKind::Answer, _) => self.serve_panel(cx.world, agent, self.draw(cx, self.profile(agent), task, 1.0)),
             (StepKind::Review, Some(rules)) => {
-                self.serve_panel(agent, self.draw(cx, self.profile(agent), task, rules.cost))
+                self.serve_panel(cx.world, agent, self.draw(cx, self.profile(agent), task, rules.cost))
             }
             (StepKind::Assign, _) => self.hand_out(id, agent, cx.world.attempts[id].assignments.len()),
             (StepKind::Merge, _) => self.integrate(cx.world, id, agent),
@@ -322,8 +322,14 @@ impl ToolLoops {
         usage
     }
 
-    fn serve_panel(&mut self, agent: AgentId, draw: TaskDraw) -> LoopUsage {
-        self.members[agent].session.make_room(self.settings.agent(agent.index()));
+    /// Answers or reviews a task. A subagent does so in a fresh context, as it does everything.
+    fn serve_panel(&mut self, world: &World, agent: AgentId, draw: TaskDraw) -> LoopUsage {
+        let (profile, session) = (self.settings.agent(agent.index()), &mut self.members[agent].session);
+        if self.setup == Some(Setup::Subagents) && world.team.lead != Some(agent) {
+            session.context = profile.spawned(self.settings.teamwork.subagent_cached);
+        } else {
+            session.make_room(profile);
+        }
         self.run_own_task(agent, draw)
     }
 
