@@ -31,6 +31,9 @@ KEYS = {
     "output": "output_cost_per_token",
 }
 
+# Models that are newer than the package, and an older one with the same prices: github.com/BerriAI/litellm/discussions/60238
+SAME_PRICE = {"claude-opus-5-6": "claude-opus-5-5", "claude-sonnet-5-6": "claude-sonnet-5-5"}
+
 
 def prices(entry: Entry, suffix: str = "") -> str:
     """Format the prices of one tier, per million tokens."""
@@ -38,13 +41,24 @@ def prices(entry: Entry, suffix: str = "") -> str:
     return ", ".join(f"{key}: {price * 1e6:g}" for key, price in listed if isinstance(price, float) and price > 0)
 
 
+def fast_factor(entry: Entry) -> float | None:
+    """Return the factor on all prices in Anthropic's fast mode or OpenAI's priority tier."""
+    factors = entry.get("provider_specific_entry")
+    if isinstance(factors, dict) and "fast" in factors:
+        return float(factors["fast"])
+    priority, standard = entry.get(KEYS["output"] + "_priority"), entry.get(KEYS["output"])
+    if entry.get("litellm_provider") == "openai" and isinstance(priority, float) and isinstance(standard, float):
+        return priority / standard
+    return None
+
+
 def row(entry: Entry) -> str:
     """Format the prices of a model with its factor for fast mode and its long-context tiers."""
     tiers = ", ".join(
         f"{{ above: {tier[2]}k, {prices(entry, tier[1])} }}" for tier in map(TIER.fullmatch, entry) if tier
     )
-    factors = entry.get("provider_specific_entry")
-    fast = f", fast: {factors['fast']:g}" if isinstance(factors, dict) and "fast" in factors else ""
+    factor = fast_factor(entry)
+    fast = f", fast: {factor:.3g}" if factor else ""
     return prices(entry) + fast + (f", tiers: [{tiers}]" if tiers else "")
 
 
@@ -62,6 +76,7 @@ def rows(catalogue: dict[str, Entry]) -> dict[str, str]:
             and not NOT_FOR_AGENTS.search(name)
         ):
             found[name] = row(entry)
+    found = {new: found[old] for new, old in SAME_PRICE.items() if old in found} | found
     return {
         name: text
         for name, text in sorted(found.items())

@@ -17,10 +17,12 @@ models:
   claude-opus-4-8: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25 }
   claude-opus-5: { input: 5, cache_write: 6.25, cache_write_1h: 10, cached_input: 0.5, output: 25, fast: 2 }
   claude-opus-5-5: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20, fast: 2 }
+  claude-opus-5-6: { input: 4, cache_write: 5, cache_write_1h: 8, cached_input: 0.2, output: 20, fast: 2 }
   claude-sonnet-4-5: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
   claude-sonnet-4-6: { input: 3, cache_write: 3.75, cache_write_1h: 6, cached_input: 0.3, output: 15 }
   claude-sonnet-5: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.2, output: 10 }
   claude-sonnet-5-5: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.1, output: 10 }
+  claude-sonnet-5-6: { input: 2, cache_write: 2.5, cache_write_1h: 4, cached_input: 0.1, output: 10 }
   gemini-2.5-computer-use-preview-10-2025: { input: 1.25, output: 10, tiers: [{ above: 200k, input: 2.5, output: 15 }] }
   gemini-2.5-flash: { input: 0.3, cached_input: 0.03, output: 2.5 }
   gemini-2.5-flash-lite: { input: 0.1, cached_input: 0.01, output: 0.4 }
@@ -50,61 +52,61 @@ models:
   gpt-4-0613: { input: 30, output: 60 }
   gpt-4-1106-preview: { input: 10, output: 30 }
   gpt-4-turbo: { input: 10, output: 30 }
-  gpt-4.1: { input: 2, cached_input: 0.5, output: 8 }
-  gpt-4.1-mini: { input: 0.4, cached_input: 0.1, output: 1.6 }
-  gpt-4.1-nano: { input: 0.1, cached_input: 0.025, output: 0.4 }
-  gpt-4o: { input: 2.5, cached_input: 1.25, output: 10 }
-  gpt-4o-2024-05-13: { input: 5, output: 15 }
-  gpt-4o-mini: { input: 0.15, cached_input: 0.075, output: 0.6 }
-  gpt-5: { input: 1.25, cached_input: 0.125, output: 10 }
+  gpt-4.1: { input: 2, cached_input: 0.5, output: 8, fast: 1.75 }
+  gpt-4.1-mini: { input: 0.4, cached_input: 0.1, output: 1.6, fast: 1.75 }
+  gpt-4.1-nano: { input: 0.1, cached_input: 0.025, output: 0.4, fast: 2 }
+  gpt-4o: { input: 2.5, cached_input: 1.25, output: 10, fast: 1.7 }
+  gpt-4o-2024-05-13: { input: 5, output: 15, fast: 1.75 }
+  gpt-4o-mini: { input: 0.15, cached_input: 0.075, output: 0.6, fast: 1.67 }
+  gpt-5: { input: 1.25, cached_input: 0.125, output: 10, fast: 2 }
   gpt-5-chat: { input: 1.25, cached_input: 0.125, output: 10 }
   gpt-5-chat-latest: { input: 1.25, cached_input: 0.125, output: 10 }
   gpt-5-codex: { input: 1.25, cached_input: 0.125, output: 10 }
-  gpt-5-mini: { input: 0.25, cached_input: 0.025, output: 2 }
+  gpt-5-mini: { input: 0.25, cached_input: 0.025, output: 2, fast: 1.8 }
   gpt-5-nano: { input: 0.05, cached_input: 0.005, output: 0.4 }
   gpt-5-pro: { input: 15, output: 120 }
-  gpt-5.1: { input: 1.25, cached_input: 0.125, output: 10 }
+  gpt-5.1: { input: 1.25, cached_input: 0.125, output: 10, fast: 2 }
   gpt-5.1-chat-latest: { input: 1.25, cached_input: 0.125, output: 10 }
   gpt-5.1-codex: { input: 1.25, cached_input: 0.125, output: 10 }
   gpt-5.1-codex-max: { input: 1.25, cached_input: 0.125, output: 10 }
   gpt-5.1-codex-mini: { input: 0.25, cached_input: 0.025, output: 2 }
-  gpt-5.2: { input: 1.75, cached_input: 0.175, output: 14 }
+  gpt-5.2: { input: 1.75, cached_input: 0.175, output: 14, fast: 2 }
   gpt-5.2-chat-latest: { input: 1.75, cached_input: 0.175, output: 14 }
   gpt-5.2-codex: { input: 1.75, cached_input: 0.175, output: 14 }
   gpt-5.2-pro: { input: 21, output: 168 }
   gpt-5.3-chat-latest: { input: 1.75, cached_input: 0.175, output: 14 }
-  gpt-5.3-codex: { input: 1.75, cached_input: 0.175, output: 14 }
-  gpt-5.4: { input: 2.5, cached_input: 0.25, output: 15, tiers: [{ above: 272k, input: 5, cached_input: 0.5, output: 22.5 }] }
-  gpt-5.4-mini: { input: 0.75, cached_input: 0.075, output: 4.5 }
+  gpt-5.3-codex: { input: 1.75, cached_input: 0.175, output: 14, fast: 2 }
+  gpt-5.4: { input: 2.5, cached_input: 0.25, output: 15, fast: 2, tiers: [{ above: 272k, input: 5, cached_input: 0.5, output: 22.5 }] }
+  gpt-5.4-mini: { input: 0.75, cached_input: 0.075, output: 4.5, fast: 2 }
   gpt-5.4-nano: { input: 0.2, cached_input: 0.02, output: 1.25 }
   gpt-5.4-pro: { input: 30, output: 180, tiers: [{ above: 272k, input: 60, output: 270 }] }
-  gpt-5.5: { input: 5, cached_input: 0.5, output: 30, tiers: [{ above: 272k, input: 10, cached_input: 1, output: 45 }] }
+  gpt-5.5: { input: 5, cached_input: 0.5, output: 30, fast: 2.5, tiers: [{ above: 272k, input: 10, cached_input: 1, output: 45 }] }
   gpt-5.5-cyber: { input: 12.5, cached_input: 1.25, output: 75 }
   gpt-5.5-cyber-preview: { input: 12.5, cached_input: 1.25, output: 75 }
   gpt-5.5-pro: { input: 30, output: 180, tiers: [{ above: 272k, input: 60, output: 270 }] }
-  gpt-5.6: { input: 5, cache_write: 6.25, cached_input: 0.5, output: 30, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
+  gpt-5.6: { input: 5, cache_write: 6.25, cached_input: 0.5, output: 30, fast: 2, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
   gpt-5.6-cyber: { input: 12.5, cache_write: 15.625, cached_input: 1.25, output: 75, tiers: [{ above: 272k, input: 25, cache_write: 31.25, cached_input: 2.5, output: 112.5 }] }
-  gpt-5.6-luna: { input: 0.2, cache_write: 0.25, cached_input: 0.02, output: 1.2, tiers: [{ above: 272k, input: 0.4, cache_write: 0.5, cached_input: 0.04, output: 1.8 }] }
-  gpt-5.6-sol: { input: 5, cache_write: 6.25, cached_input: 0.5, output: 30, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
-  gpt-5.6-terra: { input: 2, cache_write: 2.5, cached_input: 0.2, output: 12, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 18 }] }
-  gpt-6-astra: { input: 10, cache_write: 12.5, cached_input: 1, output: 50, tiers: [{ above: 272k, input: 20, cache_write: 25, cached_input: 2, output: 75 }] }
-  gpt-6-astra-healthcare: { input: 10, cached_input: 1, output: 50, tiers: [{ above: 272k, input: 20, cached_input: 2, output: 75 }] }
+  gpt-5.6-luna: { input: 0.2, cache_write: 0.25, cached_input: 0.02, output: 1.2, fast: 2, tiers: [{ above: 272k, input: 0.4, cache_write: 0.5, cached_input: 0.04, output: 1.8 }] }
+  gpt-5.6-sol: { input: 5, cache_write: 6.25, cached_input: 0.5, output: 30, fast: 2, tiers: [{ above: 272k, input: 10, cache_write: 12.5, cached_input: 1, output: 45 }] }
+  gpt-5.6-terra: { input: 2, cache_write: 2.5, cached_input: 0.2, output: 12, fast: 2, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 18 }] }
+  gpt-6-astra: { input: 10, cache_write: 12.5, cached_input: 1, output: 50, fast: 2, tiers: [{ above: 272k, input: 20, cache_write: 25, cached_input: 2, output: 75 }] }
+  gpt-6-astra-healthcare: { input: 10, cached_input: 1, output: 50, fast: 2, tiers: [{ above: 272k, input: 20, cached_input: 2, output: 75 }] }
   gpt-6-astra-law: { input: 10, cached_input: 1, output: 50, tiers: [{ above: 272k, input: 20, cached_input: 2, output: 75 }] }
   gpt-6-cyber: { input: 20, cache_write: 25, cached_input: 2, output: 100, tiers: [{ above: 272k, input: 40, cache_write: 50, cached_input: 4, output: 150 }] }
-  gpt-6-luna: { input: 0.1, cache_write: 0.125, cached_input: 0.01, output: 0.5, tiers: [{ above: 272k, input: 0.2, cache_write: 0.25, cached_input: 0.02, output: 0.75 }] }
+  gpt-6-luna: { input: 0.1, cache_write: 0.125, cached_input: 0.01, output: 0.5, fast: 2, tiers: [{ above: 272k, input: 0.2, cache_write: 0.25, cached_input: 0.02, output: 0.75 }] }
   gpt-6-rosalind: { input: 10, cache_write: 12.5, cached_input: 1, output: 50, tiers: [{ above: 272k, input: 20, cache_write: 25, cached_input: 2, output: 75 }] }
-  gpt-6-sol: { input: 2, cache_write: 2.5, cached_input: 0.2, output: 10, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 15 }] }
-  gpt-6.1-sol: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
-  gpt-6.1-sol-healthcare: { input: 2, cached_input: 0.1, output: 10, tiers: [{ above: 272k, input: 4, cached_input: 0.2, output: 15 }] }
-  gpt-6.1-terra: { input: 1, cache_write: 1.25, cached_input: 0.05, output: 5, tiers: [{ above: 272k, input: 2, cache_write: 2.5, cached_input: 0.1, output: 7.5 }] }
-  gpt-6.2-astra: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
-  gpt-6.2-astra-healthcare: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
+  gpt-6-sol: { input: 2, cache_write: 2.5, cached_input: 0.2, output: 10, fast: 2, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.4, output: 15 }] }
+  gpt-6.1-sol: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, fast: 2, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
+  gpt-6.1-sol-healthcare: { input: 2, cached_input: 0.1, output: 10, fast: 2, tiers: [{ above: 272k, input: 4, cached_input: 0.2, output: 15 }] }
+  gpt-6.1-terra: { input: 1, cache_write: 1.25, cached_input: 0.05, output: 5, fast: 2, tiers: [{ above: 272k, input: 2, cache_write: 2.5, cached_input: 0.1, output: 7.5 }] }
+  gpt-6.2-astra: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, fast: 2, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
+  gpt-6.2-astra-healthcare: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, fast: 2, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
   gpt-6.2-astra-law: { input: 8, cache_write: 10, cached_input: 0.4, output: 40, tiers: [{ above: 272k, input: 16, cache_write: 20, cached_input: 0.8, output: 60 }] }
-  gpt-6.2-sol: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
-  gpt-6.2-sol-healthcare: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
+  gpt-6.2-sol: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, fast: 2, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
+  gpt-6.2-sol-healthcare: { input: 2, cache_write: 2.5, cached_input: 0.1, output: 10, fast: 2, tiers: [{ above: 272k, input: 4, cache_write: 5, cached_input: 0.2, output: 15 }] }
   o1: { input: 15, cached_input: 7.5, output: 60 }
   o1-pro: { input: 150, output: 600 }
-  o3: { input: 2, cached_input: 0.5, output: 8 }
+  o3: { input: 2, cached_input: 0.5, output: 8, fast: 1.75 }
   o3-mini: { input: 1.1, cached_input: 0.55, output: 4.4 }
   o3-pro: { input: 20, output: 80 }
-  o4-mini: { input: 1.1, cached_input: 0.275, output: 4.4 }
+  o4-mini: { input: 1.1, cached_input: 0.275, output: 4.4, fast: 1.82 }

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::binary::{Ran, brooks};
+use crate::plans::project;
 
 fn parse(text: &str) -> PriceFile {
     PriceFile::parse("prices", text.as_bytes()).unwrap_or_else(|problems| panic!("{problems}"))
@@ -122,4 +123,44 @@ fn cost_limit_without_prices_assumes_the_default_model() {
         &assumed.json()["metrics"]["cost"],
         named["metrics"]["cost"].as_f64().filter(|cost| *cost > 0.0).expect("a cost"),
     );
+}
+
+/// Returns the cost of a log at $1 per token of the model `a`, twice that in fast mode, and $10 per token of `b`.
+fn cost_of(lines: &[Value]) -> Value {
+    let log = lines.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
+    let prices = "models: {a: {input: 1000000, output: 1000000, fast: 2}, b: {input: 10000000, output: 10000000}}";
+    let folder = project(&[("log.jsonl", &log), ("m.yaml", prices)]);
+    brooks("replay log.jsonl --prices m.yaml --format json").within(&folder).run().json()["runs"][0]["cost"].clone()
+}
+
+#[test]
+fn declined_attempts_are_billed_if_they_had_output_or_a_billed_reason() {
+    for (output, category, cost) in [(3, "cyber", 12.0 + 130.0), (0, "cyber", 12.0), (0, "bio", 12.0 + 100.0)] {
+        let iterations = json!([
+            { "type": "message", "model": "b", "input_tokens": 10, "output_tokens": output },
+            { "type": "fallback_message", "model": "a", "input_tokens": 10, "output_tokens": 2 },
+        ]);
+        let message = json!({
+            "id": "r", "role": "assistant", "model": "a", "stop_reason": "end_turn",
+            "content": [{ "type": "fallback", "from": { "model": "b" }, "trigger": { "category": category } }],
+            "usage": { "input_tokens": 10, "output_tokens": 2, "iterations": iterations },
+        });
+        let line = json!({
+            "type": "assistant", "sessionId": "s", "uuid": "u", "parentUuid": null, "timestamp": "2026-11-01T10:00:09Z",
+            "message": message,
+        });
+        assert_eq!(cost_of(&[line]), cost, "{output} {category}");
+    }
+}
+
+#[test]
+fn codex_calls_in_the_priority_tier_cost_the_fast_price() {
+    let mut payloads = vec![("session_meta", json!({ "id": "s" })), ("turn_context", json!({ "model": "a" }))];
+    for (tokens, settings) in [(1, json!({})), (10, json!({ "service_tier": "priority" })), (100, json!({}))] {
+        let info = json!({ "last_token_usage": { "output_tokens": tokens } });
+        payloads.push(("event_msg", json!({ "type": "thread_settings_applied", "thread_settings": settings })));
+        payloads.push(("event_msg", json!({ "type": "token_count", "info": info })));
+    }
+    let line = |(second, (kind, payload))| json!({ "timestamp": format!("2026-11-01T10:00:{second:02}Z"), "type": kind, "payload": payload });
+    assert_eq!(cost_of(&payloads.into_iter().enumerate().map(line).collect::<Vec<_>>()), 121.0);
 }

@@ -74,7 +74,9 @@ fn litellm(entry: &Value) -> Option<ModelPrices> {
     let by_range = ranges.as_array().into_iter().flatten().skip(1);
     let by_range = by_range.filter_map(|tier| Some((tier["range"][0].as_f64()? as u64, listed(tier, ""))));
     let base = [entry, &ranges[0]].into_iter().map(|entry| listed(entry, "")).find(ListedPrices::is_complete)?;
-    let fast = price(&entry["provider_specific_entry"]["fast"]).filter(|factor| *factor >= 1.0);
+    let priority = price(&entry["output_cost_per_token_priority"]).zip(price(&entry["output_cost_per_token"]));
+    let priority = priority.filter(|&(_, standard)| standard > 0.0).map(|(priority, standard)| priority / standard);
+    let fast = price(&entry["provider_specific_entry"]["fast"]).or(priority).filter(|factor| *factor >= 1.0);
     Some(ModelPrices::new(base, by_key.chain(by_range).collect()).with_fast(fast))
 }
 

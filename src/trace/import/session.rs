@@ -314,6 +314,12 @@ fn is_test_runner(words: &[&str]) -> bool {
     }
 }
 
+/// Returns the note for a session that has calls in fast mode, or in the priority tier.
+pub(super) fn fast_mode_note(session: &str, calls: usize) -> String {
+    let calls = crate::problem::plural(calls, "call");
+    format!("{session}: {calls} in fast mode; the cost is too low unless the price table has a fast price")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -197,6 +197,7 @@ impl<'a> StepBuilder<'a> {
             cache_write_1h,
             is_fast,
             iterations,
+            billed_refusals,
             stop,
             text,
             thinking,
@@ -215,6 +216,7 @@ impl<'a> StepBuilder<'a> {
         if iterations.len() >= known.iterations.len() {
             known.iterations = iterations;
         }
+        known.billed_refusals.extend(billed_refusals);
         known.text += text;
         known.thinking += thinking;
         known.arguments += arguments;
@@ -355,6 +357,15 @@ impl<'a> StepBuilder<'a> {
         let reply = &mut call.reply;
         let (mut side, mut own): (Vec<Iteration>, Vec<Iteration>) =
             std::mem::take(&mut reply.iterations).into_iter().partition(|iteration| iteration.is_additional);
+        // After a fallback, the usage of the response is only that of the model that answered. An attempt that was
+        // declined before any output is free, except for some reasons.
+        if let Some(answered) = own.iter().rfind(|it| it.is_fallback).map(|it| it.model.clone()) {
+            let is_billed = |attempt: &Iteration| {
+                attempt.usage.output > Some(0)
+                    || reply.billed_refusals.iter().any(|it| Some(it) == attempt.model.as_ref())
+            };
+            side.extend(own.extract_if(.., |attempt| attempt.model != answered).filter(is_billed));
+        }
         let input = own.iter().fold(None, |total, iteration| sum(total, iteration.usage.input));
         let output = own.iter().fold(None, |total, iteration| sum(total, iteration.usage.output));
         if own.len() > 1 && (input, output) == (reply.usage.input, reply.usage.output) {

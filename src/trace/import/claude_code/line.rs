@@ -8,6 +8,9 @@ use crate::trace::import::reported_usage::sum;
 use crate::trace::import::session::{fingerprint, identifier, path, runs_tests};
 use crate::trace::model::Usage;
 
+/// The categories in which Anthropic bills a refusal even if it comes before any output.
+const BILLED_REFUSALS: [&str; 3] = ["bio", "frontier_llm", "reasoning_extraction"];
+
 /// An event of an agent.
 pub(super) struct Event {
     pub(super) at: Time,
@@ -50,6 +53,8 @@ pub(super) struct Reply {
     pub(super) is_fast: bool,
     /// Model calls that the provider made within this response, if there were several.
     pub(super) iterations: Vec<Iteration>,
+    /// Models that declined the request for a reason that is always billed, before another one took over.
+    pub(super) billed_refusals: Vec<String>,
     pub(super) stop: Option<String>,
     pub(super) text: u64,
     pub(super) thinking: u64,
@@ -66,6 +71,8 @@ pub(super) struct Iteration {
     pub(super) cache_write_1h: u32,
     /// True for advisors and compactions, which the usage of the response leaves out.
     pub(super) is_additional: bool,
+    /// True if its model took over after another had declined.
+    pub(super) is_fallback: bool,
 }
 
 /// A tool use that an answer requests.
@@ -149,6 +156,9 @@ fn add_block(reply: &mut Reply, block: Json<'_>, line_id: &str) {
     match block.text("type") {
         Some("text") => reply.text += block.chars("text").unwrap_or(0),
         Some("thinking") => reply.thinking += block.chars("thinking").unwrap_or(0),
+        Some("fallback") if block.text("trigger.category").is_some_and(|kind| BILLED_REFUSALS.contains(&kind)) => {
+            reply.billed_refusals.extend(block.text("from.model").map(str::to_owned));
+        }
         Some("server_tool_use") => {
             reply.server_tools += 1;
             reply.arguments += block.at("input").map_or(0, Json::compact_length);
@@ -302,7 +312,8 @@ fn usage(counts: Json<'_>) -> (Usage, u32) {
 fn iteration(counts: Json<'_>) -> Iteration {
     let (usage, cache_write_1h) = usage(counts);
     let model = counts.text("model").and_then(identifier).map(str::to_owned);
-    Iteration { model, usage, cache_write_1h, is_additional: is_additional(counts) }
+    let is_fallback = counts.text("type") == Some("fallback_message");
+    Iteration { model, usage, cache_write_1h, is_additional: is_additional(counts), is_fallback }
 }
 
 fn is_additional(iteration: Json<'_>) -> bool {

@@ -230,10 +230,7 @@ impl Session {
     /// Notes what other files of the session would add, and what they repeat.
     fn note(&self, id: &str, reading: &mut ImportContext) {
         if !self.fast.is_empty() {
-            let calls = plural(self.fast.len(), "call");
-            reading.note(format!(
-                "{id}: {calls} in fast mode; the cost is too low unless the price table has a fast price"
-            ));
+            reading.note(session::fast_mode_note(id, self.fast.len()));
         }
         if self.repeated > 0 {
             let lines = plural(self.repeated, "line");

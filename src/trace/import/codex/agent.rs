@@ -27,6 +27,8 @@ pub(super) struct StepBuilder<'a> {
     early: Vec<usize>,
     previous: Option<CompactString>,
     model: Option<String>,
+    /// True while calls use the priority tier, which Codex calls fast mode.
+    pub(super) is_fast: bool,
     pub(super) models: BTreeSet<String>,
     last: Option<Counted>,
     /// Time of the latest input.
@@ -78,6 +80,7 @@ impl<'a> StepBuilder<'a> {
             early: Vec::new(),
             previous: None,
             model: None,
+            is_fast: false,
             models: BTreeSet::new(),
             last: None,
             input: None,
@@ -98,10 +101,11 @@ impl<'a> StepBuilder<'a> {
     }
 
     pub(super) fn take(&mut self, at: Time, kind: RecordKind) {
+        let seen = if matches!(kind, RecordKind::Priority(_)) { self.seen } else { at };
         self.is_done = match kind {
             RecordKind::Part | RecordKind::Call(..) => true,
             RecordKind::TurnEnds { is_aborted, .. } => self.is_done && !is_aborted,
-            RecordKind::ToolEnd(_) | RecordKind::Subagent { .. } => self.is_done,
+            RecordKind::ToolEnd(_) | RecordKind::Subagent { .. } | RecordKind::Priority(_) => self.is_done,
             _ => false,
         };
         match kind {
@@ -115,6 +119,7 @@ impl<'a> StepBuilder<'a> {
                 self.model = Some(model);
                 self.input_received(at);
             }
+            RecordKind::Priority(is_fast) => self.is_fast = is_fast,
             RecordKind::Call(counted, windows) => self.call(at, counted, windows),
             RecordKind::ToolCall { id, name, arguments } => self.tool_call(at, id, &name, *arguments),
             RecordKind::ToolOutput { id, output } => self.tool_output(at, &id, *output),
@@ -134,7 +139,7 @@ impl<'a> StepBuilder<'a> {
                 self.input_received(at);
             }
         }
-        self.seen = at;
+        self.seen = seen;
     }
 
     fn input_received(&mut self, at: Time) {
@@ -232,6 +237,7 @@ impl<'a> StepBuilder<'a> {
             window.at = at.as_secs().round();
         }
         step.set_quota_readings(&windows);
+        step.set_fast(self.is_fast);
         step.model = self.model.as_deref().map(|model| self.builder.name(model));
         self.models.extend(self.model.clone());
         if output == 0 && self.answered.is_none() {

@@ -120,6 +120,11 @@ fn trace(path: &str, family: Vec<Thread>, reading: &mut ImportContext) -> Option
         reading.nothing_in(path);
         return None;
     }
+    let steps = team.iter().flat_map(|(_, result)| &result.steps);
+    let fast = steps.filter(|step| step.tokens().is_some_and(|tokens| tokens.is_fast)).count();
+    if fast > 0 {
+        reading.note(session::fast_mode_note(&id, fast));
+    }
     let spawns: BTreeMap<String, CompactString> = team.iter().flat_map(|(_, result)| result.spawns.clone()).collect();
     let models: BTreeSet<String> = team.iter().flat_map(|(_, result)| result.models.iter().cloned()).collect();
     session::set_work(&mut builder, team.get(root).map_or(&[], |(_, result)| &result.prompts));

@@ -14,7 +14,7 @@ const IRRELEVANT: &str = "ghost_snapshot compaction compaction_summary context_c
     agent_reasoning_raw_content collab_agent_interaction_end collab_close_end collab_resume_end collab_waiting_end \
     dynamic_tool_call_request dynamic_tool_call_response entered_review_mode exited_review_mode guardian_assessment \
     image_generation_end item_started exec_command_begin patch_apply_begin thread_goal_updated thread_name_updated \
-    thread_rolled_back thread_settings_applied undo_completed view_image_tool_call web_search_end HookPrompt Plan \
+    thread_rolled_back undo_completed view_image_tool_call web_search_end HookPrompt Plan \
     CollabAgentToolCall WebSearch ImageView ImageGeneration Extension EnteredReviewMode ExitedReviewMode ContextCompaction";
 
 /// Kind of a record.
@@ -26,6 +26,8 @@ pub(super) enum RecordKind {
     /// Part of an answer.
     Part,
     Model(String),
+    /// New settings; true if the following calls use the priority tier.
+    Priority(bool),
     /// A call, and the usage windows after it. Their time is not set yet.
     Call(Counted, Vec<QuotaReading>),
     ToolCall {
@@ -119,6 +121,11 @@ pub(super) fn event(payload: &Value, drift: &mut Drift) -> Option<RecordKind> {
         "user_message" => Some(RecordKind::Prompt(fingerprint(text(payload, "message").unwrap_or_default()))),
         "agent_reasoning" | "agent_message" => Some(RecordKind::Part),
         "task_started" | "turn_started" => Some(RecordKind::TurnBegins),
+        // The settings are complete, so a missing tier is the default one.
+        "thread_settings_applied" => Some(RecordKind::Priority(matches!(
+            text(payload, "thread_settings.service_tier"),
+            Some("priority" | "fast")
+        ))),
         "turn_aborted" => Some(RecordKind::TurnEnds { is_aborted: true, first_token: None }),
         "task_complete" | "turn_complete" => {
             let first = number(payload, "time_to_first_token_ms");

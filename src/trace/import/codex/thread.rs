@@ -40,6 +40,8 @@ pub(super) struct Thread {
     /// True if the rollout begins with the records of another thread.
     pub(super) has_history: bool,
     records: Vec<ThreadRecord>,
+    /// True if the records that were dropped left the priority tier switched on.
+    starts_fast: bool,
     /// Calls from `token_usage_record` lines, most of which a `token_count` repeats.
     ledger: Vec<ThreadRecord>,
     drift: Drift,
@@ -143,14 +145,23 @@ impl Thread {
             is_turn && before.is_none_or(|before| before.at <= first + WRITTEN_AT_ONCE)
         };
         let own = (0..self.records.len()).rev().find(is_own_turn).unwrap_or(0);
-        self.records.drain(..own).count()
+        self.drop_first(own);
+        own
+    }
+
+    fn drop_first(&mut self, count: usize) {
+        for record in self.records.drain(..count) {
+            if let RecordKind::Priority(is_fast) = record.kind {
+                self.starts_fast = is_fast;
+            }
+        }
     }
 
     /// Removes the records up to the last one that is also in another thread.
     pub(super) fn drop_repeated(&mut self, known: &BTreeSet<Mark>) {
         let is_known = |record: &ThreadRecord| record.kind.mark().is_some_and(|mark| known.contains(&mark));
         if let Some(last) = self.records.iter().rposition(is_known) {
-            self.records.drain(..=last);
+            self.drop_first(last + 1);
         }
     }
 
@@ -171,6 +182,7 @@ impl Thread {
     /// Makes the steps of the thread.
     pub(super) fn make(&mut self, builder: &mut Builder, ids: &mut Ids, number: AgentId, name: &str) -> ThreadResult {
         let mut steps = StepBuilder::new(builder, ids, number, self.parent.is_none());
+        steps.is_fast = self.starts_fast;
         for record in std::mem::take(&mut self.records) {
             steps.take(record.at, record.kind);
         }
