@@ -7,41 +7,67 @@ use std::process::Command;
 use crate::cli::console::Failure;
 use crate::plan::{FinishedTasks, Plan, RepoHistory};
 
+/// What marks a finished and an open box.
+const TICKED: &[&str] = &["[x]", "[X]", "\"passes\": true"];
+const OPEN: &[&str] = &["[ ]", "[-]", "[~]", "\"passes\": false"];
+
 /// Returns the files of each commit.
 pub(super) fn read(repo: &Path) -> Result<RepoHistory, Failure> {
     // No path is "/", so it marks the start of a commit.
-    let log = log(repo, &["--name-only", "-z", "--format=tformat:/"], None)
+    let log = log(repo, &["--no-renames", "--name-only", "-z", "--format=tformat:/"], None)
         .map_err(|why| Failure::Usage(format!("--repo {}: {why}", repo.display())))?;
     let names: Vec<String> =
         log.split('\0').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect();
     Ok(RepoHistory::new(names.split(|name| name == "/").map(<[String]>::to_vec).collect()))
 }
 
-/// Times the finished tasks of a plan by the commits that ticked them. None if the repository has no such commits.
+/// Times the finished tasks of a plan by the commits that ticked them, also under an earlier name of the file. None if
+/// the plan has no ticks.
 pub(super) fn ticked_tasks(repo: &Path, plan: &Plan) -> Option<FinishedTasks> {
-    let file = Path::new(plan.path()).canonicalize().ok().filter(|_| plan.finished() > 0)?;
-    let options =
-        ["--patch", "--unified=0", "--no-color", "--no-ext-diff", "--no-textconv", "--format=tformat:%x00%at"];
-    let log = log(repo, &options, Some(file.as_os_str())).ok()?;
+    let file = Path::new(plan.path()).canonicalize().ok().filter(|file| plan.finished() > 0 && file.is_file())?;
+    let bytes = std::fs::read(&file).ok()?;
+    let text = String::from_utf8_lossy(&bytes);
+    let ticked = Some(marked(text.lines(), TICKED)).filter(|&ticked| ticked > 0)?;
+    let patches = ["--follow", "--patch", "--unified=0", "--no-color", "--no-ext-diff", "--no-textconv"];
+    let log = log(repo, &[&patches[..], &["--format=tformat:%x00%at"]].concat(), Some(file.as_os_str()));
+    let ticks = latest_ticks(&log.unwrap_or_default(), ticked);
+
+    // In some plans the boxes are the steps of a task. Boxes outside the tasks inflate either ratio, so take the smaller.
+    let ahead = text.lines().skip((plan.tasks()[0].line as usize).saturating_sub(1));
+    let ahead = marked(ahead, &[TICKED, OPEN].concat());
+    let per_task = |boxes: usize, tasks: usize| ((boxes + tasks / 2) / tasks).max(1);
+    Some(FinishedTasks::of_ticks(&ticks, per_task(ticked, plan.finished()).min(per_task(ahead, plan.tasks().len()))))
+}
+
+/// Returns the commit times of the `ticked` boxes that the file has now. Older ticks belong to an earlier plan.
+fn latest_ticks(log: &str, mut ticked: usize) -> Vec<f64> {
     let mut ticks = Vec::new();
     for (time, patch) in log.split('\0').filter_map(|commit| commit.split_once('\n')) {
-        let count = |sign: char, marks: &[&str]| {
-            let lines = patch.lines().filter(|line| line.starts_with(sign));
-            lines.filter(|line| marks.iter().any(|mark| line.contains(mark))).count()
-        };
-        let (done, open) = (["[x]", "[X]", "\"passes\": true"], ["[ ]", "[-]", "[~]", "\"passes\": false"]);
+        let count = |sign: char, marks| marked(patch.lines().filter(|line| line.starts_with(sign)), marks);
+        let (added, removed) = (count('+', TICKED), count('-', TICKED));
+        // A commit that removes the ticks that are left to find has replaced the plan.
+        if removed >= added + ticked {
+            break;
+        }
+        let new = added.saturating_sub(removed).min(ticked);
+        ticked -= new;
         // A task that is added as done, or only reworded, says nothing about the pace.
-        let ticked = count('+', &done).saturating_sub(count('-', &done)).min(count('-', &open));
-        ticks.extend(std::iter::repeat_n(time.trim().parse::<f64>().ok()?, ticked));
+        if let Ok(time) = time.trim().parse::<f64>() {
+            ticks.extend(std::iter::repeat_n(time, new.min(count('-', OPEN))));
+        }
     }
-    FinishedTasks::of_ticks(&ticks, plan.finished())
+    ticks
+}
+
+fn marked<'a>(lines: impl Iterator<Item = &'a str>, marks: &[&str]) -> usize {
+    lines.filter(|line| marks.iter().any(|mark| line.contains(mark))).count()
 }
 
 fn log(repo: &Path, options: &[&str], path: Option<&OsStr>) -> Result<String, String> {
     let output = Command::new("git")
         .arg("-C")
         .arg(repo)
-        .args(["--literal-pathspecs", "log", "--max-count=500", "--no-merges", "--no-renames", "--no-show-signature"])
+        .args(["--literal-pathspecs", "log", "--max-count=500", "--no-merges", "--no-show-signature"])
         .args(options)
         .args(["--ignore-missing", "HEAD", "--"])
         .args(path)

@@ -1,6 +1,6 @@
 //! Beads: one issue per line, with typed links.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::{Draft, EntryState, Link, problem};
 use crate::plan::finished::FinishedTasks;
@@ -11,6 +11,9 @@ use crate::problem::Problem;
 
 /// Issue types that carry messages or state instead of work.
 const NO_WORK: &[&str] = &["message", "event", "agent", "role", "rig"];
+
+/// Issue types whose time is that of other issues, or of a wait.
+const UNTIMED: &[&str] = &["epic", "milestone", "molecule", "convoy", "gate", "merge-request"];
 
 /// Link types that are known not to order work.
 const REMARKS: &[&str] = &[
@@ -45,9 +48,8 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
         return draft.errors.push(Problem { code: "missing-file", ..problem(file, 0, message.to_owned(), "") });
     }
     task_table::warn_of_outer_keys(draft, input);
-    define_statuses(draft, input);
-    draft.pace = FinishedTasks::of_issues(records);
-    let mut positions = BTreeMap::new();
+    let frozen = define_statuses(draft, input);
+    let (mut positions, mut latest) = (BTreeMap::new(), BTreeMap::new());
     for record in records {
         if record.fields().iter().any(|field| field.name == "_type" && field.value.text() != "issue") {
             continue;
@@ -58,6 +60,10 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
         let is_marked = ["pinned", "istemplate"].iter().any(|key| record.text_of(&[key]) == "true");
         if is_marked || NO_WORK.contains(&record.text_of(&["issuetype"])) {
             entry.state = EntryState::NoWork;
+        }
+        let status = record.text_of(&["status"]);
+        if frozen.contains(&key_of(status)) {
+            draft.warn_once(file, entry.line, format!("issues with the frozen status \"{status}\" are left out"));
         }
         let single = record.get("dependencies").filter(|links| links.items().is_empty() && !links.is_empty());
         for link in record.list_of("dependencies").iter().chain(single) {
@@ -76,6 +82,7 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
         }
         // A merge can leave several versions of an issue; the last one counts.
         let position = *positions.entry(entry.id.clone()).or_insert(draft.entries.len());
+        latest.insert(position, record);
         if position < draft.entries.len() {
             draft.warn(
                 file,
@@ -88,18 +95,40 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
         }
     }
     draft.nest_dotted_ids();
+    draft.pace = pace(draft, &latest);
 }
 
-/// Adds the statuses that are no work, and those of the project: `status.custom: "review:wip,shipped:done"`.
-fn define_statuses(draft: &mut Draft, input: &PlanInput<'_>) {
+/// Times the finished issues that were tasks. `records` has the record of each entry by its position.
+fn pace(draft: &Draft, records: &BTreeMap<usize, &Tree>) -> Option<FinishedTasks> {
+    let parents: BTreeSet<&str> = draft.entries.iter().filter_map(|entry| entry.parent.as_deref()).collect();
+    FinishedTasks::of_issues(records.iter().filter_map(|(&position, &record)| {
+        let entry = &draft.entries[position];
+        let is_task = !parents.contains(entry.id.as_str()) && !UNTIMED.contains(&record.text_of(&["issuetype"]));
+        (is_task && entry.state == EntryState::Finished).then_some(record)
+    }))
+}
+
+/// Adds the statuses that are no work, and those of the project: `status.custom: "review:wip,shipped:done"`. Returns
+/// those of the category `frozen`, whose issues are parked.
+fn define_statuses(draft: &mut Draft, input: &PlanInput<'_>) -> Vec<String> {
     draft.statuses.extend(["pinned", "tombstone"].map(|status| (status.to_owned(), EntryState::NoWork)));
-    let Some(config) = input.path.contains(".beads").then(|| input.settings("config.yaml")).flatten() else { return };
-    let Some(custom) = config.get("statuscustom").or_else(|| config.get("status")?.get("custom")) else { return };
+    let mut frozen = Vec::new();
+    let config = input.path.contains(".beads").then(|| input.settings("config.yaml")).flatten();
+    let custom =
+        config.as_ref().and_then(|config| config.get("statuscustom").or_else(|| config.get("status")?.get("custom")));
+    let Some(custom) = custom else { return frozen };
     for status in custom.text().split(',').chain(custom.items().iter().map(Tree::text)) {
         let (name, category) = status.split_once(':').unwrap_or((status, ""));
-        if !category.is_empty() {
-            let state = if category.trim() == "done" { EntryState::Finished } else { EntryState::Open };
-            draft.statuses.insert(key_of(name), state);
-        }
+        let state = match category.trim() {
+            "" => continue,
+            "done" => EntryState::Finished,
+            "frozen" => {
+                frozen.push(key_of(name));
+                EntryState::NoWork
+            }
+            _ => EntryState::Open,
+        };
+        draft.statuses.insert(key_of(name), state);
     }
+    frozen
 }

@@ -1,18 +1,18 @@
 //! Reads how long finished tasks took, from the records of planning tools or from a table.
 
-use std::collections::BTreeMap;
-
 use crate::plan::draft::{PlanSource, problem};
 use crate::plan::fields;
-use crate::plan::finished::FinishedTasks;
+use crate::plan::finished::{FinishedTasks, Worked};
 use crate::plan::tree::{self, Tree, key_of};
 use crate::problem::{Problems, quantity};
 use crate::table::{self, ImportContext, SourceFile, timestamp};
 
 /// Tasks that were marked as finished within this many seconds of each other were marked together.
 const BATCH_SECONDS: f64 = 30.0;
-/// A longer time between two timestamps includes a break.
-const MAX_GAP_SECONDS: f64 = 2.0 * 3600.0;
+/// Longer times from one finished task to the next, and from the start of a task to its end, may all be breaks: someone
+/// who finishes one task a day does not work for 24 hours on each.
+const CREDIBLE_GAP_SECONDS: f64 = 2.0 * 3600.0;
+const CREDIBLE_TASK_SECONDS: f64 = 8.0 * 3600.0;
 
 impl FinishedTasks {
     /// Parses a CSV file or spreadsheet with the columns `id`, `time` and optionally `finished`, a date. Without dates,
@@ -41,7 +41,7 @@ impl FinishedTasks {
         for (line, cells) in &rows {
             let cell = |index: Option<usize>| Some(cells.get(index?)?.trim()).filter(|text| !text.is_empty());
             let Some(time) = cell(Some(time_column)) else { continue };
-            let unit = if time.contains(|c: char| c.is_alphabetic() || c == ':') { "" } else { unit };
+            let unit = if has_unit(time) { "" } else { unit };
             let date = cell(date_column).map(|text| (text, seconds_since_1970(text)));
             match (quantity::duration(&format!("{time}{unit}")), date) {
                 (Err(why), _) => problems.push(problem(path, *line, format!("time: {why}"), "")),
@@ -54,41 +54,38 @@ impl FinishedTasks {
             ids.extend(cell(id_column).map(str::to_owned));
         }
         problems.or(())?;
+        if tasks.is_empty() {
+            return Err(no_times());
+        }
         tasks.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let seconds = tasks.into_iter().map(|(_, seconds)| seconds).collect();
-        let mut finished = FinishedTasks::new(seconds, "--history").ok_or_else(no_times)?;
+        let records: Vec<Worked> = tasks.into_iter().map(|(_, seconds)| Worked::reported(seconds)).collect();
+        let mut finished = FinishedTasks::new(&records, 1, "--history");
         finished.ids = ids;
         Ok(finished)
     }
 
     /// Reads the durations that GSD summaries report. They come in the order of the plan.
     pub(super) fn of_summaries<'a>(summaries: impl Iterator<Item = &'a PlanSource>) -> Option<FinishedTasks> {
-        FinishedTasks::new(summaries.filter_map(|file| reported_seconds(&file.text)).collect(), "GSD summaries")
+        let records: Vec<Worked> =
+            summaries.filter_map(|file| reported_seconds(&file.text)).map(Worked::reported).collect();
+        (!records.is_empty()).then(|| FinishedTasks::new(&records, 1, "GSD summaries"))
     }
 
     /// Times closed Beads issues from their start, or else from the close of the previous issue.
-    pub(super) fn of_issues(records: &[Tree]) -> Option<FinishedTasks> {
-        let latest: BTreeMap<&str, &Tree> = records.iter().map(|issue| (issue.text_of(&["id"]), issue)).collect();
-        let is_done = |issue: &&Tree| {
-            let is_work = matches!(issue.text_of(&["issuetype"]), "" | "task" | "bug" | "feature" | "chore");
-            is_work && issue.text_of(&["status"]) == "closed"
-        };
+    pub(super) fn of_issues<'a>(closed: impl Iterator<Item = &'a Tree>) -> Option<FinishedTasks> {
         let mark = |issue: &Tree| {
             let at = |key: &str| seconds_since_1970(issue.text_of(&[key]));
             Some((at("closedat")?, at("startedat")))
         };
-        let marks = latest.into_values().filter(is_done).filter_map(mark).collect();
-        FinishedTasks::new(durations(marks), "Beads timestamps")
+        let records = durations(closed.filter_map(mark).collect());
+        (!records.is_empty()).then(|| FinishedTasks::new(&records, 1, "Beads timestamps"))
     }
 
-    /// Times the `tasks` finished tasks of a plan by the commits that ticked its boxes. `ticks` has the time of the
-    /// commit for each box.
+    /// Times the finished tasks of a plan by the commits that ticked its boxes. `ticks` has the time of the commit for
+    /// each box.
     #[cfg(feature = "cli")]
-    pub(crate) fn of_ticks(ticks: &[f64], tasks: usize) -> Option<FinishedTasks> {
-        // In some plans the boxes are the steps of a task.
-        let boxes_per_task = (ticks.len() + tasks / 2).checked_div(tasks)?.max(1);
-        let boxes = durations(ticks.iter().map(|&at| (at, None)).collect());
-        FinishedTasks::new(boxes.chunks_exact(boxes_per_task).map(|steps| steps.iter().sum()).collect(), "git history")
+    pub(crate) fn of_ticks(ticks: &[f64], boxes_per_task: usize) -> FinishedTasks {
+        FinishedTasks::new(&durations(ticks.iter().map(|&at| (at, None)).collect()), boxes_per_task, "git history")
     }
 }
 
@@ -96,19 +93,31 @@ fn seconds_since_1970(text: &str) -> Option<f64> {
     timestamp::parse(text).map(|instant| instant.at.as_secs())
 }
 
+/// Returns false for a bare number, such as `18` or `1.8E+01`.
+fn has_unit(time: &str) -> bool {
+    time.contains(|c: char| c.is_alphabetic() || c == ':') && time.replace(',', ".").parse::<f64>().is_err()
+}
+
 /// Returns the durations of tasks, oldest first, given the end of each and its start if that is known. Tasks without a
 /// start share the time since the previous batch.
-fn durations(mut marks: Vec<(f64, Option<f64>)>) -> Vec<f64> {
+fn durations(mut marks: Vec<(f64, Option<f64>)>) -> Vec<Worked> {
     marks.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let is_plausible = |seconds: &f64| (BATCH_SECONDS..=MAX_GAP_SECONDS).contains(seconds);
-    let (mut seconds, mut previous) = (Vec::new(), None);
+    let (mut records, mut previous) = (Vec::new(), None);
     for batch in marks.chunk_by(|a, b| b.0 - a.0 < BATCH_SECONDS) {
-        let end = batch[batch.len() - 1].0;
-        let gap = previous.replace(end).map(|before| end - before).filter(is_plausible);
-        let own = |&(closed, started): &(f64, Option<f64>)| Some(closed - started?).filter(is_plausible);
-        seconds.extend(batch.iter().filter_map(|mark| own(mark).or(gap.map(|gap| gap / batch.len() as f64))));
+        let timed = batch.iter().filter_map(|&(end, start)| Some(end - start?).filter(|own| *own >= BATCH_SECONDS));
+        let before = records.len();
+        records.extend(timed.map(|seconds| Worked {
+            seconds,
+            parts: 1,
+            is_credible: seconds <= CREDIBLE_TASK_SECONDS,
+        }));
+        let (parts, end) = (batch.len() - (records.len() - before), batch[batch.len() - 1].0);
+        if let Some(gap) = previous.replace(end).map(|before| end - before).filter(|_| parts > 0) {
+            let seconds = gap * parts as f64 / batch.len() as f64;
+            records.push(Worked { seconds, parts, is_credible: gap <= CREDIBLE_GAP_SECONDS });
+        }
     }
-    seconds
+    records
 }
 
 /// Finds `duration: 12min` in the front matter of a summary, also under `metrics`, or else `**Duration:** 12 min`.

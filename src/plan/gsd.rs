@@ -10,7 +10,19 @@ use crate::plan::input::PlanInput;
 use crate::plan::tree::{self, Tree, key_of};
 
 /// Statuses of a summary whose plan was not carried out to the end.
-const UNFINISHED: &[&str] = &["paused", "partial", "incomplete", "notcomplete", "blocked", "gaps", "gapsfound"];
+const UNFINISHED: &[&str] = &[
+    "halted",
+    "paused",
+    "partial",
+    "incomplete",
+    "notcomplete",
+    "inprogress",
+    "blocked",
+    "failed",
+    "aborted",
+    "gaps",
+    "gapsfound",
+];
 /// GSD parks ideas in the phases from this number on.
 const FIRST_PARKED: u32 = 999;
 

@@ -1,4 +1,5 @@
-//! Single measurements that the others contradict. Each is held against the curve that is fitted without it.
+//! Single measurements that the others contradict: points far from the curve through the others, and durations that
+//! include a break.
 
 use crate::engine::math;
 use crate::scaling::{MeasurementKind, Sample, fit, law};
@@ -13,6 +14,29 @@ const LEAST_FACTOR: f64 = 1.5;
 const LEAST_DEVIATIONS: f64 = 6.0;
 /// Least standard deviation of the logarithms, against curves that fit by chance.
 const LEAST_LOG_SD: f64 = 0.01;
+/// A duration of more than this many times the typical one includes a break.
+const BREAK_FACTOR: f64 = 5.0;
+
+/// The rule that tells work from breaks, for every recorded duration that brooks learns from.
+///
+/// A duration includes a break if it exceeds both a floor and five times the typical duration, which is the median of
+/// all but the longest. With a floor of 1 h, "5 min, 6 min, 2 days" loses the two days, and "3 h, 3 h" loses nothing.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BreakRule {
+    /// Zero for fewer than two durations, so that one record cannot vouch for itself.
+    pub(crate) typical: f64,
+    /// The longest duration without a break.
+    pub(crate) limit: f64,
+}
+
+impl BreakRule {
+    pub(crate) fn new(floor: f64, durations: impl Iterator<Item = f64>) -> BreakRule {
+        let mut durations: Vec<f64> = durations.collect();
+        durations.sort_by(f64::total_cmp);
+        let typical = durations.len().checked_sub(2).map_or(0.0, |last| durations[last / 2]);
+        BreakRule { typical, limit: floor.max(BREAK_FACTOR * typical) }
+    }
+}
 
 /// A measurement that the others contradict.
 #[derive(Clone, Copy, Debug, PartialEq)]

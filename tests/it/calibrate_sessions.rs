@@ -101,6 +101,20 @@ fn leaves_out_waits_for_prompts_and_permissions() {
 }
 
 #[test]
+fn leaves_out_calls_that_hung() {
+    let (ran, _) = calibrate(5, |log| {
+        log.turn(40_000, 1_000);
+        log.prompt(1.0);
+        if log.id == 0 {
+            log.clock += 8.0 * 3_600.0;
+        }
+        log.call(50_000, None);
+    });
+    assert!(ran.stdout.contains("8h 00m in calls or tools that hung"), "{}", ran.stdout);
+    assert_eq!(ran.json()["self_check"]["figures"]["time_s"]["recorded"], 11.0 * 5.0 + 9.0 * 10.0);
+}
+
+#[test]
 fn learns_compaction_from_a_shrinking_context() {
     let (ran, _) = calibrate(5, |log| {
         log.turn(40_000, 10_000);

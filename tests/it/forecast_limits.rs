@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::process::Command;
 
 use serde_json::Value;
 
@@ -85,24 +84,6 @@ fn beads_timestamps_set_the_pace_without_breaks() {
 {"id":"e","issue_type":"task","status":"open"}"#;
     let found = forecast(&[("issues.jsonl", issues)], "issues.jsonl --max-agents 1 -r 10");
     assert_says(&found, "assumptions", "3 finished tasks (Beads timestamps): 20 min on average");
-}
-
-#[test]
-fn commits_that_tick_boxes_set_the_pace() {
-    let (mut stream, mut plan) = (String::new(), "- [ ] a\n- [ ] b\n- [ ] c\n- [ ] d\n".to_owned());
-    for commit in 0..4 {
-        plan = plan.replacen("[ ]", "[x]", commit.min(1));
-        let header = format!("commit refs/heads/main\ncommitter t <t@example.com> {} +0000", 900 * (commit + 1));
-        let _ = writeln!(stream, "{header}\ndata 0\nM 644 inline tasks.md\ndata {}\n{plan}", plan.len());
-    }
-    let folder = project(&[("stream", &stream), ("tasks.md", &plan)]);
-    for args in [&["init", "-q", "-b", "main"][..], &["fast-import", "--quiet"]] {
-        let input = fs::File::open(folder.path().join("stream")).expect("a file");
-        let status = Command::new("git").args(args).env_remove("GIT_DIR").current_dir(&folder).stdin(input).status();
-        assert!(status.expect("git runs").success());
-    }
-    let found = brooks("forecast tasks.md --repo . --max-agents 1 -r 10 --format json").within(&folder).run().json();
-    assert_says(&found, "assumptions", "2 finished tasks (git history): 15 min on average");
 }
 
 #[test]

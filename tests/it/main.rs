@@ -43,6 +43,7 @@ mod golden;
 mod golden_curves;
 mod guided_runs;
 mod hard_tasks;
+mod history;
 mod hostile;
 mod import_chats;
 mod import_sessions;

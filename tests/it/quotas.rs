@@ -113,13 +113,35 @@ fn codex_log(percents: &[u32]) -> String {
     log
 }
 
+fn quota_notes(log: &str) -> String {
+    let prices = "models: {m: {input: 0, output: 1000}}";
+    let folder = project(&[("log.jsonl", log), ("m.yaml", prices), ("p.csv", "id\na\n")]);
+    brooks("forecast p.csv --sessions log.jsonl --prices m.yaml -r 10 --max-agents 1").within(&folder).run().stderr
+}
+
 #[test]
 fn codex_logs_give_the_size_of_a_window() {
     // Each call takes two points, and the window is reset once.
-    let log = codex_log(&[90, 92, 94, 96, 1, 3, 5, 7]);
-    let prices = "models: {m: {input: 0, output: 1000}}";
-    let folder = project(&[("log.jsonl", &log), ("m.yaml", prices), ("p.csv", "id\na\n")]);
-    let notes = brooks("forecast p.csv --sessions log.jsonl --prices m.yaml -r 10").within(&folder).run().stderr;
+    let notes = quota_notes(&codex_log(&[90, 92, 94, 96, 1, 3, 5, 7]));
     assert!(notes.contains("$3.00 used 12 %") && notes.contains("--quota 5h=25usd; it was last 7 % used"), "{notes}");
     assert!(notes.contains("7d window: too little to estimate"), "{notes}");
+}
+
+#[test]
+fn slow_a_window_is_sized_only_from_readings_that_agree() {
+    let (sized, refused) = ("--quota 5h=25usd", "no estimate of the subscription's 5h window");
+    let other_limit = r#""rate_limits":{"limit_id":"other","#;
+    for (log, expected) in [
+        // A stale reading, and a jump from use elsewhere.
+        (codex_log(&[10, 12, 14, 11, 18, 20]), sized),
+        (codex_log(&[10, 12, 14, 60, 62, 64]), sized),
+        // Two accounts that take turns, and two of different sizes.
+        (codex_log(&[10, 60, 12, 62, 14, 64, 16, 66]), refused),
+        (codex_log(&[50, 51, 52, 53, 54, 55, 10, 15, 20, 25]), refused),
+        // Calls that report another limit, before the readings begin.
+        (codex_log(&[0, 0, 14, 16, 18, 20]).replacen(r#""rate_limits":{"#, other_limit, 2), sized),
+    ] {
+        let notes = quota_notes(&log);
+        assert!(notes.contains(expected), "{notes}");
+    }
 }

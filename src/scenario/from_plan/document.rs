@@ -95,42 +95,50 @@ impl PlanScenario {
             return false;
         }
         let each = if sized > 0 { "for each other task" } else { "per task" };
-        let finished = settings.finished.as_ref().or(plan.pace.as_ref());
+        let share = others as f64 / plan.tasks().len() as f64;
         if let Some(seconds) = settings.task_seconds {
             self.line(&format!("  time: {}", duration(seconds)));
-            self.assumptions.push(format!("{} {each} on average, as given", minutes(seconds)));
+            self.uncertainty(TaskSize::guessed(plan, seconds).for_share(share));
+            self.assumptions.push(format!("{} {each} on average, as given, with the usual spread", minutes(seconds)));
             return false;
         }
+        let recorded = settings.finished.as_ref().or(plan.pace.as_ref());
+        let finished = recorded.filter(|finished| finished.count() > 0);
+        let left_out = recorded.map(left_out).unwrap_or_default();
         if settings.profile.is_some() && finished.is_none() {
             // An issue is taken to be one session; the other formats keep their size relative to it.
             let scale = (100.0 * plan.task_seconds() / PlanFormat::Beads.task_seconds()).round() / 100.0;
             self.line(&format!("  scale: {scale}"));
             let sessions = plural(scale, "logged session");
             self.assumptions
-                .push(format!("{sessions} {each}, a guess that widens the range (--history to replace it)"));
+                .push(format!("{sessions} {each}, a guess that widens the range (--history to replace it){left_out}"));
             return true;
         }
-        let size = TaskSize::new(plan, finished).for_share(others as f64 / plan.tasks().len() as f64);
+        let size = TaskSize::new(plan, finished).for_share(share);
         let mean = size.seconds / median_share(size.job_sigma, size.task_sigma, plan.tasks().len());
         let time = format!("{} {each}", minutes(size.seconds));
         self.line(&format!("  time: {}  # the mean; {time} in the median job", duration(mean.round().max(1.0))));
-        self.line(&format!("  uncertainty: {{ job: {:.3}, task: {:.3} }}", size.job_sigma, size.task_sigma));
+        self.uncertainty(size);
         if let Some(finished) = finished {
-            self.pace(plan, finished, &time);
+            self.pace(plan, finished, &time, &left_out);
         } else {
             let source = if plan.format().has_measured_size() { "as in public projects" } else { "a guess" };
-            self.assumptions.push(format!("{time}, {source} (--history or --task-time for your own)"));
+            self.assumptions.push(format!("{time}, {source} (--history or --task-time for your own){left_out}"));
         }
         false
     }
 
+    fn uncertainty(&mut self, size: TaskSize) {
+        self.line(&format!("  uncertainty: {{ job: {:.3}, task: {:.3} }}", size.job_sigma, size.task_sigma));
+    }
+
     /// Compares the finished tasks with the default.
-    fn pace(&mut self, plan: &Plan, finished: &FinishedTasks, time: &str) {
+    fn pace(&mut self, plan: &Plan, finished: &FinishedTasks, time: &str, left_out: &str) {
         let (mean, default) = (finished.mean_seconds(), plan.task_seconds());
         let ratio = mean / default;
         let digits = if ratio < 1.0 { 2 } else { 1 };
         self.assumptions.push(format!(
-            "{time}, a blend of the default and {} ({}): {} on average, {ratio:.digits$} times the default of {}",
+            "{time}, a blend of the default and {} ({}): {} on average, {ratio:.digits$} times the default of {}{left_out}",
             plural(finished.count(), "finished task"),
             finished.source(),
             minutes(mean),
@@ -265,6 +273,21 @@ impl PlanScenario {
         self.line(&format!("rate_limits: [{{ {}, when_limited: wait }}]", keys.join(", ")));
         let cached = if limit.counts_cached { "counts" } else { "does not count" };
         self.assumptions.push(format!("all agents share the rate limit, which {cached} cache reads"));
+    }
+}
+
+/// Returns a clause on the records of finished tasks that were not used; empty if all were.
+fn left_out(finished: &FinishedTasks) -> String {
+    let (breaks, source) = (finished.breaks(), finished.source());
+    let hours = |pick: fn(f64, f64) -> f64| breaks.iter().copied().reduce(pick).unwrap_or_default() / 3600.0;
+    let (least, most) = (hours(f64::min), hours(f64::max));
+    let of = if finished.count() == 0 { format!(" ({source})") } else { String::new() };
+    match breaks.len() {
+        0 if finished.count() == 0 => format!("; the {source} has too few ticks of this file to time its tasks"),
+        0 => String::new(),
+        1 => format!("; left out as a break: one time of {most:.1} h{of}"),
+        count if most - least < 0.1 => format!("; left out as breaks: {count} times of {most:.1} h{of}"),
+        count => format!("; left out as breaks: {count} times of {least:.1} to {most:.1} h{of}"),
     }
 }
 

@@ -6,6 +6,8 @@ use crate::team::tool_loop::Efforts;
 
 /// The default counts as this many finished tasks.
 const PRIOR_TASKS: f64 = 3.0;
+/// A size that the user guesses is as uncertain as one from this many finished tasks.
+const GUESS_TASKS: usize = 20;
 
 /// A lognormal model of task times: one factor for the whole job, and one for each task.
 #[derive(Clone, Copy, Debug)]
@@ -20,6 +22,16 @@ impl TaskSize {
     /// Returns the default of the plan's format, moved towards the pace of the finished tasks. Three of them move it
     /// halfway on a log scale.
     pub(super) fn new(plan: &Plan, finished: Option<&FinishedTasks>) -> TaskSize {
+        let Some(finished) = finished else { return TaskSize::blend(plan, plan.task_seconds(), 0) };
+        TaskSize::blend(plan, finished.mean_seconds(), finished.count())
+    }
+
+    /// Returns a size that the user gives, with the uncertainty of a full history.
+    pub(super) fn guessed(plan: &Plan, seconds: f64) -> TaskSize {
+        TaskSize { seconds, ..TaskSize::blend(plan, seconds, GUESS_TASKS) }
+    }
+
+    fn blend(plan: &Plan, mean_seconds: f64, tasks: usize) -> TaskSize {
         let (job_sigma, with_history, task_sigma) = match plan.format().sized_like() {
             PlanFormat::Gsd => (0.61, 0.47, 0.63),
             PlanFormat::Ralph => (0.65, 0.65, 0.73),
@@ -29,10 +41,9 @@ impl TaskSize {
             _ => (0.76, 0.60, 0.79),
         };
         let seconds = plan.task_seconds();
-        let Some(finished) = finished else { return TaskSize { seconds, job_sigma, task_sigma } };
-        let weight = finished.count() as f64 / (finished.count() as f64 + PRIOR_TASKS);
+        let weight = tasks as f64 / (tasks as f64 + PRIOR_TASKS);
         TaskSize {
-            seconds: seconds * math::pow(finished.mean_seconds() / seconds, weight),
+            seconds: seconds * math::pow(mean_seconds / seconds, weight),
             job_sigma: ((1.0 - weight) * job_sigma * job_sigma + weight * with_history * with_history).sqrt(),
             task_sigma,
         }

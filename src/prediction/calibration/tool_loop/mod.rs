@@ -206,6 +206,7 @@ fn notes(sessions: &[LoggedSession], recorded: &TaskMeans) -> Vec<String> {
     let waits = [
         (total(sessions, |session| session.time.recorded_waits), "waiting for a person"),
         (total(sessions, |session| session.time.assumed_waits), "assumed to be permission prompts or pauses"),
+        (total(sessions, |session| session.time.breaks), "in calls or tools that hung or were suspended"),
     ];
     let waits = waits.iter().filter(|(seconds, _)| *seconds >= 1.0);
     let waits: Vec<String> = waits.map(|(seconds, what)| format!("{} {what}", Time::from_secs(*seconds))).collect();

@@ -2,10 +2,15 @@
 //!
 //! The size is the cost of the calls between two readings, divided by the rise of the used share. For example, calls that
 //! cost $3 and take a window from 10 % to 16 % give $50. Use that the logs do not show makes the estimate too small.
+//!
+//! Readings can be stale, or come from several accounts or limits. Those that contradict each other are left out, and
+//! if they are more than a third, there is no estimate.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
-use crate::prediction::calibration::tool_loop::session::LoggedSession;
+use crate::prediction::calibration::tool_loop::session::{LoggedSession, MeteredCall};
+use crate::scaling::median;
+use crate::scaling::outliers::BreakRule;
 use crate::scenario::PriceFile;
 use crate::trace::{Bill, QuotaReading};
 
@@ -13,53 +18,134 @@ use crate::trace::{Bill, QuotaReading};
 const LONGEST_PAUSE: f64 = 900.0;
 /// Shares are whole percent, so a smaller rise says too little.
 const LEAST_RISE: f64 = 5.0;
-/// The readings of parallel sessions may lag by so many points. A larger drop is a reset.
-const LAG: f64 = 1.0;
+/// A stale reading may lag by so many points. After a larger drop, the reading is of another window.
+const LAG: f64 = 5.0;
+/// The reset times that are reported for one window differ by at most so many seconds.
+const RESET_JITTER: f64 = 300.0;
+/// The largest share of the cost that may come from calls without a reading. They may or may not have used the window.
+const MOST_UNREAD: f64 = 0.2;
+/// The largest factor between the size from one stretch of readings and the median size.
+const AGREEMENT: f64 = 1.5;
 
-/// What the logs say about one window.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct QuotaSize {
-    hours: u64,
-    /// The points by which its share rose, and the cost of the calls meanwhile.
+/// A priced call, with its reading of one window.
+#[derive(Clone, Copy)]
+struct Charge {
+    at: f64,
+    cost: Option<f64>,
+    reading: Option<QuotaReading>,
+}
+
+/// Consecutive readings of one window, or the sum of several such stretches.
+#[derive(Clone, Copy, Debug, Default)]
+struct Stretch {
+    readings: usize,
+    /// The points by which the share rose, and the cost of the calls meanwhile.
     rise: f64,
     cost: f64,
     last_percent: f64,
 }
 
+impl Stretch {
+    /// Measures readings of one window. `unread` are the calls without a reading, in order of time. Returns `None` if
+    /// too many of them fall between the readings.
+    fn new(calls: &[(QuotaReading, Option<f64>)], unread: &[Charge]) -> Option<Stretch> {
+        let (first, last) = (calls[0].0, calls[calls.len() - 1].0);
+        let mut last_percent = first.used_percent;
+        let mut steps = Vec::new();
+        for (reading, cost) in &calls[1..] {
+            let rise = (reading.used_percent - last_percent).max(0.0);
+            // Calls beyond a full window are paid from credits.
+            steps.extend(cost.filter(|_| last_percent < 100.0).map(|cost| (rise, cost)));
+            last_percent += rise;
+        }
+        // A jump is use outside the logs, or follows a stale reading.
+        let rule = BreakRule::new(LAG, steps.iter().map(|step| step.0).filter(|&rise| rise > 0.0));
+        steps.retain(|&(rise, _)| rise <= rule.limit);
+        let (rise, cost) = steps.iter().fold((0.0, 0.0), |sum, step| (sum.0 + step.0, sum.1 + step.1));
+        let [from, to] = [first.at, last.at].map(|at| unread.partition_point(|call| call.at <= at));
+        let unread: f64 = unread[from..to].iter().filter_map(|call| call.cost).sum();
+        (unread <= MOST_UNREAD * (cost + unread)).then_some(Stretch {
+            readings: calls.len(),
+            rise,
+            cost: cost + unread,
+            last_percent,
+        })
+    }
+
+    fn dollars(self) -> Option<f64> {
+        (self.rise >= LEAST_RISE).then(|| 100.0 * self.cost / self.rise)
+    }
+}
+
+/// What the logs say about one length of window.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct QuotaSize {
+    hours: u64,
+    /// The sum of the stretches that agree.
+    agreed: Stretch,
+    /// The number of other readings.
+    disputed: usize,
+}
+
+/// Some versions report 299 minutes for five hours.
+fn hours_of(reading: &QuotaReading) -> u64 {
+    (reading.minutes / 60.0).round().max(1.0) as u64
+}
+
+fn is_same_window(before: QuotaReading, after: QuotaReading) -> bool {
+    let resets = before.resets_at.zip(after.resets_at);
+    after.used_percent >= before.used_percent - LAG && resets.is_none_or(|(a, b)| (a - b).abs() <= RESET_JITTER)
+}
+
 impl QuotaSize {
     /// Returns one estimate for each length of window, shortest first.
     pub(super) fn all(sessions: &[LoggedSession], table: &PriceFile) -> Vec<QuotaSize> {
-        let mut windows: BTreeMap<u64, Vec<(QuotaReading, Option<f64>)>> = BTreeMap::new();
-        for (reading, model, tokens) in sessions.iter().flat_map(|session| &session.quota_readings) {
+        let mut calls: Vec<&MeteredCall> = sessions.iter().flat_map(|session| &session.metered).collect();
+        calls.sort_by(|a, b| a.at.total_cmp(&b.at));
+        let lengths: BTreeSet<u64> = calls.iter().flat_map(|call| &call.readings).map(hours_of).collect();
+        // Other models have limits of their own.
+        let models: BTreeSet<&str> =
+            calls.iter().filter(|call| !call.readings.is_empty()).map(|call| call.model.as_str()).collect();
+        calls.retain(|call| models.contains(call.model.as_str()));
+        let charge = |call: &MeteredCall, hours: u64| {
             let mut bill = Bill::default();
-            bill.charge(model, table.find(model).map(|found| found.prices), *tokens);
-            // Some versions report 299 minutes for five hours.
-            let hours = (reading.minutes / 60.0).round().max(1.0) as u64;
-            windows.entry(hours).or_default().push((*reading, bill.total()));
-        }
-        windows.into_iter().map(|(hours, calls)| QuotaSize::new(hours, calls)).collect()
+            bill.charge(&call.model, table.find(&call.model).map(|found| found.prices), call.tokens);
+            // A reading of a window that has already ended is stale.
+            let is_current = |reading: &&QuotaReading| reading.resets_at.is_none_or(|reset| reset > reading.at);
+            let reading = call.readings.iter().filter(is_current).find(|reading| hours_of(reading) == hours);
+            Charge { at: call.at, cost: bill.total(), reading: reading.copied() }
+        };
+        let size = |hours| QuotaSize::new(hours, &calls.iter().map(|call| charge(call, hours)).collect::<Vec<_>>());
+        lengths.into_iter().map(size).collect()
     }
 
-    fn new(hours: u64, mut calls: Vec<(QuotaReading, Option<f64>)>) -> QuotaSize {
-        calls.sort_by(|a, b| a.0.at.total_cmp(&b.0.at));
-        let mut size = QuotaSize { hours, rise: 0.0, cost: 0.0, last_percent: 0.0 };
-        let mut previous: Option<QuotaReading> = None;
-        for (reading, cost) in calls {
-            let follows = previous.replace(reading).is_some_and(|before| {
-                let is_reset = before.resets_at.is_some_and(|reset| reset <= reading.at)
-                    || reading.used_percent < size.last_percent - LAG;
-                // Calls beyond a full window are paid from credits.
-                reading.at - before.at <= LONGEST_PAUSE && !is_reset && size.last_percent < 100.0
-            });
-            if let Some(cost) = cost.filter(|_| follows) {
-                let rise = (reading.used_percent - size.last_percent).max(0.0);
-                (size.rise, size.cost) = (size.rise + rise, size.cost + cost);
-                size.last_percent += rise;
-            } else {
-                size.last_percent = reading.used_percent;
+    fn new(hours: u64, calls: &[Charge]) -> QuotaSize {
+        let read: Vec<_> = calls.iter().filter_map(|call| Some((call.reading?, call.cost))).collect();
+        let unread: Vec<Charge> = calls.iter().filter(|call| call.reading.is_none()).copied().collect();
+        let mut stretches = Vec::new();
+        for burst in read.chunk_by(|a, b| b.0.at - a.0.at <= LONGEST_PAUSE) {
+            let windows = || burst.chunk_by(|a, b| is_same_window(a.0, b.0));
+            // With more windows than resets can explain, several take turns, and a call may have used any of them.
+            let resets = ((burst[burst.len() - 1].0.at - burst[0].0.at) / (hours as f64 * 3600.0)) as usize + 1;
+            if windows().count() <= resets + 1 {
+                stretches.extend(windows().filter_map(|window| Stretch::new(window, &unread)));
             }
         }
-        size
+        if let Some(usual) = median(&stretches.iter().filter_map(|stretch| stretch.dollars()).collect::<Vec<_>>()) {
+            let agrees = |dollars: f64| (usual / AGREEMENT..=usual * AGREEMENT).contains(&dollars);
+            stretches.retain(|stretch| stretch.dollars().is_none_or(agrees));
+        }
+        let agreed = stretches.into_iter().fold(Stretch::default(), |sum, next| Stretch {
+            readings: sum.readings + next.readings,
+            rise: sum.rise + next.rise,
+            cost: sum.cost + next.cost,
+            last_percent: next.last_percent,
+        });
+        QuotaSize { hours, agreed, disputed: read.len() - agreed.readings }
+    }
+
+    fn is_disputed(self) -> bool {
+        2 * self.disputed > self.agreed.readings
     }
 
     fn length(self) -> String {
@@ -68,17 +154,25 @@ impl QuotaSize {
 
     /// Returns the option that describes the window, if the logs allow an estimate.
     pub(super) fn option(self) -> Option<String> {
-        let dollars =
-            Some(100.0 * self.cost / self.rise).filter(|&dollars| self.rise >= LEAST_RISE && dollars >= 0.1)?;
+        let dollars = self.agreed.dollars().filter(|&dollars| !self.is_disputed() && dollars >= 0.1)?;
         let digits = usize::from(dollars < 10.0);
         Some(format!("--quota {}={dollars:.digits$}usd", self.length()))
     }
 
     pub(super) fn note(self) -> String {
-        let (length, QuotaSize { rise, cost, last_percent, .. }) = (self.length(), self);
-        let found = format!("calls that cost ${cost:.2} used {rise:.0} % of the subscription's {length} window");
+        let (length, Stretch { readings, rise, cost, last_percent }) = (self.length(), self.agreed);
+        let disputed = format!("{} of {} readings", self.disputed, self.disputed + readings);
+        if self.is_disputed() {
+            return format!(
+                "no estimate of the subscription's {length} window: {disputed} disagree, as with several accounts or limits"
+            );
+        }
+        let used = if rise > 100.0 { format!("{:.1} times the size", rise / 100.0) } else { format!("{rise:.0} %") };
+        let found = format!("calls that cost ${cost:.2} used {used} of the subscription's {length} window");
+        let left_out =
+            if self.disputed > 0 { format!("; {disputed} disagree and are left out") } else { String::new() };
         match self.option() {
-            Some(option) => format!("{found}, which suggests {option}; it was last {last_percent:.0} % used"),
+            Some(option) => format!("{found}, which suggests {option}; it was last {last_percent:.0} % used{left_out}"),
             None => format!("{found}: too little to estimate its size"),
         }
     }

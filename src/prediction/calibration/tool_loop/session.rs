@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::prediction::calibration::tool_loop::active_time::ActiveTime;
+use crate::prediction::calibration::tool_loop::active_time::{ActiveTime, Breaks};
+use crate::table::timestamp;
 use crate::trace::{AgentActivity, Operation, Quality, QuotaReading, TokenUsage, Trace, TraceStep};
 
 /// Formats of coding agents.
@@ -23,8 +24,8 @@ pub struct LoggedSession {
     /// Usage of each billed step, by model.
     pub(super) billed: BTreeMap<String, Vec<TokenUsage>>,
     pub(super) tokens: TokenUsage,
-    /// The usage windows after each call, with its model and tokens.
-    pub(super) quota_readings: Vec<(QuotaReading, String, TokenUsage)>,
+    /// The calls of a harness that reports the usage windows of a subscription.
+    pub(super) metered: Vec<MeteredCall>,
     /// Usage of the first call; `None` if calls record no input.
     pub(super) first: Option<TokenUsage>,
     pub(super) largest_context: u64,
@@ -32,6 +33,16 @@ pub struct LoggedSession {
     pub(super) compactions: Vec<(u64, u64)>,
     pub(super) compaction_output: u64,
     pub(super) has_estimated_output: bool,
+}
+
+/// A call, and the usage windows after it.
+#[derive(Clone, Debug)]
+pub(super) struct MeteredCall {
+    /// Unix time of its end.
+    pub(super) at: f64,
+    pub(super) model: String,
+    pub(super) tokens: TokenUsage,
+    pub(super) readings: Vec<QuotaReading>,
 }
 
 /// An agent's conversation up to the current step.
@@ -53,15 +64,19 @@ impl LoggedSession {
     /// Summarises a log; `None` if it has no timed model call.
     pub fn of(trace: &Trace) -> Option<LoggedSession> {
         let has_estimated_output = trace.quality("gen_ai.usage.output_tokens") == Some(Quality::Estimated);
+        let breaks = Breaks::of(trace);
+        let origin = timestamp::parse(&trace.header.origin).filter(|_| trace.header.source.format.starts_with("codex"));
         let mut session =
-            LoggedSession { time: ActiveTime::of(trace), has_estimated_output, ..LoggedSession::default() };
+            LoggedSession { time: ActiveTime::of(trace, &breaks), has_estimated_output, ..LoggedSession::default() };
         let mut conversations = vec![Conversation::default(); trace.header.agents.len()];
         for step in &trace.steps {
             let (tokens, model) = (step.tokens().unwrap_or_default(), trace.model_of(step).unwrap_or_default());
             if tokens != TokenUsage::default() {
                 session.tokens += tokens;
                 session.billed.entry(model.to_owned()).or_default().push(tokens);
-                session.quota_readings.extend(step.quota_readings().map(|it| (it, model.to_owned(), tokens)));
+                let readings: Vec<QuotaReading> = step.quota_readings().collect();
+                let at = readings.first().map(|it| it.at).or(origin.map(|origin| (origin.at + step.end).as_secs()));
+                session.metered.extend(at.map(|at| MeteredCall { at, model: model.to_owned(), tokens, readings }));
             }
             let Some(conversation) = conversations.get_mut(step.agent.index()) else { continue };
             match step.activity(&trace.names) {
@@ -70,7 +85,7 @@ impl LoggedSession {
                     session.compaction_output += tokens.output;
                 }
                 AgentActivity::Model if !step.is_side_call() => {
-                    session.add_call(trace, step, tokens);
+                    session.add_call(trace, step, tokens, &breaks);
                     session.follow_context(conversation, model, tokens);
                 }
                 _ => {}
@@ -84,10 +99,10 @@ impl LoggedSession {
         main_model(std::slice::from_ref(self))
     }
 
-    fn add_call(&mut self, trace: &Trace, step: &TraceStep, tokens: TokenUsage) {
+    fn add_call(&mut self, trace: &Trace, step: &TraceStep, tokens: TokenUsage, breaks: &Breaks) {
         self.calls += 1;
         self.subagent_calls += u32::from(trace.header.agents[step.agent.index()].spawned_by.is_some());
-        if tokens.output > 0 && step.end > step.start {
+        if tokens.output > 0 && step.end > step.start && breaks.within(trace, step).is_none() {
             self.latencies.push((tokens.output as f64, (step.end - step.start).as_secs()));
         }
     }
