@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use brooks::trace::import::IMPORTERS;
 use brooks_fuzz::MARK;
 
 #[allow(dead_code)]
@@ -14,6 +15,56 @@ mod tables;
 #[allow(dead_code)]
 #[path = "../../tests/it/import_teams/fixtures.rs"]
 mod teams;
+
+/// A prompt, a call and a tool in each format that has no fixture file.
+const CHATS: [(&str, &str); 7] = [
+    (
+        "gemini-cli",
+        r#"{"sessionId":"s","projectHash":"h","messages":[{"id":"u","type":"user","timestamp":"2026-05-28T20:00:00Z"},
+{"id":"a","type":"gemini","timestamp":"2026-05-28T20:00:09Z","model":"m","tokens":{"input":9,"output":1,"cached":5,"thoughts":2},
+"toolCalls":[{"id":"t","name":"write_file","args":{"file_path":"a"},"status":"success","timestamp":"2026-05-28T20:00:12Z"}]}]}"#,
+    ),
+    (
+        "opencode",
+        r#"{"info":{"id":"s","projectID":"p"},"messages":[{"info":{"id":"u","role":"user","time":{"created":1780000000000}}},
+{"info":{"id":"a","role":"assistant","time":{"created":1780000001000,"completed":1780000009000},"modelID":"m",
+"tokens":{"input":9,"output":1,"cache":{"read":8,"write":1}}},"parts":[{"type":"tool","callID":"t","tool":"write",
+"state":{"status":"completed","input":{"filePath":"a"},"time":{"start":1780000007000,"end":1780000009000}}}]}]}"#,
+    ),
+    (
+        "cline",
+        r#"[{"ts":1780000000000,"type":"say","say":"task"},
+{"ts":1780000001000,"type":"say","say":"api_req_started","text":"{\"tokensIn\":9,\"tokensOut\":1,\"cacheReads\":8}"},
+{"ts":1780000009000,"type":"say","say":"tool","text":"{\"tool\":\"newFileCreated\",\"path\":\"a\"}"}]"#,
+    ),
+    (
+        "copilot-cli",
+        r#"{"type":"session.start","data":{"sessionId":"s","copilotVersion":"1"},"timestamp":"2026-05-28T20:00:00Z"}
+{"type":"user.message","data":{"content":"a"},"timestamp":"2026-05-28T20:00:01Z"}
+{"type":"assistant.message","data":{"outputTokens":9},"timestamp":"2026-05-28T20:00:09Z"}
+{"type":"tool.execution_start","data":{"toolCallId":"t","toolName":"create","arguments":{"path":"a"}},"timestamp":"2026-05-28T20:00:09Z"}
+{"type":"tool.execution_complete","data":{"toolCallId":"t","success":true},"timestamp":"2026-05-28T20:00:12Z"}"#,
+    ),
+    (
+        "pi",
+        r#"{"type":"session","version":3,"id":"s","timestamp":"2026-05-28T20:00:00Z","cwd":"/"}
+{"type":"message","id":"u","timestamp":"2026-05-28T20:00:01Z","message":{"role":"user","content":"a"}}
+{"type":"message","id":"a","timestamp":"2026-05-28T20:00:09Z","message":{"role":"assistant","model":"m","usage":{"input":9,"output":1},"content":[{"type":"toolCall","id":"t","name":"write","arguments":{"path":"a"}}]}}
+{"type":"message","id":"r","timestamp":"2026-05-28T20:00:12Z","message":{"role":"toolResult","toolCallId":"t"}}"#,
+    ),
+    (
+        "swe-agent",
+        r#"{"trajectory":[{"action":"find_file a","observation":"a","execution_time":2}],
+"info":{"model_stats":{"tokens_sent":70,"api_calls":1}}}"#,
+    ),
+    (
+        "adk",
+        r#"{"id":"s","appName":"a","events":[{"id":"u","invocationId":"i","author":"user","timestamp":1780000000},
+{"id":"a","author":"lead","timestamp":1780000009,"content":{"parts":[{"functionCall":{"id":"f","name":"n"}}]},
+"usageMetadata":{"promptTokenCount":9,"candidatesTokenCount":1}},
+{"id":"r","author":"lead","timestamp":1780000012,"content":{"parts":[{"functionResponse":{"id":"f","name":"n"}}]}}]}"#,
+    ),
+];
 
 /// Stands in for the fuzzer: the library is instrumented, and this program counts nothing.
 #[unsafe(no_mangle)]
@@ -34,25 +85,33 @@ fn main() -> std::io::Result<()> {
         fs::create_dir_all(&folder)?;
         fs::write(folder.join(name), bytes)
     };
-    for (target, files) in [("claude_code", sessions::claude_session()), ("codex", sessions::codex_threads())] {
+    let mut unseeded: Vec<&str> = IMPORTERS.iter().map(|importer| importer.name).collect();
+    let mut import = |format: &str, name: &str, bytes: &[u8]| {
+        unseeded.retain(|other| *other != format);
+        put("importers", &format!("{format}-{name}"), &[format.as_bytes(), bytes].join(&b'\n'))
+    };
+    for (format, text) in CHATS {
+        import(format, "chat", text.as_bytes())?;
+    }
+    for (target, files) in [("claude-code", sessions::claude_session()), ("codex", sessions::codex_threads())] {
         for (place, file) in files.iter().enumerate() {
-            put(target, &format!("alone-{place}"), &file.bytes)?;
+            import(target, &format!("alone-{place}"), &file.bytes)?;
         }
         let all: Vec<&[u8]> = files.iter().map(|file| &file.bytes[..]).collect();
-        put(target, "together", &all.join(MARK.as_bytes()))?;
+        import(target, "together", &all.join(MARK.as_bytes()))?;
     }
     for (place, (target, bytes)) in tables::files().into_iter().enumerate() {
-        put(target, &format!("by-hand-{place}"), &bytes)?;
+        import(target, &format!("by-hand-{place}"), &bytes)?;
     }
     // Not packed, so that no checksum stands in the way of a change.
     let entries = tables::log_entries();
     let header = entries[0].1.trim_end_matches('}');
     let log = format!("{header}}},\"samples\":[{},{}]}}", entries[1].1, entries[2].1);
-    put("inspect", "unpacked", log.as_bytes())?;
+    import("inspect", "unpacked", log.as_bytes())?;
     let columns = "start:ms=a,end:ms=b,agent=c,model=d,input_tokens=e";
-    put("table", "mapped", format!("a,b,c,d,e\n1,2,ann,m,3\n2,9,bo,m,\n{MARK}{columns}").as_bytes())?;
-    put("llm_teams", "folder", [teams::LOG, teams::TASKS, teams::RESULTS].join(MARK).as_bytes())?;
-    put("llm_teams", "tables", [teams::RUNS, teams::EVENTS, teams::TASKS].join(MARK).as_bytes())?;
+    import("table", "mapped", format!("a,b,c,d,e\n1,2,ann,m,3\n2,9,bo,m,\n{MARK}{columns}").as_bytes())?;
+    import("llm-teams", "folder", [teams::LOG, teams::TASKS, teams::RESULTS].join(MARK).as_bytes())?;
+    import("llm-teams", "tables", [teams::RUNS, teams::EVENTS, teams::TASKS].join(MARK).as_bytes())?;
     for (target, folder, ending) in
         [("scenario", "../scenarios", ".yaml"), ("profile", "../scenarios/profiles", ".yaml"), ("baseline", "../baselines", ".json")]
     {
@@ -82,10 +141,11 @@ fn main() -> std::io::Result<()> {
             if name.ends_with(".steps.jsonl") {
                 put("native", &name, &bytes)?;
             } else if target == "spans" {
-                put("otlp", &name, &bytes)?;
-                put("observations", &name, &bytes)?;
+                import("otlp", &name, &bytes)?;
+                import("observations", &name, &bytes)?;
             }
         }
     }
+    assert!(unseeded.is_empty(), "importers without a seed: {unseeded:?}");
     Ok(())
 }

@@ -12,9 +12,12 @@ use brooks::workload::TaskGraph;
 /// A line of its own between the files of an input of several.
 pub const MARK: &str = "\n~~~\n";
 
-/// Reads the input as files of one format: its parts, between marks, have the names that files of a unit have.
-pub fn import(name: &str, bytes: &[u8]) {
-    let importer = import::find(name).expect("the importer is there");
+/// Reads an input with the importer that its first line names. The parts of the rest, between marks, get the names that
+/// files of that format have.
+pub fn import(input: &[u8]) {
+    let Some(end) = input.iter().position(|&byte| byte == b'\n') else { return };
+    let Some(importer) = str::from_utf8(&input[..end]).ok().and_then(import::find) else { return };
+    let (name, bytes) = (importer.name, &input[end + 1..]);
     let parts: Vec<&[u8]> = match name {
         // These are binary.
         "inspect" => vec![bytes],
@@ -39,6 +42,7 @@ pub fn import(name: &str, bytes: &[u8]) {
             let columns = parts.get(1).map(|part| String::from_utf8_lossy(part)).unwrap_or_default();
             read(importer, &["t"], &parts, &columns);
         }
+        "gemini-cli" => read(importer, &["chats/s.jsonl", "chats/s/a.jsonl"], &parts, ""),
         _ => read(importer, &["t"], &parts, ""),
     }
 }
