@@ -37,6 +37,8 @@ impl FinishedTasks {
         let (time_column, unit) =
             measured.filter_map(|(index, key)| Some((index, fields::time_unit(key)?))).min().ok_or_else(no_times)?;
 
+        let times = || rows.iter().filter_map(|(_, cells)| cells.get(time_column));
+        let has_decimal_commas = times().any(|time| time.contains(','));
         let (mut tasks, mut ids, mut problems) = (Vec::new(), Vec::new(), Problems::default());
         for (line, cells) in &rows {
             let cell = |index: Option<usize>| Some(cells.get(index?)?.trim()).filter(|text| !text.is_empty());
@@ -44,6 +46,10 @@ impl FinishedTasks {
             let unit = if has_unit(time) { "" } else { unit };
             let date = cell(date_column).map(|text| (text, seconds_since_1970(text)));
             match (quantity::duration(&format!("{time}{unit}")), date) {
+                _ if has_decimal_commas && is_grouped(time) => {
+                    let message = format!("time: {time} is ambiguous, because other times have a decimal comma");
+                    problems.push(problem(path, *line, message, "a number without a thousands separator"));
+                }
                 (Err(why), _) => problems.push(problem(path, *line, format!("time: {why}"), "")),
                 (_, Some((text, None))) => {
                     problems.push(problem(path, *line, format!("finished is \"{text}\""), "a date such as 2026-11-01"));
@@ -91,6 +97,11 @@ impl FinishedTasks {
 
 fn seconds_since_1970(text: &str) -> Option<f64> {
     timestamp::parse(text).map(|instant| instant.at.as_secs())
+}
+
+/// Returns true if a point is followed by exactly three digits, as in `1.200`.
+fn is_grouped(time: &str) -> bool {
+    time.split_once('.').is_some_and(|(_, rest)| rest.bytes().take_while(u8::is_ascii_digit).count() == 3)
 }
 
 /// Returns false for a bare number, such as `18` or `1.8E+01`.

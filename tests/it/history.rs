@@ -36,6 +36,12 @@ fn a_time_far_above_the_others_is_left_out() {
     }
 }
 
+#[test]
+fn a_point_among_decimal_commas_is_refused() {
+    let folder = project(&[("p.csv", "id\na\n"), ("h.csv", "id;time (s)\nx;18,5\ny;1.200\n")]);
+    brooks("forecast p.csv --history h.csv").within(&folder).run().fails(2, "h.csv:3: time: 1.200 is ambiguous");
+}
+
 /// Forecasts one open Beads issue after closed ones, each with its type, start and end in November.
 fn beads(closed: &[(&str, &str, &str)]) -> Value {
     let mut issues = json!({ "id": "open", "issue_type": "task", "status": "open" }).to_string();
