@@ -1,5 +1,6 @@
 //! `brooks check`: curves against recorded baselines, and claims of scenarios against their runs.
 
+use std::collections::BTreeSet;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
@@ -32,6 +33,8 @@ struct Job {
     claims: Vec<Claim>,
     baseline: Option<(PathBuf, RecordedBaseline)>,
     notes: Vec<String>,
+    /// Names of the recorded points that the sweep no longer has.
+    removed: Vec<String>,
 }
 
 pub(super) fn check(console: &Console, args: &CheckArgs) -> CommandResult {
@@ -87,6 +90,9 @@ fn check_all(console: &Console, args: &CheckArgs) -> CommandResult {
         entries.push(entry);
     }
     write_reports(console, args, &entries)?;
+    for (entry, job) in entries.iter().zip(&jobs).filter(|_| args.github) {
+        annotate(console, &github::removed_points(entry, &job.removed));
+    }
     let names = |overall: Overall| {
         let these = entries.iter().filter(|entry| entry.overall(args.strict) == overall);
         these.map(|entry| entry.scenario.as_str()).collect::<Vec<_>>().join(", ")
@@ -198,7 +204,7 @@ fn job(
     if as_written {
         problems.clone().or(())?;
     }
-    let mut job = Job { source, file, grid, claims, baseline, notes: Vec::new() };
+    let mut job = Job { source, file, grid, claims, baseline, notes: Vec::new(), removed: Vec::new() };
     if !problems.is_empty() {
         let (name, left) = (job.file.name(), problems.list().len());
         job.notes.push(format!("{name}: {left} claims skipped: their points are not in this sweep"));
@@ -285,7 +291,11 @@ fn comparable(args: &CheckArgs, settings: &Settings, job: &mut Job, older_model:
             }
             None => format!("{}: {what} changed since the baseline was recorded", recorded.scenario),
         });
-        let compared = pairs(recorded, &job.grid).len();
+        let kept: BTreeSet<usize> = pairs(recorded, &job.grid).into_iter().map(|(there, _)| there).collect();
+        let removed = recorded.points.iter().enumerate().filter(|(index, _)| !kept.contains(index));
+        job.removed =
+            removed.map(|(_, point)| contract::point_name(&recorded.axes, &point.axes, point.agents)).collect();
+        let compared = kept.len();
         if compared == 0 {
             let message = "has no point of the current scenario".to_owned();
             return Err(Problems::one(problem("baseline-scenario", path, message, record)).into());

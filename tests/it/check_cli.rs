@@ -146,6 +146,16 @@ fn slow_a_failing_check_is_reviewed_and_accepted() {
 }
 
 #[test]
+fn points_that_left_the_sweep_are_annotated() {
+    let place = Place::new();
+    place.gives("baseline record mine.yaml", 0);
+    assert!(!place.gives("check --github", 0).0.contains("::warning"));
+    place.write("mine.yaml", &SCENARIO.replace("[1, 2, 4]", "[1, 2]"));
+    let (out, _) = place.gives("check --despite-changes --github", 0);
+    assert!(out.contains("\n::warning file=mine.yaml") && out.contains("1 of 3 recorded points (4 agents)"), "{out}");
+}
+
+#[test]
 fn nothing_is_written_in_ci() {
     let place = Place::new();
     place.gives("baseline record mine.yaml", 0);

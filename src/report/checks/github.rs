@@ -18,9 +18,7 @@ pub fn annotations(entries: &[CheckedScenario], strict: bool) -> String {
                 Overall::Inconclusive => "warning",
                 Overall::Fail => "error",
             };
-            let line = if line > 0 { format!(",line={line}") } else { String::new() };
-            let (file, title) = (property(entry.file()), property(&format!("brooks check: {}", entry.scenario)));
-            lines.push(format!("::{level} file={file}{line},title={title}::{}", data(&text)));
+            lines.push(annotation(level, entry, line, &text));
         };
         for point in entry.points() {
             add(Overall::new(point.verdict, strict), 1, format!("{}: {}", point.verdict.name(), reason(entry, point)));
@@ -36,6 +34,27 @@ pub fn annotations(entries: &[CheckedScenario], strict: bool) -> String {
         }
     }
     limited(lines)
+}
+
+/// Returns a warning that these recorded points were not checked; empty if there are none.
+#[cfg(feature = "cli")]
+pub(crate) fn removed_points(entry: &CheckedScenario, points: &[String]) -> String {
+    if points.is_empty() {
+        return String::new();
+    }
+    let more = if points.len() > MOST { format!("; and {} more", points.len() - MOST) } else { String::new() };
+    let text = format!(
+        "not checked, because the sweep no longer has them: {} of {} recorded points ({}{more})",
+        points.len(),
+        points.len() + entry.points().len(),
+        points[..points.len().min(MOST)].join("; ")
+    );
+    annotation("warning", entry, 1, &text) + "\n"
+}
+
+fn annotation(level: &str, entry: &CheckedScenario, line: u32, text: &str) -> String {
+    let (file, title) = (property(entry.file()), property(&format!("brooks check: {}", entry.scenario)));
+    format!("::{level} file={file},line={line},title={title}::{}", data(text))
 }
 
 /// Returns the problems that kept a check from its results as errors: file, line and text; an empty file and line 0 if there
