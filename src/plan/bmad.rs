@@ -17,7 +17,7 @@ pub(super) fn matches(input: &PlanInput<'_>) -> bool {
 pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     let items = items(input).map_or(&[][..], Tree::fields);
     let mut epics: Vec<(Option<&TreeField>, Vec<usize>)> = vec![(None, Vec::new())];
-    for item in items.iter().filter(|item| !item.name.ends_with("retrospective")) {
+    for item in items.iter().filter(|item| !is_retrospective(&item.name)) {
         if is_epic(&item.name) {
             epics.push((Some(item), Vec::new()));
             continue;
@@ -42,7 +42,12 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     };
     draft.chain(Vec::new(), stages);
     draft.rule = Some("stories run in file order");
-    draft.alternative = Some(Reading::Sections);
+    draft.has_sections = true;
+}
+
+/// Tells `epic-2-retrospective` from the story `2-2-sprint-retrospective`.
+fn is_retrospective(key: &str) -> bool {
+    key.ends_with("retrospective") && (is_epic(key) || !key.contains(|c: char| c.is_ascii_digit()))
 }
 
 /// Tells `epic-2` and `epic-2-billing` from the story `epic-2-1-billing`.

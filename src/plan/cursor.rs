@@ -36,6 +36,6 @@ pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
     } else {
         draft.chain(Vec::new(), (0..draft.entries.len()).map(|index| vec![index]).collect());
         draft.rule = Some("todos run in file order");
-        draft.alternative = Some(Reading::Independent);
+        draft.alternative = Some(Reading::Lanes);
     }
 }

@@ -63,6 +63,10 @@ pub(super) struct PlanEntry {
     pub(super) estimate: Option<f64>,
     /// True for a milestone or gate: it is no work, but what waits for it also waits for its dependencies.
     pub(super) is_gate: bool,
+    /// The line of the heading above the task; 0 if there is none.
+    pub(super) section: u32,
+    /// The words of the task's text and code. They are only collected for `Reading::Lanes`.
+    pub(super) words: BTreeSet<String>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -89,6 +93,16 @@ impl PlanEntry {
     }
 }
 
+/// A list of a Markdown plan that was not taken as the tasks, but could be.
+pub(super) struct RivalList {
+    /// The value of `--tasks-at` that selects it.
+    pub(super) line: u32,
+    /// A phrase such as `34 list items (lines 7-120)`.
+    pub(super) description: String,
+    /// True if it is worth a warning even if it is about as much work.
+    pub(super) is_close: bool,
+}
+
 pub(super) struct Draft {
     pub(super) options: ReadOptions,
     pub(super) format: PlanFormat,
@@ -101,6 +115,10 @@ pub(super) struct Draft {
     pub(super) rule: Option<&'static str>,
     /// The other plausible reading.
     pub(super) alternative: Option<Reading>,
+    /// True if `Reading::Sections` applies.
+    pub(super) has_sections: bool,
+    /// Other lists that may be the tasks, the most plausible first.
+    pub(super) rivals: Vec<RivalList>,
     pub(super) warnings: Vec<Problem>,
     pub(super) errors: Problems,
     /// The statuses that the tool or project defines, by their normalised names.
@@ -120,6 +138,8 @@ impl Draft {
             selection: None,
             rule: None,
             alternative: None,
+            has_sections: false,
+            rivals: Vec::new(),
             warnings: Vec::new(),
             errors: Problems::default(),
             statuses: BTreeMap::new(),

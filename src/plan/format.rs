@@ -118,6 +118,8 @@ pub enum Reading {
     Sequential,
     /// Only stated dependencies order the tasks.
     Independent,
+    /// Neighbouring tasks of a section may overlap if they name different files.
+    Lanes,
 }
 
 impl Reading {
@@ -129,6 +131,7 @@ impl Reading {
         Reading::Subtasks,
         Reading::Sequential,
         Reading::Independent,
+        Reading::Lanes,
     ];
 
     /// Returns the value of `--reading`.
@@ -140,6 +143,7 @@ impl Reading {
             Reading::Subtasks => "subtasks",
             Reading::Sequential => "sequential",
             Reading::Independent => "independent",
+            Reading::Lanes => "lanes",
         }
     }
 
@@ -152,6 +156,7 @@ impl Reading {
             Reading::Subtasks => "subtasks are the tasks",
             Reading::Sequential => "tasks must run one at a time",
             Reading::Independent => "tasks may overlap unless a dependency is stated",
+            Reading::Lanes => "tasks in different files may overlap",
         }
     }
 }

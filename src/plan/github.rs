@@ -1,37 +1,158 @@
 //! GitHub issues, as `gh issue list --json` and the REST API write them.
+//!
+//! An issue is named `owner/repository#12`, or only `12` if all issues of the file are from its repository.
 
-use crate::plan::draft::Draft;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::plan::draft::{Draft, PlanEntry};
 use crate::plan::input::PlanInput;
-use crate::plan::task_table;
+use crate::plan::issue_text::{IssueAddress, is_number};
 use crate::plan::tree::{Tree, TreeField};
+use crate::plan::{fields, issue_body};
 use crate::problem::plural;
 
+/// The number of issues that `gh issue list` and the REST API return by default.
+const PAGE: usize = 30;
+
 pub(super) fn matches(input: &PlanInput<'_>) -> bool {
-    ["body", "url", "htmlurl"].iter().any(|key| input.has_keys(&["number", "title", key]))
+    ["body", "url", "htmlurl", "blockedby", "subissues"].iter().any(|key| input.has_keys(&["number", "title", key]))
 }
 
 pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
+    let (file, records) = (input.path, input.records());
     let (pulls, issues): (Vec<&Tree>, Vec<&Tree>) =
-        input.records().iter().partition(|record| record.get("pullrequest").is_some_and(|pull| !pull.is_empty()));
-    if let Some(first) = pulls.first() {
-        draft.warn(input.path, first.line(), format!("{} left out", plural(pulls.len(), "pull request")));
+        records.iter().partition(|record| record.get("pullrequest").is_some_and(|pull| !pull.is_empty()));
+    if records.len() == PAGE {
+        let message = format!("exactly {PAGE} issues, which is all that gh fetches without --limit or --paginate");
+        draft.warn(file, 0, format!("the list may be incomplete: {message}"));
     }
-    let records: Vec<Tree> = issues.iter().map(|issue| issue.edited(common_field)).collect();
-    task_table::read(draft, input.path, &records);
+    if let Some(first) = pulls.first() {
+        draft.warn(file, first.line(), format!("{} left out", plural(pulls.len(), "pull request")));
+    }
+    let repositories: BTreeSet<String> = issues.iter().filter_map(|issue| repository_of(issue)).collect();
+    let names = IssueNames { home: repositories.first().filter(|_| repositories.len() == 1).cloned() };
+    for issue in &issues {
+        let mut entry = fields::entry(draft, file, &issue.edited(|field| names.common_field(issue, field)));
+        entry.id = names.of(issue, issue);
+        draft.entries.push(entry);
+    }
+    add_sub_issues(draft, &names, &issues);
+
+    let ids: BTreeSet<String> = draft.entries.iter().map(|entry| entry.id.clone()).collect();
+    let mut guess = None;
+    let mut localize = |index: usize, id: String| match IssueAddress::parse(&id) {
+        Some(IssueAddress::Numbered { number, .. }) if repositories.is_empty() => {
+            guess.get_or_insert(issues[index].line());
+            number.to_owned()
+        }
+        Some(IssueAddress::Numbered { repository, number }) => names.id(Some(repository), number),
+        _ if is_number(&id) => names.id(repository_of(issues[index]).as_deref(), &id),
+        _ => id.split_once('#').map_or_else(|| id.clone(), |(repository, number)| names.id(Some(repository), number)),
+    };
+    let bodies: Vec<&str> = issues.iter().map(|issue| issue.text_of(&["body"])).collect();
+    issue_body::add_links(&mut draft.entries, &bodies, &ids, &mut localize);
+    for (index, issue) in issues.iter().enumerate() {
+        let comments: Vec<&str> = issue.list_of("comments").iter().map(|comment| comment.text_of(&["body"])).collect();
+        let PlanEntry { id, depends_on, .. } = &draft.entries[index];
+        let mut blockers = issue_body::blockers(&comments.join("\n\n"), id, &ids).map(|id| localize(index, id));
+        if let Some(other) = blockers.find(|other| depends_on.iter().all(|link| link.id != *other))
+            && draft.counts(&draft.entries[index])
+        {
+            let message = format!("a comment says that \"{id}\" waits for \"{other}\"; comments do not order work");
+            draft.warn(file, issue.line(), message);
+        }
+    }
+    if let Some(line) = guess {
+        let message = "links to issues are taken to mean this repository; add url to --json to tell others apart";
+        draft.warn(file, line, message.to_owned());
+    }
 }
 
-/// Issues refer to each other by number, not by their internal `id`.
-fn common_field(field: &TreeField) -> Option<TreeField> {
-    let number = |issue: &Tree| Tree::Text([issue.text(), issue.text_of(&["number"])].concat());
-    let value = match field.key.as_str() {
-        "id" => return None,
-        "issuedependenciessummary" if matches!(field.value.text_of(&["blockedby"]), "" | "0") => return None,
-        "parentissueurl" => return Some(field.renamed("parent", field.value.text().rsplit('/').next()?)),
-        "parent" => number(&field.value),
-        "blockedby" | "blocking" if field.value.text().is_empty() => {
-            Tree::List(field.value.get("nodes").unwrap_or(&field.value).items().iter().map(number).collect())
+/// Returns `owner/repository` in lower case, if the issue has an address.
+fn repository_of(issue: &Tree) -> Option<String> {
+    match IssueAddress::parse(issue.text_of(&["htmlurl", "url"])) {
+        Some(IssueAddress::Numbered { repository, .. }) => Some(repository.to_lowercase()),
+        _ => Some(issue.get("repository")?.text_of(&["namewithowner"]).to_lowercase()).filter(|name| !name.is_empty()),
+    }
+}
+
+/// Returns the issues of a field such as `blockedBy`.
+fn nodes(field: &Tree) -> &[Tree] {
+    field.get("nodes").unwrap_or(field).items()
+}
+
+struct IssueNames {
+    /// The repository of all issues in the file.
+    home: Option<String>,
+}
+
+impl IssueNames {
+    fn id(&self, repository: Option<&str>, number: &str) -> String {
+        match repository.map(str::to_lowercase) {
+            Some(repository) if self.home.as_ref() != Some(&repository) => format!("{repository}#{number}"),
+            _ => number.to_owned(),
         }
-        _ => return Some(field.clone()),
-    };
-    Some(TreeField::new(&field.name, field.line, value))
+    }
+
+    /// Names the issue `other` that a field of `issue` refers to.
+    fn of(&self, issue: &Tree, other: &Tree) -> String {
+        let repository = repository_of(issue).map(|own| repository_of(other).unwrap_or(own));
+        self.id(repository.as_deref(), &[other.text(), other.text_of(&["number"])].concat())
+    }
+
+    /// Issues refer to each other by number, not by their internal `id`.
+    fn common_field(&self, issue: &Tree, field: &TreeField) -> Option<TreeField> {
+        let value = match field.key.as_str() {
+            "id" => return None,
+            "issuedependenciessummary" if matches!(field.value.text_of(&["blockedby"]), "" | "0") => return None,
+            "parentissueurl" => {
+                let IssueAddress::Numbered { repository, number } = IssueAddress::parse(field.value.text())? else {
+                    return None;
+                };
+                return Some(field.renamed("parent", &self.id(repository_of(issue).and(Some(repository)), number)));
+            }
+            "parent" if !field.value.is_empty() => Tree::Text(self.of(issue, &field.value)),
+            "blockedby" | "blocking" if field.value.text().is_empty() => {
+                // A closed issue of another repository holds nothing up, and needs no warning.
+                let matters = |other: &&Tree| {
+                    repository_of(other) == repository_of(issue)
+                        || !fields::is_finished(other.text_of(&["state"]))
+                        || repository_of(other).and(repository_of(issue)).is_none()
+                };
+                let others = nodes(&field.value).iter().filter(matters);
+                Tree::List(others.map(|other| Tree::Text(self.of(issue, other))).collect())
+            }
+            _ => return Some(field.clone()),
+        };
+        Some(TreeField::new(&field.name, field.line, value))
+    }
+}
+
+/// Makes each issue the parent of its sub-issues, and warns about open ones that the file does not have.
+fn add_sub_issues(draft: &mut Draft, names: &IssueNames, issues: &[&Tree]) {
+    let positions: BTreeMap<String, usize> = draft.entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
+    let mut missing = vec![0; issues.len()];
+    for (index, issue) in issues.iter().enumerate() {
+        for child in issue.get("subissues").map_or(&[][..], nodes) {
+            match positions.get(&names.of(issue, child)) {
+                Some(&child) => draft.entries[child].parent = Some(draft.entries[index].id.clone()),
+                None => missing[index] += usize::from(!fields::is_finished(child.text_of(&["state"]))),
+            }
+        }
+    }
+    let parents: BTreeSet<String> = draft.entries.iter().filter_map(|entry| entry.parent.clone()).collect();
+    for (index, issue) in issues.iter().enumerate() {
+        let (entry, summary) = (&draft.entries[index], issue.get("subissuessummary"));
+        let count = |key: &str| summary.and_then(|summary| summary.text_of(&[key]).parse().ok()).unwrap_or(0usize);
+        let unnamed = if parents.contains(&entry.id) { 0 } else { count("total").saturating_sub(count("completed")) };
+        let missing = missing[index].max(unnamed);
+        if missing > 0 && draft.counts(entry) {
+            let message = format!(
+                "\"{}\" has {} that the file does not name or hold",
+                entry.id,
+                plural(missing, "open sub-issue")
+            );
+            draft.warn(&entry.file.clone(), entry.line, message);
+        }
+    }
 }

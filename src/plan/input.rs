@@ -13,6 +13,7 @@ use crate::table::{self, ImportContext, SourceFile};
 const LISTS: &[&str] = &["tasks", "issues", "items", "stories", "todos", "steps", "features", "nodes", "plan", "data"];
 /// Subfolders in which GSD and Backlog.md keep task files.
 const TASK_FOLDERS: &[&str] = &["phases/", "plans/", "tasks/", "completed/"];
+const NO_BREAK_SPACES: [char; 3] = ['\u{a0}', '\u{2007}', '\u{202f}'];
 
 pub(super) enum PlanContent {
     Markdown(PlanSource),
@@ -127,7 +128,7 @@ fn parse(file: PlanSource, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<
         return Ok(PlanContent::Documents(vec![root]));
     }
     if extension.contains("json") || is_json(&file) && (!is_markdown || tree::json(&file.text).is_ok()) {
-        return json(&file).map(PlanContent::Documents);
+        return json(&file).map(joined_pages).map(PlanContent::Documents);
     }
     limits::check(&file.path, file.text.lines().count(), MAX_LINES, "lines")?;
     if is_markdown || looks_like_markdown(&file) {
@@ -135,6 +136,16 @@ fn parse(file: PlanSource, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<
     } else {
         sheet(&file.path, bytes, warnings)
     }
+}
+
+/// Joins the lists that `gh api --paginate` writes one after another, or with `--slurp` as a list of lists.
+fn joined_pages(documents: Vec<Tree>) -> Vec<Tree> {
+    let are_lists = |trees: &[Tree]| !trees.is_empty() && trees.iter().all(|tree| matches!(tree, Tree::List(_)));
+    let pages = match &documents[..] {
+        [root] => root.items(),
+        pages => pages,
+    };
+    if are_lists(pages) { vec![Tree::List(pages.iter().flat_map(Tree::items).cloned().collect())] } else { documents }
 }
 
 /// Recognises a Markdown plan that has no file extension, as on stdin.
@@ -210,6 +221,10 @@ pub(super) fn decode(path: &str, bytes: &[u8]) -> PlanSource {
     let mut text = String::from_utf8_lossy(&unmarked(bytes)).into_owned();
     if text.contains('\r') {
         text = text.replace("\r\n", "\n").replace('\r', "\n");
+    }
+    // Text that is pasted from a web page or a word processor has no-break spaces.
+    if text.contains(NO_BREAK_SPACES) {
+        text = text.replace(NO_BREAK_SPACES, " ");
     }
     PlanSource { path: path.to_owned(), text: unfenced(&text).map(str::to_owned).unwrap_or(text) }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::{Link, PlanEntry};
+use crate::plan::issue_text::{IssueAddress, is_number, project_of, visible_lines};
 use crate::plan::tree::key_of;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -28,13 +29,20 @@ const FILLERS: &[&str] = &["", "and", "on", "by", "for", "issue", "issues", "tas
 const STOPS: &[&str] =
     &["none", "nothing", "see", "related", "relates", "but", "closes", "fixes", "like", "unlike", "unblocks", "pr"];
 
-/// Adds the links that each body states to its entry.
-pub(super) fn add_links(entries: &mut [PlanEntry], bodies: &[&str], ids: &BTreeSet<String>) {
+/// Adds the links that each body states to its entry. `localize` takes the position of an entry and a reference in its
+/// body, which may be the address of a numbered issue, and returns the id that it means.
+pub(super) fn add_links(
+    entries: &mut [PlanEntry],
+    bodies: &[&str],
+    ids: &BTreeSet<String>,
+    localize: &mut dyn FnMut(usize, String) -> String,
+) {
     let mut parents = BTreeMap::new();
-    for (entry, body) in entries.iter_mut().zip(bodies) {
+    for (index, (entry, body)) in entries.iter_mut().zip(bodies).enumerate() {
         for (relation, id) in relations(body, &entry.id, ids) {
-            let link = Link { id, line: entry.line };
+            let link = Link { id: localize(index, id), line: entry.line };
             match relation {
+                _ if link.id == entry.id => {}
                 IssueRelation::WaitsFor => entry.depends_on.push(link),
                 IssueRelation::Blocks => entry.blocks.push(link),
                 IssueRelation::PartOf => entry.parent = entry.parent.take().or(Some(link.id)),
@@ -47,13 +55,14 @@ pub(super) fn add_links(entries: &mut [PlanEntry], bodies: &[&str], ids: &BTreeS
     }
 }
 
+/// Returns the references to the issues that a text says `own` waits for.
+pub(super) fn blockers(text: &str, own: &str, ids: &BTreeSet<String>) -> impl Iterator<Item = String> + use<> {
+    relations(text, own, ids).into_iter().filter(|(relation, _)| *relation == IssueRelation::WaitsFor).map(|(_, id)| id)
+}
+
 fn relations(body: &str, own: &str, ids: &BTreeSet<String>) -> Vec<(IssueRelation, String)> {
-    let (mut found, mut section, mut is_code) = (Vec::new(), None, false);
-    for line in body.lines().map(str::trim).filter(|line| !line.is_empty()) {
-        is_code ^= line.starts_with("```");
-        if is_code {
-            continue;
-        }
+    let (mut found, mut section) = (Vec::new(), None);
+    for line in visible_lines(body) {
         let words: Vec<&str> = line.split(|c: char| c.is_whitespace() || ",()".contains(c)).collect();
         let is_item = line.starts_with(['-', '*', '+']) && words[0].len() == 1
             || line.starts_with(|c: char| c.is_ascii_digit())
@@ -74,7 +83,7 @@ fn relations(body: &str, own: &str, ids: &BTreeSet<String>) -> Vec<(IssueRelatio
     }
     // One checkbox with a reference is more likely a step than the list of a tracking issue.
     let is_tracking = found.iter().filter(|(relation, _)| *relation == IssueRelation::Contains).count() > 1;
-    found.retain(|(relation, id)| id != own && (is_tracking || *relation != IssueRelation::Contains));
+    found.retain(|(relation, _)| is_tracking || *relation != IssueRelation::Contains);
     found
 }
 
@@ -140,14 +149,17 @@ fn phrase(word: &str, next: &str, starts_sentence: bool) -> Option<RelationPhras
 
 /// Returns the id that a word refers to: `#12`, the address of an issue, a key such as `ENG-12`, or an id of the plan.
 fn reference(word: &str, previous: &str, own: &str, ids: &BTreeSet<String>) -> Option<String> {
-    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let name = word.trim_matches(|c: char| !c.is_alphanumeric() && c != '#');
-    if let Some(number) = name.strip_prefix('#').or(name.rsplit_once("/issues/").map(|(_, number)| number)) {
+    match IssueAddress::parse(name) {
+        Some(IssueAddress::Key(key)) => return Some(key.to_owned()),
+        Some(IssueAddress::Numbered { .. }) => return Some(name.to_owned()),
+        None => {}
+    }
+    if let Some(number) = name.strip_prefix('#') {
         return is_number(number).then(|| number.to_owned());
     }
     let is_foreign = name.split_once('#').is_some_and(|(repository, n)| repository.contains('/') && is_number(n));
-    let project = |id| str::rsplit_once(id, '-').filter(|(_, number)| is_number(number)).map(|(project, _)| project);
-    let is_key = project(name).is_some() && project(name) == project(own);
+    let is_key = project_of(name).is_some() && project_of(name) == project_of(own);
     // A bare number or word is a reference only where nothing else can be meant.
     let is_unambiguous = match (is_number(name), is_plain_word(name)) {
         (true, _) => matches!(previous, "issue" | "issues" | "task" | "tasks"),

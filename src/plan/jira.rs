@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use crate::plan::draft::Draft;
-use crate::plan::input::PlanInput;
+use crate::plan::input::{PlanContent, PlanInput};
 use crate::plan::tree::{Tree, TreeField, key_of};
-use crate::plan::{fields, task_table};
+use crate::plan::{fields, jira_text, task_table};
+use crate::problem::plural;
 
 /// Columns that identify an issue, the best first. A file for import may have only a summary.
 const IDS: &[&str] = &["issuekey", "workitemkey", "key", "id", "issueid", "workitemid", "summary"];
@@ -19,11 +20,38 @@ pub(super) fn matches(input: &PlanInput<'_>) -> bool {
     let is_sheet = input.root().is_none() && !input.has_keys(&["title"]);
     input.has_keys(&["issuekey"])
         || input.has_keys(&["key", "fields"])
+        || pages(input)
+            .first()
+            .is_some_and(|page| page.list_of("issues").iter().any(|issue| issue.get("fields").is_some()))
         || is_sheet && ["issuetype", "worktype"].iter().any(|key| input.has_keys(&["summary", key]))
 }
 
+/// Returns the results of the search API in a file: one, a sequence, or a list of them.
+fn pages<'i>(input: &'i PlanInput<'_>) -> Vec<&'i Tree> {
+    let PlanContent::Documents(documents) = &input.content else { return Vec::new() };
+    let all = documents.iter().flat_map(|document| std::iter::once(document).chain(document.items()));
+    all.filter(|page| page.get("issues").is_some()).collect()
+}
+
+fn warn_of_missing_pages(draft: &mut Draft, file: &str, pages: &[&Tree], issues: usize) {
+    let total = pages.iter().filter_map(|page| page.text_of(&["total"]).parse::<usize>().ok()).max();
+    let has_next = |page: &&Tree| page.text_of(&["islast"]) == "false" || !page.text_of(&["nextpagetoken"]).is_empty();
+    let part = match total {
+        Some(total) if total > issues => format!("{issues} of {total} issues"),
+        None if !pages.is_empty() && pages.iter().all(has_next) => {
+            format!("only the first {}", plural(issues, "issue"))
+        }
+        _ => return,
+    };
+    draft.warn(file, 0, format!("the search result is incomplete: {part}; append the other pages to this file"));
+}
+
 pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {
-    let from_api: Vec<Tree> = input.records().iter().filter_map(as_row).collect();
+    let pages = pages(input);
+    let loose = if pages.is_empty() { input.records() } else { &[] };
+    let issues: Vec<&Tree> = pages.iter().flat_map(|page| page.list_of("issues")).chain(loose).collect();
+    warn_of_missing_pages(draft, input.path, &pages, issues.len());
+    let from_api: Vec<Tree> = issues.into_iter().filter_map(as_row).collect();
     let rows = if from_api.is_empty() { input.records() } else { &from_api };
     let mut ids = BTreeMap::new();
     for row in rows {
@@ -62,6 +90,7 @@ fn common_record(draft: &mut Draft, file: &str, row: &Tree, ids: &BTreeMap<Strin
             (_, Some(_)) => {
                 draft.warn_once(file, field.line, format!("\"{}\" is not used; only Blocks orders work", field.name));
             }
+            ("description", _) => common.push(field.renamed(&field.name, &jira_text::from_wiki(text))),
             ("originalestimate", _) => common.push(field.renamed("Original estimate (s)", &whole_seconds(text))),
             _ if key == "status" || PARENTS.contains(&key) => {}
             _ => common.push(field.clone()),
@@ -85,10 +114,11 @@ fn as_row(issue: &Tree) -> Option<Tree> {
     let fields = issue.get("fields")?;
     let at = |path: &[&str]| path.iter().try_fold(fields, |tree, key| tree.get(key)).map_or("", Tree::text);
     let cell = |name: &str, text: &str| TreeField::new(name, issue.line(), Tree::Text(text.to_owned()));
+    let description = fields.get("description").map(|text| text.text().to_owned() + &jira_text::from_document(text));
     let mut row = vec![
         cell("Issue key", issue.text_of(&["key"])),
         cell("Summary", at(&["summary"])),
-        cell("Description", at(&["description"])),
+        cell("Description", &description.unwrap_or_default()),
         cell("Issue Type", at(&["issuetype", "name"])),
         cell("Status", at(&["status", "name"])),
         cell("Status Category", at(&["status", "statuscategory", "key"])),

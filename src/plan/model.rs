@@ -24,6 +24,18 @@ pub struct PlanTask {
     pub seconds: Option<f64>,
     /// The number of model calls, if the plan gives it.
     pub calls: Option<f64>,
+    /// The file that holds the task, which differs from the plan's path if that is a folder.
+    pub(crate) source: String,
+}
+
+/// The plan with another list as its tasks, where that is plausible and changes the work by more than a factor of two.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct OtherTasks {
+    pub(crate) plan: Plan,
+    /// The warning about it, as it stands in the plan's warnings.
+    pub(crate) warning: Problem,
+    /// The start of that warning, without its figure.
+    pub(crate) condition: String,
 }
 
 /// A plan with at least one task and no dependency cycle.
@@ -40,6 +52,7 @@ pub struct Plan {
     pub(super) rule: &'static str,
     pub(super) warnings: Vec<Problem>,
     pub(super) alternative: Option<Box<Plan>>,
+    pub(crate) other_tasks: Option<Box<OtherTasks>>,
     /// The times that the plan records for the finished tasks that were left out.
     pub(crate) pace: Option<FinishedTasks>,
 }

@@ -10,7 +10,7 @@ use crate::plan::model::Plan;
 use crate::plan::registry::FormatRow;
 use crate::plan::resolve::resolve;
 use crate::plan::tree::{self, JsonError, Tree, TreeField};
-use crate::plan::{cursor, discover, fields, task_master, task_table};
+use crate::plan::{cursor, discover, fields, other_tasks, task_master, task_table};
 use crate::problem::{Problem, Problems, plural};
 use crate::workload::paper_file;
 
@@ -131,7 +131,8 @@ fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<
     }
     let applies = match options.reading {
         Reading::Stories => draft.alternative == Some(Reading::Stories),
-        Reading::Sections => matches!(draft.alternative, Some(Reading::Stories | Reading::Sections)),
+        Reading::Sections => draft.has_sections,
+        Reading::Lanes => draft.rule.is_some(),
         Reading::Subtasks => draft.format == PlanFormat::TaskMaster,
         _ => true,
     };
@@ -144,7 +145,11 @@ fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<
     }
     let is_unordered = draft.rule.is_none() && !draft.states_dependencies();
     let alternative = draft.alternative.or(is_unordered.then_some(Reading::Sequential));
-    let mut plan = resolve(path, draft)?;
+    let rivals = std::mem::take(&mut draft.rivals);
+    let read_at = |line: u32| build(path, ReadOptions { tasks_at: Some(line), ..options }, fill).ok();
+    let mut plan =
+        resolve(path, draft).map_err(|problems| other_tasks::with_hint(problems, path, &rivals, &read_at))?;
+    other_tasks::report(&mut plan, &rivals, &read_at);
     if let Some(reading) = alternative.filter(|_| options.reading == Reading::Default) {
         let other = build(path, ReadOptions { reading, ..options }, fill).ok();
         plan.alternative = other.filter(|other| other.tasks != plan.tasks).map(Box::new);

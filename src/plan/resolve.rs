@@ -6,7 +6,9 @@ use crate::plan::draft::{Draft, EntryState, MAX_DEPENDENCIES, PlanEntry, problem
 use crate::plan::fields::split_list;
 use crate::plan::format::{PlanEstimates, PlanFormat, Reading};
 use crate::plan::limits::{self, MAX_PLAN_BYTES, MAX_RECORDS, MAX_TASKS};
+use crate::plan::markdown::words;
 use crate::plan::model::{Plan, PlanTask};
+use crate::plan::{file_names, lanes};
 use crate::problem::{Problem, Problems, one_line, plural};
 
 /// The most dependencies before repeated ones are merged: a link may be stated at both ends, and by containers.
@@ -23,6 +25,7 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
     let fail = |message: String, expected: &str| Problems::one(problem(path, 0, message, expected));
     limits::check(path, draft.entries.len(), 2 * MAX_RECORDS, "items")?;
     check_ids(&mut draft);
+    file_names::add_from_titles(&mut draft);
     let index = EntryIndex::new(&draft);
     let ancestors = ancestors(&mut draft, &index);
     std::mem::take(&mut draft.errors).or(())?;
@@ -83,6 +86,7 @@ pub(super) fn resolve(path: &str, mut draft: Draft) -> Result<Plan, Problems> {
         rule,
         warnings: draft.warnings,
         alternative: None,
+        other_tasks: None,
         pace: draft.pace.filter(|_| !draft.options.all),
     })
 }
@@ -164,6 +168,7 @@ fn task(entry: &PlanEntry, depends_on: Vec<usize>) -> PlanTask {
         files: files.collect::<BTreeSet<_>>().into_iter().collect(),
         seconds: entry.seconds,
         calls: entry.calls,
+        source: entry.file.clone(),
     }
 }
 
@@ -295,7 +300,12 @@ fn stated_edges(draft: &mut Draft, index: &EntryIndex, ancestors: &[Vec<usize>],
         let links =
             entry.depends_on.iter().map(|link| (link, false)).chain(entry.blocks.iter().map(|link| (link, true)));
         for (link, is_reversed) in links {
-            let (found, unknown) = index.find_all(&link.id);
+            let (mut found, mut unknown) = index.find_all(&link.id);
+            if !is_reversed && unknown.iter().any(|text| means_all_previous(text)) {
+                unknown.retain(|text| !means_all_previous(text));
+                found.extend(0..own);
+                room = room.checked_sub(own)?;
+            }
             for id in unknown {
                 let message = format!("unknown dependency \"{id}\" of \"{}\" is ignored", entry.id);
                 draft.warnings.push(problem(&entry.file, link.line, message, ""));
@@ -315,9 +325,19 @@ fn stated_edges(draft: &mut Draft, index: &EntryIndex, ancestors: &[Vec<usize>],
     Some(edges)
 }
 
+/// Recognises "all previous", "all of the above" and "everything before".
+fn means_all_previous(text: &str) -> bool {
+    let is_filler = |word: &String| words::is_listed("of|the|tasks|rows|steps|items|ones", word);
+    let words: Vec<String> = words::split(text).filter(|word| !is_filler(word)).collect();
+    let [first, rest @ ..] = &words[..] else { return false };
+    words::is_listed("all|everything", first)
+        && rest.iter().all(|word| words::is_listed("previous|prior|preceding|earlier|above|before", word))
+}
+
 fn add_assumed_edges(draft: &mut Draft, edges: &mut Edges, counted: &[usize]) {
     match draft.options.reading {
         Reading::Independent => return,
+        Reading::Lanes => lanes::loosen(draft),
         Reading::Sequential => {
             let order = sorted(edges, counted).unwrap_or_default();
             draft.assumed = order.windows(2).map(|pair| (pair[0], pair[1])).collect();

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use crate::plan::draft::Draft;
 use crate::plan::format::PlanFormat;
 use crate::plan::input::{PlanContent, PlanInput};
+use crate::plan::issue_text::IssueAddress;
 use crate::plan::tree::{Tree, key_of};
 use crate::plan::{fields, issue_body};
 
@@ -68,6 +69,10 @@ pub(super) fn read(draft: &mut Draft, file: &str, records: &[Tree]) {
     if draft.format != PlanFormat::ClaudeCode && bodies.iter().any(|body| !body.is_empty()) {
         let entries = &mut draft.entries[first..];
         let ids: BTreeSet<String> = entries.iter().map(|entry| entry.id.clone()).collect();
-        issue_body::add_links(entries, &bodies, &ids);
+        let mut localize = |_, id: String| match IssueAddress::parse(&id) {
+            Some(IssueAddress::Numbered { number, .. }) => number.to_owned(),
+            _ => id,
+        };
+        issue_body::add_links(entries, &bodies, &ids, &mut localize);
     }
 }

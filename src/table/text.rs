@@ -109,7 +109,7 @@ fn cells(line: &[u8]) -> (usize, usize) {
         is_quoted ^= byte == b'"';
         byte == separator && !is_quoted
     });
-    let mut cells = cells.map(|cell| usize::from(!cell.trim_ascii().is_empty()));
+    let mut cells = cells.map(|cell| usize::from(!unquoted(cell.trim_ascii()).trim_ascii().is_empty()));
     (cells.next().unwrap_or_default(), cells.sum())
 }
 

@@ -129,9 +129,9 @@ fn a_saved_scenario_gives_the_same_figures() {
 
 #[test]
 fn reports_a_reading_that_changes_the_advice() {
-    let found = forecast("- [ ] a\n- [ ] b\n- [ ] c\n", "--task-time 30m");
+    let found = forecast("- [ ] Fix x.rs\n- [ ] Fix y.rs\n- [ ] Fix z.rs\n", "--task-time 30m");
     assert_eq!(found["advice"]["agents"], 1);
-    assert_eq!(found["alternative"]["reading"], "sections");
+    assert_eq!(found["alternative"]["reading"], "lanes");
     assert!(found["alternative"]["team"]["agents"].as_u64() >= Some(3));
 }
 

@@ -108,6 +108,7 @@ mod three_tasks;
 mod tidy;
 mod traces;
 mod traces_again;
+mod trackers;
 mod typed_values;
 mod validate;
 mod waits;

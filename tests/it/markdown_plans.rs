@@ -139,7 +139,7 @@ fn the_reading_is_shown_and_can_be_corrected() {
     let folder = project(&[("p.md", text), ("t.csv", "id\na\n")]);
     let run = |line: &str| brooks(line).within(&folder).run();
     run("plan p.md").fails(0, "2 headings under \"Units\" (lines 3-4); 3 checkboxes under \"Also\" left out");
-    run("plan p.md").fails(0, "--tasks-at 6 selects");
+    run("plan p.md").fails(0, "with --tasks-at 6, one agent needs 2.2 times as long");
     assert_eq!(run("plan p.md --tasks-at 6 --format json").json()["work"]["tasks"], 3);
     run("plan p.md --tasks-at 1").fails(2, "no task starts on this line");
     run("plan t.csv --tasks-at 2").fails(2, "only to Markdown");
@@ -176,7 +176,7 @@ fn the_corpus_score_does_not_fall() {
         let (_, rest) = report.rsplit_once(before).expect("a figure");
         rest.split(' ').next().and_then(|number| number.parse().ok()).expect("a number")
     };
-    assert!(figure("right ") >= 97 && figure("silent ") <= 1 && figure("a warning on ") <= 7, "{report}");
+    assert!(figure("right ") >= 97 && figure("silent ") <= 1 && figure("a warning on ") <= 18, "{report}");
 }
 
 #[test]
@@ -184,4 +184,89 @@ fn a_phase_that_labels_a_chain_is_not_part_of_it() {
     let tasks = "## Phase 1: A\n### 1.1 a\n### 1.2 b\n### 1.3 c\n## Phase 2: B\n### 2.1 d\n### 2.2 e\n";
     let plan = read(&format!("{tasks}## Execution order\n```\nPhase 1: [1.1] -> [1.2] -> [1.3]\n```\n"));
     assert!(shape(&plan).starts_with("1.1 1.2<1.1 1.3<1.2 "), "{}", shape(&plan));
+}
+
+/// Two phases that each hold `body`, and a third without anything.
+fn phases_with(body: &str) -> String {
+    format!("# P\n## Phase 1: x\n{body}\n## Phase 2: y\n{body}\n## Phase 3: z\n")
+}
+
+fn read_at(text: &str, line: u32) -> Plan {
+    let mut options = ReadOptions::default();
+    options.tasks_at = Some(line);
+    Plan::parse("p.md", text.as_bytes(), options).unwrap_or_else(|error| panic!("{error}"))
+}
+
+#[test]
+fn lists_that_phases_call_tasks_or_number_through_are_the_tasks() {
+    for body in ["### Tasks\n1. a\n2. b\n### Exit criteria\n- c", "**Goal:** g\n\n**Tasks:**\n- a\n- b"] {
+        assert_eq!(titles(&phases_with(body)), "a b a b z", "{body}");
+    }
+    let table = |first: u32| format!("| # | 内容 |\n|-|-|\n| {first} | あ |\n| {} | い |\n", first + 1);
+    assert_eq!(titles(&format!("## Phase 1: x\n{}## Phase 2: y\n{}", table(1), table(3))), "あ い あ い");
+}
+
+#[test]
+fn a_reading_with_more_than_twice_the_work_is_reported() {
+    let text = phases_with("- Goal: g\n- a\n- b\n- c\n- d\n\n**Risks:**\n- r");
+    let expected =
+        "p.md:4: the tasks may be the 8 list items (lines 4-16): with --tasks-at 4, one agent needs 3.0 times as long";
+    assert_eq!((titles(&text).as_str(), warnings(&text).as_str()), ("x y z", expected));
+    for line in [4, 15] {
+        let other = read_at(&text, line);
+        assert_eq!((other.tasks().len(), other.warnings()), (9, &[][..]));
+    }
+    assert_eq!(warnings(&phases_with("- a\n- b")), "");
+    assert_eq!(warnings(&text.replace("Phase", "Task")), "");
+}
+
+#[test]
+fn a_narrow_win_in_another_language_is_reported() {
+    let text = "# Suunnitelma\n## Phase 1: Säilö\n- [ ] lisää ä\n- [ ] lisää ö\n- [ ] lisää å\n## Hyväksyntä\n- [ ] pöytä\n- [ ] yö\n";
+    assert!(warnings(text).contains("outside the phases: 2 checkboxes under \"Hyväksyntä\""), "{}", warnings(text));
+}
+
+#[test]
+fn a_refusal_names_the_option_that_reads_the_file() {
+    let text = "# Roadmap\n## Planned\n### Themes\n### Export\n";
+    for (text, hint) in [(text, "--tasks-at 3 takes the 2 headings"), ("Only prose.\n", "--tasks-at LINE")] {
+        let error = Plan::parse("p.md", text.as_bytes(), ReadOptions::default()).expect_err("no plan").to_string();
+        assert!(error.contains(hint), "{error}");
+    }
+    assert_eq!(read_at(text, 3).tasks().len(), 2);
+}
+
+#[test]
+fn a_series_survives_letters_boxes_and_no_break_spaces() {
+    for text in [
+        "## Track A: x\n### A1. a\n### A2. b\n## Track B: y\n### B-Step 1. c\n",
+        "## Phase A: x\n### A.1 a\n### A.2 b\n## Phase B: y\n### B.1 c\n",
+        "## Step 1: a\n## [ ] Step 2: b\n## [x] Step 3: d\n## Step 4: c\n",
+        "##\u{a0}Task\u{a0}0: d\nStatus: complete\n## Task 1: a\n## Task 2: b\n## Task 3: c\n",
+        "## Completed phases\n### Phase 1: d\n## Remaining\n### Phase 2: a\n### Phase 3: b\n### Phase 4: c\n",
+    ] {
+        assert_eq!(titles(text), "a b c", "{text}");
+    }
+}
+
+#[test]
+fn a_remark_on_parallel_phases_is_reported() {
+    assert!(
+        warnings(&(phases_with("") + "## Notes\nPhases 2 and 3 can run in parallel.\n")).contains("could not be read")
+    );
+}
+
+#[test]
+fn lanes_follow_the_files_that_tasks_name() {
+    let text = "## Task 1: Create the project in `app.py`\n## Task 2: Add `events.py`\n## Task 3: Add `store.py`\n\
+        ## Task 4: Add `feed.py`\n```\nfrom events import Event\n```\n## Task 5: Speed up `store.py`\n\
+        ## Task 6: Run all tests in `all.sh` and release\n";
+    let plan = read(text);
+    let lanes = plan.alternative().expect("lanes");
+    assert_eq!((lanes.reading(), shape(lanes).as_str()), (Reading::Lanes, "1 2<1 3<1 4<2 5<3 6<4,5"));
+
+    let in_phases =
+        "## Phase 1\n- [ ] `x.rs`\n- [ ] `y.rs`\n## Phase 2\n- [ ] `u.rs`\n- [ ] `v.rs`\n- [ ] Tidy up\n- [ ] `w.rs`\n";
+    assert_eq!(shape(&read_as(in_phases, Reading::Lanes)), "1 2 3<1,2 4<1,2 5<3,4 6<5");
+    assert!(read("## Task 1: Add the API\n## Task 2: Add the page\n").alternative().is_none());
 }

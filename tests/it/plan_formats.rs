@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::fs;
 
-use brooks::plan::{Plan, PlanEstimates, PlanFormat, ReadOptions};
+use brooks::plan::{Plan, PlanEstimates, PlanFormat, ReadOptions, Reading};
 
 use crate::binary::brooks;
 use crate::plans::{project, shape};
@@ -87,7 +87,8 @@ fn bmad_stories_run_in_order() {
         epic-1-retrospective: optional\n  epic-2: backlog\n  2-1-d: backlog\n  epic-3: backlog\n";
     let plan = open(".", &[("_bmad-output/implementation-artifacts/sprint-status.yaml", text)]);
     assert_eq!(shape(&plan), "1-2-b 1-3-c<1-2-b 2-1-d<1-3-c");
-    assert_eq!(shape(plan.alternative().expect("sections")), "1-2-b 1-3-c 2-1-d<1-2-b,1-3-c");
+    let by_epic = Plan::parse("s.yaml", text.as_bytes(), ReadOptions::new(false, Reading::Sections)).expect("a plan");
+    assert_eq!(shape(&by_epic), "1-2-b 1-3-c 2-1-d<1-2-b,1-3-c");
     assert!(warnings(&plan).ends_with(":10: \"epic-3\" has no stories yet and is left out"));
 }
 
@@ -140,7 +141,7 @@ fn issue_bodies_state_dependencies() {
         ("Blocked by #1 and #2", "1 2 3<1,2"),
         ("**Depends on:** #1. Like #2", "1 2 3<1"),
         ("It depends on the table from #2, see #1", "1 2 3<2"),
-        ("## Blocked by\r\n\r\n- #1 (schema)\r\n- [ ] https://github.com/a/b/issues/2", "1 2 3<1,2"),
+        ("## Blocked by\r\n\r\n- #1 (schema)\r\n- [ ] #2", "1 2 3<1,2"),
         ("## Blocked by\nNone\n## Related\n- #1", "1 2 3"),
         ("Blocked by: #1\nBlocks: #2", "1 2<3 3<1"),
         ("Not blocked by #1. Retry after 2 seconds. Requires UTF-8", "1 2 3"),
@@ -300,4 +301,22 @@ fn stdin_takes_plans_without_a_file_name() {
 fn slow_stdin_is_never_cut_short() {
     let text = format!("id,notes\n{}", lines(50, |n| format!("t{n},{}", "x".repeat(100_000))));
     assert_eq!(brooks("plan - --format json").stdin(text.as_bytes()).run().json()["work"]["tasks"], 50);
+}
+
+#[test]
+fn a_row_may_wait_for_all_previous_rows() {
+    assert_eq!(shape(&read("t.csv", "id,after\na,\nb,\nc,all previous\nd,\n")), "a b c<a,b d");
+}
+
+#[test]
+fn titles_name_files_unless_a_table_lists_them() {
+    let files = |text: &str| read("t.csv", text).tasks().iter().map(|task| task.files.join(" ")).collect::<Vec<_>>();
+    assert_eq!(files("id,title\na,Fix server.rs\nb,Split src/server.rs\n"), ["src/server.rs", "src/server.rs"]);
+    assert_eq!(files("id,title,files\na,Fix server.rs,\nb,Other,x.rs\n"), ["", "x.rs"]);
+}
+
+#[test]
+fn a_bmad_story_may_be_about_retrospectives() {
+    let text = "development_status:\n  epic-1: backlog\n  1-1-sprint-retrospective: backlog\n  epic-1-retrospective: optional\n";
+    assert_eq!(shape(&read("sprint-status.yaml", text)), "1-1-sprint-retrospective");
 }

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::draft::{Draft, EntryState, PlanEntry};
-use crate::plan::format::{PlanEstimates, PlanFormat};
+use crate::plan::format::{PlanEstimates, PlanFormat, Reading};
 use crate::plan::markdown::names::NodeNames;
 use crate::plan::markdown::status::{self, StatusReader};
-use crate::plan::markdown::{Outline, OutlineKind, TextLine, files, label, markers};
+use crate::plan::markdown::{Outline, OutlineKind, TextLine, files, label, markers, words};
 use crate::plan::size_notes::{self, SizeNote};
 use crate::plan::tree::key_of;
-use crate::plan::{fields, task_table};
+use crate::plan::{fields, file_names, task_table};
 
 const SEVERAL_SIZES: &str = "a task states several sizes; the last one is used";
 
@@ -48,7 +48,8 @@ fn own_id<'o>(outline: &'o Outline<'_>, task: usize) -> (&'o str, &'o str) {
     }
     match (node.label, label::name(node.text)) {
         (Some(label), Some((name, rest)))
-            if label.id != name && label.rest != node.text && name.contains(label.number) =>
+            if label.id != name && label.rest != node.text && name.contains(label.number)
+                || node.kind == OutlineKind::Numbered && name.contains(char::is_numeric) && name.contains('-') =>
         {
             (name, rest)
         }
@@ -76,7 +77,9 @@ pub(in crate::plan) fn add(
             entry.depends_on.retain(|_| !is_read);
             entry.blocks.retain(|_| !is_read);
             if entry.title.is_empty() {
-                entry.title = title(node.title());
+                let is_text = |cell: &&String| *cell != id && cell.contains(char::is_alphabetic);
+                let own = Some(title(node.title())).filter(|own| !own.is_empty());
+                entry.title = own.or_else(|| cells.iter().find(is_text).cloned()).unwrap_or_default();
             }
             if entry.state == EntryState::Open && status.is_finished(task) {
                 entry.state = EntryState::Finished;
@@ -96,6 +99,10 @@ pub(in crate::plan) fn add(
             entry
         };
         entry.id.clone_from(id);
+        entry.section = outline.nodes[node.section].line;
+        if draft.options.reading == Reading::Lanes {
+            entry.words = words_of(outline, tasks, task);
+        }
         let container = outline.ancestors(task).find_map(|above| tasks.binary_search(&above).ok());
         if let Some(container) = container.filter(|_| draft.format != PlanFormat::SpecKit) {
             entry.parent = Some(ids[container].clone());
@@ -116,7 +123,7 @@ pub(in crate::plan) fn add(
     if is_checklist && matches!(draft.format, PlanFormat::Checklist | PlanFormat::Kiro) {
         draft.nest_dotted_ids();
     }
-    files::complete_paths(&mut draft.entries);
+    file_names::complete_paths(&mut draft.entries);
     report_open_containers(draft, file);
 }
 
@@ -146,6 +153,15 @@ fn report_open_containers(draft: &mut Draft, file: &str) {
 /// Returns the lines of a task without those of its subtasks.
 fn own_lines<'o, 'a>(outline: &'o Outline<'a>, tasks: &[usize], task: usize) -> &'o [TextLine<'a>] {
     outline.lines_between(task, outline.below(task, tasks).first().copied().unwrap_or(outline.nodes[task].end))
+}
+
+/// Returns the words in the text and the code blocks of a task.
+fn words_of(outline: &Outline<'_>, tasks: &[usize], task: usize) -> BTreeSet<String> {
+    let node = &outline.nodes[task];
+    let end = outline.nodes.get(node.end).map_or(u32::MAX, |next| next.line);
+    let position = |line: u32| outline.code.partition_point(|(start, _)| *start < line);
+    let code = outline.code[position(node.line)..position(end)].iter().map(|(_, code)| code.as_str());
+    own_lines(outline, tasks, task).iter().map(|line| line.text).chain(code).flat_map(words::split).collect()
 }
 
 /// Removes tags such as `[P] [US1]`, emphasis, and trailing annotations. The text of a code span stays as it is.

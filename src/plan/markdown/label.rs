@@ -25,6 +25,14 @@ impl Label<'_> {
         is_code || is_short || self.prefix == "Task"
     }
 
+    /// Returns the letter of `B2`, `B.2`, `B-Step 2` and `Task B.2`.
+    pub(super) fn letter(&self) -> Option<u8> {
+        match *self.prefix.as_bytes() {
+            [letter] | [letter, b'-', ..] | [.., b' ', letter] if letter.is_ascii_uppercase() => Some(letter),
+            _ => None,
+        }
+    }
+
     /// Recognises Spec Kit's `T001`.
     pub(super) fn is_t_number(&self) -> bool {
         self.prefix == "T" && self.id != self.number
@@ -75,7 +83,11 @@ fn with_digits(text: &str) -> Option<Label<'_>> {
     }
     let (start, _) = text.char_indices().take(MAX_PREFIX).find(|(_, c)| c.is_ascii_digit())?;
     let before = &text[..start];
-    if !before.chars().all(|c| c.is_alphabetic() || " -#".contains(c)) || before.split_whitespace().count() > 2 {
+    // `A.1` numbers the first item of part A.
+    let is_lettered = matches!(before.as_bytes(), [.., b' ', b'A'..=b'Z', b'.'] | [b'A'..=b'Z', b'.']);
+    if !is_lettered && !before.chars().all(|c| c.is_alphabetic() || " -#".contains(c))
+        || before.split_whitespace().count() > 2
+    {
         return None;
     }
     let bytes = text.as_bytes();
@@ -110,9 +122,9 @@ fn label(text: &str, start: usize, end: usize) -> Label<'_> {
         ["阶段", "階段", "步", "단계"].iter().find_map(|noun| text[end..].strip_prefix(noun)).unwrap_or(&text[end..]);
     let after = tail.trim_start_matches(['*', '_', '`', '~', ' ']);
     let is_separated = after.chars().next().is_none_or(|c| SEPARATORS.contains(c));
-    let is_one_word = text[..start].chars().all(|c| c.is_ascii_alphabetic() || c == '-');
+    let is_one_word = text[..start].chars().all(|c| c.is_ascii_alphabetic() || "-.".contains(c));
     Label {
-        prefix: text[..start].trim_end_matches([' ', '-', '#']),
+        prefix: text[..start].trim_end_matches([' ', '-', '#', '.']),
         number: &text[start..end],
         id: &text[if is_one_word { 0 } else { start }..end],
         rest: tail.trim_start_matches('`').trim_start_matches(|c| " *:：.．)]—–-、".contains(c)),

@@ -1,17 +1,22 @@
 //! Markdown plans. This file builds the outline: a tree of headings, list items and table rows.
 //!
-//! `sets` lists the groups of nodes that could be the tasks, and `choice` picks one. `statements` collects the stated
-//! dependencies, `entries` writes the tasks to the draft, and `order` adds the order that the plan only implies.
+//! `sets` lists the groups of nodes that could be the tasks, `choice` picks one, and `doubt` names its rivals. `statements`
+//! collects the stated dependencies, `entries` writes the tasks to the draft, and `order` adds the order that the plan only
+//! implies.
 //!
 //! pulldown-cmark finds the blocks. List items are matched line by line, as the planning tools do, because their files use
 //! marks (`[~]`, `[ ]*`) and indentation that are not task lists in standard Markdown.
 
 pub(super) mod choice;
+pub(super) mod describe;
 pub(super) mod dialect;
+mod doubt;
 pub(super) mod entries;
+mod evidence;
 mod files;
 mod graphs;
 mod label;
+mod lists;
 mod markers;
 pub(super) mod names;
 pub(super) mod order;
@@ -19,8 +24,9 @@ mod sets;
 pub(super) mod stated;
 mod statements;
 mod status;
-mod words;
+pub(super) mod words;
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
@@ -169,6 +175,7 @@ impl<'a> Outline<'a> {
         // The nodes that enclose the current line, each with its rank: a node closes those of the same or a higher rank.
         let mut open: Vec<(usize, usize)> = Vec::new();
         let front_matter = text[..front_matter_len(text)].lines().count();
+        let series: BTreeSet<(u8, &str)> = text.lines().zip(&kinds[1..]).filter_map(unboxed_series).collect();
         for (raw, number) in text.lines().zip(1u32..) {
             let (content, kind) = (raw.trim(), kinds[number as usize]);
             if kind == LineKind::Hidden || !content.contains(char::is_alphanumeric) && !content.contains(['[', '|']) {
@@ -176,7 +183,7 @@ impl<'a> Outline<'a> {
             }
             let indent: usize =
                 raw.chars().take_while(|c| c.is_whitespace()).map(|c| if c == '\t' { 4 } else { 1 }).sum();
-            let found = if number as usize <= front_matter { None } else { classify(content, kind, indent) };
+            let found = if number as usize <= front_matter { None } else { classify(content, kind, indent, &series) };
             let list_rank = usize::from(BOLD_LEVEL) + 2;
             let rank = match (found, kind) {
                 (Some((OutlineKind::Heading(level), ..)), _) | (_, LineKind::Heading(level)) => usize::from(level),
@@ -289,6 +296,11 @@ impl<'a> Outline<'a> {
         Some((&rows[0].1, &rows[row].1))
     }
 
+    /// Returns true if `node` is one of the ascending `tasks` or lies below one.
+    fn is_covered(&self, tasks: &[usize], node: usize) -> bool {
+        std::iter::once(node).chain(self.ancestors(node)).any(|node| tasks.binary_search(&node).is_ok())
+    }
+
     /// Returns those of the ascending `nodes` that lie below `node`.
     fn below<'n>(&self, node: usize, nodes: &'n [usize]) -> &'n [usize] {
         let end = self.nodes[node].end;
@@ -303,8 +315,20 @@ fn front_matter_len(text: &str) -> usize {
     rest.find("\n---").filter(|_| has_key).map_or(0, |end| "---\n".len() + end + "\n---".len())
 }
 
-/// Returns the kind, the checkbox mark and the text of the node that a line starts.
-fn classify(content: &str, kind: LineKind, indent: usize) -> Option<(OutlineKind, &str, &str)> {
+/// Returns the level and the prefix of a numbered heading that has no checkbox.
+fn unboxed_series<'a>((line, kind): (&'a str, &LineKind)) -> Option<(u8, &'a str)> {
+    let (&LineKind::Heading(level), text) = (kind, line.trim_matches(['#', ' '])) else { return None };
+    checkbox(without_bullet(text).unwrap_or(text)).is_none().then_some((level, label::parse(text)?.prefix))
+}
+
+/// Returns the kind, the checkbox mark and the text of the node that a line starts. A heading with a box is a checkbox,
+/// unless it belongs to one of the `series` of plain headings.
+fn classify<'a>(
+    content: &'a str,
+    kind: LineKind,
+    indent: usize,
+    series: &BTreeSet<(u8, &str)>,
+) -> Option<(OutlineKind, &'a str, &'a str)> {
     let item = without_bullet(content);
     if let Some((mark, text)) = item.and_then(checkbox) {
         return Some((OutlineKind::Checkbox, mark, text));
@@ -313,7 +337,8 @@ fn classify(content: &str, kind: LineKind, indent: usize) -> Option<(OutlineKind
         (LineKind::Heading(level), _) => {
             let text = content.trim_matches(['#', ' ']);
             if let Some((mark, text)) = checkbox(without_bullet(text).unwrap_or(text)) {
-                return Some((OutlineKind::Checkbox, mark, text));
+                let in_series = label::parse(text).is_some_and(|label| series.contains(&(level, label.prefix)));
+                return Some((if in_series { OutlineKind::Heading(level) } else { OutlineKind::Checkbox }, mark, text));
             }
             (OutlineKind::Heading(level), text)
         }

@@ -172,7 +172,7 @@ impl Sequencer<'_, '_> {
         }
         if !draft.assumed.is_empty() {
             draft.rule = Some("dependencies as stated, and file order for tasks that state none");
-            draft.alternative = Some(Reading::Independent);
+            draft.alternative = Some(Reading::Lanes);
         }
     }
 
@@ -240,7 +240,8 @@ impl Sequencer<'_, '_> {
         });
         let has_stories = self.leaves.iter().any(|&leaf| outline.ancestors(self.tasks[leaf]).any(is_story));
         let has_stories = draft.format == PlanFormat::SpecKit && has_stories;
-        draft.alternative = Some(if has_stories { Reading::Stories } else { Reading::Sections });
+        draft.alternative = Some(if has_stories { Reading::Stories } else { Reading::Lanes });
+        draft.has_sections = true;
         self.steps += steps;
     }
 

@@ -1,13 +1,10 @@
-//! The sets of nodes that could be the tasks of a plan, and the evidence for each.
+//! The sets of nodes that could be the tasks of a plan.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::plan::markdown::{BOLD_LEVEL, Outline, OutlineKind, OutlineNode, files, markers, words};
+use crate::plan::markdown::evidence::{is_work_checkbox, score};
+use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, lists, words};
 use crate::plan::task_table;
-
-/// A set is judged by this many of its members.
-const SAMPLE: usize = 100;
-const TASK_COLUMN: &str = "task|tasks|title|step|story|ticket|work|action|aufgabe|tarea|задача|任务|步骤|タスク|작업";
 
 pub(super) struct TaskSet {
     /// The members, ascending. There is at least one.
@@ -39,6 +36,32 @@ pub(super) fn list(outline: &Outline<'_>) -> Vec<TaskSet> {
     sets.into_iter().map(|nodes| TaskSet { score: score(outline, &is_work, &nodes), nodes }).collect()
 }
 
+/// Returns the tasks that `--tasks-at` selects: the list that has an item on this line, and its like in the other phases.
+pub(super) fn at_line(outline: &Outline<'_>, sets: &[TaskSet], line: u32) -> Option<Vec<usize>> {
+    let node = outline.nodes.iter().position(|node| node.line == line && node.kind != OutlineKind::LeadIn)?;
+    let holds = |set: &&TaskSet, node: usize| set.nodes.binary_search(&node).is_ok();
+    let own = sets.iter().find(|set| holds(set, node)).map(|set| set.nodes.clone());
+    // The outermost numbered series above the node are its phases.
+    let above = outline.ancestors(node).filter(|&above| outline.nodes[above].is_heading());
+    let series = above.filter_map(|above| sets.iter().find(|set| holds(set, above)));
+    let (numbered, plain): (Vec<&TaskSet>, Vec<&TaskSet>) = series.partition(|set| set.first(outline).label.is_some());
+    let is_announced = words::names_tasks(outline.nodes[outline.nodes[node].parent].text);
+    let phases = numbered.last().or(plain.last().filter(|_| is_announced));
+    let in_phases = phases.and_then(|phases| {
+        lists::in_phases(outline, &phases.nodes).into_iter().find(|list| list.items.binary_search(&node).is_ok())
+    });
+    match (own, in_phases) {
+        (Some(own), Some(list))
+            if own.iter().all(|node| list.items.binary_search(node).is_ok()) || list.items.len() > own.len() =>
+        {
+            Some(if list.items.len() > 1 && list.bare.len() + 1 < phases?.nodes.len() { list.tasks() } else { own })
+        }
+        (Some(own), _) => Some(own),
+        (None, Some(list)) => Some(list.tasks()),
+        (None, None) => Some(lists::siblings(outline, node)).filter(|siblings| node != 0 && siblings.len() > 1),
+    }
+}
+
 /// Returns the items of a file that is nothing but lists, such as a `TODO.md` without checkboxes.
 pub(super) fn whole_list(outline: &Outline<'_>) -> Option<Vec<usize>> {
     let is_item = |node: usize| matches!(outline.nodes[node].kind, OutlineKind::Bullet | OutlineKind::Numbered);
@@ -49,11 +72,6 @@ pub(super) fn whole_list(outline: &Outline<'_>) -> Option<Vec<usize>> {
     let headings = outline.nodes.iter().filter(|node| node.is_heading()).count();
     let is_whole = outline.checkboxes.is_empty() && 4 * listed >= 3 * (outline.lines.len() - headings);
     (is_whole && !items.is_empty()).then_some(items)
-}
-
-/// Returns true for a checkbox that is work. One with a task id is work in any section.
-pub(super) fn is_work_checkbox(node: &OutlineNode<'_>) -> bool {
-    node.kind == OutlineKind::Checkbox && (node.aside.is_none() || node.label.is_some_and(|label| label.is_task_id()))
 }
 
 /// The checkboxes that are work form one set. The others form one for each section.
@@ -104,9 +122,39 @@ fn series(outline: &Outline<'_>) -> Vec<Vec<usize>> {
         seen.insert(label.number);
         all[*series].push(index);
     }
-    let number = |index: usize| outline.nodes[index].label.map(|label| label.number);
+    let mut all = join_lettered(outline, all);
+    let number = |index: usize| outline.nodes[index].label.map(|label| (label.letter(), label.number));
     all.retain(|nodes| nodes.iter().any(|&index| number(index) != number(nodes[0])));
     all
+}
+
+/// Joins series of headings such as `A1`, `A2` and `B1`, `B2` that stand in neighbouring sections. `R1` and `D1` may be
+/// requirements and decisions, so they join only in the order of the alphabet.
+fn join_lettered(outline: &Outline<'_>, all: Vec<Vec<usize>>) -> Vec<Vec<usize>> {
+    let mut joined: Vec<Vec<usize>> = Vec::new();
+    let mut latest: BTreeMap<(OutlineKind, usize), usize> = BTreeMap::new();
+    for nodes in all {
+        let first = &outline.nodes[nodes[0]];
+        let letter = |node: &OutlineNode<'_>| node.label.and_then(|label| label.letter());
+        if !first.is_heading() || first.aside.is_some() || letter(first).is_none() {
+            joined.push(nodes);
+            continue;
+        }
+        let key = (first.kind, outline.nodes[first.parent].parent);
+        let continues = |&series: &usize| {
+            let last = &outline.nodes[joined[series][joined[series].len() - 1]];
+            let is_next = letter(last).map(|letter| letter + 1) == letter(first);
+            let are_work = !words::is_other_prefix(last.prefix()) && !words::is_other_prefix(first.prefix());
+            last.line < first.line && letter(last) != letter(first) && (is_next || are_work)
+        };
+        if let Some(series) = latest.get(&key).copied().filter(continues) {
+            joined[series].extend(nodes);
+        } else {
+            latest.insert(key, joined.len());
+            joined.push(nodes);
+        }
+    }
+    joined
 }
 
 /// Groups the headings and the bullets without a number that stand directly in a section.
@@ -132,76 +180,4 @@ fn tables(outline: &Outline<'_>) -> Vec<Vec<usize>> {
     let is_numbered = |rows: &[usize]| rows.iter().all(|&row| outline.nodes[row].label.is_some());
     let sets = sets.into_iter().filter(|((header, _), rows)| task_table::has_id(header) || is_numbered(rows));
     sets.map(|(_, rows)| rows).collect()
-}
-
-/// Adds up the evidence: the kind of node, the title of its section, and what the members look like.
-fn score(outline: &Outline<'_>, is_work: &[bool], nodes: &[usize]) -> f64 {
-    let first = &outline.nodes[nodes[0]];
-    if first.aside.is_some() && !is_work_checkbox(first) {
-        return 0.0;
-    }
-    let sample: Vec<usize> = nodes.iter().copied().step_by(nodes.len().div_ceil(SAMPLE)).collect();
-    let share =
-        |test: &dyn Fn(usize) -> bool| sample.iter().filter(|&&node| test(node)).count() as f64 / sample.len() as f64;
-    let when = |condition: bool, weight: f64| if condition { weight } else { 0.0 };
-    let in_work = share(&|node| outline.ancestors(node).any(|above| above != outline.title && is_work[above]));
-    let under_work = share(&|node| is_work[outline.nodes[node].parent] || is_work[outline.nodes[node].section]);
-    let is_whole_file = first.section == 0 || first.section == outline.title;
-    let imperative = share(&|node| words::is_imperative(outline.nodes[node].title()));
-    let lines = |node: usize| outline.introduction(node).iter().take(SAMPLE);
-    let with_files = share(&|node| lines(node).any(|line| !files::named(line.text).is_empty()));
-    let with_order = share(&|node| lines(node).any(|line| markers::is_labelled(line.text)));
-    let size = f64::from(nodes.len().ilog2().min(6)) / 4.0;
-    let prefix = first.prefix();
-    let by_prefix = when(words::is_task_prefix(prefix), 3.0) + when(words::is_stage_prefix(prefix), 1.5)
-        - when(words::is_other_prefix(prefix), 3.0);
-    let by_kind = match first.kind {
-        OutlineKind::Checkbox => {
-            let with_id = share(&|node| outline.nodes[node].label.is_some_and(|label| label.is_task_id()));
-            3.5 + 1.5 * in_work + 4.0 * with_id + size
-        }
-        OutlineKind::Row(_) => columns(outline, nodes[0]) + 1.5 * under_work + when(is_whole_file, 2.0),
-        OutlineKind::Heading(level) if first.label.is_some() => {
-            let background = share(&|node| words::is_background(outline.nodes[node].title()));
-            let base = if prefix.is_empty() {
-                1.0 - 6.0 * background
-            } else {
-                2.75 + by_prefix + when(is_whole_file && by_prefix > 0.0, 1.0)
-            };
-            base + 1.5 * in_work + when(is_work[outline.title], 1.0) - when(level == BOLD_LEVEL, 1.0)
-        }
-        OutlineKind::Heading(_) => when(!is_whole_file, 1.5 * under_work),
-        _ if !prefix.is_empty() => 1.0 + by_prefix / 2.0 + 2.0 * under_work,
-        OutlineKind::Numbered => 0.75 + 2.0 * under_work + when(is_whole_file, 0.5),
-        _ => 1.5 * under_work - 0.25,
-    };
-    let is_announced = words::is_task_list(outline.nodes[first.section].text) && first.section != outline.title;
-    let is_background = outline.ancestors(nodes[0]).any(|above| {
-        let above = &outline.nodes[above];
-        above.is_heading() && above.label.is_some() && words::is_background(above.title())
-    });
-    let title = |&node: &usize| outline.nodes[node].title().split('(').next().unwrap_or_default();
-    let titles: BTreeSet<&str> = sample.iter().map(title).collect();
-    // "Stage 3 notes" and "Stage 4 notes" are about tasks that are listed elsewhere.
-    let are_notes = first.label.is_some_and(|label| !label.is_separated && !label.prefix.is_empty())
-        && titles.len() == 1
-        && !titles.contains("");
-    let by_place = when(is_announced, 1.0)
-        - when(is_background && first.kind != OutlineKind::Checkbox, 2.0)
-        - when(are_notes && first.is_heading(), 3.0);
-    by_kind + by_place + 1.5 * imperative + 0.75 * with_files + 2.0 * with_order + size
-}
-
-/// Weighs the header of a table.
-pub(super) fn columns(outline: &Outline<'_>, row: usize) -> f64 {
-    let header = outline.cells(row).map_or(&[][..], |(header, _)| header);
-    let has = |list: &str| header.iter().any(|name| words::mentions(list, name));
-    let evidence = [
-        (header.iter().any(|name| markers::column_direction(name).is_some()), 3.0),
-        (has(TASK_COLUMN), 2.0),
-        (has("status|done|time|estimate|effort|files"), 1.25),
-        (has("id|phase|stage|milestone"), 1.0),
-        (has("risk|mitigation|requirement|question|decision|scenario|expected|type|default"), -1.5),
-    ];
-    evidence.iter().filter(|(is_present, _)| *is_present).map(|(_, weight)| weight).sum()
 }

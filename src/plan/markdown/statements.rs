@@ -25,7 +25,7 @@ impl StatedOrder {
                 (owner, section)
             };
         }
-        let mut sections = BTreeSet::new();
+        let (mut sections, mut overlap) = (BTreeSet::new(), None);
         for (at, line) in outline.lines.iter().enumerate() {
             let ((owner, section), node) = (scopes[line.node], &outline.nodes[line.node]);
             let text = if node.line == line.number { node.text } else { line.text };
@@ -41,6 +41,7 @@ impl StatedOrder {
                 clauses(text).iter().any(names_task)
             };
             sections.extend(section.filter(seems_to_order));
+            overlap = overlap.or_else(|| states_overlap(names, text).then_some(line.number));
         }
         for (line, code) in &outline.code {
             let above = outline.lines[..outline.lines.partition_point(|text| text.number < *line)].last();
@@ -48,7 +49,7 @@ impl StatedOrder {
             graphs::read(&mut stated, names, code, *line, is_about_order);
         }
         if stated.list.is_empty() && stated.declared.is_empty() {
-            stated.unread.extend(sections.first().map(|&section| outline.nodes[section].line));
+            stated.unread.extend(sections.first().map(|&section| outline.nodes[section].line).or(overlap));
         }
         stated
     }
@@ -163,6 +164,21 @@ impl StatedOrder {
             }
         }
     }
+}
+
+/// Recognises "Phases 2 and 3 can run in parallel".
+fn states_overlap(names: &NodeNames, text: &str) -> bool {
+    let is_claim = |sentence: &&str| {
+        words::mentions(
+            "in parallel|parallelizable|parallelized|independent|concurrently|并行|並行|並列|병렬|параллельн",
+            sentence,
+        ) && !words::mentions("not|cannot|never", sentence)
+    };
+    text.split(". ").filter(is_claim).any(|sentence| match names.mentions(sentence, 0, false).found[..] {
+        [] => false,
+        [Referent::Span(first, last)] if first == last => words::mentions("with", sentence),
+        _ => true,
+    })
 }
 
 /// Returns the tasks or phases that a row of an overview table is about.

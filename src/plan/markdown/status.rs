@@ -88,7 +88,7 @@ impl<'o, 'a> StatusReader<'o, 'a> {
         let stated = if node.label.is_some() {
             self.stated(index)
         } else {
-            self.status_line(index).or(words::is_listed(FINISHED, &words::normalized(node.text)).then_some(true))
+            self.status_line(index).or(lists_finished(node.text).then_some(true))
         };
         let is_finished = stated.unwrap_or_else(|| index != 0 && self.passes_on(node.parent));
         self.inherited[index] = Some(is_finished);
@@ -96,7 +96,8 @@ impl<'o, 'a> StatusReader<'o, 'a> {
     }
 
     fn stated(&self, index: usize) -> Option<bool> {
-        (self.listed.contains(&index) || is_marked(self.outline.nodes[index].text))
+        let node = &self.outline.nodes[index];
+        (self.listed.contains(&index) || of_mark(node.mark) == Some(true) || is_marked(node.text))
             .then_some(true)
             .or_else(|| self.status_line(index))
     }
@@ -110,6 +111,13 @@ impl<'o, 'a> StatusReader<'o, 'a> {
             is_status.then(|| is_finished_value(value))
         })
     }
+}
+
+/// Recognises the headings "Done" and "Completed phases".
+fn lists_finished(title: &str) -> bool {
+    let mut words = words::split(title);
+    words.next().is_some_and(|word| words::is_listed(FINISHED, &word) && (word != "complete" || !title.contains(' ')))
+        && words.all(|word| words::is_listed("phases|tasks|work|steps|milestones|items|stories|features", &word))
 }
 
 fn is_finished_value(value: &str) -> bool {

@@ -11,7 +11,7 @@ const NOT_WORK: &str = "criteria|acceptance|definition of done|done when|success
     testing checklist|test checklist|verification checklist|validation checklist|review checklist|qa checklist|\
     manual testing|manual verification|manual tests|manual qa|test scenarios|test cases|constitution check|rationale|\
     akzeptanzkriterien|abnahmekriterien|risiken|anhang|criterios|critérios|critères|riesgos|risques|критерии|риски|\
-    验收|驗收|风险|風險|成功标准|附录|受け入れ|完了条件|リスク|완료 기준|위험|부록|목차";
+    验收|驗收|风险|風險|成功标准|完成标准|成功指标|附录|受け入れ|完了条件|完了基準|成功基準|成功指標|リスク|완료 기준|성공 기준|성공 지표|위험|부록|목차";
 /// Sections that are not work if the title has nothing but these words and `FILLERS`.
 const NOT_WORK_ALONE: &str = "verification|verify|validation|review|prerequisites|preconditions|requirements|dependencies|\
     blockers|assumptions|constraints|goals|goal|objectives|questions|decisions|notes|metrics|outcomes|examples|usage|\
@@ -41,6 +41,17 @@ const RECAP: &str = "next steps|roadmap|timeline|schedule|summary|tracking|quick
 const TASK_PREFIX: &str =
     "task|t|story|us|unit|u|ticket|aufgabe|tarea|tarefa|tâche|задача|任务|任務|タスク|작업|태스크";
 const STAGE_PREFIX: &str = "phase|step|stage|milestone|sprint|wave|epic|group|slice|pr|commit|change|fix";
+/// Words before a number that name more work than one task.
+const PHASE_PREFIX: &str = "phase|stage|milestone|m|sprint|wave|epic|week|day|track|part|workstream|iteration|batch|fase|\
+    etapa|semana|этап|фаза|阶段|階段|フェーズ|단계";
+/// Titles that call the list below them tasks.
+const TASKS: &str = "tasks|todo|todos|to do|action items|work items|subtasks|aufgaben|tareas|tarefas|tâches|задачи|任务|任務|\
+    タスク|작업";
+/// Titles of lists that describe a phase.
+const DETAILS: &str = "file|files|why|result|results|output|outputs|outcome|test|tests|commands|exit|done|status";
+/// Frequent words of languages in the Latin script that are not English words.
+const PARTICLES: &str =
+    "de|del|la|el|en|para|con|que|um|uma|da|und|der|das|mit|le|les|des|et|pour|di|il|dan|yang|het|een";
 const VERBS: &str = "add|adjust|apply|audit|build|bump|change|check|clean|commit|configure|connect|convert|create|define|\
     delete|deploy|disable|document|drop|enable|enhance|ensure|expose|extend|extract|finish|fix|generate|handle|\
     implement|improve|initialize|install|integrate|introduce|make|measure|merge|migrate|modify|move|port|publish|\
@@ -50,16 +61,16 @@ const ORDER: &str = "dependencies|dependency|order|ordering|sequence|sequencing|
     reihenfolge|dependencias|dependências|dépendances|зависимост|порядок|依赖|依存|의존";
 
 /// Returns the words of a text in lower case.
-pub(super) fn split(text: &str) -> impl Iterator<Item = String> {
+pub(in crate::plan) fn split(text: &str) -> impl Iterator<Item = String> {
     text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_lowercase)
 }
 
 /// Returns the words of a text in lower case with one space between them.
-pub(super) fn normalized(text: &str) -> String {
+pub(in crate::plan) fn normalized(text: &str) -> String {
     split(text).collect::<Vec<_>>().join(" ")
 }
 
-pub(super) fn is_listed(list: &str, word: &str) -> bool {
+pub(in crate::plan) fn is_listed(list: &str, word: &str) -> bool {
     list.split('|').any(|known| known == word)
 }
 
@@ -113,6 +124,18 @@ pub(super) fn is_task_list(title: &str) -> bool {
     mentions(TASK_LIST, title)
 }
 
+pub(super) fn names_tasks(title: &str) -> bool {
+    split(title.split(['(', '（']).next().unwrap_or(title)).count() <= 3 && mentions(TASKS, title)
+}
+
+pub(super) fn names_details(title: &str) -> bool {
+    mentions(DETAILS, title)
+}
+
+pub(super) fn has_foreign_particle(text: &str) -> bool {
+    text.split_whitespace().any(|word| is_listed(PARTICLES, word))
+}
+
 pub(super) fn is_recap(title: &str) -> bool {
     mentions(RECAP, title)
 }
@@ -136,6 +159,10 @@ pub(super) fn is_other_prefix(prefix: &str) -> bool {
 
 pub(super) fn is_stage_prefix(prefix: &str) -> bool {
     is_listed(STAGE_PREFIX, &noun(prefix))
+}
+
+pub(super) fn is_phase_prefix(prefix: &str) -> bool {
+    is_listed(PHASE_PREFIX, &noun(prefix)) || prefix == "第"
 }
 
 /// Returns the last word of a prefix: `group` for `Task Group`.

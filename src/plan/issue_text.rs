@@ -1,0 +1,104 @@
+//! The markup of an issue's text: what a reader does not see or is told to ignore, and links to other issues.
+
+/// Pairs of tags whose content does not count: comments, struck-out text, and Jira's code blocks.
+const IGNORED: &[(&str, &str)] = &[
+    ("<!--", "-->"),
+    ("<del>", "</del>"),
+    ("<s>", "</s>"),
+    ("<strike>", "</strike>"),
+    ("{code", "{code}"),
+    ("{noformat}", "{noformat}"),
+];
+
+/// Returns the lines of a text that count. A link to an issue is replaced by its address, since its label may mislead.
+pub(super) fn visible_lines(text: &str) -> Vec<String> {
+    let text = IGNORED.iter().fold(text.to_owned(), |text, (open, close)| without(&text, open, close));
+    let mut is_code = false;
+    let prose = text.lines().map(str::trim).filter(|line| {
+        let is_fence = line.starts_with("```") || line.starts_with("~~~");
+        is_code ^= is_fence;
+        !is_code && !is_fence
+    });
+    let prose = prose.collect::<Vec<_>>().join("\n");
+    // Struck-out text may span lines, but not paragraphs.
+    let paragraphs: Vec<String> = prose.split("\n\n").map(|paragraph| without(paragraph, "~~", "~~")).collect();
+    let lines = paragraphs.iter().flat_map(|paragraph| paragraph.lines());
+    let lines = lines.map(|line| without_struck(&with_addresses(line), '~').trim().to_owned());
+    lines.filter(|line| !line.is_empty()).collect()
+}
+
+fn without(text: &str, open: &str, close: &str) -> String {
+    let (mut kept, mut rest) = (String::new(), text);
+    while let Some((before, inside)) = rest.split_once(open)
+        && let Some((_, after)) = inside.split_once(close)
+    {
+        kept.push_str(before);
+        rest = after;
+    }
+    kept + rest
+}
+
+/// Removes the words between two marks, as in `~not this~`. A mark with spaces on both sides is no such mark.
+pub(super) fn without_struck(line: &str, mark: char) -> String {
+    let (mut kept, mut start) = (Vec::new(), None);
+    for word in line.split(' ') {
+        if word.strip_prefix(mark).is_some_and(|rest| rest.starts_with(|c: char| c.is_alphabetic() || "[#".contains(c)))
+        {
+            start = Some(kept.len());
+        }
+        kept.push(word);
+        if word.trim_end_matches(['.', ',']).strip_suffix(mark).is_some_and(|rest| !rest.is_empty())
+            && let Some(start) = start.take()
+        {
+            kept.truncate(start);
+        }
+    }
+    kept.join(" ")
+}
+
+/// Replaces `[label](address)` and Jira's `[label|address]` by the address, if it is that of an issue.
+fn with_addresses(line: &str) -> String {
+    let mut parts = line.split('[');
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let link = part.split_once(']').and_then(|(label, rest)| {
+            let (targets, rest) = rest.strip_prefix('(').and_then(|rest| rest.split_once(')')).unwrap_or((label, rest));
+            Some((targets.split(['|', ' ']).find(|target| IssueAddress::parse(target).is_some())?, rest))
+        });
+        plain.extend(link.map_or(["[", part], <[&str; 2]>::from));
+    }
+    plain
+}
+
+/// The address of an issue's page.
+pub(super) enum IssueAddress<'t> {
+    /// `https://github.com/OWNER/NAME/issues/12`. The repository is `OWNER/NAME`.
+    Numbered { repository: &'t str, number: &'t str },
+    /// Jira's `/browse/FE-3`, or Linear's `/issue/ENG-5/title`.
+    Key(&'t str),
+}
+
+impl<'t> IssueAddress<'t> {
+    pub(super) fn parse(word: &'t str) -> Option<IssueAddress<'t>> {
+        let name_after = |marker: &str| {
+            let (before, rest) = word.rsplit_once(marker)?;
+            Some((before, rest.split(|c: char| !c.is_alphanumeric() && c != '-' && c != '_').next()?))
+        };
+        let key = ["selectedIssue=", "/browse/", "/issue/", "/issues/"].into_iter().filter_map(name_after);
+        if let Some(key) = key.map(|(_, name)| name).find(|name| project_of(name).is_some()) {
+            return Some(IssueAddress::Key(key));
+        }
+        let (before, number) = name_after("/issues/").filter(|(_, number)| is_number(number))?;
+        let start = before.rmatch_indices('/').nth(1).map_or(0, |(slash, _)| slash + 1);
+        Some(IssueAddress::Numbered { repository: &before[start..], number })
+    }
+}
+
+pub(super) fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Returns `ENG` for the key `ENG-12`.
+pub(super) fn project_of(key: &str) -> Option<&str> {
+    key.rsplit_once('-').filter(|(_, number)| is_number(number)).map(|(project, _)| project)
+}

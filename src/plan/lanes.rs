@@ -1,0 +1,107 @@
+//! Finds the tasks of an assumed chain that could run side by side, because they work on different files.
+//!
+//! Only neighbours in one section are freed. A task still waits for the last task that wrote one of its files, or a file
+//! whose name it mentions: `from app.events import ..` waits for `events.py`. A task that names no source file, or that sets
+//! up, joins or checks the others, waits for all earlier tasks and holds up all later ones.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::plan::draft::{Draft, MAX_DEPENDENCIES, PlanEntry};
+use crate::plan::markdown::words;
+
+/// Files that everything else builds on.
+const MANIFESTS: &str = "package.json|tsconfig.json|cargo.toml|pyproject.toml|setup.py|requirements.txt|pom.xml|\
+    build.gradle|build.gradle.kts|package.swift|pubspec.yaml|composer.json|mix.exs";
+/// Words that start the title of a task that concerns the whole project.
+const WHOLE_VERBS: &str = "run|verify|validate|check|review|release|deploy|publish|ship|commit|merge|integrate|wire|\
+    connect|final|finalize|checkpoint|set|setup|scaffold|init|initialize|bootstrap|install";
+/// Words in a title, and names of files, that mark a base for the tasks that follow or the place where all come together.
+const SHARED: &str = "project|scaffold|scaffolding|skeleton|setup|schema|migration|migrations|types|model|models|interface|\
+    interfaces|abstraction|base|main|entrypoint|integration|wiring|verification|qa|e2e|cleanup|release";
+/// Parts of a path that mark a test.
+const TESTS: &str = "test|tests|spec|specs|e2e|conftest";
+/// Names that say less about a file than its folder does.
+const GENERIC: &str = "index|mod|init|main|lib|page|route";
+
+/// Replaces each stretch of the assumed chain by its lanes.
+pub(super) fn loosen(draft: &mut Draft) {
+    let entries = &draft.entries;
+    let (mut before, mut after) = (vec![Vec::new(); entries.len()], vec![Vec::new(); entries.len()]);
+    for &(earlier, later) in &draft.assumed {
+        before[later].push(earlier);
+        after[earlier].push(later);
+    }
+    let is_free: Vec<bool> = entries.iter().map(has_own_files).collect();
+    let next = |task: usize| {
+        let [later] = after[task][..] else { return None };
+        let (ours, theirs) = (&entries[task], &entries[later]);
+        let are_siblings = (ours.section, &ours.parent) == (theirs.section, &theirs.parent);
+        (are_siblings && is_free[task] && is_free[later] && before[later].len() == 1).then_some(later)
+    };
+    // The tasks that stand for the start and the end of a stretch, by its first and last task.
+    let (mut starts, mut ends, mut edges) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
+    let followers: BTreeSet<usize> = (0..entries.len()).filter_map(next).collect();
+    for first in (0..entries.len()).filter(|task| !followers.contains(task)) {
+        let stretch: Vec<usize> = std::iter::successors(Some(first), |&task| next(task)).collect();
+        let inner = lanes(entries, &stretch);
+        let (awaited, waiting): (BTreeSet<usize>, BTreeSet<usize>) = inner.iter().copied().unzip();
+        let without = |tasks: &BTreeSet<usize>| stretch.iter().copied().filter(|task| !tasks.contains(task)).collect();
+        starts.insert(first, without(&waiting));
+        ends.insert(stretch[stretch.len() - 1], without(&awaited));
+        edges.extend(inner);
+    }
+    let outer = draft.assumed.iter().filter_map(|(earlier, later)| ends.get(earlier).zip(starts.get(later)));
+    let outer = outer.flat_map(|(ends, starts): (&Vec<usize>, &Vec<usize>)| {
+        ends.iter().flat_map(move |&earlier| starts.iter().map(move |&later| (earlier, later)))
+    });
+    edges.extend(outer.take(MAX_DEPENDENCIES + 1));
+    // Above the limit, the chain stays.
+    if edges.len() <= MAX_DEPENDENCIES {
+        draft.assumed = edges;
+    }
+}
+
+/// Returns the order within a stretch, as (earlier, later).
+fn lanes(entries: &[PlanEntry], stretch: &[usize]) -> BTreeSet<(usize, usize)> {
+    let (mut writers, mut edges) = (BTreeMap::<Vec<String>, usize>::new(), BTreeSet::new());
+    for &task in stretch {
+        let entry = &entries[task];
+        let names: Vec<Vec<String>> = entry.files.iter().map(|file| subject(file)).collect();
+        let mut known: BTreeSet<String> = entry.words.iter().cloned().chain(words::split(&entry.title)).collect();
+        known.extend(names.iter().flatten().cloned());
+        for word in &known {
+            let candidates = writers.range(vec![word.clone()]..).take_while(|(name, _)| name[0] == *word);
+            let mentioned = candidates.filter(|(name, _)| name.iter().all(|part| known.contains(part)));
+            edges.extend(mentioned.map(|(_, &writer)| (writer, task)));
+        }
+        writers.extend(names.into_iter().map(|name| (name, task)));
+    }
+    edges
+}
+
+/// Returns the words by which a file is known, at least one: `user`, `store` for `user_store.py` and for its test.
+fn subject(file: &str) -> Vec<String> {
+    let name = |part: &str| -> Vec<String> {
+        let stem = part.split('.').find(|stem| !stem.is_empty()).unwrap_or(part);
+        words::split(stem).filter(|word| !words::is_listed(TESTS, word) && !words::is_listed(GENERIC, word)).collect()
+    };
+    let mut names = file.rsplit('/').map(name).filter(|name| !name.is_empty() && name != &["src"]);
+    names.next().unwrap_or_else(|| vec![file.to_owned()])
+}
+
+/// Returns true if a task is confined to source files that it names.
+fn has_own_files(entry: &PlanEntry) -> bool {
+    let name = |file: &String| file.rsplit('/').next().unwrap_or_default().to_lowercase();
+    let is_source = |file: &String| {
+        !words::split(file).any(|word| words::is_listed(TESTS, &word)) && name(file).rsplit('.').next() != Some("md")
+    };
+    let is_base = |file: &String| {
+        let name = name(file);
+        words::is_listed(MANIFESTS, &name) || words::is_listed(SHARED, name.split('.').next().unwrap_or_default())
+    };
+    let prose = entry.title.split_whitespace().filter(|word| !word.contains(['/', '.']));
+    let title: Vec<String> = prose.flat_map(words::split).collect();
+    let is_whole = title.first().is_some_and(|verb| words::is_listed(WHOLE_VERBS, verb))
+        || title.iter().any(|word| words::is_listed(SHARED, word));
+    entry.files.iter().any(is_source) && !entry.files.iter().any(is_base) && !is_whole
+}

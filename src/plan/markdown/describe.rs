@@ -1,0 +1,74 @@
+//! Says in words which nodes of an outline are meant.
+
+use crate::plan::markdown::{Outline, OutlineKind, words};
+use crate::problem::{one_line, plural};
+
+/// The most characters of a quoted heading.
+const MAX_QUOTED: usize = 40;
+
+/// Says which nodes are the tasks, and which checkboxes are not. `leaves` are positions in `tasks`.
+pub(in crate::plan) fn summary(outline: &Outline<'_>, tasks: &[usize], leaves: &[usize]) -> String {
+    // Tasks whose ids contain each other have no leaves.
+    let leaves: Vec<usize> =
+        if leaves.is_empty() { tasks.to_vec() } else { leaves.iter().map(|&leaf| tasks[leaf]).collect() };
+    let others = outline.checkboxes.iter().copied().filter(|node| tasks.binary_search(node).is_err());
+    let (steps, left_out): (Vec<usize>, Vec<usize>) = others.partition(|&node| outline.is_covered(&leaves, node));
+    let mut parts = vec![describe(outline, &leaves)];
+    if !steps.is_empty() {
+        parts.push(format!("{} within them not counted", count(OutlineKind::Checkbox, steps.len())));
+    }
+    if let Some(&first) = left_out.first() {
+        let section = |node: usize| outline.nodes[node].aside.unwrap_or(outline.nodes[node].section);
+        let more = if left_out.iter().all(|&node| section(node) == section(first)) { "" } else { " and elsewhere" };
+        let boxes = count(OutlineKind::Checkbox, left_out.len());
+        parts.push(format!("{boxes}{}{more} left out", under(outline, section(first))));
+    }
+    parts.join("; ")
+}
+
+/// Returns a phrase such as `6 headings under "Units" (lines 40-180)`.
+pub(super) fn describe(outline: &Outline<'_>, nodes: &[usize]) -> String {
+    let (first, last) = (nodes[0], nodes[nodes.len() - 1]);
+    let mut kinds: Vec<(OutlineKind, usize)> = Vec::new();
+    for kind in nodes.iter().map(|&node| outline.nodes[node].kind) {
+        match kinds.iter_mut().find(|(known, _)| noun(*known) == noun(kind)) {
+            Some((_, members)) => *members += 1,
+            None => kinds.push((kind, 1)),
+        }
+    }
+    let counts: Vec<String> = kinds.into_iter().map(|(kind, members)| count(kind, members)).collect();
+    let section =
+        outline.ancestors(first).find(|&above| outline.nodes[above].is_heading() && outline.nodes[above].end > last);
+    // A heading before "Task 1" need not be its title.
+    let is_self_explanatory = outline.nodes[first].is_heading() && words::is_task_prefix(outline.nodes[first].prefix());
+    let section = section.filter(|&section| !is_self_explanatory || words::is_work(outline.nodes[section].text));
+    let (from, to) = (outline.nodes[first].line, outline.lines_in(last).last().map_or(0, |line| line.number));
+    let lines = if from < to { format!("lines {from}-{to}") } else { format!("line {from}") };
+    format!("{}{} ({lines})", counts.join(" and "), under(outline, section.unwrap_or(0)))
+}
+
+fn under(outline: &Outline<'_>, section: usize) -> String {
+    if section == 0 || section == outline.title {
+        return String::new();
+    }
+    let title = one_line(outline.nodes[section].text.trim_matches(['*', ':', ' ']));
+    let dots = if title.chars().count() > MAX_QUOTED { ".." } else { "" };
+    format!(" under \"{}{dots}\"", title.chars().take(MAX_QUOTED).collect::<String>())
+}
+
+fn noun(kind: OutlineKind) -> &'static str {
+    match kind {
+        OutlineKind::Checkbox => "checkbox",
+        OutlineKind::Heading(_) => "heading",
+        OutlineKind::Row(_) => "table row",
+        _ => "list item",
+    }
+}
+
+fn count(kind: OutlineKind, members: usize) -> String {
+    if kind == OutlineKind::Checkbox && members != 1 {
+        format!("{members} checkboxes")
+    } else {
+        plural(members, noun(kind))
+    }
+}

@@ -1,0 +1,55 @@
+//! Reads a Markdown plan again with each list that may also be its tasks, and reports those that matter.
+
+use crate::plan::draft::{RivalList, problem};
+use crate::plan::model::{OtherTasks, Plan};
+use crate::problem::{Problems, plural};
+
+/// The ratio of two amounts of work above which the choice between them is reported.
+const MATERIAL: f64 = 2.0;
+
+/// Reads the plan with this value of `--tasks-at`; none if that leaves no task.
+type ReadAt<'r> = &'r dyn Fn(u32) -> Option<Plan>;
+
+/// Warns about the first rival that changes the work materially, or else about the first that nearly won.
+pub(super) fn report(plan: &mut Plan, rivals: &[RivalList], read_at: ReadAt<'_>) {
+    let mut close = None;
+    for rival in rivals {
+        let Some(other) = read_at(rival.line) else { continue };
+        let RivalList { line, description, .. } = rival;
+        let ratio = work(&other) / work(plan);
+        if ratio.max(1.0 / ratio) > MATERIAL {
+            let condition = format!("the tasks may be the {description}: with --tasks-at {line}");
+            let change = if ratio > 1.0 {
+                format!("{ratio:.1} times as long")
+            } else {
+                format!("{:.0} % of the time", (100.0 * ratio).max(1.0))
+            };
+            let warning = problem(&plan.path, *line, format!("{condition}, one agent needs {change}"), "");
+            // Only the first warnings are printed by default.
+            plan.warnings.insert(0, warning.clone());
+            plan.other_tasks = Some(Box::new(OtherTasks { plan: other, warning, condition }));
+            return;
+        }
+        if rival.is_close && other.tasks.len() != plan.tasks.len() {
+            close = close.or(Some(rival));
+        }
+    }
+    if let Some(RivalList { line, description, .. }) = close {
+        let message = format!("left out, but possibly tasks: {description}; --tasks-at {line} selects that list");
+        plan.warnings.insert(0, problem(&plan.path, *line, message, ""));
+    }
+}
+
+/// Adds to the refusal of a plan, such as a finished one, the first rival that has work.
+pub(super) fn with_hint(mut problems: Problems, path: &str, rivals: &[RivalList], read_at: ReadAt<'_>) -> Problems {
+    if let Some((rival, other)) = rivals.iter().find_map(|rival| Some((rival, read_at(rival.line)?))) {
+        let (RivalList { line, description, .. }, tasks) = (rival, plural(other.tasks.len(), "task"));
+        problems.push(problem(path, *line, format!("--tasks-at {line} takes the {description}: {tasks} to do"), ""));
+    }
+    problems
+}
+
+/// Returns the seconds that one agent needs at the stated or default sizes.
+fn work(plan: &Plan) -> f64 {
+    plan.tasks.iter().map(|task| task.seconds.unwrap_or(plan.task_seconds())).sum()
+}
