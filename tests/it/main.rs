@@ -114,6 +114,7 @@ mod validate;
 mod waits;
 mod what_if;
 mod worked_examples;
+mod workflow_graph;
 mod workload;
 mod worlds;
 

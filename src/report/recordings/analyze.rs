@@ -68,7 +68,7 @@ impl AnalyzeReport {
         if cut_off > 0 {
             let _ = write!(
                 text,
-                ", {} cut off. The \"all\" columns include cut-off runs, which understates their length.",
+                ", {} failed or cut off. The \"all\" columns include those, which understates the length.",
                 count(cut_off)
             );
         }

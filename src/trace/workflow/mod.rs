@@ -6,11 +6,13 @@
 //! | the span tree, with roles | `tree` |
 //! | sequences and fan-outs | `order`, from `overlap`, `repetition` and `conversation` |
 //! | tasks that hold a slot, and gaps | `tasks` |
+//! | a summary for reports | `outline` |
 //! | other numbers of items and speakers | `items`, `speakers` |
 
 mod conversation;
 mod items;
 mod order;
+mod outline;
 mod overlap;
 mod repetition;
 mod speakers;
@@ -19,8 +21,11 @@ mod tasks;
 mod tree;
 
 pub(crate) use order::Reading;
+pub(crate) use outline::Outline;
 pub(crate) use step::{Step, role_stem};
 pub(crate) use tasks::Task;
+
+use std::collections::BTreeMap;
 
 use self::step::Part;
 use crate::engine::{Keys, Time};
@@ -72,6 +77,17 @@ pub(crate) fn is_workflow(trace: &Trace) -> bool {
         && !OTHER_SERVICES.iter().any(is_service)
         && !trace.steps.iter().any(edits)
         && trace.steps.iter().any(|step| step.is_call() || is_attempt(step))
+}
+
+/// Returns the role of each step of a trace.
+pub(crate) fn step_roles(trace: &Trace) -> Vec<String> {
+    let mut stored: BTreeMap<String, String> =
+        trace.header.spans().into_iter().filter_map(|span| span.step.zip(span.role)).collect();
+    trace
+        .steps
+        .iter()
+        .map(|step| stored.remove(&*step.id).unwrap_or_else(|| tree::agent(trace, step).to_owned()))
+        .collect()
 }
 
 /// One run of a workflow.
@@ -133,6 +149,11 @@ impl Workflow {
     /// Returns the most tasks that can be under way at once. More slots cannot help.
     pub(crate) fn widest(&self) -> usize {
         self.arrangement.widest()
+    }
+
+    /// Returns the graph in short.
+    pub(crate) fn outline(&self) -> Outline {
+        Outline::of(&self.arrangement, &self.steps, &self.roles).unwrap_or(Outline::Sequence(Vec::new()))
     }
 
     /// Returns the number of items of the main fan-out.

@@ -94,6 +94,11 @@ impl Run {
     }
 }
 
+/// Returns the name of the agent of a step, which is its role unless its span has another.
+pub(super) fn agent<'a>(trace: &'a Trace, step: &TraceStep) -> &'a str {
+    trace.header.agents.get(step.agent.index()).map_or("agent", |agent| &agent.name)
+}
+
 /// Returns the stored spans and one more for each step that they lack, and the step of each span.
 fn spans(trace: &Trace) -> (Vec<StoredSpan>, Vec<Option<&TraceStep>>) {
     let mut spans = trace.header.spans();
@@ -190,8 +195,7 @@ struct TreeBuilder<'a> {
 impl TreeBuilder<'_> {
     fn leaf(&mut self, recorded: &TraceStep, role: Option<&str>) -> Node {
         let (trace, names) = (self.trace, &mut self.names);
-        let agent = trace.header.agents.get(recorded.agent.index()).map_or("agent", |agent| &agent.name);
-        let role = role.unwrap_or(agent);
+        let role = role.unwrap_or_else(|| agent(trace, recorded));
         let (is_call, failed) = (recorded.is_call(), recorded.more().error.is_some());
         let has_call = is_call || failed && matches!(recorded.operation, Operation::Other(_));
         let model = trace.model_of(recorded).filter(|_| is_call);

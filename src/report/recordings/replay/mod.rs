@@ -2,6 +2,8 @@
 
 mod pictures;
 mod spending;
+mod workflow;
+mod workflow_picture;
 
 use std::fmt::Write as _;
 
@@ -22,6 +24,7 @@ use crate::trace::{Bill, Trace};
 
 pub(crate) use pictures::log_timeline;
 use spending::{ACTIVITIES, Spending, Times};
+use workflow::WorkflowRun;
 
 /// Most runs of the printed table: those with the largest errors.
 const MAX_ROWS: usize = 12;
@@ -47,6 +50,8 @@ struct ReplayedRun {
     bill: Option<Bill>,
     /// For logs of real agents only.
     spending: Option<Spending>,
+    /// For recordings of frameworks only.
+    workflow: Option<WorkflowRun>,
 }
 
 impl ReplayReport {
@@ -62,14 +67,28 @@ impl ReplayReport {
         let agents = trace.header.agents.iter().map(|agent| agent.name.clone()).collect();
         let queues = trace.resources();
         let spending = spending::is_log(trace).then(|| Spending::of(trace));
-        self.runs.push(ReplayedRun { trace: trace.header.trace.clone(), agents, queues, replay, bill, spending });
+        let (workflow, trace) = (WorkflowRun::of(trace), trace.header.trace.clone());
+        self.runs.push(ReplayedRun { trace, agents, queues, replay, bill, spending, workflow });
     }
 
-    /// Breaks down the cost of the run that was added last by agent and by model.
+    /// Breaks down the cost of the run that was added last by agent, model and role.
     pub(crate) fn itemize(&mut self, trace: &Trace, prices: &PriceFile) {
         if let Some(spending) = self.runs.last_mut().and_then(|run| run.spending.as_mut()) {
             spending.price(trace, prices);
         }
+        if let Some(workflow) = self.runs.last_mut().and_then(|run| run.workflow.as_mut()) {
+            workflow.count_roles(trace, prices);
+        }
+    }
+
+    /// Returns the runs that are workflows.
+    fn workflows(&self) -> Vec<&WorkflowRun> {
+        self.runs.iter().filter_map(|run| run.workflow.as_ref()).collect()
+    }
+
+    /// Describes the graph of the workflows among the runs; empty without any.
+    fn graph(&self) -> String {
+        workflow::describe(&self.workflows(), (self.runs.len() == 1).then(|| self.runs[0].replay.replayed))
     }
 
     /// Returns the spending of all runs if all are logs of real agents.
@@ -182,11 +201,15 @@ impl ReplayReport {
                 format!("{}{total}\n{table}{}", self.agreement(), more("with the largest errors"))
             }
             (runs, Some(logs)) => {
+                let workflows = self.workflows();
+                let roles = || workflow::role_table(&workflows, MAX_ROWS).to_text(color);
                 let details = match runs {
+                    [run] if run.workflow.is_some() => format!("{}\n{}", run.figures(), roles()),
                     [run] => format!("{}\n{}", run.figures(), run.agent_table().to_text(color)),
+                    _ if workflows.len() == runs.len() => roles(),
                     _ => self.log_table(MAX_ROWS).to_text(color) + &more("most expensive"),
                 };
-                format!("{}\n{details}\n{}", self.headline(&logs), self.agreement())
+                format!("{}{}\n{details}\n{}", self.headline(&logs), self.graph(), self.agreement())
             }
         };
         format!("{body}\n{}", footer_without_seed(command))
@@ -213,6 +236,11 @@ impl ReplayReport {
             pictures.insert(0, ("Where time and money went".to_owned(), breakdown));
             tables.insert(0, ("Models".to_owned(), spending::model_table(&logs)));
             method.extend([LOG_METHOD.to_owned(), self.agreement()]);
+        }
+        let workflows = self.workflows();
+        if let Some((outline, _)) = workflow::usual_graph(&workflows) {
+            pictures.insert(0, ("Graph".to_owned(), workflow_picture::to_svg(&outline)));
+            tables.insert(0, ("Roles".to_owned(), workflow::role_table(&workflows, usize::MAX)));
         }
         AnswerPage {
             title: match self.runs.as_slice() {
@@ -296,6 +324,7 @@ impl ReplayReport {
                 "priced_cost": run.bill.as_ref().and_then(priced_cost),
                 "unpriced_models": run.bill.as_ref().map(|bill| &bill.unknown),
                 "wall_clock": run.spending.as_ref().map(|spending| times_json(&spending.elapsed)),
+                "workflow": run.workflow.as_ref().map(WorkflowRun::to_json),
             })
         });
         let errors = self.errors();

@@ -38,7 +38,9 @@ pub(super) static ROW: Importer = Importer {
 fn sniff(head: &Head<'_>) -> Option<&'static str> {
     let shape = KeyShape::new(head.start);
     let spans = ["resourceSpans", "resource_spans"];
-    if shape.has_any(&spans) || (shape.has("trace") && spans.iter().any(|key| shape.has_inner(key))) {
+    if is_protobuf(head.start) {
+        Some("a resource in protobuf, as in OTLP")
+    } else if shape.has_any(&spans) || (shape.has("trace") && spans.iter().any(|key| shape.has_inner(key))) {
         Some("resourceSpans, as in OTLP")
     } else if shape.has_any(&otel::SCOPES) {
         Some("spans by scope, as in OTLP")
@@ -55,9 +57,22 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     }
 }
 
+/// Returns true if the bytes contain the attribute `service.name` in the binary encoding: field 1 with its length, then
+/// the start of field 2. Every SDK sets it, and JSON cannot contain these control characters.
+fn is_protobuf(bytes: &[u8]) -> bool {
+    let start = &bytes[..bytes.len().min(4096)];
+    memchr::memmem::find(start, b"\x0a\x0cservice.name\x12").is_some()
+}
+
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
     let (mut spans, mut product) = (Vec::new(), "opentelemetry");
     for (index, file) in files.iter().enumerate() {
+        if is_protobuf(&file.bytes) {
+            let expected = "OTLP JSON: set `format: json` in the collector's file exporter, or write spans from the program \
+                            with ConsoleSpanExporter(out=open(\"spans.json\", \"w\"))";
+            reading.bad(&file.path, 0, "", "the file is OTLP in protobuf, which brooks does not read", expected);
+            continue;
+        }
         let known = spans.len();
         values(file, reading, |line, value, reading| {
             let mut position = DocumentPosition { file: &file.path, line, reading };

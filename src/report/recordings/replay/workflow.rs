@@ -1,0 +1,195 @@
+//! The roles and the graph of recorded workflows.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use serde_json::{Value, json};
+
+use crate::engine::Time;
+use crate::problem::{one_line, plural};
+use crate::report::json_seconds;
+use crate::report::render::chart::svg::cut;
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::scenario::PriceFile;
+use crate::trace::workflow::{self, Outline, Reading, Step, Workflow, role_stem};
+use crate::trace::{Bill, Operation, TokenUsage, Trace, TraceStep};
+
+/// Most columns of the graph in text. The page and JSON have all of it.
+const MAX_COLUMNS: usize = 400;
+
+/// One run of a workflow.
+#[derive(Clone, Debug)]
+pub(super) struct WorkflowRun {
+    /// None if no call was answered.
+    graph: Option<Workflow>,
+    /// True if a fan-out rests on a repeated role alone.
+    is_inferred: bool,
+    /// Type of the error in which the run ended.
+    error: Option<String>,
+    /// Empty until [`WorkflowRun::count_roles`] is called.
+    roles: Vec<Role>,
+}
+
+/// What the agents or nodes of one name did. Numbered ones, such as `worker1` and `worker2`, are one role.
+#[derive(Clone, Debug, Default)]
+struct Role {
+    name: String,
+    calls: usize,
+    call_time: Time,
+    tools: usize,
+    tool_time: Time,
+    tokens: TokenUsage,
+    bill: Bill,
+}
+
+impl WorkflowRun {
+    /// Returns none for any other kind of recording.
+    pub(super) fn of(trace: &Trace) -> Option<WorkflowRun> {
+        if !workflow::is_workflow(trace) {
+            return None;
+        }
+        let [graph, as_recorded] = [Reading::Likely, Reading::AsRecorded].map(|reading| Workflow::of(trace, reading));
+        let is_inferred = graph.as_ref().zip(as_recorded).is_some_and(|(graph, other)| !graph.same_graph(&other));
+        let failure = trace.header.outcome.as_ref().filter(|outcome| outcome.success == Some(false));
+        let error = failure.map(|outcome| outcome.reason.clone().unwrap_or_else(|| "error".to_owned()));
+        Some(WorkflowRun { graph, is_inferred, error, roles: Vec::new() })
+    }
+
+    /// Adds up the calls, tools and cost of each role.
+    pub(super) fn count_roles(&mut self, trace: &Trace, prices: &PriceFile) {
+        let is_tool = |step: &TraceStep| step.operation == Operation::ExecuteTool;
+        let steps = trace.steps.iter().zip(workflow::step_roles(trace));
+        let roles = steps.filter(|(step, _)| step.is_call() || is_tool(step)).map(|(step, name)| {
+            let (name, time) = (role_stem(&name).to_owned(), step.end - step.start);
+            if is_tool(step) {
+                return Role { name, tools: 1, tool_time: time, ..Role::default() };
+            }
+            let (tokens, bill) = (step.tokens().unwrap_or_default(), prices.bill_steps(trace, &mut [step].into_iter()));
+            Role { name, calls: 1, call_time: time, tokens, bill, ..Role::default() }
+        });
+        self.roles = sum_by_name(roles);
+    }
+
+    pub(super) fn to_json(&self) -> Value {
+        let roles = self.roles.iter().map(|role| {
+            json!({
+                "role": role.name, "calls": role.calls, "call_s": json_seconds(role.call_time),
+                "tools": role.tools, "tool_s": json_seconds(role.tool_time),
+                "input_tokens": role.tokens.input(), "output_tokens": role.tokens.output, "cost": role.bill.total(),
+            })
+        });
+        let graph = self.graph.as_ref().map(|graph| {
+            let step = |step: &Step| {
+                json!({
+                    "role": graph.roles[step.role], "is_call": step.is_call, "tools": step.tools, "failed": step.failed,
+                    "gap_s": json_seconds(step.gap), "time_s": json_seconds(step.time),
+                    "input_tokens": step.usage.input, "output_tokens": step.usage.output,
+                })
+            };
+            let tasks = graph.tasks.iter();
+            let tasks = tasks
+                .map(|task| json!({ "after": task.after, "steps": task.steps.iter().map(step).collect::<Value>() }));
+            json!({
+                "outline": graph.outline().to_string(), "order_inferred": self.is_inferred,
+                "recorded_s": json_seconds(graph.recorded), "tail_s": json_seconds(graph.tail),
+                "concurrency": graph.width, "max_concurrency": graph.widest(),
+                "items": graph.items(), "speakers": graph.speakers(), "tasks": tasks.collect::<Value>(),
+            })
+        });
+        json!({ "error": self.error, "roles": roles.collect::<Value>(), "graph": graph })
+    }
+}
+
+/// Adds up roles with the same name, in order of first use.
+fn sum_by_name(parts: impl Iterator<Item = Role>) -> Vec<Role> {
+    let (mut roles, mut index_of) = (Vec::<Role>::new(), BTreeMap::new());
+    for part in parts {
+        let index = *index_of.entry(part.name.clone()).or_insert(roles.len());
+        let Some(role) = roles.get_mut(index) else {
+            roles.push(part);
+            continue;
+        };
+        (role.calls, role.call_time) = (role.calls + part.calls, role.call_time + part.call_time);
+        (role.tools, role.tool_time) = (role.tools + part.tools, role.tool_time + part.tool_time);
+        role.tokens += part.tokens;
+        role.bill.add(&part.bill);
+    }
+    roles
+}
+
+/// Returns the most common graph among runs, and the runs that have it.
+pub(super) fn usual_graph<'a>(runs: &[&'a WorkflowRun]) -> Option<(Outline, Vec<&'a WorkflowRun>)> {
+    let mut kinds: BTreeMap<Outline, Vec<&WorkflowRun>> = BTreeMap::new();
+    for run in runs {
+        if let Some(graph) = &run.graph {
+            kinds.entry(graph.outline()).or_default().push(run);
+        }
+    }
+    kinds.into_iter().max_by_key(|(_, runs)| runs.len())
+}
+
+/// Describes the graph of runs and their errors. `steps` is the time from the first step to the last, for a single run.
+pub(super) fn describe(runs: &[&WorkflowRun], steps: Option<Time>) -> String {
+    let mut text = String::new();
+    if let Some((outline, usual)) = usual_graph(runs) {
+        let graphs = || usual.iter().filter_map(|run| run.graph.as_ref());
+        let width = graphs().map(|graph| graph.width).max().unwrap_or(1);
+        let share = if runs.len() > 1 { format!(" in {} of {} runs", usual.len(), runs.len()) } else { String::new() };
+        let legend = if graphs().any(|graph| graph.widest() > 1) { "; parts in [ ] can run side by side" } else { "" };
+        let outline = cut(&one_line(&outline.to_string()), MAX_COLUMNS);
+        let _ = writeln!(text, "workflow{share}: {outline}\nrecorded with a concurrency of {width}{legend}");
+        if usual.iter().any(|run| run.is_inferred) {
+            text.push_str("a role that repeats in sequence is assumed to work on independent items\n");
+        }
+        let outside = graphs().next().zip(steps).map(|(graph, steps)| (graph.recorded, graph.recorded - steps));
+        if let Some((whole, outside)) = outside.filter(|(whole, outside)| outside.as_secs() > 0.02 * whole.as_secs()) {
+            let _ =
+                writeln!(text, "the whole run took {whole}, with {outside} before the first step and after the last");
+        }
+    }
+    let mut errors: BTreeMap<&str, usize> = BTreeMap::new();
+    for error in runs.iter().filter_map(|run| run.error.as_deref()) {
+        *errors.entry(error).or_default() += 1;
+    }
+    if let Some((usual, _)) = errors.iter().min_by_key(|(_, count)| Reverse(**count)) {
+        let failed = if runs.len() > 1 { plural(errors.values().sum::<usize>(), "run") } else { "the run".to_owned() };
+        let most = if errors.len() > 1 { "most often " } else { "" };
+        let kind = if *usual == "error" { String::new() } else { format!(" ({most}{})", one_line(usual)) };
+        let _ = writeln!(text, "{failed} ended in an error{kind}");
+    }
+    text
+}
+
+/// Returns a row for each role, with the totals of all runs. Roles beyond `most` share the last row.
+pub(super) fn role_table(runs: &[&WorkflowRun], most: usize) -> Table {
+    let mut roles = sum_by_name(runs.iter().flat_map(|run| &run.roles).cloned());
+    if roles.len() > most {
+        roles.sort_by_key(|role| Reverse(role.call_time));
+        let name = format!("{} more", roles.len() + 1 - most);
+        let rest = roles.split_off(most - 1).into_iter().map(|role| Role { name: name.clone(), ..role });
+        roles.extend(sum_by_name(rest));
+    }
+    let mut columns = vec![Column::text("role", "role")];
+    let titles = ["calls", "per call", "tools", "per tool", "tokens in", "tokens out", "cost"];
+    columns.extend(titles.map(|title| Column::number(title, title)));
+    let mut table = Table::new(columns);
+    let mean =
+        |time: Time, count: usize| Cell::shown((count > 0).then(|| time.as_secs() / count as f64), number::seconds);
+    let tokens = |count: u64| Cell::shown((count > 0).then_some(count as f64), number::tokens);
+    for role in &roles {
+        table.push(vec![
+            Cell::text(role.name.clone()),
+            Cell::count(role.calls as u64),
+            mean(role.call_time, role.calls),
+            Cell::count(role.tools as u64),
+            mean(role.tool_time, role.tools),
+            tokens(role.tokens.input()),
+            tokens(role.tokens.output),
+            Cell::shown(role.bill.total().filter(|_| role.calls > 0), number::money),
+        ]);
+    }
+    table.retain(|column, _| !column.key.contains("tool") || roles.iter().any(|role| role.tools > 0));
+    table
+}
