@@ -91,6 +91,15 @@ impl Criterion {
         Some(team)
     }
 
+    pub(crate) fn has_prices(&self) -> bool {
+        self.has_prices
+    }
+
+    /// Returns the mean cost of a point in money, or in tokens if no point has a price.
+    pub(crate) fn spend(&self, point: &RuleFigures) -> f64 {
+        if self.has_prices { point.price } else { point.team.cost }
+    }
+
     /// Returns the [candidate](Self::candidate) with the noise of its figures.
     pub(crate) fn contender(&self, point: &RuleFigures) -> Option<Contender> {
         Some(Contender { team: self.candidate(point)?, batches: point.batches })

@@ -1,20 +1,21 @@
 //! The best team under each combination of conditions, and how much each condition matters.
 
-use crate::experiment::advice::{AdviceGoal, Candidate, Criterion, choose};
-use crate::experiment::summary::points::{AxisRole, PointStore, mean_of};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::experiment::advice::Criterion;
+use crate::experiment::summary::costs::{AdviceCost, TradeOff};
+use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::experiment::summary::ranking::{ConditionAdvice, PricedTeam, Ranking, TeamKind, Yardstick};
 
 /// Most values of a condition in the grid.
 const GRID_VALUES: usize = 8;
-/// Difference in quality that counts as a tie between pooled teams.
-const QUALITY_TIE: f64 = 0.02;
-
-/// The figure by which conditions are compared.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Yardstick {
-    Speedup,
-    Time,
-    Quality,
-}
+/// Most combinations of conditions that are listed one by one, and most whose teams are all kept.
+const LISTED: (usize, usize) = (500, 2);
+/// A kind of team is named only if it is best or tied under one in so many conditions. Rarer wins vary with the seed.
+const NOTABLE_ONE_IN: usize = 10;
+/// Least difference in a team's share of wins between the values of a condition that decides on the team.
+const DECISIVE: f64 = 0.25;
 
 /// The advice on one kind of work.
 pub(crate) struct BestTeams {
@@ -23,22 +24,35 @@ pub(crate) struct BestTeams {
     pub(crate) has_choice: bool,
     /// Number of combinations of conditions; of a sampled sweep, the cells of the grid.
     pub(crate) conditions: usize,
-    /// The index of the best point under each combination that has a reliable team.
-    pub(crate) advised: Vec<usize>,
-    /// The kinds of team among them, the most frequent first.
+    /// True if costs are money, not tokens.
+    pub(crate) has_prices: bool,
+    /// The advice under each combination that has a reliable team.
+    pub(crate) advised: Vec<ConditionAdvice>,
+    /// The kinds of the advised teams, the most frequent first.
     pub(crate) winners: Vec<WinningTeam>,
+    /// The same with ties told apart, and without rare kinds.
+    pub(crate) standings: Vec<TeamStanding>,
+    pub(crate) cost: Option<AdviceCost>,
+    /// All teams under a typical condition of each of the first standings.
+    pub(crate) trade_offs: Vec<TradeOff>,
+    /// The names of the conditions, and the first combinations of their values with the advice.
+    pub(crate) listed_by: Vec<String>,
+    pub(crate) listed: Vec<(Vec<String>, GridCell)>,
     /// The conditions, the one that matters most first.
     pub(crate) effects: Vec<ConditionEffect>,
     pub(crate) grid: TeamGrid,
 }
 
-/// A team apart from its size.
-#[derive(Clone, PartialEq, Eq)]
-pub(crate) struct TeamKind {
-    /// Empty for one agent.
-    pub(crate) architecture: String,
-    /// Other choices, each as `name value`.
-    pub(crate) settings: Vec<String>,
+/// A kind of team that is the best under some conditions, or several that tie there.
+pub(crate) struct TeamStanding {
+    pub(crate) kinds: Vec<TeamKind>,
+    /// Smallest and largest advised size.
+    pub(crate) agents: (u32, u32),
+    pub(crate) wins: usize,
+    /// The value of a condition, as `name value`, that most of these wins share.
+    pub(crate) mostly_at: Option<String>,
+    /// The advised points.
+    points: Vec<usize>,
 }
 
 /// A kind of team that is the best under some conditions.
@@ -65,7 +79,7 @@ impl ConditionEffect {
     }
 }
 
-/// The best teams over the two conditions that matter most.
+/// The best teams over the two conditions that decide on the team, or else matter most.
 pub(crate) struct TeamGrid {
     /// The condition that matters most; none without conditions.
     pub(crate) columns: Option<GridSide>,
@@ -86,10 +100,11 @@ pub(crate) struct GridSide {
 
 /// The best team under some conditions.
 pub(crate) struct GridCell {
-    pub(crate) agents: u32,
-    pub(crate) kind: TeamKind,
+    pub(crate) team: PricedTeam,
     /// Its value of the yardstick.
     pub(crate) value: f64,
+    pub(crate) ties: Vec<TeamKind>,
+    pub(crate) is_settled: bool,
 }
 
 /// Picks up to `most` of `count` indices at even distances, including the first and the last.
@@ -98,16 +113,8 @@ pub(crate) fn evenly(count: usize, most: usize) -> Vec<usize> {
     (0..picked).map(|step| step * (count - 1) / (picked - 1).max(1)).collect()
 }
 
-/// A point of the best team, and the team's value of the yardstick.
+/// A point and its value of the yardstick.
 type Winner = (usize, f64);
-
-struct Ranking<'a> {
-    store: &'a PointStore,
-    criterion: &'a Criterion,
-    yardstick: Yardstick,
-    /// The axes that tell teams apart.
-    choices: Vec<usize>,
-}
 
 impl BestTeams {
     /// Ranks points that all have fixed work, or all scaled work.
@@ -123,71 +130,47 @@ impl BestTeams {
         };
         let ranking = Ranking { store, criterion, yardstick, choices };
         let conditions = store.varying(&[AxisRole::Condition]);
-        let (groups, effects, winners);
+        let (groups, effects, advised): (_, _, Vec<ConditionAdvice>);
         if store.is_sampled {
             let values: Vec<Winner> = points.iter().filter_map(|&point| Some((point, ranking.value(point)?))).collect();
             effects = ranking.effects(&conditions, &values);
             groups = store.groups(points, &effects.iter().take(2).map(|effect| effect.axis).collect::<Vec<_>>());
-            winners = groups.iter().filter_map(|group| ranking.best(group)).collect::<Vec<_>>();
+            advised = groups.iter().filter_map(|group| ranking.best(group)).collect();
         } else {
             groups = store.groups(points, &conditions);
-            winners = groups.iter().filter_map(|group| ranking.best(group)).collect();
-            effects = ranking.effects(&conditions, &winners);
+            advised = groups.iter().filter_map(|group| ranking.best(group)).collect();
+            effects = ranking.effects(&conditions, &advised.iter().map(|own| (own.point, own.value)).collect::<Vec<_>>());
         }
+        let standings = ranking.standings(&advised, &conditions);
+        let trade_off = |team: &TeamStanding| {
+            let point = team.points[team.points.len() / 2];
+            let group = groups.iter().find(|group| group.contains(&point))?;
+            Some(TradeOff::new(&ranking, group, advised.iter().find(|own| own.point == point)?))
+        };
+        let is_exact = has_choice && !store.is_sampled;
+        let drawn = if is_exact && !store.points[points[0]].is_scaled { LISTED.1 } else { 0 };
+        let listed = |own: &ConditionAdvice| {
+            Some((conditions.iter().map(|&axis| store.value(own.point, axis).to_owned()).collect(), ranking.cell(own)?))
+        };
         BestTeams {
             yardstick,
             has_choice,
+            has_prices: criterion.has_prices(),
             conditions: groups.len(),
-            advised: winners.iter().map(|(point, _)| *point).collect(),
-            winners: ranking.tally(&winners),
-            grid: ranking.grid(&effects, &winners),
+            winners: ranking.tally(&advised),
+            cost: AdviceCost::new(&ranking, &advised),
+            trade_offs: standings.iter().take(drawn).filter_map(trade_off).collect(),
+            listed_by: conditions.iter().map(|&axis| store.axes[axis].name.clone()).collect(),
+            listed: advised.iter().take(if store.is_sampled { 0 } else { LISTED.0 }).filter_map(listed).collect(),
+            grid: ranking.grid(&effects, &advised, standings.first().filter(|_| is_exact)),
+            standings,
+            advised,
             effects,
         }
     }
 }
 
 impl Ranking<'_> {
-    fn candidate(&self, point: usize) -> Option<Candidate> {
-        self.criterion.candidate(self.store.points[point].figures.as_ref()?).filter(|team| team.is_eligible)
-    }
-
-    /// Returns the yardstick of a reliable point.
-    fn value(&self, point: usize) -> Option<f64> {
-        let team = self.candidate(point)?;
-        match self.yardstick {
-            Yardstick::Speedup => self.store.points[point].speedup.map(|speedup| speedup.estimate),
-            Yardstick::Time => Some(team.time),
-            Yardstick::Quality => Some(team.quality),
-        }
-    }
-
-    /// Applies the rule of all advice where teams did the same job, and compares their yardsticks elsewhere.
-    fn best(&self, group: &[usize]) -> Option<Winner> {
-        if self.store.points[group[0]].is_scaled {
-            return self.best_by_yardstick(group, 1e-9);
-        }
-        if self.store.is_sampled {
-            let is_quality = self.yardstick == Yardstick::Quality;
-            let tolerance = if is_quality { QUALITY_TIE } else { AdviceGoal::default().time_tolerance };
-            return self.best_by_yardstick(group, tolerance);
-        }
-        let (points, teams): (Vec<usize>, Vec<Candidate>) =
-            group.iter().filter_map(|&point| Some((point, self.candidate(point)?))).unzip();
-        let point = points[choose(&teams, &AdviceGoal::default())?.team];
-        Some((point, self.value(point)?))
-    }
-
-    /// Returns the smallest team whose mean is within `tolerance` of the best.
-    fn best_by_yardstick(&self, group: &[usize], tolerance: f64) -> Option<Winner> {
-        let mean = |team: &Vec<usize>| Some((team[0], mean_of(team.iter().filter_map(|&point| self.value(point)))?));
-        let teams: Vec<Winner> = self.store.groups(group, &self.choices).iter().filter_map(mean).collect();
-        let merit = |team: &Winner| if self.yardstick == Yardstick::Time { team.1.recip() } else { team.1 };
-        let best = teams.iter().map(merit).reduce(f64::max)?;
-        let agents = |team: &Winner| self.store.points[team.0].agents;
-        let close = teams.into_iter().filter(|team| merit(team) * (1.0 + tolerance) >= best);
-        close.min_by(|a, b| agents(a).cmp(&agents(b)).then(merit(b).total_cmp(&merit(a))))
-    }
-
     fn effects(&self, conditions: &[usize], values: &[Winner]) -> Vec<ConditionEffect> {
         let effect = |&axis: &usize| {
             let own = &self.store.axes[axis];
@@ -210,44 +193,84 @@ impl Ranking<'_> {
         effects
     }
 
-    fn kind(&self, point: usize) -> TeamKind {
-        let is_team = self.store.points[point].agents > 1;
-        TeamKind {
-            architecture: if is_team { self.store.architecture(point).to_owned() } else { String::new() },
-            settings: self.store.settings(point, &self.store.varying(&[AxisRole::Choice])),
-        }
+    fn cell(&self, advice: &ConditionAdvice) -> Option<GridCell> {
+        let ties = advice.ties.iter().map(|&tie| self.kind(tie)).collect();
+        Some(GridCell { team: self.priced(advice.point)?, value: advice.value, ties, is_settled: advice.is_settled })
     }
 
-    fn tally(&self, winners: &[Winner]) -> Vec<WinningTeam> {
+    fn standings(&self, advised: &[ConditionAdvice], conditions: &[usize]) -> Vec<TeamStanding> {
+        let kinds_of = |own: &ConditionAdvice| -> BTreeSet<TeamKind> {
+            own.ties.iter().chain([&own.point]).map(|&point| self.kind(point)).collect()
+        };
+        let mut good_under: BTreeMap<TeamKind, usize> = BTreeMap::new();
+        advised.iter().flat_map(kinds_of).for_each(|kind| *good_under.entry(kind).or_default() += 1);
+        let enough = advised.len().div_ceil(NOTABLE_ONE_IN).min(good_under.values().copied().max().unwrap_or(0));
+        let mut points_of: BTreeMap<Vec<TeamKind>, Vec<usize>> = BTreeMap::new();
+        for own in advised {
+            let kinds: Vec<TeamKind> = kinds_of(own).into_iter().filter(|kind| good_under[kind] >= enough).collect();
+            if !kinds.is_empty() {
+                points_of.entry(kinds).or_default().push(own.point);
+            }
+        }
+        let standing = |(kinds, points): (Vec<TeamKind>, Vec<usize>)| {
+            let shared = |&axis: &usize| {
+                let same = self.store.groups(&points, &[axis]).into_iter().max_by_key(Vec::len)?;
+                // With two values, a bare majority is no more than chance.
+                let part = if self.store.axes[axis].values.len() > 2 { 0.6 } else { 0.8 };
+                (same.len() > 2 && same.len() as f64 >= part * points.len() as f64).then_some((same.len(), same[0], axis))
+            };
+            let place = conditions.iter().filter_map(shared).max().filter(|_| !self.store.is_sampled);
+            let mostly_at = place.map(|(_, point, axis)| self.store.settings(point, &[axis]).concat());
+            TeamStanding { kinds, agents: self.sizes(&points), wins: points.len(), mostly_at, points }
+        };
+        let mut standings: Vec<TeamStanding> = points_of.into_iter().map(standing).collect();
+        standings.sort_by_key(|team| Reverse(team.wins));
+        standings
+    }
+
+    fn sizes(&self, points: &[usize]) -> (u32, u32) {
+        let sizes = points.iter().map(|&point| self.store.points[point].agents);
+        sizes.fold((u32::MAX, 0), |(least, most), size| (least.min(size), most.max(size)))
+    }
+
+    /// Returns by how much a team's share of the wins differs between the values of a condition.
+    fn influence(&self, team: &TeamStanding, advised: &[ConditionAdvice], axis: usize) -> f64 {
+        let mut counts = vec![(0.0, 0.0); self.store.axes[axis].values.len()];
+        team.points.iter().for_each(|&point| counts[self.store.level(point, axis)].0 += 1.0);
+        advised.iter().for_each(|own| counts[self.store.level(own.point, axis)].1 += 1.0);
+        let shares = || counts.iter().filter(|(_, all)| *all > 0.0).map(|(wins, all)| wins / all);
+        shares().fold(0.0, f64::max) - shares().fold(1.0, f64::min)
+    }
+
+    fn tally(&self, advised: &[ConditionAdvice]) -> Vec<WinningTeam> {
         let (alone, teams): (Vec<usize>, Vec<usize>) =
-            winners.iter().map(|(point, _)| *point).partition(|&point| self.store.points[point].agents == 1);
+            advised.iter().map(|own| own.point).partition(|&point| self.store.points[point].agents == 1);
         let mut kinds = self.store.groups(&teams, &self.store.varying(&[AxisRole::Architecture, AxisRole::Choice]));
         kinds.extend(self.store.groups(&alone, &self.store.varying(&[AxisRole::Choice])));
-        kinds.sort_by_key(|points| std::cmp::Reverse(points.len()));
-        let winner = |points: &Vec<usize>| {
-            let sizes = points.iter().map(|&point| self.store.points[point].agents);
-            let agents = sizes.fold((u32::MAX, 0), |(least, most), size| (least.min(size), most.max(size)));
-            WinningTeam { kind: self.kind(points[0]), agents, wins: points.len() }
-        };
+        kinds.sort_by_key(|points| Reverse(points.len()));
+        let winner = |own: &Vec<usize>| WinningTeam { kind: self.kind(own[0]), agents: self.sizes(own), wins: own.len() };
         kinds.iter().map(winner).collect()
     }
 
-    fn grid(&self, effects: &[ConditionEffect], winners: &[Winner]) -> TeamGrid {
+    fn grid(&self, effects: &[ConditionEffect], advised: &[ConditionAdvice], first: Option<&TeamStanding>) -> TeamGrid {
         let store = self.store;
-        let axis = |rank: usize| effects.get(rank).map(|effect| effect.axis);
+        let influence = |axis| first.map(|team| self.influence(team, advised, axis)).filter(|by| *by >= DECISIVE);
+        let mut ranked: Vec<(usize, f64)> = effects.iter().map(|own| (own.axis, influence(own.axis).unwrap_or(0.0))).collect();
+        ranked.sort_by(|a, b| b.1.total_cmp(&a.1));
+        let axis = |rank: usize| ranked.get(rank).map(|(axis, _)| *axis);
         let levels = |rank: usize| evenly(axis(rank).map_or(1, |axis| store.axes[axis].values.len()), GRID_VALUES);
         let side = |rank: usize| {
             let own = &store.axes[axis(rank)?];
             let values = levels(rank).into_iter().map(|level| own.values[level].clone()).collect();
             Some(GridSide { name: own.name.clone(), values, all: own.values.len() })
         };
-        let others = effects.iter().skip(2).filter(|_| !store.is_sampled);
+        let others = ranked.iter().skip(2).filter(|_| !store.is_sampled);
         let held: Vec<(usize, usize)> =
-            others.map(|effect| (effect.axis, (store.axes[effect.axis].values.len() - 1) / 2)).collect();
+            others.map(|&(axis, _)| (axis, (store.axes[axis].values.len() - 1) / 2)).collect();
         let (columns, rows) = (levels(0), levels(1));
         let mut cells: Vec<Vec<Option<GridCell>>> =
             rows.iter().map(|_| columns.iter().map(|_| None).collect()).collect();
-        for &(point, value) in winners {
+        for advice @ &ConditionAdvice { point, .. } in advised {
             let place = |rank: usize, shown: &[usize]| {
                 let level = axis(rank).map_or(0, |axis| store.level(point, axis));
                 shown.iter().position(|other| *other == level)
@@ -255,8 +278,7 @@ impl Ranking<'_> {
             if held.iter().all(|&(axis, level)| store.level(point, axis) == level)
                 && let Some((column, row)) = place(0, &columns).zip(place(1, &rows))
             {
-                cells[row][column] =
-                    Some(GridCell { agents: store.points[point].agents, kind: self.kind(point), value });
+                cells[row][column] = self.cell(advice);
             }
         }
         let setting =

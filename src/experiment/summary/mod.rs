@@ -1,17 +1,20 @@
 //! The summary of a sweep of any size: the best team by conditions, and how well the scaling laws predict its curves.
 //!
-//! A [`SummaryBuilder`] takes the rows as they pass and keeps about 200 bytes of each. The result is plain data, which
+//! A [`SummaryBuilder`] takes the rows as they pass and keeps about 250 bytes of each. The result is plain data, which
 //! every output format renders.
 
 pub(crate) mod best_teams;
+pub(crate) mod costs;
 pub(crate) mod laws;
 pub(crate) mod losses;
 mod points;
+pub(crate) mod ranking;
 
 use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus};
 use crate::experiment::result::{PointResult, SweepResult};
 use best_teams::BestTeams;
+use ranking::ConditionAdvice;
 use laws::LawRow;
 use points::{AxisRole, PointStore};
 
@@ -35,6 +38,9 @@ pub(crate) struct SweepSummary {
     pub(crate) needs_overview: bool,
     /// True if the scenario is known to accept `scaling: scaled`.
     pub(crate) can_scale: bool,
+    pub(crate) is_adaptive: bool,
+    /// The values of the axis `architecture`, with their parameters.
+    pub(crate) architectures: Vec<String>,
     /// Fixed work, then scaled work, as far as they occur.
     pub(crate) parts: Vec<WorkSummary>,
 }
@@ -55,12 +61,12 @@ impl SweepSummary {
         builder.finish()
     }
 
-    /// Returns the indices of the best points, ascending; none where there is nothing to choose.
-    pub(crate) fn advised(&self) -> Vec<usize> {
+    /// Returns the advice under each condition in the order of the points; none where there is nothing to choose.
+    pub(crate) fn advised(&self) -> Vec<&ConditionAdvice> {
         let parts = self.parts.iter().filter(|part| part.best.has_choice);
-        let mut points: Vec<usize> = parts.flat_map(|part| part.best.advised.iter().copied()).collect();
-        points.sort_unstable();
-        points
+        let mut advice: Vec<&ConditionAdvice> = parts.flat_map(|part| &part.best.advised).collect();
+        advice.sort_unstable_by_key(|own| own.point);
+        advice
     }
 
     /// Returns the rows on the laws of all parts.
@@ -112,6 +118,7 @@ impl SummaryBuilder {
             [part] => needs_overview(&store, part),
             _ => true,
         };
+        let architectures = store.axes.iter().find(|axis| axis.role == AxisRole::Architecture);
         let (points, is_sampled) = (store.points.len(), store.is_sampled);
         SweepSummary {
             points,
@@ -121,6 +128,8 @@ impl SummaryBuilder {
             is_sampled,
             needs_overview,
             can_scale: focus.can_scale,
+            is_adaptive: focus.is_adaptive,
+            architectures: architectures.map(|axis| axis.values.clone()).unwrap_or_default(),
             parts,
         }
     }

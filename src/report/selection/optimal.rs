@@ -58,7 +58,7 @@ pub fn method(answer: &OptimalResult) -> Vec<String> {
     }
     lines.extend(common_noise(&answer.noise));
     lines.push(
-        "brackets are 95 % confidence intervals of the mean; the advice uses the runs that all teams have".to_owned(),
+        "brackets are 95 % confidence intervals of the mean; the advice uses the pilot runs, and more where it is close".to_owned(),
     );
     lines.extend(left_out(answer));
     let twins = of(answer, |standing| matches!(standing, TeamStanding::Twin(_))).len();
@@ -93,11 +93,16 @@ fn headline(answer: &OptimalResult) -> Option<Vec<String>> {
     let is_named = team.agents > 1 || team.mix.is_some() || is_special(answer, advice.team);
     let organisation = if is_named { short_organisation(answer, team) } else { String::new() };
     let name = team_names::in_words(team.agents, &organisation);
+    let decision = answer.decision().filter(|_| answer.question.objective == Objective::Time && answer.question.deadline.is_none());
+    let ties = decision.iter().flat_map(|decision| &decision.ties).filter(|_| team.agents > 1);
+    let ties: Vec<String> = ties.take(3).map(|&tie| short_organisation(answer, &answer.teams[tie])).collect();
+    let ties = if ties.is_empty() { String::new() } else { format!("; it ties with {}", listed(&ties)) };
     let mut lines =
-        vec![format!("Use {name}: about {}.", outcome::figures(&figures)), outcome::range(&figures), reason(answer)];
+        vec![format!("Use {name}: about {}{ties}.", outcome::figures(&figures)), outcome::range(&figures), reason(answer)];
     let all: Vec<_> = answer.teams.iter().filter_map(|team| answer.outcome(team)).collect();
     lines.extend(outcome::correction_note(all.iter()));
-    if answer.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut) {
+    let is_open = decision.is_some_and(|decision| !decision.is_settled);
+    if is_open || answer.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut) {
         lines.push("The replications ran out before the best team was certain (--max-reps).".to_owned());
     }
     Some(lines)

@@ -30,7 +30,7 @@ pub(in crate::report) fn range(team: &TeamOutcome) -> String {
     }
     let cost =
         team.cost.map_or(String::new(), |cost| format!(" and cost {}", between(cost.p10, cost.p90, number::money)));
-    if time.sd == 0.0 && team.cost.is_none() {
+    if time.sd == 0.0 && team.cost.is_none_or(|cost| cost.sd == 0.0) {
         return format!("All {} runs take the same time.", number::count(time.n as u64));
     }
     format!("8 in 10 runs take {}{cost}.", between(time.p10, time.p90, number::seconds))
@@ -40,6 +40,12 @@ pub(in crate::report) fn range(team: &TeamOutcome) -> String {
 pub(in crate::report) fn between(low: f64, high: f64, show: fn(f64) -> String) -> String {
     let (low, high) = (show(low), show(high));
     if low == high { low } else { format!("{low} to {high}") }
+}
+
+/// Says that the runs do not settle some `choices`, and which option does.
+pub(in crate::report) fn unsettled(choices: &str, is_adaptive: bool) -> String {
+    let option = if is_adaptive { "--adaptive with a higher --max-reps" } else { "brooks sweep --adaptive" };
+    format!("The runs are too few to settle {choices}; {option} adds runs where they are needed.")
 }
 
 /// Says that recorded teams correct the times, if they do.

@@ -1,6 +1,7 @@
 //! The first lines of the answer to a sweep.
 
 use crate::experiment::advice::{AdviceGoal, TeamChoice};
+use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::wording::advice::{nothing_completed, reason_with_rival};
@@ -10,6 +11,8 @@ use crate::report::{listed, wording::outcome};
 const CLEARLY_SLOWER: f64 = 0.95;
 /// Most conditions with a line of their own.
 const MOST_CONDITIONS: usize = 4;
+/// Most teams that are named in a tie.
+const MOST_TIES: usize = 3;
 
 pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     let groups = &view.advice.groups;
@@ -19,6 +22,9 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
         _ if groups.iter().all(|(rows, _)| rows.len() == 1) => effect(view),
         _ => by_condition(view),
     };
+    let open = view.advice.decisions.iter().flatten().filter(|decision| !decision.is_settled).count();
+    let choices = if groups.len() == 1 { "this choice".to_owned() } else { format!("{open} of {} choices", groups.len()) };
+    lines.extend((open > 0).then(|| outcome::unsettled(&choices, view.is_adaptive)));
     lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
     lines
 }
@@ -32,6 +38,7 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
     if rows.len() == 1 {
         return vec![summary, outcome::range(&team)];
     }
+    let summary = format!("{}{}.", summary.trim_end_matches('.'), ties(view, &view.ties(rows)));
     let mut lines = vec![format!("Use {summary}"), outcome::range(&team)];
     let other = |row: usize| format!("{}: {}", view.team(row), figures(view, row));
     lines.push(if view.advice.minimises_metric() && choice.lower_quality.is_none() {
@@ -52,6 +59,15 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         _ => {}
     }
     lines
+}
+
+/// Returns a clause on the rows that tie with the advised one; empty without any.
+fn ties(view: &SweepView<'_>, tied: &[usize]) -> String {
+    let size = format!("{}, ", plural(view.sweep.rows[tied.first().copied().unwrap_or(0)].agents, "agent"));
+    let name = |&row: &usize| view.team(row).trim_start_matches(&size).to_owned();
+    let mut names: Vec<String> = tied.iter().take(MOST_TIES).map(name).collect();
+    names.extend((tied.len() > MOST_TIES).then(|| format!("{} more", tied.len() - MOST_TIES)));
+    if tied.is_empty() { String::new() } else { format!("; it ties with {}", listed(&names)) }
 }
 
 /// Names the reliable point with the highest quality, if that reads higher than the advised one's.
@@ -115,20 +131,23 @@ fn effect(view: &SweepView<'_>) -> Vec<String> {
 /// Returns one line for all conditions, then the advice under each.
 fn by_condition(view: &SweepView<'_>) -> Vec<String> {
     let (groups, advised) = (&view.advice.groups, view.advised_rows());
-    let Some(&first) = advised.first() else {
+    if advised.is_empty() {
         return unreliable(view, &(0..view.sweep.rows.len()).collect::<Vec<_>>());
-    };
+    }
     let conditions = listed(&view.advice.conditions.iter().map(|&axis| view.axis_name(axis)).collect::<Vec<_>>());
-    let is_same = advised.len() == groups.len() && advised.iter().all(|&row| view.team(row) == view.team(first));
-    let mut lines = vec![if is_same {
-        format!("Use {} for every {conditions} tried.", view.team_in_words(first))
+    // A team that is advised or tied everywhere: where teams tie, the choice among them is no effect of the conditions.
+    let good = |(rows, choice): &(Vec<usize>, Option<TeamChoice>)| [Vec::from_iter(choice.map(|own| own.team)), view.ties(rows)].concat();
+    let everywhere = |row: &usize| groups.iter().all(|group| good(group).iter().any(|&own| view.team(own) == view.team(*row)));
+    let universal: Vec<usize> = good(&groups[0]).into_iter().filter(everywhere).collect();
+    let mut lines = vec![if let Some((&first, tied)) = universal.split_first() {
+        format!("Use {} for every {conditions} tried{}.", view.team_in_words(first), ties(view, tied))
     } else {
         format!("The best team depends on {conditions}.")
     }];
     if groups.len() <= MOST_CONDITIONS {
         lines.extend(groups.iter().map(|(rows, choice)| {
             let advice = choice.map_or("no team completes 99 % of its runs".to_owned(), |choice| {
-                format!("use {}: about {}", view.team(choice.team), figures(view, choice.team))
+                format!("use {}: about {}{}", view.team(choice.team), figures(view, choice.team), ties(view, &view.ties(rows)))
             });
             format!("With {}, {advice}.", view.label(rows[0], &view.advice.conditions))
         }));

@@ -165,14 +165,20 @@ impl<'a> SweepAnswer<'a> {
     /// Returns the advice under each condition of the sweep, over all settings that a user can choose.
     pub(crate) fn to_json(&self) -> Value {
         let SweepView { sweep, advice, .. } = &self.view;
-        let team = |index: usize| {
+        let team = |(index, ties, is_settled): (usize, Vec<usize>, bool)| {
             let row = &sweep.rows[index];
             let axes: Value = sweep.axes.iter().cloned().zip(row.axes.iter().cloned()).collect();
             let time = advice.outcomes[index]
                 .map(|team| json!({ "mean": team.time.mean, "p10": team.time.p10, "p90": team.time.p90 }));
-            json!({ "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes, "time_s": time })
+            json!({ "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes, "time_s": time, "tied_rows": ties, "settled": is_settled })
         };
-        let rows = self.overview().map_or_else(|| self.view.advised_rows(), SweepSummary::advised);
+        let rows: Vec<_> = if let Some(summary) = self.overview() {
+            summary.advised().into_iter().map(|own| (own.point, own.ties.clone(), own.is_settled)).collect()
+        } else {
+            let groups = advice.groups.iter().zip(&advice.decisions).filter(|((rows, _), _)| rows.len() > 1);
+            let decided = groups.filter_map(|((rows, _), decision)| Some((rows, decision.as_ref()?)));
+            decided.map(|(rows, own)| (own.choice.team, self.view.ties(rows), own.is_settled)).collect()
+        };
         let advised: Value = rows.into_iter().map(team).collect();
         json!({ "headline": self.headline(), "metric": advice.metric, "advised": advised })
     }

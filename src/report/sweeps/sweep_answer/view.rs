@@ -21,6 +21,7 @@ pub(super) struct SweepView<'a> {
     /// Rows that agree on `across`, each in the order of `along`.
     pub(super) curves: Vec<Vec<usize>>,
     pub(super) architectures: Vec<&'a str>,
+    pub(super) is_adaptive: bool,
     /// True if the architecture makes a difference to one agent, for example by a review of its own work.
     names_single_agents: bool,
 }
@@ -47,7 +48,7 @@ impl<'a> SweepView<'a> {
             curve.sort_by(|a, b| position(a).total_cmp(&position(b)));
         }
         let (title, show) = presentation(&advice.metric);
-        SweepView { sweep, advice, title, show, along, across, curves, architectures, names_single_agents }
+        SweepView { sweep, advice, title, show, along, across, curves, architectures, is_adaptive: focus.is_adaptive, names_single_agents }
     }
 
     /// Returns the choice among all points, if they share their conditions.
@@ -59,6 +60,12 @@ impl<'a> SweepView<'a> {
     pub(super) fn advised_rows(&self) -> Vec<usize> {
         let groups = self.advice.groups.iter().filter(|(rows, _)| rows.len() > 1);
         groups.filter_map(|(_, choice)| choice.map(|choice| choice.team)).collect()
+    }
+
+    /// Returns the rows that tie with the advised one among `rows`, which share their conditions, and read differently.
+    pub(super) fn ties(&self, rows: &[usize]) -> Vec<usize> {
+        let Some(decision) = self.advice.decision(rows) else { return Vec::new() };
+        decision.ties.iter().copied().filter(|&row| self.team(row) != self.team(decision.choice.team)).collect()
     }
 
     pub(super) fn is_along_agents(&self) -> bool {

@@ -18,7 +18,7 @@ use crate::report::VERSION;
 use crate::report::render::chart::shares;
 use crate::report::render::table::Table;
 use crate::report::render::xml::escaped;
-use crate::report::render::{html, number};
+use crate::report::render::html;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
@@ -26,9 +26,6 @@ use crate::report::{sweeps::sweep_summary, unmodelled_effect};
 
 #[doc(hidden)]
 pub use crate::compat::paths::report_sweep_page::*;
-
-/// Most facets whose best teams need no table of their own.
-const MOST_JUDGED: usize = 12;
 
 /// Most rows of a table on a terminal.
 const MOST_SHOWN: usize = 40;
@@ -66,7 +63,7 @@ impl SweepReport<'_> {
     }
 
     pub(crate) fn table_with(&self, focus: &Focus) -> Table {
-        points::facets(self.sweep, focus, &Layout::of(self.sweep), usize::MAX)
+        points::facets(self.sweep, focus, &Layout::of(self.sweep))
     }
 
     /// Builds this table for a terminal; none with one row, nothing to compare, or too many rows.
@@ -143,18 +140,11 @@ impl SweepReport<'_> {
         if answer.overview().is_none() {
             page.push_str("<h2>Details</h2>\n");
             page.push_str(&drawn(sweep, &layout));
+            let _ = writeln!(page, "<section class=\"sheet\">\n<h2>Points</h2>\n{}</section>", self.points());
+        } else {
+            let (table, is_all) = points::in_short(sweep);
+            let _ = writeln!(page, "<h2>Points</h2>\n{}", html::folded(&points::caption(sweep, is_all), &table));
         }
-        if layout.facets.len() > MOST_JUDGED && !layout.is_scattered() {
-            let table = points::facets(sweep, focus, &layout, points::MOST_FACETS);
-            let [shown, all] = [table.rows().len(), layout.facets.len()].map(|n| number::count(n as u64));
-            let caption = if shown == all {
-                format!("The best team of {all} combinations")
-            } else {
-                format!("The first {shown} of {all} combinations")
-            };
-            let _ = writeln!(page, "<h2>Every combination</h2>\n{}", html::table(&table, &caption));
-        }
-        let _ = writeln!(page, "<section class=\"sheet\">\n<h2>Points</h2>\n{}</section>", self.points());
         page.push_str("<h2>What was assumed</h2>\n");
         page.push_str(&list(&words::assumed(self.sweep, &self.origin)));
         self.write_repeat(&mut page);

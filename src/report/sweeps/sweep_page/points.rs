@@ -1,7 +1,7 @@
 //! Tables of a page: a row a facet, and a row a point.
 
 use crate::experiment::advice::Focus;
-use crate::experiment::result::{is_agents, short};
+use crate::experiment::result::{axis_name, is_agents, short};
 use crate::experiment::{Curve, PointResult, SweepResult};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -13,11 +13,9 @@ use crate::report::sweeps::sweep_table;
 pub(super) const MOST_ROWS: usize = 1_000;
 /// Rows of the table, the fastest, if there are more points.
 pub(super) const FASTEST: usize = 250;
-/// Most rows of the table of facets.
-pub(super) const MOST_FACETS: usize = 500;
 
-/// Builds the table of the best team of every facet, up to `most` rows.
-pub(super) fn facets(sweep: &SweepResult, focus: &Focus, layout: &Layout<'_>, most: usize) -> Table {
+/// Builds the table of the best team of every facet.
+pub(super) fn facets(sweep: &SweepResult, focus: &Focus, layout: &Layout<'_>) -> Table {
     let others = layout.others.iter().filter_map(|&index| sweep.axes.get(index));
     let mut columns: Vec<Column> = others.map(|path| Column::text(path, short(path))).collect();
     columns.extend([Column::text("architecture", "best architecture"), Column::number("agents", "agents")]);
@@ -38,7 +36,7 @@ pub(super) fn facets(sweep: &SweepResult, focus: &Focus, layout: &Layout<'_>, mo
         Column::number("amdahl_bound", "Amdahl"),
     ]);
     let mut table = Table::new(columns);
-    for facet in layout.facets.iter().take(most) {
+    for facet in &layout.facets {
         table.push(facet_cells(sweep, focus, layout, facet));
     }
     let scaled = sweep.scaled;
@@ -72,9 +70,8 @@ fn facet_cells(sweep: &SweepResult, focus: &Focus, layout: &Layout<'_>, facet: &
     cells
 }
 
-/// Builds a table with a row a point: axes, figures, endings, digest; of more than [`MOST_ROWS`] the fastest. The flag
-/// is true if no point is left out.
-pub(super) fn points(sweep: &SweepResult) -> (Table, bool) {
+/// Returns the points of a table, and whether these are all.
+fn shown(sweep: &SweepResult) -> (Vec<&PointResult>, bool) {
     let mut rows: Vec<&PointResult> = sweep.rows.iter().collect();
     let is_all = rows.len() <= MOST_ROWS;
     if !is_all {
@@ -82,6 +79,13 @@ pub(super) fn points(sweep: &SweepResult) -> (Table, bool) {
         rows.sort_by(|a, b| mean(a).total_cmp(&mean(b)));
         rows.truncate(FASTEST);
     }
+    (rows, is_all)
+}
+
+/// Builds a table with a row a point: axes, figures, endings, digest; of more than [`MOST_ROWS`] the fastest. The flag
+/// is true if no point is left out.
+pub(super) fn points(sweep: &SweepResult) -> (Table, bool) {
+    let (rows, is_all) = shown(sweep);
     let figures = sweep_table::table(&Curve { label: String::new(), rows: rows.clone() }, sweep.scaled);
     let is_axis = |index: &usize| sweep.axes.get(*index).is_some_and(|path| !is_agents(path) && path != "architecture");
     let axes: Vec<usize> = (0..sweep.axes.len()).filter(is_axis).collect();
@@ -115,6 +119,27 @@ pub(super) fn points(sweep: &SweepResult) -> (Table, bool) {
         cells.push(Cell::text(row.digest.to_string()));
         table.push(cells);
     }
+    (table, is_all)
+}
+
+/// Builds the table of [`points`] with the few columns that fit a phone.
+pub(super) fn in_short(sweep: &SweepResult) -> (Table, bool) {
+    let (rows, is_all) = shown(sweep);
+    let names: Vec<&str> = (0..sweep.axes.len()).map(|axis| axis_name(&sweep.axes, axis)).collect();
+    let mut table = Table::new(vec![
+        Column::text("point", &names.join(", ")),
+        Column::number("time", "mean time [95 %]"),
+        Column::number("speedup", "speedup"),
+        Column::number("cost", "cost"),
+        Column::number("runs", "runs done"),
+    ]);
+    for row in rows {
+        let runs = if row.completed == row.runs { row.runs.to_string() } else { format!("{} of {}", row.completed, row.runs) };
+        let speedup = Cell::ratio(row.speedup.map(|speedup| speedup.estimate));
+        let cost = sweep_table::mean(row, "cost", number::money);
+        table.push(vec![Cell::text(row.axes.join(", ")), sweep_table::makespan(row), speedup, cost, Cell::text(runs)]);
+    }
+    table.retain(|column, cells| column.key != "cost" || cells.iter().any(|cell| !matches!(cell.raw.as_str(), "0" | "")));
     (table, is_all)
 }
 

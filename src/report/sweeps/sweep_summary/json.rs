@@ -2,11 +2,14 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, WinningTeam};
+use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, TeamStanding, WinningTeam};
+use crate::experiment::summary::costs::{AdviceCost, CheaperTeam};
+use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
 use crate::experiment::summary::losses::Loss;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
-use crate::report::sweeps::sweep_summary::sentences::{headline, serial_law, shape_name, yardstick};
+use crate::report::sweeps::sweep_summary::advice::headline;
+use crate::report::sweeps::sweep_summary::sentences::{serial_law, shape_name, yardstick};
 
 /// Returns the value of the key `summary`.
 pub(crate) fn to_json(summary: &SweepSummary) -> Value {
@@ -17,6 +20,7 @@ pub(crate) fn to_json(summary: &SweepSummary) -> Value {
         "runs": summary.runs,
         "completed": summary.completed,
         "sampled": summary.is_sampled,
+        "adaptive": summary.is_adaptive,
         "fixed": of_work(false),
         "scaled": of_work(true),
     })
@@ -37,8 +41,10 @@ fn part(part: &WorkSummary) -> Value {
     let effect = |ConditionEffect { name, from, to, .. }: &ConditionEffect| json!({ "condition": name, "from": { "value": from.0, "mean": from.1 }, "to": { "value": to.0, "mean": to.1 } });
     let side = |side: &GridSide| json!({ "condition": side.name, "values": side.values, "of_values": side.all });
     let cell = |cell: &Option<GridCell>| {
-        cell.as_ref().map_or(Value::Null, |GridCell { agents, kind, value }| {
-            json!({ "agents": agents, "architecture": kind.architecture, "settings": kind.settings, "value": value })
+        cell.as_ref().map_or(Value::Null, |GridCell { team, value, ties, is_settled }| {
+            let mut cell = priced(team);
+            (cell["value"], cell["ties"], cell["settled"]) = ((*value).into(), kinds(ties), (*is_settled).into());
+            cell
         })
     };
     let cells: Value = grid.cells.iter().map(|row| row.iter().map(cell).collect::<Value>()).collect();
@@ -46,12 +52,43 @@ fn part(part: &WorkSummary) -> Value {
         "figure": key(yardstick(part).0),
         "conditions": best.conditions,
         "best": best.winners.iter().map(winner).collect::<Value>(),
+        "standings": best.standings.iter().map(standing).collect::<Value>(),
+        "unsettled": best.advised.iter().filter(|advice| !advice.is_settled).count(),
+        "cost_unit": if best.has_prices { "money" } else { "tokens" },
+        "cost": best.cost.as_ref().map(cost),
         "effects": best.effects.iter().map(effect).collect::<Value>(),
         "grid": {
             "columns": grid.columns.as_ref().map(side), "rows": grid.rows.as_ref().map(side),
             "held": grid.held, "cells": cells,
         },
         "laws": part.laws.iter().map(|row| laws(row, part.is_scaled)).collect::<Value>(),
+    })
+}
+
+fn kinds(kinds: &[TeamKind]) -> Value {
+    kinds.iter().map(|kind| json!({ "architecture": kind.architecture, "settings": kind.settings })).collect()
+}
+
+fn priced(PricedTeam { agents, kind, time, cost }: &PricedTeam) -> Value {
+    json!({ "agents": agents, "architecture": kind.architecture, "settings": kind.settings, "time_s": time, "cost": cost })
+}
+
+fn standing(team: &TeamStanding) -> Value {
+    json!({
+        "teams": kinds(&team.kinds), "tie": team.kinds.len() > 1, "agents_least": team.agents.0,
+        "agents_most": team.agents.1, "conditions": team.wins, "mostly_at": team.mostly_at,
+    })
+}
+
+fn cost(cost: &AdviceCost) -> Value {
+    let ends = |(low, high): (f64, f64)| json!({ "min": low, "max": high });
+    let cheaper = |(conditions, CheaperTeam { advised, team }): &(usize, CheaperTeam)| {
+        json!({ "conditions": conditions, "advised": priced(advised), "team": priced(team) })
+    };
+    json!({
+        "run": ends(cost.range),
+        "times_one_agent": cost.times_one_agent.map(ends),
+        "much_cheaper": cost.cheaper.as_ref().map(cheaper),
     })
 }
 

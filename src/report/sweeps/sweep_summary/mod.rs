@@ -1,16 +1,19 @@
 //! Renders the summary of a sweep: a document, JSON, and pictures.
 
+mod advice;
 mod json;
 mod pictures;
 mod sentences;
 mod tables;
+mod trade_offs;
 
 use crate::experiment::summary::SweepSummary;
 use crate::report::document::{Detail, Document, TableFit};
 
+pub(crate) use advice::headline;
 pub(crate) use json::to_json;
 pub(crate) use pictures::{main_picture, sections};
-pub(crate) use sentences::{headline, scope};
+pub(crate) use sentences::scope;
 pub(in crate::report) use sentences::{law_lines, law_rows_in_words};
 pub(in crate::report) use tables::{CaptionedTable, grid_table, law_tables};
 

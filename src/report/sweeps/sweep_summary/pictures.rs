@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use crate::experiment::summary::best_teams::{GridCell, GridSide};
 use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawRow, SizeFigures};
 use crate::experiment::summary::losses::Loss;
+use crate::experiment::summary::ranking::PricedTeam;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::plural;
@@ -14,14 +15,17 @@ use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
 use crate::report::render::chart::shares::{self, Bar, PATTERNS};
 use crate::report::render::chart::style::{Look, STYLES, for_architecture};
 use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
-use crate::report::render::number;
+use crate::report::render::{html, number};
 use crate::report::render::xml::escaped;
 use crate::report::sweeps::sweep_summary::sentences::{
-    kind_name, serial_law, shape_name, shapes, speedup, speedups, yardstick,
+    cost_format, kind_name, serial_law, shape_name, shapes, speedup, speedups, yardstick,
 };
-use crate::report::sweeps::sweep_summary::tables::held;
+use crate::report::sweeps::sweep_summary::tables::{held, tie_key, tie_name};
+use crate::report::sweeps::sweep_summary::trade_offs;
 use crate::report::wording::time_uses::{COORDINATION, LOST, REWORK, SERVICE, UNKNOWN, WORK, of_cause};
 
+/// The style of a tie, whose colour is that of no common architecture.
+const TIE_STYLE: usize = 5;
 /// Most panels in a row.
 const COLUMNS: usize = 4;
 /// Most rows on the laws that are drawn for each kind of work.
@@ -118,26 +122,37 @@ fn cells(part: &WorkSummary) -> impl Iterator<Item = &GridCell> {
 }
 
 fn team_map(part: &WorkSummary) -> Option<HeatMap> {
-    let largest = cells(part).map(|cell| cell.agents).max().filter(|_| part.best.has_choice)?;
-    grid_map(part, "Best team".to_owned(), |cell| HeatCell {
-        text: plural(cell.agents, "agent"),
-        detail: if cell.agents == 1 { cell.kind.settings.join(", ") } else { kind_name(&cell.kind) },
-        style: for_architecture(if cell.agents == 1 { "solo" } else { &cell.kind.architecture }),
-        strength: f64::from(cell.agents) / f64::from(largest),
+    let largest = cells(part).map(|cell| cell.team.agents).max().filter(|_| part.best.has_choice)?;
+    grid_map(part, "Best team".to_owned(), |cell| {
+        let (PricedTeam { agents, kind, .. }, tie) = (&cell.team, tie_name(part, cell));
+        let architecture = if *agents == 1 { "solo" } else { &kind.architecture };
+        HeatCell {
+            text: plural(*agents, "agent") + if cell.is_settled { "" } else { "?" },
+            style: if tie.is_some() { TIE_STYLE } else { for_architecture(architecture) },
+            detail: tie.unwrap_or_else(|| if *agents == 1 { kind.settings.join(", ") } else { kind_name(kind) }),
+            strength: f64::from(*agents) / f64::from(largest),
+        }
+    })
+}
+
+/// Maps a figure of the best teams.
+fn figure_map(part: &WorkSummary, (name, show): (&str, fn(f64) -> String), of: fn(&GridCell) -> f64) -> Option<HeatMap> {
+    let (low, high) = (cells(part).map(of).reduce(f64::min)?, cells(part).map(of).reduce(f64::max)?);
+    let title = format!("{} {name}", if part.best.has_choice { "Its" } else { "Mean" });
+    grid_map(part, title, |cell| HeatCell {
+        text: show(of(cell)),
+        detail: String::new(),
+        style: 0,
+        strength: if high > low { (of(cell) - low) / (high - low) } else { 0.5 },
     })
 }
 
 fn value_map(part: &WorkSummary) -> Option<HeatMap> {
-    let (name, show) = yardstick(part);
-    let values = || cells(part).map(|cell| cell.value);
-    let (low, high) = (values().reduce(f64::min)?, values().reduce(f64::max)?);
-    let title = format!("{} {name}", if part.best.has_choice { "Its" } else { "Mean" });
-    grid_map(part, title, |cell| HeatCell {
-        text: show(cell.value),
-        detail: String::new(),
-        style: 0,
-        strength: if high > low { (cell.value - low) / (high - low) } else { 0.5 },
-    })
+    figure_map(part, yardstick(part), |cell| cell.value)
+}
+
+fn cost_map(part: &WorkSummary) -> Option<HeatMap> {
+    figure_map(part, (if part.best.has_prices { "cost" } else { "tokens" }, cost_format(part)), |cell| cell.team.cost)
 }
 
 /// Maps the architectures against the condition along which `figure` differs most.
@@ -241,7 +256,8 @@ fn figure(caption: &str, svg: &str) -> String {
 }
 
 fn maps(maps: impl IntoIterator<Item = Option<HeatMap>>) -> String {
-    let figures: String = maps.into_iter().flatten().map(|map| figure(&map.title, &map.to_svg(false))).collect();
+    let varied = maps.into_iter().flatten().filter(|map| !map.is_uniform());
+    let figures: String = varied.map(|map| figure(&map.title, &map.to_svg(false))).collect();
     if figures.is_empty() { figures } else { format!("<div class=\"maps\">\n{figures}</div>\n") }
 }
 
@@ -274,11 +290,15 @@ pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
         drawn.map(titled).collect::<String>()
     };
     let teams = |part: &WorkSummary| {
-        let place = |mut map: HeatMap| {
-            map.title += &held(summary, part);
-            map
-        };
-        if summary.needs_overview { maps([team_map(part).map(place), value_map(part)]) } else { String::new() }
+        if !summary.needs_overview {
+            return String::new();
+        }
+        let drawn = maps([team_map(part), value_map(part), cost_map(part)]);
+        let key = format!("The maps show the advice{}{}.", held(summary, part), tie_key(part));
+        let key = if drawn.is_empty() { String::new() } else { format!("<p class=\"faint\">{}</p>\n", escaped(&key)) };
+        let title = format!("The advice under {}", plural(part.best.listed.len(), "condition"));
+        let listed = trade_offs::table(part).map(|table| html::folded(&title, &table));
+        drawn + &key + &listed.unwrap_or_default()
     };
     let shapes = |part: &WorkSummary| {
         let sigma = parameter_map(part, "Gunther's sigma (contention), median", |value| value.sigma, 3);
@@ -288,9 +308,12 @@ pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
             parameter_map(part, "Gunther's kappa (coherence), median", |value| value.kappa, 4),
         ])
     };
-    let panels = law_panels(summary, None, false).map(|svg| format!("<figure>{svg}</figure>\n{tables}"));
+    let panels = law_panels(summary, None, false).zip(law_panels(summary, Some(1), false));
+    let panels = panels.map(|(wide, narrow)| html::by_width(&wide, &narrow) + tables);
+    let costs = summary.parts.first().filter(|_| summary.needs_overview).map(trade_offs::charts);
     let all = [
         ("Which team?", by_work(&teams)),
+        ("What does it cost?", costs.unwrap_or_default()),
         ("Do the laws predict it?", panels.unwrap_or_default()),
         ("Which law fits where?", by_work(&shapes)),
         ("What is lost?", by_work(&losses)),

@@ -1,66 +1,12 @@
 //! The summary of a sweep in sentences, and the words that tables and pictures share with them.
 
-use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamKind, WinningTeam, Yardstick};
 use crate::experiment::summary::laws::{HOLDS_WITHIN, LawRow, PredictionTest, ValueRange};
+use crate::experiment::summary::ranking::{TeamKind, Yardstick};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_table::unfinished;
-use crate::report::{listed, wording::team_names};
-
-/// Smallest relative effect of a condition that is reported as one.
-const NOTABLE_EFFECT: f64 = 0.02;
-/// Most runners-up, and most lesser conditions, that the headline names.
-const NAMED: usize = 3;
-
-/// Returns the advice, the condition that matters most, and the best team for scaled work.
-pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
-    let Some(main) = summary.parts.first() else { return vec!["The sweep has no finished point.".to_owned()] };
-    let mut lines: Vec<String> = advice(main).into_iter().chain(effects(main, summary.is_sampled)).collect();
-    lines.extend(summary.parts.get(1).and_then(advice));
-    lines.iter().map(|line| one_line(line).into_owned()).collect()
-}
-
-fn advice(part: &WorkSummary) -> Option<String> {
-    let best = &part.best;
-    let Some((first, others)) = best.winners.split_first() else {
-        let work = if part.is_scaled { " of scaled work" } else { "" };
-        return Some(format!("No team completes 99 % of its runs{work}, so none is advised."));
-    };
-    if !best.has_choice {
-        return None;
-    }
-    let team = winner_in_words(first);
-    let lead = if part.is_scaled {
-        format!("If the work grows with the team, the highest scaled speedup comes from {team}")
-    } else {
-        format!("Use {team}")
-    };
-    Some(match best.conditions {
-        1 => format!("{lead}."),
-        all if all == first.wins => format!("{lead}: best under all {} conditions.", count(all)),
-        all => format!("{lead}: best under {} of {} conditions{}.", count(first.wins), count(all), rest(best, others)),
-    })
-}
-
-/// Accounts for the conditions under which the first winner is not the best.
-fn rest(best: &BestTeams, others: &[WinningTeam]) -> String {
-    let named = others.iter().take(NAMED).map(|team| format!("{} under {}", kind_name(&team.kind), count(team.wins)));
-    let unnamed: usize = others.iter().skip(NAMED).map(|team| team.wins).sum();
-    let unreliable = best.conditions - best.advised.len();
-    let parts = named
-        .chain((unnamed > 0).then(|| format!("other teams under {}", count(unnamed))))
-        .chain((unreliable > 0).then(|| format!("no team completes 99 % of its runs under {}", count(unreliable))));
-    parts.fold(String::new(), |text, part| text + ", " + &part)
-}
-
-fn winner_in_words(team: &WinningTeam) -> String {
-    let (least, most) = team.agents;
-    let from = if least < most { format!("{least} to ") } else { String::new() };
-    let settings = team.kind.settings.iter().fold(String::new(), |text, setting| text + ", " + setting);
-    format!("{from}{}{settings}", team_names::in_words(most, &team.kind.architecture))
-}
 
 /// Names a kind of team: `self_claim, consistency lock`.
 pub(super) fn kind_name(kind: &TeamKind) -> String {
@@ -68,28 +14,9 @@ pub(super) fn kind_name(kind: &TeamKind) -> String {
     kind.settings.iter().fold(architecture.to_owned(), |text, setting| text + ", " + setting)
 }
 
-fn effects(part: &WorkSummary, is_sampled: bool) -> Option<String> {
-    let (first, others) = part.best.effects.split_first()?;
-    let (name, show) = yardstick(part);
-    let figure =
-        if part.best.has_choice && !is_sampled { format!("the best team's {name}") } else { format!("the {name}") };
-    if first.size() < NOTABLE_EFFECT {
-        let names: Vec<&str> = part.best.effects.iter().map(|effect| effect.name.as_str()).collect();
-        let verb = if others.is_empty() { "changes" } else { "each change" };
-        return Some(format!("{} {verb} {figure} by less than {}.", listed(&names), number::percent(NOTABLE_EFFECT)));
-    }
-    let ConditionEffect { from, to, .. } = first;
-    let average = if others.is_empty() && !is_sampled { "" } else { "on average " };
-    let matters = if others.is_empty() { "matters" } else { "matters most" };
-    let change = format!("{} at {} and {} at {}", show(from.1), from.0, show(to.1), to.0);
-    let lesser = |effect: &ConditionEffect| match (show(effect.from.1), show(effect.to.1)) {
-        (from, to) if from == to => format!("{} (no change)", effect.name),
-        (from, to) => format!("{} ({from} to {to})", effect.name),
-    };
-    let mut lesser: Vec<String> = others.iter().take(NAMED).map(lesser).collect();
-    lesser.extend((others.len() > NAMED).then(|| format!("{} more", others.len() - NAMED)));
-    let next = if lesser.is_empty() { String::new() } else { format!(" Next: {}.", listed(&lesser)) };
-    Some(format!("{} {matters}: {average}{figure} is {change}.{next}", first.name))
+/// Returns the format of a cost: money, or a number of tokens.
+pub(super) fn cost_format(part: &WorkSummary) -> fn(f64) -> String {
+    if part.best.has_prices { number::money } else { number::tokens }
 }
 
 /// Returns the name and the format of the figure by which conditions are compared.

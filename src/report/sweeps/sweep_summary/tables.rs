@@ -4,12 +4,14 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::summary::best_teams::{GridCell, GridSide, evenly};
 use crate::experiment::summary::laws::{LawRow, PredictionTest};
+use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::table::{Cell, Column, Table};
+use crate::report::sweeps::sweep_summary::advice::kind_names;
 use crate::report::sweeps::sweep_summary::sentences::{
-    count, error, kind_name, serial_law, shapes, speedups, yardstick,
+    cost_format, count, error, kind_name, serial_law, shapes, speedups, yardstick,
 };
 
 /// Most rows of the grid in a terminal.
@@ -25,13 +27,47 @@ fn text(text: &str) -> Cell {
     Cell::text(one_line(text))
 }
 
-/// Names the team of a cell: `8 self_claim`, or `8 agents` if all cells have the same kind.
+/// Returns the sets of teams that tie in the grid, each in order.
+fn ties(part: &WorkSummary) -> Vec<Vec<TeamKind>> {
+    let mut sets: Vec<Vec<TeamKind>> = part.best.grid.cells.iter().flatten().flatten().filter_map(tied).collect();
+    sets.sort();
+    sets.dedup();
+    sets
+}
+
+fn tied(cell: &GridCell) -> Option<Vec<TeamKind>> {
+    let mut kinds: Vec<TeamKind> = cell.ties.iter().chain([&cell.team.kind]).cloned().collect();
+    kinds.sort();
+    (kinds.len() > 1).then_some(kinds)
+}
+
+fn tie_label(index: usize, all: usize) -> String {
+    if all == 1 { "tie".to_owned() } else { format!("tie {}", index + 1) }
+}
+
+/// Returns the label of a cell with a tie: `tie`, or `tie 2` if the grid has several.
+pub(super) fn tie_name(part: &WorkSummary, cell: &GridCell) -> Option<String> {
+    let (own, sets) = (tied(cell)?, ties(part));
+    Some(tie_label(sets.iter().position(|set| *set == own)?, sets.len()))
+}
+
+/// Explains the labels of the ties: `; tie: preassigned and self_claim`.
+pub(super) fn tie_key(part: &WorkSummary) -> String {
+    let sets = ties(part);
+    let entry = |(index, set): (usize, &Vec<TeamKind>)| format!("; {}: {}", tie_label(index, sets.len()), kind_names(set));
+    sets.iter().enumerate().map(entry).collect()
+}
+
+/// Names the team of a cell: `8 self_claim`, `8 agents, tie`, or `8 agents` if all cells have the same kind.
 fn team_name(part: &WorkSummary, cell: &GridCell) -> String {
-    if part.best.winners.len() > 1 && cell.agents > 1 {
-        format!("{} {}", cell.agents, kind_name(&cell.kind))
-    } else {
-        cell.kind.settings.iter().fold(plural(cell.agents, "agent"), |text, setting| text + ", " + setting)
-    }
+    let PricedTeam { agents, kind, .. } = &cell.team;
+    let is_uniform = part.best.winners.len() == 1 && part.best.advised.iter().all(|advice| advice.ties.is_empty());
+    let name = match tie_name(part, cell) {
+        Some(tie) => format!("{}, {tie}", plural(*agents, "agent")),
+        None if *agents > 1 && !is_uniform => format!("{agents} {}", kind_name(kind)),
+        None => kind.settings.iter().fold(plural(*agents, "agent"), |text, setting| text + ", " + setting),
+    };
+    if cell.is_settled { name } else { name + "?" }
 }
 
 /// Says where the conditions outside the grid are held.
@@ -43,17 +79,24 @@ pub(super) fn held(summary: &SweepSummary, part: &WorkSummary) -> String {
     }
 }
 
+/// Formats a cell with up to two `figures`: the yardstick, then the cost.
+fn grid_cell(part: &WorkSummary, cell: Option<&GridCell>, figures: usize) -> Cell {
+    let Some(cell) = cell else { return Cell::none() };
+    let value = yardstick(part).1(cell.value);
+    text(&match figures {
+        _ if !part.best.has_choice => value,
+        0 => team_name(part, cell),
+        1 => format!("{} ({value})", team_name(part, cell)),
+        _ => format!("{} ({value}, {})", team_name(part, cell), cost_format(part)(cell.team.cost)),
+    })
+}
+
 /// Builds the table of the best teams, with as many columns as fit into `width`. None without conditions.
 pub(in crate::report) fn grid_table(summary: &SweepSummary, width: usize) -> Option<CaptionedTable> {
     let part = summary.parts.first().filter(|part| !part.best.advised.is_empty())?;
-    let (grid, (figure, show)) = (&part.best.grid, yardstick(part));
+    let (grid, (figure, _)) = (&part.best.grid, yardstick(part));
     let first = grid.columns.as_ref()?;
-    let cell = |row: usize, column: usize, has_figure: bool| match &grid.cells[row][column] {
-        Some(cell) if !part.best.has_choice => Cell::text(show(cell.value)),
-        Some(cell) if has_figure => text(&format!("{} ({})", team_name(part, cell), show(cell.value))),
-        Some(cell) => text(&team_name(part, cell)),
-        None => Cell::none(),
-    };
+    let cell = |row: usize, column: usize, figures: usize| grid_cell(part, grid.cells[row][column].as_ref(), figures);
     let mut left_out = Vec::new();
     let mut pick = |side: &GridSide, most: usize| {
         let picked = evenly(side.values.len(), most);
@@ -62,24 +105,24 @@ pub(in crate::report) fn grid_table(summary: &SweepSummary, width: usize) -> Opt
         }
         picked
     };
-    let (mut table, by, has_figure);
+    let (mut table, by, figures);
     if let Some(second) = &grid.rows {
         let rows = pick(second, if width == usize::MAX { usize::MAX } else { GRID_ROWS });
         let labels = second.values.iter().chain([&second.name]).map(|label| label.width() + 2).max().unwrap_or(0);
-        let fits = |most: usize, has_figure: bool| {
+        let fits = |most: usize, figures: usize| {
             let column_width = |column: usize| {
-                let cells = rows.iter().map(|&row| cell(row, column, has_figure).shown.width());
+                let cells = rows.iter().map(|&row| cell(row, column, figures).shown.width());
                 cells.fold(first.values[column].width(), usize::max) + 2
             };
             labels + evenly(first.values.len(), most).into_iter().map(column_width).sum::<usize>() <= width
         };
         // The figures give way before the columns do.
-        has_figure = fits(first.values.len(), true);
-        let columns = pick(first, (2..=first.values.len()).rev().find(|&most| fits(most, has_figure)).unwrap_or(2));
+        figures = (1..=2).rev().find(|&figures| fits(first.values.len(), figures)).unwrap_or(0);
+        let columns = pick(first, (2..=first.values.len()).rev().find(|&most| fits(most, figures)).unwrap_or(2));
         let titles = std::iter::once(&second.name).chain(columns.iter().map(|&column| &first.values[column]));
         table = Table::new(titles.map(|title| Column::text(title, &one_line(title))).collect());
         for &row in &rows {
-            let cells = columns.iter().map(|&column| cell(row, column, has_figure));
+            let cells = columns.iter().map(|&column| cell(row, column, figures));
             table.push(std::iter::once(text(&second.values[row])).chain(cells).collect());
         }
         by = format!("{} (rows) and {} (columns)", second.name, first.name);
@@ -87,18 +130,19 @@ pub(in crate::report) fn grid_table(summary: &SweepSummary, width: usize) -> Opt
         let title = if part.best.has_choice { "team" } else { figure };
         table = Table::new(vec![Column::text("condition", &one_line(&first.name)), Column::text("team", title)]);
         for column in pick(first, usize::MAX) {
-            table.push(vec![text(&first.values[column]), cell(0, column, true)]);
+            table.push(vec![text(&first.values[column]), cell(0, column, 2)]);
         }
-        (by, has_figure) = (first.name.clone(), true);
+        (by, figures) = (first.name.clone(), 2);
     }
-    let subject = match (part.best.has_choice, has_figure) {
-        (true, true) => format!("Best team (and its {figure})"),
-        (true, false) => "Best team".to_owned(),
+    let subject = match (part.best.has_choice, figures) {
+        (true, 2) => format!("Best team ({figure}, {})", if part.best.has_prices { "cost" } else { "tokens" }),
+        (true, 1) => format!("Best team (and its {figure})"),
+        (true, _) => "Best team".to_owned(),
         (false, _) => format!("Mean {figure}"),
     };
     let shown =
         if left_out.is_empty() { String::new() } else { format!("; {} (--format csv has all)", listed(&left_out)) };
-    let caption = one_line(&format!("{subject} by {by}{}{shown}:", held(summary, part))).into_owned();
+    let caption = one_line(&format!("{subject} by {by}{}{shown}{}:", held(summary, part), tie_key(part))).into_owned();
     Some(CaptionedTable { caption, table })
 }
 

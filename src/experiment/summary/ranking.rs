@@ -1,0 +1,143 @@
+//! The best team among points under the same conditions: its ties, its cost, and the alternative that costs much less.
+
+use crate::experiment::advice::{AdviceGoal, Candidate, Contender, Criterion, TeamDecision, goal_for};
+use crate::experiment::summary::points::{AxisRole, PointStore, mean_of};
+
+/// Difference in quality that counts as a tie between pooled teams.
+const QUALITY_TIE: f64 = 0.02;
+/// Least saving of a team that counts as much cheaper.
+pub(crate) const MUCH_CHEAPER: f64 = 0.25;
+
+/// The figure by which conditions are compared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Yardstick {
+    Speedup,
+    Time,
+    Quality,
+}
+
+/// A team apart from its size.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct TeamKind {
+    /// Empty for one agent.
+    pub(crate) architecture: String,
+    /// Other choices, each as `name value`.
+    pub(crate) settings: Vec<String>,
+}
+
+/// A team with its mean time in seconds, and its mean cost in money or tokens.
+#[derive(Clone)]
+pub(crate) struct PricedTeam {
+    pub(crate) agents: u32,
+    pub(crate) kind: TeamKind,
+    pub(crate) time: f64,
+    pub(crate) cost: f64,
+}
+
+/// The advice under one combination of conditions. Teams are given by the indices of their points.
+pub(crate) struct ConditionAdvice {
+    pub(crate) point: usize,
+    /// Its value of the yardstick.
+    pub(super) value: f64,
+    pub(crate) ties: Vec<usize>,
+    pub(crate) is_settled: bool,
+    /// The cheapest point with one agent.
+    pub(super) alone: Option<usize>,
+    /// The fastest team that is much cheaper.
+    pub(super) cheaper: Option<usize>,
+}
+
+pub(super) struct Ranking<'a> {
+    pub(super) store: &'a PointStore,
+    pub(super) criterion: &'a Criterion,
+    pub(super) yardstick: Yardstick,
+    /// The axes that tell teams apart.
+    pub(super) choices: Vec<usize>,
+}
+
+impl Ranking<'_> {
+    fn contender(&self, point: usize) -> Option<Contender> {
+        self.criterion.contender(self.store.points[point].figures.as_ref()?).filter(|own| own.team.is_eligible)
+    }
+
+    fn candidate(&self, point: usize) -> Option<Candidate> {
+        self.contender(point).map(|own| own.team)
+    }
+
+    /// Returns the yardstick of a reliable point.
+    pub(super) fn value(&self, point: usize) -> Option<f64> {
+        let team = self.candidate(point)?;
+        match self.yardstick {
+            Yardstick::Speedup => self.store.points[point].speedup.map(|speedup| speedup.estimate),
+            Yardstick::Time => Some(team.time),
+            Yardstick::Quality => Some(team.quality),
+        }
+    }
+
+    /// Returns the mean time and cost of a reliable point.
+    pub(super) fn time_and_cost(&self, point: usize) -> Option<(f64, f64)> {
+        Some((self.candidate(point)?.time, self.criterion.spend(self.store.points[point].figures.as_ref()?)))
+    }
+
+    pub(super) fn priced(&self, point: usize) -> Option<PricedTeam> {
+        let (time, cost) = self.time_and_cost(point)?;
+        Some(PricedTeam { agents: self.store.points[point].agents, kind: self.kind(point), time, cost })
+    }
+
+    pub(super) fn kind(&self, point: usize) -> TeamKind {
+        let is_team = self.store.points[point].agents > 1;
+        TeamKind {
+            architecture: if is_team { self.store.architecture(point).to_owned() } else { String::new() },
+            settings: self.store.settings(point, &self.store.varying(&[AxisRole::Choice])),
+        }
+    }
+
+    /// Applies the rule of all advice where teams did the same job, and compares their yardsticks elsewhere.
+    pub(super) fn best(&self, group: &[usize]) -> Option<ConditionAdvice> {
+        let is_scaled = self.store.points[group[0]].is_scaled;
+        if self.store.is_sampled {
+            let is_quality = self.yardstick == Yardstick::Quality && !is_scaled;
+            return self.best_of_samples(group, if is_quality { QUALITY_TIE } else { goal_for(is_scaled).time_tolerance });
+        }
+        let contender = |&point: &usize| {
+            let own = self.contender(point)?;
+            Some((point, if is_scaled { own.by_rate(self.merit(self.value(point)?)) } else { own }))
+        };
+        let (points, teams): (Vec<usize>, Vec<Contender>) = group.iter().filter_map(contender).unzip();
+        let goal: AdviceGoal = goal_for(is_scaled);
+        let TeamDecision { choice, mut ties, is_settled } = TeamDecision::new(&teams, &goal)?.reindexed(&points);
+        // One agent is the same team under every architecture.
+        ties.retain(|&tie| self.kind(tie) != self.kind(choice.team));
+        let known = || points.iter().filter_map(|&point| Some((point, self.time_and_cost(point)?)));
+        let (advised, (_, cost)) = (self.candidate(choice.team)?, self.time_and_cost(choice.team)?);
+        let is_as_good = |point: usize| self.candidate(point).is_some_and(|own| own.quality + QUALITY_TIE >= advised.quality);
+        let cheaper = known().filter(|&(point, (_, own))| own < (1.0 - MUCH_CHEAPER) * cost && is_as_good(point));
+        let alone = known().filter(|&(point, _)| self.store.points[point].agents == 1);
+        Some(ConditionAdvice {
+            point: choice.team,
+            value: self.value(choice.team)?,
+            ties,
+            is_settled,
+            alone: alone.min_by(|a, b| a.1.1.total_cmp(&b.1.1)).map(|(point, _)| point),
+            cheaper: cheaper.min_by(|a, b| a.1.0.total_cmp(&b.1.0)).map(|(point, _)| point),
+        })
+    }
+
+    /// Converts a value of the yardstick so that more is better.
+    fn merit(&self, value: f64) -> f64 {
+        if self.yardstick == Yardstick::Time { value.recip() } else { value }
+    }
+
+    /// Returns the smallest team whose mean is within `tolerance` of the best. Samples have no pairs, so they settle nothing.
+    fn best_of_samples(&self, group: &[usize], tolerance: f64) -> Option<ConditionAdvice> {
+        let mean = |team: &Vec<usize>| Some((team[0], mean_of(team.iter().filter_map(|&point| self.value(point)))?));
+        let teams: Vec<(usize, f64)> = self.store.groups(group, &self.choices).iter().filter_map(mean).collect();
+        let merit = |team: &(usize, f64)| self.merit(team.1);
+        let best = teams.iter().map(merit).reduce(f64::max)?;
+        let agents = |team: &(usize, f64)| self.store.points[team.0].agents;
+        let close = teams.into_iter().filter(|team| merit(team) * (1.0 + tolerance + 1e-9) >= best);
+        let (point, value) = close.min_by(|a, b| agents(a).cmp(&agents(b)).then(merit(b).total_cmp(&merit(a))))?;
+        let is_settled = self.choices.is_empty();
+        Some(ConditionAdvice { point, value, ties: Vec::new(), is_settled, alone: None, cheaper: None })
+    }
+}

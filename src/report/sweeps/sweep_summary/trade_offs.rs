@@ -1,0 +1,91 @@
+//! Time against cost: every team under a few conditions, and the advice under each of them.
+
+use crate::experiment::summary::WorkSummary;
+use crate::experiment::summary::costs::TradeOff;
+use crate::experiment::summary::ranking::PricedTeam;
+use crate::problem::plural;
+use crate::report::listed;
+use crate::report::render::chart::axis::{AxisRange, ChartAxis};
+use crate::report::render::chart::style::for_architectures;
+use crate::report::render::chart::{Chart, ChartMark, ChartSeries};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::render::xml::escaped;
+use crate::report::sweeps::sweep_summary::advice::kind_names;
+use crate::report::sweeps::sweep_summary::sentences::{cost_format, kind_name, yardstick};
+
+/// Draws the teams under one condition for each advised kind of team, as a part of a page.
+pub(super) fn charts(part: &WorkSummary) -> String {
+    let figure = |own: &TradeOff| {
+        let caption = if own.conditions.is_empty() { "All teams".to_owned() } else { format!("At {}", listed(&own.conditions)) };
+        let chart = chart(part, own).to_narrow_html()?;
+        Some(format!("<figure><figcaption><b>{}</b></figcaption><div>{chart}</div></figure>\n", escaped(&caption)))
+    };
+    let figures: String = part.best.trade_offs.iter().filter_map(figure).collect();
+    if figures.is_empty() { figures } else { format!("<div class=\"grid\">\n{figures}</div>\n") }
+}
+
+fn chart(part: &WorkSummary, own: &TradeOff) -> Chart {
+    let (show, mut series, mut architectures) = (cost_format(part), Vec::<ChartSeries>::new(), Vec::new());
+    for (PricedTeam { agents, kind, time, cost }, is_advised) in &own.teams {
+        let name = kind_name(kind);
+        let mark = ChartMark {
+            x: *cost,
+            y: *time,
+            title: format!("{}, {name}: {} in {}", plural(*agents, "agent"), show(*cost), number::seconds(*time)),
+            label: if *is_advised { format!("advised: {agents}") } else { agents.to_string() },
+            is_advised: *is_advised,
+            ..ChartMark::default()
+        };
+        if let Some(known) = series.iter_mut().find(|series| series.name == name) {
+            known.marks.push(mark);
+        } else {
+            architectures.push(if *agents == 1 { "solo" } else { kind.architecture.as_str() });
+            series.push(ChartSeries { name, marks: vec![mark], ..ChartSeries::default() });
+        }
+    }
+    series.iter_mut().zip(for_architectures(&architectures)).for_each(|(series, style)| series.style = style);
+    let costs = || own.teams.iter().map(|(team, _)| team.cost);
+    let (least, most) = (costs().fold(f64::INFINITY, f64::min), costs().fold(0.0, f64::max));
+    let mut x = ChartAxis::new(if part.best.has_prices { "cost per run" } else { "tokens per run" }, show);
+    if least > 0.0 && most > 5.0 * least {
+        x = x.within(AxisRange { low: least / 1.3, high: most * 1.3, is_log: true });
+    }
+    Chart {
+        title: "Time against cost, by number of agents".to_owned(),
+        description: "Mean time and cost of each team; the advised one has a ring.".to_owned(),
+        x,
+        y: ChartAxis::time("mean time"),
+        series,
+        lines: Vec::new(),
+        ..Chart::default()
+    }
+}
+
+/// Builds the table of the advice under each combination of conditions; none without several.
+pub(super) fn table(part: &WorkSummary) -> Option<Table> {
+    let (best, (figure, show)) = (&part.best, yardstick(part));
+    let mut table = Table::new(vec![
+        Column::text("conditions", &best.listed_by.join(", ")),
+        Column::text("team", "team"),
+        Column::number("time", "time"),
+        Column::number("value", figure),
+        Column::number("cost", if best.has_prices { "cost" } else { "tokens" }),
+    ]);
+    for (values, cell) in &best.listed {
+        let mut kinds = vec![cell.team.kind.clone()];
+        kinds.extend(cell.ties.iter().cloned());
+        let tie = if cell.ties.is_empty() { "" } else { " (tie)" };
+        let mark = if cell.is_settled { "" } else { " ?" };
+        let size = if cell.team.agents > 1 { format!("{} ", cell.team.agents) } else { String::new() };
+        table.push(vec![
+            Cell::text(values.join(", ")),
+            Cell::text(format!("{size}{}{tie}{mark}", kind_names(&kinds))),
+            Cell::text(number::seconds(cell.team.time)),
+            Cell::text(show(cell.value)),
+            Cell::text(cost_format(part)(cell.team.cost)),
+        ]);
+    }
+    table.retain(|column, _| column.key != "value" || figure != "time");
+    (best.listed.len() > 1).then_some(table)
+}
