@@ -32,6 +32,11 @@ type Options = (Option<u64>, Option<String>, u64, String, bool);
 impl Sweep {
     fn sweep(&self) -> experiment::Sweep<'_> {
         let sweep = experiment::Sweep::new(self.scenario.get().file(), 1).with_replications(self.replications);
+        let (reps, precision, most, ..) = &self.options;
+        let file = self.scenario.get().file();
+        let is_adaptive = file.is_adaptive() && reps.is_none() && precision.is_none();
+        let first = ReplicationCount::Fixed(file.first_replications());
+        let sweep = if is_adaptive { sweep.with_replications(first).adaptive(*most) } else { sweep };
         let sweep = if self.options.4 { sweep.independent() } else { sweep };
         match &self.chosen {
             Some(points) => sweep.of_points(points.clone()),

@@ -52,8 +52,20 @@ impl Question {
 }
 
 /// Keys that describe or judge runs, and do not change them; without a limit a run could go on for long.
-const NOT_OF_RUNS: [&str; 11] =
-    ["name", "about", "question", "metric", "replications", "baseline", "assert", "check", "sweep", "prices", "limits"];
+const NOT_OF_RUNS: [&str; 12] = [
+    "name",
+    "about",
+    "question",
+    "metric",
+    "replications",
+    "adaptive",
+    "baseline",
+    "assert",
+    "check",
+    "sweep",
+    "prices",
+    "limits",
+];
 /// Most points that are tried without each setting; of more, these come first.
 const MOST_POINTS: usize = 32;
 /// Most tasks in all of their runs.

@@ -24,6 +24,7 @@ mod consensus_orders;
 mod consistency;
 mod core_faults;
 mod corrections;
+mod decisions;
 mod determinism;
 mod diff;
 mod discovery;

@@ -17,7 +17,9 @@ pub(super) fn dry_run(console: &Console, sweep: &Sweep<'_>) -> CommandResult {
     }
     if console.format == Format::Table {
         let runs = number::count(runs);
-        console.print(&format!("{points} points, {replications} replications each, with baselines {runs} runs\n"));
+        let more = if sweep.is_adaptive() { ", and more where the advice is close" } else { "" };
+        console
+            .print(&format!("{points} points, {replications} replications each, with baselines {runs} runs{more}\n"));
     }
     console.print_table("axes", &table, json!({ "points": points, "replications": replications, "runs": runs }));
     Ok(())

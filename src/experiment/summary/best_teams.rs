@@ -139,7 +139,8 @@ impl BestTeams {
         } else {
             groups = store.groups(points, &conditions);
             advised = groups.iter().filter_map(|group| ranking.best(group)).collect();
-            effects = ranking.effects(&conditions, &advised.iter().map(|own| (own.point, own.value)).collect::<Vec<_>>());
+            effects =
+                ranking.effects(&conditions, &advised.iter().map(|own| (own.point, own.value)).collect::<Vec<_>>());
         }
         let standings = ranking.standings(&advised, &conditions);
         let trade_off = |team: &TeamStanding| {
@@ -217,7 +218,11 @@ impl Ranking<'_> {
                 let same = self.store.groups(&points, &[axis]).into_iter().max_by_key(Vec::len)?;
                 // With two values, a bare majority is no more than chance.
                 let part = if self.store.axes[axis].values.len() > 2 { 0.6 } else { 0.8 };
-                (same.len() > 2 && same.len() as f64 >= part * points.len() as f64).then_some((same.len(), same[0], axis))
+                (same.len() > 2 && same.len() as f64 >= part * points.len() as f64).then_some((
+                    same.len(),
+                    same[0],
+                    axis,
+                ))
             };
             let place = conditions.iter().filter_map(shared).max().filter(|_| !self.store.is_sampled);
             let mostly_at = place.map(|(_, point, axis)| self.store.settings(point, &[axis]).concat());
@@ -248,14 +253,16 @@ impl Ranking<'_> {
         let mut kinds = self.store.groups(&teams, &self.store.varying(&[AxisRole::Architecture, AxisRole::Choice]));
         kinds.extend(self.store.groups(&alone, &self.store.varying(&[AxisRole::Choice])));
         kinds.sort_by_key(|points| Reverse(points.len()));
-        let winner = |own: &Vec<usize>| WinningTeam { kind: self.kind(own[0]), agents: self.sizes(own), wins: own.len() };
+        let winner =
+            |own: &Vec<usize>| WinningTeam { kind: self.kind(own[0]), agents: self.sizes(own), wins: own.len() };
         kinds.iter().map(winner).collect()
     }
 
     fn grid(&self, effects: &[ConditionEffect], advised: &[ConditionAdvice], first: Option<&TeamStanding>) -> TeamGrid {
         let store = self.store;
         let influence = |axis| first.map(|team| self.influence(team, advised, axis)).filter(|by| *by >= DECISIVE);
-        let mut ranked: Vec<(usize, f64)> = effects.iter().map(|own| (own.axis, influence(own.axis).unwrap_or(0.0))).collect();
+        let mut ranked: Vec<(usize, f64)> =
+            effects.iter().map(|own| (own.axis, influence(own.axis).unwrap_or(0.0))).collect();
         ranked.sort_by(|a, b| b.1.total_cmp(&a.1));
         let axis = |rank: usize| ranked.get(rank).map(|(axis, _)| *axis);
         let levels = |rank: usize| evenly(axis(rank).map_or(1, |axis| store.axes[axis].values.len()), GRID_VALUES);

@@ -34,7 +34,8 @@ fn ends(values: impl Iterator<Item = f64>) -> Option<(f64, f64)> {
 
 impl AdviceCost {
     pub(super) fn new(ranking: &Ranking<'_>, advice: &[ConditionAdvice]) -> Option<AdviceCost> {
-        let (time, cost) = (|point| Some(ranking.time_and_cost(point)?.0), |point| Some(ranking.time_and_cost(point)?.1));
+        let (time, cost) =
+            (|point| Some(ranking.time_and_cost(point)?.0), |point| Some(ranking.time_and_cost(point)?.1));
         let slowdown = |own: &ConditionAdvice| Some((time(own.cheaper?)? / time(own.point)?, own.point, own.cheaper?));
         let mut slowdowns: Vec<(f64, usize, usize)> = advice.iter().filter_map(slowdown).collect();
         slowdowns.sort_by(|a, b| a.0.total_cmp(&b.0));
@@ -53,7 +54,8 @@ impl TradeOff {
     /// Collects the teams of `group`, among which `advice` has chosen.
     pub(super) fn new(ranking: &Ranking<'_>, group: &[usize], advice: &ConditionAdvice) -> TradeOff {
         let is_advised = |point: usize| point == advice.point || advice.ties.contains(&point);
-        let is_shown = |point: usize| is_advised(point) || ranking.store.points[point].agents > 1 || advice.alone == Some(point);
+        let is_shown =
+            |point: usize| is_advised(point) || ranking.store.points[point].agents > 1 || advice.alone == Some(point);
         let shown = group.iter().filter(|&&point| is_shown(point));
         TradeOff {
             conditions: ranking.store.settings(advice.point, &ranking.store.varying(&[AxisRole::Condition])),

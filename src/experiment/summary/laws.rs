@@ -112,6 +112,8 @@ pub(crate) struct ConditionBreakdown {
 pub(crate) struct CurvesAtValue {
     pub(crate) value: String,
     pub(crate) shapes: Vec<(CurveShape, usize)>,
+    /// The number of them that Amdahl's or Gustafson's law predicts.
+    pub(crate) holds: usize,
     /// Medians of Gunther's parameters.
     pub(crate) sigma: Option<f64>,
     pub(crate) kappa: Option<f64>,
@@ -262,7 +264,7 @@ fn analyse(all: &Curves<'_>, curve: &[usize], has_lead: bool) -> (CurveFindings,
         point: curve[0],
         shape: judgement.shape,
         error: errors.reduce(f64::max),
-        gunther: gunther(&known, has_lead),
+        gunther: if store.is_sampled { None } else { gunther(&known, has_lead) },
     };
     let losses = |team: &TimedTeam| match conflict_free.binary_search_by_key(&team.agents, |(free, _)| free.agents) {
         Ok(size) => divide_gap_beside(team, &conflict_free[size].0, alone),
@@ -320,7 +322,8 @@ fn breakdowns(store: &PointStore, curves: &[CurveFindings]) -> Vec<ConditionBrea
                 ValueRange::of(here().filter_map(|curve| curve.gunther).map(of)).map(|range| range.median)
             };
             let (sigma, kappa) = (median(|fit| fit.sigma), median(|fit| fit.kappa));
-            CurvesAtValue { value: own.values[level].clone(), shapes: count_shapes(here()), sigma, kappa }
+            let holds = here().filter(|curve| curve.error.is_some_and(|error| error <= HOLDS_WITHIN)).count();
+            CurvesAtValue { value: own.values[level].clone(), shapes: count_shapes(here()), holds, sigma, kappa }
         };
         let values = evenly(own.values.len(), BREAKDOWN_VALUES).into_iter().map(at).collect();
         ConditionBreakdown { name: own.name.clone(), values }

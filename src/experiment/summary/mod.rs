@@ -14,9 +14,9 @@ use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus};
 use crate::experiment::result::{PointResult, SweepResult};
 use best_teams::BestTeams;
-use ranking::ConditionAdvice;
 use laws::LawRow;
-use points::{AxisRole, PointStore};
+use points::{AxisRole, PointStore, mean_of};
+use ranking::ConditionAdvice;
 
 /// Most combinations of conditions whose advice is listed one by one.
 const FEW_CONDITIONS: usize = 4;
@@ -49,6 +49,8 @@ pub(crate) struct SweepSummary {
 pub(crate) struct WorkSummary {
     pub(crate) is_scaled: bool,
     pub(crate) best: BestTeams,
+    /// The mean half-width of the speedups' intervals, as a share of the speedup.
+    pub(crate) noise: f64,
     /// A row for each curve if there are few, else for each architecture. Empty with fewer than three team sizes.
     pub(crate) laws: Vec<LawRow>,
 }
@@ -106,9 +108,11 @@ impl SummaryBuilder {
         let part = |is_scaled: bool| {
             let own: Vec<usize> =
                 (0..store.points.len()).filter(|&point| store.points[point].is_scaled == is_scaled).collect();
+            let speedups = own.iter().filter_map(|&point| store.points[point].speedup);
             (!own.is_empty()).then(|| WorkSummary {
                 is_scaled,
                 best: BestTeams::new(&store, &own, &criterion),
+                noise: mean_of(speedups.map(|speedup| speedup.half_width / speedup.estimate)).unwrap_or(0.0),
                 laws: laws::rows(&store, &own),
             })
         };

@@ -97,7 +97,8 @@ impl Ranking<'_> {
         let is_scaled = self.store.points[group[0]].is_scaled;
         if self.store.is_sampled {
             let is_quality = self.yardstick == Yardstick::Quality && !is_scaled;
-            return self.best_of_samples(group, if is_quality { QUALITY_TIE } else { goal_for(is_scaled).time_tolerance });
+            return self
+                .best_of_samples(group, if is_quality { QUALITY_TIE } else { goal_for(is_scaled).time_tolerance });
         }
         let contender = |&point: &usize| {
             let own = self.contender(point)?;
@@ -110,7 +111,8 @@ impl Ranking<'_> {
         ties.retain(|&tie| self.kind(tie) != self.kind(choice.team));
         let known = || points.iter().filter_map(|&point| Some((point, self.time_and_cost(point)?)));
         let (advised, (_, cost)) = (self.candidate(choice.team)?, self.time_and_cost(choice.team)?);
-        let is_as_good = |point: usize| self.candidate(point).is_some_and(|own| own.quality + QUALITY_TIE >= advised.quality);
+        let is_as_good =
+            |point: usize| self.candidate(point).is_some_and(|own| own.quality + QUALITY_TIE >= advised.quality);
         let cheaper = known().filter(|&(point, (_, own))| own < (1.0 - MUCH_CHEAPER) * cost && is_as_good(point));
         let alone = known().filter(|&(point, _)| self.store.points[point].agents == 1);
         Some(ConditionAdvice {

@@ -56,7 +56,12 @@ impl<'a> CurveAndLaw<'a> {
             title: format!("{} and {}", self.figure, self.law),
             x: ChartAxis::chosen("agents", AxisUnit::Whole),
             y: ChartAxis::new("speedup", number::plain),
-            series: vec![ChartSeries { name: "measured".to_owned(), is_joined: true, marks, ..ChartSeries::default() }],
+            series: vec![ChartSeries {
+                name: "simulated".to_owned(),
+                is_joined: true,
+                marks,
+                ..ChartSeries::default()
+            }],
             lines: vec![ChartLine { name: self.law.to_owned(), look: Look::Dashed, points }],
             ..Chart::default()
         }

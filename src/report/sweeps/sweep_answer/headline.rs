@@ -23,7 +23,8 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
         _ => by_condition(view),
     };
     let open = view.advice.decisions.iter().flatten().filter(|decision| !decision.is_settled).count();
-    let choices = if groups.len() == 1 { "this choice".to_owned() } else { format!("{open} of {} choices", groups.len()) };
+    let choices =
+        if groups.len() == 1 { "this choice".to_owned() } else { format!("{open} of {} choices", groups.len()) };
     lines.extend((open > 0).then(|| outcome::unsettled(&choices, view.is_adaptive)));
     lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
     lines
@@ -136,8 +137,11 @@ fn by_condition(view: &SweepView<'_>) -> Vec<String> {
     }
     let conditions = listed(&view.advice.conditions.iter().map(|&axis| view.axis_name(axis)).collect::<Vec<_>>());
     // A team that is advised or tied everywhere: where teams tie, the choice among them is no effect of the conditions.
-    let good = |(rows, choice): &(Vec<usize>, Option<TeamChoice>)| [Vec::from_iter(choice.map(|own| own.team)), view.ties(rows)].concat();
-    let everywhere = |row: &usize| groups.iter().all(|group| good(group).iter().any(|&own| view.team(own) == view.team(*row)));
+    let good = |(rows, choice): &(Vec<usize>, Option<TeamChoice>)| {
+        [Vec::from_iter(choice.map(|own| own.team)), view.ties(rows)].concat()
+    };
+    let everywhere =
+        |row: &usize| groups.iter().all(|group| good(group).iter().any(|&own| view.team(own) == view.team(*row)));
     let universal: Vec<usize> = good(&groups[0]).into_iter().filter(everywhere).collect();
     let mut lines = vec![if let Some((&first, tied)) = universal.split_first() {
         format!("Use {} for every {conditions} tried{}.", view.team_in_words(first), ties(view, tied))
@@ -147,7 +151,12 @@ fn by_condition(view: &SweepView<'_>) -> Vec<String> {
     if groups.len() <= MOST_CONDITIONS {
         lines.extend(groups.iter().map(|(rows, choice)| {
             let advice = choice.map_or("no team completes 99 % of its runs".to_owned(), |choice| {
-                format!("use {}: about {}{}", view.team(choice.team), figures(view, choice.team), ties(view, &view.ties(rows)))
+                format!(
+                    "use {}: about {}{}",
+                    view.team(choice.team),
+                    figures(view, choice.team),
+                    ties(view, &view.ties(rows))
+                )
             });
             format!("With {}, {advice}.", view.label(rows[0], &view.advice.conditions))
         }));

@@ -48,7 +48,18 @@ impl<'a> SweepView<'a> {
             curve.sort_by(|a, b| position(a).total_cmp(&position(b)));
         }
         let (title, show) = presentation(&advice.metric);
-        SweepView { sweep, advice, title, show, along, across, curves, architectures, is_adaptive: focus.is_adaptive, names_single_agents }
+        SweepView {
+            sweep,
+            advice,
+            title,
+            show,
+            along,
+            across,
+            curves,
+            architectures,
+            is_adaptive: focus.is_adaptive,
+            names_single_agents,
+        }
     }
 
     /// Returns the choice among all points, if they share their conditions.

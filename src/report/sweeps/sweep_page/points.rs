@@ -134,12 +134,15 @@ pub(super) fn in_short(sweep: &SweepResult) -> (Table, bool) {
         Column::number("runs", "runs done"),
     ]);
     for row in rows {
-        let runs = if row.completed == row.runs { row.runs.to_string() } else { format!("{} of {}", row.completed, row.runs) };
+        let runs =
+            if row.completed == row.runs { row.runs.to_string() } else { format!("{} of {}", row.completed, row.runs) };
         let speedup = Cell::ratio(row.speedup.map(|speedup| speedup.estimate));
         let cost = sweep_table::mean(row, "cost", number::money);
         table.push(vec![Cell::text(row.axes.join(", ")), sweep_table::makespan(row), speedup, cost, Cell::text(runs)]);
     }
-    table.retain(|column, cells| column.key != "cost" || cells.iter().any(|cell| !matches!(cell.raw.as_str(), "0" | "")));
+    table.retain(|column, cells| {
+        column.key != "cost" || cells.iter().any(|cell| !matches!(cell.raw.as_str(), "0" | ""))
+    });
     (table, is_all)
 }
 

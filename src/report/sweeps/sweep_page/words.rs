@@ -15,7 +15,10 @@ const NAMED: usize = 5;
 
 /// Returns the advised team of a facet, else the best point.
 pub(super) fn chosen<'a>(sweep: &SweepResult, focus: &Focus, facet: &Facet<'a>) -> Option<&'a PointResult> {
-    let teams: Vec<_> = facet.rows().filter_map(|row| Some((row, TeamOutcome::from_point(row, focus)?))).collect();
+    let is_dropped = |row: &PointResult| row.batch_means().is_some_and(|batches| batches.is_dropped);
+    let has_finalists = !facet.rows().all(is_dropped);
+    let finalists = facet.rows().filter(|row| !(has_finalists && is_dropped(row)));
+    let teams: Vec<_> = finalists.filter_map(|row| Some((row, TeamOutcome::from_point(row, focus)?))).collect();
     let has_prices = teams.iter().any(|(_, team)| team.cost.is_some());
     let candidates: Vec<Candidate> = teams.iter().map(|(_, team)| team.candidate(has_prices)).collect();
     let choice = choose(&candidates, &AdviceGoal::default()).filter(|_| !facet.rows().any(|row| sweep.is_scaled(row)));

@@ -81,7 +81,8 @@ fn cost(part: &WorkSummary) -> Option<String> {
     let cost = best.cost.as_ref()?;
     let times = |value: f64| if value < 9.95 { format!("{value:.1}") } else { format!("{value:.0}") };
     let against = cost.times_one_agent.filter(|_| !part.is_scaled);
-    let against = against.map_or(String::new(), |(low, high)| format!(", {} times as much as one agent", span(low, high, times)));
+    let against =
+        against.map_or(String::new(), |(low, high)| format!(", {} times as much as one agent", span(low, high, times)));
     let subject = if best.has_choice { "The advised team" } else { "The team" };
     let (verb, unit) = if best.has_prices { ("costs", "") } else { ("uses", " tokens") };
     let own = format!("{subject} {verb} {}{unit} per run{against}.", span(cost.range.0, cost.range.1, show));
@@ -89,14 +90,24 @@ fn cost(part: &WorkSummary) -> Option<String> {
         let is_known = best.has_choice && !part.is_scaled && cost.times_one_agent.is_some();
         return Some(if is_known { format!("{own} No team saves {}.", number::percent(MUCH_CHEAPER)) } else { own });
     };
-    let name = if team.agents > 1 { format!("{} with {}", plural(team.agents, "agent"), kind_name(&team.kind)) } else { kind_name(&team.kind) };
+    let name = if team.agents > 1 {
+        format!("{} with {}", plural(team.agents, "agent"), kind_name(&team.kind))
+    } else {
+        kind_name(&team.kind)
+    };
     let loss = match team.time / advised.time {
         ratio if ratio >= 2.0 => format!("{} times as long", times(ratio)),
         ratio => format!("{:.0} % longer", 100.0 * (ratio - 1.0).max(0.0)),
     };
-    let scope = if *cases == best.conditions { String::new() } else { format!(" under {}", plural(count(*cases), "condition")) };
+    let scope = if *cases == best.conditions {
+        String::new()
+    } else {
+        format!(" under {}", plural(count(*cases), "condition"))
+    };
     let saving = 100.0 * (1.0 - team.cost / advised.cost);
-    Some(format!("{own} There is a much cheaper team{scope}; typically, {name} would save {saving:.0} % and take {loss}."))
+    Some(format!(
+        "{own} There is a much cheaper team{scope}; typically, {name} would save {saving:.0} % and take {loss}."
+    ))
 }
 
 fn effects(part: &WorkSummary, is_sampled: bool) -> Option<String> {
@@ -133,7 +144,8 @@ fn unsettled(summary: &SweepSummary) -> Option<String> {
             return "Samples compare teams under different conditions, so they settle no choice (?); --design grid does."
                 .to_owned();
         }
-        let share = if all == 1 { "this choice".to_owned() } else { format!("{} of {} choices (?)", count(open), count(all)) };
+        let share =
+            if all == 1 { "this choice".to_owned() } else { format!("{} of {} choices (?)", count(open), count(all)) };
         outcome::unsettled(&share, summary.is_adaptive)
     })
 }
@@ -145,8 +157,10 @@ fn parameters(summary: &SweepSummary) -> Option<String> {
     let describe = |label: &String| {
         let (name, parameters) = label.strip_suffix(')')?.split_once(" (").filter(|(name, _)| is_named(name))?;
         let is_late = name == "self_claim" && parameters.contains("claims: at_commit");
-        let meaning = if is_late { "; a claim counts only when the reply arrives, so agents can duplicate work" } else { "" };
+        let meaning =
+            if is_late { "; a claim counts only when the reply arrives, so agents can duplicate work" } else { "" };
         Some(format!("Here {name} has {parameters}{meaning}."))
     };
-    Some(summary.architectures.iter().filter_map(describe).collect::<Vec<_>>().join(" ")).filter(|line| !line.is_empty())
+    Some(summary.architectures.iter().filter_map(describe).collect::<Vec<_>>().join(" "))
+        .filter(|line| !line.is_empty())
 }

@@ -4,11 +4,13 @@ use serde_json::{Map, Value, json};
 
 use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, TeamStanding, WinningTeam};
 use crate::experiment::summary::costs::{AdviceCost, CheaperTeam};
-use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
 use crate::experiment::summary::losses::Loss;
+use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
+use crate::experiment::sweep::law_fits::CurveShape;
 use crate::report::sweeps::sweep_summary::advice::headline;
+use crate::report::sweeps::sweep_summary::conclusion::law_lines;
 use crate::report::sweeps::sweep_summary::sentences::{serial_law, shape_name, yardstick};
 
 /// Returns the value of the key `summary`.
@@ -16,6 +18,7 @@ pub(crate) fn to_json(summary: &SweepSummary) -> Value {
     let of_work = |is_scaled: bool| summary.parts.iter().find(|part| part.is_scaled == is_scaled).map(part);
     json!({
         "headline": headline(summary),
+        "conclusion": law_lines(summary).first(),
         "points": summary.points,
         "runs": summary.runs,
         "completed": summary.completed,
@@ -65,6 +68,15 @@ fn part(part: &WorkSummary) -> Value {
     })
 }
 
+fn shape_key(shape: CurveShape) -> String {
+    key(match shape {
+        CurveShape::Amdahl => "amdahl",
+        CurveShape::Gustafson => "gustafson",
+        CurveShape::Gunther => "gunther peak",
+        _ => shape_name(shape),
+    })
+}
+
 fn kinds(kinds: &[TeamKind]) -> Value {
     kinds.iter().map(|kind| json!({ "architecture": kind.architecture, "settings": kind.settings })).collect()
 }
@@ -82,9 +94,7 @@ fn standing(team: &TeamStanding) -> Value {
 
 fn cost(cost: &AdviceCost) -> Value {
     let ends = |(low, high): (f64, f64)| json!({ "min": low, "max": high });
-    let cheaper = |(conditions, CheaperTeam { advised, team }): &(usize, CheaperTeam)| {
-        json!({ "conditions": conditions, "advised": priced(advised), "team": priced(team) })
-    };
+    let cheaper = |(conditions, CheaperTeam { advised, team }): &(usize, CheaperTeam)| json!({ "conditions": conditions, "advised": priced(advised), "team": priced(team) });
     json!({
         "run": ends(cost.range),
         "times_one_agent": cost.times_one_agent.map(ends),
@@ -107,7 +117,7 @@ fn laws(row: &LawRow, is_scaled: bool) -> Value {
         })
     };
     let shapes: Map<String, Value> =
-        row.shapes.iter().map(|&(shape, curves)| (key(shape_name(shape)), curves.into())).collect();
+        row.shapes.iter().map(|&(shape, curves)| (shape_key(shape), curves.into())).collect();
     json!({
         "name": row.name,
         "architecture": row.architecture,

@@ -1,6 +1,7 @@
 //! Renders the summary of a sweep: a document, JSON, and pictures.
 
 mod advice;
+mod conclusion;
 mod json;
 mod pictures;
 mod sentences;
@@ -11,10 +12,11 @@ use crate::experiment::summary::SweepSummary;
 use crate::report::document::{Detail, Document, TableFit};
 
 pub(crate) use advice::headline;
+pub(in crate::report) use conclusion::law_lines;
 pub(crate) use json::to_json;
 pub(crate) use pictures::{main_picture, sections};
+pub(in crate::report) use sentences::law_rows_in_words;
 pub(crate) use sentences::scope;
-pub(in crate::report) use sentences::{law_lines, law_rows_in_words};
 pub(in crate::report) use tables::{CaptionedTable, grid_table, law_tables};
 
 /// Most rows on the laws in a terminal.

@@ -15,10 +15,10 @@ use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
 use crate::report::render::chart::shares::{self, Bar, PATTERNS};
 use crate::report::render::chart::style::{Look, STYLES, for_architecture};
 use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
-use crate::report::render::{html, number};
 use crate::report::render::xml::escaped;
+use crate::report::render::{html, number};
 use crate::report::sweeps::sweep_summary::sentences::{
-    cost_format, kind_name, serial_law, shape_name, shapes, speedup, speedups, yardstick,
+    cost_format, count, kind_name, serial_law, shape_name, shapes, speedup, speedups, yardstick,
 };
 use crate::report::sweeps::sweep_summary::tables::{held, tie_key, tie_name};
 use crate::report::sweeps::sweep_summary::trade_offs;
@@ -60,7 +60,7 @@ fn law_panels(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> 
     let left_out: usize = parts().map(|part| part.laws.len().saturating_sub(MOST_PANELS)).sum();
     notes.extend((left_out > 0).then(|| format!("{left_out} more architectures are in the table.")));
     let chart = PanelChart {
-        title: "Measured speedup and the scaling laws".to_owned(),
+        title: "Simulated speedup and the scaling laws".to_owned(),
         groups: parts().map(group).collect(),
         notes: vec![notes.join(" ")],
     };
@@ -94,7 +94,7 @@ fn panel(row: &LawRow, is_scaled: bool) -> ChartPanel {
         title: row.name.clone(),
         subtitle: format!("{}: {}", if row.curves == 1 { "shape" } else { "curves" }, shapes(row)),
         series: ChartSeries {
-            name: "measured".to_owned(),
+            name: "simulated".to_owned(),
             // The first style of a colour has a solid line, unlike the laws.
             style: style - style % STYLES,
             is_joined: true,
@@ -136,7 +136,11 @@ fn team_map(part: &WorkSummary) -> Option<HeatMap> {
 }
 
 /// Maps a figure of the best teams.
-fn figure_map(part: &WorkSummary, (name, show): (&str, fn(f64) -> String), of: fn(&GridCell) -> f64) -> Option<HeatMap> {
+fn figure_map(
+    part: &WorkSummary,
+    (name, show): (&str, fn(f64) -> String),
+    of: fn(&GridCell) -> f64,
+) -> Option<HeatMap> {
     let (low, high) = (cells(part).map(of).reduce(f64::min)?, cells(part).map(of).reduce(f64::max)?);
     let title = format!("{} {name}", if part.best.has_choice { "Its" } else { "Mean" });
     grid_map(part, title, |cell| HeatCell {
@@ -296,7 +300,8 @@ pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
         let drawn = maps([team_map(part), value_map(part), cost_map(part)]);
         let key = format!("The maps show the advice{}{}.", held(summary, part), tie_key(part));
         let key = if drawn.is_empty() { String::new() } else { format!("<p class=\"faint\">{}</p>\n", escaped(&key)) };
-        let title = format!("The advice under {}", plural(part.best.listed.len(), "condition"));
+        let title =
+            format!("The advice under {} of {} conditions", count(part.best.listed.len()), count(part.best.conditions));
         let listed = trade_offs::table(part).map(|table| html::folded(&title, &table));
         drawn + &key + &listed.unwrap_or_default()
     };
@@ -315,7 +320,7 @@ pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
         ("Which team?", by_work(&teams)),
         ("What does it cost?", costs.unwrap_or_default()),
         ("Do the laws predict it?", panels.unwrap_or_default()),
-        ("Which law fits where?", by_work(&shapes)),
+        ("What shape do the curves have?", by_work(&shapes)),
         ("What is lost?", by_work(&losses)),
     ];
     let present = all.into_iter().filter(|(_, html)| !html.is_empty());

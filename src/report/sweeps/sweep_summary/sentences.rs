@@ -1,6 +1,6 @@
 //! The summary of a sweep in sentences, and the words that tables and pictures share with them.
 
-use crate::experiment::summary::laws::{HOLDS_WITHIN, LawRow, PredictionTest, ValueRange};
+use crate::experiment::summary::laws::{LawRow, ValueRange};
 use crate::experiment::summary::ranking::{TeamKind, Yardstick};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
@@ -52,11 +52,12 @@ pub(super) fn serial_law(is_scaled: bool) -> &'static str {
     if is_scaled { "Gustafson" } else { "Amdahl" }
 }
 
+/// Names a shape without naming a law: a curve can have the form of a law that does not predict it.
 pub(super) fn shape_name(shape: CurveShape) -> &'static str {
     match shape {
-        CurveShape::Amdahl => "Amdahl",
-        CurveShape::Gustafson => "Gustafson",
-        CurveShape::Gunther => "Gunther peak",
+        CurveShape::Amdahl => "rising",
+        CurveShape::Gustafson => "linear",
+        CurveShape::Gunther => "peaked",
         CurveShape::OtherPeak => "other peak",
         CurveShape::Plateau => "plateau",
         CurveShape::Steps => "stepped",
@@ -67,7 +68,7 @@ pub(super) fn shape_name(shape: CurveShape) -> &'static str {
     }
 }
 
-/// Counts the shapes of a row's curves: `18 Amdahl, 7 plateau`.
+/// Counts the shapes of a row's curves: `18 rising, 7 plateau`.
 pub(super) fn shapes(row: &LawRow) -> String {
     let counted = |&(shape, curves): &(CurveShape, usize)| match row.curves {
         1 => shape_name(shape).to_owned(),
@@ -79,35 +80,6 @@ pub(super) fn shapes(row: &LawRow) -> String {
 /// Formats the error of a prediction in whole percent.
 pub(super) fn error(share: f64) -> String {
     format!("{:.0} %", 100.0 * share)
-}
-
-/// Returns how often each law's prediction holds, and how to test a law that this sweep cannot.
-pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
-    if summary.law_rows().next().is_none() {
-        return Vec::new();
-    }
-    let tally = |law: &str, tests: Vec<PredictionTest>| {
-        let (holds, curves) = tests.iter().fold((0, 0), |sums, test| (sums.0 + test.holds, sums.1 + test.curves));
-        (curves > 0).then(|| format!("{law} {} of {}", count(holds), count(curves)))
-    };
-    let serial = |part: &WorkSummary| {
-        tally(serial_law(part.is_scaled), part.laws.iter().filter_map(|row| row.serial_share).collect())
-    };
-    let gunther = tally("Gunther", summary.law_rows().filter_map(|row| row.gunther).collect());
-    let mut untested = Vec::new();
-    if gunther.is_none() {
-        untested.push("Gunther's prediction needs four team sizes up to half the largest, as in -n 1..12.");
-    }
-    if summary.parts.iter().all(|part| !part.is_scaled) {
-        untested.push(if summary.can_scale {
-            "All work is fixed; --axis scaling=fixed,scaled also tests Gustafson's law."
-        } else {
-            "Gustafson's law needs a workload that grows with the team, as in brooks sweep teams."
-        });
-    }
-    let tallies: Vec<String> = summary.parts.iter().filter_map(serial).chain(gunther).collect();
-    let held = format!("Curves predicted to within {}: {}.", number::percent(HOLDS_WITHIN), tallies.join(", "));
-    (!tallies.is_empty()).then_some(held).into_iter().chain(untested.into_iter().map(str::to_owned)).collect()
 }
 
 /// Returns a sentence for each row on the laws, for places without room for their tables.

@@ -54,7 +54,8 @@ pub(super) fn tie_name(part: &WorkSummary, cell: &GridCell) -> Option<String> {
 /// Explains the labels of the ties: `; tie: preassigned and self_claim`.
 pub(super) fn tie_key(part: &WorkSummary) -> String {
     let sets = ties(part);
-    let entry = |(index, set): (usize, &Vec<TeamKind>)| format!("; {}: {}", tie_label(index, sets.len()), kind_names(set));
+    let entry =
+        |(index, set): (usize, &Vec<TeamKind>)| format!("; {}: {}", tie_label(index, sets.len()), kind_names(set));
     sets.iter().enumerate().map(entry).collect()
 }
 
@@ -160,11 +161,11 @@ fn law_table(summary: &SweepSummary, part: &WorkSummary, most: usize) -> Caption
     let mut table = Table::new(vec![
         Column::text("name", ""),
         Column::number("agents", "agents"),
-        Column::number("measured", "measured"),
+        Column::number("measured", "simulated"),
         Column::number("predicted", law),
         Column::text("loss", "cause of the gap"),
         Column::number("gunther", "Gunther's error"),
-        Column::text("shapes", "fitted shape"),
+        Column::text("shapes", "shape of the curves"),
     ]);
     for row in rows {
         table.push(law_cells(row));

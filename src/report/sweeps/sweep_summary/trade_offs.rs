@@ -17,7 +17,8 @@ use crate::report::sweeps::sweep_summary::sentences::{cost_format, kind_name, ya
 /// Draws the teams under one condition for each advised kind of team, as a part of a page.
 pub(super) fn charts(part: &WorkSummary) -> String {
     let figure = |own: &TradeOff| {
-        let caption = if own.conditions.is_empty() { "All teams".to_owned() } else { format!("At {}", listed(&own.conditions)) };
+        let caption =
+            if own.conditions.is_empty() { "All teams".to_owned() } else { format!("At {}", listed(&own.conditions)) };
         let chart = chart(part, own).to_narrow_html()?;
         Some(format!("<figure><figcaption><b>{}</b></figcaption><div>{chart}</div></figure>\n", escaped(&caption)))
     };

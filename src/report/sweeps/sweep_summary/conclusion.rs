@@ -1,0 +1,123 @@
+//! The one sentence that concludes on the three laws as predictions.
+
+use crate::experiment::summary::laws::{HOLDS_WITHIN, LawRow, PredictionTest};
+use crate::experiment::summary::{SweepSummary, WorkSummary};
+use crate::problem::one_line;
+use crate::report::render::number;
+use crate::report::sweeps::sweep_summary::sentences::{count, serial_law};
+
+/// Fewest curves whose count is rounded to tenths if it varies with the seed.
+const MANY_CURVES: usize = 20;
+
+/// How often a law's prediction holds.
+struct Tally {
+    holds: usize,
+    curves: usize,
+    /// True if the noise of the runs could carry a curve across the limit.
+    varies: bool,
+}
+
+impl Tally {
+    fn new(tests: impl Iterator<Item = PredictionTest>, noise: f64) -> Option<Tally> {
+        let mut tally = Tally { holds: 0, curves: 0, varies: false };
+        for PredictionTest { error, curves, holds } in tests {
+            (tally.holds, tally.curves) = (tally.holds + holds, tally.curves + curves);
+            tally.varies |= noise > 0.0 && (error.low - noise..error.high + noise).contains(&HOLDS_WITHIN);
+        }
+        (tally.curves > 0).then_some(tally)
+    }
+
+    /// Returns ` on 3 of 4 curves`; empty for the only curve.
+    fn scope(&self) -> String {
+        let tenths = (10 * self.holds + self.curves / 2) / self.curves;
+        match (self.holds, self.curves) {
+            (1, 1) => String::new(),
+            (2, 2) => " on both curves".to_owned(),
+            (holds, curves) if holds == curves => format!(" on all {} curves", count(curves)),
+            (_, MANY_CURVES..) if self.varies && (1..10).contains(&tenths) => {
+                format!(" on about {tenths} in 10 curves")
+            }
+            (holds, curves) => format!(" on {} of {} curves", count(holds), count(curves)),
+        }
+    }
+}
+
+/// Returns the sentence, which also says how to test a law that this sweep cannot; none without curves.
+pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
+    if summary.law_rows().next().is_none() {
+        return Vec::new();
+    }
+    if summary.is_sampled {
+        let why = "Sampled points form no curves, so the laws of Amdahl, Gustafson and Gunther are not tested, and the \
+                   tables pool all conditions; --design grid tests them.";
+        return vec![why.to_owned()];
+    }
+    let tally = |part: &WorkSummary| Tally::new(part.laws.iter().filter_map(|row| row.serial_share), part.noise);
+    let serial = |is_scaled: bool| {
+        let part = summary.parts.iter().find(|part| part.is_scaled == is_scaled);
+        part.and_then(|part| Some(bound(part, &tally(part)?))).unwrap_or_else(|| {
+            let how = match (part, is_scaled) {
+                (Some(_), _) => "it needs curves that start from one agent",
+                (None, true) if !summary.can_scale => "it needs work that can grow with the team",
+                (None, _) => "add --axis scaling=fixed,scaled",
+            };
+            format!("{}'s law is not tested ({how})", serial_law(is_scaled))
+        })
+    };
+    let noise = summary.parts.iter().map(|part| part.noise).fold(0.0, f64::max);
+    let fitted = Tally::new(summary.law_rows().filter_map(|row| row.gunther), noise);
+    let varies =
+        summary.parts.iter().filter_map(tally).any(|own| own.varies) || fitted.as_ref().is_some_and(|own| own.varies);
+    let seed = if varies { " (this varies with the seed; more --reps steady it)" } else { "" };
+    let sentence = format!("{}; {}; {}{seed}.", serial(false), serial(true), gunther(summary, fitted.as_ref()));
+    vec![one_line(&sentence).into_owned()]
+}
+
+/// Says where Amdahl's or Gustafson's prediction holds.
+fn bound(part: &WorkSummary, tally: &Tally) -> String {
+    let (law, within) = (serial_law(part.is_scaled), number::percent(HOLDS_WITHIN));
+    if tally.holds > 0 {
+        let scope = only_where(&part.laws, tally).unwrap_or_else(|| tally.scope());
+        return format!("{law}'s bound is reached within {within}{scope}");
+    }
+    let share = |row: &LawRow| Some(row.largest().measured.high / row.largest().predicted?.median);
+    match part.laws.iter().filter_map(share).reduce(f64::max) {
+        Some(best) if best < 1.0 - HOLDS_WITHIN => {
+            format!("{law}'s bound is not reached (the largest teams get at most {:.0} % of it)", 100.0 * best)
+        }
+        _ => format!(
+            "{law}'s law misses {} by over {within}",
+            if tally.curves == 1 { "the curve" } else { "every curve" }
+        ),
+    }
+}
+
+/// Names the value of a condition that all curves share on which the prediction holds.
+fn only_where(rows: &[LawRow], tally: &Tally) -> Option<String> {
+    let conditions = &rows.first()?.by_condition;
+    let holds_at = |condition: usize, value: usize| -> usize {
+        rows.iter().filter_map(|row| row.by_condition.get(condition)).map(|own| own.values[value].holds).sum()
+    };
+    let places =
+        conditions.iter().enumerate().flat_map(|(index, own)| (0..own.values.len()).map(move |value| (index, value)));
+    let mut shared = places.filter(|&(condition, value)| holds_at(condition, value) == tally.holds);
+    let (condition, value) = shared.next_back().filter(|_| tally.holds > 2 && tally.holds < tally.curves)?;
+    let (name, value) = (&conditions[condition].name, &conditions[condition].values[value].value);
+    Some(match (name.as_str(), value.as_str()) {
+        ("conflict_probability", "0") => " only without conflicts".to_owned(),
+        _ => format!(" only at {name} {value}"),
+    })
+}
+
+fn gunther(summary: &SweepSummary, tally: Option<&Tally>) -> String {
+    let Some(tally) = tally else {
+        return "Gunther's law is not tested (it needs four sizes up to half the largest, as in -n 1..12)".to_owned();
+    };
+    let up_to = summary.law_rows().map(|row| row.gunther_up_to).max().unwrap_or(0);
+    let largest = summary.law_rows().map(|row| row.largest().agents).max().unwrap_or(0);
+    let (law, within) = (format!("Gunther's law, fitted to {up_to} agents,"), number::percent(HOLDS_WITHIN));
+    if tally.holds == 0 {
+        return format!("{law} misses larger teams by over {within}");
+    }
+    format!("{law} predicts {largest} within {within}{}", tally.scope())
+}

@@ -1,0 +1,196 @@
+//! Ties, adaptive runs and costs in the advice of a sweep.
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::binary::brooks;
+
+/// With a task for each agent, claiming and assigning are the same thing.
+const TIE: &str = "workload: {amdahl: {tasks: 4, parallel_fraction: 1}}
+team: {profile: {latency: {task: 30s, idle: 1s}, variation: {call: 0.5}}}
+prices: {input: 3, output: 15}
+sweep: {architecture: [self_claim, preassigned], team.profile.tokens.system: 100..600 by 100, agents: [1, 2, 4]}
+replications: 5
+";
+
+/// Six agents are about 10 % slower than eight and cheaper, so the choice is close.
+const CLOSE: &str = "workload: {amdahl: {tasks: 8, parallel_fraction: 1}}
+team: {profile: {latency: {task: 30s, idle: 1s}, variation: {call: 0.6}, tokens: {briefing: 2000}}}
+sweep: {agents: [1, 2, 6, 8], team.profile.error_rate: [0, 0.1, 0.2]}
+replications: 5
+";
+
+fn text(scenario: &str, options: &str) -> String {
+    brooks(&format!("sweep - {options}")).stdin(scenario.as_bytes()).run().done()
+}
+
+fn json(scenario: &str, options: &str) -> Value {
+    brooks(&format!("sweep - {options} --format json")).stdin(scenario.as_bytes()).run().json()
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().expect("a list")
+}
+
+#[test]
+fn paired_runs_show_a_tie_despite_their_noise() {
+    for seed in 1..=3 {
+        let found = json(TIE, &format!("--seed {seed}"));
+        let headline = &found["summary"]["headline"][0];
+        assert_eq!(headline, "Use 4 agents: preassigned and self_claim tie under all 6 conditions.");
+        for advised in list(&found["answer"]["advised"]) {
+            assert_eq!(list(&advised["tied_rows"]).len(), 1, "{advised}");
+        }
+    }
+    assert!(text(TIE, "").contains("4 agents, tie"));
+    let small = text(TIE, "--axis team.profile.tokens.system=100");
+    assert!(small.lines().next().is_some_and(|line| line.contains("; it ties with preassigned")), "{small}");
+}
+
+#[test]
+fn a_slower_architecture_is_no_tie() {
+    let found = json(TIE, "-a self_claim,lead_dynamic --reps 20");
+    assert_eq!(found["summary"]["fixed"]["standings"][0]["tie"], false, "{}", found["summary"]);
+}
+
+#[test]
+fn an_unsettled_choice_names_the_option_that_settles_it() {
+    assert!(text(CLOSE, "").contains("--adaptive adds runs"));
+    let found = json(CLOSE, "--set adaptive=true");
+    assert!(list(&found["answer"]["advised"]).iter().all(|advised| advised["settled"] == true), "{}", found["answer"]);
+}
+
+#[test]
+fn adaptive_runs_go_to_the_close_teams_and_equal_fixed_runs() {
+    let found = json(CLOSE, "--set adaptive=true");
+    let rows = list(&found["rows"]);
+    assert!(rows.iter().filter(|row| row["agents"] == 1).all(|row| row["runs"] == 5));
+    let (index, longest) = rows.iter().enumerate().max_by_key(|(_, row)| row["runs"].as_u64()).expect("rows");
+    assert!(longest["runs"].as_u64() > Some(20), "{}", longest["runs"]);
+    // A stated number of replications overrides the setting.
+    let fixed = json(CLOSE, &format!("--set adaptive=true --reps {}", longest["runs"]));
+    assert!(list(&fixed["rows"]).iter().all(|row| row["runs"] == longest["runs"]));
+    for column in ["digest", "speedup.mean", "batch_means"] {
+        assert_eq!(fixed["rows"][index][column], longest[column], "{column}");
+    }
+}
+
+#[test]
+fn adaptive_runs_give_the_same_bytes_in_shards_and_on_any_threads() {
+    let folder = TempDir::new().expect("a folder");
+    std::fs::write(folder.path().join("s.yaml"), format!("{CLOSE}adaptive: true\n")).expect("written");
+    let run = |line: &str| brooks(line).within(&folder).run().done();
+    run("sweep s.yaml -t 1 -o whole");
+    for shard in 1..=3 {
+        run(&format!("sweep s.yaml -t 2 -o parts --shard {shard}/3"));
+    }
+    run("merge parts -o parts");
+    let table = |name: &str| std::fs::read_to_string(folder.path().join(name).join("sweep.csv")).expect("a table");
+    assert_eq!(table("whole"), table("parts"));
+    assert_eq!(table("whole"), run("sweep s.yaml -t 3 --format csv"));
+    let settled = |line: &str| brooks(line).within(&folder).run().json()["answer"]["advised"].take();
+    assert_eq!(settled("report parts --format json"), settled("sweep s.yaml --format json"));
+}
+
+#[test]
+fn any_subset_of_an_adaptive_sweep_has_the_rows_of_the_whole() {
+    use brooks::experiment::Sweep;
+    use brooks::experiment::sweep::Control;
+    use brooks::scenario::{ScenarioFile, library};
+
+    let file = ScenarioFile::parse("close.yaml", CLOSE.as_bytes(), &library::no_files()).expect("valid");
+    let sweep = Sweep::new(&file, 5).adaptive(1_000);
+    let whole = sweep.run(&|_| ()).expect("valid").rows;
+    // A resumed sweep asks for the missing points only, in blocks of any size.
+    let (control, mut numbers) = (Control { budget: &|| 1, ..Control::default() }, Vec::new());
+    let finished = sweep.stream(&mut [4, 7, 8, 11].into_iter(), &control, &mut |block| {
+        for point in block {
+            assert_eq!(point.row, whole[point.number]);
+            numbers.push(point.number);
+        }
+    });
+    assert_eq!((finished.ok(), numbers), (Some(true), vec![4, 7, 8, 11]));
+}
+
+#[test]
+fn the_cost_is_compared_with_one_agent_and_a_cheaper_team() {
+    // Each agent reads a briefing of 1,000 tokens, beside 100 tokens for each of the four tasks.
+    let scenario = "workload: {amdahl: {tasks: 4, parallel_fraction: 1}}
+team: {profile: {latency: {task: 30s, idle: 0s}, tokens: {briefing: 1000}}}
+prices: {input: 1000, output: 1000}
+sweep: {agents: [1, 2, 4], team.profile.latency.task: 10s..60s by 10s}
+replications: 2";
+    assert_eq!(
+        json(scenario, "")["summary"]["headline"][1],
+        "The advised team costs $4.40 per run, 3.1 times as much as one agent. There is a much cheaper team; typically, \
+         2 agents with self_claim would save 45 % and take 2.0 times as long."
+    );
+}
+
+#[test]
+fn one_sentence_names_all_three_laws() {
+    let scenario = "workload: {amdahl: {tasks: 24, parallel_fraction: 1}}
+team: {profile: {latency: {task: 10s, idle: 0s}}}
+sweep: {agents: [1, 2, 3, 4, 8], team.profile.latency.task: [10s, 20s, 30s, 40s], team.profile.conflict_probability: [0, 0.5]}
+replications: 2";
+    let screen = text(scenario, "").replace('\n', " ");
+    let start = "Amdahl's bound is reached within 10 % only without conflicts; Gustafson's law is not tested (add --axis \
+                 scaling=fixed,scaled); Gunther's law, fitted to 4 agents, predicts 8 within 10 %";
+    assert!(screen.contains(start), "{screen}");
+    assert!(text(scenario, "--design lhs:60").contains("Sampled points form no curves"));
+}
+
+#[test]
+fn none_on_an_axis_equals_leaving_the_key_out() {
+    let scenario =
+        "workload: {amdahl: {tasks: 4, parallel_fraction: 1}}\nteam: {profile: {latency: 100s, crash_rate: 0.5}}\n";
+    let with = format!("{scenario}failure: {{checkpoint: 20s, checkpoint_cost: 2s}}");
+    let rows = json(&with, "--axis failure.checkpoint=none,5s --reps 5")["rows"].take();
+    assert_eq!(rows[0]["digest"], json(scenario, "--reps 5")["rows"][0]["digest"]);
+    assert_ne!(rows[0]["digest"], rows[1]["digest"]);
+}
+
+#[test]
+fn an_agent_that_waits_for_a_quota_keeps_its_task() {
+    let scenario = "workload: {amdahl: {tasks: 6, parallel_fraction: 1}, time: 10m}
+team: {agents: 3, profile: coding-agent}
+architecture: worktrees
+prices: {model: claude-sonnet-5}
+quotas: [{every: 5h, cost: 4}]
+failure: {detector: {timeout: 30m, run_by: agents}, reassign: true}";
+    let row = json(scenario, "--reps 10")["rows"][0].take();
+    assert_eq!((row["completed"].as_u64(), row["reassignments.mean"].as_f64()), (Some(10), Some(0.0)));
+}
+
+#[test]
+fn slow_a_learned_agent_redoes_rejected_tasks() {
+    let line = "sweep paper -n 1,3 --axis workload.amdahl.parallel_fraction=0.9 --set team.profile=gemini-3-flash \
+                --set team.profile.error_rate=0.2 --set limits.rounds=300 --reps 10 --format json";
+    for row in list(&brooks(line).run().json()["rows"]) {
+        assert!(row["completed"].as_u64() >= Some(9), "{} of {}", row["completed"], row["architecture"]);
+    }
+}
+
+#[test]
+fn renaming_a_task_passes_the_check_and_doubling_it_does_not() {
+    let folder = TempDir::new().expect("a folder");
+    let write = |name: &str, size: u32| {
+        let scenario = format!(
+            "name: job\nworkload: {{tasks: [{{id: a, size: 100}}, {{id: {name}, size: {size}}}]}}\n\
+             team: {{agents: 1, profile: {{latency: {{tokens_per_second: 10}}, variation: {{call: 0.5}}}}}}\n"
+        );
+        std::fs::write(folder.path().join("job.yaml"), scenario).expect("written");
+    };
+    write("b", 100);
+    brooks("baseline record job.yaml --reps 50").within(&folder).run().done();
+    let check = || brooks("check --despite-changes --format json").within(&folder).run().json();
+    write("renamed", 100);
+    let found = check();
+    assert_eq!(found["verdict"], "pass");
+    let time = &found["points"][0]["metrics"][0];
+    let [before, now, percent] = ["recorded", "now", "difference_percent"].map(|key| time[key].as_f64().expect(key));
+    assert!((100.0 * (now / before - 1.0) - percent).abs() < 1e-9, "{time}");
+    write("renamed", 200);
+    let failed = brooks("check --despite-changes").within(&folder).run();
+    assert!(failed.stdout.starts_with("fail"), "{}", failed.stdout);
+}
