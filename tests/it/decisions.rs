@@ -13,10 +13,10 @@ sweep: {architecture: [self_claim, preassigned], team.profile.tokens.system: 100
 replications: 5
 ";
 
-/// Six agents are about 10 % slower than eight and cheaper, so the choice is close.
+/// Five agents are nearly 10 % slower than eight and cheaper, so the choice is close.
 const CLOSE: &str = "workload: {amdahl: {tasks: 8, parallel_fraction: 1}}
 team: {profile: {latency: {task: 30s, idle: 1s}, variation: {call: 0.6}, tokens: {briefing: 2000}}}
-sweep: {agents: [1, 2, 6, 8], team.profile.error_rate: [0, 0.1, 0.2]}
+sweep: {agents: [1, 2, 5, 8], team.profile.error_rate: [0, 0.1, 0.2]}
 replications: 5
 ";
 
