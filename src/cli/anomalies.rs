@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
-use crate::cli::args::{AnomaliesArgs, Format, ScenarioArgs, TraceArgs};
-use crate::cli::console::{CommandResult, Console, Failure, command, repeat};
+use crate::cli::args::{AnomaliesArgs, ScenarioArgs, TraceArgs};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::progress::Progress;
 use crate::cli::{input, traces};
 use crate::corpus::anomalies::judge;
 use crate::record::Log;
-use crate::report;
 use crate::report::anomalies::AnomalyReport;
 use crate::simulation::Simulator;
 use crate::trace::{RunFacts, Trace};
@@ -29,7 +28,7 @@ pub(super) fn anomalies(console: &Console, args: &AnomaliesArgs) -> CommandResul
             None
         }
     };
-    print(console, seed, &report);
+    console.emit_with_footer(&report, seed, None)?;
     if report.has_found() {
         return Err(Failure::Finding(format!("anomalies found: {}", report.found_names())));
     }
@@ -89,18 +88,4 @@ fn read(console: &Console, args: &AnomaliesArgs, report: &mut AnomalyReport) -> 
         Ok(())
     })?;
     Ok(())
-}
-
-fn print(console: &Console, seed: Option<u64>, report: &AnomalyReport) {
-    let command = seed.map_or_else(command, repeat);
-    match console.format {
-        Format::Table => {
-            let footer =
-                seed.map_or_else(|| report::footer_without_seed(&command), |seed| report::footer(seed, &command));
-            console.print(&format!("{}\n{footer}", report.to_text(console.color)));
-        }
-        Format::Markdown => console.print(&report.full_table().to_markdown()),
-        Format::Csv => console.print(&report.full_table().to_csv()),
-        Format::Json => console.print_document(seed, &command, report.to_json()),
-    }
 }

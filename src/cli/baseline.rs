@@ -9,7 +9,6 @@ use serde_json::json;
 use crate::cli::args::{BaselineCommand, PendingArgs, RecordArgs};
 use crate::cli::args::{Format, ScenarioArgs};
 use crate::cli::atomic_file;
-use crate::cli::command_output::print_prose;
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::input;
 use crate::cli::progress::Progress;
@@ -19,9 +18,10 @@ use crate::experiment::baseline::{
     self, Grid, Held, RecordedBaseline, RecordedPoint, ScenarioSource, file, usual_replications,
 };
 use crate::problem::plural;
+use crate::report::VERSION;
 use crate::report::check::{self, CheckedScenario};
+use crate::report::document::Document;
 use crate::report::render::number;
-use crate::report::{VERSION, footer_without_seed};
 use crate::scenario::ScenarioFile;
 
 /// Suffix of the baseline that a failed check writes.
@@ -94,7 +94,7 @@ fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         );
     }
     let _ = writeln!(text, "Commit the file, and run {} in CI.\n", check_command(&path));
-    print_prose(console, &(text + &crate::report::footer(recorded.seed, &repeat(recorded.seed))));
+    console.show(Document::default().line(text).footer(&crate::report::footer(recorded.seed, &repeat(recorded.seed))));
     Ok(())
 }
 
@@ -297,26 +297,10 @@ fn review(console: &Console, args: &PendingArgs) -> CommandResult {
             None => console.status(&format!("{}: is new", path.display())),
         }
     }
-    match console.format {
-        Format::Table if entries.is_empty() => {}
-        Format::Table => console.print(&format!(
-            "{}\n{}",
-            check::to_review(&entries, console.color),
-            footer_without_seed(&command())
-        )),
-        Format::Csv => console.print(&check::table(&entries, true).to_csv()),
-        Format::Markdown => console.print(&check::table(&entries, false).to_markdown()),
-        Format::Json => {
-            let mut document = crate::report::document(None, &command());
-            if let (Some(document), serde_json::Value::Object(more)) =
-                (document.as_object_mut(), check::to_json(&entries, false))
-            {
-                document.extend(more.into_iter().filter(|(key, _)| key != "verdict" && key != "strict"));
-            }
-            console.print_json(&document);
-        }
+    if entries.is_empty() && console.is_prose() {
+        return Ok(());
     }
-    Ok(())
+    console.emit_with_footer(&check::Review(&entries), None, None)
 }
 
 fn accept(console: &Console, args: &PendingArgs) -> CommandResult {
@@ -338,7 +322,11 @@ fn accept(console: &Console, args: &PendingArgs) -> CommandResult {
             document["accepted"] = accepted.iter().map(entry).collect();
             console.print_json(&document);
         }
-        _ => accepted.iter().for_each(|(path, summary)| print_prose(console, &format!("accepted {path}: {summary}"))),
+        _ if accepted.is_empty() => {}
+        _ => {
+            let lines = accepted.iter().map(|(path, summary)| format!("accepted {path}: {summary}"));
+            console.show(Document::default().lines(lines));
+        }
     }
     Ok(())
 }

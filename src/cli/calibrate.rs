@@ -7,7 +7,7 @@ use std::path::Path;
 use clap::ArgMatches;
 use clap::parser::ValueSource;
 
-use crate::cli::args::{CalibrateArgs, CalibrateMethod, Format};
+use crate::cli::args::{CalibrateArgs, CalibrateMethod};
 use crate::cli::calibrate_summary;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::threads::on_threads;
@@ -81,16 +81,7 @@ pub(super) fn calibrate(console: &Console, args: &CalibrateArgs, matches: &ArgMa
     fits(&args.output, &text)?;
     console.write(&args.output, text.as_bytes())?;
     let file = args.output.display().to_string();
-    let report = CalibrateReport { calibration: &calibration, file: &file };
-    match console.format {
-        Format::Table => {
-            console.print(&format!("{}{}", report.to_text(console.color), report::footer_without_seed(&command)));
-        }
-        Format::Markdown => console.print(&report.table().to_markdown()),
-        Format::Csv => console.print(&report.table().to_csv()),
-        Format::Json => console.print_document(None, &command, report.to_json()),
-    }
-    Ok(())
+    console.emit_with_footer(&CalibrateReport { calibration: &calibration, file: &file }, None, None)
 }
 
 /// Returns the day of `SOURCE_DATE_EPOCH` (reproducible builds), none without it. The clock is not read, so the same

@@ -3,10 +3,10 @@
 use serde_json::json;
 
 use crate::cli::args::CalibrateArgs;
-use crate::cli::command_output::CommandOutput;
-use crate::cli::console::{CommandResult, Console, Failure, command};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::fit;
 use crate::problem::plural;
+use crate::report::document::TableReport;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::table::summary_figures::{ASSUMED_SPREAD, SummaryFigures};
@@ -23,11 +23,10 @@ pub(super) fn calibrate(console: &Console, args: &CalibrateArgs) -> CommandResul
     let name = args.output.file_stem().map_or("summary".into(), |name| name.to_string_lossy());
     let source = args.source.clone().unwrap_or_else(|| format!("summary figures in {}", path.display()));
     console.write(&args.output, figures.to_yaml(&name, &source).as_bytes())?;
-    output(&figures, &file).print_as(console, &name, None, &command());
-    Ok(())
+    console.emit_with_footer(&report(&figures, &name, &file), None, None)
 }
 
-fn output(figures: &SummaryFigures, file: &str) -> CommandOutput {
+fn report(figures: &SummaryFigures, name: &str, file: &str) -> TableReport {
     let attempt = number::seconds(figures.seconds_per_attempt());
     let rate = figures.error_rate();
     let failing = rate.map_or("no failures are counted".to_owned(), |rate| {
@@ -46,7 +45,7 @@ fn output(figures: &SummaryFigures, file: &str) -> CommandOutput {
     let interval = rate.map_or("0 %".to_owned(), |rate| number::interval_percent(rate.estimate(), rate.low, rate.high));
     row("error rate", interval, if rate.is_some() { "inferred" } else { "assumed" });
     row("spread of latencies (cv)", ASSUMED_SPREAD.to_string(), "assumed");
-    CommandOutput {
+    TableReport {
         verdict: vec![format!("an attempt takes {attempt}, and {failing}: the profile is in {file}")],
         method: vec![
             format!(
@@ -65,5 +64,7 @@ fn output(figures: &SummaryFigures, file: &str) -> CommandOutput {
         }),
         full: table.clone(),
         table: Some(table),
+        subject: name.to_owned(),
+        ..TableReport::default()
     }
 }

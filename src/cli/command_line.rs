@@ -3,14 +3,14 @@
 
 use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use crate::cli::args::{Command, Global, PageArgs};
+use crate::cli::args::{Command, Global};
 use crate::cli::diagram::DiagramOptions;
 use crate::cli::explore::ExploreOptions;
 use crate::cli::forecast::ForecastArgs;
 use crate::cli::help;
 use crate::cli::input::PlanFlags;
 use crate::cli::lesson::LessonOptions;
-use crate::cli::plan_tasks::TaskListOptions;
+use crate::cli::plan::PlanOptions;
 use crate::cli::replay::ReplayOptions;
 use crate::plan::ReadOptions;
 
@@ -37,7 +37,7 @@ pub(super) fn definition() -> clap::Command {
     help::grouped(CommandLine::command()).mut_subcommands(with_plan_flags).mut_subcommands(|command| {
         match command.get_name() {
             "explore" => extend::<ExploreOptions>(command),
-            "plan" => extend::<TaskListOptions>(extend::<PageArgs>(command)),
+            "plan" => extend::<PlanOptions>(command),
             "run" => extend::<DiagramOptions>(command),
             "replay" => extend::<ReplayOptions>(command),
             "lesson" => extend::<LessonOptions>(command),

@@ -13,7 +13,7 @@ use crate::cli::atomic_file::{self, ReplacesInput, WriteError};
 use crate::cli::safe_output;
 use crate::plan::ReadOptions;
 use crate::problem::{Problems, is_obeyed, one_line};
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document, Listing, Report, WithFooter};
 pub(super) use crate::report::render::shell::{shell_os_word, shell_word};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 
@@ -124,13 +124,35 @@ impl Console {
 
     /// Prints a report in the chosen format, and writes its page if one is asked for.
     pub(super) fn emit(&self, report: &dyn Report, page: Option<&Path>) -> CommandResult {
+        self.print_report(report);
+        page.map_or(Ok(()), |path| self.write_page(path, report))
+    }
+
+    pub(super) fn write_page(&self, path: &Path, report: &dyn Report) -> CommandResult {
+        self.write(path, report.document(Detail::PAGE.verbose(self.verbose)).to_html().as_bytes())
+    }
+
+    fn print_report(&self, report: &dyn Report) {
         match self.format {
             Format::Json => self.print_json(&report.json()),
             Format::Csv => Some(report.csv()).iter().filter(|csv| !csv.is_empty()).for_each(|csv| self.print(csv)),
             _ => self.show(&report.document(self.detail())),
         }
-        let Some(path) = page else { return Ok(()) };
-        self.write(path, report.document(Detail::PAGE.verbose(self.verbose)).to_html().as_bytes())
+    }
+
+    /// Like [`emit`](Self::emit), and adds the footer and the JSON header. `seed` is none if nothing was random.
+    pub(super) fn emit_with_footer(
+        &self,
+        report: &dyn Report,
+        seed: Option<u64>,
+        page: Option<&Path>,
+    ) -> CommandResult {
+        self.emit(&WithFooter { report, seed, command: seed.map_or_else(command, repeat) }, page)
+    }
+
+    /// Returns true if the format is for people: text or Markdown.
+    pub(super) fn is_prose(&self) -> bool {
+        !matches!(self.format, Format::Json | Format::Csv)
     }
 
     /// Returns the room that a printed document has.
@@ -147,18 +169,7 @@ impl Console {
 
     /// Prints a table in the chosen format; JSON has a list of objects under `name`, and the keys of `more` beside it.
     pub(super) fn print_table(&self, name: &str, table: &Table, more: Value) {
-        match self.format {
-            Format::Table => self.print(&table.wrapped(self.width).to_text(self.color)),
-            Format::Markdown => self.print(&table.to_markdown()),
-            Format::Csv => self.print(&table.to_csv()),
-            Format::Json => {
-                let mut contents = json!({ name: table.to_json() });
-                if let (Some(contents), Value::Object(more)) = (contents.as_object_mut(), more) {
-                    contents.extend(more);
-                }
-                self.print_document(None, &command(), contents);
-            }
-        }
+        self.print_report(&Listing { key: name, table, more, command: command() });
     }
 
     /// Prints a JSON document: the header of every document, then `contents`.

@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use crate::cli::args::{DiffArgs, ScenarioArgs, TraceArgs};
-use crate::cli::command_output::CommandOutput;
-use crate::cli::console::{CommandResult, Console, Failure, command, repeat};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::threads::on_threads;
 use crate::cli::{input, traces};
 use crate::experiment::attribution::{SideRuns, attribute};
 use crate::experiment::replication::runner;
 use crate::experiment::variant::Variant;
 use crate::report;
+use crate::report::document::TableReport;
 use crate::scenario::ScenarioFile;
 use crate::trace::replay::replay;
 
@@ -42,19 +42,17 @@ pub(super) fn diff(console: &Console, args: &DiffArgs) -> CommandResult {
         let message = format!("{} and {}: no completed runs to compare", first.label, second.label);
         return Err(Failure::Inconclusive(message));
     };
-    let output = CommandOutput {
+    let output = TableReport {
+        title: format!("{} against {}", first.label, second.label),
+        subject: names(args),
+        picture: Some(("Where the difference comes from", report::attribution::picture(&answer))),
         verdict: report::attribution::verdict(&answer),
         method: report::attribution::method(&answer),
         table: Some(report::attribution::table(&answer, true)),
         full: report::attribution::table(&answer, false),
         json: report::attribution::to_json(&answer),
     };
-    let command = seed.map_or_else(command, repeat);
-    let pictures = vec![("Where the difference comes from".to_owned(), report::attribution::picture(&answer))];
-    let title = format!("{} against {}", first.label, second.label);
-    output.write_page(console, args.page.html.as_deref(), &title, pictures, &command)?;
-    output.print_as(console, &names(args), seed, &command);
-    Ok(())
+    console.emit_with_footer(&output, seed, args.page.html.as_deref())
 }
 
 fn names(args: &DiffArgs) -> String {

@@ -8,7 +8,7 @@ use crate::cli::progress::Progress;
 use crate::experiment::LoggedRun;
 use crate::problem::{Problem, Problems};
 use crate::report::explore::ExplorationReport;
-use crate::report::{GuidedReport, SpaceTime, footer, narrate};
+use crate::report::{GuidedReport, SpaceTime, narrate};
 use crate::scenario::{Node, ScenarioFile};
 use crate::simulation::Scenario;
 use crate::simulation::explorer::{
@@ -71,12 +71,7 @@ pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOp
     };
     let mut report = report.with_messages(messages);
     report.protocol_violation = run.as_ref().and_then(|run| run.log.protocol_violation());
-    match console.format {
-        Format::Table => console.print(&report.to_text()),
-        Format::Markdown => console.print(&report.to_markdown()),
-        Format::Csv => console.print(&report.to_csv()),
-        Format::Json => console.print_document(Some(scenario.seed), report.command, report.to_json()),
-    }
+    console.emit(&report, None)?;
     let answer = report.answer();
     let diagram = run.as_ref().map(|run| SpaceTime::new(&scenario, &run.facts, &run.log).with_verdict(&answer));
     options.diagram.write(console, diagram)?;
@@ -96,14 +91,8 @@ fn play(
     let guided = GuidedRun::new(scenario, &names, &bounds.excluded)
         .map_err(|error| Failure::Usage(format!("--events: {error}")))?;
     let run = LoggedRun::guided(scenario, &guided);
-    let (report, command) = (GuidedReport::new(&guided, &run), repeat(scenario.seed));
-    match console.format {
-        Format::Table => console.print(&(report.to_text() + &footer(scenario.seed, &command))),
-        Format::Json => console.print_document(Some(scenario.seed), &command, report.to_json()),
-        Format::Markdown | Format::Csv => {
-            return Err(Failure::Usage("--events supports only --format table or json".to_owned()));
-        }
-    }
+    let report = GuidedReport::new(&guided, &run);
+    console.emit_with_footer(&report, Some(scenario.seed), None)?;
     let (picture, verdict) = (SpaceTime::new(scenario, &run.facts, &run.log), report.verdict());
     let is_broken = guided.violation.is_some();
     diagram.write(console, Some(if is_broken { picture.with_verdict(&verdict) } else { picture }))?;

@@ -4,11 +4,9 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use serde_json::json;
-
-use crate::cli::args::{Format, ImportArgs};
+use crate::cli::args::ImportArgs;
 use crate::cli::atomic_file::{self, AtomicFile};
-use crate::cli::console::{CommandResult, Console, Failure, command};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::traces;
 use crate::problem::plural;
 use crate::report;
@@ -27,7 +25,7 @@ pub(super) fn import(console: &Console, args: &ImportArgs) -> CommandResult {
             None => Ok(()),
         }
     })?;
-    report.skipped = intake.bad;
+    (report.skipped, report.problems) = (intake.bad, intake.skipped);
     for line in &intake.formats {
         console.verbose(line);
     }
@@ -39,18 +37,7 @@ pub(super) fn import(console: &Console, args: &ImportArgs) -> CommandResult {
         };
         console.status(&format!("{format}{more}"));
     }
-    match console.format {
-        Format::Table => console.print(&report.to_text(console.color, &command())),
-        Format::Markdown => console.print(&report.table().to_markdown()),
-        Format::Csv => console.print(&report.table().to_csv()),
-        Format::Json => {
-            let mut document = report::document(None, &command());
-            document["traces"] = report.to_json();
-            document["skipped"] = json!(report.skipped);
-            document["problems"] = intake.skipped.to_json()["errors"].clone();
-            console.print_json(&document);
-        }
-    }
+    console.emit_with_footer(&report, None, None)?;
     match out {
         Some(out) => out.finish(console),
         None => Ok(()),

@@ -10,7 +10,6 @@ mod calibrate;
 mod calibrate_summary;
 mod check;
 mod command_line;
-mod command_output;
 mod compare;
 mod console;
 mod diagram;
@@ -34,7 +33,6 @@ mod new;
 mod optimal;
 mod pages;
 mod plan;
-mod plan_tasks;
 mod prices;
 mod progress;
 mod recording;
@@ -117,7 +115,6 @@ fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> Comma
         Command::Compare(args) => compare::compare(console, args),
         Command::Diff(args) => diff::diff(console, args),
         Command::Optimal(args) => optimal::optimal(console, args),
-        Command::Plan(args) if added::<plan_tasks::TaskListOptions>(matches).tasks => plan_tasks::list(console, args),
         Command::Plan(args) => plan::plan(console, args, &added(matches)),
         Command::Explore(args) => explore::explore(console, args, &added(matches)),
         Command::Import(args) => import::import(console, args),

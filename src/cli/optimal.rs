@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use crate::cli::args::{Format, Goal, OptimalArgs, ScenarioArgs};
-use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::idle_settings::{self, Question};
 use crate::cli::progress::Progress;
@@ -16,6 +15,7 @@ use crate::experiment::variant::Variant;
 use crate::problem::plural;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
 use crate::report;
+use crate::report::document::{TableReport, WithFooter};
 use crate::scaling::kim_nelson::End;
 use crate::scenario::{Node, ScenarioFile};
 
@@ -75,18 +75,21 @@ fn print(
     picture: Option<&str>,
 ) -> CommandResult {
     let fixed = input::fixed_axes(file, &answer.question.variants, "team.agents");
-    let mut output = CommandOutput {
+    let mut output = TableReport {
+        title: format!("{}: the best team", file.name()),
+        subject: file.name().to_owned(),
+        picture: picture.map(|picture| ("Time and cost of every team", picture.to_owned())),
         verdict: report::optimal::short_verdict(answer),
         method: report::optimal::method(answer).into_iter().chain(fixed.clone()).collect(),
         table: Some(report::optimal_table::summary(answer)),
         full: report::optimal_table::full(answer),
         json: report::optimal_table::to_json(answer),
     };
-    let pictures = picture.map(|picture| ("Time and cost of every team".to_owned(), picture.to_owned()));
-    let title = format!("{}: the best team", file.name());
-    let footer = report::footer(file.seed(), &repeat(file.seed()));
-    output.write_page(console, page, &title, pictures.into_iter().collect(), &footer)?;
-    if console.format == Format::Table && !console.verbose && console.width < usize::MAX {
+    if let Some(path) = page {
+        console
+            .write_page(path, &WithFooter { report: &output, seed: Some(file.seed()), command: repeat(file.seed()) })?;
+    }
+    if console.is_prose() && !console.verbose && console.width < usize::MAX {
         let hint =
             format!("{} tried; -v shows confidence intervals and the method.", plural(answer.teams.len(), "team"));
         output.method = report::optimal::left_out(answer).into_iter().chain(fixed).chain([hint]).collect();
@@ -98,12 +101,11 @@ fn print(
             console.note(&line);
         }
     }
-    output.print(console, file);
-    Ok(())
+    console.emit_with_footer(&output, Some(file.seed()), None)
 }
 
 /// Switches to the long verdict and the table of the selection procedure.
-fn add_details(console: &Console, answer: &OptimalResult, output: &mut CommandOutput) {
+fn add_details(console: &Console, answer: &OptimalResult, output: &mut TableReport) {
     let (mut table, hidden) = report::optimal_table::short(answer);
     if hidden > 0 {
         let are = if hidden == 1 { "is" } else { "are" };

@@ -1,341 +1,40 @@
 //! `brooks plan`: analysis of the task graph without a run.
 
-use std::fmt::Write;
+use clap::Args;
 
-use serde_json::json;
-
-use crate::cli::args::{Format, PageArgs, PlanArgs};
+use crate::cli::args::{PageArgs, PlanArgs};
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::input;
-use crate::engine::Time;
-use crate::experiment::Laws;
-use crate::experiment::work_bounds::{PLANNED, TaskWeight, WorkBounds, planned};
-use crate::plan::Plan;
-use crate::prediction::forecast::TaskSchedule;
-use crate::problem::plural;
-use crate::report::answer_page::AnswerPage;
-use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table};
-use crate::report::{footer, task_graph};
-use crate::simulation::Scenario;
-use crate::spec::Spec;
-use crate::workload::contention::{ContestedArtifact, contested, in_progress};
-use crate::workload::measure::{Count, work_and_span};
-use crate::workload::{Measure, TaskGraph, TaskId};
+use crate::report::plans::{PlanReport, TaskList};
+use crate::scenario::ScenarioFile;
 
 /// Default team sizes of the table.
 const SIZES: [u32; 8] = [1, 2, 3, 4, 5, 8, 16, 32];
-/// Parts of the span whose tasks in progress are shown.
-const PARTS: usize = 8;
-/// Maximum contested artifacts of the text.
-const MAX_CONTESTED: usize = 10;
-/// Maximum named tasks of the critical path.
-const MAX_NAMED: usize = 8;
 
-pub(super) fn plan(console: &Console, args: &PlanArgs, page: &PageArgs) -> CommandResult {
+#[derive(Debug, Args)]
+pub(super) struct PlanOptions {
+    #[command(flatten)]
+    page: PageArgs,
+    /// List the tasks of a plan as they were read; with --format csv, the list is a plan that you can correct
+    #[arg(long, conflicts_with_all = ["lint", "html", "agents"])]
+    tasks: bool,
+}
+
+pub(super) fn plan(console: &Console, args: &PlanArgs, options: &PlanOptions) -> CommandResult {
     let file = input::scenario(console, &args.scenario, &[])?;
-    let sizes: Vec<u32> = match &args.scenario.agents {
-        Some(agents) => {
-            let file = input::with_axis(&file, "--agents", "agents", agents)?;
-            let axis = file.axes().iter().find(|axis| axis.label == "agents");
-            let values =
-                axis.map(|axis| axis.values.iter().filter_map(|value| u32::try_from(value.whole()?).ok()).collect());
-            values.unwrap_or_default()
-        }
-        None => SIZES.to_vec(),
-    };
-    let scenario = file.scenario()?;
-    let work = WorkAtHand::new(&scenario);
-    let (measure, bounds_on_time) = (&work.measure, &work.bounds);
-    let lint = lint(&scenario.graph, measure);
-    match console.format {
-        Format::Table => console.print(&text(&scenario, &work, &sizes, &lint, console.color)),
-        Format::Json => {
-            let mut document = crate::report::document(Some(scenario.seed), &repeat(scenario.seed));
-            document["scenario"] = scenario.name.clone().into();
-            document["work"] = json!({
-                "tasks": work.expected_tasks().map_or(json!(measure.tasks), Into::into), "dependencies": measure.edges, "work_tokens": work.tokens.0,
-                "span_tokens": work.tokens.1, "work_s": work.is_time.then_some(bounds_on_time.work),
-                "span_s": work.is_time.then_some(bounds_on_time.span),
-                "parallelism": bounds_on_time.work / bounds_on_time.span, "width": measure.width.value(),
-                "width_is_exact": matches!(measure.width, Count::Exact(_)), "longest_chain": measure.longest_chain,
-                "parallel_fraction_by_count": measure.parallel_fraction_by_count(),
-                "parallel_fraction_by_size": (work.tokens.0 - work.tokens.1) / work.tokens.0,
-                "parallel_fraction": bounds_on_time.parallel_fraction, "write_overlaps": measure.write_overlaps.value(),
-            });
-            document["bounds"] = bounds(bounds_on_time, &sizes).to_json();
-            document["work"]["in_progress"] = work.in_progress.clone().into();
-            document["contested"] = contested_table(&scenario, &work.contested, usize::MAX).to_json();
-            document["lint"] = lint.clone().into();
-            if let Some(plan) = file.plan() {
-                document["warnings"] = plan.warnings().iter().map(ToString::to_string).collect();
-                document["read_as_tasks"] = plan.selection().into();
-            }
-            console.print_json(&document);
-        }
-        Format::Csv => console.print(&bounds(bounds_on_time, &sizes).to_csv()),
-        Format::Markdown => console.print(&bounds(bounds_on_time, &sizes).to_markdown()),
+    if options.tasks {
+        let plan = file.plan().ok_or_else(|| Failure::Usage("--tasks applies only to plans".to_owned()))?;
+        return console.emit(&TaskList { plan, command: repeat(file.seed()) }, None);
     }
-    if let Some(path) = &page.html {
-        console.write(path, html(&scenario, file.plan(), &work, &sizes).as_bytes())?;
-    }
-    if args.lint && !lint.is_empty() {
-        let pairs = measure.write_overlaps.value();
-        return Err(Failure::Finding(format!("{} of tasks may conflict:\n{}", plural(pairs, "pair"), lint.join("\n"))));
-    }
-    Ok(())
+    let (sizes, scenario) = (sizes(&file, args.scenario.agents.as_deref())?, file.scenario()?);
+    let report = PlanReport::new(&scenario, file.plan(), &sizes);
+    console.emit_with_footer(&report, Some(scenario.seed), options.page.html.as_deref())?;
+    report.conflicts().filter(|_| args.lint).map_or(Ok(()), |conflicts| Err(Failure::Finding(conflicts)))
 }
 
-/// Work of a scenario. Random work is averaged over the first [`PLANNED`] replications, and its shape is that of
-/// replication 0.
-struct WorkAtHand {
-    /// Shape and critical path, by expected time.
-    measure: Measure,
-    /// T1 and Tinf in tokens.
-    tokens: (f64, f64),
-    /// Number of tasks: the expected one if they are discovered during a run.
-    tasks: f64,
-    bounds: WorkBounds,
-    /// True if the bounds are in seconds; else they are in tokens.
-    is_time: bool,
-    /// Tasks in progress over the span, with enough agents.
-    in_progress: Vec<f64>,
-    contested: Vec<ContestedArtifact>,
-}
-
-impl WorkAtHand {
-    fn new(scenario: &Scenario) -> WorkAtHand {
-        let weight = TaskWeight::new(scenario);
-        let (mut tokens, mut tasks, mut count) = ((0.0, 0.0), 0.0, 0.0);
-        for drawn in planned(scenario) {
-            let (work, span) = work_and_span(&drawn.graph, |task| task.size);
-            tokens = (tokens.0 + work, tokens.1 + span);
-            tasks += drawn.graph.len() as f64;
-            count += 1.0;
-        }
-        WorkAtHand {
-            measure: Measure::new(&scenario.graph, |task| weight.of(task)),
-            tokens: (tokens.0 / count, tokens.1 / count),
-            tasks: tasks / count,
-            bounds: WorkBounds::expected(scenario),
-            is_time: weight.is_time(),
-            in_progress: in_progress(&scenario.graph, |task| weight.of(task), PARTS),
-            contested: contested(&scenario.graph),
-        }
-    }
-
-    /// Time at which the last task arrives, if the tasks come so slowly that not all of them can run at a time.
-    fn arrivals(&self, scenario: &Scenario) -> Option<Time> {
-        let last = scenario.graph.tasks().iter().map(|task| task.release).max()?;
-        (self.is_time && self.bounds.work < last.as_secs() * self.measure.width.value() as f64).then_some(last)
-    }
-
-    /// Expected number of tasks, if replications differ in it.
-    fn expected_tasks(&self) -> Option<f64> {
-        Some(self.tasks).filter(|tasks| (tasks - self.measure.tasks as f64).abs() > 1e-9)
-    }
-}
-
-fn drawn(scenario: &Scenario) -> &'static str {
-    if scenario.graphs.is_some() { " (in replication 0)" } else { "" }
-}
-
-fn verdict(scenario: &Scenario, work: &WorkAtHand) -> String {
-    work.arrivals(scenario)
-        .map_or_else(|| of_graph(scenario, work, drawn(scenario)), |last| of_arrivals(&work.bounds, last))
-}
-
-fn html(scenario: &Scenario, plan: Option<&Plan>, work: &WorkAtHand, sizes: &[u32]) -> String {
-    let mut method = vec!["The bounds ignore the cost of coordination; brooks forecast simulates it.".to_owned()];
-    method.extend(plan.map(Plan::summary));
-    method.extend(plan.and_then(Plan::selection).map(|selection| format!("Read as tasks: {selection}")));
-    method.extend(plan.into_iter().flat_map(Plan::warnings).map(ToString::to_string));
-    let page = AnswerPage {
-        title: format!("Plan: {}", scenario.name),
-        verdict: vec![verdict(scenario, work)],
-        pictures: vec![(
-            format!("Task graph{}", drawn(scenario)),
-            task_graph::to_html(&TaskSchedule::new(scenario, plan)),
-        )],
-        tables: vec![
-            ("Bounds on the speedup over one agent".to_owned(), bounds(&work.bounds, sizes)),
-            ("Files that parallel tasks write".to_owned(), contested_table(scenario, &work.contested, MAX_CONTESTED)),
-        ],
-        method,
-        footer: footer(scenario.seed, &repeat(scenario.seed)),
-    };
-    page.to_html()
-}
-
-fn text(scenario: &Scenario, work: &WorkAtHand, sizes: &[u32], lint: &[String], color: bool) -> String {
-    let (measure, expected) = (&work.measure, &work.bounds);
-    let mut text = String::new();
-    let width = match measure.width {
-        Count::Exact(width) => format!("{width}"),
-        Count::AtLeast(width) => format!("at least {width}"),
-    };
-    let drawn = drawn(scenario);
-    let arrivals = work.arrivals(scenario);
-    text.push_str(&verdict(scenario, work));
-    let _ = writeln!(
-        text,
-        "  tasks {}    dependencies {}    longest chain {}    width {width}{}",
-        measure.tasks,
-        measure.edges,
-        measure.longest_chain,
-        if work.expected_tasks().is_some() { drawn } else { "" }
-    );
-    if let Some(tasks) = work.expected_tasks() {
-        let _ = writeln!(text, "  expected tasks {}, with those that are discovered", number::significant(tasks));
-    }
-    // For coding agents, sizes in tokens are only weights.
-    if !Spec::of(scenario).has_tool_loops() {
-        let (work, span) = (number::tokens(work.tokens.0), number::tokens(work.tokens.1));
-        let _ = write!(text, "  work (T1) {work} tokens    critical path (Tinf) {span} tokens  ");
-    }
-    let _ = writeln!(
-        text,
-        "  parallelism {}    parallel fraction {}",
-        number::significant(expected.work / expected.span),
-        number::significant(expected.parallel_fraction)
-    );
-    if work.is_time {
-        let time = |seconds: f64| Time::from_secs(seconds);
-        let _ = writeln!(
-            text,
-            "  expected time: {} for one agent, {} along the critical path",
-            time(expected.work),
-            time(expected.span)
-        );
-    }
-    if measure.width.value() > 1 {
-        let _ =
-            writeln!(text, "  tasks running in each eighth of the job, with unlimited agents{drawn}: {}", busy(work));
-    }
-    if scenario.graphs.is_some() {
-        let _ = writeln!(text, "  the work is random: work and critical path are means over {PLANNED} replications");
-    }
-    let _ = writeln!(text, "\n{}", bounds(expected, sizes).to_text(color).trim_end());
-    let from_start = if arrivals.is_some() { ", if all tasks were there from the start" } else { "" };
-    let free = "If coordination is free, a team reaches at least \"greedy\" and at most \"work-span\".";
-    let _ = writeln!(text, "\nThe table gives speedups over one agent{from_start}.\n{free}");
-    text.push_str(&overlaps(scenario, work, lint, color));
-    let _ = write!(text, "\n{}", footer(scenario.seed, &repeat(scenario.seed)));
-    text
-}
-
-/// Advises on the size of a team that is given all tasks at the start, with what limits it.
-fn of_graph(scenario: &Scenario, work: &WorkAtHand, drawn: &str) -> String {
-    let advice = match work.measure.width {
-        Count::Exact(1) => "Use 1 agent: no two tasks can run at the same time".to_owned(),
-        Count::Exact(width) if Spec::of(scenario).has_tool_loops() => {
-            format!("At most {width} tasks can run at the same time")
-        }
-        Count::Exact(width) => format!("Use up to {width} agents: any more would be idle"),
-        Count::AtLeast(width) => format!("At least {width} agents can be busy at the same time"),
-    };
-    let most = number::significant(work.bounds.work / work.bounds.span);
-    let names: Vec<&str> = work.measure.critical_path.iter().map(|&id| scenario.graph[id].id.as_str()).collect();
-    let path = if names.len() > MAX_NAMED {
-        format!("{} -> .. -> {}", names[..MAX_NAMED - 2].join(" -> "), names[names.len() - 1])
-    } else {
-        names.join(" -> ")
-    };
-    format!(
-        "{advice}, and no team is more than {most} times as fast as one agent.\n\
-         Bottleneck: the critical path, {path}{drawn}\n\n"
-    )
-}
-
-/// Advises on the size of a team whose tasks arrive during the run: it keeps up if it has as many agents as the work takes
-/// times the time in which it arrives, the offered load of queueing theory.
-fn of_arrivals(expected: &WorkBounds, last: Time) -> String {
-    let load = expected.work / last.as_secs();
-    let agents = plural(load.ceil().max(1.0) as u64, "agent");
-    let work = Time::from_secs(expected.work);
-    format!(
-        "Use at least {agents} to keep up: {work} of work arrives within {last}.\n\
-         Bottleneck: the arrival of tasks. On average {} agents are busy.\n\n",
-        number::significant(load)
-    )
-}
-
-/// Lists the tasks in progress in each part of the span.
-fn busy(work: &WorkAtHand) -> String {
-    let whole = |tasks: f64| (tasks - tasks.round()).abs() < 0.05;
-    let in_words = |&tasks: &f64| if whole(tasks) { format!("{tasks:.0}") } else { format!("{tasks:.1}") };
-    work.in_progress.iter().map(in_words).collect::<Vec<_>>().join(" ")
-}
-
-/// Describes what the tasks may overwrite; empty if nothing.
-fn overlaps(scenario: &Scenario, work: &WorkAtHand, lint: &[String], color: bool) -> String {
-    if lint.is_empty() {
-        return String::new();
-    }
-    let table = contested_table(scenario, &work.contested, MAX_CONTESTED).to_text(color);
-    let (lint, table) = (lint.join("\n  "), table.trim_end());
-    let legend = if Spec::of(scenario).has_tool_loops() {
-        ""
-    } else {
-        "tokens at risk: the most work that is lost if the last write wins\n"
-    };
-    format!("\nTasks that may conflict (order them, or give the file to one task):\n  {lint}\n\n{table}\n{legend}")
-}
-
-fn bounds(work: &WorkBounds, sizes: &[u32]) -> Table {
-    let mut table = Table::new(vec![
-        Column::number("agents", "agents"),
-        Column::number("work_span_bound", "work-span"),
-        Column::number("greedy", "greedy"),
-        Column::number("amdahl", "Amdahl"),
-        Column::number("gustafson", "Gustafson"),
-    ]);
-    for &agents in sizes {
-        let laws = Laws::new(work, agents);
-        let mut row = vec![Cell::count(u64::from(agents))];
-        for value in [laws.work_span, laws.greedy, laws.amdahl, laws.gustafson] {
-            row.push(Cell::number(value, format!("{value:.2}")));
-        }
-        table.push(row);
-    }
-    table
-}
-
-/// Builds a table with a row for each of the first contested artifacts.
-fn contested_table(scenario: &Scenario, contested: &[ContestedArtifact], most: usize) -> Table {
-    let mut table = Table::new(vec![
-        Column::text("artifact", "artifact"),
-        Column::number("writers", "parallel writers"),
-        Column::number("pairs", "pairs"),
-        Column::number("tokens", "tokens at risk"),
-    ]);
-    for found in contested.iter().take(most) {
-        table.push(vec![
-            Cell::text(scenario.graph.artifacts()[found.artifact.index()].clone()),
-            Cell::count(found.writers as u64),
-            Cell::count(found.pairs as u64),
-            Cell::number(found.tokens, number::tokens(found.tokens)),
-        ]);
-    }
-    table.retain(|column, _| column.key != "tokens" || !Spec::of(scenario).has_tool_loops());
-    table
-}
-
-/// Returns warnings about the task graph.
-fn lint(graph: &TaskGraph, measure: &Measure) -> Vec<String> {
-    let mut lint: Vec<String> = measure
-        .witnesses
-        .iter()
-        .map(|overlap| {
-            let task = |id: TaskId| graph[id].id.as_str();
-            let artifact = &graph.artifacts()[overlap.artifact.index()];
-            let (first, second) = (task(overlap.first), task(overlap.second));
-            format!("\"{first}\" and \"{second}\" may run at the same time and both write {artifact}")
-        })
-        .collect();
-    let more = (measure.write_overlaps.value() as usize).saturating_sub(lint.len());
-    if more > 0 {
-        lint.push(format!("and {more} more such pairs"));
-    }
-    lint
+fn sizes(file: &ScenarioFile, agents: Option<&str>) -> Result<Vec<u32>, Failure> {
+    let Some(agents) = agents else { return Ok(SIZES.to_vec()) };
+    let file = input::with_axis(file, "--agents", "agents", agents)?;
+    let values = file.axes().iter().filter(|axis| axis.label == "agents").flat_map(|axis| &axis.values);
+    Ok(values.filter_map(|value| u32::try_from(value.whole()?).ok()).collect())
 }

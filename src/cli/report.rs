@@ -4,12 +4,12 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::cli::args::{Format, ReportArgs};
+use crate::cli::args::ReportArgs;
 use crate::cli::atomic_file;
-use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::sweep;
 use crate::experiment::advice::Focus;
+use crate::report::document::{TableReport, WithFooter};
 use crate::report::footer;
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::{Provenance, SweepReport};
@@ -43,7 +43,7 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     } else {
         atomic_file::write(output.clone(), page.as_bytes())?;
         console.status(&format!("wrote {}", output.display()));
-        print(console, &report, &plan.focus, &output, plan.model_version);
+        print(console, &report, &plan.focus, &output, plan.model_version)?;
     }
     if gathered.missing > 0 {
         let (missing, all) = (gathered.missing, plan.points);
@@ -69,24 +69,27 @@ fn check_name(output: &Path) -> CommandResult {
 }
 
 /// Prints a summary of the page.
-fn print(console: &Console, report: &SweepReport<'_>, focus: &Focus, output: &Path, model: u32) {
+fn print(console: &Console, report: &SweepReport<'_>, focus: &Focus, output: &Path, model: u32) -> CommandResult {
     let (answer, seed) = (SweepAnswer::new(report.sweep, focus), report.sweep.seed);
     let more = format!("charts, all points and assumptions: {}", output.display());
-    if answer.overview().is_some() && !matches!(console.format, Format::Json | Format::Csv) {
+    if answer.overview().is_some() && console.is_prose() {
         let more = format!("Charts and all points: {}", output.display());
-        return console.show(answer.screen(&more, console.detail()).footer(&footer(seed, &command())));
+        console.show(answer.screen(&more, console.detail()).footer(&footer(seed, &command())));
+        return Ok(());
     }
     let mut json = report.json_with(focus);
     if let Value::Object(json) = &mut json {
         json.insert("model_version".to_owned(), model.into());
         json.insert("page".to_owned(), output.display().to_string().into());
     }
-    let output = CommandOutput {
+    let summary = TableReport {
+        subject: report.sweep.scenario.clone(),
         verdict: report.verdict_of(&answer),
         method: vec![more],
         table: Some(answer.table()),
         full: report.table_with(focus),
         json,
+        ..TableReport::default()
     };
-    output.print_as(console, &report.sweep.scenario, Some(seed), &command());
+    console.emit(&WithFooter { report: &summary, seed: Some(seed), command: command() }, None)
 }

@@ -48,7 +48,7 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
     if report.run.ending != Ending::Completed {
         report.witness = Some(witness::cause(&facts, &log, report.run.ending));
     }
-    if !matches!(console.format, Format::Json | Format::Csv) {
+    if console.is_prose() {
         report.anomalies = anomalies(&scenario, args, &log);
     }
     if args.narrate {

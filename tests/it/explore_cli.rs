@@ -55,7 +55,7 @@ fn a_lost_update_is_told_as_a_story() {
     }
     // Overwritten work is no fault under this policy, unless somebody asks for it.
     let (code, text, _) = ends("explore lost-update --property overwrite --format markdown");
-    assert!(code == 1 && text.starts_with("overwrite of "), "{text}");
+    assert!(code == 1 && text.starts_with("**overwrite of "), "{text}");
     let (code, text, _) = ends("explore lost-update --set team.profile.detection=1");
     assert!(code == 0 && text.contains("every order of replies ends with all tasks done"), "{text}");
 }

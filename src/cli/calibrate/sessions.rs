@@ -6,12 +6,12 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 
 use crate::cli::args::{CalibrateArgs, TraceArgs};
-use crate::cli::command_output::CommandOutput;
-use crate::cli::console::{CommandResult, Console, Failure, command};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::traces;
 use crate::prediction::calibration::tool_loop::{self, LoggedSession, LoopCalibration};
 use crate::problem::plural;
 use crate::report::calibrate::tool_loop::LoopReport;
+use crate::report::document::TableReport;
 use crate::scenario::PriceFile;
 use crate::trace::Trace;
 
@@ -85,7 +85,9 @@ pub(super) fn write(console: &Console, args: &CalibrateArgs, logs: &Logs, name: 
     let mut json = report.to_json();
     json["unused"] = logs.unused.iter().map(|(reason, runs)| json!({ "reason": reason, "runs": runs })).collect();
     let (verdict, method, full) = (report.verdict(), report.details(), report.table());
-    CommandOutput { verdict, method, table: Some(full.clone()), full, json }.print_as(console, name, None, &command());
+    let (subject, table) = (name.to_owned(), Some(full.clone()));
+    let report = TableReport { subject, verdict, table, full, method, json, ..TableReport::default() };
+    console.emit_with_footer(&report, None, None)?;
     if calibration.passes() {
         Ok(())
     } else {

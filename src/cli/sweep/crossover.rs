@@ -3,8 +3,7 @@
 use std::path::Path;
 
 use crate::cli::args::SweepArgs;
-use crate::cli::command_output::CommandOutput;
-use crate::cli::console::{CommandResult, Console, Failure, repeat};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::input;
 use crate::cli::interrupt;
 use crate::cli::progress::Progress;
@@ -15,6 +14,7 @@ use crate::experiment::result::is_agents;
 use crate::experiment::variant::{self, Variant};
 use crate::problem::quantity;
 use crate::report;
+use crate::report::document::TableReport;
 use crate::scaling::precision::LEAST;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, given_by};
 
@@ -110,10 +110,7 @@ fn print(console: &Console, file: &ScenarioFile, answer: &Crossovers, page: Opti
     method.extend(input::fixed_axes(file, &answer.question.between, &answer.question.path));
     let table = Some(report::crossover::short(answer));
     let (full, json) = (report::crossover::table(answer), report::crossover::to_json(answer));
-    let output = CommandOutput { verdict, method, table, full, json };
-    let title = format!("{}: where one team overtakes the other", file.name());
-    let footer = report::footer(file.seed(), &repeat(file.seed()));
-    output.write_page(console, page, &title, Vec::new(), &footer)?;
-    output.print(console, file);
-    Ok(())
+    let (title, subject) = (format!("{}: where one team overtakes the other", file.name()), file.name().to_owned());
+    let report = TableReport { title, subject, verdict, picture: None, table, full, method, json };
+    console.emit_with_footer(&report, Some(file.seed()), page)
 }

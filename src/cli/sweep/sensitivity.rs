@@ -5,7 +5,6 @@ use std::path::Path;
 use serde_json::json;
 
 use crate::cli::args::{Format, SweepArgs};
-use crate::cli::command_output::CommandOutput;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::interrupt;
 use crate::cli::progress::Progress;
@@ -15,6 +14,7 @@ use crate::experiment::sweep::design::widened;
 use crate::experiment::sweep::{Control, Sweep};
 use crate::record::{METRICS, Metric};
 use crate::report;
+use crate::report::document::TableReport;
 use crate::scenario::ScenarioFile;
 
 pub(super) fn sensitivity(
@@ -110,10 +110,7 @@ fn print(
     let (verdict, method) = (report::sensitivity::verdict(answer), report::sensitivity::method(answer));
     let table = answer.found.is_some().then(|| report::sensitivity::table(answer));
     let (full, json) = (report::sensitivity::full(answer), report::sensitivity::to_json(answer));
-    let output = CommandOutput { verdict, method, table, full, json };
-    let title = format!("{}: what matters", file.name());
-    let footer = report::footer(file.seed(), &repeat(file.seed()));
-    output.write_page(console, page, &title, Vec::new(), &footer)?;
-    output.print(console, file);
-    Ok(())
+    let (title, subject) = (format!("{}: what matters", file.name()), file.name().to_owned());
+    let report = TableReport { title, subject, verdict, picture: None, table, full, method, json };
+    console.emit_with_footer(&report, Some(file.seed()), page)
 }

@@ -5,7 +5,7 @@ mod team_logs;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::cli::args::{Format, TraceArgs, ValidateArgs};
+use crate::cli::args::{TraceArgs, ValidateArgs};
 use crate::cli::calibrate;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::progress::Progress;
@@ -148,22 +148,7 @@ fn print(console: &Console, args: &ValidateArgs, report: &ValidateReport<'_>) ->
     if let Some(path) = &args.page.html {
         console.write(path, validate_page::to_html(report, &footer).as_bytes())?;
     }
-    match console.format {
-        Format::Table => console.print(&format!("{}\n{footer}", report.to_text(console.color))),
-        Format::Markdown => console.print(&format!("{}\n{footer}", report.to_markdown())),
-        Format::Csv => console.print(&report.table().to_csv()),
-        Format::Json => {
-            let mut document = report::document(Some(seed), &repeat(seed));
-            document["model"] = report.model.as_str().into();
-            document["runs"] = report.runs.into();
-            document["seen_runs"] = report.seen.into();
-            document["replications"] = report.validation.plan.replications.into();
-            (document["figures"], document["cells"]) = report.to_json();
-            document["notes"] = report.notes().into();
-            console.print_json(&document);
-        }
-    }
-    Ok(())
+    console.emit_with_footer(report, Some(seed), None)
 }
 
 /// Splits the inputs into profile and recordings; with `--holdout` the profile is optional.

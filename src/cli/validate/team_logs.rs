@@ -3,13 +3,12 @@
 use serde_json::json;
 
 use crate::cli::args::{TraceArgs, ValidateArgs};
-use crate::cli::command_output::CommandOutput;
-use crate::cli::console::{CommandResult, Console, Failure, repeat};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::threads::on_threads;
 use crate::cli::traces;
 use crate::prediction::validation::team_logs::{self, COMPARED, Predicted, RecordedTeam, TeamMemberLog, TeamScore};
 use crate::problem::plural;
-use crate::report;
+use crate::report::document::TableReport;
 use crate::report::render::number::{percent, significant};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::ScenarioFile;
@@ -57,11 +56,9 @@ pub(super) fn validate(
     let method = method(&teams);
     let json = json!({ "runs": logs.len(), "figures": table.to_json(), "teams": full.to_json(), "notes": method });
     let verdict = scores.chunk_by(|a, b| a.setup == b.setup).map(|scores| verdict(&scores[0])).collect();
-    let output = CommandOutput { verdict, method, table: Some(table), full, json };
-    let (title, footer) = (format!("Accuracy of {}", profile.0), report::footer(seed, &repeat(seed)));
-    output.write_page(console, args.page.html.as_deref(), &title, Vec::new(), &footer)?;
-    output.print_as(console, profile.0, Some(seed), &repeat(seed));
-    Ok(())
+    let (title, subject) = (format!("Accuracy of {}", profile.0), profile.0.to_owned());
+    let report = TableReport { title, subject, verdict, picture: None, table: Some(table), full, method, json };
+    console.emit_with_footer(&report, Some(seed), args.page.html.as_deref())
 }
 
 fn verdict(score: &TeamScore) -> String {

@@ -11,6 +11,7 @@ use crate::experiment::baseline::{
 };
 use crate::problem::plural;
 use crate::report::checks::check_curves;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint, markdown};
 use crate::scenario::library::{self, SCENARIOS};
@@ -376,37 +377,54 @@ pub fn overall(entries: &[CheckedScenario], strict: bool) -> Overall {
 
 /// Returns text for a terminal: a line a scenario, tables of differences, advice.
 pub fn to_text(entries: &[CheckedScenario], strict: bool, color: bool) -> String {
-    let verdicts: String = entries.iter().map(|entry| entry.verdict(strict) + "\n").collect();
-    verdicts + &tables(entries, color)
+    let verdicts = entries.iter().map(|entry| entry.verdict(strict)).collect();
+    document(entries, verdicts, MOST_ROWS).to_text(color, TERMINAL_WIDTH)
 }
 
 /// Returns the text of a review, without verdicts.
 pub fn to_review(entries: &[CheckedScenario], color: bool) -> String {
-    let summary = |entry: &CheckedScenario| format!("{}: {}\n", entry.scenario, entry.summary());
-    entries.iter().map(summary).collect::<String>() + &tables(entries, color)
+    Review(entries).document(Detail::terminal(TERMINAL_WIDTH)).to_text(color, TERMINAL_WIDTH)
 }
 
-fn tables(entries: &[CheckedScenario], color: bool) -> String {
-    let mut lines = Vec::new();
-    let points = table(entries, false);
-    let more = points.rows().len().saturating_sub(MOST_ROWS);
+/// The differences of pending baselines.
+pub(crate) struct Review<'a>(pub(crate) &'a [CheckedScenario]);
+
+impl Report for Review<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let summaries = self.0.iter().map(|entry| format!("{}: {}", entry.scenario, entry.summary())).collect();
+        document(self.0, summaries, if detail.is_terminal() { MOST_ROWS } else { usize::MAX })
+    }
+
+    fn json(&self) -> Value {
+        let mut json = to_json(self.0, false);
+        if let Some(keys) = json.as_object_mut() {
+            keys.retain(|key, _| key != "verdict" && key != "strict");
+        }
+        json
+    }
+
+    fn csv(&self) -> String {
+        table(self.0, true).to_csv()
+    }
+}
+
+fn document(entries: &[CheckedScenario], headline: Vec<String>, most_points: usize) -> Document {
+    let mut document = Document::default();
+    document.headline(headline);
+    let mut points = table(entries, false);
+    let more = points.rows().len().saturating_sub(most_points);
+    points.truncate(most_points);
     for (table, more) in [(points, more), (rules(entries), 0), (claims(entries), 0)] {
         if !table.rows().is_empty() {
-            lines.push(String::new());
-            let whole = if more == 0 { table.wrapped(TERMINAL_WIDTH) } else { table };
-            let shown = whole.to_text(color);
-            lines.extend(shown.lines().take(whole.rows().len() - more + 1).map(ToOwned::to_owned));
-            if more > 0 {
-                lines.push(format!("  and {more} more: --format csv has all"));
-            }
+            document.gap().table(table, if more == 0 { TableFit::Wrap } else { TableFit::Whole });
+            document.lines((more > 0).then(|| format!("  and {more} more: --format csv has all")));
         }
     }
-    let talk: Vec<String> = entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice)).cloned().collect();
+    let talk: Vec<&String> = entries.iter().flat_map(|entry| entry.notes.iter().chain(&entry.advice)).collect();
     if !talk.is_empty() {
-        lines.push(String::new());
-        lines.extend(talk);
+        document.gap().lines(talk);
     }
-    if lines.is_empty() { String::new() } else { lines.join("\n") + "\n" }
+    document
 }
 
 /// Returns Markdown for a comment or a summary.

@@ -133,6 +133,11 @@ impl Document {
         self.push(Block::Gap)
     }
 
+    /// Adds a [gap](Self::gap), unless there is one.
+    pub(super) fn end_section(&mut self) -> &mut Document {
+        if matches!(self.blocks.last(), Some(Block::Gap)) { self } else { self.gap() }
+    }
+
     /// Adds a list with an item for each line. A terminal keeps their indentation and columns.
     pub(crate) fn details(&mut self, lines: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
         let mut items = Vec::new();

@@ -2,66 +2,12 @@
 //! turns that into terminal text, Markdown or a page.
 
 mod blocks;
+mod common;
 mod html;
 mod markdown;
+mod report;
 mod terminal;
 
-use serde_json::Value;
-
 pub(crate) use blocks::{Document, TableFit};
-
-/// The result of a command, in every format.
-pub(crate) trait Report {
-    /// Returns what people read. It starts with the same line in every medium.
-    fn document(&self, detail: Detail) -> Document;
-
-    /// Returns the whole JSON document. Programs rely on it, so it is never derived from the blocks.
-    fn json(&self) -> Value;
-
-    /// Returns the CSV, which is just as stable. It is empty if the rows have been printed already.
-    fn csv(&self) -> String;
-}
-
-/// Where a document is shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Medium {
-    Terminal,
-    Markdown,
-    Page,
-}
-
-/// How much room a document has.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Detail {
-    pub(crate) medium: Medium,
-    /// True under `--verbose`.
-    pub(crate) is_verbose: bool,
-    /// Columns of the terminal; `usize::MAX` under `--wide` and in other media.
-    pub(crate) width: usize,
-}
-
-impl Detail {
-    pub(crate) const MARKDOWN: Detail = Detail { medium: Medium::Markdown, is_verbose: false, width: usize::MAX };
-    pub(crate) const PAGE: Detail = Detail { medium: Medium::Page, ..Detail::MARKDOWN };
-
-    pub(crate) const fn terminal(width: usize) -> Detail {
-        Detail { medium: Medium::Terminal, is_verbose: false, width }
-    }
-
-    pub(crate) const fn verbose(self, is_verbose: bool) -> Detail {
-        Detail { is_verbose, ..self }
-    }
-
-    pub(crate) fn is_terminal(self) -> bool {
-        self.medium == Medium::Terminal
-    }
-
-    pub(crate) fn is_page(self) -> bool {
-        self.medium == Medium::Page
-    }
-
-    /// True if the document should fit one screen.
-    pub(crate) fn is_screen(self) -> bool {
-        self.is_terminal() && !self.is_verbose
-    }
-}
+pub(crate) use common::{Listing, TableReport, WithFooter};
+pub(crate) use report::{Detail, Report};

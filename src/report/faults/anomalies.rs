@@ -1,13 +1,12 @@
 //! Report of `brooks anomalies`: verdict with advice, a table of all anomalies, and the stories that show them.
 
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 
 use crate::corpus::anomalies::{ANOMALIES, Anomaly, Judged, Judgement, Occurrence};
 use crate::problem::{one_line, plural};
 use crate::record::{Ending, Facts};
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::{listed, narrative::narrate};
@@ -128,25 +127,7 @@ impl AnomalyReport {
 
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool) -> String {
-        let mut text = format!("{}\n\n{}", self.verdict(), self.table().to_text(color));
-        if self.sums.iter().any(|sums| sums.possible > 0) {
-            text.push_str("\npossible: work may have been lost, but the recording does not show whether it was\n");
-        }
-        let stories = self.shown_stories();
-        for (anomaly, story) in &stories {
-            let run = if self.runs == 1 { String::new() } else { format!("{}: ", one_line(&story.run)) };
-            let _ = write!(text, "\n{}: {run}{}\n{}", anomaly.name, story.sentence, story.lines);
-        }
-        let found: u64 = self.sums.iter().map(|sums| sums.found).sum();
-        if found > stories.len() as u64 {
-            let _ = write!(
-                text,
-                "\nshowing {} of {} occurrences; use --all to see all\n",
-                stories.len(),
-                number::count(found)
-            );
-        }
-        text
+        self.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
     }
 
     /// Returns the stories to print: those of the most severe anomalies, of each the first before the second of any.
@@ -287,4 +268,34 @@ fn counted(anomaly: &Anomaly, sums: &AnomalySums) -> String {
 /// Returns the mark of occurrences of which the recording shows the circumstances only.
 fn possible(sums: &AnomalySums) -> &'static str {
     if sums.possible == sums.found { "possible: " } else { "" }
+}
+
+impl Report for AnomalyReport {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = Document::default();
+        let table = if detail.is_terminal() { self.table() } else { self.full_table() };
+        document.headline([self.verdict()]).gap().table(table, TableFit::Whole);
+        if self.sums.iter().any(|sums| sums.possible > 0) {
+            document.gap().line("possible: work may have been lost, but the recording does not show whether it was");
+        }
+        let stories = self.shown_stories();
+        for (anomaly, story) in &stories {
+            let run = if self.runs == 1 { String::new() } else { format!("{}: ", one_line(&story.run)) };
+            document.gap().line(format!("{}: {run}{}", anomaly.name, story.sentence)).verbatim(&story.lines);
+        }
+        let found: u64 = self.sums.iter().map(|sums| sums.found).sum();
+        if found > stories.len() as u64 {
+            let (shown, found) = (stories.len(), number::count(found));
+            document.gap().line(format!("showing {shown} of {found} occurrences; use --all to see all"));
+        }
+        document
+    }
+
+    fn json(&self) -> Value {
+        self.to_json()
+    }
+
+    fn csv(&self) -> String {
+        self.full_table().to_csv()
+    }
 }

@@ -6,9 +6,10 @@ use serde_json::{Value, json};
 
 use crate::engine::Time;
 use crate::problem::plural;
-use crate::report::footer;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Column, Table, Tint, markdown};
+use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::{footer, with_header};
 use crate::simulation::Scenario;
 use crate::simulation::explorer::{
     Bound, Choice, Disturbance, Exploration, ExplorationBounds, FaultBudget, MessageFaults, Property, ReplyContent,
@@ -40,12 +41,12 @@ impl<'a> ExplorationReport<'a> {
 
     /// Returns text for a terminal.
     pub fn to_text(&self) -> String {
-        self.by_default().to_text()
+        self.by_default().document(Detail::terminal(usize::MAX)).to_text(false, usize::MAX)
     }
 
     /// Returns Markdown.
     pub fn to_markdown(&self) -> String {
-        self.by_default().to_markdown()
+        self.by_default().document(Detail::MARKDOWN).to_markdown()
     }
 
     /// Returns the faults as CSV.
@@ -159,16 +160,6 @@ impl Findings<'_> {
         format!("{}{task} {after}: {}", property.name(), property.about())
     }
 
-    /// Returns text for a terminal.
-    pub(crate) fn to_text(&self) -> String {
-        let mut text = format!("{}\n\n", self.answer());
-        if !self.story.is_empty() {
-            let _ = writeln!(text, "{}\n", self.story.trim_end());
-        }
-        let _ = write!(text, "{}\n{}\n\n", self.coverage(), self.notes().join("\n"));
-        text + &footer(self.scenario.seed, self.command)
-    }
-
     /// Faults that this world can have.
     fn properties(&self) -> impl Iterator<Item = Property> {
         let has_letters = has_letters(self.scenario);
@@ -194,19 +185,6 @@ impl Findings<'_> {
             ("not reached", situations(false).collect()),
         ];
         rows.iter().filter(|(_, names)| !names.is_empty()).map(|(title, names)| wrapped(title, names)).collect()
-    }
-
-    /// Returns Markdown.
-    pub(crate) fn to_markdown(&self) -> String {
-        let mut text = format!("{}\n\n", markdown(&self.answer()));
-        if !self.story.is_empty() {
-            let _ = writeln!(text, "```text\n{}\n```\n", self.story.trim_end());
-        }
-        let _ = writeln!(text, "{}\n{}", self.faults().to_markdown(), self.situations().to_markdown());
-        for note in self.notes() {
-            let _ = writeln!(text, "{}\n", markdown(&note));
-        }
-        text + &markdown(footer(self.scenario.seed, self.command).trim_end()) + "\n"
     }
 
     /// Returns the faults as CSV.
@@ -419,5 +397,30 @@ fn policy(consistency: Consistency) -> &'static str {
         Consistency::Lease { .. } => "lease",
         Consistency::Worktree { .. } => "worktree",
         Consistency::Eventual { .. } => "eventual",
+    }
+}
+
+impl Report for Findings<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = Document::default();
+        document.headline([self.answer()]).gap();
+        if !self.story.is_empty() {
+            document.verbatim(self.story.trim_end()).gap();
+        }
+        if detail.is_terminal() {
+            document.line(self.coverage());
+        } else {
+            document.table(self.faults(), TableFit::Whole).table(self.situations(), TableFit::Whole);
+        }
+        document.gap().lines(self.notes()).gap().footer(&footer(self.scenario.seed, self.command));
+        document
+    }
+
+    fn json(&self) -> Value {
+        with_header(Some(self.scenario.seed), self.command, self.to_json())
+    }
+
+    fn csv(&self) -> String {
+        self.to_csv()
     }
 }

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use crate::experiment::LoggedRun;
 use crate::problem::plural;
 use crate::record::Ending;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::{narrative::agent_status, narrative::narrate, runs::witness};
 use crate::simulation::explorer::{GuidedRun, Property, Violation};
@@ -40,14 +41,6 @@ impl<'a> GuidedReport<'a> {
         format!("{} (after {})", self.fault().as_deref().unwrap_or(usual), plural(self.guided.choices.len(), "event"))
     }
 
-    /// Returns the verdict, the narrative, the state of each agent and the events that can follow.
-    pub(crate) fn to_text(self) -> String {
-        let LoggedRun { facts, log } = self.run;
-        let states = agent_status::to_text(facts, &log.statuses_before(usize::MAX), None);
-        let next = if self.guided.next.is_empty() { String::new() } else { self.next().to_text(false) + "\n" };
-        format!("{}\n\n{}\n{states}{next}", self.verdict(), narrate::narrate(facts, log))
-    }
-
     /// Returns the keys of the JSON document after the common ones.
     pub(crate) fn to_json(self) -> Value {
         let LoggedRun { facts, log } = self.run;
@@ -70,5 +63,30 @@ impl<'a> GuidedReport<'a> {
             table.push(vec![verb, name(event.agent), subject, name(event.from)]);
         }
         table
+    }
+}
+
+impl Report for GuidedReport<'_> {
+    fn document(&self, _: Detail) -> Document {
+        let LoggedRun { facts, log } = self.run;
+        let states = agent_status::to_text(facts, &log.statuses_before(usize::MAX), None);
+        let mut document = Document::default();
+        document
+            .headline([self.verdict()])
+            .gap()
+            .verbatim(format!("{}\n{states}", narrate::narrate(facts, log)).trim_end())
+            .gap();
+        if !self.guided.next.is_empty() {
+            document.table(self.next(), TableFit::Whole);
+        }
+        document
+    }
+
+    fn json(&self) -> Value {
+        self.to_json()
+    }
+
+    fn csv(&self) -> String {
+        self.next().to_csv()
     }
 }

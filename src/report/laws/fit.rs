@@ -5,10 +5,11 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value, json};
 
 use crate::report::answer_page::AnswerPage;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::json_number;
 use crate::report::laws::fit_predict::{self, Parts};
 use crate::report::laws::fit_words::{confidence, how_sure, methods, plain};
-use crate::report::render::table::{Cell, Column, Table, Tint, markdown};
+use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::render::{number, terminal_plot};
 use crate::scaling::confidence::{Confidence, IntervalMethod};
 use crate::scaling::study::Fitted;
@@ -29,20 +30,9 @@ pub struct FitReport {
 impl FitReport {
     /// Returns text for a terminal, with character plots if `pictures`.
     pub fn to_text(&self, pictures: bool, color: bool) -> String {
-        let mut text = String::new();
-        for (label, study) in &self.curves {
-            if pictures {
-                text.push_str(&self.plot(study, color));
-                text.push('\n');
-            }
-            let _ = writeln!(text, "{}\n", self.verdict(label, study));
-            let _ = writeln!(text, "{}\n{}", parameters(study).to_text(color), self.points(study).to_text(color));
-            if let Some(predicted) = self.predicted(study) {
-                let _ = writeln!(text, "{}", predicted.to_text(color));
-            }
-            let _ = writeln!(text, "{}\n", methods(study));
-        }
-        text
+        FitAnswer { fit: self, plots: pictures.then_some(color) }
+            .document(Detail::terminal(usize::MAX))
+            .to_text(color, usize::MAX)
     }
 
     /// Builds the table of predictions, if there are any.
@@ -53,19 +43,7 @@ impl FitReport {
 
     /// Returns Markdown.
     pub fn to_markdown(&self) -> String {
-        let mut text = String::new();
-        for (label, study) in &self.curves {
-            let verdict = self.verdict(label, study);
-            let mut lines = verdict.lines();
-            let _ = writeln!(text, "**{}**\n", markdown(lines.next().unwrap_or_default()));
-            for line in lines {
-                let _ = writeln!(text, "{}", markdown(line));
-            }
-            let (parameters, points) = (parameters(study).to_markdown(), self.points(study).to_markdown());
-            let predicted = self.predicted(study).map_or(String::new(), |table| format!("\n{}", table.to_markdown()));
-            let _ = writeln!(text, "\n{parameters}\n{points}{predicted}\n{}\n", markdown(&methods(study)));
-        }
-        text
+        FitAnswer { fit: self, plots: None }.document(Detail::MARKDOWN).to_markdown()
     }
 
     /// Returns the page of all curves with their picture, an SVG.
@@ -436,5 +414,37 @@ pub(in crate::report) fn axis(kind: MeasurementKind, y: &str) -> String {
     match kind {
         MeasurementKind::Throughput => y.to_owned(),
         _ => "speedup".to_owned(),
+    }
+}
+
+/// A fit as the command prints it.
+pub(crate) struct FitAnswer<'a> {
+    pub(crate) fit: &'a FitReport,
+    /// Whether the character plots are coloured; none for no plots.
+    pub(crate) plots: Option<bool>,
+}
+
+impl Report for FitAnswer<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let (fit, mut document) = (self.fit, Document::default());
+        for (label, study) in &fit.curves {
+            if let Some(color) = self.plots.filter(|_| detail.is_terminal()) {
+                document.verbatim(fit.plot(study, color)).gap();
+            }
+            document.headline([fit.verdict(label, study)]).gap();
+            for table in [parameters(study), fit.points(study)].into_iter().chain(fit.predicted(study)) {
+                document.table(table, TableFit::Whole).gap();
+            }
+            document.line(methods(study)).gap();
+        }
+        document
+    }
+
+    fn json(&self) -> Value {
+        self.fit.to_json().into()
+    }
+
+    fn csv(&self) -> String {
+        self.fit.to_csv()
     }
 }

@@ -1,9 +1,8 @@
 //! Report of `brooks infer-p`: the serial fraction inferred from two measured times.
 
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
 
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scaling::{amdahl, karp_flatt};
@@ -57,23 +56,7 @@ impl TwoTimes {
 
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool) -> String {
-        let (e, speedup) = (self.serial_fraction(), self.speedup());
-        let mut text = format!(
-            "p = {:.3}: {} of the work is serial (Karp-Flatt e = {e:.4}); {} agents are {speedup:.2} times as fast as one\n{}\n\n",
-            1.0 - e,
-            number::percent(e),
-            number::count(self.n as u64),
-            self.limit_in_words(),
-        );
-        text.push_str(&self.table().to_text(color));
-        let (low, high) = self.range();
-        let _ = writeln!(
-            text,
-            "\nIf each time is off by up to 5 %, p is between {low:.3} and {high:.3}.\n\
-             Two times cannot separate serial work from overhead that grows with the team, such as waiting and merging.\n\
-             With such overhead, larger teams gain less than the table shows. Time a third team size and run brooks fit."
-        );
-        text
+        self.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
     }
 
     fn limit_in_words(&self) -> String {
@@ -130,5 +113,34 @@ impl TwoTimes {
             "serial_fraction": e, "parallel_fraction": 1.0 - e, "parallel_fraction_if_5_percent_off": [low, high],
             "limit": limit, "predicted": self.table().to_json(),
         })
+    }
+}
+
+impl Report for TwoTimes {
+    fn document(&self, _: Detail) -> Document {
+        let (e, speedup) = (self.serial_fraction(), self.speedup());
+        let answer = format!(
+            "p = {:.3}: {} of the work is serial (Karp-Flatt e = {e:.4}); {} agents are {speedup:.2} times as fast as one\n{}",
+            1.0 - e,
+            number::percent(e),
+            number::count(self.n as u64),
+            self.limit_in_words(),
+        );
+        let (low, high) = self.range();
+        let mut document = Document::default();
+        document.headline([answer]).gap().table(self.table(), TableFit::Whole).gap().lines([
+            format!("If each time is off by up to 5 %, p is between {low:.3} and {high:.3}.").as_str(),
+            "Two times cannot separate serial work from overhead that grows with the team, such as waiting and merging.",
+            "With such overhead, larger teams gain less than the table shows. Time a third team size and run brooks fit.",
+        ]);
+        document
+    }
+
+    fn json(&self) -> Value {
+        self.to_json()
+    }
+
+    fn csv(&self) -> String {
+        self.table().to_csv()
     }
 }

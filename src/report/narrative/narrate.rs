@@ -272,7 +272,9 @@ impl Narrator<'_> {
                 let what = if right { "done" } else { "reported as done, but wrong" };
                 format!("commits {task}: {what}")
             }
-            TaskEventKind::Rejected => format!("commits {task}: wrong, and {} finds it", self.finder(index, event.task)),
+            TaskEventKind::Rejected => {
+                format!("commits {task}: wrong, and {} finds it", self.finder(index, event.task))
+            }
             TaskEventKind::Conflicted => format!("commits {task}: it clashes with what others have changed meanwhile"),
             TaskEventKind::Orphaned => {
                 self.owner[id] = Some(event.agent);

@@ -2,12 +2,11 @@
 
 pub(crate) mod tool_loop;
 
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
 
 use crate::engine::math;
 use crate::problem::plural;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::json_number;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -33,34 +32,7 @@ pub struct CalibrateReport<'c> {
 impl CalibrateReport<'_> {
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool) -> String {
-        let models = &self.calibration.models;
-        let runs: u32 = models.iter().map(|part| part.runs).sum();
-        let calls: u32 = models.iter().map(|part| part.fit.calls).sum();
-        let mut text = format!(
-            "Learned a profile from {} ({}, {}). {}\n",
-            plural(runs, "run"),
-            plural(number::count(u64::from(calls)), "call"),
-            plural(models.len(), "model"),
-            match self.calibration.method {
-                SamplingMethod::Resampled => "It replays recorded calls from similar situations.",
-                SamplingMethod::Parametric => "It stores fitted parameters for work style, latency and tokens.",
-            }
-        );
-        let _ = writeln!(text, "{}", self.explained());
-        let _ = writeln!(text, "{}", self.held());
-        text.push_str(&self.correction());
-        text.push('\n');
-        text.push_str(&self.table().to_text(color));
-        text.push('\n');
-        for limit in self.limits() {
-            let _ = writeln!(text, "Note: {limit}");
-        }
-        let _ = writeln!(
-            text,
-            "\nTo use it in a scenario: team: {{ profile: {} }}\nTo test it on other runs: brooks validate {} TRACE..",
-            self.file, self.file
-        );
-        text
+        self.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
     }
 
     /// Reports the share of the variance of log-latency that is explained by the files of a call.
@@ -270,4 +242,37 @@ fn error(entry: &Accuracy, figure: &str) -> Option<String> {
 
 fn name(part: &ModelPart) -> String {
     part.model.clone().unwrap_or_else(|| "unknown".to_owned())
+}
+
+impl Report for CalibrateReport<'_> {
+    fn document(&self, _: Detail) -> Document {
+        let models = &self.calibration.models;
+        let runs: u32 = models.iter().map(|part| part.runs).sum();
+        let calls: u32 = models.iter().map(|part| part.fit.calls).sum();
+        let learned = format!(
+            "Learned a profile from {} ({}, {}). {}",
+            plural(runs, "run"),
+            plural(number::count(u64::from(calls)), "call"),
+            plural(models.len(), "model"),
+            match self.calibration.method {
+                SamplingMethod::Resampled => "It replays recorded calls from similar situations.",
+                SamplingMethod::Parametric => "It stores fitted parameters for work style, latency and tokens.",
+            }
+        );
+        let mut document = Document::default();
+        document.headline([learned]).line(self.explained()).line(self.held()).line(self.correction()).gap();
+        document.table(self.table(), TableFit::Whole).gap();
+        document.lines(self.limits().iter().map(|limit| format!("Note: {limit}"))).gap();
+        document.line(format!("To use it in a scenario: team: {{ profile: {} }}", self.file));
+        document.line(format!("To test it on other runs: brooks validate {} TRACE..", self.file));
+        document
+    }
+
+    fn json(&self) -> Value {
+        self.to_json()
+    }
+
+    fn csv(&self) -> String {
+        self.table().to_csv()
+    }
 }

@@ -6,7 +6,9 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value, json};
 
 use crate::engine::Time;
+use crate::problem::Problems;
 use crate::problem::{one_line, plural};
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::{footer_without_seed, json_seconds};
@@ -27,6 +29,8 @@ pub struct ImportReport {
     estimated: BTreeMap<String, usize>,
     /// Number of records left out.
     pub skipped: usize,
+    /// Why they were left out.
+    pub(crate) problems: Problems,
 }
 
 #[derive(Clone, Debug)]
@@ -92,6 +96,11 @@ impl ImportReport {
 
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool, command: &str) -> String {
+        let mut document = self.document(Detail::terminal(usize::MAX));
+        document.gap().footer(&footer_without_seed(command)).to_text(color, usize::MAX)
+    }
+
+    fn headline(&self) -> String {
         let total = |of: fn(&TraceSummary) -> u64| self.rows.iter().map(|row| of(&row.summary)).sum::<u64>();
         let tokens = |of: fn(&TraceSummary) -> Option<u64>| {
             let known: Vec<u64> = self.rows.iter().filter_map(|row| of(&row.summary)).collect();
@@ -117,24 +126,6 @@ impl ImportReport {
         if self.skipped > 0 {
             let _ = write!(text, "; {} left out as broken", self.skipped);
         }
-        text.push_str("\n\n");
-        if self.rows.len() <= MAX_ROWS {
-            text.push_str(&self.table().to_text(color));
-            text.push('\n');
-        }
-        text.push_str(&self.quality_table().to_text(color));
-        if !self.estimated.is_empty() {
-            let step = |steps: usize| plural(number::count(steps as u64), "step");
-            let keys = self.estimated.iter().map(|(key, steps)| format!("{key} of {}", step(*steps)));
-            let _ = write!(text, "\nestimated values (marked in the trace): {}\n", keys.collect::<Vec<_>>().join(", "));
-        }
-        for overlap in self.overlaps.iter().take(5) {
-            let _ = write!(text, "\nnote: {overlap}: several agents share the name, or one makes concurrent calls");
-        }
-        if !self.overlaps.is_empty() {
-            text.push('\n');
-        }
-        let _ = write!(text, "\n{}", footer_without_seed(command));
         text
     }
 
@@ -221,5 +212,35 @@ impl ImportReport {
             })
         };
         self.rows.iter().map(row).collect()
+    }
+}
+
+impl Report for ImportReport {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = Document::default();
+        document.headline([self.headline()]).gap();
+        if self.rows.len() <= MAX_ROWS || !detail.is_terminal() {
+            document.table(self.table(), TableFit::Whole).gap();
+        }
+        document.table(self.quality_table(), TableFit::Whole);
+        if !self.estimated.is_empty() {
+            let step = |steps: usize| plural(number::count(steps as u64), "step");
+            let keys: Vec<_> = self.estimated.iter().map(|(key, steps)| format!("{key} of {}", step(*steps))).collect();
+            document.gap().line(format!("estimated values (marked in the trace): {}", keys.join(", ")));
+        }
+        if !self.overlaps.is_empty() {
+            let note =
+                |overlap| format!("note: {overlap}: several agents share the name, or one makes concurrent calls");
+            document.gap().lines(self.overlaps.iter().take(5).map(note));
+        }
+        document
+    }
+
+    fn json(&self) -> Value {
+        json!({ "traces": self.to_json(), "skipped": self.skipped, "problems": self.problems.to_json()["errors"] })
+    }
+
+    fn csv(&self) -> String {
+        self.table().to_csv()
     }
 }

@@ -1,10 +1,9 @@
 //! Report of `brooks analyze --as paper`: tables and statistics of arXiv 2603.12229 for the given runs.
 
-use std::fmt::Write as _;
-
 use serde_json::{Map, Value, json};
 
 use crate::corpus::paper::{Contrast, PaperFigures};
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scaling::Correlation;
@@ -16,28 +15,36 @@ by whomever. The events are whole; figures here are recomputed from them.";
 
 /// Returns text for a terminal.
 pub fn to_text(figures: &PaperFigures, color: bool) -> String {
-    let count = |count: u64| number::count(count);
-    let mut text = format!(
-        "{} runs, {} successful, {} rounds, {} model calls\n\n",
-        count(figures.runs as u64),
-        count(figures.successful_runs as u64),
-        count(figures.rounds),
-        count(figures.llm_calls),
-    );
-    text.push_str("preassigned against self_claim, successful runs (Mann-Whitney)\n");
-    text.push_str(&contrasts(figures).to_text(color));
-    text.push_str("\nmedian straggler gap of preassigned rounds by p:");
-    for (p, gap) in &figures.straggler_gap_by_p {
-        let _ = write!(text, "  {p} {gap:.3} s");
+    figures.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
+}
+
+impl Report for PaperFigures {
+    fn document(&self, _: Detail) -> Document {
+        let mut document = Document::default();
+        let [runs, successful, rounds, calls] =
+            [self.runs as u64, self.successful_runs as u64, self.rounds, self.llm_calls].map(number::count);
+        document
+            .headline([format!("{runs} runs, {successful} successful, {rounds} rounds, {calls} model calls")])
+            .gap();
+        let caption = "preassigned against self_claim, successful runs (Mann-Whitney)";
+        document.captioned_table(caption, contrasts(self), TableFit::Whole).gap();
+        let gaps: Vec<String> = self.straggler_gap_by_p.iter().map(|(p, gap)| format!("  {p} {gap:.3} s")).collect();
+        document.line(format!("median straggler gap of preassigned rounds by p:{}", gaps.concat())).gap();
+        document.table(statistics(self), TableFit::Whole).gap();
+        let caption = "speedup and tokens over one agent of the same architecture, mean over suites";
+        document.captioned_table(caption, cells(self), TableFit::Whole).gap();
+        let caption = "conflicts, as published and as the events give them";
+        document.captioned_table(caption, conflicts(self), TableFit::Whole).line(FAULT);
+        document
     }
-    text.push_str("\n\n");
-    text.push_str(&statistics(figures).to_text(color));
-    text.push_str("\nspeedup and tokens over one agent of the same architecture, mean over suites\n");
-    text.push_str(&cells(figures).to_text(color));
-    text.push_str("\nconflicts, as published and as the events give them\n");
-    text.push_str(&conflicts(figures).to_text(color));
-    let _ = writeln!(text, "{FAULT}");
-    text
+
+    fn json(&self) -> Value {
+        to_json(self).into()
+    }
+
+    fn csv(&self) -> String {
+        cells(self).to_csv()
+    }
 }
 
 /// Builds the table of comparisons of the two architectures.

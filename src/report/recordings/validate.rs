@@ -8,6 +8,7 @@ use crate::prediction::validation::{
     FigureUnit, LAW_NAMES, MEASURES, Score, Simulated, Validation, ValidationCell, ValidationRow,
 };
 use crate::problem::plural;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{self, Column, Table, Tint};
 
@@ -31,22 +32,12 @@ pub struct ValidateReport<'a> {
 impl ValidateReport<'_> {
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool) -> String {
-        let mut text = self.verdict();
-        let table = self.shown();
-        if !table.rows().is_empty() {
-            text.push('\n');
-            text.push_str(&table.to_text(color));
-        }
-        text.push_str("\nNotes:\n");
-        text.push_str(&self.notes().iter().fold(String::new(), |text, note| text + "  - " + note + "\n"));
-        text
+        self.document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
     }
 
     /// Returns Markdown for a page of documentation or a comment.
     pub fn to_markdown(&self) -> String {
-        let notes = self.notes().iter().fold(String::new(), |text, note| text + "- " + &table::markdown(note) + "\n");
-        let verdict = self.verdict().lines().map(table::markdown).collect::<Vec<_>>().join("  \n");
-        format!("{verdict}\n\n{}\n{notes}", self.shown().to_markdown())
+        self.document(Detail::MARKDOWN).to_markdown()
     }
 
     /// Builds the printed table, without keys and without figures that have no value.
@@ -358,4 +349,29 @@ fn show(unit: FigureUnit, value: f64) -> String {
 
 fn in_percent(value: f64) -> String {
     if value < 10.0 { format!("{value:.1} %") } else { format!("{value:.0} %") }
+}
+
+impl Report for ValidateReport<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let (mut document, table) = (Document::default(), self.shown());
+        document.headline([self.verdict()]).gap();
+        if !table.rows().is_empty() {
+            document.table(table, TableFit::Whole).gap();
+        }
+        let bullet = if detail.is_terminal() { "  - " } else { "" };
+        document.line("Notes:").details(self.notes().iter().map(|note| format!("{bullet}{note}")));
+        document
+    }
+
+    fn json(&self) -> Value {
+        let (figures, cells) = self.to_json();
+        json!({
+            "model": self.model, "runs": self.runs, "seen_runs": self.seen,
+            "replications": self.validation.plan.replications, "figures": figures, "cells": cells, "notes": self.notes(),
+        })
+    }
+
+    fn csv(&self) -> String {
+        self.table().to_csv()
+    }
 }

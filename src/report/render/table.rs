@@ -154,6 +154,11 @@ impl Table {
         &self.rows
     }
 
+    /// Keeps the first rows.
+    pub(crate) fn truncate(&mut self, rows: usize) {
+        self.rows.truncate(rows);
+    }
+
     /// Changes the printed title of the column with this key.
     pub(crate) fn set_title(&mut self, key: &str, title: &str) {
         for column in self.columns.iter_mut().filter(|column| column.key == key) {

@@ -1,0 +1,113 @@
+//! Reports that several commands share.
+
+use serde_json::{Value, json};
+
+use crate::report::document::blocks::{Document, TableFit};
+use crate::report::document::report::{Detail, Report};
+use crate::report::render::table::Table;
+use crate::report::{footer, footer_without_seed, with_header};
+
+/// Adds the footer and the JSON header to a report that does not know its command.
+pub(crate) struct WithFooter<'a> {
+    pub(crate) report: &'a dyn Report,
+    /// None if nothing was random.
+    pub(crate) seed: Option<u64>,
+    pub(crate) command: String,
+}
+
+impl Report for WithFooter<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let last = self.seed.map_or_else(|| footer_without_seed(&self.command), |seed| footer(seed, &self.command));
+        let mut document = self.report.document(detail);
+        document.end_section().footer(&last);
+        document
+    }
+
+    fn json(&self) -> Value {
+        with_header(self.seed, &self.command, self.report.json())
+    }
+
+    fn csv(&self) -> String {
+        self.report.csv()
+    }
+}
+
+/// A report of the usual shape: a verdict, one table and the method.
+#[derive(Default)]
+pub(crate) struct TableReport {
+    /// Title of the page.
+    pub(crate) title: String,
+    /// The value of `scenario` in JSON.
+    pub(crate) subject: String,
+    pub(crate) verdict: Vec<String>,
+    /// Heading and SVG, for the page.
+    pub(crate) picture: Option<(&'static str, String)>,
+    /// The table that people read, if there is one.
+    pub(crate) table: Option<Table>,
+    /// The table for CSV.
+    pub(crate) full: Table,
+    pub(crate) method: Vec<String>,
+    /// The other keys of the JSON document.
+    pub(crate) json: Value,
+}
+
+impl Report for TableReport {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = Document::titled(&self.title);
+        document.headline(&self.verdict).gap();
+        if let Some((heading, picture)) = &self.picture {
+            document.figure(heading, picture);
+        }
+        if detail.is_page() {
+            let table = self.table.as_ref().unwrap_or(&self.full);
+            if !table.rows().is_empty() {
+                document.heading("Figures").table(table.clone(), TableFit::Whole);
+            }
+            document.heading("Method");
+        } else if let Some(table) = &self.table {
+            document.table(table.clone(), TableFit::Wrap).gap();
+        }
+        document.details(&self.method);
+        document
+    }
+
+    fn json(&self) -> Value {
+        let mut document = json!({ "scenario": self.subject, "verdict": self.verdict });
+        for (key, value) in self.json.as_object().into_iter().flatten() {
+            document[key] = value.clone();
+        }
+        document
+    }
+
+    fn csv(&self) -> String {
+        self.full.to_csv()
+    }
+}
+
+/// A table by itself. In JSON, its rows are a list under `key`, followed by the keys of `more`.
+pub(crate) struct Listing<'a> {
+    pub(crate) key: &'a str,
+    pub(crate) table: &'a Table,
+    pub(crate) more: Value,
+    pub(crate) command: String,
+}
+
+impl Report for Listing<'_> {
+    fn document(&self, _: Detail) -> Document {
+        let mut document = Document::default();
+        document.table(self.table.clone(), TableFit::Wrap);
+        document
+    }
+
+    fn json(&self) -> Value {
+        let mut document = with_header(None, &self.command, json!({ self.key: self.table.to_json() }));
+        for (key, value) in self.more.as_object().into_iter().flatten() {
+            document[key] = value.clone();
+        }
+        document
+    }
+
+    fn csv(&self) -> String {
+        self.table.to_csv()
+    }
+}

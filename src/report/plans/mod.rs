@@ -1,0 +1,7 @@
+//! Reports of `brooks plan`, which simulates nothing.
+
+mod bounds;
+mod task_list;
+
+pub(crate) use bounds::PlanReport;
+pub(crate) use task_list::TaskList;

@@ -1,0 +1,87 @@
+//! `brooks plan --tasks`: the tasks as they were read. As CSV, the list is a plan again.
+
+use serde_json::{Value, json};
+
+use crate::plan::{Plan, PlanFormat, PlanTask, Reading};
+use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+
+/// The width of the list in a terminal.
+const WIDTH: usize = 120;
+
+/// The tasks of a plan.
+pub(crate) struct TaskList<'a> {
+    pub(crate) plan: &'a Plan,
+    pub(crate) command: String,
+}
+
+impl Report for TaskList<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let (tasks, mut table) = (self.plan.tasks(), table(self.plan));
+        table.retain(|column, _| match column.key.as_str() {
+            "time" => tasks.iter().any(|task| task.seconds.is_some()),
+            "calls" => tasks.iter().any(|task| task.calls.is_some()),
+            key => key != "sized_as",
+        });
+        let mut document = Document::default();
+        document.table(table.wrapped(detail.width.max(WIDTH)), TableFit::Whole);
+        document
+    }
+
+    fn json(&self) -> Value {
+        let plan = self.plan;
+        let mut tasks = table(plan).to_json();
+        for (row, task) in tasks.as_array_mut().into_iter().flatten().zip(plan.tasks()) {
+            row["depends_on"] = awaited(plan, task).into();
+            row["files"] = task.files.clone().into();
+        }
+        let warnings: Value = plan.warnings().iter().map(ToString::to_string).collect();
+        let contents = json!({
+            "summary": plan.summary(), "read_as_tasks": plan.selection(), "tasks": tasks, "warnings": warnings,
+        });
+        crate::report::with_header(None, &self.command, contents)
+    }
+
+    fn csv(&self) -> String {
+        table(self.plan).to_csv()
+    }
+}
+
+fn awaited<'p>(plan: &'p Plan, task: &PlanTask) -> Vec<&'p str> {
+    task.depends_on.iter().map(|&earlier| plan.tasks()[earlier].id.as_str()).collect()
+}
+
+fn table(plan: &Plan) -> Table {
+    let mut table = Table::new(vec![
+        Column::text("id", "id"),
+        Column::number("line", "line"),
+        Column::text("status", "status"),
+        Column::text("title", "title"),
+        Column::text("depends_on", "depends on"),
+        Column::text("files", "files"),
+        Column::text("time", "time"),
+        Column::number("calls", "calls"),
+        Column::text("sized_as", "sized as"),
+    ]);
+    let format = if plan.reading() == Reading::Subtasks { PlanFormat::Checklist } else { plan.format().sized_like() };
+    for task in plan.tasks() {
+        table.push(vec![
+            Cell::text(&task.id),
+            Cell::number(f64::from(task.line), task.line.to_string()),
+            Cell::text(if task.is_finished { "done" } else { "open" }),
+            Cell::text(&task.title),
+            Cell::text(awaited(plan, task).join(", ")),
+            Cell::text(task.files.join(", ")),
+            Cell::optional(task.seconds, |seconds| Cell::text(duration(seconds))),
+            Cell::shown(task.calls, number::significant),
+            Cell::text(format.name()),
+        ]);
+    }
+    table
+}
+
+/// Writes a time without rounding it.
+fn duration(seconds: f64) -> String {
+    if seconds % 60.0 > 0.0 { format!("{seconds} s") } else { format!("{} min", seconds / 60.0) }
+}
