@@ -237,10 +237,10 @@ fn open_recording(name: &str, options: ReadOptions) -> Result<ScenarioFile, Fail
     if options != ReadOptions::default() {
         return Err(Failure::Usage(format!("{name} is a recorded run; --all and --reading apply only to plans")));
     }
-    let file = recording::open(name, files(PathBuf::new(), ""))?.file.clone();
+    let file = recording::open(name, files(PathBuf::new(), ""))?.scenario.with_sizes()?;
     // A sweep must not be resumed after its recording has changed.
-    if let Some((companion, contents)) = SavedScenario::new(&file, "recording")?.companion {
-        FILES.lock().unwrap_or_else(PoisonError::into_inner).insert(companion, sha256(&contents));
+    if let Some((_, ending, contents)) = SavedScenario::companion_of(&file) {
+        FILES.lock().unwrap_or_else(PoisonError::into_inner).insert(format!("recording.{ending}"), sha256(&contents));
     }
     Ok(file)
 }

@@ -48,6 +48,7 @@ mod tour;
 mod trace_format;
 mod traces;
 mod validate;
+mod what_if;
 
 use std::process::ExitCode;
 

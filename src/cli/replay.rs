@@ -9,18 +9,20 @@ use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shel
 use crate::cli::recording::Recording;
 use crate::cli::threads::on_threads;
 use crate::cli::trace_format::TraceFormat;
+use crate::cli::what_if::WhatIfSweep;
 use crate::cli::{input, prices, traces};
-use crate::prediction::what_if::{SavedScenario, WhatIf};
+use crate::experiment::Sweep;
+use crate::prediction::what_if::{RunPicker, SavedScenario};
 use crate::problem::one_line;
 use crate::record::Log;
 use crate::report;
 use crate::report::render::table::markdown;
 use crate::report::replay::{ReplayReport, log_timeline};
 use crate::report::timeline;
-use crate::report::what_if::WhatIfReport;
 use crate::scenario::ScenarioFile;
 use crate::trace::replay::{self, replay as replay_trace};
-use crate::trace::{Trace, work_of};
+use crate::trace::workflow::is_workflow;
+use crate::trace::{Trace, TraceStep};
 
 #[derive(Debug, Args)]
 pub(super) struct ReplayOptions {
@@ -123,7 +125,8 @@ fn save(console: &Console, args: &ReplayArgs, options: &ReplayOptions, path: &Pa
     let files = input::files(path.parent().unwrap_or(Path::new("")).to_owned(), "");
     let recording = Recording::read(&args.traces, &args.prices, files)?;
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
-    let named = recording.file.with(&[("name".to_owned(), serde_json::Value::from(&*stem).to_string())])?;
+    let named =
+        recording.scenario.with_sizes()?.with(&[("name".to_owned(), serde_json::Value::from(&*stem).to_string())])?;
     let saved = SavedScenario::new(&changed(console, named, args, options)?, &stem)?;
     recording.print_notes(console);
     if let Some((name, contents)) = &saved.companion {
@@ -146,68 +149,78 @@ fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> Com
                        --set or --axis";
         return Err(Failure::Usage(message.to_owned()));
     }
-    let mut billing = prices::Billing::new(&args.prices)?;
-    let mut traces = Vec::new();
-    traces::each(console, &args.traces, |trace| {
-        traces.push(trace);
-        Ok(())
-    })?;
-    if args.page.html.is_some() && traces.len() > 1 {
+    let (questions, count) = questions(console, args)?;
+    let has_several = questions.len() > 1;
+    if args.page.html.is_some() && has_several {
         let message = "--html shows the prediction for one run; the files contain several";
         return Err(Failure::Usage(message.to_owned()));
     }
     let mut documents = Vec::new();
-    let mut left_out = 0;
-    for (number, trace) in (1..).zip(&traces) {
-        let mut what_if = match recorded_work(trace, console.seed) {
-            Ok(what_if) => what_if,
-            // Others may have work; the last one ends with the error if none has.
-            Err(error) if left_out + 1 == traces.len() => return Err(error),
-            Err(_) => {
-                left_out += 1;
-                console.note(&format!("{}: no recorded work; the run is left out", trace.header.trace));
-                continue;
+    for (place, Question { number, name, runs, .. }) in questions.into_iter().enumerate() {
+        let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""))?;
+        let file = changed(console, recording.scenario.file.clone(), args, options)?;
+        let (sweep, command) = (Sweep::new(&file, file.replications()), repeat(file.seed()));
+        let result = on_threads(None, || sweep.run(&|_| ()))??;
+        recording.print_notes(console);
+        if has_several && matches!(console.format, Format::Table | Format::Markdown) {
+            let name = if console.format == Format::Markdown { markdown(&name) } else { one_line(&name).to_string() };
+            console.print(&format!("{}Run {number} of {count}: {name}\n\n", if place > 0 { "\n" } else { "" }));
+        }
+        let question =
+            WhatIfSweep { file: &file, sweep: &sweep, session: recording.scenario.session.as_ref(), command: &command };
+        question.report(&result, |report| {
+            if has_several && console.format == Format::Json {
+                documents.push(report.json());
+                return Ok(());
             }
-        };
-        if let Some(bill) = billing.bill(trace) {
-            what_if.set_prices(trace, &bill)?;
-        }
-        let file = what_if.file.with_more_files(input::files(PathBuf::new(), ""));
-        what_if.file = changed(console, file, args, options)?;
-        let command = repeat(what_if.file.seed());
-        let answer = on_threads(None, || what_if.run(&|_| ()))??;
-        let report = WhatIfReport { trace, what_if: &what_if, answer: &answer };
-        if let Some(path) = &args.page.html {
-            console.write(path, report.page(&command).to_html().as_bytes())?;
-        }
-        if traces.len() > 1 && matches!(console.format, Format::Table | Format::Markdown) {
-            let (gap, name) = (if number > left_out + 1 { "\n" } else { "" }, one_line(&trace.header.trace));
-            let name = if console.format == Format::Markdown { markdown(&name) } else { name.to_string() };
-            console.print(&format!("{gap}Run {number} of {}: {name}\n\n", traces.len()));
-        }
-        match console.format {
-            Format::Table => console.print(&report.to_text(&command, console.color)),
-            Format::Markdown => console.print(&report.to_markdown(&command)),
-            Format::Csv => console.print(&report.to_csv()),
-            Format::Json => documents.push(report.to_json(&command)),
-        }
+            console.emit(report, args.page.html.as_deref())
+        })?;
     }
-    billing.print_notes(console);
-    match documents.len() {
-        0 => {}
-        1 => console.print_json(&documents[0]),
-        _ => console.print_json(&documents.into()),
+    if !documents.is_empty() {
+        console.print_json(&documents.into());
     }
     Ok(())
 }
 
-/// Returns a run with its work.
-fn recorded_work(trace: &Trace, seed: Option<u64>) -> Result<WhatIf, Failure> {
-    if work_of(trace).tasks.is_empty() {
-        let message = format!("{}: no task with recorded work; a what-if needs one", trace.header.trace);
-        return Err(Failure::Usage(message));
+/// Runs that get one answer.
+struct Question {
+    /// The place of the last of them among all runs.
+    number: usize,
+    name: String,
+    has_calls: bool,
+    runs: RunPicker,
+}
+
+/// Returns a question for each session and one for all runs of a workflow, and the number of runs.
+fn questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>, usize), Failure> {
+    let (mut workflow, mut questions, mut count) = (RunPicker::default(), Vec::new(), 0);
+    traces::each(console, &args.traces, |trace| {
+        count += 1;
+        if is_workflow(&trace) {
+            workflow.add(trace);
+            return Ok(());
+        }
+        let (name, mut session) = (trace.header.trace.clone(), RunPicker::default());
+        let has_calls = trace.steps.iter().any(TraceStep::is_call);
+        session.add(trace);
+        questions.push(Question { number: count, name, has_calls, runs: session });
+        Ok(())
+    })?;
+    let is_of_workflow = !workflow.picked().is_empty();
+    let (mut questions, left_out): (Vec<_>, Vec<_>) = questions
+        .into_iter()
+        .partition(|Question { has_calls, runs, .. }| !runs.picked().is_empty() && (*has_calls || !is_of_workflow));
+    if is_of_workflow {
+        let name = args.traces.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+        questions.push(Question { number: count, name, has_calls: true, runs: workflow });
     }
-    Ok(WhatIf::from_trace(trace, seed)?)
+    if let (Some(Question { name, .. }), true) = (left_out.last(), questions.is_empty()) {
+        return Err(Failure::Usage(format!("{name}: no task with recorded work; a what-if needs one")));
+    }
+    for Question { name, .. } in &left_out {
+        console.note(&format!("{name}: no recorded work; the run is left out"));
+    }
+    Ok((questions, count))
 }
 
 fn title(trace: &str, architecture: Option<&str>) -> String {

@@ -334,6 +334,10 @@ pub(crate) enum AddedFigure {
     PersonTasks,
     QuotaWaitSeconds,
     FirstStallSeconds,
+    Requests,
+    FailedRequests,
+    RequestP50Ms,
+    RequestP95Ms,
 }
 
 impl IncidentKind {
@@ -404,7 +408,7 @@ mod tests {
 
     #[test]
     fn the_table_has_the_order_of_the_kinds() {
-        assert!(INCIDENTS.len() + (AddedFigure::FirstStallSeconds as usize) < MAX_INCIDENTS);
+        assert!(INCIDENTS.len() + (AddedFigure::RequestP95Ms as usize) < MAX_INCIDENTS);
         for (index, row) in INCIDENTS.iter().enumerate() {
             assert_eq!(row.kind as usize, index, "{}", row.name);
         }

@@ -12,6 +12,7 @@ use crate::record::observer::Observer;
 use crate::record::outage::NetworkOutage;
 use crate::record::status::{AgentStatus, StatusChange};
 use crate::record::transmission::{MessageStage, Transmission};
+use crate::record::workflow_totals::WorkflowTotals;
 use crate::team::{AgentId, ProtocolMessage};
 
 /// All entries of one run, in order.
@@ -36,6 +37,7 @@ pub struct Log {
     circumstances: Vec<&'static str>,
     /// Calls of the steps that are tool loops, by the index of their entry.
     loops: Vec<(usize, u32)>,
+    workflow: Option<WorkflowTotals>,
 }
 
 /// A fault that has no entry: the numbers of entries and transmissions before it, its time, agent and description.
@@ -108,6 +110,9 @@ impl Log {
         for (index, entry) in self.entries.iter().enumerate().take(count) {
             if let Some(calls) = self.loop_calls(index) {
                 observer.calls(calls);
+            }
+            if let (Entry::End(..), Some(totals)) = (entry, &self.workflow) {
+                observer.workflow(totals);
             }
             entry.replay(observer);
         }
@@ -278,6 +283,7 @@ impl Observer for Log {
         self.circumstances.clear();
         (self.violation, self.is_untimed) = (None, false);
         self.loops.clear();
+        self.workflow = None;
         self.shape = (agents, tasks, artifacts);
     }
     fn start(&mut self, start: &Start) {
@@ -343,6 +349,9 @@ impl Observer for Log {
     }
     fn round(&mut self, round: &Round) {
         self.entries.push(Entry::Round(*round));
+    }
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.workflow = Some(*totals);
     }
     fn end(&mut self, ending: Ending, at: Time) {
         self.entries.push(Entry::End(ending, at));

@@ -345,6 +345,33 @@ pub static METRICS: &[Metric] = &[
         about: "tasks that went to a stronger profile or to a person after too many failed attempts",
         of: |m| f64::from(m.incidents.added(AddedFigure::EscalatedTasks)),
     },
+    Metric {
+        name: "request_p50_s",
+        unit: "s",
+        about: "median time from the arrival of a workflow's request to its answer or failure",
+        of: |m| f64::from(m.incidents.added(AddedFigure::RequestP50Ms)) / 1e3,
+    },
+    Metric {
+        name: "request_p95_s",
+        unit: "s",
+        about: "95th percentile of the same time",
+        of: |m| f64::from(m.incidents.added(AddedFigure::RequestP95Ms)) / 1e3,
+    },
+    Metric {
+        name: "request_cost",
+        unit: "$",
+        about: "mean cost of a workflow's request, failed ones included",
+        of: |m| match m.incidents.added(AddedFigure::Requests) {
+            0 => 0.0,
+            requests => m.cost / f64::from(requests),
+        },
+    },
+    Metric {
+        name: "failed_requests",
+        unit: "",
+        about: "requests of a workflow in which a call ran out of retries",
+        of: |m| f64::from(m.incidents.added(AddedFigure::FailedRequests)),
+    },
 ];
 
 /// The number of [`METRICS`] whose columns are in the middle of a table. Programs rely on the positions of columns, so
@@ -354,6 +381,11 @@ pub(crate) const INNER_METRICS: usize = 49;
 /// Returns true for a column of an appended metric, such as `escalated_tasks.mean`. Models before 4 did not record them.
 pub(crate) fn is_appended(column: &str) -> bool {
     METRICS[INNER_METRICS..].iter().any(|metric| column.split('.').next() == Some(metric.name))
+}
+
+/// Returns true for a column of a metric of requests. Models before 5 did not record them.
+pub(crate) fn is_of_requests(column: &str) -> bool {
+    is_appended(column) && (column.starts_with("request_") || column.starts_with("failed_requests"))
 }
 
 impl Metrics {

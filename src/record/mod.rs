@@ -17,6 +17,7 @@ pub mod snapshot;
 pub mod stats;
 mod status;
 mod transmission;
+mod workflow_totals;
 
 pub(crate) use added_incident::AddedIncident;
 pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
@@ -30,7 +31,7 @@ pub(crate) use flight::{described_label, message_label};
 pub(crate) use incident::AddedFigure;
 pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
-pub(crate) use metrics::{INNER_METRICS, is_appended};
+pub(crate) use metrics::{INNER_METRICS, is_appended, is_of_requests};
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use outage::NetworkOutage;
@@ -39,6 +40,8 @@ pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
 pub use stats::Stats;
 pub use status::{AgentStatus, StatusChange};
 pub use transmission::{MessageStage, Transmission};
+#[doc(hidden)]
+pub use workflow_totals::WorkflowTotals;
 
 #[doc(hidden)]
 pub use crate::compat::paths::record::*;

@@ -4,6 +4,7 @@ use crate::engine::Time;
 use crate::record::entry::{Ending, InputParts, Message, Round, Service, Start, Step, TaskEvent, TestRun, Wait, Write};
 use crate::record::incident::Incident;
 use crate::record::transmission::Transmission;
+use crate::record::workflow_totals::WorkflowTotals;
 use crate::team::AgentId;
 
 /// Told of every entry as it happens. Every method does nothing by default.
@@ -49,6 +50,9 @@ pub trait Observer {
     fn step(&mut self, _step: &Step) {}
     /// A round ended.
     fn round(&mut self, _round: &Round) {}
+    /// A run of a workflow is about to end.
+    #[doc(hidden)]
+    fn workflow(&mut self, _totals: &WorkflowTotals) {}
     /// The run ended.
     fn end(&mut self, _ending: Ending, _at: Time) {}
 }
@@ -129,6 +133,10 @@ impl<A: Observer + ?Sized, B: Observer + ?Sized> Observer for (&mut A, &mut B) {
     fn round(&mut self, round: &Round) {
         self.0.round(round);
         self.1.round(round);
+    }
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.0.workflow(totals);
+        self.1.workflow(totals);
     }
     fn end(&mut self, ending: Ending, at: Time) {
         self.0.end(ending, at);

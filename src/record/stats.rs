@@ -14,6 +14,7 @@ use crate::record::entry::{
 use crate::record::incident::{AddedFigure, Incident, IncidentKind};
 use crate::record::metrics::Metrics;
 use crate::record::observer::Observer;
+use crate::record::workflow_totals::WorkflowTotals;
 use crate::team::{AgentId, BilledTokens, TeamPrices};
 use crate::workload::ArtifactId;
 
@@ -26,6 +27,8 @@ pub struct Stats {
     prices: TeamPrices,
     /// Cost so far, where agents have prices of their own.
     cost_by_agent: f64,
+    /// The cost of a workflow, whose calls have prices of their own.
+    workflow_cost: Option<f64>,
     /// Set if the next step has the prices of the stronger profile, which come after those of the agents.
     is_stronger: bool,
     tasks: u32,
@@ -128,7 +131,7 @@ impl Stats {
             metrics.response_s = Time::from_us(self.open).as_secs() / f64::from(self.tasks.max(1));
         }
         metrics.quality = self.right as f64 / f64::from(self.tasks.max(1));
-        metrics.cost = self.cost();
+        metrics.cost = self.workflow_cost.unwrap_or_else(|| self.cost());
         metrics
     }
 
@@ -178,7 +181,7 @@ impl Observer for Stats {
     fn begin(&mut self, agents: usize, tasks: usize, artifacts: usize) {
         self.tasks = tasks as u32;
         self.metrics = Metrics { agents: agents as u32, ..Metrics::default() };
-        (self.cost_by_agent, self.is_stronger) = (0.0, false);
+        (self.cost_by_agent, self.is_stronger, self.workflow_cost) = (0.0, false, None);
         self.spent = TimeSplit::default();
         self.undone = Time::ZERO;
         self.service = Time::ZERO;
@@ -364,6 +367,16 @@ impl Observer for Stats {
                 self.gaps.2 += 1.0 - mean / slowest;
             }
         }
+    }
+
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.workflow_cost = Some(f64::from_bits(totals.cost_bits));
+        let ms = |time: Time| u32::try_from((time.as_us() + 500) / 1000).unwrap_or(u32::MAX);
+        let counts = &mut self.metrics.incidents;
+        counts.increase(AddedFigure::Requests, totals.requests);
+        counts.increase(AddedFigure::FailedRequests, totals.failed);
+        counts.increase(AddedFigure::RequestP50Ms, ms(totals.p50));
+        counts.increase(AddedFigure::RequestP95Ms, ms(totals.p95));
     }
 
     fn end(&mut self, ending: Ending, at: Time) {

@@ -202,6 +202,11 @@ impl<'a> Checker<'a> {
         {
             return self.section(node, section);
         }
+        if let NodeKind::List(_) = node.kind
+            && let Some(list) = options.iter().find(|option| matches!(option, Expects::ListOf(_)))
+        {
+            return self.value(node, list);
+        }
         let tried: Vec<_> =
             options.iter().filter(|option| section_of(option).is_none()).map(|option| scalar(node, option)).collect();
         if tried.iter().any(Result::is_ok) {

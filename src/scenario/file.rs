@@ -20,6 +20,7 @@ use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, i
 use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::Document;
 use crate::scenario::unused_keys;
+use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow};
 use crate::scenario::{architecture, axis_values, check, organisation, prices, read, task_times, team, typed_numbers};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
@@ -59,7 +60,7 @@ struct ResolvedSettings {
 }
 
 /// The settings that the workload depends on.
-const OF_WORKLOAD: [&str; 5] = ["workload", "order", "seed", "scaling", "limits"];
+const OF_WORKLOAD: [&str; 6] = ["workload", "order", "seed", "scaling", "limits", "roles"];
 
 /// Returns a text that differs for different settings.
 fn settings_key<'a>(settings: impl Iterator<Item = &'a (String, &'a Node)>) -> String {
@@ -141,7 +142,7 @@ impl ScenarioFile {
         if plan::is_plan(file, bytes) {
             return ScenarioFile::with_defaults(&Plan::parse_beside(file, bytes, &**files, options)?, files, registry);
         }
-        let scenario = ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry, options)?;
+        let scenario = ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry, options, None)?;
         if scenario.plan.is_none() && options != ReadOptions::default() {
             let (file, message) =
                 (file.to_owned(), "--all, --reading, --estimates and --tag apply only to plans".to_owned());
@@ -165,8 +166,25 @@ impl ScenarioFile {
         // The user never sees this text, so its line numbers would mislead.
         let mut root = read::read_generated(plan.path(), yaml)?;
         root.set_position(1, 1);
-        let file = ScenarioFile::from_tree(plan.path(), root, files, registry, ReadOptions::default())?;
+        let file = ScenarioFile::from_tree(plan.path(), root, files, registry, ReadOptions::default(), None)?;
         Ok(ScenarioFile { plan: Some(Arc::new(plan.clone())), ..file })
+    }
+
+    /// Returns the scenario of a recorded workflow as it was recorded. `files` must be able to read `runs` by its name.
+    pub(crate) fn of_workflow(file: &str, runs: &Arc<RecordedRuns>, files: &Files) -> Result<ScenarioFile, Problems> {
+        let mut root = Node::new(NodeKind::Map(Vec::new()));
+        let set = root.set("workload.workflow", Node::from(runs.name.as_str()));
+        debug_assert!(set.is_ok(), "the document is an empty map");
+        ScenarioFile::from_tree(file, root, files, Registry::default(), ReadOptions::default(), Some(runs))
+    }
+
+    /// Returns the workflow, if the workload is one.
+    pub(crate) fn workflow(&self) -> Option<&ResolvedWorkflow> {
+        self.parts.workflow()
+    }
+
+    fn runs(&self) -> Option<&Arc<RecordedRuns>> {
+        self.workflow()?.recording()
     }
 
     /// Returns the plan that this scenario was made from, or that it names as `workload.file`.
@@ -259,8 +277,14 @@ impl ScenarioFile {
     }
 
     fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
-        let mut file =
-            ScenarioFile::from_tree(&self.file, root, &self.files, self.registry.clone(), self.plan_options)?;
+        let mut file = ScenarioFile::from_tree(
+            &self.file,
+            root,
+            &self.files,
+            self.registry.clone(),
+            self.plan_options,
+            self.runs(),
+        )?;
         if file.root.get("workload.tasks").is_some() {
             file.plan.clone_from(&self.plan);
         }
@@ -273,8 +297,11 @@ impl ScenarioFile {
         files: &Files,
         registry: Registry,
         plan_options: ReadOptions,
+        runs: Option<&Arc<RecordedRuns>>,
     ) -> Result<ScenarioFile, Problems> {
         let mut root = typed_numbers::converted(root, &SCENARIO);
+        let runs = workflow::known_runs(&root, files, runs);
+        workflow::add_defaults(&mut root, runs.as_deref());
         let named = NamedPlan::find(&root, files, plan_options)?;
         if let Some(named) = &named {
             named.add_default_team(&mut root);
@@ -283,7 +310,7 @@ impl ScenarioFile {
         check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
         let listed = with_tasks_of(named.as_ref(), Document { file, root: &organised, files }, &registry)?;
         let source = Document { file, root: &listed, files };
-        match (resolve::parts(source, &root, None, &registry), axes::axes(file, &root, &registry)) {
+        match (resolve::parts(source, &root, None, (&registry, runs.as_ref())), axes::axes(file, &root, &registry)) {
             (Ok(parts), Ok(axes)) => {
                 // The file itself is a point. Building it finds errors of combinations of values.
                 parts.scenario(source, None, None)?;
@@ -351,7 +378,9 @@ impl ScenarioFile {
 
     /// Returns the number of runs of each point.
     pub fn replications(&self) -> u64 {
-        self.root.key("replications").and_then(Node::whole).map_or(100, |value| value as u64)
+        let default =
+            || self.parts.workflow().map_or(100, |workflow| workflow.replications(&self.root, self.parts.tasks()));
+        self.root.key("replications").and_then(Node::whole).map_or_else(default, |value| value as u64)
     }
 
     /// Returns true if the scenario asks for adaptive runs in a sweep.
@@ -478,7 +507,10 @@ impl ScenarioFile {
     }
 
     fn resolve(&self, settings: &[(String, &Node)]) -> Result<Arc<ResolvedSettings>, Problems> {
-        let of_workload = |(path, _): &&(String, &Node)| OF_WORKLOAD.iter().any(|part| path.starts_with(part));
+        let of_workload = |(path, _): &&(String, &Node)| {
+            OF_WORKLOAD.iter().any(|part| path.starts_with(part))
+                || path.starts_with("prices") && self.workflow().is_some()
+        };
         let workload_key = settings_key(settings.iter().filter(of_workload));
         let same_graph = workload_key.is_empty();
         let mut given = base_of_point(&self.root, !same_graph);
@@ -500,7 +532,7 @@ impl ScenarioFile {
             graph: if same_graph { Some(&self.parts) } else { earlier.as_ref().map(|earlier| &earlier.parts) },
             team: (!settings.iter().any(|(path, _)| path.starts_with("team"))).then_some(&self.parts),
         };
-        let parts = resolve::parts(self.source(&root), &given, Some(keep), &self.registry)?;
+        let parts = resolve::parts(self.source(&root), &given, Some(keep), (&self.registry, self.runs()))?;
         let resolved = Arc::new(ResolvedSettings { parts, root: (!same_graph).then(|| root.into_owned()) });
         if is_shareable && earlier.is_none() {
             self.workloads.keep(workload_key, Arc::clone(&resolved), resolved.parts.tasks());
@@ -521,7 +553,7 @@ fn with_tasks_of<'a>(
 ) -> Result<Cow<'a, Node>, Problems> {
     let Some(plan) = plan else { return Ok(Cow::Borrowed(source.root)) };
     let team_only = Document { root: &base_of_point(source.root, false), ..source };
-    let probe = resolve::parts(team_only, team_only.root, None, registry)
+    let probe = resolve::parts(team_only, team_only.root, None, (registry, None))
         .and_then(|parts| parts.scenario(team_only, None, None));
     let listed = plan.listed_in(source.root, probe.is_ok_and(|scenario| Spec::of(&scenario).has_tool_loops()));
     check::check_with(source.file, &listed, &SCENARIO, registry).or(Cow::Owned(listed))

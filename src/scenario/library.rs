@@ -44,6 +44,9 @@ pub static SCENARIOS: &[BuiltIn] = &[
     built_in!("scenarios", "load-balancing"),
     built_in!("scenarios", "retry-storm"),
     built_in!("scenarios", "discovery"),
+    built_in!("scenarios", "map-reduce"),
+    built_in!("scenarios", "pipeline"),
+    built_in!("scenarios", "group-chat"),
     built_in!("scenarios", "bench"),
 ];
 

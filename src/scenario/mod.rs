@@ -46,6 +46,7 @@ mod tool_loop;
 mod typed_numbers;
 mod unfolding;
 mod unused_keys;
+mod workflow;
 mod workload;
 mod write;
 
@@ -60,4 +61,5 @@ pub use path::TEAM_SIZE;
 pub use price_file::{PriceFile, PriceMatch};
 pub use read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
 pub use schema::schema;
+pub(crate) use workflow::{RecordedRuns, role_key};
 pub(crate) use write::to_yaml;

@@ -20,6 +20,7 @@ use crate::scenario::quotas;
 use crate::scenario::resolver::{Document, Resolver, stem};
 use crate::scenario::team::TeamTemplate;
 use crate::scenario::team_checks;
+use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
 use crate::scenario::workload::{self, Workload};
 use crate::simulation::Scenario;
 use crate::spec::{AgentModel, DependencyCheck, GraphSource, Limits, Pacing, Rules};
@@ -69,14 +70,15 @@ pub(super) struct Keep<'a> {
     pub(super) team: Option<&'a Parts>,
 }
 
-/// Resolves the parts of a document. `given` is the document without the settings that its architecture brings.
+/// Resolves the parts of a document. `given` is the document without the settings that its architecture brings. `runs`
+/// is the recording of its workflow, if that has been read.
 pub(super) fn parts(
     source: Document<'_>,
     given: &Node,
     keep: Option<Keep<'_>>,
-    registry: &Registry,
+    (registry, runs): (&Registry, Option<&Arc<RecordedRuns>>),
 ) -> Result<Parts, Problems> {
-    let mut resolver = Resolver::new(source);
+    let mut resolver = Resolver { runs, ..Resolver::new(source) };
     let parts = resolver.parts(given, keep, registry);
     let problems = resolver.problems.sorted();
     match parts {
@@ -138,6 +140,7 @@ impl Resolver<'_> {
             quality: self.quality_control(),
             agreement: self.agreement(),
             hard_tasks: self.hard_tasks(),
+            requests: None,
         }
     }
 
@@ -205,6 +208,10 @@ impl Parts {
         self.workload.graph.len()
     }
 
+    pub(super) fn workflow(&self) -> Option<&ResolvedWorkflow> {
+        self.workload.workflow.as_ref()
+    }
+
     /// Returns the scenario of a point: this team size and architecture, or those of the document.
     pub(super) fn scenario(
         &self,
@@ -231,10 +238,12 @@ impl Parts {
         failure::check_crashes(&rules.failure.crashes, team.len(), source)?;
         mechanism_checks::network_members(&rules.network, team.len(), source)?;
         provider::check(&rules.provider, &team, &graph, source)?;
-        let mut prices = self.prices;
+        let workflow = self.workload.workflow.as_ref();
+        let mut prices = workflow.map_or(self.prices, ResolvedWorkflow::prices);
         if self.limits.cost.is_some() {
             let own = team.iter().map(|agent| agent.profile.prices);
-            prices = prices::assumed(source.root, &TeamPrices::new(prices, own.clone())).unwrap_or(prices);
+            let assumed = prices::assumed(source.root, &TeamPrices::new(prices, own.clone()));
+            prices = assumed.filter(|_| workflow.is_none()).unwrap_or(prices);
             prices::check_limit(&TeamPrices::new(prices, own), source)?;
         }
         let generous = Limits::generous(graph.len());
@@ -264,7 +273,8 @@ impl Parts {
         let loops = self.team.tool_loops(size);
         let stronger = rules.hard_tasks.stronger_loop.as_ref();
         let agent_model = self.coding_team.apply(&mut scenario, (loops, stronger), &self.workload, source)?;
-        let rules = Rules { agent_model, ..rules.clone() };
+        let requests = workflow.map_or(Ok(None), |workflow| workflow.pool(&scenario, source))?;
+        let rules = Rules { agent_model, requests, ..rules.clone() };
         hard_tasks::check(&rules, &scenario.team, source)?;
         quotas::check(&rules.provider.quotas, &rules.team_prices(prices, &scenario.team), source)?;
         Ok(scenario.with_rules(rules))

@@ -1,5 +1,7 @@
 //! State of the resolution of a validated document: files, distributions and problems.
 
+use std::sync::Arc;
+
 use crate::engine::{Dist, Time};
 use crate::problem::quantity::{self, Unit};
 use crate::problem::{Problem, Problems};
@@ -8,6 +10,7 @@ use crate::scenario::keys::Section;
 use crate::scenario::library::Files;
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::read::read_generated;
+use crate::scenario::workflow::runs::RecordedRuns;
 use crate::team::tool_loop::ToolLoop;
 
 /// Document and its origin.
@@ -29,6 +32,8 @@ pub(super) struct Resolver<'a> {
     pub(super) of_a_lead: Vec<GivenKey>,
     /// Tool loop of the current profile.
     pub(super) tool_loop: Option<ToolLoop>,
+    /// The recording of a workflow that has already been read.
+    pub(super) runs: Option<&'a Arc<RecordedRuns>>,
 }
 
 /// Key that a file gives, and its place.
@@ -42,7 +47,7 @@ pub(super) struct GivenKey {
 impl<'a> Resolver<'a> {
     pub(super) fn new(Document { file, root, files }: Document<'a>) -> Resolver<'a> {
         let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
-        Resolver { file, root, files, problems, of_a_lead, tool_loop: None }
+        Resolver { file, root, files, problems, of_a_lead, tool_loop: None, runs: None }
     }
 
     /// Returns a validated distribution; its values may be in a file.

@@ -11,6 +11,7 @@ use crate::scenario::memo::Memo;
 use crate::scenario::node::Node;
 use crate::scenario::resolver::Resolver;
 use crate::scenario::unfolding::is_dynamic;
+use crate::scenario::workflow::ResolvedWorkflow;
 use crate::simulation::GraphSource;
 use crate::team::tool_loop::Efforts;
 use crate::workload::paper_file::{self, PaperFileError};
@@ -38,6 +39,7 @@ pub(super) struct Workload {
     pub(super) pace: Option<f64>,
     /// The larger workloads that were built, by team size.
     by_size: Memo<u32, Graphs>,
+    pub(super) workflow: Option<ResolvedWorkflow>,
 }
 
 /// Rules by which the work of the replications is drawn.
@@ -194,6 +196,25 @@ fn possible_size(size: f64) -> f64 {
 }
 
 impl Workload {
+    fn of_workflow(workflow: ResolvedWorkflow, seed: u64) -> Workload {
+        let (graph, graphs) = workflow.graphs(seed);
+        let rules =
+            DrawRules { draw: WorkDraw::PerReplication, order: TaskOrder::List, discovery: None, most: graph.len() };
+        let (efforts, workflow) = (Arc::default(), Some(workflow));
+        Workload {
+            graph,
+            graphs,
+            parallel_fraction: None,
+            grows: None,
+            whole: None,
+            rules,
+            efforts,
+            pace: None,
+            by_size: Memo::default(),
+            workflow,
+        }
+    }
+
     /// Returns the larger workload of `generator`, which is for so many `agents`. Its reference size is that of the document.
     pub(super) fn grown(&self, generator: Generator, agents: u32, seed: u64) -> Result<Graphs, Vec<GraphError>> {
         if let Some(known) = self.by_size.get(&agents) {
@@ -234,6 +255,12 @@ impl Resolver<'_> {
         let (key, inner) = node.entries().iter().find(|(key, _)| WORKLOAD.exactly_one.contains(&key.name.as_str()))?;
         let before = self.problems.list().len();
         let (efforts, pace) = (Arc::new(self.efforts(node)), self.pace(node));
+        if key.name == "workflow" {
+            scaled.into_iter().for_each(|scaled| self.check_growth(scaled, None, &key.name));
+            let workflow = self.workflow(inner).filter(|_| self.problems.list().len() == before)?;
+            return Some(Workload { efforts, pace, ..Workload::of_workflow(workflow, seed) });
+        }
+        self.refuse_workflow_keys();
         let size = match node.key("size") {
             Some(size) => self.dist(size, Unit::Tokens, "workload.size"),
             None if efforts.listed.is_empty() => Dist::Constant(100.0),
@@ -283,6 +310,7 @@ impl Resolver<'_> {
                 efforts,
                 pace,
                 by_size: Memo::default(),
+                workflow: None,
             }),
             Err(errors) => {
                 for error in &errors {

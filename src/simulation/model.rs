@@ -167,6 +167,10 @@ impl<'s> Model<'s> {
 
     /// Returns the prices of the calls of an attempt.
     pub(crate) fn prices_in(&self, attempt: &Attempt) -> Prices {
+        if let Some(script) = self.graph.script() {
+            let [input, cache_write, cached_input, output] = script.steps[attempt.task.index()].prices;
+            return Prices { input, cache_write, cached_input, output };
+        }
         let stronger = self.rules().hard_tasks.stronger.as_deref().filter(|_| attempt.worked_by == WorkedBy::Stronger);
         stronger.unwrap_or(self.source(attempt.agent)).prices.unwrap_or(self.scenario.prices)
     }

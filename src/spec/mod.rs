@@ -8,6 +8,7 @@ mod failure;
 mod hard_tasks;
 mod network;
 mod provider;
+mod requests;
 mod run;
 
 use std::sync::Arc;
@@ -22,6 +23,7 @@ pub(crate) use failure::{Checkpointing, FailureSpec, ScriptedCrash};
 pub(crate) use hard_tasks::HardTaskSpec;
 pub(crate) use network::{BoardPlacement, Disruption, NetworkSpec, Severed};
 pub(crate) use provider::{ProviderSpec, QuotaSpec};
+pub(crate) use requests::RequestPool;
 pub use run::{DependencyCheck, GraphSource, Limits, Pacing};
 
 /// Everything that determines a run. It borrows the work and the team, so it is cheap to make and to clone.
@@ -58,6 +60,7 @@ settings! {
         pub(crate) quality: QualityControl,
         pub(crate) agreement: Agreement,
         pub(crate) hard_tasks: HardTaskSpec,
+        pub(crate) requests: Option<RequestPool>,
     }
 }
 

@@ -7,6 +7,7 @@ use std::ops::Index;
 use thiserror::Error;
 
 use crate::engine::{Time, key_of};
+use crate::workload::script::Script;
 use crate::workload::{ArtifactId, Task, TaskId, TaskSpec};
 
 /// Tasks and their dependencies. A [`TaskId`] is an index by priority, then in list order.
@@ -17,6 +18,7 @@ pub struct TaskGraph {
     skills: Vec<String>,
     topological: Vec<TaskId>,
     reference_size: f64,
+    script: Option<Box<Script>>,
 }
 
 /// Reason why a list of tasks is not a task graph. `task` and `other` are indices of the given list.
@@ -121,7 +123,24 @@ impl TaskGraph {
             }
         };
         let reference_size = tasks.iter().map(|task| task.size).sum::<f64>() / tasks.len() as f64;
-        Ok(TaskGraph { tasks, artifacts: artifacts.list, skills: skills.list, topological, reference_size })
+        Ok(TaskGraph {
+            tasks,
+            artifacts: artifacts.list,
+            skills: skills.list,
+            topological,
+            reference_size,
+            script: None,
+        })
+    }
+
+    /// Makes the tasks the steps of a workflow.
+    pub(crate) fn with_script(self, script: Script) -> TaskGraph {
+        TaskGraph { script: Some(Box::new(script)), ..self }
+    }
+
+    /// Returns the steps of the workflow, if this is the graph of one.
+    pub(crate) fn script(&self) -> Option<&Script> {
+        self.script.as_deref()
     }
 
     /// Size of a task that takes the latency of a profile, in output tokens: the expected size of a generator, or the mean

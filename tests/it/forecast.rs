@@ -252,6 +252,6 @@ fn replay_advises_one_agent_if_teams_save_little() {
     let logs = crate::data("teams/claude_subagents/project-0");
     for sizes in ["1,2", "4 -a peers"] {
         let text = brooks(&format!("replay s044.jsonl.gz -n {sizes}")).within(&logs).run().done();
-        assert!(text.starts_with("Use 1 agent") && !text.contains("fastest with 4"), "{text}");
+        assert!(text.starts_with("Use 1 agent") && !text.contains("Fastest with 4"), "{text}");
     }
 }

@@ -105,8 +105,8 @@ fn slow_json_has_the_promised_keys() {
     assert_eq!(what_if["rows"].as_array().map(Vec::len), Some(2));
     let assumptions = what_if["assumptions"].as_array().expect("a list");
     let text = said(&["replay", SELF_CLAIM, "--agents", "1,2"]);
-    let shown = text.lines().filter(|line| line.starts_with("  - ")).count();
-    assert_eq!(assumptions.len(), shown, "people and programs are told the same\n{text}");
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(assumptions.iter().all(|line| words.contains(line.as_str().expect("a text"))), "{text}");
     for document in [&import, &replay, &analyze, &what_if] {
         assert!(["schema_version", "brooks", "command"].iter().all(|key| !document[key].is_null()), "{document}");
     }

@@ -53,7 +53,9 @@ fn saved_scenario_gives_the_same_sweep_as_its_recording() {
         run(&["replay", log, "-n", "1,2", "--set", "replications=5", "--save", "saved/my job.yaml"]).done();
         let saved = run(&["sweep", "saved/my job.yaml", "--format", "json"]).json();
         let direct = run(&["sweep", log, "-n", "1,2", "-r", "5", "--format", "json"]).json();
-        assert_eq!(saved["rows"], direct["rows"], "{log}");
+        let digests =
+            |sweep: &Value| [0, 1].map(|row| sweep["rows"][row]["digest"].as_str().expect("a digest").to_owned());
+        assert_eq!(digests(&saved), digests(&direct), "{log}");
     }
 }
 

@@ -27,7 +27,10 @@ pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResul
 /// Prints a result, whose folder is `output`, and writes its page if one is asked for. CSV rows were printed while they
 /// passed.
 pub(super) fn answer(job: SweepJob<'_>, result: &SweepResult, total: &Total, output: Option<&Path>) -> CommandResult {
-    let SweepJob { console, args, sweep, command } = job;
+    let SweepJob { console, args, sweep, command, what_if } = job;
+    if let Some(what_if) = what_if {
+        return what_if.report(result, |report| console.emit(report, args.page.html.as_deref()));
+    }
     let focus = sweep.focus();
     show(console, result, &focus, total, output, command)?;
     let note = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));

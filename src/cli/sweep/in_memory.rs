@@ -13,7 +13,7 @@ use crate::report::rows;
 pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
     let SweepJob { console, args, sweep, .. } = job;
     let points = sweep.points();
-    let prints_csv = console.format == Format::Csv;
+    let prints_csv = console.format == Format::Csv && job.what_if.is_none();
     let has_answer = !prints_csv || args.page.html.is_some();
     if points > SUMMARISED && has_answer {
         let (points, most) = (number::count(points as u64), number::count(SUMMARISED as u64));

@@ -26,11 +26,12 @@ mod stream;
 mod totals;
 mod verify;
 
-use crate::cli::args::{ScenarioArgs, SweepArgs};
+use crate::cli::args::{Format, ScenarioArgs, SweepArgs};
 use crate::cli::console::{CommandResult, Console, repeat};
 use crate::cli::idle_settings::{self, Question};
-use crate::cli::input;
 use crate::cli::sweep::stream::SweepJob;
+use crate::cli::what_if::WhatIfSweep;
+use crate::cli::{input, recording};
 
 pub(super) use assemble::assemble;
 pub(super) use folder::shards;
@@ -60,7 +61,13 @@ pub(super) fn sweep(console: &Console, args: &SweepArgs) -> CommandResult {
     prepare::check(console, args, &sweep)?;
     answer::check_page(args.page.html.as_deref(), &sweep)?;
     let command = repeat(file.seed()).replace(" --resume", "");
-    let job = SweepJob { console, args, sweep: &sweep, command: &command };
+    let recording = recording::opened(&args.scenario.scenario);
+    let session = recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
+    let what_if = WhatIfSweep { file: &file, sweep: &sweep, session, command: &command };
+    // Into a folder, rows of CSV are printed as they pass.
+    let is_streamed = sweep.points() > totals::SHOWN || args.output.is_some() && console.format == Format::Csv;
+    let what_if = Some(what_if).filter(|it| it.applies() && !is_streamed);
+    let job = SweepJob { console, args, sweep: &sweep, command: &command, what_if };
     let totals = match &args.output {
         Some(output) => in_folder::run(job, output)?,
         None => Some(in_memory::run(job)?),

@@ -5,7 +5,7 @@ use crate::experiment::advice::Focus;
 use crate::experiment::sweep::table_reader::PAIRING_COLUMNS;
 use crate::experiment::sweep::{model1, model1_part};
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{Metrics, is_appended};
+use crate::record::{Metrics, is_appended, is_of_requests};
 use crate::report::parquet;
 use crate::report::rows::{self, Series};
 
@@ -39,8 +39,9 @@ pub(in crate::cli) fn to_json(sweep: &SweepResult, focus: &Focus, command: &str,
 
 fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
     let is_newer = model < 4 && is_appended(column) || model == 1 && model1::lacks(column);
-    // Rows of earlier models have no batch means.
-    let is_newer = is_newer || model < crate::engine::MODEL_VERSION.min(5) && PAIRING_COLUMNS.contains(&column);
+    // Rows of earlier models have no batch means and no requests.
+    let is_newer = is_newer
+        || model < crate::engine::MODEL_VERSION.min(5) && (PAIRING_COLUMNS.contains(&column) || is_of_requests(column));
     !is_newer || head.axes.iter().any(|axis| axis == column)
 }
 

@@ -7,6 +7,7 @@ use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::interrupt;
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
+use crate::cli::what_if::WhatIfSweep;
 use crate::experiment::Sweep;
 use crate::experiment::sweep::{Control, Finished};
 use crate::problem::quantity::duration;
@@ -21,6 +22,8 @@ pub(super) struct SweepJob<'a> {
     pub(super) args: &'a SweepArgs,
     pub(super) sweep: &'a Sweep<'a>,
     pub(super) command: &'a str,
+    /// Set if the answer is that of a recording or a workflow.
+    pub(super) what_if: Option<WhatIfSweep<'a>>,
 }
 
 impl SweepJob<'_> {

@@ -108,6 +108,9 @@ impl Identifier {
                 for task in graph.tasks() {
                     fingerprint.task(task, graph);
                 }
+                if let Some(script) = graph.script() {
+                    fingerprint.text(&format!("{script:?}"));
+                }
                 self.graph = Some((graph.clone(), fingerprint.0));
                 fingerprint.0
             }

@@ -91,6 +91,8 @@ impl Replications {
                 take(&mut simulator, &mut sample, replication);
             }
         }
+        // Under load, the size of a team is the concurrency of each request.
+        sample.agents = spec.rules.requests.as_ref().map_or(sample.agents, |pool| pool.slots);
         sample
     }
 

@@ -5,7 +5,7 @@ use crate::experiment::Replications;
 use crate::prediction::what_if::recorded_scenario::mean;
 use crate::prediction::what_if::{Basis, WhatIf};
 use crate::problem::Problems;
-use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, to_yaml};
+use crate::scenario::{ScenarioFile, TEAM_SIZE, to_yaml};
 use crate::trace::replay::replay;
 use crate::trace::{Bill, Trace};
 
@@ -13,8 +13,14 @@ use crate::trace::{Bill, Trace};
 const TASK_RUNS: usize = 4_000;
 /// Largest relative error of time or cost at which a simulation counts as repeating its recording.
 const TOLERANCE: f64 = 0.1;
+/// Relative error of time beyond which a simulation says nothing reliable about other teams.
+pub(super) const MISS: f64 = 0.25;
 /// The keys that can name a second file, and the ending of that file when it is saved.
-const COMPANIONS: [(&str, &str); 2] = [("workload.trace", "work.steps.jsonl"), ("team.profile.base", "profile.yaml")];
+const COMPANIONS: [(&str, &str); 3] = [
+    ("workload.trace", "work.steps.jsonl"),
+    ("workload.workflow", "work.steps.jsonl"),
+    ("team.profile.base", "profile.yaml"),
+];
 
 /// A recording beside the simulation of its own team.
 #[derive(Clone, Copy, Debug)]
@@ -30,6 +36,10 @@ impl Reproduction {
     pub(crate) fn is_close(&self) -> bool {
         std::iter::once(self.seconds).chain(self.cost).all(|pair| error(pair) <= TOLERANCE)
     }
+
+    pub(crate) fn misses(&self) -> bool {
+        error(self.seconds) > MISS
+    }
 }
 
 fn error((recorded, simulated): (f64, f64)) -> f64 {
@@ -39,12 +49,10 @@ fn error((recorded, simulated): (f64, f64)) -> f64 {
 impl WhatIf {
     /// Returns a recording whose [`WhatIf::file`] suits any command, and how closely it repeats the recording. The recorded
     /// times replace a learned policy that misses them.
-    pub(crate) fn as_workload(trace: &Trace, bill: Option<&Bill>) -> Result<(WhatIf, Option<Reproduction>), Problems> {
+    pub(crate) fn as_workload(trace: &Trace, bill: &Bill) -> Result<(WhatIf, Option<Reproduction>), Problems> {
         let settled = |mut what_if: WhatIf| -> Result<_, Problems> {
-            if let Some(bill) = bill {
-                what_if.set_prices(trace, bill)?;
-            }
-            let reproduction = what_if.settle(trace, bill.and_then(Bill::total))?;
+            what_if.set_prices(trace, bill)?;
+            let reproduction = what_if.settle(trace, bill.total())?;
             Ok((what_if, reproduction))
         };
         let first = settled(WhatIf::from_trace(trace, None)?)?;
@@ -56,30 +64,25 @@ impl WhatIf {
         Ok(if off(second.1) < off(first.1) { second } else { first })
     }
 
-    /// Sets the replications, and the team size that repeats the recording best. Returns how close that team comes, unless
-    /// none of its runs completes.
+    pub(super) fn replications(&self) -> u64 {
+        (TASK_RUNS / self.data.tasks.max(1)).clamp(30, 200) as u64
+    }
+
+    /// Sets the replications and the recorded team size. Returns how close that team comes to the recording, unless none
+    /// of its runs completes.
     fn settle(&mut self, trace: &Trace, cost: Option<f64>) -> Result<Option<Reproduction>, Problems> {
-        let replications = (TASK_RUNS / self.data.tasks.max(1)).clamp(30, 200) as u64;
-        let (seconds, sizes) = if trace.header.barrier || trace.header.source.format == "simulation" {
-            (replay(trace, &mut ()).replayed.as_secs(), vec![self.data.agents.max(1) as u32])
+        let (seconds, agents) = if trace.header.barrier || trace.header.source.format == "simulation" {
+            (replay(trace, &mut ()).replayed.as_secs(), self.data.agents.max(1) as u32)
         } else {
             // Subagents that run one after another are a team of one.
             let (active, peak) = self.activity(trace);
-            (active.as_secs(), if peak > 1 { vec![1, peak, self.data.agents as u32] } else { vec![1] })
+            (active.as_secs(), peak.max(1))
         };
-        let mut candidates = Vec::new();
-        for agents in sizes {
-            let scenario = self.file.at(&[(TEAM_SIZE, &Node::from(agents))])?;
-            let runs = Replications::run(&scenario, 0..replications, &Samplers::default());
-            let Some(simulated) = mean(&runs, "makespan_s") else { continue };
-            let cost = cost.zip(mean(&runs, "cost"));
-            candidates.push(Reproduction { agents, seconds: (seconds, simulated), cost });
-        }
-        let best = candidates.into_iter().min_by(|a, b| error(a.seconds).total_cmp(&error(b.seconds)));
-        let mut settings = vec![("replications".to_owned(), replications.to_string())];
-        settings.extend(best.map(|best| (TEAM_SIZE.to_owned(), best.agents.to_string())));
-        self.file = self.file.with(&settings)?;
-        Ok(best)
+        let settings = [("replications", self.replications()), (TEAM_SIZE, agents.into())];
+        self.file = self.file.with(&settings.map(|(path, value)| (path.to_owned(), value.to_string())))?;
+        let runs = Replications::run(&self.file.scenario()?, 0..self.replications(), &Samplers::default());
+        let cost = cost.zip(mean(&runs, "cost"));
+        Ok(mean(&runs, "makespan_s").map(|simulated| Reproduction { agents, seconds: (seconds, simulated), cost }))
     }
 
     /// Returns the time during which any agent works, and the most agents that work at once.
@@ -117,15 +120,18 @@ pub(crate) struct SavedScenario {
 }
 
 impl SavedScenario {
+    /// Returns the key that names a second file, the ending for that file, and its contents.
+    pub(crate) fn companion_of(file: &ScenarioFile) -> Option<(&'static str, &'static str, Vec<u8>)> {
+        let read = |&(key, ending)| Some((key, ending, (file.files())(file.root().get(key)?.text()?).ok()?));
+        COMPANIONS.iter().find_map(read)
+    }
+
     /// `stem` is the name of the scenario file without its extension.
     pub(crate) fn new(file: &ScenarioFile, stem: &str) -> Result<SavedScenario, Problems> {
-        let named = |&(key, ending): &(&'static str, &str)| {
-            let contents = (file.files())(file.root().get(key)?.text()?).ok()?;
-            Some((key, format!("{stem}.{ending}"), contents))
-        };
-        let Some((key, name, contents)) = COMPANIONS.iter().find_map(named) else {
+        let Some((key, ending, contents)) = SavedScenario::companion_of(file) else {
             return Ok(SavedScenario { yaml: to_yaml(file.root()), companion: None });
         };
+        let name = format!("{stem}.{ending}");
         let (own, bytes) = (name.clone(), contents.clone());
         let renamed = file.with_more_files(std::sync::Arc::new(move |name: &str| {
             if name == own { Ok(bytes.clone()) } else { Err("there is no other file".to_owned()) }

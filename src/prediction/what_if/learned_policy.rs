@@ -50,7 +50,7 @@ pub(super) fn learn(trace: &Trace, seed: Option<u64>) -> Result<(Demonstration, 
 }
 
 /// Options for learning from one demonstration: resampled calls, its team size.
-pub(super) fn options(demonstration: &Demonstration) -> Options {
+fn options(demonstration: &Demonstration) -> Options {
     let agents = demonstration.agents..=demonstration.agents;
     Options { method: SamplingMethod::Resampled, agents: Some(agents), ..Options::default() }
 }

@@ -5,21 +5,26 @@
 //! - If not, its steps are cut into segments of work that take their recorded time. The segments of a coding agent
 //!   are tool loops, and teams pay the overheads of `teamwork`.
 //!
-//! One run is a small sample. Prediction intervals therefore come from a bootstrap (`uncertainty.rs`): the run is
-//! resampled in blocks, learned from and simulated again. See docs/mechanisms/replay.md.
+//! A workflow is simulated call by call instead (`workflow.rs`). `recording.rs` chooses between these, and
+//! `uncertainty.rs` adds prediction intervals. See docs/mechanisms/replay.md.
 
 mod as_workload;
-mod bootstrap;
 mod coding_session;
 mod learned_policy;
 mod recorded_scenario;
+mod recording;
+mod residuals;
 mod uncertainty;
 mod work_segments;
+mod workflow;
 
 pub(crate) use as_workload::{Reproduction, SavedScenario};
 pub use recorded_scenario::scenario;
+pub use recording::scenario_of_recording;
+pub(crate) use recording::{Recording, RunPicker, Session};
 pub(crate) use uncertainty::TEAMWORK_LOG_SD;
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
+pub(crate) use workflow::{RANGED, WorkflowAnswer, WorkflowRow};
 
 use crate::prediction::calibration::Demonstration;
 use crate::problem::Problems;
@@ -92,7 +97,7 @@ impl WhatIf {
         };
         let (portions, tasks) = match &basis {
             Basis::LearnedPolicy(demonstration) => {
-                (bootstrap::residuals(demonstration).observed(), demonstration.metadata.tasks as usize)
+                (residuals::residuals(demonstration).observed(), demonstration.metadata.tasks as usize)
             }
             Basis::WorkSegments(segments, _) => (segments.observed(), work.tasks.len()),
         };

@@ -1,12 +1,10 @@
 //! Segments of recorded work with their recorded times, for sessions that do not record the outcome of their tasks.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
-use crate::engine::{Stream, Time, math};
-use crate::prediction::what_if::bootstrap::LogResiduals;
+use crate::engine::math;
+use crate::prediction::what_if::residuals::LogResiduals;
 use crate::trace::{RecordedWork, Trace, TraceStep};
-use crate::workload::TaskGraph;
 
 /// Shorter steps count as steps of this many seconds in logarithms.
 const SHORTEST_S: f64 = 0.05;
@@ -15,8 +13,6 @@ const SHORTEST_S: f64 = 0.05;
 pub struct WorkSegments {
     /// Residuals of calls and of tools.
     residuals: [LogResiduals; 2],
-    /// Steps of each task: a flag for model calls, and seconds.
-    steps: BTreeMap<String, Vec<(bool, f64)>>,
     /// Median log standard deviation of a segment.
     log_sd: f64,
 }
@@ -26,21 +22,18 @@ impl WorkSegments {
     pub(super) fn new(trace: &Trace, work: &RecordedWork) -> WorkSegments {
         let residuals = [residuals(trace, work, true), residuals(trace, work, false)];
         let step = |&(index, seconds): &(usize, f64)| (trace.steps.get(index).is_some_and(TraceStep::is_call), seconds);
-        let tasks = work.tasks.iter().zip(&work.steps);
-        let steps: BTreeMap<String, Vec<(bool, f64)>> =
-            tasks.map(|(task, steps)| (task.id.clone(), steps.iter().map(step).collect())).collect();
         // Relative error of a sum of independent steps.
-        let relative_sd = |steps: &Vec<(bool, f64)>| {
-            let (sum, variance) = steps.iter().fold((0.0, 0.0), |(sum, variance), &(is_call, seconds)| {
+        let relative_sd = |steps: &Vec<(usize, f64)>| {
+            let (sum, variance) = steps.iter().map(step).fold((0.0, 0.0), |(sum, variance), (is_call, seconds)| {
                 let sd = seconds * residuals[usize::from(!is_call)].log_sd();
                 (sum + seconds, variance + sd * sd)
             });
             if sum > 0.0 { variance.sqrt() / sum } else { 0.0 }
         };
-        let mut deviations: Vec<f64> = steps.values().map(relative_sd).collect();
+        let mut deviations: Vec<f64> = work.steps.iter().map(relative_sd).collect();
         deviations.sort_by(f64::total_cmp);
         let log_sd = deviations.get(deviations.len() / 2).copied().unwrap_or(0.0);
-        WorkSegments { residuals, steps, log_sd }
+        WorkSegments { residuals, log_sd }
     }
 
     /// Number of observed residuals; 0 if their distribution is assumed.
@@ -51,31 +44,6 @@ impl WorkSegments {
     /// Log standard deviation between attempts on a segment.
     pub(super) fn attempt_log_sd(&self) -> f64 {
         (self.log_sd.clamp(0.0, 2.0) * 1e4).round() / 1e4
-    }
-
-    /// Returns the tasks with resampled times.
-    pub(super) fn resample(&self, graph: &TaskGraph, stream: &mut Stream) -> Arc<TaskGraph> {
-        let mut factors = BTreeMap::new();
-        for (task, steps) in &self.steps {
-            let (mut recorded, mut resampled) = (0.0, 0.0);
-            for (residuals, are_calls) in self.residuals.iter().zip([true, false]) {
-                let seconds = || steps.iter().filter(|(is_call, _)| *is_call == are_calls).map(|(_, seconds)| *seconds);
-                let drawn = residuals.draw(seconds().count(), stream);
-                recorded += seconds().sum::<f64>();
-                resampled += seconds().zip(drawn).map(|(seconds, factor)| seconds * factor).sum::<f64>();
-            }
-            factors.insert(task.as_str(), if recorded > 0.0 { resampled / recorded } else { 1.0 });
-        }
-        let mut specs = graph.to_specs();
-        for task in &mut specs {
-            let factor = factors.get(task.id.as_str()).copied().unwrap_or(1.0);
-            if let Some(recorded) = &mut task.recorded {
-                recorded.time = Time::from_us_f64(recorded.time.as_us() as f64 * factor);
-            }
-        }
-        // Other times do not make a valid graph invalid.
-        let scaled = TaskGraph::new(&specs).unwrap_or_else(|_| graph.clone());
-        Arc::new(scaled.with_reference_size(graph.reference_size()))
     }
 }
 

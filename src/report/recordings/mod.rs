@@ -5,6 +5,8 @@ pub mod calibrate;
 pub mod import;
 pub mod paper;
 pub mod replay;
+pub(crate) mod reproduction;
 pub mod validate;
 pub mod validate_page;
 pub mod what_if;
+pub(crate) mod workflow;

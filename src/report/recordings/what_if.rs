@@ -1,5 +1,4 @@
-//! Report of `brooks replay` on recorded work under another team: the learned model, the curve with prediction
-//! intervals, and all assumptions.
+//! The work of a recorded session under other teams: the advice, prediction intervals, and all assumptions.
 
 use std::fmt::Write as _;
 
@@ -7,9 +6,8 @@ use serde_json::{Value, json};
 
 use crate::architecture;
 use crate::engine::Time;
-use crate::experiment::advice::AdviceGoal;
+use crate::experiment::advice::{AdviceGoal, Focus};
 use crate::experiment::sweep::Sweep;
-use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::experiment::{Curve, PointResult};
 use crate::prediction::what_if::{
     BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, Reproduction, TEAMWORK_LOG_SD, WhatIf,
@@ -18,15 +16,17 @@ use crate::prediction::what_if::{
 use crate::problem::{one_line, plural};
 use crate::record::METRICS;
 use crate::report::answer_page::AnswerPage;
+use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::recordings::reproduction::{mark_unreliable, unreliable};
 use crate::report::render::number;
-use crate::report::render::table::{Cell, Table, markdown};
-use crate::report::sweeps::fits;
+use crate::report::render::table::{Cell, Table};
 use crate::report::sweeps::rows::{self, Values};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::{footer, sweeps::sweep, sweeps::sweep_page};
-use crate::scaling::stats::quantile;
 use crate::trace::Trace;
 
+/// The most curves that get a table each.
+const MOST_CURVES: usize = 3;
 /// Assumptions of work segments.
 const PIECES: [&str; 2] = [
     "each task is one call that takes its recorded time, with random variation; assigning tasks takes no time",
@@ -39,7 +39,7 @@ const LOOPS: [&str; 2] = [
 ];
 /// Assumptions of recorded calls.
 const HABITS: [&str; 2] = [
-    "teammates act as the recorded agents did in similar situations; the ranges allow for any correlation between them",
+    "teammates act as the recorded agents did in similar situations",
     "agents forget claims no more often than in the recording",
 ];
 /// Assumption of teams that lose claims.
@@ -56,84 +56,143 @@ pub struct WhatIfReport<'a> {
     pub answer: &'a WhatIfAnswer,
 }
 
+/// The same report with the check of its simulation, as `sweep` and `replay` print it.
+pub(crate) struct SessionReport<'a> {
+    pub(crate) teams: WhatIfReport<'a>,
+    pub(crate) reproduction: Option<Reproduction>,
+    pub(crate) focus: Focus,
+    pub(crate) command: &'a str,
+}
+
+impl SessionReport<'_> {
+    fn missed(&self) -> Option<&Reproduction> {
+        self.reproduction.as_ref().filter(|it| it.misses())
+    }
+
+    /// Advises one agent if no team of coding agents saves enough time. Smaller contexts alone do not justify a team.
+    fn one_agent(&self) -> Option<String> {
+        let tolerance = AdviceGoal::default().time_tolerance;
+        let teams = self.teams.answer.result.rows.iter().filter(|row| row.agents > 1);
+        let best = teams.filter_map(|row| Some(row.speedup?.estimate)).reduce(f64::max)?;
+        (self.teams.what_if.has_tool_loops() && best * (1.0 - tolerance) <= 1.0).then(|| {
+            format!("Use 1 agent: no simulated team saves more than {} of the time.", number::percent_of(tolerance))
+        })
+    }
+
+    /// Returns the advice, or why there is none, and the ranges of the fastest teams.
+    fn headline(&self) -> Vec<String> {
+        let result = &self.teams.answer.result;
+        let advice = || SweepAnswer::new(result, &self.focus).headline().into_iter().next();
+        let first = self.missed().map(|it| unreliable(it, "a team of")).or_else(|| self.one_agent()).or_else(advice);
+        let curves = Some(result.curves()).filter(|curves| curves.len() <= MOST_CURVES).unwrap_or_default();
+        first.into_iter().chain(curves.iter().map(|curve| capitalised(&self.teams.verdict(curve)))).collect()
+    }
+
+    /// Returns a table for each curve, or one of the best teams if there are more than `most`.
+    fn tables(&self, most: usize) -> Vec<(String, Table)> {
+        let result = &self.teams.answer.result;
+        let curves = result.curves();
+        if curves.len() > most {
+            return vec![("The best teams; -v shows all".to_owned(), SweepAnswer::new(result, &self.focus).table())];
+        }
+        curves.iter().map(|curve| (curve.name().to_owned(), self.teams.table(curve))).collect()
+    }
+}
+
+impl Report for SessionReport<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let (teams, result) = (&self.teams, &self.teams.answer.result);
+        let mut document = Document::titled(teams.title());
+        document.wrapped_headline(self.headline()).gap();
+        if detail.is_page() {
+            document.figure("Pictures", &sweep_page::pictures(result));
+        }
+        let tables = self.tables(if detail.is_verbose { usize::MAX } else { MOST_CURVES });
+        let has_captions = result.curves().len() > 1;
+        for (caption, table) in tables {
+            let fit = TableFit::Drop(vec!["agents", "makespan_s", "speedup", "cost", "completed"]);
+            document.captioned_table(if has_captions { &caption } else { "" }, table, fit).gap();
+        }
+        document.paragraphs(teams.method()).list("Assumed:", &teams.assumptions());
+        document.footer(&footer(result.seed, self.command));
+        document
+    }
+
+    fn csv(&self) -> String {
+        self.teams.to_csv()
+    }
+
+    fn json(&self) -> Value {
+        let mut document =
+            self.teams.with_intervals(rows::json_with(&self.teams.answer.result, &self.focus, self.command));
+        document["answer"]["headline"] = self.headline().into();
+        if let Some(text) = self.one_agent() {
+            for advice in document["advice"].as_array_mut().into_iter().flatten() {
+                (advice["agents"], advice["agents_least"], advice["text"]) = (1.into(), 1.into(), text.as_str().into());
+            }
+            let advised = document["answer"]["advised"].as_array_mut().into_iter();
+            advised.for_each(|advised| advised.retain(|team| team["agents"] == 1));
+        }
+        document["recorded"]["active_s"] = self.reproduction.map(|it| it.seconds.0).into();
+        document["recorded"]["simulated_s"] = self.reproduction.map(|it| it.seconds.1).into();
+        mark_unreliable(&mut document, self.missed().is_some());
+        document
+    }
+}
+
+fn capitalised(text: &str) -> String {
+    text.strip_prefix("fastest").map_or_else(|| text.to_owned(), |rest| format!("Fastest{rest}"))
+}
+
 impl WhatIfReport<'_> {
+    fn unchecked<'a>(&'a self, command: &'a str) -> SessionReport<'a> {
+        let (teams, focus) = (WhatIfReport { ..*self }, Sweep::new(&self.what_if.file, 1).focus());
+        SessionReport { teams, reproduction: None, focus, command }
+    }
+
     /// Returns text for a terminal.
     pub fn to_text(&self, command: &str, color: bool) -> String {
-        self.document(command, |table| table.to_text(color), str::to_owned, "")
+        self.unchecked(command).document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
     }
 
     /// Returns Markdown for a page of documentation or a comment.
     pub fn to_markdown(&self, command: &str) -> String {
-        self.document(command, Table::to_markdown, markdown, "**")
-    }
-
-    fn document(
-        &self,
-        command: &str,
-        table: impl Fn(&Table) -> String,
-        escape: fn(&str) -> String,
-        bold: &str,
-    ) -> String {
-        let mut text = String::new();
-        if let Some(advice) = self.advice() {
-            let _ = writeln!(text, "{bold}{}{bold}\n", escape(&advice));
-        }
-        for line in [self.recorded(), self.learned(), self.teams()].iter().flat_map(|part| part.lines()) {
-            let _ = writeln!(text, "{}", escape(line));
-        }
-        for curve in self.answer.result.curves() {
-            let _ = writeln!(text, "{bold}{}{bold}", escape(&self.verdict(&curve)));
-            let _ = writeln!(text, "{}", self.growth(&curve));
-            if curve.rows.len() > 2 {
-                let _ = writeln!(text, "{}", escape(&fits::verdict_text(&CurveVerdict::new(&curve, false), false)));
-            }
-            let _ = writeln!(text, "\n{}", table(&self.table(&curve)));
-        }
-        let result = &self.answer.result;
-        let runs: usize = result.rows.iter().map(|row| row.runs).sum();
-        let completed: usize = result.rows.iter().map(|row| row.completed).sum();
-        let (of, runs) = (number::count(completed as u64), number::count(runs as u64));
-        let counted = if of == runs { format!("{runs} runs") } else { format!("{of} of {runs} runs completed") };
-        let _ =
-            writeln!(text, "{counted}. Brackets are 95 % prediction ranges. Speedups are over {}.", result.baseline);
-        let lines = self.assumptions().into_iter().map(|assumption| format!("  - {}\n", escape(&assumption)));
-        let _ = write!(text, "Assumptions:\n{}\n{}", lines.collect::<String>(), footer(result.seed, command));
-        text
+        self.unchecked(command).document(Detail::MARKDOWN).to_markdown()
     }
 
     /// Returns the page of the prediction.
     pub fn page(&self, command: &str) -> AnswerPage {
-        let result = &self.answer.result;
-        let curves = result.curves();
-        let verdicts = curves.iter().flat_map(|curve| [self.verdict(curve), self.growth(curve)]);
+        let (report, result) = (self.unchecked(command), &self.answer.result);
         AnswerPage {
-            title: format!("{}: other teams", one_line(&self.trace.header.trace)),
-            verdict: self
-                .advice()
-                .into_iter()
-                .chain(verdicts)
-                .chain([self.recorded(), self.learned(), self.teams()])
-                .collect(),
+            title: self.title(),
+            verdict: [report.headline(), self.method().to_vec()].concat(),
             pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
-            tables: curves.iter().map(|curve| (curve.name().to_owned(), self.table(curve))).collect(),
+            tables: report.tables(usize::MAX),
             method: self.assumptions(),
             footer: footer(result.seed, command),
         }
     }
 
-    /// Weighs time against cost, as a sweep does, if a team saves enough time. Smaller contexts alone do not justify one.
-    fn advice(&self) -> Option<String> {
-        if !self.what_if.has_tool_loops() {
-            return None;
-        }
-        let tolerance = AdviceGoal::default().time_tolerance;
-        let teams = self.answer.result.rows.iter().filter(|row| row.agents > 1);
-        let best = teams.filter_map(|row| Some(row.speedup?.estimate)).reduce(f64::max);
-        if best.is_some_and(|speedup| speedup * (1.0 - tolerance) <= 1.0) {
-            let share = number::percent_of(tolerance);
-            return Some(format!("Use 1 agent: no simulated team saves more than {share} of the time."));
-        }
-        SweepAnswer::new(&self.answer.result, &Sweep::new(&self.what_if.file, 1).focus()).headline().into_iter().next()
+    /// Returns JSON for programs.
+    pub fn to_json(&self, command: &str) -> Value {
+        self.unchecked(command).json()
+    }
+
+    fn title(&self) -> String {
+        format!("{}: other teams", one_line(&self.trace.header.trace))
+    }
+
+    fn method(&self) -> [String; 4] {
+        [self.recorded(), self.learned(), self.teams(), self.runs()]
+    }
+
+    /// Says how many runs completed, and what the brackets mean.
+    fn runs(&self) -> String {
+        let result = &self.answer.result;
+        let sum = |of: fn(&PointResult) -> usize| number::count(result.rows.iter().map(of).sum::<usize>() as u64);
+        let (of, runs) = (sum(|row| row.completed), sum(|row| row.runs));
+        let counted = if of == runs { format!("{runs} runs") } else { format!("{of} of {runs} runs completed") };
+        format!("{counted}. Brackets are 95 % prediction ranges. Speedups are over {}.", result.baseline)
     }
 
     /// Describes the recording and its work.
@@ -211,7 +270,7 @@ impl WhatIfReport<'_> {
         rows.reduce(|best, other| if other.1 < best.1 { other } else { best }).map(|(row, _)| row)
     }
 
-    /// Returns one line: the fastest team, and the share of resampled sessions in which it beats one agent.
+    /// Returns one line: the fastest team, and the chance that it beats one agent.
     fn verdict(&self, curve: &Curve<'_>) -> String {
         let label = if curve.label.is_empty() { String::new() } else { format!("{}: ", curve.label) };
         let Some((row, (mean, range))) = self.fastest(curve).and_then(|row| Some((row, self.makespan(row)?))) else {
@@ -234,37 +293,6 @@ impl WhatIfReport<'_> {
             }
         }
         text
-    }
-
-    /// Reports the smallest team that is statistically equal to the fastest, or the limit of growth.
-    fn growth(&self, curve: &Curve<'_>) -> String {
-        let Some(fastest) = self.fastest(curve) else { return String::new() };
-        let enough = curve.rows.iter().find(|row| row.agents > 1 && self.is_close(row, fastest));
-        let enough = enough.map_or(fastest.agents, |row| row.agents);
-        // A smaller team that may be as fast; if one agent is fastest, the smallest team that may be.
-        let alone = curve.rows.iter().find(|row| row.agents == 1 && fastest.agents > 1);
-        let alone = match alone.map(|row| self.is_close(row, fastest)) {
-            Some(true) => "; one agent is not measurably slower".to_owned(),
-            None if fastest.agents == 1 && enough > 1 => {
-                format!("; with {enough} agents the difference may be chance")
-            }
-            _ => String::new(),
-        };
-        saturation(curve, fastest, enough) + &alone
-    }
-
-    /// True if a team is as fast as the fastest in at least 2.5 % of the resampled sessions.
-    fn is_close(&self, row: &PointResult, fastest: &PointResult) -> bool {
-        if row.agents == fastest.agents {
-            return true;
-        }
-        let (Some((own, _)), Some((best, _))) = (self.makespan(row), self.makespan(fastest)) else { return false };
-        let changes = |row: &PointResult| self.answer.changes[self.index_of(row)].clone();
-        let ratios = changes(row).into_iter().zip(changes(fastest));
-        let mut ratios: Vec<f64> =
-            ratios.filter_map(|(own_change, best_change)| Some(own * own_change? / (best * best_change?))).collect();
-        ratios.sort_by(f64::total_cmp);
-        !ratios.is_empty() && quantile(&ratios, 0.025) <= 1.0
     }
 
     /// Builds the table of the curve with prediction intervals.
@@ -353,9 +381,8 @@ impl WhatIfReport<'_> {
         }
     }
 
-    /// Returns JSON for programs.
-    pub fn to_json(&self, command: &str) -> Value {
-        let mut document = rows::to_json(&self.answer.result, command);
+    /// Adds the prediction intervals, the recording and the assumptions to the JSON of a sweep.
+    fn with_intervals(&self, mut document: Value) -> Value {
         for (row, values) in document["rows"].as_array_mut().into_iter().flatten().enumerate() {
             for (name, value) in values.as_object_mut().into_iter().flatten() {
                 if let Some(end) = self.end(row, name) {
@@ -385,37 +412,6 @@ impl WhatIfReport<'_> {
         });
         document["assumptions"] = self.assumptions().into();
         document
-    }
-}
-
-/// Compares a recording with the simulation of its own team.
-pub(crate) fn reproduction_line(it: &Reproduction) -> String {
-    let figures = |seconds: f64, cost: Option<f64>| {
-        number::seconds(seconds) + &cost.map_or(String::new(), |cost| format!(" and {}", number::money(cost)))
-    };
-    format!(
-        "the recorded work took {}; simulated with {}, it takes {}{}",
-        figures(it.seconds.0, it.cost.map(|cost| cost.0)),
-        plural(it.agents, "agent"),
-        figures(it.seconds.1, it.cost.map(|cost| cost.1)),
-        if it.is_close() { "" } else { ". That is more than 10 % off, so treat the results as rough" }
-    )
-}
-
-/// Describes larger teams than `enough`, the smallest team that is statistically equal to the fastest.
-fn saturation(curve: &Curve<'_>, fastest: &PointResult, enough: u32) -> String {
-    let larger = || curve.rows.iter().filter(|row| row.agents > fastest.agents);
-    if enough < fastest.agents {
-        format!("{} would not be measurably slower", plural(enough, "agent"))
-    } else if larger().next().is_none() && fastest.agents > 1 {
-        "no larger team was tried".to_owned()
-    } else if larger().next().is_some() && larger().all(|row| row.completed == 0) {
-        "no run of a larger team completed, so their speed is unknown".to_owned()
-    } else if larger().next().is_some() && larger().all(|row| row.speedup.is_some_and(|speedup| speedup.estimate < 0.9))
-    {
-        "larger teams are slower than one agent".to_owned()
-    } else {
-        "larger teams are no faster".to_owned()
     }
 }
 

@@ -7,6 +7,7 @@ mod key;
 mod learned_profile;
 pub mod prices;
 pub mod profile;
+mod workflow;
 mod workload;
 
 pub(super) use crate::scenario::keys::key::{key, needed, section};
@@ -46,6 +47,7 @@ pub static SCENARIO: Section = section(
             "Figure that answers the question: the main chart of a sweep shows it.",
         ),
         needed("workload", Expects::Section(&WORKLOAD), "Tasks and their dependencies."),
+        workflow::ROLES,
         key("order", ORDER, "list", "Order in which every protocol takes ready tasks of equal priority."),
         key("scaling", SCALING, "fixed", "Change of the workload with the team size."),
         key("team", Expects::Section(&TEAM), "(one agent of the profile plain)", "Agents of the team."),
@@ -296,7 +298,8 @@ fn gather(above: &str, section: &'static Section, list: &mut Vec<(String, &'stat
             continue;
         }
         list.push((path.clone(), key));
-        if !["team.members[].profile", "workload.pace", "escalation.profile"].contains(&path.as_str()) {
+        if !["team.members[].profile", "workload.pace", "escalation.profile", "roles.*.prices"].contains(&path.as_str())
+        {
             gather_below(&path, &key.expects, list);
         }
     }

@@ -3,6 +3,7 @@
 use crate::problem::quantity::Unit;
 use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
+use crate::scenario::keys::workflow::{ITEMS, READING, REQUESTS, SPEAKERS, WORKFLOW};
 use crate::scenario::tool_loop::{CALLS, SCALE, TIME, UNCERTAINTY};
 use crate::workload::MAX_TASKS;
 
@@ -31,6 +32,11 @@ pub(in crate::scenario) static WORKLOAD: Section = Section {
         key("tasks", Expects::ListOf(&Expects::Section(&TASK)), "", "A list of tasks."),
         key("file", Expects::File, "", "A task file of arXiv 2603.12229 (JSON)."),
         key("trace", Expects::Recording, "", "Tasks of a recorded run."),
+        WORKFLOW,
+        ITEMS,
+        SPEAKERS,
+        REQUESTS,
+        READING,
         key(
             "size",
             Expects::Dist(Unit::Tokens),
@@ -62,6 +68,7 @@ pub(in crate::scenario) static WORKLOAD: Section = Section {
         "tasks",
         "file",
         "trace",
+        "workflow",
     ],
 };
 

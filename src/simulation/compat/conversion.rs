@@ -23,7 +23,7 @@ impl<'s> Spec<'s> {
             graph: &scenario.graph,
             graphs: scenario.graphs.as_deref(),
             parallel_fraction: scenario.parallel_fraction,
-            team: &scenario.team,
+            team: rest.and_then(|rest| rest.requests.as_ref()).map_or(&scenario.team[..], |pool| &pool.agents),
             architecture: &**architecture,
             architecture_name: &scenario.architecture_name,
             pacing: scenario.pacing,

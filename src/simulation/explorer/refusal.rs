@@ -66,6 +66,7 @@ pub fn refusals(scenario: &Scenario) -> Vec<UncoveredKey> {
         let value = format!("\"{}\" unfolds during the run", task.id);
         all.add(true, "workload", &value, "tasks known from the start", None);
     }
+    all.add(spec.graph.script().is_some(), "workload", "a workflow", "a list of tasks or a generator", None);
     let loops = spec.has_tool_loops();
     all.add(loops, "team.profile", "a tool loop", "a profile with one call per task", Some("plain"));
     for agent in spec.team {

@@ -20,6 +20,7 @@ mod reading;
 mod resources;
 mod tool_loop;
 mod variation;
+mod workflow;
 
 use std::hint::cold_path;
 use std::ops::ControlFlow::{Break, Continue};
@@ -106,6 +107,7 @@ mechanisms! {
     reading: reading::InputReading,
     resources: resources::Resources,
     variation: variation::LatencyVariation,
+    workflow: workflow::Workflow,
 }
 
 /// How close a run is to its end.
@@ -228,6 +230,7 @@ impl Mechanisms {
         each!(self: panels => size = panels.resize(cx, id, size));
         reading::bill_prompt(cx, id, profile, &size);
         each!(self:
+            workflow.resize(cx, id, &mut size),
             reading => size.call_us += reading.read(cx, id),
             cache => size.call_us += cache.look_up(cx, id),
             variation => size.call_us *= variation.factor(cx, id),
@@ -239,7 +242,7 @@ impl Mechanisms {
     pub(super) fn on_start(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         each!(self: contents.read(cx, id), history.on_start(id), locks.on_start(id), resources.on_start(id));
         each!(self: checkpoints => self.plan_checkpoints(cx, id), hedging.on_start(cx, id), panels.on_start(cx, id));
-        each!(self: provider.on_start(id), coordination.on_start(cx, id));
+        each!(self: provider.on_start(id), coordination.on_start(cx, id), workflow.on_start(cx, id));
     }
 
     /// Notes the versions that the checkpoints of an attempt save. One that resumes goes back to the saved ones.
@@ -266,6 +269,9 @@ impl Mechanisms {
             escalation => if cx.world.attempts[id].worked_by == WorkedBy::Person {
                 each!(self: locks.plan(cx, id));
                 return Continue(cx.now());
+            },
+            workflow => if !workflow.send(cx, id)? {
+                return Continue(cx.now() + cx.world.attempts[id].bill.latency);
             },
             cache.expire(cx, id),
             provider => provider.send(cx, id)?,
@@ -393,7 +399,12 @@ impl Mechanisms {
             each!(self: reading.on_unanswered(&mut cx.world.attempts[id]));
         }
         each!(self: learned.on_finish(cx, id, outcome), hedging.on_finish(cx, id, outcome));
-        each!(self: loops.on_finish(cx, id, outcome), panels.on_finish(cx, id, outcome), coordination.on_finish(cx, id));
+        each!(self:
+            loops.on_finish(cx, id, outcome),
+            panels.on_finish(cx, id, outcome),
+            coordination.on_finish(cx, id),
+            workflow.on_finish(cx, id, outcome),
+        );
     }
 
     /// An attempt ceases to exist, and must hold nothing afterwards.
@@ -426,7 +437,7 @@ impl Mechanisms {
     }
 
     pub(super) fn on_end(&mut self, cx: &mut Context<'_>) {
-        each!(self: panels.report_errors(cx));
+        each!(self: panels.report_errors(cx), workflow.on_end(cx));
     }
 
     /// Breaks the cycle in which work holds its locks while it awaits a panel, and everyone who could sit on that panel

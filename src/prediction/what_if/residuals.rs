@@ -1,25 +1,20 @@
-//! Block bootstrap of a recorded session.
+//! The variation of the times in a recorded session.
 //!
-//! The work stays as recorded. The time of each portion of work is multiplied by the residual of another portion. A
-//! portion is the sequence of calls up to the next finished tasks; calls without result are part of it. Residuals are
-//! resampled in blocks of neighbours, as slow calls are autocorrelated. Method: circular block bootstrap (Politis and
-//! Romano 1992) with blocks of the cube root of the number of residuals.
+//! A portion of work is the sequence of calls up to the next finished tasks; calls without result are part of it.
 
-use crate::engine::{Stream, math};
+use crate::engine::math;
 use crate::prediction::calibration::Demonstration;
 use crate::team::RecordedCall;
 
-/// Fewest residuals that are resampled. With fewer, a lognormal distribution is assumed.
+/// Fewest residuals that are used. With fewer, their spread is assumed.
 const MIN_RESIDUALS: usize = 8;
-/// Log standard deviation of that distribution. [paper] similar calls differ by 0.45 to 0.83 within a round.
+/// The assumed log standard deviation. [paper] similar calls differ by 0.45 to 0.83 within a round.
 const ASSUMED_LOG_SD: f64 = 0.5;
 
 /// Log residuals of one session: logarithm of the recorded over the expected time, with mean 0.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogResiduals {
     logs: Vec<f64>,
-    /// Their exponentials, scaled to mean 1.
-    factors: Vec<f64>,
 }
 
 impl LogResiduals {
@@ -31,9 +26,7 @@ impl LogResiduals {
         }
         let mean = logs.iter().sum::<f64>() / count;
         let freedom = (count - fitted.max(1) as f64).max(1.0);
-        let logs: Vec<f64> = logs.into_iter().map(|log| (log - mean) * (count / freedom).sqrt()).collect();
-        let scale = logs.iter().map(|&log| math::exp(log)).sum::<f64>() / count;
-        LogResiduals { factors: logs.iter().map(|&log| math::exp(log) / scale).collect(), logs }
+        LogResiduals { logs: logs.into_iter().map(|log| (log - mean) * (count / freedom).sqrt()).collect() }
     }
 
     /// Number of observed residuals; 0 if their distribution is assumed.
@@ -47,22 +40,6 @@ impl LogResiduals {
             return ASSUMED_LOG_SD;
         }
         (self.logs.iter().map(|log| log * log).sum::<f64>() / self.logs.len() as f64).sqrt()
-    }
-
-    /// Draws `count` factors with mean 1, in blocks of neighbours.
-    pub(super) fn draw(&self, count: usize, stream: &mut Stream) -> Vec<f64> {
-        if self.logs.is_empty() {
-            let half = 0.5 * ASSUMED_LOG_SD * ASSUMED_LOG_SD;
-            return (0..count).map(|_| math::exp(ASSUMED_LOG_SD * stream.normal() - half)).collect();
-        }
-        let block = (1..self.logs.len()).find(|length| length * length * length >= self.logs.len()).unwrap_or(1);
-        let mut factors = Vec::with_capacity(count + block);
-        while factors.len() < count {
-            let first = stream.below(self.logs.len() as u32) as usize;
-            factors.extend((first..first + block).map(|index| self.factors[index % self.logs.len()]));
-        }
-        factors.truncate(count);
-        factors
     }
 }
 
@@ -91,21 +68,4 @@ pub(super) fn residuals(demonstration: &Demonstration) -> LogResiduals {
 
 fn finishes(call: &RecordedCall) -> bool {
     call.completes.iter().any(|&count| count > 0)
-}
-
-/// Returns the same session with the time and output of every portion multiplied by a resampled residual.
-pub(super) fn resample(demonstration: &Demonstration, residuals: &LogResiduals, stream: &mut Stream) -> Demonstration {
-    let mut resampled = demonstration.clone();
-    let portions: usize = demonstration.trajectories.iter().map(|calls| calls.split_inclusive(finishes).count()).sum();
-    let mut factors = residuals.draw(portions, stream).into_iter();
-    for calls in &mut resampled.trajectories {
-        for portion in calls.split_inclusive_mut(finishes) {
-            let factor = factors.next().unwrap_or(1.0);
-            for call in portion {
-                call.latency_s *= factor;
-                call.output_tokens *= factor;
-            }
-        }
-    }
-    resampled
 }

@@ -1,0 +1,158 @@
+//! From the runs in a recording to the one scenario that every what-if question starts from.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde_json::json;
+
+use crate::engine::Time;
+use crate::prediction::what_if::{Reproduction, WhatIf};
+use crate::problem::{Problem, Problems, one_line, plural};
+use crate::scenario::library::Files;
+use crate::scenario::{Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE, role_key};
+use crate::trace::workflow::is_workflow;
+use crate::trace::{Trace, TraceStep, import, native, work_of};
+
+/// The name of a workflow's runs in its scenario.
+const FILE: &str = "recorded.steps.jsonl";
+/// A sweep of a session goes up to this team size, and includes the recorded one.
+const LARGEST_TEAM: u32 = 8;
+/// A sweep of a workflow doubles the concurrency up to here, or until more cannot help.
+const HIGHEST_CONCURRENCY: u32 = 128;
+
+/// Returns the scenario that `brooks sweep` makes of a recording, at list prices and with an axis of team sizes.
+///
+/// `bytes` are the contents of one file in any format that brooks imports, and `name` is its name. A workflow draws
+/// from all runs in the file. Of other recordings, the run with the most work is used. The second value holds notes for
+/// the user, such as which runs were left out.
+///
+/// # Errors
+///
+/// If the file is invalid, or contains no work.
+pub fn scenario_of_recording(name: &str, bytes: Vec<u8>) -> Result<(ScenarioFile, Vec<String>), Problems> {
+    let mut runs = RunPicker::default();
+    import::from_bytes(name, bytes)?.into_iter().for_each(|trace| runs.add(trace));
+    let recording = runs.recording(name, None)?;
+    Ok((recording.with_sizes()?, recording.notes))
+}
+
+/// The scenario of a recording, with the team as it was recorded.
+pub(crate) struct Recording {
+    pub(crate) file: ScenarioFile,
+    /// `None` for a workflow, whose scenario holds its runs.
+    pub(crate) session: Option<Session>,
+    pub(crate) notes: Vec<String>,
+}
+
+/// A recording that is no workflow: a coding session or a task board.
+pub(crate) struct Session {
+    pub(crate) trace: Trace,
+    pub(crate) what_if: WhatIf,
+    /// `None` if no simulated run of the recorded team completes.
+    pub(crate) reproduction: Option<Reproduction>,
+}
+
+/// Takes the runs of a recording one by one. It keeps all runs of a workflow, and the session with the most work.
+#[derive(Default)]
+pub(crate) struct RunPicker {
+    workflows: Vec<Trace>,
+    /// Its work and its number, from 1.
+    session: Option<(Time, usize, Trace)>,
+    count: usize,
+    /// Runs that make calls and are no workflow.
+    sessions: usize,
+}
+
+impl RunPicker {
+    pub(crate) fn add(&mut self, trace: Trace) {
+        self.count += 1;
+        if is_workflow(&trace) {
+            return self.workflows.push(trace);
+        }
+        self.sessions += usize::from(trace.steps.iter().any(TraceStep::is_call));
+        let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
+        if work > self.session.as_ref().map_or(Time::ZERO, |best| best.0) {
+            self.session = Some((work, self.count, trace));
+        }
+    }
+
+    /// Returns the runs that [`RunPicker::recording`] will use.
+    pub(crate) fn picked(&self) -> &[Trace] {
+        match &self.session {
+            Some((.., trace)) if self.workflows.len() < self.sessions.max(1) => std::slice::from_ref(trace),
+            _ => &self.workflows,
+        }
+    }
+
+    /// Builds the scenario. `prices` replace the built-in list prices.
+    pub(crate) fn recording(self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+        let (mut notes, count) = (Vec::new(), self.count);
+        let is_of_workflows = self.picked().first().is_some_and(is_workflow);
+        if let Some(runs) = is_of_workflows.then(|| RecordedRuns::new(FILE, &self.workflows)).flatten() {
+            if self.workflows.len() < count {
+                let others = plural(count - self.workflows.len(), "run");
+                notes.push(format!("left out {others} of {count} with no model call, or of a coding agent"));
+            }
+            let file = of_workflow(name, Arc::new(runs), self.workflows, prices)?;
+            return Ok(Recording { file, session: None, notes });
+        }
+        let Some((_, number, trace)) = self.session else {
+            let message = "no step has a recorded duration, so there is no work to simulate".to_owned();
+            let (file, path, expected) = (name.to_owned(), String::new(), String::new());
+            return Err(Problems::one(Problem { code: "trace", file, line: 0, path, message, expected }));
+        };
+        if count > 1 {
+            let run = one_line(&trace.header.trace);
+            notes.push(format!(
+                "using run {number} of {count}, the one with the most work ({run}); pass FILE#N for another"
+            ));
+        }
+        let bill = prices.unwrap_or(PriceFile::built_in()).bill(&trace);
+        let (what_if, reproduction) = WhatIf::as_workload(&trace, &bill)?;
+        Ok(Recording { file: what_if.file.clone(), session: Some(Session { trace, what_if, reproduction }), notes })
+    }
+}
+
+/// Returns the scenario of a workflow. Its runs become text only if somebody asks for the file.
+fn of_workflow(
+    name: &str,
+    runs: Arc<RecordedRuns>,
+    traces: Vec<Trace>,
+    prices: Option<&PriceFile>,
+) -> Result<ScenarioFile, Problems> {
+    let mut settings = BTreeMap::new();
+    for run in runs.likely() {
+        for step in run.calls() {
+            let Some(it) = prices.zip(step.model).and_then(|(table, model)| table.of(&run.models[model])) else {
+                continue;
+            };
+            settings.entry(format!("roles.{}.prices", role_key(&run.roles[step.role]))).or_insert_with(|| {
+                json!({ "input": it.input, "cache_write": it.cache_write, "cached_input": it.cached_input, "output": it.output })
+                    .to_string()
+            });
+        }
+    }
+    let files: Files = Arc::new(move |wanted: &str| {
+        let text = || traces.iter().map(native::write).collect::<String>().into_bytes();
+        (wanted == FILE).then(text).ok_or_else(|| "there is no other file".to_owned())
+    });
+    let file = ScenarioFile::of_workflow(name, &runs, &files)?;
+    if settings.is_empty() { Ok(file) } else { file.with(&settings.into_iter().collect::<Vec<_>>()) }
+}
+
+impl Recording {
+    /// Returns the scenario with an axis of team sizes that includes the recorded one.
+    pub(crate) fn with_sizes(&self) -> Result<ScenarioFile, Problems> {
+        let mut sizes: Vec<u32> = match self.file.workflow() {
+            None => (1..=LARGEST_TEAM).collect(),
+            Some(workflow) => {
+                let most = (workflow.widest as u32).clamp(2, HIGHEST_CONCURRENCY);
+                (0..most.ilog2() + 1).map(|power| 1 << power).chain([most]).collect()
+            }
+        };
+        sizes.extend(self.file.root().get(TEAM_SIZE).and_then(Node::whole).map(|size| size as u32));
+        sizes.sort_unstable();
+        sizes.dedup();
+        self.file.with_axis("agents", &sizes.iter().map(u32::to_string).collect::<Vec<_>>().join(","))
+    }
+}

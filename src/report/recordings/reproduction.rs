@@ -1,0 +1,47 @@
+//! How closely the simulation of a recorded team repeats its recording.
+
+use serde_json::Value;
+
+use crate::prediction::what_if::Reproduction;
+use crate::problem::plural;
+use crate::report::render::number;
+
+/// Compares a recording with the simulation of its own team.
+pub(crate) fn reproduction_line(it: &Reproduction) -> String {
+    let figures = |seconds: f64, cost: Option<f64>| {
+        number::seconds(seconds) + &cost.map_or(String::new(), |cost| format!(" and {}", number::money(cost)))
+    };
+    format!(
+        "the recorded work took {}; simulated with {}, it takes {}{}",
+        figures(it.seconds.0, it.cost.map(|cost| cost.0)),
+        plural(it.agents, "agent"),
+        figures(it.seconds.1, it.cost.map(|cost| cost.1)),
+        match (it.misses(), it.is_close()) {
+            (true, _) => ". That is more than 25 % off, so the results are unreliable",
+            (_, false) => ". That is more than 10 % off, so treat the results as rough",
+            _ => "",
+        }
+    )
+}
+
+/// Returns the sentence that takes the place of the advice if the simulation misses the recorded time. `team` precedes
+/// the recorded size.
+pub(super) fn unreliable(it: &Reproduction, team: &str) -> String {
+    format!(
+        "No advice: the simulation does not reproduce this recording. With {team} {}, as recorded, it takes {} instead \
+         of {}, so the figures below are unreliable.",
+        it.agents,
+        number::seconds(it.seconds.1),
+        number::seconds(it.seconds.0)
+    )
+}
+
+/// Sets the field `unreliable` in the JSON of a sweep, in its rows and in its advice.
+pub(super) fn mark_unreliable(document: &mut Value, is_unreliable: bool) {
+    for key in ["rows", "advice"] {
+        for entry in document[key].as_array_mut().into_iter().flatten() {
+            entry["unreliable"] = is_unreliable.into();
+        }
+    }
+    document["unreliable"] = is_unreliable.into();
+}

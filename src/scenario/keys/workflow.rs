@@ -1,0 +1,64 @@
+//! The keys of a workflow.
+
+use crate::problem::quantity::Unit;
+use crate::scenario::keys::key::{Expects, Key, Section, key, needed, section};
+use crate::scenario::keys::prices::PRICES;
+use crate::workload::MAX_TASKS;
+
+const COUNT: Expects = Expects::Count(1, MAX_TASKS);
+const TOKENS: Expects = Expects::Count(0, 100_000_000);
+
+pub(in crate::scenario) const WORKFLOW: Key =
+    key("workflow", FILE_OR_STEPS, "", "Calls and tools of an agent framework: a file of spans, or a list of steps.");
+pub(in crate::scenario) const ITEMS: Key =
+    key("items", COUNT, "(as recorded, or 1)", "Items of the largest fan-out of a workflow.");
+pub(in crate::scenario) const SPEAKERS: Key =
+    key("speakers", COUNT, "(as recorded, or 1)", "Members of the group chat of a workflow.");
+pub(in crate::scenario) const REQUESTS: Key =
+    key("requests", Expects::Section(&LOAD), "(one)", "Requests that run a workflow side by side.");
+pub(in crate::scenario) const READING: Key =
+    key("reading", READINGS, "likely", "Which steps of a recorded workflow may overlap.");
+pub(in crate::scenario) const ROLES: Key =
+    key("roles", BY_ROLE, "(none)", "Changes to the calls of a workflow's roles.");
+
+const FILE_OR_STEPS: Expects = Expects::Either(&[Expects::File, Expects::ListOf(&Expects::Section(&STEP))]);
+const BY_ROLE: Expects = Expects::MapOf("the name of a role", &Expects::Section(&ROLE));
+
+const READINGS: Expects = Expects::OneOf(&[
+    ("likely", "those that overlapped, and repetitions of a role"),
+    ("as_recorded", "only those that overlapped, or that the framework marks as parallel"),
+    ("independent", "if none overlapped, all but conversations"),
+]);
+
+static STEP: Section = section(
+    "A step of a workflow. Each call reads the outputs of the step before it.",
+    &[
+        needed("role", Expects::Text, "Name of the role."),
+        needed("time", Expects::Dist(Unit::Seconds), "Time of the call or tool."),
+        key("input", TOKENS, "0", "Tokens of its own prompt."),
+        key("output", TOKENS, "0", "Output tokens. A step without tokens is a tool."),
+        key("per", PER, "request", "How often it runs."),
+    ],
+);
+
+const PER: Expects = Expects::OneOf(&[
+    ("request", "once"),
+    ("item", "for all items in parallel; such steps in a row are a pipeline"),
+    ("speaker", "for each speaker in turn, who reads all earlier turns; such steps in a row are rounds"),
+]);
+
+static LOAD: Section = section(
+    "Requests that share the rate limits. The team size is the concurrency of each.",
+    &[
+        key("count", COUNT, "100", "Number of requests."),
+        needed("interarrival", Expects::Dist(Unit::Seconds), "Time between two arrivals."),
+    ],
+);
+
+static ROLE: Section = section(
+    "Changes to the calls of a role. A name also matches numbered roles: worker matches worker_3.",
+    &[
+        key("time_factor", Expects::Number(0.0, 1e6), "1", "Factor on the time of its calls."),
+        key("prices", Expects::Section(&PRICES), "(the scenario's, or else its model's)", "Prices of its calls."),
+    ],
+);

@@ -1,0 +1,330 @@
+//! Resolves and checks the keys of a workflow.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::engine::Sampler;
+use crate::problem::quantity::Unit;
+use crate::problem::suggest::suggestion;
+use crate::problem::{Problem, Problems, one_line};
+use crate::scenario::library::Files;
+use crate::scenario::node::{Node, quoted};
+use crate::scenario::price_file::PriceFile;
+use crate::scenario::read::read_generated;
+use crate::scenario::resolver::{Document, Resolver, file_at};
+use crate::scenario::workflow::runs::RecordedRuns;
+use crate::scenario::workflow::source::{Load, RoleChange, Runs, WorkflowSource, role_key};
+use crate::scenario::workflow::steps::{ListedStep, Per};
+use crate::simulation::{GraphSource, Scenario};
+use crate::spec::RequestPool;
+use crate::team::{Batching, Latency, Prices};
+use crate::trace::import;
+use crate::trace::workflow::{Reading, Workflow, role_stem};
+use crate::workload::{MAX_TASKS, TaskGraph};
+
+const PATH: &str = "workload.workflow";
+/// What a workflow assumes unless the scenario says otherwise: slots that take the next step as soon as it is ready.
+const DEFAULTS: [(&str, &str); 3] = [
+    ("team.profile", "{ name: recorded, latency: recorded }"),
+    ("architecture", "{ self_claim: { claims: at_decision } }"),
+    ("baseline", "self"),
+];
+/// Keys that only a workflow has a use for.
+const OWN_KEYS: [&str; 5] = ["roles", "workload.items", "workload.speakers", "workload.requests", "workload.reading"];
+/// Top-level keys that add no randomness.
+const CERTAIN: &str =
+    "name about question metric workload team architecture baseline roles prices sweep seed adaptive assert check";
+const DEFAULT_REQUESTS: usize = 100;
+/// The most steps of all requests that are under way at once.
+const MAX_POOL: usize = 4096;
+/// The steps of all replications of a point, unless the scenario states their number.
+const STEP_RUNS: usize = 100_000;
+/// The most roles in a message.
+const MOST_NAMES: usize = 12;
+
+/// A workflow and what follows from its settings.
+#[derive(Clone)]
+pub(crate) struct ResolvedWorkflow {
+    source: Arc<WorkflowSource>,
+    /// The most steps of one request that can run at once.
+    pub(crate) widest: usize,
+    /// True if times or arrivals are drawn.
+    is_drawn: bool,
+    prices: Option<Prices>,
+}
+
+/// Returns the recording that a document names, which is `known` if that has the same name. The resolver reports errors.
+pub(in crate::scenario) fn known_runs(
+    root: &Node,
+    files: &Files,
+    known: Option<&Arc<RecordedRuns>>,
+) -> Option<Arc<RecordedRuns>> {
+    let name = root.get(PATH)?.text()?;
+    let read = || RecordedRuns::new(name, &import::from_bytes(name, files(name).ok()?).ok()?).map(Arc::new);
+    known.filter(|runs| runs.name == name).cloned().or_else(read)
+}
+
+/// Adds the team and the protocol of a workflow to a document that does not state them.
+pub(in crate::scenario) fn add_defaults(root: &mut Node, runs: Option<&RecordedRuns>) {
+    if root.get(PATH).is_none() {
+        return;
+    }
+    let width = runs.map(|runs| runs.width().to_string());
+    for (path, text) in DEFAULTS.into_iter().chain(width.as_deref().map(|width| ("team.agents", width))) {
+        if let (None, Ok(value)) = (root.get(path), read_generated(path, text)) {
+            // The check of the document reports a parent that is no map.
+            let _ = root.set(path, value);
+        }
+    }
+}
+
+/// Returns the roles that make calls, each once and in the order of their first call.
+fn roles_of<'a>(runs: impl Iterator<Item = &'a Workflow>) -> Vec<&'a str> {
+    let mut seen = BTreeSet::new();
+    let roles = runs.flat_map(|run| run.calls().map(|step| run.roles[step.role].as_str()));
+    roles.filter(|role| seen.insert(*role)).collect()
+}
+
+impl ResolvedWorkflow {
+    /// Returns the recorded runs, unless the scenario lists the steps.
+    pub(crate) fn recording(&self) -> Option<&Arc<RecordedRuns>> {
+        self.source.recording()
+    }
+
+    pub(in crate::scenario) fn graphs(&self, seed: u64) -> (Arc<TaskGraph>, Option<Arc<dyn GraphSource>>) {
+        let varies = self.is_drawn || self.source.choices() > 1;
+        (self.source.graph(seed, 0), varies.then(|| Arc::clone(&self.source) as _))
+    }
+
+    /// Returns the names of the roles for `roles.NAME`. Numbered roles such as `worker1` and `worker2` count as one.
+    pub(crate) fn roles(&self) -> Vec<String> {
+        let runs: Vec<_> = (0..self.source.choices()).map(|index| self.source.run(index, 0)).collect();
+        let roles = roles_of(runs.iter().map(|run| &**run));
+        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+        for role in &roles {
+            *counts.entry(role_stem(role)).or_default() += 1;
+        }
+        let names =
+            roles.iter().map(|&role| role_key(if counts[role_stem(role)] > 1 { role_stem(role) } else { role }));
+        let mut seen = BTreeSet::new();
+        names.filter(|name| seen.insert(name.clone())).collect()
+    }
+
+    /// Returns the default number of replications: one for each recorded run if nothing is random, and otherwise fewer
+    /// for a larger workflow.
+    pub(in crate::scenario) fn replications(&self, root: &Node, steps: usize) -> u64 {
+        let is_default = |(path, text): &(&str, &str)| {
+            read_generated(path, text).ok().map(|it| it.to_string()) == root.get(path).map(Node::to_string)
+        };
+        let is_certain_axis = |path: &str| {
+            ["agents", "team.agents", "roles.", "prices", "workload.reading"].iter().any(|own| path.starts_with(own))
+        };
+        let is_certain = !self.is_drawn
+            && DEFAULTS.iter().all(is_default)
+            && root.get("team.members").is_none()
+            && root.entries().iter().all(|(key, _)| CERTAIN.split(' ').any(|own| own == key.name))
+            && root.key("sweep").map_or(&[][..], Node::entries).iter().all(|(axis, _)| is_certain_axis(&axis.name));
+        let wanted = if is_certain { 1 } else { (STEP_RUNS / steps).clamp(10, 200) };
+        wanted.next_multiple_of(if self.source.load.is_some() { 1 } else { self.source.choices() }) as u64
+    }
+
+    /// Checks the team of a point. Returns the agents of all requests if there is load.
+    pub(in crate::scenario) fn pool(
+        &self,
+        scenario: &Scenario,
+        source: Document<'_>,
+    ) -> Result<Option<RequestPool>, Problems> {
+        let refuse = |path: &str, message: &str, expected: &str| {
+            let line = source.root.get(path).map_or(0, |node| node.line);
+            let (file, path) = (file_at(source.file, line), path.to_owned());
+            let (message, expected) = (message.to_owned(), expected.to_owned());
+            Err(Problems::one(Problem { code: "combination", file, line, path, message, expected }))
+        };
+        let profiles = || scenario.team.iter().map(|agent| &agent.profile);
+        if profiles().any(|it| it.latency != Latency::Recorded || it.batching != Batching::default())
+            || profiles().any(|it| it.learned_policy.is_some() || it.prices.is_some())
+        {
+            let expected = "latency: recorded, without batching or prices; roles.NAME changes the calls of a role";
+            return refuse("team.profile", "the steps of a workflow have their own times and prices", expected);
+        }
+        let Some(load) = &self.source.load else { return Ok(None) };
+        if scenario.architecture_name != "self_claim" || source.root.get("team.members").is_some() {
+            let message = "requests need equal slots that take the next ready step";
+            return refuse("workload.requests", message, "architecture: self_claim, without team.members");
+        }
+        let slots = scenario.team.len().min(self.widest);
+        let agents = vec![scenario.team[0].clone(); (slots * load.count).min(MAX_POOL).max(slots)];
+        Ok(Some(RequestPool { slots: scenario.team.len() as u32, agents: agents.into(), interarrival: load.mean }))
+    }
+
+    /// Returns prices that stand for those of the calls, where a scenario is asked whether it has any.
+    pub(in crate::scenario) fn prices(&self) -> Prices {
+        self.prices.unwrap_or_default()
+    }
+}
+
+impl Resolver<'_> {
+    /// Reports the keys of a workflow in a scenario that has none.
+    pub(in crate::scenario) fn refuse_workflow_keys(&mut self) {
+        for (path, node) in OWN_KEYS.map(|path| (path, self.root.get(path))) {
+            if let Some(node) = node {
+                let message = "this applies only to a workflow".to_owned();
+                self.report("combination", node.line, path, message, "a file of spans, or workload.workflow");
+            }
+        }
+    }
+
+    /// Resolves `workload.workflow`, whose value is `node`, and the keys that change it.
+    pub(in crate::scenario) fn workflow(&mut self, node: &Node) -> Option<ResolvedWorkflow> {
+        let root = self.root;
+        for path in ["workload.size", "workload.discovery", "workload.draw", "order"] {
+            if let Some(given) = root.get(path) {
+                self.report("combination", given.line, path, "this does not apply to a workflow".to_owned(), "");
+            }
+        }
+        let count = |path: &str| root.get(path).and_then(Node::whole).map(|count| count as usize);
+        let (items, speakers) = (count("workload.items"), count("workload.speakers"));
+        let (runs, has_drawn_times) = match node.text() {
+            Some(name) => {
+                (Runs::Recorded(self.recorded_runs(name, node.line)?, self.workflow_reading()), items.is_some())
+            }
+            None => self.listed_steps(node)?,
+        };
+        let load = root.get("workload.requests.interarrival").map(|time| {
+            let seconds = self.dist(time, Unit::Seconds, "workload.requests.interarrival");
+            let count = count("workload.requests.count").unwrap_or(DEFAULT_REQUESTS);
+            Load { count, interarrival: Sampler::new(&seconds), mean: seconds.mean() }
+        });
+        let mut model_prices = BTreeMap::new();
+        if let Runs::Recorded(runs, _) = &runs {
+            let models: BTreeSet<&String> = runs.likely().flat_map(|run| &run.models).collect();
+            let listed = |model: &String| Some((model.clone(), PriceFile::built_in().find(model)?.prices.clone()));
+            model_prices.extend(models.into_iter().filter_map(listed));
+        }
+        let texts = ["workload", "roles", "prices"].map(|key| root.key(key).map(Node::to_string).unwrap_or_default());
+        let prices = root.key("prices").map(|node| self.prices(node, "prices"));
+        let (roles, identity) = (BTreeMap::new(), texts.join(" "));
+        let mut source =
+            WorkflowSource { runs, items: None, speakers: None, load, roles, prices, model_prices, identity };
+        let plain: Vec<_> = (0..source.choices()).map(|index| source.run(index, 0)).collect();
+        let roles = self.roles(&roles_of(plain.iter().map(|run| &**run)));
+        self.check_workflow_size(&source, plain.iter().map(|run| &**run), items, speakers)?;
+        (source.roles, source.items, source.speakers) = (roles, items, speakers);
+        let widest = match &source.runs {
+            Runs::Recorded(..) => (0..source.choices()).map(|index| source.run(index, 0).widest()).max(),
+            Runs::Listed(_) => items,
+        };
+        let widest = widest.unwrap_or(1).max(1);
+        let (is_drawn, prices) = (has_drawn_times || source.load.is_some(), source.first_prices());
+        Some(ResolvedWorkflow { source: Arc::new(source), widest, is_drawn, prices })
+    }
+
+    fn workflow_reading(&self) -> Reading {
+        match self.root.get("workload.reading").and_then(Node::text) {
+            Some("as_recorded") => Reading::AsRecorded,
+            Some("independent") => Reading::Independent,
+            _ => Reading::Likely,
+        }
+    }
+
+    fn recorded_runs(&mut self, name: &str, line: u32) -> Option<Arc<RecordedRuns>> {
+        if let Some(known) = self.runs.filter(|runs| runs.name == name) {
+            return Some(Arc::clone(known));
+        }
+        let bytes = self.read_file(name, line, PATH)?;
+        let traces = import::from_bytes(name, bytes).map_err(|problems| self.problems.append(problems)).ok()?;
+        let runs = RecordedRuns::new(name, &traces);
+        if runs.is_none() {
+            self.report("trace", line, PATH, format!("{name} contains no model call"), "the spans of a workflow");
+        }
+        runs.map(Arc::new)
+    }
+
+    /// Returns the steps of a list, and whether any of their times is random.
+    fn listed_steps(&mut self, list: &Node) -> Option<(Runs, bool)> {
+        if let Some(reading) = self.root.get("workload.reading") {
+            self.report("combination", reading.line, "workload.reading", "the workflow is no recording".to_owned(), "");
+        }
+        if list.items().is_empty() {
+            self.report("missing-key", list.line, PATH, "the workflow has no steps".to_owned(), "at least one");
+            return None;
+        }
+        let (mut steps, mut is_random) = (Vec::new(), false);
+        for (index, node) in list.items().iter().enumerate() {
+            let seconds = self.dist(node.key("time")?, Unit::Seconds, &format!("{PATH}[{index}].time"));
+            let tokens = |key: &str| node.key(key).and_then(Node::whole).unwrap_or(0) as u32;
+            let per = match node.key("per").and_then(Node::text) {
+                Some("item") => Per::Item,
+                Some("speaker") => Per::Speaker,
+                _ => Per::Request,
+            };
+            is_random |= !seconds.is_constant();
+            let (role, seconds) = (node.key("role")?.text()?.to_owned(), Sampler::new(&seconds));
+            steps.push(ListedStep { role, seconds, input: tokens("input"), output: tokens("output"), per });
+        }
+        Some((Runs::Listed(steps), is_random))
+    }
+
+    /// Resolves `roles`, whose names must match some of the `known` roles.
+    fn roles(&mut self, known: &[&str]) -> BTreeMap<String, RoleChange> {
+        let mut changes = BTreeMap::new();
+        for (key, node) in self.root.key("roles").map_or(&[][..], Node::entries) {
+            let (name, path) = (role_key(&key.name), format!("roles.{}", key.name));
+            if !known.iter().any(|role| role_key(role) == name || role_key(role_stem(role)) == name) {
+                let mut names: Vec<String> = known.iter().map(|role| role_key(role)).collect();
+                let near = suggestion(&name, names.iter().map(String::as_str));
+                if names.len() > MOST_NAMES {
+                    names.splice(MOST_NAMES.., ["..".to_owned()]);
+                }
+                let message = format!("no call has the role {}{near}", quoted(&key.name));
+                self.report(
+                    "unknown-name",
+                    key.line,
+                    &path,
+                    message,
+                    &format!("one of {}", one_line(&names.join(", "))),
+                );
+            }
+            let prices = node.key("prices").map(|prices| self.prices(prices, &format!("{path}.prices")));
+            changes.insert(name, RoleChange { time_factor: node.key("time_factor").and_then(Node::number), prices });
+        }
+        changes
+    }
+
+    /// Checks that some run has the items and speakers that are to change, and that the result is not too large.
+    fn check_workflow_size<'r>(
+        &mut self,
+        source: &WorkflowSource,
+        runs: impl Iterator<Item = &'r Workflow> + Clone,
+        items: Option<usize>,
+        speakers: Option<usize>,
+    ) -> Option<()> {
+        let counts = |run: &Workflow| match &source.runs {
+            Runs::Recorded(..) => [run.items(), run.speakers()],
+            Runs::Listed(steps) => {
+                [Per::Item, Per::Speaker].map(|per| steps.iter().any(|it| it.per == per).then_some(1))
+            }
+        };
+        let asked = [("workload.items", items, "fan-out"), ("workload.speakers", speakers, "group chat")];
+        for (place, (path, count, what)) in asked.into_iter().enumerate() {
+            if count.is_some() && runs.clone().all(|run| counts(run)[place].is_none()) {
+                let line = self.root.get(path).map_or(0, |node| node.line);
+                self.report("combination", line, path, format!("the workflow has no {what}"), "");
+            }
+        }
+        // Items and speakers add at most a share of the whole run each.
+        let most_steps = |run: &Workflow| {
+            let steps = 1 + run.tasks.iter().map(|task| task.steps.len().max(1)).sum::<usize>();
+            let factor = |(wanted, has): (Option<usize>, Option<usize>)| Some(wanted? as f64 / has? as f64);
+            steps as f64 * [items, speakers].into_iter().zip(counts(run)).filter_map(factor).fold(1.0, f64::max)
+        };
+        let steps = runs.map(most_steps).fold(0.0, f64::max) * source.load.as_ref().map_or(1, |load| load.count) as f64;
+        if steps > MAX_TASKS as f64 {
+            let (line, message) = (self.root.get(PATH)?.line, format!("the workflow has up to {steps:.0} steps"));
+            let expected = format!("at most {MAX_TASKS}; use fewer requests or items");
+            self.report("workload-limit", line, "workload", message, &expected);
+            return None;
+        }
+        Some(())
+    }
+}

@@ -1,0 +1,76 @@
+//! The recorded runs of a workflow. They are read once, and all points of a sweep share them.
+
+use std::sync::Arc;
+
+use crate::engine::Digest;
+use crate::trace::Trace;
+use crate::trace::workflow::{Reading, Step, Workflow};
+
+/// The runs of a recording that are simulated.
+pub(crate) struct RecordedRuns {
+    /// The value of `workload.workflow`.
+    pub(in crate::scenario) name: String,
+    /// Each run in its readings: likely, as recorded and independent. Equal readings are shared.
+    runs: Vec<[Arc<Workflow>; 3]>,
+    /// Runs that ended in an error. They are left out, unless there are no others.
+    pub(crate) failed: usize,
+    /// Runs that are left out because they have no model call.
+    pub(crate) without_calls: usize,
+}
+
+impl RecordedRuns {
+    /// Returns `None` if no run has a model call.
+    pub(crate) fn new(name: &str, traces: &[Trace]) -> Option<RecordedRuns> {
+        let readings = |trace: &Trace| {
+            let likely = Arc::new(Workflow::of(trace, Reading::Likely)?);
+            let other = |reading| {
+                let differs = Workflow::of(trace, reading).filter(|other| !other.same_graph(&likely));
+                differs.map_or_else(|| Arc::clone(&likely), Arc::new)
+            };
+            let independent = if likely.is_sequential() { other(Reading::Independent) } else { Arc::clone(&likely) };
+            Some([Arc::clone(&likely), other(Reading::AsRecorded), independent])
+        };
+        let mut runs: Vec<[Arc<Workflow>; 3]> = traces.iter().filter_map(readings).collect();
+        let (failed, without_calls) = (runs.iter().filter(|run| run[0].failed).count(), traces.len() - runs.len());
+        if failed < runs.len() {
+            runs.retain(|run| !run[0].failed);
+        }
+        (!runs.is_empty()).then(|| RecordedRuns { name: name.to_owned(), runs, failed, without_calls })
+    }
+
+    pub(super) fn get(&self, index: usize, reading: Reading) -> &Workflow {
+        let [likely, as_recorded, independent] = &self.runs[index];
+        match reading {
+            Reading::Likely => likely,
+            Reading::AsRecorded => as_recorded,
+            Reading::Independent => independent,
+        }
+    }
+
+    pub(crate) fn likely(&self) -> impl ExactSizeIterator<Item = &Workflow> + Clone {
+        self.runs.iter().map(|[likely, ..]| &**likely)
+    }
+
+    /// Returns a fingerprint of the steps of all runs.
+    pub(super) fn digest(&self) -> u64 {
+        let mut digest = Digest::default();
+        for task in self.likely().flat_map(|run| &run.tasks) {
+            task.after.iter().for_each(|&before| digest.add(before as u64));
+            for Step { role, gap, time, usage, .. } in &task.steps {
+                let [input, output] = [usage.input, usage.output].map(|tokens| u64::from(tokens.unwrap_or(0)));
+                digest.add_all([*role as u64, gap.as_us(), time.as_us(), input, output]);
+            }
+        }
+        digest.value()
+    }
+
+    /// Returns true if this reading differs from the likely one in any run.
+    pub(crate) fn differs(&self, reading: Reading) -> bool {
+        self.likely().enumerate().any(|(index, likely)| !std::ptr::eq(likely, self.get(index, reading)))
+    }
+
+    /// Returns the recorded concurrency.
+    pub(crate) fn width(&self) -> u32 {
+        self.likely().map(|run| run.width).max().unwrap_or(1) as u32
+    }
+}

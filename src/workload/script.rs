@@ -1,0 +1,35 @@
+//! What the tasks of a workflow do, beyond their recorded time and tokens.
+
+use std::ops::Range;
+
+use crate::engine::Time;
+
+/// The steps and requests of a workflow. Each task of its graph is one step.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Script {
+    /// By task.
+    pub(crate) steps: Vec<ScriptStep>,
+    pub(crate) requests: Vec<ScriptRequest>,
+}
+
+/// A model call, a tool, or program code.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct ScriptStep {
+    pub(crate) request: u32,
+    /// Only calls go to the provider.
+    pub(crate) is_call: bool,
+    /// The part of the task's time that the program spends before the call or tool.
+    pub(crate) gap: Time,
+    pub(crate) cache_read: u32,
+    pub(crate) cache_write: u32,
+    /// Per million tokens: input, cache writes, cache reads and output.
+    pub(crate) prices: [f64; 4],
+}
+
+/// One run of the workflow.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ScriptRequest {
+    pub(crate) arrival: Time,
+    /// The indices of its tasks. The last one depends on all others.
+    pub(crate) tasks: Range<u32>,
+}
