@@ -115,11 +115,8 @@ mod validate;
 mod waits;
 mod what_if;
 mod worked_examples;
-<<<<<<< HEAD
 mod workflow_graph;
-=======
 mod workflow_sweeps;
->>>>>>> 25a79da9 (Simulate a recorded workflow call by call, and give recordings one what-if)
 mod workload;
 mod worlds;
 
