@@ -21,9 +21,9 @@ pub(super) static AGREEMENT: Section = section(
         ),
         key(
             "options",
-            Expects::Count(1, 1_000),
+            Expects::Number(1.0, 1_000.0),
             "1",
-            "Number of wrong answers that are possible; with 1, all wrong answers agree.",
+            "Number of possible wrong answers. With 1 they all agree; with 1.4, 40 % of the tasks have two.",
         ),
         key(
             "difficulty",
@@ -35,7 +35,7 @@ pub(super) static AGREEMENT: Section = section(
             "correlation",
             Expects::Section(&CORRELATION),
             "(independent)",
-            "Correlation of the errors of one profile.",
+            "Correlation of the errors of one profile; error_correlation applies across profiles.",
         ),
     ],
 );
@@ -83,7 +83,7 @@ impl Resolver<'_> {
         Agreement {
             vote: self.vote(node, of),
             of,
-            options: count("options").unwrap_or(default.options),
+            options: node.key("options").and_then(Node::number).map_or(default.options, |options| options as u32),
             difficulty: node.key("difficulty").map(|_| Difficulty {
                 easy: number("difficulty.easy"),
                 p_easy: number("difficulty.p_easy"),

@@ -9,7 +9,7 @@ use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::node::Node;
 use crate::scenario::resolver::{Document, Resolver, file_at, value_or_default};
 use crate::spec::{HardTaskSpec, Rules, Spec};
-use crate::team::{Agent, Batching, Latency, Profile};
+use crate::team::{Agent, Batching, CorrelatedBy, Latency, Profile};
 
 /// Two levels stay below the number of failures in a row that counts as a livelock.
 const MAX_FAILURES: u64 = 100;
@@ -28,8 +28,9 @@ impl Resolver<'_> {
     /// Resolves `error_correlation` and `escalation`.
     pub(super) fn hard_tasks(&mut self) -> HardTaskSpec {
         let correlation = self.root.key("error_correlation").and_then(Node::number).unwrap_or_default();
+        let extra_option = self.root.get("agreement.options").and_then(Node::number).unwrap_or_default().fract();
         let Some(node) = self.root.key("escalation") else {
-            return HardTaskSpec { correlation, ..HardTaskSpec::default() };
+            return HardTaskSpec { correlation, extra_option, ..HardTaskSpec::default() };
         };
         let stronger = node.key("profile").map(|profile| self.profile(profile, "escalation.profile"));
         let person = node.key("person").map(|time| self.dist(time, Unit::Seconds, "escalation.person"));
@@ -48,6 +49,7 @@ impl Resolver<'_> {
             stronger: stronger.map(|it| it.profile),
             person,
             people: count("people").unwrap_or_default(),
+            extra_option,
         }
     }
 }
@@ -64,8 +66,11 @@ pub(super) fn check(rules: &Rules, team: &[Agent], source: Document<'_>) -> Resu
         }
     };
     let (has_votes, escalates) = (rules.agreement.of > 1, hard.after > 0);
-    let expected = "agreement.difficulty or agreement.correlation";
-    refuse(has_votes && hard.correlation > 0.0, "error_correlation", "a vote decides each task", expected);
+    let is_beta = rules.agreement.correlation.is_some_and(|it| it.by == CorrelatedBy::Beta && it.rho > 0.0);
+    for (is_given, key) in [(rules.agreement.difficulty.is_some(), "difficulty"), (is_beta, "correlation.by: beta")] {
+        let message = format!("agreement.{key} also gives each task its own error rate");
+        refuse(is_given && hard.correlation > 0.0, "error_correlation", &message, "one of the two");
+    }
     refuse(has_votes && escalates, "escalation", "a vote decides each task", "agreement or escalation, not both");
     let takes_several = |profile: &Profile| profile.learned_policy.is_some() || profile.batching != Batching::default();
     let expected = "profiles without batching or a learned policy";
@@ -97,7 +102,11 @@ fn notes_on(point: &Spec<'_>) -> Vec<&'static str> {
     let last = &hard.stronger.as_ref().unwrap_or(own).fallibility;
     let is_endless = (1.0 - last.error_rate) * (1.0 - hard.correlation) <= hard.correlation;
     if hard.correlation > 0.0 && last.error_rate > 0.0 && last.detection >= 1.0 && is_endless && hard.person.is_none() {
-        notes.push("error_correlation: some tasks almost never succeed, so runs may stall; see escalation.person");
+        notes.push(if point.rules.agreement.of > 1 {
+            "error_correlation: some tasks almost never succeed, so runs may stall; detection: 0 accepts every vote"
+        } else {
+            "error_correlation: some tasks almost never succeed, so runs may stall; see escalation.person"
+        });
     }
     let of_agent = |it: &Profile| {
         let (faults, tokens) = (&it.fallibility, it.tokens);

@@ -199,8 +199,12 @@ impl<'a> Context<'a> {
     pub(crate) fn is_error(&self, odds: &AttemptFaults, task: TaskId, draws: Stream) -> bool {
         let Some(rates) = odds.by_task else { return odds.error.sample_at(draws, draw::ERROR) };
         std::hint::cold_path();
-        let rank = self.task_draws(Purpose::Fault, task, const { key_of("difficulty") }, 0).nth(0);
-        rates.is_error(rng::open_unit(rank), rng::open_unit(draws.nth(draw::ERROR)))
+        rates.is_error(rng::open_unit(self.difficulty(task)), rng::open_unit(draws.nth(draw::ERROR)))
+    }
+
+    /// Returns the random bits that rank a task by difficulty. All attempts, answers and profiles share them.
+    pub(crate) fn difficulty(&self, task: TaskId) -> u64 {
+        self.task_draws(Purpose::Fault, task, const { key_of("difficulty") }, 0).nth(0)
     }
 
     /// Records an event of a task.

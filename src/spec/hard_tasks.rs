@@ -21,5 +21,7 @@ settings! {
         /// The last level: the seconds that a person needs for a task, and the number of people.
         pub(crate) person: Option<Dist>,
         pub(crate) people: u32,
+        /// The fraction of `agreement.options`: the share of tasks that have one more wrong option.
+        pub(crate) extra_option: f64,
     }
 }

@@ -116,6 +116,7 @@ fn settings_that_cannot_apply_are_refused_or_noted() {
         .fails(2, "only some profiles have a tool loop");
     run("--set escalation.after=2 --set escalation.profile=plain --set escalation.people=2").fails(2, "no task goes");
     run("--set escalation.after=2 --set escalation.person=1m --set team.profile.batching.tasks=2").fails(2, "several");
-    run("-n 3 --set error_correlation=0.5 --set agreement.of=3").fails(2, "a vote decides each task");
+    run("--set error_correlation=0.5 --set agreement.of=3 --set agreement.correlation.rho=0.5 --set agreement.correlation.by=beta")
+        .fails(2, "also gives each task its own error rate");
     assert!(run("--set error_correlation=0.73").stderr.contains("see escalation.person"));
 }

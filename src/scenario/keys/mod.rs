@@ -90,7 +90,7 @@ pub static SCENARIO: Section = section(
             "error_correlation",
             Expects::Probability,
             "0",
-            "Correlation between the errors of attempts on one task. Above 0, some tasks are much harder than others.",
+            "Correlation between the errors of attempts or votes on one task. Above 0, some tasks are hard for every profile.",
         ),
         key("escalation", Expects::Section(&ESCALATION), "(none)", "Who takes over a task that keeps failing."),
         key("agreement", Expects::Section(&AGREEMENT), "(one answer)", "Agreement of several answers to each task."),

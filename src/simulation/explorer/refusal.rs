@@ -112,12 +112,12 @@ fn refuse_mechanisms(spec: &Spec<'_>, all: &mut Refusals) {
     let needs_time = hedge.is_some() || checkpoint.every.is_some() || breaker.is_some();
     let covered = "detector, reassign and failover";
     all.add(needs_time, "failure", "hedge, checkpoint or breaker", covered, Some("{}"));
-    refuse_votes(&rules.agreement, all);
+    refuse_votes(&rules.agreement, rules.hard_tasks.extra_option, all);
     refuse_quality(&rules.quality, all);
 }
 
 /// Refuses votes that chance can decide. An answer is wrong if the adversary says so, and all wrong answers agree.
-fn refuse_votes(agreement: &Agreement, all: &mut Refusals) {
+fn refuse_votes(agreement: &Agreement, extra_option: f64, all: &mut Refusals) {
     let name = match agreement.vote {
         VoteRule::Plurality => "plurality",
         VoteRule::Judge => "judge",
@@ -125,8 +125,8 @@ fn refuse_votes(agreement: &Agreement, all: &mut Refusals) {
     };
     let expected = "a deterministic rule: majority, unanimity, first_right or a quorum";
     all.add(!name.is_empty(), "agreement.vote", name, expected, Some("majority"));
-    let options = agreement.options;
-    all.add(options > 1, "agreement.options", &options.to_string(), "1: all wrong answers agree", Some("1"));
+    let options = f64::from(agreement.options) + extra_option;
+    all.add(options > 1.0, "agreement.options", &options.to_string(), "1: all wrong answers agree", Some("1"));
 }
 
 /// Refuses what spreads or judges outputs by chance. A review finds an error if the adversary says so.

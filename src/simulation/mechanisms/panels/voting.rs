@@ -1,6 +1,6 @@
-//! The answers in a vote: right or wrong, and independent or correlated between agents of one profile.
+//! The answers in a vote: right or wrong, and which of the wrong options.
 
-use crate::engine::rng::unit;
+use crate::engine::rng::{open_unit, unit};
 use crate::engine::{Purpose, Stream, key_of};
 use crate::scaling::voting;
 use crate::simulation::api::{AttemptId, Context, ReplyContent};
@@ -22,7 +22,7 @@ pub(super) fn cast(cx: &Context<'_>, panel: &mut Panel, id: AttemptId, votes: &m
     let rules = &cx.model.rules().agreement;
     panel.answers.push((cx.model.profile_index(cx.world.attempts[id].agent), draw_answer(cx, panel, id)));
     votes.clear();
-    votes.resize(rules.options as usize + 1, 0);
+    votes.resize(wrong_options(cx, panel.request.task) as usize + 1, 0);
     panel.answers.iter().for_each(|&(_, answer)| votes[answer] += 1);
     tally(rules.vote, votes, rules.of, vote_draws(cx, panel.request.task).nth(TIE))
 }
@@ -30,8 +30,9 @@ pub(super) fn cast(cx: &Context<'_>, panel: &mut Panel, id: AttemptId, votes: &m
 /// The judge picks a right answer if there is one and it recognises it, and any answer otherwise.
 pub(super) fn judge(cx: &Context<'_>, panel: &Panel, judge: AgentId) -> Tally {
     let (answers, draws) = (&panel.answers, vote_draws(cx, panel.request.task));
+    let task = panel.request.task;
     let recognises =
-        answers.iter().any(|it| it.1 == 0) && unit(draws.nth(JUDGED)) < accuracy(cx, panel.request.task, judge);
+        answers.iter().any(|it| it.1 == 0) && is_right(cx, task, judge, accuracy(cx, task, judge), draws.nth(JUDGED));
     Tally::Decided(if recognises { 0 } else { answers[(draws.nth(TIE) % answers.len() as u64) as usize].1 })
 }
 
@@ -57,15 +58,30 @@ fn draw_answer(cx: &Context<'_>, panel: &Panel, id: AttemptId) -> usize {
         }
         _ => (own, p),
     };
-    if unit(draws.nth(RIGHT)) < p { 0 } else { 1 + (draws.nth(OPTION) % u64::from(rules.options)) as usize }
+    if is_right(cx, task, attempt.agent, p, draws.nth(RIGHT)) {
+        return 0;
+    }
+    1 + (draws.nth(OPTION) % u64::from(wrong_options(cx, task))) as usize
+}
+
+/// Returns true with probability `p`, or with the task's own probability under `error_correlation`.
+fn is_right(cx: &Context<'_>, task: TaskId, agent: AgentId, p: f64, bits: u64) -> bool {
+    match cx.model.profile(agent).attempt_faults.by_task {
+        Some(rates) => !rates.is_error(open_unit(cx.difficulty(task)), open_unit(!bits)),
+        None => unit(bits) < p,
+    }
+}
+
+fn wrong_options(cx: &Context<'_>, task: TaskId) -> u32 {
+    let rules = cx.model.rules();
+    let draw = || unit(cx.task_draws(Purpose::Fault, task, const { key_of("options") }, 0).nth(0));
+    rules.agreement.options + u32::from(rules.hard_tasks.extra_option > 0.0 && draw() < rules.hard_tasks.extra_option)
 }
 
 /// Returns the probability that an agent answers a task correctly.
 fn accuracy(cx: &Context<'_>, task: TaskId, agent: AgentId) -> f64 {
     match cx.model.rules().agreement.difficulty {
-        Some(mix) if unit(cx.task_draws(Purpose::Fault, task, const { key_of("difficulty") }, 0).nth(0)) < mix.easy => {
-            mix.p_easy
-        }
+        Some(mix) if unit(cx.difficulty(task)) < mix.easy => mix.p_easy,
         Some(mix) => mix.p_hard,
         None => 1.0 - cx.model.source(agent).fallibility.error_rate,
     }
