@@ -4,12 +4,14 @@ use std::io::Read;
 use std::path::PathBuf;
 
 use crate::cli::args::{FitArgs, FitErrorChoice, FitKind, Format};
-use crate::cli::console::{CommandResult, Console, Failure, repeat};
+use crate::cli::console::{CommandResult, Console, Failure, command, repeat};
 use crate::cli::infer_p;
 use crate::cli::regular_file;
+use crate::experiment::growth::{self, Growth};
 use crate::experiment::measured_curves::{self, MAX_BYTES, MeasuredCurves};
 use crate::report::fit::FitReport;
 use crate::report::infer_p::TwoTimes;
+use crate::report::laws::growth::GrowthReport;
 use crate::report::{self, fit_picture};
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{Law, MeasurementKind};
@@ -24,6 +26,9 @@ pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
     let seed = console.seed.unwrap_or(SEED);
     let file = table(&args.table)?;
     let columns = columns(args);
+    if let Some(growth) = growth::fit(&file, &columns)? {
+        return print_growth(console, args, &growth);
+    }
     let judge_all = !args.law.iter().any(|name| name.trim() == "all");
     let plan = StudyOptions { laws, judge_all, seed, resamples: args.resamples };
     if let Some((one, team, n)) = measured_curves::two_times(&file, &columns) {
@@ -65,6 +70,19 @@ pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
         console.write(path, picture.as_bytes())?;
     }
     Ok(())
+}
+
+fn print_growth(console: &Console, args: &FitArgs, growth: &Growth) -> CommandResult {
+    for note in &growth.notes {
+        console.note(note);
+    }
+    let unused = [(args.law != ["all"], "--law"), (args.robust, "--robust"), (args.error.is_some(), "--error")];
+    for (_, flag) in unused.iter().filter(|(is_given, _)| *is_given) {
+        console.note(&format!("{flag} has no effect on the fit of a power; --kind fits the scaling laws instead"));
+    }
+    let report = GrowthReport { growth, predict: &args.predict, command: &command() };
+    console.emit(&report, args.page.html.as_deref())?;
+    args.svg.as_ref().map_or(Ok(()), |path| console.write(path, report.to_svg().as_bytes()))
 }
 
 /// Returns the columns that the arguments name.

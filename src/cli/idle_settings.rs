@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::cli::args::ScenarioArgs;
 use crate::cli::console::Failure;
 use crate::engine::{Digest, Samplers};
-use crate::experiment::{Replications, Variant, oversized_calls};
+use crate::experiment::{Replications, Variant, independent_errors, oversized_calls};
 use crate::record::Metrics;
 use crate::report::{listed, unmodelled_effect};
 use crate::scenario::{Node, ScenarioFile};
@@ -163,6 +163,14 @@ fn model_limits(question: &Question) -> Vec<String> {
         notes.push("failure.failover: there is no lead to replace".to_owned());
     }
     notes.extend(question.file.key_notes(&specs));
+    let points: Vec<Vec<(&str, &Node)>> = question
+        .points
+        .iter()
+        .map(|point| point.iter().map(|(path, value)| (path.as_str(), value)).collect())
+        .collect();
+    if specs.iter().any(|spec| spec.rules.agreement.of > 1) {
+        notes.extend(independent_errors::note(&question.file, &points));
+    }
     notes.extend(specs.first().and_then(oversized_calls::note));
     for spec in specs.iter().filter(|it| it.is_team()) {
         let omits = spec.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0);

@@ -16,6 +16,10 @@ const MORE: &str = r#"
 # Prices in dollars per million tokens:
 # prices: { input: 3.00, cached_input: 0.30, output: 15.00 }
 #
+# Three answers to each task, and a vote. Real models fail on the same tasks, with a correlation of about 0.55:
+# agreement: { of: 3, vote: plurality, options: 3 }
+# error_correlation: 0.55
+#
 # Under `team`: members with their own profiles, and fault probabilities for all other agents:
 #   members: [{ name: senior, profile: strong }, { count: 2, name: junior, profile: quick }]
 #   profile: { base: plain, error_rate: 0.1, crash_rate: 0.01, orphan_rate: 0.01 }

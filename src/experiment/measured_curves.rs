@@ -126,7 +126,7 @@ fn enough(sizes: &[f64], x: &str) -> Result<(), (String, String)> {
     Err((message, expected.to_owned()))
 }
 
-fn table_problems(file: &str, problems: Vec<(String, String, String)>) -> Problems {
+pub(super) fn table_problems(file: &str, problems: Vec<(String, String, String)>) -> Problems {
     let mut all = Problems::default();
     for (label, message, expected) in problems {
         let problem = Problem { code: "table", file: file.to_owned(), line: 0, path: label, message, expected };

@@ -9,6 +9,7 @@ pub(crate) mod faults;
 pub mod forecast;
 pub(crate) mod laws;
 pub(crate) mod narrative;
+pub(crate) mod pilot;
 pub(crate) mod plans;
 pub(crate) mod recordings;
 pub(crate) mod reference;

@@ -17,6 +17,7 @@ use crate::scenario::library::{self, BuiltIn, Files, PUBLISHED, SCENARIOS};
 use crate::scenario::memo::Memo;
 use crate::scenario::node::{Node, NodeKey, NodeKind};
 use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, put};
+use crate::scenario::pilot::{Pilot, PilotQuestion};
 use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::Document;
 use crate::scenario::unused_keys;
@@ -24,6 +25,8 @@ use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow};
 use crate::scenario::{architecture, axis_values, check, organisation, prices, read, task_times, team, typed_numbers};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
+use crate::table::SourceFile;
+use crate::table::encoding::unmarked_file;
 
 /// Reference of the speedup.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,6 +50,7 @@ pub struct ScenarioFile {
     axes: Vec<Axis>,
     plan: Option<Arc<Plan>>,
     plan_options: ReadOptions,
+    pilot: Option<Arc<Pilot>>,
     /// What earlier points have resolved, by the text of their settings: all settings, and those of the workload.
     resolved: Memo<String, Arc<ResolvedSettings>>,
     workloads: Memo<String, Arc<ResolvedSettings>>,
@@ -139,10 +143,14 @@ impl ScenarioFile {
         registry: Registry,
         options: ReadOptions,
     ) -> Result<ScenarioFile, Problems> {
+        if options == ReadOptions::default() && Pilot::is_table(file, bytes) {
+            let table = SourceFile { path: file.to_owned(), bytes: unmarked_file(bytes.to_vec()) };
+            return ScenarioFile::of_pilot(Pilot::from_table(&table)?, files, registry);
+        }
         if plan::is_plan(file, bytes) {
             return ScenarioFile::with_defaults(&Plan::parse_beside(file, bytes, &**files, options)?, files, registry);
         }
-        let scenario = ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry, options, None)?;
+        let scenario = ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry, options, None, None)?;
         if scenario.plan.is_none() && options != ReadOptions::default() {
             let (file, message) =
                 (file.to_owned(), "--all, --reading, --estimates and --tag apply only to plans".to_owned());
@@ -166,7 +174,7 @@ impl ScenarioFile {
         // The user never sees this text, so its line numbers would mislead.
         let mut root = read::read_generated(plan.path(), yaml)?;
         root.set_position(1, 1);
-        let file = ScenarioFile::from_tree(plan.path(), root, files, registry, ReadOptions::default(), None)?;
+        let file = ScenarioFile::from_tree(plan.path(), root, files, registry, ReadOptions::default(), None, None)?;
         Ok(ScenarioFile { plan: Some(Arc::new(plan.clone())), ..file })
     }
 
@@ -175,7 +183,7 @@ impl ScenarioFile {
         let mut root = Node::new(NodeKind::Map(Vec::new()));
         let set = root.set("workload.workflow", Node::from(runs.name.as_str()));
         debug_assert!(set.is_ok(), "the document is an empty map");
-        ScenarioFile::from_tree(file, root, files, Registry::default(), ReadOptions::default(), Some(runs))
+        ScenarioFile::from_tree(file, root, files, Registry::default(), ReadOptions::default(), Some(runs), None)
     }
 
     /// Returns the workflow, if the workload is one.
@@ -185,6 +193,22 @@ impl ScenarioFile {
 
     fn runs(&self) -> Option<&Arc<RecordedRuns>> {
         self.workflow()?.recording()
+    }
+
+    /// Returns the scenario of a pilot, in which `profile` names one of its models.
+    pub(crate) fn of_pilot(pilot: Pilot, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
+        let (path, root) = (pilot.path.clone(), pilot.document()?);
+        ScenarioFile::from_tree(&path, root, files, registry, ReadOptions::default(), None, Some(Arc::new(pilot)))
+    }
+
+    /// Returns the pilot that this scenario was made from.
+    pub(crate) fn pilot(&self) -> Option<&Pilot> {
+        self.pilot.as_deref()
+    }
+
+    /// Returns what the sweep asks of its pilot, or else the key that needs a simulation.
+    pub(crate) fn question_to(&self, pilot: &Pilot) -> Result<Result<PilotQuestion, String>, Problems> {
+        pilot.question(&self.root, &self.axes)
     }
 
     /// Returns the plan that this scenario was made from, or that it names as `workload.file`.
@@ -284,6 +308,7 @@ impl ScenarioFile {
             self.registry.clone(),
             self.plan_options,
             self.runs(),
+            self.pilot.clone(),
         )?;
         if file.root.get("workload.tasks").is_some() {
             file.plan.clone_from(&self.plan);
@@ -298,6 +323,7 @@ impl ScenarioFile {
         registry: Registry,
         plan_options: ReadOptions,
         runs: Option<&Arc<RecordedRuns>>,
+        pilot: Option<Arc<Pilot>>,
     ) -> Result<ScenarioFile, Problems> {
         let mut root = typed_numbers::converted(root, &SCENARIO);
         let runs = workflow::known_runs(&root, files, runs);
@@ -306,7 +332,8 @@ impl ScenarioFile {
         if let Some(named) = &named {
             named.add_default_team(&mut root);
         }
-        let organised = organisation::organised(file, &root)?;
+        let completed = completed_by(pilot.as_deref(), &root)?;
+        let organised = organisation::organised(file, &completed)?;
         check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
         let listed = with_tasks_of(named.as_ref(), Document { file, root: &organised, files }, &registry)?;
         let source = Document { file, root: &listed, files };
@@ -324,6 +351,7 @@ impl ScenarioFile {
                     axes,
                     plan,
                     plan_options,
+                    pilot,
                     resolved: Memo::default(),
                     workloads: Memo::default(),
                 })
@@ -344,7 +372,10 @@ impl ScenarioFile {
     /// Returns notes on keys that do not act on these points, or not as a reader might expect.
     pub(crate) fn key_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
         let of_times = task_times::notes(self.source(&self.root), points);
-        [of_times, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat()
+        let of_pilot =
+            |pilot: &Pilot| pilot.notes.iter().cloned().chain(pilot.assumptions(&self.root, points)).collect();
+        let of_pilot = self.pilot().map(of_pilot).unwrap_or_default();
+        [of_times, of_pilot, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat()
     }
 
     /// Returns the name.
@@ -521,7 +552,8 @@ impl ScenarioFile {
                 return Err(Problems::one(Problem { code: "path", file, line, path, message, expected }));
             }
         }
-        let root = organisation::organised(&self.file, &given)?;
+        let completed = completed_by(self.pilot(), &given)?;
+        let root = organisation::organised(&self.file, &completed)?;
         check::check_with(&self.file, &root, &SCENARIO, &self.registry).or(())?;
         let named = NamedPlan::find(&root, &self.files, self.plan_options)?;
         let root = with_tasks_of(named.as_ref(), self.source(&root), &self.registry)?;
@@ -543,6 +575,11 @@ impl ScenarioFile {
     fn source<'a>(&'a self, root: &'a Node) -> Document<'a> {
         Document { file: &self.file, root, files: &self.files }
     }
+}
+
+/// Returns the document with the profiles and fitted values of its pilot, if it has one.
+fn completed_by<'a>(pilot: Option<&Pilot>, root: &'a Node) -> Result<Cow<'a, Node>, Problems> {
+    pilot.map_or(Ok(Cow::Borrowed(root)), |pilot| pilot.completed(root).map(Cow::Owned))
 }
 
 /// Returns the document with the tasks of the plan that it names, if any.

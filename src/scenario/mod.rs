@@ -28,6 +28,7 @@ mod network;
 mod node;
 mod organisation;
 mod path;
+pub(crate) mod pilot;
 mod price_file;
 mod prices;
 mod profile;

@@ -18,7 +18,9 @@ const MIN_SIZES: usize = 3;
 /// Smallest standard deviation of the logarithms of rows of the same size that needs an explanation.
 const MIN_SPREAD: f64 = 0.05;
 /// Smallest proportion of their variance that the column explains.
-const MIN_EXPLAINED: f64 = 0.8;
+pub(super) const MIN_EXPLAINED: f64 = 0.8;
+/// The same for tokens and messages, which vary much more between repeated runs.
+pub(super) const MIN_EXPLAINED_OF_AMOUNTS: f64 = 0.2;
 
 /// A measurement: its place in the file, its curve and team size, and the logarithm of its value.
 #[derive(Clone, Copy, Debug)]
@@ -35,7 +37,7 @@ pub(super) fn is_repetition(plain_name: &str) -> bool {
 
 /// Returns the column that explains most of the differences between rows of the same size; none if they are small or
 /// remain.
-pub(super) fn column(file: &SourceFile, names: &[String], rows: &[MeasuredLog]) -> Option<String> {
+pub(super) fn column(file: &SourceFile, names: &[String], rows: &[MeasuredLog], least: f64) -> Option<String> {
     if spread(&centred(rows.iter().map(|row| (row.size, row.log)))) < MIN_SPREAD {
         return None;
     }
@@ -51,7 +53,7 @@ pub(super) fn column(file: &SourceFile, names: &[String], rows: &[MeasuredLog]) 
     let shares = (0..names.len()).map(|column| (column, explained(column)));
     // The first of equal columns.
     let best = shares.reduce(|best, next| if next.1 > best.1 { next } else { best });
-    names.get(best.filter(|(_, share)| *share >= MIN_EXPLAINED)?.0).cloned()
+    names.get(best.filter(|(_, share)| *share >= least)?.0).cloned()
 }
 
 /// Returns the proportion of the variance within team sizes that the values of a column explain; 0 if too few values

@@ -74,7 +74,7 @@ pub(super) struct ChosenColumns {
 }
 
 /// Normalises a name for comparison: lower case, one space between words.
-fn plain(name: &str) -> String {
+pub(super) fn plain(name: &str) -> String {
     let spaced: String = name.chars().map(|c| if "_-.[]".contains(c) { ' ' } else { c }).collect();
     spaced.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase()
 }
@@ -146,7 +146,36 @@ fn kind_of(name: &str) -> Option<MeasurementKind> {
 
 /// Returns true for a column that can name a condition of a measurement: neither a measurement nor a number of a repetition.
 pub(super) fn is_condition(name: &str) -> bool {
-    kind_of(name).is_none() && !is_repetition(&plain(name))
+    kind_of(name).is_none() && !is_amount(name) && !is_repetition(&plain(name))
+}
+
+/// Returns true for a column that says how often answers are right.
+fn is_accuracy(name: &str) -> bool {
+    let words = plain(name);
+    words.split(' ').any(|word| ["accuracy", "acc", "right", "correct", "quality"].contains(&word))
+        || ["pass rate", "success rate", "pass@1"].contains(&words.as_str())
+}
+
+/// Returns true for a column of tokens, messages, calls or cost, and false for their rates.
+pub(super) fn is_amount(name: &str) -> bool {
+    let name = without_typical(name);
+    let has = |words: &[&str]| name.split([' ', '/']).any(|word| words.contains(&word));
+    has(&["tokens", "token", "messages", "msgs", "calls", "cost"]) && !has(UNITS) && !has(&["second", "minute", "rate"])
+}
+
+/// Returns the columns of amounts to fit: that of `--y`, or all if the table has no times or throughputs.
+pub(crate) fn amount_columns(file: &SourceFile, wanted: &Columns) -> Vec<String> {
+    let names = format::names(file, &mut ImportContext::default()).unwrap_or_default();
+    let mut amounts = names.iter().filter(|name| is_amount(name) && wanted.x.as_ref() != Some(name)).cloned();
+    match &wanted.y {
+        _ if wanted.kind.is_some() => Vec::new(),
+        Some(y) => {
+            let exact = amounts.clone().find(|name| plain(name) == plain(y));
+            exact.or_else(|| amounts.find(|name| without_typical(name) == plain(y))).into_iter().collect()
+        }
+        None if names.iter().any(|name| kind_of(name).is_some() || is_accuracy(name)) => Vec::new(),
+        None => amounts.filter(|name| !wanted.by.contains(name)).collect(),
+    }
 }
 
 /// Note on a latency after the name of its column.
@@ -186,7 +215,15 @@ pub(super) fn choose(
         reading.bad(&file.path, 1, "", missing("x", wanted.x.as_ref(), usual), &format!("--x NAME with {there_are}"));
     }
     let (y, kind) = measured(names, x, wanted, is_column, &mut notes);
-    if y.is_none() {
+    // A table of single answers has no team sizes.
+    let is_open = x.is_none() || y.is_none() && wanted.y.is_none();
+    let candidates = if is_open { names } else { y.filter(|_| kind.is_none()).map_or(&[][..], std::slice::from_ref) };
+    if let Some(accuracy) = candidates.iter().find(|name| is_accuracy(name)) {
+        let message = format!("{accuracy} is a measure of quality, which follows no scaling law");
+        let expected = "--y with a column of times, throughputs, tokens or messages. For quality, give brooks sweep a table of single answers \
+                        with the columns task, model and right";
+        reading.bad(&file.path, 1, "", message, expected);
+    } else if y.is_none() {
         let usual = "measurements (time, makespan, throughput, speedup, ..)";
         reading.bad(&file.path, 1, "", missing("y", wanted.y.as_ref(), usual), &format!("--y NAME with {there_are}"));
     } else if kind.is_none() {
@@ -311,7 +348,7 @@ fn varying<'a>(file: &SourceFile, columns: Vec<&'a String>) -> Vec<&'a String> {
     if found.is_empty() { columns } else { found }
 }
 
-fn listed(names: &[String]) -> String {
+pub(super) fn listed(names: &[String]) -> String {
     let most = 30;
     let mut text = names.iter().take(most).cloned().collect::<Vec<_>>().join(", ");
     if names.len() > most {

@@ -10,10 +10,11 @@ use crate::scaling::{MeasurementKind, Sample};
 use crate::table::cells::{CellValue, DataTable};
 use crate::table::commas::{Commas, SETTLED_BY};
 use crate::table::format;
-use crate::table::hidden_curves::{self, MeasuredLog};
+use crate::table::hidden_curves::{self, MIN_EXPLAINED, MIN_EXPLAINED_OF_AMOUNTS, MeasuredLog};
 use crate::table::hyperfine;
 pub use crate::table::measurement_columns::Columns;
-use crate::table::measurement_columns::{ChosenColumns, choose, is_condition};
+pub(crate) use crate::table::measurement_columns::amount_columns;
+use crate::table::measurement_columns::{ChosenColumns, choose, is_amount, is_condition};
 use crate::table::source::{ImportContext, SourceFile};
 use crate::table::totals;
 use crate::table::unit_column::{self, Scales};
@@ -168,7 +169,8 @@ impl ChosenColumns {
         let mut order: Vec<String> = Vec::new();
         let mut rows: BTreeMap<String, Vec<(MeasuredRow, f64)>> = BTreeMap::new();
         let mut groups: BTreeMap<String, Vec<SizeGroup>> = BTreeMap::new();
-        let (mut empty, mut units) = (0, [0_usize; 2]);
+        let (mut empty, mut zeros, mut units) = (0, 0, [0_usize; 2]);
+        let may_be_zero = is_amount(&self.y);
         let totals = totals::single(&table.totals);
         if !totals.is_empty() {
             self.notes.push(totals::left_out(&totals));
@@ -176,6 +178,10 @@ impl ChosenColumns {
         for (row, &line) in table.positions.iter().enumerate().filter(|(_, line)| !totals.contains(line)) {
             if table.cell(row, 1).is_nothing() {
                 empty += 1;
+                continue;
+            }
+            if may_be_zero && table.cell(row, 1).number() == Some(0.0) {
+                zeros += 1;
                 continue;
             }
             let numbers = self.numbers(file, table, (row, line as usize), reading);
@@ -208,6 +214,13 @@ impl ChosenColumns {
         }
         if empty > 0 {
             self.notes.push(format!("{empty} rows without a value of {} are skipped", self.y));
+        }
+        if zeros > 0 {
+            self.notes.push(format!(
+                "left out: {} where {} is 0, which no power reaches",
+                plural(zeros, "row"),
+                self.y
+            ));
         }
         let sample = |label: String| {
             let rows = rows.remove(&label).unwrap_or_default();
@@ -293,7 +306,8 @@ impl ChosenColumns {
             };
             rows.iter().map(log)
         });
-        let column = hidden_curves::column(file, &others, &logs.collect::<Vec<_>>())?;
+        let least = if is_amount(&self.y) { MIN_EXPLAINED_OF_AMOUNTS } else { MIN_EXPLAINED };
+        let column = hidden_curves::column(file, &others, &logs.collect::<Vec<_>>(), least)?;
         let by: Vec<&str> = self.by.iter().chain([&column]).map(String::as_str).collect();
         let (x, by) = (&self.x, by.join(","));
         let by = if by.contains(char::is_whitespace) { format!("{by:?}") } else { by };

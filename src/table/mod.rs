@@ -3,6 +3,7 @@
 //! Only the requested columns are kept, at most [`MAX_CELLS`] cells. Parquet files of unknown origin are read by this
 //! module, as the crate `parquet` panics on damaged files (docs/DESIGN.md).
 
+pub(crate) mod answers;
 mod cells;
 pub mod commas;
 pub mod csv_cell;

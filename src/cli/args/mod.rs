@@ -403,7 +403,7 @@ pub struct FitArgs {
     /// Column of team sizes [default: a usual name such as n, agents, threads or users]
     #[arg(long, value_name = "COLUMN")]
     pub x: Option<String>,
-    /// Column of measurements, or their kind: makespan, throughput, speedup
+    /// Column of measurements, or their kind: makespan, throughput, speedup. Tokens and messages are fitted to a power
     #[arg(long, value_name = "COLUMN")]
     pub y: Option<String>,
     /// Kind of the measurements [default: inferred from the column name]

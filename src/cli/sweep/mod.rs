@@ -15,6 +15,7 @@ mod in_memory;
 mod job_script;
 mod merged_points;
 mod part;
+mod pilot;
 mod plan;
 mod prepare;
 mod row_file;
@@ -42,7 +43,10 @@ pub(super) use shard::{Shard, ranges};
 pub(super) use show::show;
 
 pub(super) fn sweep(console: &Console, args: &SweepArgs) -> CommandResult {
-    let file = input::scenario(console, &args.scenario, &[])?;
+    let file = pilot::open(console, args)?;
+    if pilot::answer(console, args, &file)? {
+        return Ok(());
+    }
     if args.questions.find.is_some() {
         return crossover::crossover(console, args, &file);
     }

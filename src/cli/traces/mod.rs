@@ -3,6 +3,7 @@
 mod discover;
 mod file_ends;
 mod notes;
+pub(super) mod pilot;
 mod read;
 
 use std::collections::BTreeSet;
@@ -15,6 +16,7 @@ use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::progress::Progress;
 use crate::engine::Time;
 use crate::problem::{Problem, Problems};
+use crate::table::answers::is_answer_table;
 use crate::table::{ImportContext, names_of};
 
 use crate::trace::import::copies::SeenCalls;
@@ -59,6 +61,7 @@ pub(super) fn evidence_in(path: &Path) -> Evidence {
     let head = ends.head(&name);
     match IMPORTERS.iter().find_map(|importer| (importer.sniff)(&head)) {
         None => Evidence::None,
+        Some(why) if ANY_TABLE.contains(&why) && is_answer_table(&head) => Evidence::None,
         Some(why) if ANY_TABLE.contains(&why) => {
             let has_tokens = names_of(&head).iter().any(|column| column.to_lowercase().contains("token"));
             if has_tokens { Evidence::Certain } else { Evidence::Ambiguous }

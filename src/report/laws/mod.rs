@@ -4,4 +4,5 @@ pub mod fit;
 pub mod fit_picture;
 pub(super) mod fit_predict;
 pub(super) mod fit_words;
+pub(crate) mod growth;
 pub mod infer_p;

@@ -14,7 +14,7 @@ mod from_bytes;
 mod gemini_cli;
 mod importer;
 #[cfg(feature = "recordings")]
-mod inspect;
+pub(crate) mod inspect;
 mod llm_teams;
 pub mod naming;
 mod observations;

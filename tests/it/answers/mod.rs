@@ -307,9 +307,9 @@ fn the_comments_of_a_new_scenario_are_keys_that_work() {
     let (_, more) = text.split_once("# More keys").expect("comments");
     let (top, inside): (Vec<&str>, Vec<&str>) = more
         .lines()
-        .filter(|line| line.contains(": {") || line.contains(": ["))
+        .filter(|line| [": {", ": [", ": 0."].iter().any(|value| line.contains(value)))
         .partition(|line| !line.starts_with("#   "));
-    assert_eq!((top.len(), inside.len()), (2, 2), "{more}");
+    assert_eq!((top.len(), inside.len()), (4, 2), "{more}");
     let plain = |lines: &[&str]| lines.iter().map(|line| line.replacen("# ", "", 1) + "\n").collect::<String>();
     let all = format!("workload: {{ chain: {{ tasks: 3 }} }}\n{}team:\n{}", plain(&top), plain(&inside));
     std::fs::write(at.join("all.yaml"), &all).expect("written");

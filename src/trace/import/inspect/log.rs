@@ -33,7 +33,8 @@ static KEYS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
         .collect()
 });
 
-fn keep(parent: &str, key: &str) -> bool {
+/// Selects the keys that a trace needs.
+pub(super) fn of_calls(parent: &str, key: &str) -> bool {
     match parent {
         "model_usage" => true,
         "metrics" => matches!(key, "accuracy" | "mean"),
@@ -44,14 +45,20 @@ fn keep(parent: &str, key: &str) -> bool {
 /// Reads a log; calls `each` with the entry name and content of one sample after the other.
 pub(super) fn read(
     file: &SourceFile,
+    keep: prune::Keep,
     reading: &mut ImportContext,
     each: impl FnMut(&str, &Value, &mut ImportContext),
 ) -> EvalLog {
-    if file.bytes.starts_with(b"PK") { read_zip(file, reading, each) } else { read_json(file, reading, each) }
+    if file.bytes.starts_with(b"PK") {
+        read_zip(file, keep, reading, each)
+    } else {
+        read_json(file, keep, reading, each)
+    }
 }
 
 fn read_json(
     file: &SourceFile,
+    keep: prune::Keep,
     reading: &mut ImportContext,
     mut each: impl FnMut(&str, &Value, &mut ImportContext),
 ) -> EvalLog {
@@ -77,6 +84,7 @@ fn read_json(
 
 fn read_zip(
     file: &SourceFile,
+    keep: prune::Keep,
     reading: &mut ImportContext,
     mut each: impl FnMut(&str, &Value, &mut ImportContext),
 ) -> EvalLog {
@@ -101,7 +109,7 @@ fn read_zip(
             if *name != HEADERS[0] {
                 reading.note(format!("{}: {} is missing, so the evaluation was interrupted", file.path, HEADERS[0]));
             }
-            let header = entry(&mut zip, name, &mut left).unwrap_or_else(|message| {
+            let header = entry(&mut zip, name, keep, &mut left).unwrap_or_else(|message| {
                 reading.bad(&file.path, 0, name, message, "a whole .eval file");
                 Value::Null
             });
@@ -111,7 +119,7 @@ fn read_zip(
     }
     for name in names.iter().filter(|name| name.starts_with("samples/") && !name.ends_with('/')) {
         log.samples += 1;
-        match entry(&mut zip, name, &mut left) {
+        match entry(&mut zip, name, keep, &mut left) {
             Ok(sample) => each(name, &sample, reading),
             Err(message) => {
                 reading.bad(&file.path, 0, name, message, "a whole .eval file");
@@ -134,7 +142,12 @@ fn read_zip(
 }
 
 /// Reads an entry as JSON. Subtracts its size from `left`, which becomes 0 if the entry is larger.
-fn entry(zip: &mut zip::ZipArchive<Cursor<&[u8]>>, name: &str, left: &mut usize) -> Result<Value, String> {
+fn entry(
+    zip: &mut zip::ZipArchive<Cursor<&[u8]>>,
+    name: &str,
+    keep: prune::Keep,
+    left: &mut usize,
+) -> Result<Value, String> {
     let mut source = zip.by_name(name).map_err(|error| format!("a damaged entry: {error}"))?;
     let bytes = decompress::read("zip", &mut source.by_ref().take(*left as u64 + 1), *left).inspect_err(|message| {
         if message.contains("limit") {

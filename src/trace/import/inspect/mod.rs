@@ -1,6 +1,7 @@
 //! Logs of Inspect AI: an evaluation of many samples, several at a time, each with an agent of its own. A log becomes
 //! one trace, and every sample becomes an agent and a task.
 
+pub(crate) mod answers;
 mod log;
 mod sample;
 
@@ -51,7 +52,7 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
 
 fn read_log(file: &SourceFile, reading: &mut ImportContext) -> Option<Trace> {
     let mut samples = EvalSamples::new(&naming::stem(&file.path), &file.path);
-    let EvalLog { header, samples: count } = log::read(file, reading, |entry, sample, reading| {
+    let EvalLog { header, samples: count } = log::read(file, log::of_calls, reading, |entry, sample, reading| {
         samples.add(entry, sample, reading);
     });
     let mut builder = samples.builder;

@@ -1,0 +1,46 @@
+//! Inspect logs in the place of a scenario, as in `brooks sweep log.eval --axis agreement.of=1,3,5`.
+//!
+//! A table of answers needs nothing here: the scenario reader recognises it.
+
+use std::path::{Path, PathBuf};
+
+use crate::architecture::Registry;
+use crate::cli::console::Failure;
+use crate::cli::fit;
+use crate::cli::traces::file_ends::FileEnds;
+use crate::scenario::ScenarioFile;
+use crate::scenario::library::Files;
+use crate::scenario::pilot::Pilot;
+use crate::table::ImportContext;
+use crate::trace::import::find;
+use crate::trace::import::inspect::answers::graded_answers;
+
+/// Returns true if one of these `PATH=VALUE` arguments is about votes.
+pub(in crate::cli) fn asks_for_votes<'a>(mut changes: impl Iterator<Item = &'a String>) -> bool {
+    changes.any(|change| change.split(['.', '=']).next().is_some_and(|key| key.trim() == "agreement"))
+}
+
+/// Opens an Inspect log, or a folder of them, as a pilot. Returns `None` unless some log has several epochs.
+pub(in crate::cli) fn of_inspect_logs(name: &str, files: &Files) -> Result<Option<ScenarioFile>, Failure> {
+    let path = Path::new(name);
+    let mut logs: Vec<PathBuf> = std::fs::read_dir(path).into_iter().flatten().flatten().map(|it| it.path()).collect();
+    logs.push(path.to_owned());
+    logs.retain(|log| log.is_file() && is_inspect_log(log));
+    logs.sort();
+    let (mut reading, mut answers, mut has_epochs) = (ImportContext::default(), Vec::new(), false);
+    for log in &logs {
+        let (own, is_repeated) = graded_answers(&fit::table(log)?, &mut reading);
+        answers.extend(own);
+        has_epochs |= is_repeated;
+    }
+    if !has_epochs {
+        return Ok(None);
+    }
+    let pilot = Pilot::new(name.trim_end_matches('/'), &answers, reading)?;
+    Ok(Some(ScenarioFile::of_pilot(pilot, files, Registry::default())?))
+}
+
+fn is_inspect_log(path: &Path) -> bool {
+    let (ends, name) = (FileEnds::read(path), path.to_string_lossy());
+    ends.ok().zip(find("inspect")).is_some_and(|(ends, inspect)| (inspect.sniff)(&ends.head(&name)).is_some())
+}

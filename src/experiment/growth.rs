@@ -1,0 +1,64 @@
+//! The growth of tokens and messages with the team size, for every curve of a table.
+
+use crate::experiment::measured_curves::table_problems;
+use crate::problem::Problems;
+use crate::scaling::MeasurementKind;
+use crate::scaling::power_law::PowerLaw;
+use crate::table::SourceFile;
+use crate::table::measurements::{Columns, Measurements, amount_columns};
+
+pub(crate) struct Growth {
+    /// The column of team sizes.
+    pub(crate) x: String,
+    pub(crate) curves: Vec<GrowthCurve>,
+    pub(crate) notes: Vec<String>,
+}
+
+pub(crate) struct GrowthCurve {
+    /// The column of values.
+    pub(crate) y: String,
+    /// Empty if the table has one curve.
+    pub(crate) label: String,
+    pub(crate) law: PowerLaw,
+}
+
+/// Fits a power to each amount that `columns` asks for. Returns `None` if it asks for times or throughputs.
+pub(crate) fn fit(file: &SourceFile, columns: &Columns) -> Result<Option<Growth>, Problems> {
+    let mut growth = Growth { x: String::new(), curves: Vec::new(), notes: Vec::new() };
+    let mut too_short = Vec::new();
+    for y in amount_columns(file, columns) {
+        // Like a throughput, an amount is a plain number.
+        let wanted = Columns { y: Some(y), kind: Some(MeasurementKind::Throughput), ..columns.clone() };
+        let Measurements { x, y, curves, rows, mut notes, .. } = Measurements::read(file, &wanted)?;
+        for ((label, sample), rows) in curves.into_iter().zip(rows) {
+            // With one column of names, `curve billing` is just `billing`.
+            let value =
+                columns.by.first().filter(|_| columns.by.len() == 1).and_then(|by| label.strip_prefix(by.as_str()));
+            let name = value.map(str::trim_start).filter(|value| value.starts_with(char::is_alphabetic));
+            let label = name.unwrap_or(&label).to_owned();
+            let mut pairs: Vec<(f64, f64)> = rows.iter().map(|row| (row.n, row.value)).collect();
+            if pairs.is_empty() {
+                pairs.extend(sample.groups.iter().map(|group| (group.n, group.mean)));
+                notes.push("the power is fitted to the mean of each team size, without weights".to_owned());
+            }
+            match PowerLaw::fit(&pairs) {
+                Some(law) => growth.curves.push(GrowthCurve { y: y.clone(), label, law }),
+                None => too_short.push((label, format!("fewer than 3 different {x} have {y} above 0"))),
+            }
+        }
+        for note in notes {
+            if !growth.notes.contains(&note) {
+                growth.notes.push(note);
+            }
+        }
+        growth.x = x;
+    }
+    if growth.curves.is_empty() && !too_short.is_empty() {
+        let problems = too_short.into_iter().map(|(label, why)| (label, why, "at least 3 team sizes".to_owned()));
+        return Err(table_problems(&file.path, problems.collect()));
+    }
+    growth
+        .notes
+        .extend(too_short.into_iter().map(|(label, why)| format!("{label} is left out: {why}").trim().to_owned()));
+    Ok((!growth.curves.is_empty()).then_some(growth))
+}

@@ -1,0 +1,169 @@
+//! How tokens and messages grow with the team size.
+
+use serde_json::{Value, json};
+
+use crate::experiment::growth::{Growth, GrowthCurve};
+use crate::problem::one_line;
+use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
+use crate::report::render::chart::style::Look;
+use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries, Frame};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::{footer_without_seed, listed, with_header};
+
+/// With more curves, the table replaces their sentences.
+const MAX_SENTENCES: usize = 4;
+/// The most pairs of team sizes that a sentence lists.
+const MAX_STEPS: usize = 4;
+const MAX_DRAWN: usize = 12;
+
+pub(crate) struct GrowthReport<'a> {
+    pub(crate) growth: &'a Growth,
+    /// Team sizes to predict.
+    pub(crate) predict: &'a [f64],
+    pub(crate) command: &'a str,
+}
+
+fn name(curve: &GrowthCurve) -> String {
+    one_line(&if curve.label.is_empty() { curve.y.clone() } else { format!("{} of {}", curve.y, curve.label) })
+        .into_owned()
+}
+
+impl GrowthReport<'_> {
+    fn sentence(&self, curve: &GrowthCurve) -> String {
+        let (x, law) = (one_line(&self.growth.x), &curve.law);
+        if law.fits() {
+            let (exponent, doubled) = (law.exponent, number::significant(law.doubling()));
+            return format!(
+                "{}: grows as {x}^{:.2} (95 % interval {:.2} to {:.2}), so twice the team takes {doubled} times as much.",
+                name(curve),
+                exponent.estimate,
+                exponent.low,
+                exponent.high
+            );
+        }
+        let mut steps = law.steps();
+        if steps.len() > MAX_STEPS {
+            steps.drain(1..steps.len() - 1);
+        }
+        let step = |&(from, to, exponent): &(f64, f64, f64)| {
+            format!("{exponent:.2} from {} to {}", number::plain(from), number::plain(to))
+        };
+        let steps: Vec<String> = steps.iter().map(step).collect();
+        format!("{}: no power of {x} fits. The exponent is {}.", name(curve), listed(&steps))
+    }
+
+    fn headline(&self) -> Vec<String> {
+        let curves = &self.growth.curves;
+        if curves.len() <= MAX_SENTENCES {
+            return curves.iter().map(|curve| self.sentence(curve)).collect();
+        }
+        let mut exponents: Vec<f64> =
+            curves.iter().filter(|it| it.law.fits()).map(|it| it.law.exponent.estimate).collect();
+        exponents.sort_by(f64::total_cmp);
+        let range = exponents.first().zip(exponents.last());
+        let range = range.map_or(String::new(), |(low, high)| format!(", with exponents from {low:.2} to {high:.2}"));
+        let first = format!(
+            "{} of {} curves grow as a power of {}{range}.",
+            exponents.len(),
+            curves.len(),
+            one_line(&self.growth.x)
+        );
+        let rejected = curves.iter().filter(|curve| !curve.law.fits()).take(MAX_SENTENCES);
+        [first].into_iter().chain(rejected.map(|curve| self.sentence(curve))).collect()
+    }
+
+    fn table(&self) -> Table {
+        let mut columns = vec![Column::text("curve", "curve"), Column::text("y", "figure")];
+        let numbers = [("runs", "runs"), ("exponent", "exponent"), ("ci95_low", "95 % from"), ("ci95_high", "to")];
+        columns.extend(numbers.map(|(key, title)| Column::number(key, title)));
+        columns.extend([Column::number("lack_of_fit_p", "lack of fit, p"), Column::text("verdict", "verdict")]);
+        columns.extend(self.predict.iter().map(|n| Column::number(&format!("at_{n}"), &format!("at {n} [95 %]"))));
+        let mut table = Table::new(columns);
+        for GrowthCurve { y, label, law } in &self.growth.curves {
+            let mut row = vec![Cell::text(label), Cell::text(y), Cell::count(law.runs as u64)];
+            let exponents = [law.exponent.estimate, law.exponent.low, law.exponent.high];
+            row.extend(exponents.map(|it| Cell::number(it, format!("{it:.2}"))));
+            row.push(Cell::shown(law.lack_of_fit, number::p_value));
+            row.push(Cell::text(if law.fits() { "power" } else { "no power fits" }));
+            row.extend(self.predict.iter().map(|&n| {
+                Cell::optional(law.fits().then(|| law.at(n)), |at| {
+                    let [value, low, high] = [at.estimate, at.low, at.high].map(number::significant);
+                    Cell::number(at.estimate, format!("{value} [{low}, {high}]"))
+                })
+            }));
+            table.push(row);
+        }
+        table
+    }
+
+    /// Draws the curves on logarithmic axes, where a power is a straight line.
+    pub(crate) fn to_svg(&self) -> String {
+        let curves = &self.growth.curves[..self.growth.curves.len().min(MAX_DRAWN)];
+        let range = |read: fn(&(f64, f64)) -> f64, margin: f64| {
+            let values = || curves.iter().flat_map(|curve| &curve.law.means).map(read);
+            let (low, high) = (values().fold(f64::INFINITY, f64::min), values().fold(0.0, f64::max));
+            AxisRange { low: low / margin, high: high * margin, is_log: true }
+        };
+        let mut figures: Vec<&str> = curves.iter().map(|curve| curve.y.as_str()).collect();
+        figures.dedup();
+        let mut chart = Chart {
+            title: format!("{} by {}", listed(&figures), self.growth.x),
+            subtitle: "Marks are geometric means. Straight lines are fitted powers.".to_owned(),
+            x: ChartAxis::chosen(&self.growth.x, AxisUnit::Whole).within(range(|it| it.0, 1.1)),
+            y: ChartAxis::new(listed(&figures), number::plain).within(range(|it| it.1, 1.4)),
+            ..Chart::default()
+        };
+        for (style, curve) in curves.iter().enumerate() {
+            let (law, whose) = (
+                &curve.law,
+                if figures.len() > 1 || curve.label.is_empty() { name(curve) } else { curve.label.clone() },
+            );
+            let name = if law.fits() {
+                format!("{whose}: {:.2}", law.exponent.estimate)
+            } else {
+                format!("{whose}: no power")
+            };
+            let mark = |&(x, y): &(f64, f64)| ChartMark {
+                x,
+                y,
+                title: format!("{whose}: {} at {x}", number::plain(y)),
+                ..ChartMark::default()
+            };
+            let marks = law.means.iter().map(mark).collect();
+            chart.series.push(ChartSeries { name, style, is_joined: !law.fits(), has_band: false, marks });
+            if law.fits() {
+                let points = law.means.iter().map(|&(n, _)| (n, law.at(n).estimate)).collect();
+                chart.lines.push(ChartLine { name: String::new(), look: Look::Style(style), points });
+            }
+        }
+        chart.to_svg(Frame::FILE).unwrap_or_default()
+    }
+}
+
+impl Report for GrowthReport<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = Document::titled(format!("Growth with {}", self.growth.x));
+        document.wrapped_headline(self.headline());
+        if detail.is_page() {
+            document.figure("Growth", &self.to_svg());
+        }
+        let mut table = self.table();
+        table.retain(|_, cells| cells.iter().any(|cell| !cell.shown.is_empty()));
+        let is_untested = self.growth.curves.iter().any(|curve| curve.law.lack_of_fit.is_none());
+        document.gap().table(table, TableFit::Wrap).gap();
+        document.paragraphs(["The exponent is the least-squares slope on logarithmic axes."]);
+        document.paragraphs(is_untested.then_some("Three single runs cannot show whether a power fits; repeat them."));
+        document.footer(&footer_without_seed(self.command));
+        document
+    }
+
+    fn json(&self) -> Value {
+        with_header(None, self.command, json!({ "x": self.growth.x, "powers": self.table().to_json() }))
+    }
+
+    fn csv(&self) -> String {
+        self.table().to_csv()
+    }
+}

@@ -1,0 +1,95 @@
+//! A pilot's answer in every format.
+
+use serde_json::{Value, json};
+
+use crate::experiment::pilot::PilotSweep;
+use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::pilot::{chart, tables, words};
+use crate::report::render::chart::Frame;
+use crate::report::{footer, with_header};
+
+/// The most other teams on one screen.
+const MAX_OTHERS: usize = 5;
+
+pub(crate) struct PilotReport<'a> {
+    pub(crate) sweep: &'a PilotSweep<'a>,
+    pub(crate) name: &'a str,
+    pub(crate) seed: u64,
+    pub(crate) command: &'a str,
+}
+
+impl PilotReport<'_> {
+    /// Draws accuracy against cost, as a file.
+    pub(crate) fn to_svg(&self) -> String {
+        chart::accuracy_by_cost(self.sweep).to_svg(Frame::FILE).unwrap_or_default()
+    }
+}
+
+impl Report for PilotReport<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let sweep = self.sweep;
+        let mut document = Document::titled(format!("{}: how many votes?", self.name));
+        for &rule in &sweep.question.rules {
+            document.wrapped_headline(words::advice(sweep, rule));
+        }
+        for warning in words::assumptions(sweep) {
+            document.paragraphs([warning]);
+        }
+        if detail.is_page() {
+            document.figure(
+                "Accuracy against cost",
+                &chart::accuracy_by_cost(sweep).to_svg(Frame::MAIN).unwrap_or_default(),
+            );
+        }
+        let is_complete = detail.is_verbose || detail.is_page();
+        for &rule in &sweep.question.rules {
+            let team = sweep.advised_team(rule);
+            let curve = sweep.curve(team, rule);
+            document.gap().captioned_table(
+                &words::curve_caption(sweep, team, rule),
+                tables::curve(sweep, &curve),
+                TableFit::Whole,
+            );
+            let (votes, mut others) = tables::others_at_advised_votes(sweep, rule);
+            let hidden = if is_complete { 0 } else { others.len().saturating_sub(MAX_OTHERS) };
+            others.truncate(others.len() - hidden);
+            if !others.is_empty() {
+                let more = if hidden > 0 { format!(" (-v shows {hidden} more)") } else { String::new() };
+                let caption = format!("Other teams with {}{more}:", words::votes(votes, rule));
+                document.gap().captioned_table(&caption, tables::teams(sweep, &others), TableFit::Wrap);
+            }
+        }
+        if is_complete {
+            document.gap().captioned_table("Fitted to the pilot:", tables::fits(sweep), TableFit::Wrap);
+        }
+        document.gap().paragraphs(words::method(sweep, is_complete)).footer(&footer(self.seed, self.command));
+        document
+    }
+
+    fn json(&self) -> Value {
+        let sweep = self.sweep;
+        let advice = sweep.question.rules.iter().map(|&rule| {
+            let row = sweep.advised(rule);
+            json!({
+                "agreement.vote": words::rule_key(rule),
+                "agreement.of": row.votes,
+                "models": row.team.iter().map(|&model| &sweep.pilot.models[model].name).collect::<Vec<_>>(),
+                "quality": { "mean": row.accuracy.estimate, "ci90": [row.accuracy.low, row.accuracy.high] },
+                "text": words::advice(sweep, rule).join(" "),
+            })
+        });
+        let contents = json!({
+            "scenario": self.name,
+            "tasks": sweep.pilot.tasks(),
+            "advice": advice.collect::<Vec<_>>(),
+            "assumptions": words::assumptions(sweep),
+            "fits": tables::fits(sweep).to_json(),
+            "rows": tables::rows(sweep).to_json(),
+        });
+        with_header(Some(self.seed), self.command, contents)
+    }
+
+    fn csv(&self) -> String {
+        tables::rows(self.sweep).to_csv()
+    }
+}

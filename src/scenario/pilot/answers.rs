@@ -1,0 +1,178 @@
+//! The answers of a pilot, by task and by model.
+
+use std::collections::BTreeMap;
+
+use crate::engine::Digest;
+use crate::problem::{Problems, plural};
+use crate::scenario::price_file::PriceFile;
+use crate::table::answers::{self, AnswerUsage, GradedAnswer};
+use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::import::naming;
+
+/// More models suggest that the column holds something else.
+const MAX_MODELS: usize = 200;
+/// The part of a file that decides whether it is a pilot.
+const HEAD_BYTES: usize = 64 << 10;
+
+#[derive(Debug)]
+pub(crate) struct Pilot {
+    pub(crate) path: String,
+    /// The most accurate model comes first; of equally accurate ones, that with fewer tokens.
+    pub(crate) models: Vec<PilotModel>,
+    /// The answers to each task.
+    pub(super) tasks: Vec<Vec<Answer>>,
+    /// How the input was read.
+    pub(crate) notes: Vec<String>,
+}
+
+#[derive(Debug)]
+pub(crate) struct PilotModel {
+    pub(crate) name: String,
+    pub(crate) answers: usize,
+    pub(crate) error_rate: f64,
+    /// The means of an answer. The cost is the recorded one, or else at list prices if the model has them.
+    pub(crate) usage: AnswerUsage,
+    pub(crate) has_list_price: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Answer {
+    pub(super) model: usize,
+    pub(super) is_right: bool,
+    /// Equal texts have equal numbers.
+    pub(super) text: Option<usize>,
+}
+
+impl Pilot {
+    /// Returns true if a file is a table of graded answers.
+    pub(crate) fn is_table(path: &str, bytes: &[u8]) -> bool {
+        let is_archive = bytes.starts_with(b"PK");
+        let start = if is_archive { bytes } else { &bytes[..bytes.len().min(HEAD_BYTES)] };
+        answers::is_answer_table(&Head { path, start, end: &bytes[bytes.len().saturating_sub(HEAD_BYTES)..] })
+    }
+
+    /// Reads a table of graded answers.
+    pub(crate) fn from_table(file: &SourceFile) -> Result<Pilot, Problems> {
+        let mut reading = ImportContext::default();
+        let answers = answers::read(file, &mut reading);
+        Pilot::new(&file.path, &answers, reading)
+    }
+
+    /// Collects the answers that a reader has found, unless it has reported problems.
+    pub(crate) fn new(path: &str, answers: &[GradedAnswer], mut reading: ImportContext) -> Result<Pilot, Problems> {
+        let stem = naming::stem(path);
+        let mut by_model: BTreeMap<&str, Vec<&GradedAnswer>> = BTreeMap::new();
+        for answer in answers {
+            by_model.entry(answer.model.as_deref().unwrap_or(&stem)).or_default().push(answer);
+        }
+        let mut models: Vec<PilotModel> = by_model.iter().map(|(name, own)| PilotModel::new(name, own)).collect();
+        let tokens = |model: &PilotModel| model.usage.tokens().unwrap_or(f64::INFINITY);
+        models.sort_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
+        let mut tasks: BTreeMap<&str, Vec<Answer>> = BTreeMap::new();
+        let mut texts: BTreeMap<&str, usize> = BTreeMap::new();
+        for (model, own) in models.iter().enumerate() {
+            for answer in &by_model[own.name.as_str()] {
+                let next = texts.len();
+                let text = answer.text.as_deref().map(|text| *texts.entry(text).or_insert(next));
+                tasks.entry(&answer.task).or_default().push(Answer { model, is_right: answer.is_right, text });
+            }
+        }
+        if reading.problems.is_empty() && tasks.len() < 2 {
+            let message = format!("graded answers to {}", plural(tasks.len(), "task"));
+            reading.bad(path, 0, "", message, "answers to at least 2 tasks, and better to 30 or more");
+        }
+        if models.len() > MAX_MODELS {
+            reading.bad(path, 0, "model", plural(models.len(), "model"), &format!("at most {MAX_MODELS}"));
+        }
+        reading.problems.set_code("table");
+        reading.problems.or(())?;
+        let mut pilot =
+            Pilot { path: path.to_owned(), models, tasks: tasks.into_values().collect(), notes: reading.notes };
+        pilot.forget_free_text();
+        pilot.note_missing_tasks();
+        Ok(pilot)
+    }
+
+    pub(crate) fn tasks(&self) -> usize {
+        self.tasks.len()
+    }
+
+    pub(crate) fn has_texts(&self) -> bool {
+        self.tasks.iter().flatten().any(|answer| answer.text.is_some())
+    }
+
+    /// Describes its size, as in "270 answers of 3 models to 30 tasks".
+    pub(crate) fn summary(&self) -> String {
+        let answers = plural(self.models.iter().map(|model| model.answers).sum::<usize>(), "answer");
+        format!("{answers} of {} to {}", plural(self.models.len(), "model"), plural(self.tasks(), "task"))
+    }
+
+    /// Returns a digest of everything that results depend on.
+    pub(super) fn digest(&self) -> Digest {
+        let mut digest = Digest::default();
+        digest.add_text(&format!("{:?}", self.models));
+        for (task, answers) in self.tasks.iter().enumerate() {
+            for it in answers {
+                let text = it.text.map_or(0, |text| text as u64 + 1);
+                digest.add_all([task as u64, it.model as u64, u64::from(it.is_right), text]);
+            }
+        }
+        digest
+    }
+
+    /// Drops the texts if most right answers to a task differ, because they then say nothing about agreement.
+    fn forget_free_text(&mut self) {
+        let (mut pairs, mut equal) = (0, 0);
+        for answers in &self.tasks {
+            let texts: Vec<usize> = answers.iter().filter(|it| it.is_right).filter_map(|it| it.text).collect();
+            pairs += pairs_among(texts.len());
+            equal += equal_pairs(texts);
+        }
+        if 2 * equal < pairs {
+            self.tasks.iter_mut().flatten().for_each(|answer| answer.text = None);
+            let note = "most right answers to a task differ in their text, so the texts are not used; a vote needs \
+                        answers that can be compared, such as a number or a choice";
+            self.notes.push(note.to_owned());
+        }
+    }
+
+    fn note_missing_tasks(&mut self) {
+        let mut answered = vec![0; self.models.len()];
+        for own in self.tasks.iter().flat_map(|answers| answers.chunk_by(|a, b| a.model == b.model)) {
+            answered[own[0].model] += 1;
+        }
+        let fewest = answered.iter().zip(&self.models).min_by_key(|(count, _)| **count);
+        if let Some((count, model)) = fewest.filter(|(count, _)| **count < self.tasks.len()) {
+            self.notes.push(format!(
+                "the models did not all answer the same tasks, which may distort their comparison: {} has {count} of {}",
+                model.name,
+                self.tasks.len()
+            ));
+        }
+    }
+}
+
+impl PilotModel {
+    fn new(name: &str, answers: &[&GradedAnswer]) -> PilotModel {
+        let mean = |values: Vec<Option<f64>>| {
+            let known = values.iter().flatten().count();
+            (known > 0).then(|| values.iter().flatten().sum::<f64>() / known as f64)
+        };
+        let mut usage = AnswerUsage::combined(&answers.iter().map(|it| it.usage).collect::<Vec<_>>(), mean);
+        let listed = PriceFile::built_in().find(name).filter(|it| !it.by_prefix && usage.cost.is_none());
+        let prices = listed.filter(|_| usage.output_tokens.is_some()).map(|it| it.prices.at(0, 0.0));
+        usage.cost = usage.cost.or_else(|| prices.and_then(|prices| usage.cost_at(prices.input, prices.output)));
+        let wrong = answers.iter().filter(|it| !it.is_right).count();
+        let (name, error_rate) = (name.to_owned(), wrong as f64 / answers.len() as f64);
+        PilotModel { name, answers: answers.len(), error_rate, usage, has_list_price: prices.is_some() }
+    }
+}
+
+pub(super) fn pairs_among(count: usize) -> u64 {
+    count as u64 * count.saturating_sub(1) as u64 / 2
+}
+
+pub(super) fn equal_pairs(mut texts: Vec<usize>) -> u64 {
+    texts.sort_unstable();
+    texts.chunk_by(|a, b| a == b).map(|equal| pairs_among(equal.len())).sum()
+}

@@ -1,0 +1,13 @@
+//! A pilot in the place of a scenario: a few graded answers of each model to each task.
+//!
+//! `answers` holds the data, `fit` estimates the parameters of a team from it, `document` turns those into scenario
+//! keys, and `question` reads back which teams a scenario asks about.
+
+mod answers;
+mod document;
+mod fit;
+mod question;
+
+pub(crate) use answers::Pilot;
+pub(crate) use fit::{TeamAnswers, TeamFit};
+pub(crate) use question::PilotQuestion;

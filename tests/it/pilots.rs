@@ -1,0 +1,191 @@
+//! Votes from a pilot: its reader, the fit, the advice, and the shared difficulty of tasks.
+
+use std::fmt::Write as _;
+
+use brooks::scaling::voting::majority_beta;
+use serde_json::{Value, json};
+
+use crate::binary::{Ran, brooks};
+
+const EXAMPLE: &str = include_str!("../../docs/book/examples/answers.csv");
+const MIX: &str = "team.members=[{profile: large}, {profile: small}]";
+
+/// Runs a command on one file.
+fn run(command: &str, (name, text): (&str, &str), options: &[&str]) -> Ran {
+    let folder = tempfile::tempdir().expect("a folder");
+    std::fs::write(folder.path().join(name), text).expect("written");
+    brooks(&[&[command, name], options].concat()[..]).within(&folder).run()
+}
+
+fn sweep(text: &str, options: &[&str]) -> Value {
+    run("sweep", ("a.csv", text), &[options, &["--format", "json"]].concat()).json()
+}
+
+fn column(sweep: &Value, key: &str) -> Vec<f64> {
+    sweep["rows"].as_array().expect("rows").iter().map(|row| row[key].as_f64().expect(key)).collect()
+}
+
+/// Returns a pilot of one model. Each word is a task with a letter for each answer, of which `a` is right.
+fn pilot(tasks: &str) -> String {
+    let mut text = "task,model,answer,right\n".to_owned();
+    for (task, answers) in tasks.split_whitespace().enumerate() {
+        for answer in answers.chars() {
+            let _ = writeln!(text, "{task},m,{answer},{}", u8::from(answer == 'a'));
+        }
+    }
+    text
+}
+
+#[test]
+fn fit_matches_the_moments_of_the_answers() {
+    // Half of the answers are wrong. Both are wrong in 3 of 8 tasks, so the correlation is (3/8 - 1/4) / (1/4).
+    let sweep = sweep(
+        &pilot("aa aa aa ab ba bb bb bc"),
+        &["--axis", "agreement.of=1,2", "--set", "agreement.vote=first_right"],
+    );
+    let fit = &sweep["fits"][0];
+    assert_eq!((fit["error_rate"].as_f64(), fit["error_correlation"].as_f64()), (Some(0.5), Some(0.5)));
+    // Wrong answers agree with probability (2 + 0.5) / (3 + 1), which is 0.25 / 1 + 0.75 / 2.
+    assert_eq!(fit["agreement.options"].as_f64(), Some(1.75));
+    let quality = column(&sweep, "quality.mean");
+    assert!((quality[0] - 0.5).abs() < 1e-9 && (quality[1] - 5.0 / 8.0).abs() < 1e-3, "{quality:?}");
+}
+
+#[test]
+fn plurality_with_one_wrong_option_is_beta_binomial() {
+    let options = ["-n", "9", "--set", "error_correlation=0.391", "--set", "agreement.options=1"];
+    let quality = column(&sweep(&pilot("aa aa aa ab bb"), &options), "quality.mean");
+    assert!((quality[0] - majority_beta(0.7, 0.391, 9)).abs() < 1e-3, "{quality:?}");
+}
+
+#[test]
+fn slow_simulated_votes_match_the_closed_form() {
+    for team in ["profile=small", MIX] {
+        let options = ["--set", team, "--set", "agreement.of=6", "--axis", "agreement.vote=plurality,first_right"];
+        let computed = column(&sweep(EXAMPLE, &options), "quality.mean");
+        let simulated = sweep(EXAMPLE, &[&options[..], &["--independent", "-r", "200"]].concat());
+        for (row, (mean, high)) in
+            column(&simulated, "quality.mean").iter().zip(column(&simulated, "quality.ci95_high")).enumerate()
+        {
+            assert!((mean - computed[row]).abs() < 1.7 * (high - mean), "{team}: {mean} is not {}", computed[row]);
+        }
+    }
+}
+
+#[test]
+fn profiles_share_the_difficulty_of_a_task() {
+    let members: Vec<String> =
+        (1..=5).map(|n| format!("{{profile: {{name: m{n}, error_rate: 0.3, detection: 0}}}}")).collect();
+    let text = format!(
+        "workload: {{amdahl: {{tasks: 500, parallel_fraction: 1}}}}\nteam: {{members: [{}]}}\nagreement: {{of: 5}}\n\
+         error_correlation: 0.55\nsweep: {{agents: [5]}}",
+        members.join(", ")
+    );
+    let quality = column(&run("sweep", ("s.yaml", &text), &["-r", "8", "--format", "json"]).json(), "quality.mean")[0];
+    // Independent profiles would reach 0.837.
+    assert!((quality - majority_beta(0.7, 0.55, 5)).abs() < 0.025, "{quality}");
+}
+
+#[test]
+fn slow_independent_votes_get_a_note_with_the_correlated_result() {
+    let text = "workload: {amdahl: {tasks: 100, parallel_fraction: 1}}\nagreement: {of: 9}\n\
+                team: {agents: 3, profile: {error_rate: 0.3, detection: 0}}";
+    let notes = |options: &[&str]| run("run", ("s.yaml", text), options).exits(0).stderr;
+    let note = notes(&[]);
+    let (_, quality) =
+        note.split_once("error_correlation: 0.55, 9 answers to each task give a quality of about ").expect(&note);
+    assert!(
+        (quality[..2].parse::<f64>().expect("a number") - 100.0 * majority_beta(0.7, 0.55, 9)).abs() < 2.0,
+        "{note}"
+    );
+    for stated in ["error_correlation=0", "agreement.correlation.rho=0.3"] {
+        assert!(!notes(&["--set", stated]).contains("independent"), "{stated}");
+    }
+    let mixed = notes(&["--set", "agreement.correlation.rho=0.3", "--set", "team.members=[{profile: plain}]"]);
+    assert!(mixed.contains("different profiles make independent errors"), "{mixed}");
+}
+
+#[test]
+fn advice_follows_from_how_errors_repeat() {
+    let first_line = |tasks: &str| {
+        let text = run("sweep", ("a.csv", &pilot(&tasks.repeat(10))), &["-n", "1,5,9"]).done();
+        text.lines().next().unwrap_or_default().to_owned()
+    };
+    assert_eq!(first_line("aaa aaa bbb "), "Use one answer of m: 67 % right.");
+    assert!(first_line("aab aca daa ").starts_with("Use 9 votes of m: "));
+}
+
+#[test]
+fn a_pilot_without_errors_does_not_promise_perfection() {
+    let sweep = sweep(&pilot(&"aaa ".repeat(20)), &["-n", "1"]);
+    assert!((0.8..0.97).contains(&column(&sweep, "quality.ci90_low")[0]), "{sweep}");
+}
+
+#[test]
+fn missing_evidence_is_reported_as_an_assumption() {
+    let assumed = |text: &str| sweep(text, &["-n", "3"])["assumptions"].to_string();
+    assert!(assumed(&pilot("a a b a")).contains("error_correlation 0.55"));
+    assert!(assumed(&pilot("aa ab bb").replace("answer", "other")).contains("agreement.options 3"));
+    assert_eq!(assumed(&pilot("aa ab bb")), "[]");
+    let free_text = "task,answer,right\n1,yes it is,1\n1,it is,1\n2,no,0\n2,never,0\n";
+    assert!(run("sweep", ("a.csv", free_text), &["-n", "3"]).stderr.contains("the texts are not used"));
+}
+
+#[test]
+fn tables_are_read_as_people_save_them() {
+    let text = pilot("aa ab bb ac");
+    let expected = sweep(&text, &["-n", "3"])["rows"].clone();
+    for (right, wrong, separator) in [("true", "false", ";"), ("C", "I", "\t"), ("1.0", "0.0", ","), ("Yes", "No", ",")]
+    {
+        let text = text.replace(",1\n", &format!(",{right}\r\n")).replace(",0\n", &format!(",{wrong}\r\n"));
+        let text = text.replace("task,model,answer,right", "\u{feff}Question ID,Model,Prediction,isCorrect");
+        assert_eq!(sweep(&text.replace(',', separator), &["-n", "3"])["rows"], expected, "{right}");
+    }
+}
+
+#[test]
+fn errors_name_the_column_the_cell_and_the_model() {
+    let text = pilot("aa ab bb");
+    let fails =
+        |text: &str, options: &[&str], expected: &str| run("sweep", ("a.csv", text), options).fails(2, expected);
+    fails(&text.replace("right", "verdict"), &[], "whether an answer is right; not recognised: verdict");
+    fails(&text.replace("task", "puzzle"), &[], "names the task; not recognised: puzzle");
+    fails(&text.replacen(",0\n", ",0.5\n", 1), &[], "a.csv:5: right: \"0.5\"");
+    fails(&text, &["--set", "profile=plain"], "the pilot has no model \"plain\"");
+}
+
+#[test]
+fn a_model_hides_the_built_in_profile_of_its_name() {
+    let text = pilot("bb bb").replace(",m,", ",gpt-5.2,");
+    let sweep = sweep(&text, &["--set", "profile=gpt-5.2", "--set", "agreement.of=1", "--independent", "-r", "2"]);
+    assert_eq!(column(&sweep, "quality.mean"), [0.0]);
+}
+
+#[test]
+fn an_inspect_log_with_epochs_is_a_pilot() {
+    let tasks = "aa ab bb ac";
+    let mut samples = Vec::new();
+    for (id, answers) in tasks.split(' ').enumerate() {
+        samples.extend((1..).zip(answers.chars()).map(|(epoch, answer)| {
+            let score = json!({ "value": if answer == 'a' { "C" } else { "I" }, "answer": answer });
+            let usage = json!({ "m": { "input_tokens": 30, "output_tokens": 70 }, "grader": { "input_tokens": 9 } });
+            json!({ "id": id, "epoch": epoch, "scores": { "match": score }, "model_usage": usage })
+        }));
+    }
+    let eval = json!({ "task": "t", "task_id": "t", "model": "m", "packages": { "inspect_ai": "0.3.200" } });
+    let log = json!({ "eval": eval, "samples": samples }).to_string();
+    let options = ["--axis", "agreement.of=1,5"];
+    let of_log = run("sweep", ("log.json", &log), &[&options[..], &["--format", "json"]].concat()).json();
+    assert_eq!(column(&of_log, "quality.mean"), column(&sweep(&pilot(tasks), &options), "quality.mean"));
+    assert_eq!(column(&of_log, "tokens_per_task"), [100.0, 500.0]);
+}
+
+#[test]
+fn the_page_draws_accuracy_against_cost_and_escapes_names() {
+    let folder = tempfile::tempdir().expect("a folder");
+    std::fs::write(folder.path().join("a.csv"), EXAMPLE.replace("large", "<b>x")).expect("written");
+    brooks("sweep a.csv -n 1,3 --set prices.output=10 --html a.html -o out").within(&folder).run().done();
+    let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect(name);
+    assert!(read("a.html").contains("Accuracy against cost per task") && !read("a.html").contains("<b>x"));
+    assert!(read("out/curve.svg").contains("&lt;b&gt;x") && read("out/sweep.csv").starts_with("team,agreement.vote,"));
+}
