@@ -52,13 +52,14 @@ impl Question {
 }
 
 /// Keys that describe or judge runs, and do not change them; without a limit a run could go on for long.
-const NOT_OF_RUNS: [&str; 12] = [
+const NOT_OF_RUNS: [&str; 13] = [
     "name",
     "about",
     "question",
     "metric",
     "replications",
     "adaptive",
+    "diagnosis",
     "baseline",
     "assert",
     "check",

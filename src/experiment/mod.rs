@@ -7,6 +7,7 @@
 //! | compare architectures on common random numbers | [`compare`] |
 //! | select the best team | [`optimal`] |
 //! | advise a team size from the points of a sweep or a selection | [`advice`] |
+//! | find what holds a team back, and what helps | `causes` |
 //! | leave out teams that the scenario refuses | [`refused`] |
 //! | find where two curves cross | [`crossover`] |
 //! | attribute the variance of a figure to its inputs | [`sensitivity`] |
@@ -19,6 +20,7 @@ pub mod advice;
 pub mod attribution;
 pub mod baseline;
 pub(crate) mod batches;
+pub(crate) mod causes;
 pub mod compare;
 pub mod crossover;
 pub(crate) mod growth;

@@ -164,6 +164,15 @@ impl TaskGraph {
         graph
     }
 
+    /// Returns the same tasks, all known and ready from the start.
+    pub(crate) fn without_dependencies(&self) -> TaskGraph {
+        let mut graph = TaskGraph { topological: TaskId::all(self.len()).collect(), ..self.clone() };
+        for task in &mut graph.tasks {
+            (task.depends_on, task.dependents, task.found_late, task.discovered_by) = Default::default();
+        }
+        graph
+    }
+
     /// Sets the sizes of the tasks. The reference size stays.
     pub fn set_sizes(&mut self, size: impl Fn(TaskId, &Task) -> f64) {
         for (index, task) in self.tasks.iter_mut().enumerate() {

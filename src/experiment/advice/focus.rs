@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::engine::{Time, math};
+use crate::experiment::causes::SweepSource;
 use crate::scaling::recalibration::Recalibration;
 use crate::scenario::{Node, ScenarioFile};
 use crate::team::Learned;
@@ -19,6 +20,7 @@ pub struct Focus {
     /// True if the runs were adaptive.
     pub(crate) is_adaptive: bool,
     corrections: Vec<Regression>,
+    pub(crate) source: SweepSource,
 }
 
 /// The stored form of an architecture's [`Recalibration`].
@@ -59,6 +61,7 @@ impl Focus {
             is_adaptive: false,
             can_scale: file.at(&[("scaling", &Node::from("scaled")), ("agents", &Node::from(2u32))]).is_ok(),
             corrections: architectures.into_iter().filter_map(regression).collect(),
+            source: SweepSource::new(file),
         }
     }
 

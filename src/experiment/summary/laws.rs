@@ -5,7 +5,7 @@
 
 use crate::experiment::replication::runner;
 use crate::experiment::summary::best_teams::evenly;
-use crate::experiment::summary::losses::{LOSSES, Loss, TimedTeam, divide_gap, divide_gap_beside, largest_loss};
+use crate::experiment::summary::gap::LawGap;
 use crate::experiment::summary::points::{AxisRole, PointStore, mean_of};
 use crate::experiment::sweep::law_fits::{CurveJudgement, CurveShape, by_workers};
 use crate::scaling::stats::t95;
@@ -17,12 +17,10 @@ pub(crate) const HOLDS_WITHIN: f64 = 0.10;
 const FEW_CURVES: usize = 6;
 /// Fewest team sizes to which Gunther's three parameters are fitted.
 const GUNTHER_SIZES: usize = 4;
-/// Smallest gap, as a share of the prediction, whose cause is named.
-const NOTABLE_GAP: f64 = 0.02;
+/// Most team sizes of a row whose gap to the law is studied.
+const STUDIED_SIZES: usize = 8;
 /// Most values of a condition by which curves are broken down.
 const BREAKDOWN_VALUES: usize = 8;
-/// Curves that are analysed at a time, which bounds the memory for their losses.
-const BATCH: usize = 1024;
 
 /// The least, the median and the greatest of some values.
 #[derive(Clone, Copy, Debug)]
@@ -74,8 +72,6 @@ pub(crate) struct LawRow {
     pub(crate) gunther_up_to: u32,
     /// Number of curves of each shape, the most frequent first.
     pub(crate) shapes: Vec<(CurveShape, usize)>,
-    /// The largest cause of the gap at the largest size; none if there is hardly a gap.
-    pub(crate) largest_loss: Option<Loss>,
     /// For a single curve, the law that fits all its sizes, if any.
     pub(crate) fitted_law: Option<&'static str>,
     /// The curves by the values of each condition.
@@ -98,8 +94,7 @@ pub(crate) struct SizeFigures {
     pub(crate) gunther: Option<f64>,
     /// By [`LawRow::fitted_law`].
     pub(crate) fitted: Option<f64>,
-    /// Mean speedup lost to each cause, in the order of [`Loss::ALL`].
-    pub(crate) lost: [f64; LOSSES],
+    pub(crate) gap: LawGap,
 }
 
 /// The curves of a row along one condition.
@@ -150,41 +145,19 @@ pub(super) fn rows(store: &PointStore, points: &[usize]) -> Vec<LawRow> {
     let axes = [&architectures[..], &others].concat();
     let mut curves = store.groups(&measured, &axes);
     curves.retain(|curve| by_size(store, curve).len() >= 3);
-    let all = Curves { store, axes: &axes, sorted: &curves };
     if curves.len() <= FEW_CURVES {
         let named = |curve: &Vec<usize>| {
             let mut name = store.settings(curve[0], &others);
             if name.is_empty() || !architectures.is_empty() {
                 name.insert(0, store.architecture(curve[0]).to_owned());
             }
-            row(&all, name.join(", "), std::slice::from_ref(curve))
+            row(store, name.join(", "), std::slice::from_ref(curve))
         };
         return curves.iter().map(named).collect();
     }
     let key = |curve: &[usize]| architectures.first().map(|&axis| store.level(curve[0], axis));
     let same_architecture = curves.chunk_by(|a, b| key(a) == key(b));
-    same_architecture.map(|curves| row(&all, store.architecture(curves[0][0]).to_owned(), curves)).collect()
-}
-
-/// The curves of a sweep, sorted by their levels on `axes`.
-struct Curves<'a> {
-    store: &'a PointStore,
-    axes: &'a [usize],
-    sorted: &'a [Vec<usize>],
-}
-
-impl Curves<'_> {
-    /// Returns the curve without the conflicts that the sweep varies, which otherwise equals `curve`.
-    fn without_conflicts(&self, curve: &[usize]) -> Option<&[usize]> {
-        let store = self.store;
-        let varied = *self.axes.iter().find(|&&axis| store.axes[axis].name.contains("conflict"))?;
-        let wanted = || self.axes.iter().map(|&axis| if axis == varied { 0 } else { store.level(curve[0], axis) });
-        let compare = |other: &Vec<usize>| self.axes.iter().map(|&axis| store.level(other[0], axis)).cmp(wanted());
-        let found = &self.sorted[self.sorted.binary_search_by(compare).ok()?];
-        // Coding agents have merge conflicts even at a probability of 0, but the same ones on both curves.
-        let is_off = store.axes[varied].values[0] == "0";
-        (is_off || found.iter().all(|&point| !store.points[point].has_conflicts)).then_some(found)
-    }
+    same_architecture.map(|curves| row(store, store.architecture(curves[0][0]).to_owned(), curves)).collect()
 }
 
 /// Groups points by team size, ascending.
@@ -194,26 +167,16 @@ fn by_size(store: &PointStore, points: &[usize]) -> Vec<Vec<usize>> {
     sorted.chunk_by(|&a, &b| store.points[a].agents == store.points[b].agents).map(<[usize]>::to_vec).collect()
 }
 
-fn row(all: &Curves<'_>, name: String, curves: &[Vec<usize>]) -> LawRow {
-    let store = all.store;
+fn row(store: &PointStore, name: String, curves: &[Vec<usize>]) -> LawRow {
     let has_lead = curves[0].iter().any(|&point| store.points[point].has_lead);
     let sizes = by_size(store, &curves.concat());
-    let agents: Vec<u32> = sizes.iter().map(|points| store.points[points[0]].agents).collect();
-    let (mut findings, mut fitted) = (Vec::with_capacity(curves.len()), None);
-    let mut lost = vec![([0.0; LOSSES], 0.0); sizes.len()];
-    for batch in curves.chunks(BATCH) {
-        for (found, law, losses) in runner::map(batch, |curve| analyse(all, curve, has_lead)) {
-            findings.push(found);
-            fitted = law.filter(|_| curves.len() == 1);
-            for (size, losses) in losses {
-                let (sums, count) = &mut lost[agents.partition_point(|other| *other < size)];
-                *sums = std::array::from_fn(|loss| sums[loss] + losses[loss]);
-                *count += 1.0;
-            }
-        }
-    }
+    let (findings, laws): (Vec<_>, Vec<_>) =
+        runner::map(curves, |curve| analyse(store, curve, has_lead)).into_iter().unzip();
+    let fitted = laws.into_iter().next().flatten().filter(|_| curves.len() == 1);
+    let studied = evenly(sizes.len(), STUDIED_SIZES);
     let fits = || findings.iter().filter_map(|curve| curve.gunther);
-    let figures = |((points, &agents), (sums, count)): ((&Vec<usize>, &u32), &LossSums)| {
+    let figures = |(index, points): (usize, &Vec<usize>)| {
+        let agents = store.points[points[0]].agents;
         let all = || points.iter().map(|&point| &store.points[point]);
         let workers = Some(f64::from(agents - u32::from(has_lead))).filter(|workers| *workers >= 1.0);
         let gunther = |n: f64| ValueRange::of(fits().map(|fit| usl::throughput(fit.lambda, fit.sigma, fit.kappa, n)));
@@ -223,13 +186,10 @@ fn row(all: &Curves<'_>, name: String, curves: &[Vec<usize>]) -> LawRow {
             predicted: ValueRange::of(all().filter_map(|point| point.predicted)),
             gunther: workers.and_then(gunther).map(|range| range.median),
             fitted: fitted.as_ref().zip(workers).map(|(fit, n)| fit.throughput(n)),
-            lost: sums.map(|sum| sum / count),
+            gap: studied.contains(&index).then(|| LawGap::new(store, points)).flatten().unwrap_or_default(),
         })
     };
-    let sizes: Vec<SizeFigures> = sizes.iter().zip(&agents).zip(&lost).filter_map(figures).collect();
-    let has_gap = |size: &&SizeFigures| {
-        size.predicted.is_some_and(|predicted| size.lost.iter().sum::<f64>() > NOTABLE_GAP * predicted.median)
-    };
+    let sizes: Vec<SizeFigures> = sizes.iter().enumerate().filter_map(figures).collect();
     LawRow {
         name,
         architecture: store.architecture(curves[0][0]).to_owned(),
@@ -239,44 +199,33 @@ fn row(all: &Curves<'_>, name: String, curves: &[Vec<usize>]) -> LawRow {
         gunther: PredictionTest::of(&fits().map(|fit| fit.error).collect::<Vec<_>>()),
         gunther_up_to: fits().map(|fit| fit.up_to).max().unwrap_or(0),
         shapes: count_shapes(findings.iter()),
-        largest_loss: sizes.last().filter(has_gap).and_then(|size| largest_loss(&size.lost)),
         fitted_law: fitted.as_ref().map(|fit| fit.law.name),
         by_condition: if curves.len() > 1 { breakdowns(store, &findings) } else { Vec::new() },
         sizes,
     }
 }
 
-/// The losses of each team size of a curve.
-type LossesBySize = Vec<(u32, [f64; LOSSES])>;
-/// The summed losses of the curves at one team size, and the number of those curves.
-type LossSums = ([f64; LOSSES], f64);
-
-fn analyse(all: &Curves<'_>, curve: &[usize], has_lead: bool) -> (CurveFindings, Option<fit::Fit>, LossesBySize) {
-    let store = all.store;
-    let teams_of = |curve: &[usize]| by_size(store, curve).iter().map(|size| pooled(store, size)).collect();
-    let teams: Vec<(TimedTeam, Interval)> = teams_of(curve);
-    let conflict_free: Vec<(TimedTeam, Interval)> = all.without_conflicts(curve).map(teams_of).unwrap_or_default();
-    let known: Vec<(f64, Interval)> = teams.iter().map(|(team, speedup)| (f64::from(team.agents), *speedup)).collect();
+fn analyse(store: &PointStore, curve: &[usize], has_lead: bool) -> (CurveFindings, Option<fit::Fit>) {
+    let sizes = by_size(store, curve);
+    let known: Vec<(f64, Interval)> =
+        sizes.iter().map(|size| (f64::from(store.points[size[0]].agents), pooled(store, size))).collect();
     let judgement = CurveJudgement::new(&known, store.points[curve[0]].is_scaled, has_lead);
-    let errors = teams.iter().filter_map(|(team, _)| Some((team.measured / team.predicted? - 1.0).abs()));
-    let alone = teams.first().filter(|(team, _)| team.agents == 1).map(|(team, _)| &team.time);
+    let errors = sizes.iter().zip(&known).filter_map(|(size, (_, speedup))| {
+        let predicted = mean_of(size.iter().filter_map(|&point| store.points[point].predicted))?;
+        Some((speedup.estimate / predicted - 1.0).abs())
+    });
     let findings = CurveFindings {
         point: curve[0],
         shape: judgement.shape,
         error: errors.reduce(f64::max),
         gunther: if store.is_sampled { None } else { gunther(&known, has_lead) },
     };
-    let losses = |team: &TimedTeam| match conflict_free.binary_search_by_key(&team.agents, |(free, _)| free.agents) {
-        Ok(size) => divide_gap_beside(team, &conflict_free[size].0, alone),
-        Err(_) => divide_gap(team, alone),
-    };
-    (findings, judgement.law, teams.iter().map(|(team, _)| (team.agents, losses(team))).collect())
+    (findings, judgement.law)
 }
 
-/// Averages the points of one size. Of several, the interval is that of their scatter.
-fn pooled(store: &PointStore, points: &[usize]) -> (TimedTeam, Interval) {
-    let all = || points.iter().map(|&point| &store.points[point]);
-    let speedups = || all().filter_map(|point| point.speedup);
+/// Averages the speedups of one size. Of several, the interval is that of their scatter.
+fn pooled(store: &PointStore, points: &[usize]) -> Interval {
+    let speedups = || points.iter().filter_map(|&point| store.points[point].speedup);
     let measured = mean_of(speedups().map(|speedup| speedup.estimate)).unwrap_or(0.0);
     let half_width = if points.len() == 1 {
         speedups().map(|speedup| speedup.half_width).sum()
@@ -284,14 +233,7 @@ fn pooled(store: &PointStore, points: &[usize]) -> (TimedTeam, Interval) {
         let squares = speedups().map(|speedup| (speedup.estimate - measured) * (speedup.estimate - measured));
         t95(points.len()) * (mean_of(squares).unwrap_or(0.0) / (points.len() - 1) as f64).sqrt()
     };
-    let team = TimedTeam {
-        agents: store.points[points[0]].agents,
-        measured,
-        predicted: mean_of(all().filter_map(|point| point.predicted)),
-        has_conflicts: all().any(|point| point.has_conflicts),
-        time: std::array::from_fn(|loss| mean_of(all().map(|point| f64::from(point.time[loss]))).unwrap_or(0.0)),
-    };
-    (team, Interval { estimate: measured, half_width })
+    Interval { estimate: measured, half_width }
 }
 
 fn gunther(known: &[(f64, Interval)], has_lead: bool) -> Option<GuntherFit> {

@@ -5,8 +5,8 @@
 
 pub(crate) mod best_teams;
 pub(crate) mod costs;
+mod gap;
 pub(crate) mod laws;
-pub(crate) mod losses;
 mod points;
 pub(crate) mod ranking;
 
@@ -89,7 +89,7 @@ pub(crate) struct SummaryBuilder {
 impl SummaryBuilder {
     /// Prepares for `points` rows. The rows of `head` are ignored.
     pub(crate) fn new(head: &SweepResult, focus: &Focus, points: usize) -> SummaryBuilder {
-        let store = PointStore::new(head, points);
+        let store = PointStore::new(head, focus, points);
         SummaryBuilder { store, focus: focus.clone(), runs: 0, completed: 0, unfinished: Spend::default() }
     }
 

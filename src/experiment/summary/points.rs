@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
+use crate::experiment::causes::SweepSource;
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
-use crate::experiment::summary::losses::{self, LOSSES};
 use crate::experiment::sweep::law_fits::{has_lead, measured_speedup};
 use crate::scaling::{Interval, amdahl, gustafson};
 
@@ -36,29 +36,27 @@ pub(super) struct StoredPoint {
     pub(super) agents: u32,
     pub(super) is_scaled: bool,
     pub(super) has_lead: bool,
-    pub(super) has_conflicts: bool,
     pub(super) speedup: Option<Interval>,
     /// Speedup by Amdahl's or Gustafson's law; none unless the baseline is one agent.
     pub(super) predicted: Option<f64>,
     pub(super) figures: Option<RuleFigures>,
-    /// Shares of the team's time, by the loss that an excess of them would be.
-    pub(super) time: [f32; LOSSES],
 }
 
 pub(super) struct PointStore {
     pub(super) axes: Vec<StoredAxis>,
     pub(super) points: Vec<StoredPoint>,
     pub(super) is_sampled: bool,
+    pub(super) source: SweepSource,
     /// The level of each point on each axis, point after point.
     levels: Vec<u32>,
-    paths: Vec<String>,
+    pub(super) paths: Vec<String>,
     is_scaled: bool,
     /// The architecture, if no axis varies it.
     architecture: String,
 }
 
 impl PointStore {
-    pub(super) fn new(head: &SweepResult, points: usize) -> PointStore {
+    pub(super) fn new(head: &SweepResult, focus: &Focus, points: usize) -> PointStore {
         let axis = |(index, path): (usize, &String)| {
             let role = match path.as_str() {
                 "architecture" => AxisRole::Architecture,
@@ -74,6 +72,7 @@ impl PointStore {
             axes: head.axes.iter().enumerate().map(axis).collect(),
             points: Vec::with_capacity(points),
             is_sampled: false,
+            source: focus.source.clone(),
             levels: Vec::with_capacity(points * head.axes.len()),
             paths: head.axes.clone(),
             is_scaled: head.scaled,
@@ -96,11 +95,9 @@ impl PointStore {
             agents: row.agents,
             is_scaled,
             has_lead,
-            has_conflicts: row.metric("conflicts").is_some_and(|conflicts| conflicts.mean > 0.0),
             speedup: measured_speedup(row),
             predicted: Some(predicted(row, is_scaled, has_lead)).filter(|law| row.over_one_agent && law.is_finite()),
             figures: TeamOutcome::from_point(row, focus).map(|outcome| RuleFigures::new(row, &outcome, focus)),
-            time: losses::time_by_loss(&row.shares),
         });
     }
 

@@ -27,21 +27,11 @@ pub(crate) struct ScheduledTask {
     pub(crate) id: TaskId,
 }
 
-/// The use of a shared resource, such as a reviewer.
-#[derive(Clone, Debug)]
-pub(crate) struct ResourceLoad {
-    pub(crate) name: String,
-    pub(crate) capacity: u32,
-    /// The seconds for which each server is busy.
-    pub(crate) busy: f64,
-}
-
 /// A simulated job in which every task takes its typical time.
 #[derive(Clone, Debug)]
 pub(crate) struct Handover {
     /// In order of start.
     pub(crate) tasks: Vec<ScheduledTask>,
-    pub(crate) loads: Vec<ResourceLoad>,
     /// The run and its length.
     pub(crate) run: LoggedRun,
     pub(crate) seconds: f64,
@@ -74,7 +64,7 @@ impl Handover {
             });
         }
         tasks.sort_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.agent.cmp(&b.agent)));
-        Ok(Handover { tasks, loads: loads(&scenario, &run), run, seconds })
+        Ok(Handover { tasks, run, seconds })
     }
 
     /// Returns the first task of each agent that starts without waiting for another task.
@@ -139,18 +129,4 @@ fn first_attempts(run: &LoggedRun) -> BTreeMap<TaskId, &Step> {
         }
     }
     first
-}
-
-fn loads(scenario: &Scenario, run: &LoggedRun) -> Vec<ResourceLoad> {
-    let mut loads: Vec<ResourceLoad> = (scenario.resources.iter())
-        .map(|resource| ResourceLoad { name: resource.name.clone(), capacity: resource.capacity, busy: 0.0 })
-        .collect();
-    for entry in &run.log.entries {
-        if let Entry::Service(service) = entry
-            && let Some(load) = loads.get_mut(service.resource as usize)
-        {
-            load.busy += (service.end - service.start).as_secs() / f64::from(load.capacity);
-        }
-    }
-    loads
 }

@@ -1,7 +1,10 @@
 //! The forecast of one job.
 
+use std::sync::OnceLock;
+
 use crate::architecture::Registry;
 use crate::experiment::advice::{AdviceGoal, TeamChoice, choose};
+use crate::experiment::causes::{Diagnosis, Subject};
 use crate::experiment::oversized_calls;
 use crate::plan::{Plan, Reading, RepoHistory};
 use crate::prediction::forecast::handover::Handover;
@@ -31,12 +34,8 @@ pub struct Forecast {
     pub(crate) goal: AdviceGoal,
     pub(crate) choice: TeamChoice,
     pub(crate) history: Option<RepoHistory>,
-    /// The advice without the rate limit, if there is one.
-    pub(crate) unlimited: Option<TeamForecast>,
     /// How quotas hold up the advised team, if there are any.
     pub(crate) stalls: Option<Stalls>,
-    /// The advice without the quotas, if they hold up the job.
-    pub(crate) without_quotas: Option<TeamForecast>,
     /// The advice with a short review of each task, if that is a smaller team.
     pub(crate) with_review: Option<TeamForecast>,
     /// The advice at each end of what tasks may do in a shared file, where it differs.
@@ -47,6 +46,7 @@ pub struct Forecast {
     assumptions: Vec<String>,
     alternative: Option<(Reading, TeamForecast)>,
     yaml: Option<String>,
+    diagnosis: OnceLock<Option<Diagnosis>>,
 }
 
 impl Forecast {
@@ -76,10 +76,6 @@ impl Forecast {
             None => None,
         };
         let alternative = alternative.filter(|(_, team)| is_other(team));
-        let unlimited = match settings.rate_limit {
-            Some(_) => advise(plan, &PlanSettings { rate_limit: None, ..settings.clone() })?,
-            None => None,
-        };
         let mut by_coupling = Vec::new();
         if settings.shared_files.is_none() && forecast.teams.len() > 1 && PlanScenario::shares_files(plan) {
             for end in [SharedFiles::SameLines, SharedFiles::Separate] {
@@ -91,7 +87,7 @@ impl Forecast {
                 by_coupling.extend(team.filter(differs).map(|team| (end, team)));
             }
         }
-        Ok(Forecast { unlimited, by_coupling, alternative, ..forecast })
+        Ok(Forecast { by_coupling, alternative, ..forecast })
     }
 
     /// Forecasts a scenario, such as a saved and edited forecast, for the team sizes and architectures of its sweep.
@@ -181,20 +177,15 @@ impl Forecast {
             goal,
             choice,
             history: None,
-            unlimited: None,
             stalls,
-            without_quotas: None,
             with_review: None,
             by_coupling: Vec::new(),
             teams,
             assumptions,
             alternative: None,
             yaml: None,
+            diagnosis: OnceLock::new(),
         };
-        if stalls.is_some_and(|stalls| stalls.share > 0.0) {
-            let unlimited = forecast.file.with(&[("quotas".to_owned(), "[]".to_owned())])?;
-            forecast.without_quotas = forecast.side_advice(&unlimited, u32::MAX)?;
-        }
         forecast.with_review = if has_loops { forecast.advice_with_review() } else { None };
         Ok(forecast)
     }
@@ -229,6 +220,23 @@ impl Forecast {
     /// Returns the advised team.
     pub fn advice(&self) -> &TeamForecast {
         &self.teams[self.choice.team]
+    }
+
+    /// Returns the advised team or, if that is one agent, the fastest of the largest teams.
+    pub(crate) fn diagnosed_team(&self) -> &TeamForecast {
+        let rivals = self.teams.iter().filter(|team| self.advice().agents == 1 && team.is_eligible());
+        let largest = rivals.max_by(|a, b| a.agents.cmp(&b.agents).then(b.time_s.mean.total_cmp(&a.time_s.mean)));
+        largest.unwrap_or(self.advice())
+    }
+
+    /// Returns what holds that team back. It is simulated when it is first needed.
+    pub(crate) fn diagnosis(&self) -> Option<&Diagnosis> {
+        let diagnose = || {
+            let (team, runs) = (self.diagnosed_team(), self.file.replications() * self.teams.len() as u64);
+            let point = [(TEAM_SIZE, &Node::from(team.agents)), ("architecture", &team.setup)];
+            Subject { file: &self.file, point: &point, compared: &[TEAM_SIZE, "architecture"], runs }.diagnose()
+        };
+        self.diagnosis.get_or_init(diagnose).as_ref()
     }
 
     /// Returns all teams; the first is one agent.

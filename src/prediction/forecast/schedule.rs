@@ -1,4 +1,4 @@
-//! What the task graph alone says about a job: its critical path, and which task to split.
+//! What the task graph alone says about a job: its critical path.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,10 +6,7 @@ use std::sync::Arc;
 use crate::experiment::work_bounds::TaskWeight;
 use crate::plan::Plan;
 use crate::simulation::Scenario;
-use crate::workload::{Measure, Task, TaskGraph, TaskId, upward_ranks};
-
-/// How many of the longest critical tasks are considered for splitting.
-const SPLIT_CANDIDATES: usize = 20;
+use crate::workload::{Measure, Task, TaskGraph};
 
 /// A task graph with titles, expected times and its critical path.
 #[derive(Clone, Debug)]
@@ -42,21 +39,5 @@ impl TaskSchedule {
     /// Returns the ids of the tasks on the longest path, first to last.
     pub fn critical_path(&self) -> Vec<&str> {
         self.measure.critical_path.iter().map(|&task| self.graph[task].id.as_str()).collect()
-    }
-
-    /// Returns the task whose division into two parallel halves shortens the critical path most, and by how much. None
-    /// if all tasks are assumed to be equally long, since the choice would be arbitrary.
-    pub(crate) fn best_split(&self) -> Option<(TaskId, f64)> {
-        if !self.is_time || self.weights.windows(2).all(|pair| pair[0].total_cmp(&pair[1]).is_eq()) {
-            return None;
-        }
-        let saving = |task: TaskId| {
-            let mut weights = self.weights.clone();
-            weights[task.index()] /= 2.0;
-            self.measure.span - upward_ranks(&self.graph, &weights, |_, _| 0.0).into_iter().fold(0.0, f64::max)
-        };
-        let mut tasks = self.measure.critical_path.clone();
-        tasks.sort_by(|a, b| self.weights[b.index()].total_cmp(&self.weights[a.index()]));
-        tasks.into_iter().take(SPLIT_CANDIDATES).map(|task| (task, saving(task))).min_by(|a, b| b.1.total_cmp(&a.1))
     }
 }

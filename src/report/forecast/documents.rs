@@ -12,6 +12,7 @@ use crate::report::forecast::figures::{charts, full_table, short_table, shortest
 use crate::report::forecast::words::{findings, headline};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::{diagrams::task_graph, diagrams::timeline};
+use crate::report::wording::causes;
 
 const SCREEN_LINES: usize = 24;
 const ASSUMED: &str = "Assumed:";
@@ -141,6 +142,7 @@ pub fn to_json(forecast: &Forecast) -> Value {
         "meets_deadline": forecast.goal.deadline.map(|_| !forecast.choice.misses_deadline),
         "meets_budget": forecast.goal.budget.map(|_| !forecast.choice.misses_budget),
         "findings": findings(forecast),
+        "causes": causes::to_json(forecast.diagnosis()),
         "assumptions": forecast.assumptions(),
         "warnings": warnings(forecast),
         "plan": plan,

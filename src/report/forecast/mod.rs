@@ -1,5 +1,6 @@
 //! A forecast as text, tables, JSON, charts and a page.
 
+mod bottleneck;
 mod documents;
 mod figures;
 mod handover;

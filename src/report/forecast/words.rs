@@ -3,17 +3,14 @@
 use crate::plan::RepoHistory;
 use crate::prediction::forecast::{Forecast, SHORT_REVIEW_MINUTES, ScheduledTask, TeamForecast};
 use crate::problem::{one_line, plural};
+use crate::report::forecast::bottleneck;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
 use crate::report::wording::advice::reason_with_rival;
-use crate::scenario::{CI, REVIEW, SharedFiles};
+use crate::scenario::SharedFiles;
 use crate::spec::Spec;
 use crate::workload::contention::contested;
 
-/// The share of the time from which an effect is worth a sentence.
-const NOTABLE: f64 = 0.05;
-/// A resource that is busy for this share of the job limits it.
-const SATURATED: f64 = 2.0 / 3.0;
 /// A team is mentioned if it exceeds the budget by at most this share, and saves at least twice this share of the time.
 const NEAR_MISS: f64 = 0.1;
 /// The least and greatest ratio of recorded to simulated cost for teams on a ready plan; see docs/accuracy.md.
@@ -91,7 +88,8 @@ fn in_tokens(reason: &str) -> String {
 
 /// Returns what limits the job, where to start, which files may collide, and what another reading would change.
 pub fn findings(forecast: &Forecast) -> Vec<String> {
-    let mut lines = vec![format!("Bottleneck: {}", bottleneck(forecast)), format!("Start with: {}.", start(forecast))];
+    let mut lines = bottleneck::lines(forecast);
+    lines.push(format!("Start with: {}.", start(forecast)));
     lines.extend(
         quota(forecast)
             .into_iter()
@@ -166,71 +164,6 @@ fn team_cost(forecast: &Forecast) -> Option<String> {
     };
     let range = format!("{} to {}", rough_money(low * cost.p50), rough_money(high * cost.p50));
     Some(format!("Team cost: {extra} one agent, but real teams cost {low} to {high} times their forecast ({range})."))
-}
-
-/// Names the quota or rate limit that holds up the job, if one does.
-fn provider_limit(forecast: &Forecast) -> Option<String> {
-    let team = forecast.advice();
-    let relieved = [("the quota", &forecast.without_quotas), ("the rate limit", &forecast.unlimited)];
-    let relieved = relieved.into_iter().filter_map(|(limit, free)| Some((limit, free.as_ref()?)));
-    let (limit, free) = relieved.min_by(|a, b| a.1.time_s.mean.total_cmp(&b.1.time_s.mean))?;
-    (free.time_s.p50 < (1.0 - 2.0 * NOTABLE) * team.time_s.p50)
-        .then(|| format!("{limit}. Without it, {} would take about {}.", phrase(free), rough_time(free.time_s.p50)))
-}
-
-/// Names the busiest shared resource, if it is busy for at least this share of the job.
-fn busy_resource(forecast: &Forecast, share: f64) -> Option<String> {
-    let handover = &forecast.handover;
-    let load = handover.loads.iter().max_by(|a, b| a.busy.total_cmp(&b.busy))?;
-    let busy = rough_time(load.busy);
-    (load.busy >= share * handover.seconds).then(|| match load.name.as_str() {
-        REVIEW if load.capacity == 1 => format!("review. The reviewer is busy for {busy} (--reviewers to add more)."),
-        REVIEW => format!("review. Each of the {} reviewers is busy for {busy}.", load.capacity),
-        CI => format!("the tests at each merge (CI). They run for {busy} in all."),
-        name => format!("the resource \"{}\", which is busy for {busy}.", one_line(name)),
-    })
-}
-
-fn bottleneck(forecast: &Forecast) -> String {
-    provider_limit(forecast).or_else(|| busy_resource(forecast, SATURATED)).unwrap_or_else(|| {
-        let next = busy_resource(forecast, SATURATED / 2.0).map(|resource| format!(" Next is {resource}"));
-        limit_of_the_work(forecast) + &next.unwrap_or_default()
-    })
-}
-
-fn limit_of_the_work(forecast: &Forecast) -> String {
-    let (team, schedule) = (forecast.advice(), forecast.schedule());
-    let (measure, time) = (&schedule.measure, team.time_s.mean);
-    if measure.width.value() == 1 {
-        return if measure.tasks == 1 { "there is only one task." } else { "each task waits for the one before." }
-            .to_owned();
-    }
-    // The chain binds if one more worker would have less to do than the chain is long.
-    if measure.work / (team.workers + 1) as f64 > measure.span * (1.0 - NOTABLE) {
-        let fastest = &forecast.teams()[forecast.choice.fastest];
-        return if fastest.time_s.mean * (1.0 + forecast.goal.time_tolerance) < time {
-            format!("the team size. The fastest team, {}, needs {}.", phrase(fastest), time_and_cost(fastest))
-        } else if forecast.teams().iter().all(|other| other.workers <= team.workers) {
-            "the team size. No larger team was tried (--max-agents).".to_owned()
-        } else {
-            "overhead. More agents would lose most of their gain to starting, waiting and merging.".to_owned()
-        };
-    }
-    let mut path: Vec<String> = schedule.critical_path().into_iter().map(|id| cut(id, 24)).collect();
-    let length = path.len();
-    if length == 1 {
-        return schedule
-            .best_split()
-            .filter(|&(_, saving)| saving > 0.0)
-            .map_or("the task that turns out longest.".to_owned(), |_| format!("the longest task, \"{}\".", path[0]));
-    } else if length > 4 {
-        path.splice(2..length - 1, ["...".to_owned()]);
-    }
-    let split = schedule.best_split().filter(|&(_, saving)| saving >= NOTABLE * time && team.workers > 1);
-    let split = split.map(|(task, saving)| {
-        format!(" Splitting \"{}\" would save up to {}.", schedule.graph[task].id, rough_time(saving))
-    });
-    format!("a chain of {length} tasks ({}).{}", path.join(" -> "), split.unwrap_or_default())
 }
 
 fn start(forecast: &Forecast) -> String {

@@ -281,6 +281,7 @@ pub fn json_with(sweep: &SweepResult, focus: &Focus, command: &str) -> Value {
     };
     document.insert("fits".to_owned(), sweep.curves().iter().map(curve).collect());
     document.insert("answer".to_owned(), answer.to_json());
+    document.insert("causes".to_owned(), answer.causes_json());
     document.insert("summary".to_owned(), answer.summary_json());
     document.into()
 }

@@ -11,7 +11,7 @@ use crate::report::render::number;
 use crate::report::render::table::Table;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
-use crate::report::sweeps::sweep_table::{incomplete_runs, speedup_title, what_limits, wide_table};
+use crate::report::sweeps::sweep_table::{incomplete_runs, speedup_title, largest_overhead, wide_table};
 use crate::report::wording::advice::above_amdahl;
 use crate::report::{footer, runs::token_parts, sweeps::fits, sweeps::idle_axes, sweeps::sweep_summary};
 
@@ -60,7 +60,7 @@ fn detailed(sweep: &SweepResult, focus: &Focus, command: &str, detail: Detail) -
     if let Some(summary) = overview {
         document = sweep_summary::document(summary, &answer.headline(), more.as_slice(), detail);
     } else {
-        sweep_summary::add_laws(document.headline(answer.headline()).gap(), answer.summary(), detail);
+        sweep_summary::add_laws(document.headline(answer.headline()).lines(answer.causes()).gap(), answer.summary(), detail);
         if !detail.is_terminal() {
             document.lines(sweep_summary::law_lines(answer.summary()));
         }
@@ -80,7 +80,7 @@ fn curve_table(sweep: &SweepResult, curve: &Curve<'_>, is_wide: bool) -> Table {
     table
 }
 
-/// Returns the name and verdict of a curve, then the limits of its best team.
+/// Returns the name and verdict of a curve, then where the time of its best team went.
 fn details(sweep: &SweepResult, curve: &Curve<'_>) -> Vec<String> {
     let mut lines = vec![one_line(curve.name()).into_owned()];
     let is_scaled = sweep.is_scaled(curve.rows[0]);
@@ -92,7 +92,7 @@ fn details(sweep: &SweepResult, curve: &Curve<'_>) -> Vec<String> {
     }
     if let Some(choice) = choose(&Candidate::from_points(curve.rows.iter().copied()), &AdviceGoal::default()) {
         let row = curve.rows[choice.team];
-        let remarks = [what_limits(row), token_parts::of_point(row)].into_iter().flatten();
+        let remarks = [largest_overhead(row), token_parts::of_point(row)].into_iter().flatten();
         lines.extend(remarks.map(|remark| format!("(n = {}) {remark}", row.agents)));
     }
     let mut teams = curve.rows.iter().filter(|row| row.over_one_agent);

@@ -86,7 +86,7 @@ pub(in crate::report) fn wide_table(curve: &Curve<'_>, scaled: bool) -> Table {
         Column::number("escalated_tasks", "escalated"),
         Column::number("quota_wait_s", "quota wait"),
         Column::number("completed", "completed"),
-        Column::text("limit", "what limits it"),
+        Column::text("limit", "most time besides work"),
         Column::number("makespan_s.p50", "makespan p50"),
         Column::number("makespan_s.p90", "p90"),
         Column::number("cost.p50", "cost p50"),
@@ -179,7 +179,7 @@ pub(in crate::report) fn tokens(row: &PointResult) -> Cell {
     Cell::shown(tokens.map(|(input, output)| input.mean + output.mean), number::tokens)
 }
 
-/// Returns the largest cause of time that is not work.
+/// Returns the largest use of time that is not work.
 fn limit(row: &PointResult) -> Option<Limit> {
     let mut limits = if row.completed > 0 { limits(&row.shares) } else { Vec::new() };
     let has = |metric| row.metric(metric).is_some_and(|summary| summary.mean > 0.0);
@@ -187,17 +187,13 @@ fn limit(row: &PointResult) -> Option<Limit> {
     limits.into_iter().next().filter(|limit| limit.share >= WORTH_NAMING)
 }
 
-/// Returns the largest cause of time that is not work in a word, with its share.
+/// Returns the largest use of time that is not work in a word, with its share.
 pub(in crate::report) fn limit_in_short(row: &PointResult) -> Option<String> {
     limit(row).map(|limit| format!("{} {}", limit.short, number::percent(limit.share)))
 }
 
-/// Returns one line: the largest cause of time that is not work, and the change that would help.
-pub(in crate::report) fn what_limits(row: &PointResult) -> Option<String> {
+/// Returns one line: the largest use of time that is not work.
+pub(in crate::report) fn largest_overhead(row: &PointResult) -> Option<String> {
     let limit = limit(row)?;
-    let advice = match limit.advice(&row.architecture, row.agents) {
-        "" => String::new(),
-        advice => format!(". Remedy: {advice}"),
-    };
-    Some(format!("Bottleneck: {}, {} of the team's time{advice}.", limit.name, number::percent(limit.share)))
+    Some(format!("Where the time went: {} takes {}.", limit.name, number::percent(limit.share)))
 }

@@ -1,6 +1,7 @@
 //! Phrases and table cells that several reports share.
 
 pub mod advice;
+pub(crate) mod causes;
 pub mod incidents;
 pub(super) mod outcome;
 pub(super) mod team_names;

@@ -110,6 +110,7 @@ pub static SCENARIO: Section = section(
             "false",
             "With true, `sweep` adds runs where the advice is close, after `replications` (here 10 by default) of each point.",
         ),
+        key("diagnosis", Expects::Section(&DIAGNOSIS), "(automatic)", "Experiment that finds the bottleneck."),
         key("seed", Expects::Count(0, u64::MAX), "1", "Seed of all random streams."),
         key(
             "assert",
@@ -248,6 +249,16 @@ const BLOCKS: Expects = Expects::OneOf(&[
     ("everyone", "all: no step commits meanwhile"),
     ("nobody", "none: the user does other work while its task is served; needs service"),
 ]);
+
+static DIAGNOSIS: Section = section(
+    "Experiment that finds the bottleneck.",
+    &[key(
+        "runs",
+        Expects::Count(0, 1_000),
+        "(8; more for a tiny job, fewer or none for a large one)",
+        "Runs without each cause. What is reported gets four times as many. 0 skips the experiment.",
+    )],
+);
 
 static LIMITS: Section = section(
     "Limits of a run; a run that reaches one is censored.",

@@ -1,6 +1,7 @@
 //! The short answer to a sweep: headline, main chart and table. A small sweep shows its teams one by one, a large one
 //! its summary.
 
+mod bottleneck;
 mod chart;
 mod finding;
 mod headline;
@@ -18,6 +19,7 @@ use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::table::Table;
 use crate::report::sweeps::sweep_table::incomplete_runs;
 use crate::report::{footer, sweeps::idle_axes, sweeps::sweep_summary, wording::outcome};
+use bottleneck::Bottleneck;
 use finding::CurveAndLaw;
 use view::SweepView;
 
@@ -31,12 +33,13 @@ const TABLE_WIDTH: usize = 110;
 pub struct SweepAnswer<'a> {
     view: SweepView<'a>,
     summary: SweepSummary,
+    bottleneck: Bottleneck,
 }
 
 impl<'a> SweepAnswer<'a> {
     /// Computes the advice. `focus` comes from [`Sweep::focus`](crate::experiment::Sweep::focus).
     pub fn new(sweep: &'a SweepResult, focus: &Focus) -> SweepAnswer<'a> {
-        SweepAnswer { view: SweepView::new(sweep, focus), summary: SweepSummary::new(sweep, focus) }
+        SweepAnswer { view: SweepView::new(sweep, focus), summary: SweepSummary::new(sweep, focus), bottleneck: Bottleneck::new(focus) }
     }
 
     pub(crate) fn summary(&self) -> &SweepSummary {
@@ -115,7 +118,21 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the notes that the summary does not cover.
     pub(crate) fn remarks(&self) -> Vec<String> {
-        if self.summary.needs_overview { idle_axes::sentences(self.view.sweep) } else { notes::lines(&self.view) }
+        if self.summary.needs_overview { idle_axes::sentences(self.view.sweep) } else { [self.causes(), notes::lines(&self.view)].concat() }
+    }
+
+    /// Returns the bottleneck of the advised team and the remedies, a line each.
+    pub(crate) fn causes(&self) -> Vec<String> {
+        self.bottleneck.lines(&self.view)
+    }
+
+    pub(crate) fn cause_pictures(&self) -> Vec<String> {
+        self.bottleneck.pictures(&self.view)
+    }
+
+    /// Returns the causes for programs, largest first. They are null if the scenario is not at hand or too large.
+    pub fn causes_json(&self) -> Value {
+        self.bottleneck.to_json(&self.view)
     }
 
     /// Returns about one screen of text, with tables that are at most `width` wide.
@@ -180,7 +197,7 @@ impl<'a> SweepAnswer<'a> {
             decided.map(|(rows, own)| (own.choice.team, self.view.ties(rows), own.is_settled)).collect()
         };
         let advised: Value = rows.into_iter().map(team).collect();
-        json!({ "headline": self.headline(), "metric": advice.metric, "advised": advised })
+        json!({ "headline": self.headline(), "metric": advice.metric, "advised": advised, "causes_of_row": self.bottleneck.row(&self.view) })
     }
 
     /// Returns the advice on size and architecture alone, for each combination of the other axes.

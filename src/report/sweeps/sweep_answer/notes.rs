@@ -1,11 +1,10 @@
-//! The lines below the table of a sweep: bottleneck, scaling verdicts and warnings.
+//! The lines below the table of a sweep: scaling verdicts and warnings.
 
 use crate::experiment::Curve;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
-use crate::report::sweeps::sweep_table::what_limits;
 use crate::report::{sweeps::fits, sweeps::idle_axes};
 
 /// Most curves with a verdict of their own.
@@ -14,9 +13,6 @@ const MOST_CURVES: usize = 6;
 pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     let sweep = view.sweep;
     let mut lines = Vec::new();
-    if matches!(view.advice.metric.as_str(), "makespan_s" | "speedup") {
-        lines.extend(view.choice().and_then(|choice| what_limits(&sweep.rows[choice.team])));
-    }
     let escalated = view.choice().and_then(|choice| sweep.rows[choice.team].metric("escalated_tasks"));
     if let Some(tasks) = escalated.filter(|tasks| tasks.mean > 0.0) {
         lines.push(format!("Tasks escalated per run: {}.", number::mean_count(tasks.mean)));

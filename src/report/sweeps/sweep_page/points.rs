@@ -27,7 +27,7 @@ pub(super) fn facets(sweep: &SweepResult, focus: &Focus, layout: &Layout<'_>) ->
         Column::number("speedup", sweep_table::speedup_title(&sweep.baseline)),
         Column::number("work_span_bound", "work-span"),
         Column::number("cost", "cost"),
-        Column::text("limit", "what limits it"),
+        Column::text("limit", "most time besides work"),
         Column::number("points", "points"),
         Column::number("runs", "runs"),
         Column::number("completed", "completed"),

@@ -5,13 +5,31 @@ use serde_json::{Map, Value, json};
 use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, TeamStanding, WinningTeam};
 use crate::experiment::summary::costs::{AdviceCost, CheaperTeam};
 use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
-use crate::experiment::summary::losses::Loss;
 use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
+use crate::experiment::causes::Cause;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
 use crate::report::sweeps::sweep_summary::advice::headline;
 use crate::report::sweeps::sweep_summary::conclusion::law_lines;
 use crate::report::sweeps::sweep_summary::sentences::{serial_law, shape_name, yardstick};
+
+/// The released names of losses, and the causes that each stands for. All others are `other_waiting`.
+const LOSSES: [(&str, &[&str]); 9] = [
+    ("dependencies", &["dependencies"]),
+    ("stragglers", &["variance", "rounds", "slow_member", "stalls", "assignment", "skills", "batching", "whole_tasks"]),
+    ("waiting_for_lead", &["lead"]),
+    ("coordination", &["messages", "message_loss", "consensus", "voting", "verification", "dispatch", "partition"]),
+    ("conflicts", &["conflicts", "locks"]),
+    ("rework", &["errors", "crashes", "escalation", "late_claims", "stale_board", "wasted_calls", "forgotten_claims"]),
+    ("queues", &["rate_limit", "quota", "provider_errors"]),
+    ("slower_calls", &["reading", "context_growth", "cache_expiry"]),
+    ("other_waiting", &[]),
+];
+
+fn loss(cause: &Cause) -> &'static str {
+    let named = LOSSES.iter().find(|(_, causes)| causes.contains(&cause.kind.key));
+    named.map_or(if cause.resource.is_some() { "queues" } else { "other_waiting" }, |(name, _)| name)
+}
 
 /// Returns the value of the key `summary`.
 pub(crate) fn to_json(summary: &SweepSummary) -> Value {
@@ -109,11 +127,15 @@ fn range(range: ValueRange) -> Value {
 fn laws(row: &LawRow, is_scaled: bool) -> Value {
     let test = |test: PredictionTest| json!({ "error": range(test.error), "curves": test.curves, "holds": test.holds });
     let size = |size: &SizeFigures| {
-        let lost: Map<String, Value> =
-            Loss::ALL.iter().zip(size.lost).map(|(loss, lost)| (key(loss.name()), lost.into())).collect();
+        let causes = size.gap.causes();
+        let mut lost: Map<String, Value> = LOSSES.iter().map(|(name, _)| ((*name).to_owned(), 0.0.into())).collect();
+        // The largest cause of each kind is entered last.
+        lost.extend(causes.unwrap_or_default().iter().rev().map(|(cause, by)| (loss(cause).to_owned(), (*by).into())));
+        let entry = |(cause, by): &(Cause, f64)| json!({ "cause": cause.kind.key, "speedup_lost": by });
         json!({
             "agents": size.agents, "measured": range(size.measured), "predicted": size.predicted.map(range),
             "gunther": size.gunther, "lost": lost,
+            "causes": causes.map(|causes| causes.iter().map(entry).collect::<Value>()),
         })
     };
     let shapes: Map<String, Value> =
@@ -128,7 +150,7 @@ fn laws(row: &LawRow, is_scaled: bool) -> Value {
         "gunther": row.gunther.map(test),
         "gunther_fitted_up_to": row.gunther.map(|_| row.gunther_up_to),
         "shapes": shapes,
-        "largest_loss": row.largest_loss.map(|loss| key(loss.name())),
+        "largest_loss": row.largest().gap.largest_cause().map(loss),
         "sizes": row.sizes.iter().map(size).collect::<Value>(),
     })
 }

@@ -1,18 +1,14 @@
 //! The pictures of a sweep's summary: heat maps of the best teams, the laws by architecture, and the losses.
 
-use std::fmt::Write as _;
 
 use crate::experiment::summary::best_teams::{GridCell, GridSide};
 use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawRow, SizeFigures};
-use crate::experiment::summary::losses::Loss;
 use crate::experiment::summary::ranking::PricedTeam;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::plural;
-use crate::record::WaitCause;
 use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
 use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
-use crate::report::render::chart::shares::{self, Bar, PATTERNS};
 use crate::report::render::chart::style::{Look, STYLES, for_architecture};
 use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
 use crate::report::render::xml::escaped;
@@ -22,7 +18,8 @@ use crate::report::sweeps::sweep_summary::sentences::{
 };
 use crate::report::sweeps::sweep_summary::tables::{held, tie_key, tie_name};
 use crate::report::sweeps::sweep_summary::trade_offs;
-use crate::report::wording::time_uses::{COORDINATION, LOST, REWORK, SERVICE, UNKNOWN, WORK, of_cause};
+use crate::report::wording::causes;
+use crate::scaling::Interval;
 
 /// The style of a tie, whose colour is that of no common architecture.
 const TIE_STYLE: usize = 5;
@@ -225,36 +222,6 @@ fn parameter_map(
     breakdown_map(part, title, |_, value| of(value), |value| of(value).map(cell))
 }
 
-/// Returns the pattern of a loss: that of the use of time which it mostly stands for.
-fn pattern(loss: Loss) -> usize {
-    match loss {
-        Loss::Dependencies => of_cause(WaitCause::Dependencies),
-        Loss::Stragglers => of_cause(WaitCause::Nothing),
-        Loss::Lead => of_cause(WaitCause::Lead),
-        Loss::Coordination => COORDINATION,
-        Loss::Conflicts => LOST,
-        Loss::Rework => REWORK,
-        Loss::Queues => of_cause(WaitCause::Queue(0)),
-        Loss::SlowerCalls => SERVICE,
-        Loss::Unrecorded => UNKNOWN,
-    }
-}
-
-fn loss_bar(size: &SizeFigures) -> Option<Bar> {
-    let predicted = size.predicted?.median;
-    let whole = size.lost.iter().sum::<f64>().max(predicted);
-    let mut shares = [0.0; PATTERNS];
-    let mut title = format!("{} agents, predicted {}", size.agents, speedup(predicted));
-    for (loss, lost) in Loss::ALL.into_iter().zip(size.lost) {
-        shares[pattern(loss)] = lost / whole;
-        if lost >= 0.005 * whole {
-            let _ = write!(title, "; {} {}", loss.name(), number::percent(lost / whole));
-        }
-    }
-    shares[WORK] = 1.0 - shares.iter().sum::<f64>();
-    Some(Bar { label: size.agents.to_string(), title, shares })
-}
-
 fn figure(caption: &str, svg: &str) -> String {
     format!("<figure><figcaption><b>{}</b></figcaption>{svg}</figure>\n", escaped(caption))
 }
@@ -266,23 +233,18 @@ fn maps(maps: impl IntoIterator<Item = Option<HeatMap>>) -> String {
 }
 
 fn losses(part: &WorkSummary) -> String {
-    let rows = || drawn(part).filter(|row| row.largest_loss.is_some());
     let chart = |row: &LawRow| {
-        let bars: Vec<Bar> = row.sizes.iter().filter_map(loss_bar).collect();
-        Some(figure(&row.name, &shares::to_svg(&format!("Losses of {}", row.name), &bars, "agents")?))
+        let (size, law) = (row.largest(), serial_law(part.is_scaled));
+        let share = |lost: f64| Interval { estimate: lost / size.gap.predicted, half_width: f64::INFINITY };
+        let lost = size.gap.causes()?.iter().map(|(cause, lost)| (cause, share(*lost)));
+        let title = format!("Share of the speedup by {law}'s law that {} lose", plural(size.agents, "agent"));
+        Some(figure(&row.name, &causes::bars(&title, lost, number::percent)?))
     };
-    let charts: String = rows().filter_map(chart).collect();
-    if charts.is_empty() {
-        return charts;
-    }
-    let occurs = |loss: &Loss| rows().flat_map(|row| &row.sizes).any(|size| size.lost[*loss as usize] > 0.005);
-    let lost = Loss::ALL.into_iter().filter(occurs).map(|loss| (pattern(loss), loss.name().to_owned()));
-    let key = shares::key(&std::iter::once((WORK, "speedup reached".to_owned())).chain(lost).collect::<Vec<_>>());
-    let law = serial_law(part.is_scaled);
-    format!("<p>Shares of the speedup that {law}'s law predicts:</p>\n{key}<div class=\"grid\">\n{charts}</div>\n")
+    let charts: String = drawn(part).filter_map(chart).collect();
+    if charts.is_empty() { charts } else { format!("<div class=\"grid\">\n{charts}</div>\n") }
 }
 
-/// Returns the pictures as sections of a page that has the patterns of [`shares`]. `tables` follow the panels.
+/// Returns the pictures as sections of a page. `tables` follow the panels.
 pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
     let by_work = |draw: &dyn Fn(&WorkSummary) -> String| {
         let drawn = summary.parts.iter().map(|part| (part.is_scaled, draw(part))).filter(|(_, html)| !html.is_empty());

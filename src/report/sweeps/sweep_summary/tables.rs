@@ -8,6 +8,7 @@ use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::listed;
+use crate::report::wording::causes;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::advice::kind_names;
 use crate::report::sweeps::sweep_summary::sentences::{
@@ -205,7 +206,7 @@ fn law_cells(row: &LawRow) -> Vec<Cell> {
         Cell::count(u64::from(size.agents)),
         Cell::text(speedups(size.measured)),
         Cell::optional(size.predicted, |range| Cell::text(speedups(range))),
-        Cell::optional(row.largest_loss, |loss| Cell::text(loss.name())),
+        Cell::optional(size.gap.largest_cause(), |cause| Cell::text(causes::label(cause))),
         Cell::optional(row.gunther, off),
         Cell::text(shapes(row)),
     ]

@@ -1,0 +1,82 @@
+//! Why one team differs from another, or from a scaling law: both sides get the same switch.
+
+use crate::engine::Samplers;
+use crate::experiment::causes::study::Subject;
+use crate::experiment::causes::switches::{Cause, without};
+use crate::experiment::causes::trial::{Trial, mean_time};
+use crate::experiment::sweep::baseline_settings;
+
+/// Runs of each variant for the gap to a law, which only has to be named.
+const GAP_RUNS: u64 = 6;
+
+/// Two teams that are run under the same switches.
+struct Contrast {
+    sides: [Trial; 2],
+    causes: Vec<Cause>,
+    runs: u64,
+    samplers: Samplers,
+}
+
+impl Contrast {
+    /// Returns none if the teams are too large, or if the scenario switches the diagnosis off.
+    fn new(subject: Subject<'_>, mut sides: [Trial; 2], runs: impl Fn(u64) -> u64) -> Option<Contrast> {
+        subject.affordable_runs(sides[0].scenario.graph.len() as u64, 8).filter(|&runs| runs > 0)?;
+        let (samplers, mut causes, mut events) = (Samplers::default(), Vec::new(), 0);
+        for side in &mut sides {
+            let own: Vec<Cause> = Cause::active(side).into_iter().filter(|cause| !causes.contains(cause)).collect();
+            causes.extend(own);
+            let first = side.run(0..1, &samplers);
+            side.limit_calls(&first);
+            events += first[0].events;
+        }
+        let runs = runs(subject.affordable_runs(events, 2 * causes.len() as u64 + 4)?);
+        Some(Contrast { sides, causes, runs, samplers })
+    }
+
+    /// Returns the mean times of both sides without some causes.
+    fn times(&self, off: &[&Cause]) -> Option<[f64; 2]> {
+        let time = |side| mean_time(&without(side, off.iter().copied()).run(0..self.runs, &self.samplers));
+        Some([time(&self.sides[0])?, time(&self.sides[1])?])
+    }
+}
+
+impl Subject<'_> {
+    /// Returns the speedup that the team loses to each cause, the largest first. The losses do not add up.
+    pub(crate) fn gap_to_law(self, measured: f64, predicted: f64) -> Option<Vec<(Cause, f64)>> {
+        let baseline = baseline_settings(&self.file.baseline());
+        let baseline: Vec<_> = baseline.iter().map(|(path, value)| (*path, value)).collect();
+        let runs = |affordable: u64| self.stated_runs().unwrap_or(affordable.min(GAP_RUNS));
+        let contrast = Contrast::new(self, [self.with(&[])?, self.with(&baseline)?], runs)?;
+        let speedup = |off: &[&Cause]| contrast.times(off).map(|[team, alone]| alone / team);
+        let own = speedup(&[])?;
+        let factor = |off: &[&Cause]| speedup(off).map_or(1.0, |speedup| speedup / own);
+        // The serial share of the law already stands for the tasks.
+        let overheads: Vec<&Cause> = contrast.causes.iter().filter(|cause| !cause.is_about_tasks()).collect();
+        let mut factors: Vec<(Cause, f64)> = overheads.iter().map(|&it| (it.clone(), factor(&[it]))).collect();
+
+        // Without dependencies, the law would predict a speedup of one for each worker.
+        let remainder = predicted / (measured * factor(&overheads));
+        let workers = contrast.sides[0].workers().len() as f64;
+        let dependencies = contrast.causes.iter().find(|cause| cause.kind.key == "dependencies");
+        let is_closer = |cause: &&Cause| factor(&[&overheads[..], &[*cause]].concat()) * measured / workers > 1.0 / remainder;
+        let shape = dependencies.filter(|_| remainder > 1.0).filter(is_closer);
+        factors.push((shape.cloned().unwrap_or_else(Cause::whole_tasks), remainder));
+        Some(largest_first(factors.into_iter().map(|(cause, by)| (cause, (measured * by).min(predicted) - measured))))
+    }
+
+    /// Returns the share of its delay against a `faster` team that each cause explains, the largest first.
+    pub(crate) fn delay_against(self, faster: Subject<'_>) -> Option<Vec<(Cause, f64)>> {
+        let runs = |affordable: u64| self.stated_runs().unwrap_or(2 * affordable);
+        let contrast = Contrast::new(self, [self.with(&[])?, faster.with(&[])?], runs)?;
+        let delay = |off: &[&Cause]| contrast.times(off).map(|[slower, faster]| slower - faster);
+        let whole = delay(&[]).filter(|&delay| delay > 0.0)?;
+        let share = |cause: &Cause| Some((cause.clone(), (1.0 - delay(&[cause])? / whole).min(1.0)));
+        Some(largest_first(contrast.causes.iter().filter_map(share)))
+    }
+}
+
+fn largest_first(effects: impl Iterator<Item = (Cause, f64)>) -> Vec<(Cause, f64)> {
+    let mut effects: Vec<(Cause, f64)> = effects.filter(|(_, effect)| *effect > 1e-9).collect();
+    effects.sort_by(|a, b| b.1.total_cmp(&a.1));
+    effects
+}

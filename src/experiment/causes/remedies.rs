@@ -1,0 +1,109 @@
+//! Changes that a user could make against each cause. They are only candidates: the study simulates them.
+
+use crate::experiment::causes::switches::Cause;
+use crate::experiment::causes::trial::{Goal, Trial};
+use crate::scenario::TEAM_SIZE;
+use crate::team::{Allowed, CountedUse, MERGE_QUEUE, Renewal};
+
+/// Returns the candidates against a cause, the smallest change first. Each is a list of settings, joined by `+`.
+pub(super) fn against(cause: &Cause, team: &Trial, goal: Goal) -> Vec<String> {
+    let seconds = team.task_seconds(team.workers().start);
+    let task = seconds.iter().sum::<f64>() / seconds.len() as f64;
+    let has_loops = team.rules.agent_model.tool_loops().is_some();
+    let leaderless = if has_loops { "architecture=worktrees" } else { "architecture=self_claim" };
+    let checkpoint = format!("failure.checkpoint={}", round_time(task / 5.0));
+    let (heartbeat, timeout) = (round_time(task / 15.0), round_time(task / 4.0));
+    let reassign =
+        format!("failure.detector.heartbeat={heartbeat}+failure.detector.timeout={timeout}+failure.reassign=true");
+    let lease = format!("team.profile.lease={}", round_time(2.0 * task));
+    let cache = format!("team.profile.{}.cache_lifetime", if has_loops { "tool_loop" } else { "tokens" });
+    let listed = |all: &[&str]| all.iter().map(|&settings| settings.to_owned()).collect();
+    match (cause.kind.key, goal) {
+        _ if cause.resource.is_some() => for_resource(cause, team),
+        ("errors", Goal::Quality) => listed(&["verification.by=self", "verification.by=peer", "agreement.of=3"]),
+        ("conflicts", _) => listed(&["consistency=lock", "consistency=optimistic", "consistency=advisory"]),
+        ("locks", Goal::Completion) => listed(&["consistency.lock.acquire=ordered", "consistency=lock"]),
+        ("locks", _) => listed(&["consistency.lock.held=write", "consistency=advisory", "consistency=optimistic"]),
+        ("crashes", _) => {
+            let (both, failover) = (format!("{checkpoint}+{reassign}"), format!("{reassign}+failure.failover=true"));
+            listed(&[&checkpoint, &reassign, &both, &failover])
+        }
+        ("stalls" | "variance" | "slow_member", _) => listed(&["failure.hedge=1.5", "failure.hedge=1.2", leaderless]),
+        ("forgotten_claims", _) => listed(&[&lease]),
+        ("provider_errors", _) => listed(&["retry.jitter=full", "retry.backoff=1s+retry.attempts=100", &checkpoint]),
+        ("rate_limit", _) => [listed(&["retry.jitter=full"]), for_rate_limits(team)].concat(),
+        ("quota", _) => {
+            let quotas = team.rules.provider.quotas.iter().enumerate();
+            quotas.map(|(index, quota)| format!("quotas[{index}].cost={}", 2.0 * quota.cost)).collect()
+        }
+        ("cache_expiry", _) => listed(&[&format!("{cache}=5m"), &format!("{cache}=1h")]),
+        ("context_growth", _) if has_loops => listed(&["team.profile.tool_loop.keep_context=0"]),
+        ("verification", _) => listed(&["verification.by=self", "verification.at=end"]),
+        ("voting", _) => listed(&["agreement.of=1"]),
+        ("escalation", _) => {
+            let rules = &team.rules.hard_tasks;
+            vec![format!("escalation.after={}", rules.after + 1), format!("escalation.people={}", rules.people + 1)]
+        }
+        ("partition", _) => listed(&[&reassign, "network.board=available"]),
+        ("message_loss", _) => listed(&["network.delivery=exactly_once"]),
+        ("lead", _) => listed(&["architecture=lead_dynamic", leaderless]),
+        ("messages" | "consensus", _) => listed(&[leaderless]),
+        ("assignment", _) => listed(&["architecture=work_stealing", leaderless]),
+        ("late_claims", _) => listed(&["architecture.self_claim.claims=at_decision"]),
+        ("stale_board", _) => listed(&["knowledge=shared"]),
+        ("rounds", _) => listed(&["pacing=async", leaderless]),
+        ("dispatch", _) => listed(&["architecture=subagents"]),
+        ("circuit_breaker", _) => listed(&[&format!("failure.breaker.pause={timeout}")]),
+        ("false_suspicions", _) => listed(&[&format!("failure.detector.timeout={}", round_time(4.0 * task))]),
+        ("dependencies" | "uneven_tasks", _) => listed(&["order=critical_path_first"]),
+        _ => Vec::new(),
+    }
+}
+
+/// Returns other team sizes, which are tried if nothing else helps.
+pub(super) fn team_sizes(team: &Trial) -> Vec<String> {
+    let agents = team.scenario.team.len();
+    [agents.div_ceil(2), agents + agents.div_ceil(2)].map(|agents| format!("{TEAM_SIZE}={agents}")).to_vec()
+}
+
+fn for_resource(cause: &Cause, team: &Trial) -> Vec<String> {
+    let found = team.scenario.resources.iter().find(|it| Some(&it.name) == cause.resource.as_ref());
+    // Branches are merged one at a time.
+    let Some(resource) = found.filter(|it| it.name != MERGE_QUEUE && it.name != "merging") else { return Vec::new() };
+    let (name, capacity) = (&resource.name, u64::from(resource.capacity));
+    let larger = [capacity + 1, 2 * capacity].map(|capacity| format!("resources.{name}.capacity={capacity}"));
+    let detached = resource.service.as_ref().map(|_| format!("resources.{name}.blocks=nobody"));
+    let mut all: Vec<String> = larger.into_iter().chain(detached).collect();
+    all.dedup();
+    all
+}
+
+/// Returns waiting in place of retrying, and then each limit doubled.
+fn for_rate_limits(team: &Trial) -> Vec<String> {
+    let limits = || team.rules.provider.limits.iter().enumerate();
+    let waiting = limits().map(|(index, _)| format!("rate_limits[{index}].when_limited=wait"));
+    let doubled = limits().flat_map(|(index, limit)| {
+        limit.allows.iter().enumerate().filter_map(move |(place, allowed)| {
+            let Allowed { counts, amount, renewal: Renewal::Bucket { .. } } = allowed else { return None };
+            let counted = team.rules.provider.counting.get(index, place);
+            let key = match (counts, counted.input, counted.output) {
+                (CountedUse::Requests, ..) => "requests",
+                (CountedUse::Tokens, true, true) => "tokens",
+                (CountedUse::Tokens, true, false) => "input_tokens",
+                (CountedUse::Tokens, false, _) => "output_tokens",
+            };
+            Some(format!("rate_limits[{index}].{key}_per_minute={}", amount.saturating_mul(2)))
+        })
+    });
+    waiting.chain(doubled).collect()
+}
+
+/// Returns the longest round duration that is at most so many seconds.
+fn round_time(seconds: f64) -> String {
+    let steps = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600];
+    match steps.into_iter().rfind(|&step| f64::from(step) <= seconds) {
+        None => format!("{}ms", (seconds * 10.0).floor().max(1.0) * 100.0),
+        Some(step @ ..60) => format!("{step}s"),
+        Some(step) => format!("{}m", step / 60),
+    }
+}

@@ -1,0 +1,81 @@
+//! The scenario behind the rows of a sweep, from which single points are simulated again.
+
+use std::fmt;
+use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::engine::MODEL_VERSION;
+use crate::experiment::causes::study::Subject;
+use crate::experiment::sweep::label;
+use crate::scenario::library::no_files;
+use crate::scenario::{Node, ScenarioFile, to_yaml};
+
+/// The longest scenario that is stored beside the rows.
+const MOST_BYTES: usize = 1 << 18;
+
+/// The scenario of a sweep, if it is at hand. A stored sweep has none if it is from another model, or if its scenario
+/// names other files.
+#[derive(Clone, Default)]
+pub(crate) struct SweepSource(Option<Arc<AssertUnwindSafe<ScenarioFile>>>);
+
+#[derive(Serialize, Deserialize)]
+struct StoredSource {
+    model_version: u32,
+    scenario: String,
+}
+
+impl SweepSource {
+    pub(crate) fn new(file: &ScenarioFile) -> SweepSource {
+        SweepSource(Some(Arc::new(AssertUnwindSafe(file.clone()))))
+    }
+
+    /// Studies the point with these `labels` on these `axes`, in a sweep of so many runs.
+    pub(crate) fn study<R>(
+        &self,
+        (axes, labels): (&[String], &[String]),
+        runs: u64,
+        study: impl Fn(Subject<'_>) -> Option<R>,
+    ) -> Option<R> {
+        let file: &ScenarioFile = self.0.as_deref()?;
+        let setting = |(name, text): (&String, &String)| {
+            let axis = file.axes().iter().find(|axis| axis.label == *name);
+            let listed = axis.and_then(|axis| Some((axis, axis.values.iter().find(|value| label(value) == *text)?)));
+            // A sampled design has values between the listed ones.
+            listed.map(|(axis, value)| (axis.path.clone(), value.clone())).or_else(|| ScenarioFile::setting(name, text).ok())
+        };
+        let settings: Vec<(String, Node)> = axes.iter().zip(labels).map(setting).collect::<Option<_>>()?;
+        let point: Vec<_> = settings.iter().map(|(path, value)| (path.as_str(), value)).collect();
+        let compared = file.axes().iter().filter(|axis| axis.values.len() > 1).map(|axis| axis.path.as_str());
+        study(Subject { file, point: &point, compared: &compared.collect::<Vec<_>>(), runs })
+    }
+}
+
+impl Serialize for SweepSource {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let text = self.0.as_ref().map(|file| to_yaml(file.root())).filter(|text| text.len() <= MOST_BYTES);
+        text.map(|scenario| StoredSource { model_version: MODEL_VERSION, scenario }).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for SweepSource {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SweepSource, D::Error> {
+        let stored = Option::<StoredSource>::deserialize(deserializer)?.filter(|it| it.model_version == MODEL_VERSION);
+        let file = stored.and_then(|it| ScenarioFile::parse("sweep.yaml", it.scenario.as_bytes(), &no_files()).ok());
+        Ok(file.as_ref().map(SweepSource::new).unwrap_or_default())
+    }
+}
+
+/// Two sweeps are compared by their plans, whether or not their scenarios are at hand.
+impl PartialEq for SweepSource {
+    fn eq(&self, _: &SweepSource) -> bool {
+        true
+    }
+}
+
+impl fmt::Debug for SweepSource {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_tuple("SweepSource").field(&self.0.as_ref().map(|file| file.name())).finish()
+    }
+}

@@ -1,0 +1,264 @@
+//! The experiment: switch each cause off, repeat the same runs, and try remedies against the largest.
+
+use crate::engine::Samplers;
+use crate::experiment::Variant;
+use crate::experiment::causes::diagnosis::{Diagnosis, Finding, JointCause, NOTABLE, Remedy};
+use crate::experiment::causes::switches::{Cause, without};
+use crate::experiment::causes::trial::{Effect, Goal, Sample, Trial, mean_time};
+use crate::experiment::causes::{remedies, work};
+use crate::scenario::{Node, ScenarioFile};
+use crate::workload::Measure;
+
+/// Runs of each variant that rank the causes and choose a remedy.
+const SCREENING_RUNS: u64 = 8;
+/// What is reported is measured on this many times the runs.
+const CONFIRMING: u64 = 4;
+/// A tiny job gets up to four times the runs, until they have this many events.
+const FEWEST_EVENTS: u64 = 256;
+/// Events that a study may simulate even for a command that runs the team once: about a tenth of a second.
+const FREE_EVENTS: u64 = 600_000;
+/// The causes that are measured again and get a remedy.
+const TOP_CAUSES: usize = 3;
+/// Confirmations and remedies, as a number of screened variants.
+const FURTHER_VARIANTS: u64 = 30;
+/// The least gain that is listed.
+const MEASURABLE: f64 = 0.02;
+/// The least gain of a remedy that must be certain, and the largest loss that it may cause elsewhere.
+const TOLERANCE: f64 = 0.02;
+/// The smallest change is chosen among the remedies that achieve this share of the best one's gain.
+const GOOD_ENOUGH: f64 = 0.7;
+/// The critical tasks that are tried for splitting.
+const SPLIT_CANDIDATES: usize = 3;
+
+/// The team to diagnose.
+#[derive(Clone, Copy)]
+pub(crate) struct Subject<'a> {
+    pub(crate) file: &'a ScenarioFile,
+    pub(crate) point: &'a [(&'a str, &'a Node)],
+    /// Settings that the command has already compared, so that no remedy may change them.
+    pub(crate) compared: &'a [&'a str],
+    /// The runs that the command has simulated. The study of a large team may add a small share.
+    pub(crate) runs: u64,
+}
+
+impl Subject<'_> {
+    /// Returns the team with further settings; none if the scenario refuses them.
+    pub(super) fn with(&self, settings: &[(&str, &Node)]) -> Option<Trial> {
+        let kept = self.point.iter().filter(|(path, _)| settings.iter().all(|(other, _)| other != path));
+        self.file.at(&kept.chain(settings).copied().collect::<Vec<_>>()).ok().map(Trial::new)
+    }
+
+    /// Returns the runs that the scenario asks for.
+    pub(super) fn stated_runs(&self) -> Option<u64> {
+        u64::try_from(self.file.root().get("diagnosis.runs")?.whole()?).ok()
+    }
+
+    /// Runs the experiment. None if the scenario switches it off.
+    pub(crate) fn diagnose(self) -> Option<Diagnosis> {
+        let team = self.with(&[]).filter(|_| self.stated_runs() != Some(0))?;
+        let mut diagnosis = Diagnosis::new(&team);
+        if let Some(study) = Study::new(self, team) {
+            study.explain(&mut diagnosis);
+        }
+        Some(diagnosis)
+    }
+
+    /// Returns the runs of each variant that the budget allows, given the events of one run.
+    pub(super) fn affordable_runs(&self, events: u64, variants: u64) -> Option<u64> {
+        let wanted = (FEWEST_EVENTS / events.max(1)).clamp(SCREENING_RUNS, 4 * SCREENING_RUNS);
+        let allowed = (FREE_EVENTS / events.max(1)).max(self.runs / 32) / variants;
+        self.stated_runs().or(Some(allowed.min(wanted)).filter(|&runs| runs >= 2))
+    }
+}
+
+struct Study<'a> {
+    subject: Subject<'a>,
+    team: Trial,
+    causes: Vec<Cause>,
+    /// The screening runs.
+    runs: u64,
+    /// The screening and confirming runs of the team as it is.
+    base: Vec<Sample>,
+    samplers: Samplers,
+}
+
+/// A cause with its runs.
+struct Suspect<'a> {
+    cause: &'a Cause,
+    trial: Trial,
+    runs: Vec<Sample>,
+    effect: Effect,
+    /// The time that it adds when all other causes are off, as a share of the team's time.
+    alone: f64,
+}
+
+impl Suspect<'_> {
+    /// Two equal bottlenecks hide each other when only one is switched off, so the effect on its own also counts.
+    fn weight(&self) -> f64 {
+        self.effect.time.estimate.max(self.effect.time.estimate.midpoint(self.alone))
+    }
+}
+
+impl<'a> Study<'a> {
+    /// Returns none if the team is too large.
+    fn new(subject: Subject<'a>, mut team: Trial) -> Option<Study<'a>> {
+        let (samplers, scenario) = (Samplers::default(), &team.scenario);
+        subject.affordable_runs((scenario.graph.len() + scenario.team.len()) as u64, FURTHER_VARIANTS)?;
+        let (causes, mut base) = (Cause::active(&team), team.run(0..1, &samplers));
+        let runs = subject.affordable_runs(base[0].events, 2 * causes.len() as u64 + FURTHER_VARIANTS)?;
+        base.extend(team.run(1..CONFIRMING * runs, &samplers));
+        team.limit_calls(&base);
+        Some(Study { subject, team, causes, runs, base, samplers })
+    }
+
+    fn screen(&self, trial: &Trial) -> Vec<Sample> {
+        trial.run(0..self.runs, &self.samplers)
+    }
+
+    fn confirm(&self, trial: &Trial) -> Vec<Sample> {
+        trial.run(self.runs..CONFIRMING * self.runs, &self.samplers)
+    }
+
+    /// Returns the effect of a change on runs that did not choose it.
+    fn confirmed_effect(&self, trial: &Trial) -> Effect {
+        Effect::between(&self.base[self.runs as usize..], &self.confirm(trial))
+    }
+
+    fn explain(&self, diagnosis: &mut Diagnosis) {
+        diagnosis.runs = self.base.len();
+        diagnosis.completed = self.base.iter().filter(|run| run.is_complete).count();
+        let goal = diagnosis.goal();
+        let suspects = self.ranked_suspects(goal);
+        diagnosis.joint = self.joint_cause(&suspects, goal);
+        let is_joint = |cause: &Cause| {
+            let mut named = diagnosis.joint.iter().flat_map(|joint| &joint.causes);
+            named.any(|other| other == cause)
+        };
+        let is_listed = |it: &&Suspect<'_>| {
+            is_joint(it.cause)
+                || [goal, Goal::Time, Goal::Cost, Goal::Quality].iter().any(|&on| it.effect.improves(on, MEASURABLE))
+        };
+        let finding = |it: &Suspect<'_>| Finding { cause: it.cause.clone(), effect: it.effect, remedies: Vec::new() };
+        let findings = suspects.iter().filter(is_listed).map(finding).collect();
+        diagnosis.findings = findings;
+        self.find_remedies(diagnosis);
+    }
+
+    fn ranked_suspects(&self, goal: Goal) -> Vec<Suspect<'_>> {
+        let time = |trial: &Trial| mean_time(&self.screen(trial));
+        let (whole, ideal) = (mean_time(&self.base[..self.runs as usize]), time(&without(&self.team, &self.causes)));
+        let suspect = |index: usize| {
+            let (cause, others) = (&self.causes[index], self.causes[..index].iter().chain(&self.causes[index + 1..]));
+            let trial = without(&self.team, [cause]);
+            let runs = self.screen(&trial);
+            let alone = || Some((time(&without(&self.team, others))? - ideal?) / whole?);
+            Suspect { cause, trial, effect: Effect::between(&self.base, &runs), runs, alone: alone().unwrap_or(0.0) }
+        };
+        let mut suspects: Vec<Suspect<'_>> = (0..self.causes.len()).map(suspect).collect();
+        let rank = |suspects: &mut Vec<Suspect<'_>>| {
+            let finishing = |it: &Suspect<'_>| if goal == Goal::Completion { it.effect.completion.estimate } else { 0.0 };
+            suspects.sort_by(|a, b| finishing(b).total_cmp(&finishing(a)).then(b.weight().total_cmp(&a.weight())));
+        };
+        rank(&mut suspects);
+        let mut measured_again = Vec::new();
+        for on in [goal, Goal::Cost, Goal::Quality] {
+            let gain = |index: &usize| suspects[*index].effect.on(on).estimate;
+            let largest = (0..suspects.len()).max_by(|a, b| gain(a).total_cmp(&gain(b)));
+            measured_again.extend(largest.filter(|index| gain(index) >= MEASURABLE));
+        }
+        for (index, suspect) in suspects.iter_mut().enumerate() {
+            if index < TOP_CAUSES && suspect.weight() >= MEASURABLE / 2.0 || measured_again.contains(&index) {
+                suspect.runs.extend(self.confirm(&suspect.trial));
+                suspect.effect = Effect::between(&self.base, &suspect.runs);
+            }
+        }
+        rank(&mut suspects);
+        suspects
+    }
+
+    /// Returns the two largest causes if removing both gains much more than removing either.
+    fn joint_cause(&self, suspects: &[Suspect<'_>], goal: Goal) -> Option<JointCause> {
+        let [first, second, ..] = suspects else { return None };
+        let gains = [first, second].map(|it| it.effect.on(goal).estimate.max(0.0));
+        let is_hidden = |it: &Suspect<'_>| it.alone >= 2.0 * it.effect.time.estimate.max(NOTABLE);
+        if !(is_hidden(first) && is_hidden(second)) {
+            return None;
+        }
+        let effect = self.confirmed_effect(&without(&first.trial, [second.cause]));
+        let causes = [first.cause.clone(), second.cause.clone()];
+        effect.improves(goal, 1.5 * (gains[0] + gains[1]).max(NOTABLE)).then_some(JointCause { causes, effect })
+    }
+
+    fn find_remedies(&self, diagnosis: &mut Diagnosis) {
+        let goal = diagnosis.goal();
+        let candidates = |index: usize, on| remedies::against(&diagnosis.findings[index].cause, &self.team, on);
+        let main: Vec<usize> = diagnosis.main_causes().take(TOP_CAUSES).map(|(index, _)| index).collect();
+        let for_goal = main.iter().find_map(|&index| Some((index, self.best(&candidates(index, goal), goal)?)));
+        let resized = || Some((*main.first()?, self.best(&remedies::team_sizes(&self.team), goal)?));
+        let mut found = Vec::from_iter(for_goal.or_else(resized));
+        for on in [Goal::Cost, Goal::Quality] {
+            let is_solved = found.iter().any(|(_, remedy)| remedy.effect.improves(on, 2.0 * NOTABLE));
+            if let Some((index, _)) = diagnosis.largest(on).filter(|_| !is_solved) {
+                found.extend(self.best(&candidates(index, on), on).map(|remedy| (index, remedy)));
+            }
+        }
+        if goal == Goal::Time && main.iter().any(|&index| diagnosis.findings[index].cause.is_about_tasks()) {
+            diagnosis.split = self.best_split();
+        }
+        for (index, remedy) in found {
+            diagnosis.findings[index].remedies.push(remedy);
+        }
+    }
+
+    /// Returns the candidate that helps, if one does.
+    fn best(&self, candidates: &[String], goal: Goal) -> Option<Remedy> {
+        let screen = |text: &String| {
+            let variant = Variant::parse(text).ok()?;
+            let is_compared = |path: &String| self.subject.compared.iter().any(|other| path.starts_with(other));
+            if variant.settings.iter().any(|(path, _)| is_compared(path)) {
+                return None;
+            }
+            let trial = self.subject.with(&variant.point())?;
+            let effect = Effect::between(&self.base, &self.screen(&trial));
+            let set = variant.settings.iter().map(|(path, value)| format!("{path}={value}")).collect();
+            (effect.on(goal).estimate > TOLERANCE && is_harmless(&effect, goal))
+                .then_some((Remedy { goal, set, effect }, trial))
+        };
+        let screened: Vec<(Remedy, Trial)> = candidates.iter().filter_map(screen).collect();
+        let gain = |remedy: &Remedy| remedy.effect.on(goal).estimate;
+        let best = screened.iter().map(|(remedy, _)| gain(remedy)).fold(0.0, f64::max);
+        let good = screened.into_iter().filter(|(remedy, _)| gain(remedy) >= GOOD_ENOUGH * best);
+        let confirmed = good.map(|(remedy, trial)| Remedy { effect: self.confirmed_effect(&trial), ..remedy });
+        confirmed.take(2).find(|remedy| helps(&remedy.effect, goal))
+    }
+
+    /// Returns the listed task whose division into two halves helps most, if that helps.
+    fn best_split(&self) -> Option<(String, Effect)> {
+        let (graph, seconds) = (&self.team.scenario.graph, self.team.task_seconds(self.team.workers().start));
+        // Among equally long tasks the choice would be arbitrary.
+        if self.team.scenario.graphs.is_some() || seconds.iter().all(|other| other.total_cmp(&seconds[0]).is_eq()) {
+            return None;
+        }
+        let mut critical = Measure::by_size(&graph.with_sizes(|task, _| seconds[task.index()])).critical_path;
+        critical.sort_by(|a, b| seconds[b.index()].total_cmp(&seconds[a.index()]));
+        critical.truncate(SPLIT_CANDIDATES);
+        let screened = critical.into_iter().map(|task| {
+            let mut trial = self.team.clone();
+            work::split(&mut trial, Some(task), 2);
+            (task, Effect::between(&self.base, &self.screen(&trial)).time.estimate, trial)
+        });
+        let (task, _, trial) = screened.min_by(|a, b| b.1.total_cmp(&a.1))?;
+        let effect = self.confirmed_effect(&trial);
+        helps(&effect, Goal::Time).then(|| (graph[task].id.clone(), effect))
+    }
+}
+
+fn helps(effect: &Effect, goal: Goal) -> bool {
+    effect.improves(goal, NOTABLE) && effect.on(goal).low() >= TOLERANCE && is_harmless(effect, goal)
+}
+
+/// A remedy may cost money, and one for quality or completion may also cost time.
+fn is_harmless(effect: &Effect, goal: Goal) -> bool {
+    let keeps = |on| effect.on(on).estimate >= -TOLERANCE;
+    keeps(Goal::Completion) && keeps(Goal::Quality) && (goal != Goal::Cost || keeps(Goal::Time))
+}

@@ -1,0 +1,130 @@
+//! Switches that change the tasks: their order, their number and their sizes.
+
+use std::sync::Arc;
+
+use crate::engine::{Time, key_of};
+use crate::experiment::causes::trial::Trial;
+use crate::team::tool_loop::Effort;
+use crate::workload::{RecordedCost, Task, TaskGraph, TaskId, TaskSpec};
+
+/// Replications from which the mean size of a task is taken.
+const SIZE_DRAWS: u32 = 64;
+
+pub(super) fn remove_dependencies(trial: &mut Trial) {
+    if trial.scenario.graph.edges() > 0 && trial.workers().len() > 1 {
+        trial.edit_work(TaskGraph::without_dependencies);
+    }
+}
+
+/// Makes all tasks available at the start, unless they are a stream.
+pub(super) fn remove_arrivals(trial: &mut Trial) {
+    if !trial.has_arrivals && trial.scenario.graph.tasks().iter().any(|task| task.release > Time::ZERO) {
+        trial.edit_work(|graph| {
+            let tasks = graph.to_specs().into_iter().map(|task| TaskSpec { release: Time::ZERO, ..task });
+rebuilt(graph, &tasks.collect::<Vec<_>>())
+        });
+    }
+}
+
+/// Gives every task its mean size, if only the sizes are random.
+pub(super) fn fix_sizes(trial: &mut Trial) {
+    let scenario = &mut trial.scenario;
+    let Some(source) = &scenario.graphs else { return };
+    let (mut graph, mut sums) = (Arc::clone(&scenario.graph), vec![0.0; scenario.graph.len()]);
+    for replication in 0..SIZE_DRAWS {
+        source.redraw(scenario.seed, replication.into(), &mut graph);
+        if !graph.has_same_structure(&scenario.graph) {
+            return;
+        }
+        sums.iter_mut().zip(graph.tasks()).for_each(|(sum, task)| *sum += task.size);
+    }
+    scenario.graph = Arc::new(scenario.graph.with_sizes(|task, _| sums[task.index()] / f64::from(SIZE_DRAWS)));
+    scenario.graphs = None;
+}
+
+/// Makes all tasks equally long, if the longest alone is an agent's share of the work.
+pub(super) fn even_out(trial: &mut Trial) {
+    let (workers, seconds) = (trial.workers(), trial.task_seconds(trial.workers().start));
+    let (work, longest) = (seconds.iter().sum::<f64>(), seconds.iter().copied().fold(0.0, f64::max));
+    let mean = work / seconds.len() as f64;
+    let is_uneven = longest > 1.2 * mean && longest > 0.8 * work / workers.len() as f64;
+    if !is_uneven || trial.scenario.graphs.is_some() || seconds.iter().any(|&seconds| seconds <= 0.0) {
+        return;
+    }
+    let graph = Arc::clone(&trial.scenario.graph);
+    for (task, seconds) in graph.tasks().iter().zip(&seconds) {
+        scale_effort(trial, task.key, task.key, mean / seconds);
+    }
+    let tasks = graph.to_specs().into_iter().zip(&seconds).map(|(task, seconds)| scaled(task, mean / seconds));
+    trial.scenario.graph = Arc::new(rebuilt(&graph, &tasks.collect::<Vec<_>>()));
+}
+
+/// Divides the tasks so that every agent has one, if there are fewer tasks than agents.
+pub(super) fn divide_among_agents(trial: &mut Trial) {
+    let (tasks, workers) = (trial.scenario.graph.len(), trial.workers().len());
+    if tasks >= workers || trial.scenario.graph.tasks().iter().any(Task::unfolds) {
+        return;
+    }
+    // 8 tasks for 12 agents: halves still take two turns of a half, but thirds take two turns of a third.
+    let time = |parts: &usize| (parts * tasks).div_ceil(workers) as f64 / *parts as f64;
+    let least = workers.div_ceil(tasks);
+    let parts = (least..least + 4).min_by(|a, b| time(a).total_cmp(&time(b))).unwrap_or(least);
+    split(trial, None, parts);
+}
+
+/// Divides one task, or all, into equal parts that can run at the same time. The parts share out the files.
+pub(super) fn split(trial: &mut Trial, only: Option<TaskId>, parts: usize) {
+    let graph = Arc::clone(&trial.scenario.graph);
+    let only = only.map(|task| graph[task].id.clone());
+    let is_split = move |id: &str| only.as_ref().is_none_or(|only| only == id);
+    for task in graph.tasks().iter().filter(|task| is_split(&task.id)) {
+        // The first part keeps the name of the task, so it comes last.
+        for part in (0..parts).rev() {
+            scale_effort(trial, task.key, key_of(&part_name(&task.id, part)), 1.0 / parts as f64);
+        }
+    }
+    trial.edit_work(move |graph| {
+        let count = |id: &str| if is_split(id) { parts } else { 1 };
+        let mut tasks = Vec::new();
+        for task in graph.to_specs() {
+            let inputs = task.depends_on.iter().flat_map(|id| (0..count(id)).map(|part| part_name(id, part)));
+            let (depends_on, parts): (Vec<String>, usize) = (inputs.collect(), count(&task.id));
+            tasks.extend((0..parts).map(|part| TaskSpec {
+                id: part_name(&task.id, part),
+                depends_on: depends_on.clone(),
+                writes: task.writes.iter().skip(part).step_by(parts).cloned().collect(),
+                ..scaled(task.clone(), 1.0 / parts as f64)
+            }));
+        }
+        rebuilt(graph, &tasks)
+    });
+}
+
+fn part_name(id: &str, part: usize) -> String {
+    if part == 0 { id.to_owned() } else { format!("{id} (part {})", part + 1) }
+}
+
+fn scaled(task: TaskSpec, factor: f64) -> TaskSpec {
+    let tokens = |tokens: u32| (f64::from(tokens) * factor).round() as u32;
+    let recorded = task.recorded.map(|cost| RecordedCost {
+        time: Time::from_secs(cost.time.as_secs() * factor),
+        input_tokens: tokens(cost.input_tokens),
+        output_tokens: tokens(cost.output_tokens),
+    });
+    TaskSpec { size: task.size * factor, recorded, ..task }
+}
+
+/// Gives the task `to` a multiple of the time that the task `from` states, if it states one.
+fn scale_effort(trial: &mut Trial, from: u64, to: u64, factor: f64) {
+    trial.edit_loop_settings(|settings| {
+        if let Some(&effort) = settings.efforts.listed.get(&from) {
+            Arc::make_mut(&mut settings.efforts).listed.insert(to, Effort { scale: effort.scale * factor, ..effort });
+        }
+    });
+}
+
+/// Returns the graph of some edited tasks, or the original if the name of a part is taken.
+fn rebuilt(original: &TaskGraph, tasks: &[TaskSpec]) -> TaskGraph {
+    let graph = TaskGraph::new(tasks).unwrap_or_else(|_| original.clone());
+    graph.with_reference_size(original.reference_size())
+}

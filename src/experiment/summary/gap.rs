@@ -1,0 +1,60 @@
+//! The causes of the gap between a law and the speedup of one team. They are simulated when they are first needed.
+
+use std::sync::OnceLock;
+
+use crate::experiment::causes::{Cause, SweepSource};
+use crate::experiment::summary::points::PointStore;
+
+/// The smallest loss, as a share of the prediction, whose cause is named.
+const NOTABLE_LOSS: f64 = 0.02;
+
+/// The point that stands for one team size of some curves: that at their median conditions.
+#[derive(Default)]
+pub(crate) struct LawGap {
+    source: SweepSource,
+    axes: Vec<String>,
+    labels: Vec<String>,
+    measured: f64,
+    pub(crate) predicted: f64,
+    causes: OnceLock<Option<Vec<(Cause, f64)>>>,
+}
+
+impl LawGap {
+    /// Chooses among the points of one size.
+    pub(super) fn new(store: &PointStore, points: &[usize]) -> Option<LawGap> {
+        let axes = || store.axes.iter().enumerate();
+        let off_centre = |&point: &usize| -> usize {
+            axes().map(|(index, axis)| store.level(point, index).abs_diff(axis.values.len() / 2)).sum()
+        };
+        let point = points.iter().copied().min_by_key(off_centre)?;
+        // The values of a sampled condition are pooled into ranges.
+        let label = |axis: usize| store.value(point, axis).split(" to ").next().unwrap_or_default().to_owned();
+        Some(LawGap {
+            source: store.source.clone(),
+            axes: store.paths.clone(),
+            labels: (0..store.axes.len()).map(label).collect(),
+            measured: store.points[point].speedup?.estimate,
+            predicted: store.points[point].predicted?,
+            causes: OnceLock::new(),
+        })
+    }
+
+    /// Returns the speedup that removing each cause would gain, the largest first; none if that cannot be simulated.
+    pub(crate) fn causes(&self) -> Option<&[(Cause, f64)]> {
+        let least = NOTABLE_LOSS * self.predicted;
+        let study = || {
+            if self.predicted - self.measured <= least {
+                return (self.predicted > 0.0).then(Vec::new);
+            }
+            let mut causes =
+                self.source.study((&self.axes, &self.labels), 0, |team| team.gap_to_law(self.measured, self.predicted))?;
+            causes.retain(|(_, lost)| *lost > least / 2.0);
+            Some(causes)
+        };
+        self.causes.get_or_init(study).as_deref()
+    }
+
+    pub(crate) fn largest_cause(&self) -> Option<&Cause> {
+        self.causes()?.first().map(|(cause, _)| cause)
+    }
+}
