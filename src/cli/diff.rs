@@ -2,17 +2,22 @@
 
 use std::path::Path;
 
-use crate::cli::args::{DiffArgs, ScenarioArgs, TraceArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::args::{DiffArgs, Format, ScenarioArgs, TraceArgs};
 use crate::cli::threads::on_threads;
 use crate::cli::{input, traces};
 use crate::experiment::attribution::{SideRuns, attribute};
+use crate::experiment::causes::Subject;
 use crate::experiment::replication::runner;
 use crate::experiment::variant::Variant;
 use crate::report;
 use crate::report::document::TableReport;
+use crate::report::runs::delay::DelayReport;
 use crate::scenario::ScenarioFile;
 use crate::trace::replay::replay;
+
+/// The runs of one side, and its team unless they were recorded.
+type Side = (SideRuns, Option<(ScenarioFile, Variant)>);
 
 pub(super) fn diff(console: &Console, args: &DiffArgs) -> CommandResult {
     let (sides, seed) = match (args.sides.as_slice(), &args.between) {
@@ -37,20 +42,29 @@ pub(super) fn diff(console: &Console, args: &DiffArgs) -> CommandResult {
         }
     };
     let is_paired = args.sides.iter().all(|side| input::is_scenario(side));
-    let [first, second] = &sides;
+    let [(first, _), (second, _)] = &sides;
     let Some(answer) = attribute([first, second], is_paired) else {
         let message = format!("{} and {}: no completed runs to compare", first.label, second.label);
         return Err(Failure::Inconclusive(message));
     };
+    let (mut verdict, mut json) = (report::attribution::verdict(&answer), report::attribution::to_json(&answer));
+    let by = answer.makespan.difference;
+    let [slower, faster] = if by.estimate > 0.0 { [&sides[1], &sides[0]] } else { [&sides[0], &sides[1]] };
+    let is_clear = by.estimate.abs() > if by.half_width.is_finite() { by.half_width } else { 0.0 };
+    let teams = slower.1.as_ref().zip(faster.1.as_ref()).filter(|_| is_clear && console.format != Format::Csv);
+    let delay =
+        teams.and_then(|(a, b)| DelayReport::new(Subject::of(&a.0, &a.1.point()), Subject::of(&b.0, &b.1.point())));
+    verdict.splice(1..1, delay.iter().flat_map(|delay| delay.lines(&slower.0.label)));
+    json["causes"] = delay.map(|delay| delay.to_json()).into();
     let output = TableReport {
         title: format!("{} against {}", first.label, second.label),
         subject: names(args),
         picture: Some(("Where the difference comes from", report::attribution::picture(&answer))),
-        verdict: report::attribution::verdict(&answer),
+        verdict,
         method: report::attribution::method(&answer),
         table: Some(report::attribution::table(&answer, true)),
         full: report::attribution::table(&answer, false),
-        json: report::attribution::to_json(&answer),
+        json,
     };
     console.emit_with_footer(&output, seed, args.page.html.as_deref())
 }
@@ -65,7 +79,7 @@ fn open(console: &Console, args: &DiffArgs, scenario: &Path) -> Result<ScenarioF
 }
 
 /// Returns the runs of a scenario, or recorded ones.
-fn side(console: &Console, args: &DiffArgs, path: &Path) -> Result<SideRuns, Failure> {
+fn side(console: &Console, args: &DiffArgs, path: &Path) -> Result<Side, Failure> {
     let label = path.display().to_string();
     if input::is_scenario(path) {
         let file = open(console, args, path)?;
@@ -78,12 +92,13 @@ fn side(console: &Console, args: &DiffArgs, path: &Path) -> Result<SideRuns, Fai
         architecture = trace.header.architecture.clone().unwrap_or_default();
         Ok(())
     })?;
-    Ok(SideRuns { label, architecture, runs })
+    Ok((SideRuns { label, architecture, runs }, None))
 }
 
-fn simulated(args: &DiffArgs, file: &ScenarioFile, variant: &Variant) -> Result<SideRuns, Failure> {
+fn simulated(args: &DiffArgs, file: &ScenarioFile, variant: &Variant) -> Result<Side, Failure> {
     let scenario = file.at(&variant.point())?;
     let replications = args.reps.unwrap_or_else(|| file.replications());
     let runs = on_threads(None, || runner::metrics(&scenario, replications))?;
-    Ok(SideRuns { label: variant.label.clone(), architecture: scenario.architecture_name, runs })
+    let runs = SideRuns { label: variant.label.clone(), architecture: scenario.architecture_name, runs };
+    Ok((runs, Some((file.clone(), variant.clone()))))
 }

@@ -85,8 +85,8 @@ fn meanings() -> Vec<Meaning> {
         let unit = if m.unit.is_empty() { String::new() } else { format!(" ({})", m.unit) };
         Meaning { kind: "metric", name: m.name.to_owned(), text: format!("{}{unit}", m.about) }
     });
-    let uses = time_uses::words().flat_map(|(short, name, advice)| {
-        let text = if advice.is_empty() { name.to_owned() } else { format!("{name}\nwhat would help: {advice}") };
+    let uses = time_uses::words().flat_map(|(short, name, _)| {
+        let text = name.to_owned();
         let names = if short == name { vec![short] } else { vec![short, name] };
         names.into_iter().map(move |name| Meaning { kind: "use of time", name: name.to_owned(), text: text.clone() })
     });

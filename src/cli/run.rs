@@ -16,7 +16,7 @@ use crate::report::anomalies::AnomalyReport;
 use crate::report::corrected_speedups;
 use crate::report::run::RunReport;
 use crate::report::witness;
-use crate::report::{SpaceTime, narrate, run_page, timeline};
+use crate::report::{DiagnosedRun, SpaceTime, narrate, timeline};
 use crate::scenario::extrapolation;
 use crate::simulation::{Scenario, Simulator};
 use crate::trace::{RunFacts, Trace};
@@ -55,7 +55,8 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
         let story = narrate::narrate(&facts, &log);
         if console.format == Format::Table { console.print(&story) } else { console.status(story.trim_end()) }
     }
-    console.emit(&report, None)?;
+    let diagnosed = DiagnosedRun::new(&report, &file);
+    console.emit(&diagnosed, None)?;
     if let Some(note) = witness::disagreement(&facts, &log) {
         console.note(&note);
     }
@@ -76,7 +77,7 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
         console.write(path, picture().as_bytes())?;
     }
     if let Some(path) = &args.page.html {
-        console.write(path, run_page::page(&report, picture()).to_html().as_bytes())?;
+        console.write(path, diagnosed.page(picture()).to_html().as_bytes())?;
     }
     if let (Some(path), Some(format)) = (&args.trace_out, format) {
         let trace = RunFacts::of(&scenario, args.replication, &log);

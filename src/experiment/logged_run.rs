@@ -76,7 +76,7 @@ impl LoggedRun {
         if scenario.architecture_name == "consensus" && log.decisions().any(|(_, value)| u64::from(value) == ABORTED) {
             log.add_circumstance("the agreement was aborted");
         }
-        LoggedRun { facts: Facts::new(&scenario.team, &scenario.graph, &scenario.resources), log }
+        LoggedRun { facts: scenario.facts(&scenario.graph), log }
     }
 }
 

@@ -1,7 +1,7 @@
 //! Incidents that are newer than [`IncidentKind`], which is public and cannot gain a variant.
 //!
-//! Each is recorded under the nearest kind, with values that this kind never has otherwise. Logs and traces therefore carry
-//! it unchanged, and figures and narration tell it apart with [`AddedIncident::of`].
+//! Each is recorded under the nearest kind, with values that this kind never has otherwise. Logs therefore carry it
+//! unchanged, and figures, narration and traces tell it apart with [`AddedIncident::of`].
 
 use crate::engine::Time;
 use crate::record::incident::{Incident, IncidentKind};
@@ -39,6 +39,22 @@ impl AddedIncident {
             (IncidentKind::Outage, seconds @ 1..) => Some(AddedIncident::QuotaStall { seconds }),
             _ => None,
         }
+    }
+
+    /// Returns its name in traces.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            AddedIncident::Escalation => "escalation",
+            AddedIncident::StrongerStep => "stronger_step",
+            AddedIncident::PersonStep => "person_step",
+            AddedIncident::QuotaStall { .. } => "quota_stall",
+        }
+    }
+
+    /// The inverse of [`AddedIncident::name`]. Only a stall has `seconds`.
+    pub(crate) fn named(name: &str, seconds: u32) -> Option<AddedIncident> {
+        use AddedIncident::{Escalation, PersonStep, QuotaStall, StrongerStep};
+        [Escalation, StrongerStep, PersonStep, QuotaStall { seconds }].into_iter().find(|added| added.name() == name)
     }
 
     /// Returns its sentence in a narrative, in the form of [`IncidentRow::story`](crate::record::IncidentRow::story).

@@ -39,6 +39,7 @@ pub use wording::{advice, incidents, time_uses};
 pub use diagrams::space_time::SpaceTime;
 pub use faults::guided::GuidedReport;
 pub use narrative::lesson::{Lesson, LessonVersion};
+pub use runs::diagnosed_run::DiagnosedRun;
 
 use serde_json::json;
 

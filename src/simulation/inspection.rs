@@ -26,13 +26,7 @@ pub(super) struct Inspector<'s> {
 
 impl<'s> Inspector<'s> {
     pub(super) fn new(scenario: &'s Scenario) -> Inspector<'s> {
-        Inspector {
-            scenario,
-            facts: Facts::new(&scenario.team, &scenario.graph, &scenario.resources),
-            last: Vec::new(),
-            events: 0,
-            position: 0,
-        }
+        Inspector { scenario, facts: scenario.facts(&scenario.graph), last: Vec::new(), events: 0, position: 0 }
     }
 
     /// Records what the latest event has changed.

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use crate::architecture::Architecture;
+use crate::record::Facts;
 use crate::team::{Agent, Consistency, Mechanisms, Prices, Resource, TeamPrices};
 use crate::workload::TaskGraph;
 
@@ -52,6 +53,16 @@ impl Scenario {
             Some((extensions, _)) => extensions.rest.team_prices(self.prices, &self.team),
             None => TeamPrices::new(self.prices, self.team.iter().map(|agent| agent.profile.prices)),
         }
+    }
+
+    /// Returns the names in the log of a run on `graph`.
+    pub(crate) fn facts(&self, graph: &TaskGraph) -> Facts {
+        let mut facts = Facts::new(&self.team, graph, &self.resources);
+        if self.architecture.attached().is_some_and(|(extensions, _)| extensions.rest.hard_tasks.person.is_some()) {
+            let is_taken = facts.resources.iter().any(|name| name == "person");
+            facts.resources.push(if is_taken { "person (escalation)" } else { "person" }.to_owned());
+        }
+        facts
     }
 
     /// Returns true if tokens have a price.

@@ -40,7 +40,7 @@ impl RunFacts {
     pub fn of(scenario: &Scenario, replication: u64, log: &Log) -> RunFacts {
         let Scenario { name, architecture_name, seed, .. } = scenario;
         let graph = &scenario.of_replication(replication).graph;
-        let facts = Facts::new(&scenario.team, graph, &scenario.resources);
+        let facts = scenario.facts(graph);
         let (agents, digest) = (log.agents(), fingerprint(&facts, log).value() >> 32);
         let labels = [
             ("scenario", scenario.name.clone()),

@@ -4,7 +4,7 @@
 use serde_json::{Map, Value};
 
 use crate::engine::Time;
-use crate::record::{Entry, Facts, INCIDENTS, Incident, Message, Observer};
+use crate::record::{AddedIncident, Entry, Facts, INCIDENTS, Incident, Message, Observer};
 use crate::team::AgentId;
 use crate::trace::model::{Extra, Header, Trace};
 use crate::workload::TaskId;
@@ -57,14 +57,17 @@ impl RunEvents {
         };
         let incident = |incident: &Incident| {
             let mut object = object(incident.agent, incident.at);
-            object.insert("incident".to_owned(), incident.kind.row().name.into());
+            let added = AddedIncident::of(incident);
+            object.insert("incident".to_owned(), added.map_or(incident.kind.row().name, AddedIncident::name).into());
             if let Some(task) = incident.task {
                 object.insert("task".to_owned(), facts.task(task).into());
             }
             if let Some(other) = incident.other {
                 object.insert("other".to_owned(), member(other));
             }
-            if incident.number > 0 {
+            if let Some(AddedIncident::QuotaStall { seconds }) = added {
+                object.insert("seconds".to_owned(), seconds.into());
+            } else if added.is_none() && incident.number > 0 {
                 object.insert("number".to_owned(), incident.number.into());
             }
             Value::from(object)
@@ -111,14 +114,16 @@ fn incidents(value: &Value, of: Option<AgentId>, header: &Header) -> Option<Vec<
             Some(task) => Some(TaskId::at(header.tasks.iter().position(|own| Some(own.id.as_str()) == task.as_str())?)),
             None => None,
         };
-        Some(Incident {
-            kind: INCIDENTS.iter().find(|row| row.name == name)?.kind,
-            agent: member(incident, "agent", header)?.or(of)?,
-            at: Time::from_us(incident.get("at_us")?.as_u64()?),
-            task,
-            other: member(incident, "other", header)?,
-            number: if incident.get("number").is_some() { number(incident, "number")? } else { 0 },
-        })
+        let (agent, at) = (member(incident, "agent", header)?.or(of)?, Time::from_us(incident.get("at_us")?.as_u64()?));
+        let optional = |key: &str| if incident.get(key).is_some() { number(incident, key) } else { Some(0) };
+        let read = match AddedIncident::named(name, optional("seconds")?) {
+            Some(added) => added.incident(agent, task, at),
+            None => {
+                let kind = INCIDENTS.iter().find(|row| row.name == name)?.kind;
+                Incident { task, number: optional("number")?, ..Incident::new(kind, agent, at) }
+            }
+        };
+        Some(Incident { other: member(incident, "other", header)?, ..read })
     };
     value.as_array()?.iter().map(incident).collect()
 }

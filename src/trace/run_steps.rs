@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Log, Message, Start, Step, TaskEvent, TaskEventKind, TestRun, Write};
+use crate::record::{Entry, Facts, Log, Message, QuotaStalls, Start, Step, TaskEvent, TaskEventKind, TestRun, Write};
 use crate::team::AgentId;
 use crate::trace::run_events::RunEvents;
 use crate::trace::run_times::RunTimes;
@@ -28,8 +28,6 @@ pub(super) struct MemberEntries {
     pub(super) tests: Vec<TestRun>,
     pub(super) times: RunTimes,
     pub(super) happened: RunEvents,
-    /// Claims that the board granted at the decision.
-    decided: Vec<TaskEvent>,
 }
 
 /// Assigns every entry to the step that caused it, and returns the entries after the last step of each member.
@@ -42,6 +40,8 @@ pub(super) fn gather(facts: &Facts, log: &Log) -> (Vec<RunStep>, Vec<MemberEntri
         facts,
         steps: Vec::new(),
         landing: Vec::new(),
+        decided: vec![Vec::new(); log.agents() + 1],
+        stalls: QuotaStalls::of(&log.entries),
         // The harness is the last member.
         members: vec![MemberEntries::default(); log.agents() + 1],
         counts: vec![StepCount::default(); log.agents() + 1],
@@ -58,6 +58,10 @@ struct Gatherer<'a> {
     steps: Vec<RunStep>,
     /// Task events that no step has yet.
     landing: Vec<TaskEvent>,
+    /// By agent, the claims that were granted at the start of each open step. An agent has several open steps if it
+    /// moves on while a reviewer or a person has its task.
+    decided: Vec<Vec<Vec<TaskEvent>>>,
+    stalls: QuotaStalls,
     members: Vec<MemberEntries>,
     counts: Vec<StepCount>,
     /// Step that completed a task, with its end.
@@ -82,7 +86,10 @@ impl Gatherer<'_> {
             Entry::Test(test) => self.of(test.agent).tests.push(*test),
             Entry::Message(message) => self.of(message.from).happened.messages.push(*message),
             Entry::Incident(incident) => self.of(incident.agent).happened.incidents.push(*incident),
-            Entry::Wait(wait) => self.of(wait.agent).times.waits.push(*wait),
+            Entry::Wait(wait) => {
+                self.of(wait.agent).times.stalls = self.stalls.clone();
+                self.of(wait.agent).times.waits.push(*wait);
+            }
             Entry::Service(service) => self.of(service.agent).times.services.push(*service),
             Entry::Input(agent, parts) => self.of(*agent).times.parts = *parts,
             Entry::Start(start) => self.start(start),
@@ -107,7 +114,7 @@ impl Gatherer<'_> {
             .landing
             .drain(..)
             .partition(|event| event.agent == start.agent && event.kind == TaskEventKind::Claimed);
-        self.members[agent].decided = own;
+        self.decided[agent].extend((!own.is_empty()).then_some(own));
         self.counts[agent].begun += 1;
         self.attach_to_last(others);
     }
@@ -120,7 +127,7 @@ impl Gatherer<'_> {
         let mut happened = std::mem::take(&mut self.of(AgentId::MAX).happened);
         happened.append(own.happened);
         own.happened = happened;
-        let mut events = std::mem::take(&mut own.decided);
+        let mut events = self.claims_of(step);
         let mut before = Vec::new();
         for event in std::mem::take(&mut self.landing) {
             if self.is_of_open_step(step, &event) {
@@ -143,6 +150,17 @@ impl Gatherer<'_> {
         let (sent, others) = messages.partition(|message| leaves_with(step, message, agents));
         own.happened.messages = others;
         self.steps.push(RunStep { id, after, step: *step, events, sent, own });
+    }
+
+    /// Takes the claims that were granted at the start of a step that has ended.
+    fn claims_of(&mut self, step: &Step) -> Vec<TaskEvent> {
+        let (open, count) = (&mut self.decided[step.agent.index()], self.counts[step.agent.index()]);
+        if count.begun <= count.ended {
+            return std::mem::take(open).concat();
+        }
+        let is_own =
+            |claims: &Vec<TaskEvent>| claims.iter().any(|it| Some(it.task) == step.task && it.at == step.start);
+        open.iter().position(is_own).map(|index| open.remove(index)).unwrap_or_default()
     }
 
     /// Returns the id of a step. A result that was served while its agent went on can end in the round of the agent's next

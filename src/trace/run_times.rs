@@ -4,7 +4,7 @@
 use serde_json::{Map, Value, json};
 
 use crate::engine::Time;
-use crate::record::{Facts, InputParts, Service, Wait, WaitCause};
+use crate::record::{Facts, InputParts, QuotaStalls, Service, Wait, WaitCause};
 use crate::team::AgentId;
 use crate::trace::model::{Extra, Trace};
 
@@ -31,15 +31,19 @@ const CAUSES: [(&str, WaitCause); 8] = [
     ("none", WaitCause::Nothing),
 ];
 const QUEUE: &str = "queue";
+const QUOTA: &str = "quota";
 
 /// Expected form of [`WAITS`], for errors.
 const WAITS_FORM: &str = "a list of waits, each with cause, start_us and end_us, and in a queue its resource";
 /// Expected form of [`SERVICES`], for errors.
 const SERVICES_FORM: &str = "a list of services, each with resource, start_us, end_us and held";
 
-/// Name of a cause; that of a queue if it is none of the others.
-pub(super) fn cause_name(cause: WaitCause) -> &'static str {
-    CAUSES.iter().find(|(_, own)| *own == cause).map_or(QUEUE, |(name, _)| name)
+/// Name of the cause of a wait.
+pub(super) fn cause_name(wait: &Wait, stalls: &QuotaStalls) -> &'static str {
+    if stalls.hold_up(wait) {
+        return QUOTA;
+    }
+    CAUSES.iter().find(|(_, own)| *own == wait.cause).map_or(QUEUE, |(name, _)| name)
 }
 
 /// Waits, services and input parts of an agent between two of its steps.
@@ -48,13 +52,16 @@ pub(super) struct RunTimes {
     pub(super) waits: Vec<Wait>,
     pub(super) services: Vec<Service>,
     pub(super) parts: InputParts,
+    /// Those of the whole run.
+    pub(super) stalls: QuotaStalls,
 }
 
 impl RunTimes {
     /// Writes the keys of a step.
     pub(super) fn write(&self, facts: &Facts, extra: &mut Map<String, Value>) {
         if !self.waits.is_empty() {
-            extra.insert(WAITS.to_owned(), self.waits.iter().map(|wait| wait_json(wait, facts)).collect());
+            extra
+                .insert(WAITS.to_owned(), self.waits.iter().map(|wait| wait_json(wait, &self.stalls, facts)).collect());
         }
         if !self.services.is_empty() {
             let services = self.services.iter().map(|service| service_json(service, facts));
@@ -78,8 +85,8 @@ const PARTS: [(&str, PartOf); 4] = [
     ("history", |parts| parts.history),
 ];
 
-fn wait_json(wait: &Wait, facts: &Facts) -> Value {
-    let mut document = json!({ "cause": cause_name(wait.cause) });
+fn wait_json(wait: &Wait, stalls: &QuotaStalls, facts: &Facts) -> Value {
+    let mut document = json!({ "cause": cause_name(wait, stalls) });
     if let WaitCause::Queue(resource) = wait.cause {
         document["resource"] = resource_json(resource, facts);
     }
@@ -107,7 +114,9 @@ pub(super) fn header(facts: &Facts, rest: &[RunTimes]) -> Extra {
         document["agent"] = facts.agent(agent).into();
         document
     };
-    let waits = rest.iter().flat_map(|times| &times.waits).map(|wait| name(wait.agent, wait_json(wait, facts)));
+    let waits = rest
+        .iter()
+        .flat_map(|times| times.waits.iter().map(|wait| name(wait.agent, wait_json(wait, &times.stalls, facts))));
     let services = rest.iter().flat_map(|times| &times.services);
     let services: Vec<Value> = services.map(|service| name(service.agent, service_json(service, facts))).collect();
     let mut extra = Map::new();
@@ -128,7 +137,7 @@ impl Trace {
     }
 
     /// Returns true if the causes of waiting are recorded, as in simulated runs.
-    pub(super) fn has_waits(&self) -> bool {
+    pub(crate) fn has_waits(&self) -> bool {
         self.header.extra.get(WAITS).is_some()
     }
 }
@@ -171,6 +180,7 @@ pub(super) fn waits(value: &Value, agent: &AgentOf<'_>, resources: &[String]) ->
         let name = wait.get("cause")?.as_str()?;
         let cause = match CAUSES.iter().find(|(own, _)| *own == name) {
             Some((_, cause)) => *cause,
+            None if name == QUOTA => WaitCause::Backoff,
             None if name == QUEUE => WaitCause::Queue(resource(wait, resources)?),
             None => return None,
         };
@@ -235,6 +245,7 @@ mod tests {
             waits: causes.zip(1..).map(|(cause, at)| Wait { agent, cause, start: us(at), end: us(at + 1) }).collect(),
             services: vec![Service { agent, resource: 0, start: us(3), end: us(9), is_held: false }],
             parts: InputParts { reading: 4, history: 5, cache_write: 6, ..InputParts::default() },
+            stalls: QuotaStalls::default(),
         };
         let mut extra = Map::new();
         times.write(&facts, &mut extra);

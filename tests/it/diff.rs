@@ -8,7 +8,7 @@ use crate::binary::brooks;
 fn a_difference_is_told_with_its_causes() {
     let ran = brooks("diff conflicts --between consistency=lock,consistency=optimistic --reps 50").run();
     assert!(ran.stdout.starts_with("consistency=optimistic takes "), "{}", ran.stdout);
-    assert!(ran.stdout.contains("main causes: rework"), "{}", ran.stdout);
+    assert!(ran.stdout.contains("where the time went: rework"), "{}", ran.stdout);
     let json = brooks("diff conflicts --between agents=2,agents=8 --reps 50 --format json").run();
     let json: Value = serde_json::from_str(&json.stdout).expect("JSON");
     let estimate = |of: &Value| of["difference"]["mean"].as_f64().expect("a number");

@@ -94,7 +94,7 @@ fn review_and_tests_match_the_closed_form_of_a_pipeline() {
         ("--review 5m", 85.0, 40.0, "Next is review"),
         ("--review 40m", 180.0, 180.0, "Bottleneck: review"),
         ("--review 40m --reviewers 2", 120.0, 100.0, "2 reviewers"),
-        ("--review 5m --ci 30m", 145.0, 145.0, "Bottleneck: the tests"),
+        ("--review 5m --ci 30m", 145.0, 145.0, "Bottleneck: tests"),
     ] {
         let found = run(options);
         assert_near(minutes_in_worktrees(&found, 1), alone, 0.02);

@@ -14,6 +14,7 @@ mod broken_scenarios;
 mod broken_traces;
 mod calibrate;
 mod calibrate_sessions;
+mod causes;
 mod check_cli;
 mod check_power;
 mod cli;

@@ -58,7 +58,8 @@ impl Subject<'_> {
         let remainder = predicted / (measured * factor(&overheads));
         let workers = contrast.sides[0].workers().len() as f64;
         let dependencies = contrast.causes.iter().find(|cause| cause.kind.key == "dependencies");
-        let is_closer = |cause: &&Cause| factor(&[&overheads[..], &[*cause]].concat()) * measured / workers > 1.0 / remainder;
+        let is_closer =
+            |cause: &&Cause| factor(&[&overheads[..], &[*cause]].concat()) * measured / workers > 1.0 / remainder;
         let shape = dependencies.filter(|_| remainder > 1.0).filter(is_closer);
         factors.push((shape.cloned().unwrap_or_else(Cause::whole_tasks), remainder));
         Some(largest_first(factors.into_iter().map(|(cause, by)| (cause, (measured * by).min(predicted) - measured))))

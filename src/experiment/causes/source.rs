@@ -43,7 +43,9 @@ impl SweepSource {
             let axis = file.axes().iter().find(|axis| axis.label == *name);
             let listed = axis.and_then(|axis| Some((axis, axis.values.iter().find(|value| label(value) == *text)?)));
             // A sampled design has values between the listed ones.
-            listed.map(|(axis, value)| (axis.path.clone(), value.clone())).or_else(|| ScenarioFile::setting(name, text).ok())
+            listed
+                .map(|(axis, value)| (axis.path.clone(), value.clone()))
+                .or_else(|| ScenarioFile::setting(name, text).ok())
         };
         let settings: Vec<(String, Node)> = axes.iter().zip(labels).map(setting).collect::<Option<_>>()?;
         let point: Vec<_> = settings.iter().map(|(path, value)| (path.as_str(), value)).collect();

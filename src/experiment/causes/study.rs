@@ -41,7 +41,12 @@ pub(crate) struct Subject<'a> {
     pub(crate) runs: u64,
 }
 
-impl Subject<'_> {
+impl<'a> Subject<'a> {
+    /// A team that has been run once, and has been compared with no other.
+    pub(crate) fn of(file: &'a ScenarioFile, point: &'a [(&'a str, &'a Node)]) -> Subject<'a> {
+        Subject { file, point, compared: &[], runs: 1 }
+    }
+
     /// Returns the team with further settings; none if the scenario refuses them.
     pub(super) fn with(&self, settings: &[(&str, &Node)]) -> Option<Trial> {
         let kept = self.point.iter().filter(|(path, _)| settings.iter().all(|(other, _)| other != path));
@@ -156,7 +161,8 @@ impl<'a> Study<'a> {
         };
         let mut suspects: Vec<Suspect<'_>> = (0..self.causes.len()).map(suspect).collect();
         let rank = |suspects: &mut Vec<Suspect<'_>>| {
-            let finishing = |it: &Suspect<'_>| if goal == Goal::Completion { it.effect.completion.estimate } else { 0.0 };
+            let finishing =
+                |it: &Suspect<'_>| if goal == Goal::Completion { it.effect.completion.estimate } else { 0.0 };
             suspects.sort_by(|a, b| finishing(b).total_cmp(&finishing(a)).then(b.weight().total_cmp(&a.weight())));
         };
         rank(&mut suspects);

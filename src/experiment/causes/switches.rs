@@ -16,7 +16,7 @@ use crate::team::provider::TokenCounting;
 use crate::team::tool_loop::{Setup, Teamwork};
 use crate::team::{
     Action, Agreement, ApiErrors, AssignmentRule, Batching, Claims, Consistency, Knowledge, Latency, MERGE_QUEUE,
-    Profile, ReadingSpeed, Renewal, Reports, Resource, RunBy, Variation, View, VoteRule,
+    Profile, ReadingSpeed, Renewal, Reports, Resource, RunBy, Variation, Verifier, View, VoteRule,
 };
 
 /// A kind of cause.
@@ -73,7 +73,11 @@ static KINDS: &[CauseKind] = &[
         });
     }),
     kind("verification", "verification", "if it took no time", |trial| {
-        trial.rules.quality.verification.iter_mut().for_each(|verification| verification.cost = 0.0);
+        if let Some(verification) = &mut trial.rules.quality.verification {
+            // One reviewer finds as much as any other, and the author need not wait for itself.
+            let is_panel = matches!(verification.by, Verifier::Panel(_));
+            (verification.cost, verification.by) = (0.0, if is_panel { verification.by } else { Verifier::Author });
+        }
     }),
     kind("voting", "voting", "with one answer per task", |trial| {
         trial.rules.agreement = Agreement { of: 1, vote: VoteRule::Majority, ..trial.rules.agreement };

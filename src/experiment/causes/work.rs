@@ -21,7 +21,7 @@ pub(super) fn remove_arrivals(trial: &mut Trial) {
     if !trial.has_arrivals && trial.scenario.graph.tasks().iter().any(|task| task.release > Time::ZERO) {
         trial.edit_work(|graph| {
             let tasks = graph.to_specs().into_iter().map(|task| TaskSpec { release: Time::ZERO, ..task });
-rebuilt(graph, &tasks.collect::<Vec<_>>())
+            rebuilt(graph, &tasks.collect::<Vec<_>>())
         });
     }
 }

@@ -46,8 +46,9 @@ impl LawGap {
             if self.predicted - self.measured <= least {
                 return (self.predicted > 0.0).then(Vec::new);
             }
-            let mut causes =
-                self.source.study((&self.axes, &self.labels), 0, |team| team.gap_to_law(self.measured, self.predicted))?;
+            let mut causes = self
+                .source
+                .study((&self.axes, &self.labels), 0, |team| team.gap_to_law(self.measured, self.predicted))?;
             causes.retain(|(_, lost)| *lost > least / 2.0);
             Some(causes)
         };

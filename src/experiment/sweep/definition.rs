@@ -242,7 +242,8 @@ impl<'a> Sweep<'a> {
     /// axes, points and replications. Descriptions are left out.
     pub fn identity(&self) -> String {
         let mut text = String::new();
-        let describes = ["name", "about", "question", "metric", "assert", "sweep", "replications", "adaptive", "diagnosis"];
+        let describes =
+            ["name", "about", "question", "metric", "assert", "sweep", "replications", "adaptive", "diagnosis"];
         let mut settings: Vec<_> =
             self.file.root().entries().iter().filter(|(key, _)| !describes.contains(&key.name.as_str())).collect();
         settings.sort_by(|(a, _), (b, _)| a.name.cmp(&b.name));

@@ -32,16 +32,13 @@ pub(crate) struct ScheduledTask {
 pub(crate) struct Handover {
     /// In order of start.
     pub(crate) tasks: Vec<ScheduledTask>,
-    /// The run and its length.
     pub(crate) run: LoggedRun,
-    pub(crate) seconds: f64,
 }
 
 impl Handover {
     pub(super) fn new(file: &ScenarioFile, team: &TeamForecast) -> Result<Handover, Problems> {
         let scenario = typical_job(file, team)?;
         let run = LoggedRun::simulate(&scenario, 0);
-        let seconds = run.log.entries.last().and_then(Entry::time).map_or(0.0, Time::as_secs);
         let on_clock = |at: Time| (at.as_secs() * 10.0).round() / 10.0;
         let held_back = run.log.entries.iter().filter_map(|entry| match entry {
             Entry::Wait(wait) if wait.cause == WaitCause::Backoff => Some(*wait),
@@ -64,7 +61,7 @@ impl Handover {
             });
         }
         tasks.sort_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.agent.cmp(&b.agent)));
-        Ok(Handover { tasks, run, seconds })
+        Ok(Handover { tasks, run })
     }
 
     /// Returns the first task of each agent that starts without waiting for another task.

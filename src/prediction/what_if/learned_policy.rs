@@ -7,7 +7,7 @@ use crate::experiment::Replications;
 use crate::prediction::calibration::{Demonstration, Options, calibrate_demonstrations, graph_of};
 use crate::prediction::what_if::recorded_scenario::{PROFILE, with_file};
 use crate::problem::Problems;
-use crate::record::Ending;
+use crate::record::{Ending, TimeBudget};
 use crate::scenario::ScenarioFile;
 use crate::scenario::learned_profile::SamplingMethod;
 use crate::trace::replay::replay;
@@ -18,7 +18,7 @@ use crate::workload::{TaskGraph, TaskSpec};
 const SELF_CHECK_RUNS: u64 = 20;
 /// Fewest of them that must complete.
 const MIN_COMPLETED: usize = 18;
-/// Largest relative error of their mean makespan.
+/// Largest relative error of their mean makespan, and largest excess share of wasted time.
 const MAX_ERROR: f64 = 0.3;
 
 /// Each decision of a policy looks at all tasks and recorded calls, so longer sessions are replayed as segments.
@@ -90,7 +90,17 @@ fn self_replication_check(trace: &Trace, file: &ScenarioFile) -> Result<(), Stri
             "self-check failed: only {completed} of {SELF_CHECK_RUNS} simulated runs of the recorded team completed"
         ));
     }
-    let recorded = replay(trace, &mut ()).replayed.as_secs();
+    let recording = replay(trace, &mut ());
+    // A policy can match the time by chance, with one agent that does everything while the others repeat it.
+    let wasted = |budget: &TimeBudget| budget.lost.as_secs() / budget.total().as_secs().max(1e-9);
+    let (simulated, recorded) = (wasted(&runs.budget), wasted(&recording.metrics.budget));
+    if simulated > recorded + MAX_ERROR {
+        let [simulated, recorded] = [simulated, recorded].map(|share| (100.0 * share).round());
+        return Err(format!(
+            "self-check failed: the simulated team wastes {simulated} % of its time, the recorded one {recorded} %"
+        ));
+    }
+    let recorded = recording.replayed.as_secs();
     let times = runs.completed("makespan_s");
     let mean = times.iter().sum::<f64>() / times.len().max(1) as f64;
     if recorded > 0.0 && (mean / recorded - 1.0).abs() > MAX_ERROR {

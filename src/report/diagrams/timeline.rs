@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use crate::engine::Time;
 use crate::problem::plural;
-use crate::record::{Ending, Entry, Facts, Log, Service, Step, StepKind, Wait, WaitCause};
+use crate::record::{Ending, Entry, Facts, Log, QuotaStalls, Service, Step, StepKind, Wait, WaitCause};
 use crate::report::diagrams::timeline_marks::{self, Rows};
 use crate::report::render::chart::axis::{AxisRange, AxisScale, ChartAxis};
 use crate::report::render::chart::style::STYLE;
@@ -220,6 +220,8 @@ fn class(of: usize) -> String {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Meaning {
     Use(usize),
+    /// Waits for a quota, which have the colour of back-offs; true if there are such waits, too.
+    Quota(bool),
     Barrier,
     CriticalPath,
     Incident,
@@ -242,6 +244,7 @@ impl LegendEntry {
     fn name(&self) -> String {
         match self.of {
             Meaning::Use(of) => use_label(of),
+            Meaning::Quota(has_others) => format!("{QUOTA}{}", if has_others { " or back-off" } else { "" }),
             Meaning::Barrier => "barrier".to_owned(),
             Meaning::CriticalPath => "critical path".to_owned(),
             Meaning::Incident => "incident".to_owned(),
@@ -256,6 +259,7 @@ impl LegendEntry {
         let LegendEntry { x, y, .. } = *self;
         match self.of {
             Meaning::Use(of) => svg.path(&class(of), &bar(x, x + 12.0, 43.0 + y, 12.0)),
+            Meaning::Quota(_) => svg.path(&class(of_cause(WaitCause::Backoff)), &bar(x, x + 12.0, 43.0 + y, 12.0)),
             Meaning::Barrier => svg.path("barrier", &format!("M{:.0} {:.0}v14", x + 4.0, 42.0 + y)),
             Meaning::CriticalPath => svg.path("critical", &bar(x, x + 12.0, 43.0 + y, 12.0)),
             Meaning::Incident => svg.path("event", &timeline_marks::mark(x + 6.0, 45.0 + y, 4.5, 8)),
@@ -273,7 +277,12 @@ impl LegendEntry {
 
 /// Returns the meaning of the colours and marks that occur, in lines that end before `right`.
 fn legend(log: &Log, makespan: Time, right: f64) -> Vec<LegendEntry> {
-    let mut meanings: Vec<Meaning> = uses(log, makespan).into_iter().map(Meaning::Use).collect();
+    let (stalls, backoff) = (QuotaStalls::of(&log.entries), of_cause(WaitCause::Backoff));
+    let has_backoff =
+        |for_quota| waits(log).any(|it| it.cause == WaitCause::Backoff && stalls.hold_up(it) == for_quota);
+    let meaning =
+        |of| if of == backoff && has_backoff(true) { Meaning::Quota(has_backoff(false)) } else { Meaning::Use(of) };
+    let mut meanings: Vec<Meaning> = uses(log, makespan).into_iter().map(meaning).collect();
     if log.entries.iter().any(|entry| matches!(entry, Entry::Round(_))) {
         meanings.push(Meaning::Barrier);
     }
@@ -328,29 +337,49 @@ fn uses(log: &Log, makespan: Time) -> Vec<usize> {
     (0..COUNT).filter(|of| shown[*of] || known[*of] > Time::ZERO).collect()
 }
 
+const QUOTA: &str = "waiting: quota";
+
 /// Time in which an agent does not work: a wait, or a service that holds it up.
 struct HeldTime {
     of: usize,
     resource: Option<u32>,
+    is_for_quota: bool,
     from: Time,
     to: Time,
 }
 
 impl HeldTime {
     fn of_service(service: &Service) -> HeldTime {
-        HeldTime { of: SERVICE, resource: Some(service.resource), from: service.start, to: service.end }
+        HeldTime {
+            of: SERVICE,
+            resource: Some(service.resource),
+            is_for_quota: false,
+            from: service.start,
+            to: service.end,
+        }
     }
 
-    fn of_wait(wait: &Wait) -> HeldTime {
+    fn of_wait(wait: &Wait, stalls: &QuotaStalls) -> HeldTime {
         let resource = if let WaitCause::Queue(resource) = wait.cause { Some(resource) } else { None };
-        HeldTime { of: of_cause(wait.cause), resource, from: wait.start, to: wait.end }
+        HeldTime {
+            of: of_cause(wait.cause),
+            resource,
+            is_for_quota: stalls.hold_up(wait),
+            from: wait.start,
+            to: wait.end,
+        }
     }
 
     fn about(&self, facts: &Facts) -> String {
         let resource = self.resource.and_then(|resource| facts.resource(resource));
         let resource = resource.map_or(String::new(), |resource| format!(" {resource}"));
-        format!("{}{resource}: {} to {}", use_label(self.of), self.from, self.to)
+        let label = if self.is_for_quota { QUOTA.to_owned() } else { use_label(self.of) };
+        format!("{label}{resource}: {} to {}", self.from, self.to)
     }
+}
+
+fn waits(log: &Log) -> impl Iterator<Item = &Wait> {
+    log.entries.iter().filter_map(|entry| if let Entry::Wait(wait) = entry { Some(wait) } else { None })
 }
 
 fn services(log: &Log, agent: AgentId) -> impl Iterator<Item = Service> {
@@ -361,8 +390,9 @@ fn services(log: &Log, agent: AgentId) -> impl Iterator<Item = Service> {
 
 /// Returns the waits of an agent and the services that hold it up, in order of time.
 fn held(log: &Log, agent: AgentId) -> Vec<HeldTime> {
-    let waits = log.entries.iter().filter_map(|entry| if let Entry::Wait(wait) = entry { Some(wait) } else { None });
-    let mut held: Vec<HeldTime> = waits.filter(|wait| wait.agent == agent).map(HeldTime::of_wait).collect();
+    let stalls = QuotaStalls::of(&log.entries);
+    let own = waits(log).filter(|wait| wait.agent == agent);
+    let mut held: Vec<HeldTime> = own.map(|wait| HeldTime::of_wait(wait, &stalls)).collect();
     held.extend(services(log, agent).filter(|service| service.is_held).map(|service| HeldTime::of_service(&service)));
     held.sort_by_key(|held| (held.from, held.to));
     held

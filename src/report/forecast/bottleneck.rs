@@ -1,15 +1,16 @@
 //! The diagnosis of a forecast, with what the plan and the other teams add to it.
 
-use crate::experiment::causes::Cause;
+use crate::experiment::causes::{Cause, Finding, Goal};
 use crate::prediction::forecast::Forecast;
-use crate::report::wording::causes;
 use crate::report::render::chart::svg::cut;
+use crate::report::wording::causes;
 
 /// Returns the bottleneck, then the remedies and the largest cause of cost.
 pub(super) fn lines(forecast: &Forecast) -> Vec<String> {
     let Some(diagnosis) = forecast.diagnosis() else { return Vec::new() };
     let (team, measure) = (forecast.diagnosed_team(), &forecast.schedule().measure);
-    let which = if team.agents == forecast.advice().agents { String::new() } else { format!(" of {} agents", team.agents) };
+    let which =
+        if team.agents == forecast.advice().agents { String::new() } else { format!(" of {} agents", team.agents) };
     let is_plain = diagnosis.runs > 0 && diagnosis.main_causes().next().is_none();
     let first = match (measure.tasks, measure.width.value()) {
         (1, _) if is_plain => "Bottleneck: there is only one task.".to_owned(),
@@ -19,7 +20,9 @@ pub(super) fn lines(forecast: &Forecast) -> Vec<String> {
         }
         _ => causes::bottleneck(diagnosis, &which, &|cause| describe(forecast, cause)),
     };
-    [vec![first], causes::consequences(diagnosis)].concat()
+    // The context of every coding agent grows, so that is news only with a remedy.
+    let is_news = |(_, it): (_, &Finding)| it.cause.kind.key != "context_growth" || !it.remedies.is_empty();
+    [vec![first], causes::consequences(diagnosis, diagnosis.largest(Goal::Cost).is_some_and(is_news))].concat()
 }
 
 /// Names a cause, and for dependencies the longest chain.

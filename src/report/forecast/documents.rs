@@ -11,8 +11,8 @@ use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::forecast::figures::{charts, full_table, short_table, shortest_table};
 use crate::report::forecast::words::{findings, headline};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
-use crate::report::{diagrams::task_graph, diagrams::timeline};
 use crate::report::wording::causes;
+use crate::report::{diagrams::task_graph, diagrams::timeline};
 
 const SCREEN_LINES: usize = 24;
 const ASSUMED: &str = "Assumed:";
@@ -97,6 +97,9 @@ fn page(forecast: &Forecast, mut page: Document, findings: &[String]) -> Documen
     let caption = "Medians, and what 9 in 10 jobs stay below (p90)";
     page.captioned_table(caption, short_table(forecast, false), TableFit::Whole).list("", findings);
     page.markup(format!("<div class=\"grid\">{}</div>", charts(forecast).concat()));
+    if let Some(bars) = forecast.diagnosis().and_then(causes::picture) {
+        page.heading(causes::HEADING).markup(bars);
+    }
     page.heading("Assumptions").list("", forecast.assumptions());
     page.heading("Schedule").markup(format!("<div class=\"wide\" tabindex=\"0\">{schedule}</div>"));
     page.heading("Task graph").markup(task_graph::to_html(forecast.schedule()));

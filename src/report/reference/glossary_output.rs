@@ -49,8 +49,8 @@ pub(in crate::report) static OUTPUT: &[(&str, &str, &[&str])] = &[
     ("longest chain", "Number of tasks in the longest path of dependencies.", &["span"]),
     ("agent-time", "Makespan times team size: the time that a team is paid for.", &["time budget"]),
     (
-        "what limits it",
-        "Largest cause of time that is not work, with its share of the time of the team.",
+        "most time besides work",
+        "Largest use of time that is not work, with its share of the team's time. It need not be the bottleneck.",
         &["time budget"],
     ),
     ("noticed", "Conflicts that a check, a test or the author found during the run.", &["conflict"]),

@@ -7,14 +7,14 @@ use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::render::waterfall::{WaterfallPart, waterfall};
-use crate::report::wording::time_uses::{advice, use_label};
+use crate::report::wording::time_uses::use_label;
 use crate::report::{json_interval, listed};
 use crate::scaling::Interval;
 
 /// Least share of a difference that a verdict names.
 const NAMED: f64 = 0.1;
 
-/// Returns the difference, its largest causes, and the change that would help against the first.
+/// Returns the difference, and the uses of time that make up most of it.
 pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let [first, second] = &answer.labels;
     let by = answer.makespan.difference;
@@ -35,14 +35,9 @@ pub fn verdict(answer: &TimeAttribution) -> Vec<String> {
     let share = by.estimate.abs() / answer.makespan.means[usize::from(by.estimate < 0.0)];
     let mut verdict = vec![format!("{slower} takes {time} longer than {faster} (+{})", number::percent(share))];
     let causes = causes(answer);
-    if let Some((index, _)) = causes.first() {
+    if !causes.is_empty() {
         let named = causes.iter().take(3).map(|(index, by)| format!("{} ({})", use_label(*index), signed(*by)));
-        verdict.push(format!("  main causes: {}", listed(&named.collect::<Vec<_>>())));
-        let side = usize::from(by.estimate > 0.0);
-        let advice = advice(*index, &answer.architectures[side], answer.agents[side]);
-        if !advice.is_empty() {
-            verdict.push(format!("  what would help {slower}: {advice}"));
-        }
+        verdict.push(format!("  where the time went: {}", listed(&named.collect::<Vec<_>>())));
     }
     verdict
 }

@@ -1,6 +1,8 @@
 //! The critical path of a run: the chain of steps that determined when it ended.
 
-use crate::record::{Facts, Log, Step, StepKind};
+use crate::engine::Time;
+use crate::record::{Entry, Facts, Log, Step, StepKind, Wait, WaitCause};
+use crate::report::wording::time_uses::{COORDINATION, COUNT, LOST, REWORK, SERVICE, USES, of_cause};
 
 /// Walks back from the last step on a task. The predecessor of a step is whichever ended last before it: a step on the
 /// same task, on one of its dependencies, or by the same agent. Returns the steps in order of time.
@@ -29,4 +31,46 @@ pub(in crate::report) fn steps<'a>(facts: &Facts, log: &'a Log) -> Vec<&'a Step>
     }
     path.reverse();
     path
+}
+
+/// Returns the shares of the critical path that are not work, the largest first. They predict no saving: without them,
+/// another path may be the longest.
+pub(in crate::report) fn overheads(facts: &Facts, log: &Log) -> Vec<(String, f64)> {
+    let mut waits: Vec<Vec<Wait>> = vec![Vec::new(); log.agents() + 1];
+    for entry in &log.entries {
+        if let Entry::Wait(wait) = entry
+            && !matches!(wait.cause, WaitCause::Dependencies | WaitCause::Nothing)
+        {
+            waits[wait.agent.index().min(log.agents())].push(*wait);
+        }
+    }
+    let (mut times, mut before): (_, Option<&Step>) = ([Time::ZERO; COUNT], None);
+    for step in steps(facts, log) {
+        let (spent, from) = (step.spent, before.map_or(Time::ZERO, |before| before.end));
+        let parts =
+            [(COORDINATION, spent.coordination), (LOST, spent.lost), (REWORK, spent.rework), (SERVICE, step.service)];
+        for (of, time) in parts {
+            times[of] += time;
+        }
+        // Returns true if the agent of a step has waited in an interval.
+        let mut add_waits = |of: &Step, from: Time, to: Time| {
+            let own =
+                waits[of.agent.index().min(log.agents())].iter().filter(|wait| wait.start < to && wait.end > from);
+            own.clone().for_each(|wait| times[of_cause(wait.cause)] += wait.end.min(to) - wait.start.max(from));
+            own.count() > 0
+        };
+        add_waits(step, step.start, step.end);
+        // An agent that was only idle has waited for whatever held up the agent before it.
+        if !add_waits(step, from, step.start)
+            && let Some(before) = before
+        {
+            add_waits(before, from, step.start);
+        }
+        before = Some(step);
+    }
+    let whole = before.map_or(0.0, |last| last.end.as_secs()).max(1e-9);
+    let mut shares: Vec<_> =
+        USES.iter().zip(times).map(|(of, time)| (of.name.to_owned(), time.as_secs() / whole)).collect();
+    shares.sort_by(|a, b| b.1.total_cmp(&a.1));
+    shares
 }

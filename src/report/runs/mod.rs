@@ -3,6 +3,8 @@
 pub mod attribution;
 pub(super) mod budget;
 pub(super) mod critical_path;
+pub(crate) mod delay;
+pub(super) mod diagnosed_run;
 pub(super) mod reached_limit;
 pub mod run;
 pub mod run_page;

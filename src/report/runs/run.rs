@@ -1,4 +1,4 @@
-//! Report of `brooks run`: verdict, limits of the team, figures, command.
+//! Report of `brooks run`: verdict, where the time went, figures, command.
 
 use serde_json::{Map, Value};
 
@@ -12,17 +12,12 @@ use crate::report::render::wrap::wrapped;
 use crate::report::runs::budget::{budget_lines, waiting_json};
 use crate::report::runs::reached_limit::{ReachedLimit, certain_failure};
 use crate::report::wording::incidents;
-use crate::report::wording::time_uses::limits_of_run;
+use crate::report::wording::time_uses::{limits_of_run, where_time_went};
 use crate::report::{footer, json_interval, json_number, preamble, runs::token_parts};
 use crate::scenario::ScenarioFile;
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::BilledTokens;
-
-/// Least share of the team's time of a named cause.
-pub(in crate::report) const WORTH_NAMING: f64 = 0.05;
-/// Most causes named.
-const MAX_CAUSES: usize = 3;
 
 /// A run with its baseline and bounds.
 #[derive(Clone, Debug)]
@@ -108,10 +103,24 @@ impl RunReport {
         self.document(Detail::terminal(TERMINAL_WIDTH)).to_text(false, TERMINAL_WIDTH)
     }
 
-    /// Returns the answer: verdict, speedup, what limits the team and what would help.
-    pub(in crate::report) fn answer(&self) -> Vec<String> {
-        let lines = [Some(self.verdict()), self.comparison(), self.all_runs(), Some(self.limits()), self.advice()];
-        lines.into_iter().flatten().collect()
+    /// Returns the answer: verdict, speedup, and the lines on the `causes`.
+    pub(in crate::report) fn answer(&self, causes: Vec<String>) -> Vec<String> {
+        let lines = [Some(self.verdict()), self.comparison(), self.all_runs()];
+        lines.into_iter().flatten().chain(causes).chain(self.advice()).collect()
+    }
+
+    pub(in crate::report) fn document_with(&self, causes: Vec<String>, detail: Detail) -> Document {
+        let mut document = Document::titled(format!("{}: one run", self.scenario));
+        document.headline(self.answer(causes)).gap();
+        if !detail.is_terminal() {
+            let mut table = self.table();
+            table.retain(|column, _| MAIN.contains(&column.key.as_str()));
+            document.table(table, TableFit::Whole);
+        }
+        let figures = [budget_lines(&self.run, &self.queues), wrapped(&self.figures())];
+        document.line(self.limits()).details(figures.into_iter().chain(self.remarks()));
+        document.gap().footer(&footer(self.seed, &self.command));
+        document
     }
 
     /// Returns the lines on cost, tokens, incidents and anomalies.
@@ -137,40 +146,16 @@ impl RunReport {
         self.alone.as_ref().filter(|alone| self.run.agents > 1 && alone.ending == Ending::Completed)
     }
 
-    /// Returns one line: the largest causes of time that is not work.
+    /// Returns one line: the largest uses of time besides work. [`DiagnosedRun`](crate::report::DiagnosedRun) names
+    /// their causes.
     pub fn limits(&self) -> String {
-        let who = if self.run.agents == 1 { "agent" } else { "team" };
-        let causes = limits_of_run(&self.run, &self.queues);
-        let named = causes.iter().filter(|cause| cause.share >= WORTH_NAMING).take(MAX_CAUSES);
-        let named: Vec<String> =
-            named.map(|cause| format!("{} {}", cause.name, number::percent(cause.share))).collect();
-        if named.is_empty() && self.run.budget.total() == Time::ZERO {
-            return format!("what limits this {who}: nothing, it takes no time at all");
-        }
-        if named.is_empty() {
-            let budget = &self.run.budget;
-            let work = budget.work.as_secs() / budget.total().as_secs();
-            return format!(
-                "what limits this {who}: nothing but the work itself, {} of its time",
-                number::percent(work)
-            );
-        }
-        format!("what limits this {who}: {}", named.join(", "))
+        where_time_went(limits_of_run(&self.run, &self.queues).into_iter().map(|limit| (limit.name, limit.share)))
     }
 
-    /// Returns one line: the change that would help against the largest cause of time that is not work. None for a stalled
-    /// run, whose verdict names the cause, unless no attempt can succeed.
+    /// Returns one line: the change without which the run cannot finish, if it is known.
     pub fn advice(&self) -> Option<String> {
-        if self.run.ending == Ending::Stalled && self.certain_failure.is_none() {
-            return None;
-        }
-        if let Some(advice) = self.certain_failure.or(self.limit.as_ref().map(|limit| limit.advice)) {
-            return Some(format!("what would help: {advice}"));
-        }
-        let limits = limits_of_run(&self.run, &self.queues);
-        let largest = limits.first().filter(|limit| limit.share >= WORTH_NAMING)?;
-        let advice = largest.advice(&self.architecture, self.run.agents);
-        (!advice.is_empty()).then(|| format!("what would help: {advice}"))
+        let limit = self.limit.as_ref().filter(|_| self.run.ending != Ending::Stalled).map(|limit| limit.advice);
+        self.certain_failure.or(limit).map(|advice| format!("what would help: {advice}"))
     }
 
     fn figures(&self) -> Vec<String> {
@@ -307,16 +292,7 @@ impl RunReport {
 
 impl Report for RunReport {
     fn document(&self, detail: Detail) -> Document {
-        let mut document = Document::titled(format!("{}: one run", self.scenario));
-        document.headline(self.answer()).gap();
-        if !detail.is_terminal() {
-            let mut table = self.table();
-            table.retain(|column, _| MAIN.contains(&column.key.as_str()));
-            document.table(table, TableFit::Whole);
-        }
-        let figures = [budget_lines(&self.run, &self.queues), wrapped(&self.figures())];
-        document.details(figures.into_iter().chain(self.remarks())).gap().footer(&footer(self.seed, &self.command));
-        document
+        self.document_with(Vec::new(), detail)
     }
 
     fn json(&self) -> Value {
@@ -449,9 +425,8 @@ mod tests {
             "\
 done in 1m 52s with 4 agents, self_claim (claims: at_commit): in this run, speedup 1.35 of at most 4.00
 speedup over solo: one agent alone, which needs 2m 31s in this run; Amdahl's law (p = 0.9) gives 3.08
-what limits this team: waiting at the barrier 25 %, duplicated work 21 %, waiting in the queue tests 9 %
-what would help: remove the rounds, or balance the tasks
 
+where the time went: waiting at the barrier 25 %, duplicated work 21 %, waiting in the queue tests 9 %
   agent-time 7m 28s    work 31 %   service 4 %   coordination 6 %   waiting 33 %   lost 21 %   rework 4 %
   waiting 2m 30s    barrier 25 %   queue tests 9 %
   rounds 9 (1 idle)    calls 36    tokens 214 k in, 31 k out ($1.11; one agent $0.42)    lost claims 10
@@ -487,7 +462,7 @@ seed 42 · brooks {} · repeat: brooks run paper-p09 --agents 4 --architecture s
             "done in 1m 00s with 1 agent; a team can be at most 10.0 times as fast (work / span)"
         );
         report.run.budget.work = Time::from_secs(60.0);
-        assert_eq!(report.limits(), "what limits this agent: nothing but the work itself, 100 % of its time");
+        assert_eq!(report.limits(), "where the time went: nearly all of it is work");
     }
 
     #[test]

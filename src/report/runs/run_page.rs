@@ -9,12 +9,12 @@ use crate::report::runs::run::{MAIN, RunReport};
 
 /// Returns the page of a run with its timeline, an SVG.
 pub fn page(report: &RunReport, timeline: String) -> AnswerPage {
-    let mut method = vec![budget_lines(&report.run, &report.queues)];
+    let mut method = vec![report.limits(), budget_lines(&report.run, &report.queues)];
     method.extend(report.remarks());
     method.push(format!("one run; speedup over {}", report.over));
     AnswerPage {
         title: format!("{}: one run", report.scenario),
-        verdict: report.answer(),
+        verdict: report.answer(Vec::new()),
         pictures: vec![("Timeline".to_owned(), timeline)],
         tables: vec![("Figures".to_owned(), figures(report))],
         method,

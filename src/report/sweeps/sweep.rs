@@ -11,7 +11,7 @@ use crate::report::render::number;
 use crate::report::render::table::Table;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 pub use crate::report::sweeps::sweep_table::table;
-use crate::report::sweeps::sweep_table::{incomplete_runs, speedup_title, largest_overhead, wide_table};
+use crate::report::sweeps::sweep_table::{incomplete_runs, largest_overhead, speedup_title, wide_table};
 use crate::report::wording::advice::above_amdahl;
 use crate::report::{footer, runs::token_parts, sweeps::fits, sweeps::idle_axes, sweeps::sweep_summary};
 
@@ -60,7 +60,11 @@ fn detailed(sweep: &SweepResult, focus: &Focus, command: &str, detail: Detail) -
     if let Some(summary) = overview {
         document = sweep_summary::document(summary, &answer.headline(), more.as_slice(), detail);
     } else {
-        sweep_summary::add_laws(document.headline(answer.headline()).lines(answer.causes()).gap(), answer.summary(), detail);
+        sweep_summary::add_laws(
+            document.headline(answer.headline()).lines(answer.causes()).gap(),
+            answer.summary(),
+            detail,
+        );
         if !detail.is_terminal() {
             document.lines(sweep_summary::law_lines(answer.summary()));
         }

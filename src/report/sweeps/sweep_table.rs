@@ -4,9 +4,8 @@ use crate::experiment::advice::is_reliable;
 use crate::experiment::{Curve, PointResult, Spend, SweepResult};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
-use crate::report::runs::run::WORTH_NAMING;
 use crate::report::wording::incidents;
-use crate::report::wording::time_uses::{Limit, blame_outside_waits, limits};
+use crate::report::wording::time_uses::{Limit, WORTH_NAMING, limits, name_quota_waits};
 use crate::scaling::Summary;
 
 /// Number of columns after those of incidents.
@@ -182,8 +181,7 @@ pub(in crate::report) fn tokens(row: &PointResult) -> Cell {
 /// Returns the largest use of time that is not work.
 fn limit(row: &PointResult) -> Option<Limit> {
     let mut limits = if row.completed > 0 { limits(&row.shares) } else { Vec::new() };
-    let has = |metric| row.metric(metric).is_some_and(|summary| summary.mean > 0.0);
-    blame_outside_waits(&mut limits, has("quota_wait_s"), has("person_tasks"));
+    name_quota_waits(&mut limits, row.metric("quota_wait_s").is_some_and(|summary| summary.mean > 0.0));
     limits.into_iter().next().filter(|limit| limit.share >= WORTH_NAMING)
 }
 

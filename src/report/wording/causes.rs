@@ -10,6 +10,8 @@ use crate::report::render::number;
 use crate::report::render::shell::shell_word;
 use crate::scaling::Interval;
 
+/// The heading above the picture.
+pub(crate) const HEADING: &str = "What holds the team back";
 /// Most causes that follow the first in a sentence.
 const RUNNERS_UP: usize = 2;
 /// Most bars in a picture.
@@ -39,7 +41,7 @@ pub(crate) fn label(cause: &Cause) -> String {
 /// Returns the bottleneck, the remedies, and the largest causes of cost and of lost quality, a line each. `team` follows
 /// the word "Bottleneck" if the reader would not know which team is meant.
 pub(crate) fn lines(diagnosis: &Diagnosis, team: &str) -> Vec<String> {
-    [vec![bottleneck(diagnosis, team, &name)], consequences(diagnosis)].concat()
+    [vec![bottleneck(diagnosis, team, &name)], consequences(diagnosis, true)].concat()
 }
 
 /// Returns the sentences on the largest cause, which `describe` names.
@@ -78,14 +80,16 @@ pub(crate) fn bottleneck(diagnosis: &Diagnosis, team: &str, describe: &dyn Fn(&C
     format!("Bottleneck{team}: {what}. {gain} {off}.{next}")
 }
 
-/// Returns the lines that follow the bottleneck.
-pub(crate) fn consequences(diagnosis: &Diagnosis) -> Vec<String> {
+/// Returns the lines that follow the bottleneck. The largest cause of cost is left out unless it `names_cost`.
+pub(crate) fn consequences(diagnosis: &Diagnosis, names_cost: bool) -> Vec<String> {
     let mut lines = Vec::from_iter(remedy(diagnosis, diagnosis.goal()));
     if let Some((task, effect)) = &diagnosis.split {
         lines.push(format!("Split \"{}\" into two parallel halves: {}.", one_line(task), gains(diagnosis, effect)));
     }
     let first = diagnosis.main_causes().next().map(|(index, _)| index).filter(|_| diagnosis.goal() == Goal::Time);
-    if let Some((_, Finding { cause, effect, .. })) = diagnosis.largest(Goal::Cost).filter(|it| Some(it.0) != first) {
+    if let Some((_, Finding { cause, effect, .. })) =
+        diagnosis.largest(Goal::Cost).filter(|it| names_cost && Some(it.0) != first)
+    {
         let less = costs_less(diagnosis, effect);
         lines.push(format!("Largest cost: {}. The job would {less} {}.", name(cause), cause.kind.off));
     }
@@ -130,7 +134,9 @@ fn gains(diagnosis: &Diagnosis, effect: &Effect) -> String {
     let cost = change(effect.cost, if diagnosis.has_prices { "cost" } else { "token use" }, ["lower", "higher"]);
     match effect.quality.estimate {
         gain if gain.abs() < NEGLIGIBLE => format!("{time}, {cost}"),
-        gain => format!("{time}, {cost}, quality {} {}", points(gain.abs()), if gain > 0.0 { "higher" } else { "lower" }),
+        gain => {
+            format!("{time}, {cost}, quality {} {}", points(gain.abs()), if gain > 0.0 { "higher" } else { "lower" })
+        }
     }
 }
 
@@ -174,7 +180,8 @@ pub(crate) fn to_json(diagnosis: Option<&Diagnosis>) -> Value {
 
 fn effect_json(mut object: Value, effect: &Effect) -> Value {
     let Effect { time, cost, quality, completion } = *effect;
-    let figures = [("time_saved", time), ("cost_saved", cost), ("quality_gained", quality), ("completion_gained", completion)];
+    let figures =
+        [("time_saved", time), ("cost_saved", cost), ("quality_gained", quality), ("completion_gained", completion)];
     for (key, figure) in figures {
         // Adding zero turns -0.0 into 0.0.
         object[key] = ((figure.estimate * 1e4).round() / 1e4 + 0.0).into();
@@ -182,15 +189,16 @@ fn effect_json(mut object: Value, effect: &Effect) -> Value {
     object
 }
 
-/// Draws what removing each cause would save, as SVGs for a page: the time, and the cost.
-pub(crate) fn pictures(diagnosis: &Diagnosis) -> Vec<String> {
+/// Draws what removing each cause would save, for a page: the time, and the cost.
+pub(crate) fn picture(diagnosis: &Diagnosis) -> Option<String> {
     let first = if diagnosis.goal() == Goal::Time { "Time saved" } else { "More runs that finish" };
     let cost = if diagnosis.has_prices { "Cost saved" } else { "Tokens saved" };
     let picture = |(goal, what): (Goal, &str)| {
         let shown = diagnosis.findings.iter().filter(|finding| finding.effect.improves(goal, NEGLIGIBLE));
         bars(&format!("{what} without each cause"), shown.map(|it| (&it.cause, it.effect.on(goal))), number::percent)
     };
-    [(diagnosis.goal(), first), (Goal::Cost, cost)].into_iter().filter_map(picture).collect()
+    let charts: String = [(diagnosis.goal(), first), (Goal::Cost, cost)].into_iter().filter_map(picture).collect();
+    (!charts.is_empty()).then(|| format!("<div class=\"grid\">{charts}</div>"))
 }
 
 /// Draws a bar for each cause. Their effects overlap, so the bars are never stacked.

@@ -1,29 +1,20 @@
-//! Uses of a team's time in words: the parts of its time budget with the waiting by cause, and the change that would help
-//! against each.
+//! Uses of a team's time in words: the parts of its time budget, with the waiting by cause. They say where the time
+//! went; `experiment::causes` says why.
 
-use crate::architecture::{ArchitectureEntry, ProtocolSpec, protocol};
 use crate::engine::Time;
 use crate::experiment::TimeShares;
 use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, WaitCause};
-use crate::team::MERGE_QUEUE;
+use crate::report::render::number;
 
-/// Name and advice of time that lost claims cost.
-const DUPLICATED: (&str, &str) =
-    ("duplicated work", "grant claims at the decision (claims: at_decision), or assign the tasks");
-/// Name and advice of time that claims of blocked tasks cost.
-const BLOCKED: (&str, &str) = ("blocked claims", "claim only what is ready");
-/// Name and advice of time lost because working agents were suspected.
-const REASSIGNED: (&str, &str) = ("work taken from agents that were only silent", "raise failure.detector.timeout");
-/// Name and advice of calls that were under way when the run reached a limit.
-const CUT_OFF: (&str, &str) = ("calls cut off at the limit", "raise the limit");
+/// Least share of the team's time that is named.
+pub(in crate::report) const WORTH_NAMING: f64 = 0.05;
+const MOST_NAMED: usize = 3;
 
-/// Name and advice of the back-off in runs that use up a quota.
-const QUOTA: (&str, &str) = ("waiting for the quota or a retry", "use fewer tokens, a cheaper model or a larger quota");
-/// Advice against idle agents in runs in which a person does tasks.
-const PEOPLE: &str = "escalate fewer tasks to a person, raise escalation.people, or shorten the critical path";
-
-/// Advice against waiting in the merge queue, which serves one branch at a time.
-const MERGES: &str = "shorten the merges (consistency.worktree.merge), merge larger tasks less often, or keep tasks that write the same file apart";
+/// Names of lost time, by what caused it.
+const DUPLICATED: &str = "duplicated work";
+const BLOCKED: &str = "blocked claims";
+const REASSIGNED: &str = "work taken from agents that were only silent";
+const CUT_OFF: &str = "calls cut off at the limit";
 
 /// Use of a team's time.
 pub(in crate::report) struct TimeUse {
@@ -32,9 +23,7 @@ pub(in crate::report) struct TimeUse {
     /// Word in pictures and tables.
     pub(in crate::report) short: &'static str,
     /// Name in a verdict.
-    name: &'static str,
-    /// Change that would help every team, but those of [`SPECIAL`]; empty if none is known.
-    advice: &'static str,
+    pub(in crate::report) name: &'static str,
 }
 
 /// Number of uses of time.
@@ -48,8 +37,6 @@ pub(in crate::report) const COORDINATION: usize = 2;
 /// Index of the waiting for dependencies, the first cause of waiting.
 const FIRST_CAUSE: usize = 3;
 const QUEUE: usize = 6;
-const MESSAGES: usize = 8;
-const NO_TASK: usize = 11;
 /// Index of the waiting for an unknown cause, the last cause of waiting.
 pub(in crate::report) const UNKNOWN: usize = 12;
 /// Index of lost steps.
@@ -60,74 +47,39 @@ pub(in crate::report) const REWORK: usize = 14;
 /// All uses of time, in the order in which they are stacked in pictures. The index is the number of the colour.
 #[rustfmt::skip]
 pub(in crate::report) static USES: [TimeUse; COUNT] = [
-    TimeUse { key: "work", short: "work", name: "work", advice: "" },
-    TimeUse { key: "service", short: "service", name: "service at shared resources",
-        advice: "make the service shorter, or let the agents go on meanwhile (blocks: nobody)" },
-    TimeUse { key: "coordination", short: "coordination", name: "coordination",
-        advice: "spend fewer or shorter calls on coordination, or use fewer agents" },
-    TimeUse { key: "dependencies", short: "dependencies", name: "waiting for dependencies",
-        advice: "shorten the critical path" },
-    TimeUse { key: "lead", short: "lead", name: "waiting for the lead",
-        advice: "let the lead assign more per call, give it fewer workers, or use self_claim" },
-    TimeUse { key: "lock", short: "lock", name: "waiting for a lock",
-        advice: "hold the lock for less of the call, or split the file" },
-    TimeUse { key: "queue", short: "queue", name: "waiting in a queue", advice: "raise the capacity of the resource, or shorten its service" },
-    TimeUse { key: "barrier", short: "barrier", name: "waiting at the barrier",
-        advice: "remove the rounds, or balance the tasks" },
-    TimeUse { key: "messages", short: "messages", name: "waiting for messages",
-        advice: "make messages faster, or wait for fewer of them" },
-    TimeUse { key: "backoff", short: "back-off", name: "waiting for a rate limit or a retry",
-        advice: "raise the rate limit, use fewer tokens, or make failures rarer" },
-    TimeUse { key: "down", short: "offline", name: "offline after a crash",
-        advice: "make crashes rarer, or recover faster" },
-    TimeUse { key: "none", short: "no task", name: "agents without a task",
-        advice: "smaller tasks, spread more evenly over the agents and over time" },
-    TimeUse { key: "unknown", short: "cause not recorded", name: "waiting for a cause that is not recorded", advice: "" },
-    TimeUse { key: "lost", short: "lost steps", name: "wasted calls",
-        advice: "make crashes and calls without effect rarer" },
-    TimeUse { key: "rework", short: "rework", name: "rework",
-        advice: "lower the error rate, or keep tasks that write the same file apart" },
+    TimeUse { key: "work", short: "work", name: "work" },
+    TimeUse { key: "service", short: "service", name: "service at shared resources" },
+    TimeUse { key: "coordination", short: "coordination", name: "coordination" },
+    TimeUse { key: "dependencies", short: "dependencies", name: "waiting for dependencies" },
+    TimeUse { key: "lead", short: "lead", name: "waiting for the lead" },
+    TimeUse { key: "lock", short: "lock", name: "waiting for a lock" },
+    TimeUse { key: "queue", short: "queue", name: "waiting in a queue" },
+    TimeUse { key: "barrier", short: "barrier", name: "waiting at the barrier" },
+    TimeUse { key: "messages", short: "messages", name: "waiting for messages" },
+    TimeUse { key: "backoff", short: "back-off", name: "waiting for a rate limit or a retry" },
+    TimeUse { key: "down", short: "offline", name: "offline after a crash" },
+    TimeUse { key: "none", short: "no task", name: "agents without a task" },
+    TimeUse { key: "unknown", short: "cause not recorded", name: "waiting for a cause that is not recorded" },
+    TimeUse { key: "lost", short: "lost steps", name: "wasted calls" },
+    TimeUse { key: "rework", short: "rework", name: "rework" },
 ];
 
-/// Condition on a protocol.
-type OfProtocol = fn(&ProtocolSpec) -> bool;
-
-/// Changes that help teams under certain protocols instead of the usual one. The first that applies is taken.
-static SPECIAL: [(usize, OfProtocol, &str); 4] = [
-    (
-        COORDINATION,
-        |protocol| protocol.handlers.is_some(),
-        "exchange fewer messages, or let the harness do it (run_by: harness)",
-    ),
-    (
-        COORDINATION,
-        |protocol| protocol.has_lead,
-        "let the lead assign more tasks per call, or give the lead a faster model",
-    ),
-    (
-        MESSAGES,
-        |protocol| protocol.has_lead,
-        "make messages faster, or wait for fewer of them; a lead that waits for reports does no tasks",
-    ),
-    (
-        NO_TASK,
-        |protocol| protocol.keeps_owners,
-        "a protocol in which free agents take work (self_claim, work_stealing), as the assignment is uneven; then smaller tasks",
-    ),
-];
-
-/// Returns the change that would help a team against a use of time; empty if none is known.
-pub(in crate::report) fn advice(index: usize, architecture: &str, agents: u32) -> &'static str {
-    let protocol = protocol(architecture).filter(|_| agents > 1);
-    let protocol = protocol.map(ArchitectureEntry::default_spec).unwrap_or_default();
-    let special = SPECIAL.iter().find(|(of, applies, _)| *of == index && applies(&protocol));
-    special.map_or_else(|| USES.get(index).map_or("", |of| of.advice), |(.., advice)| advice)
+/// Returns the uses of time: the word in a table, the name in a sentence, and an empty text. That was a general remedy;
+/// remedies are now simulated for each team.
+pub fn words() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
+    USES.iter().map(|of| (of.short, of.name, "")).chain([DUPLICATED, BLOCKED].map(|name| (name, name, "")))
 }
 
-/// Returns the uses of time: the word in a table, the name in a verdict, and the change that would help, if one is known.
-pub fn words() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
-    let lost_claims = [("duplicated work", DUPLICATED.0, DUPLICATED.1), ("blocked claims", BLOCKED.0, BLOCKED.1)];
-    USES.iter().map(|of| (of.short, of.name, of.advice)).chain(lost_claims)
+/// Lists the largest of some shares of time, which are in descending order.
+pub(in crate::report) fn largest_shares(shares: impl Iterator<Item = (String, f64)>) -> String {
+    let named = shares.filter(|(_, share)| *share >= WORTH_NAMING).take(MOST_NAMED);
+    let named: Vec<String> = named.map(|(name, share)| format!("{name} {}", number::percent(share))).collect();
+    if named.is_empty() { "nearly all of it is work".to_owned() } else { named.join(", ") }
+}
+
+/// Returns one line on the largest uses of time besides work.
+pub(in crate::report) fn where_time_went(shares: impl Iterator<Item = (String, f64)>) -> String {
+    format!("where the time went: {}", largest_shares(shares))
 }
 
 /// Returns the word for a use of time in pictures, where waiting stands beside other uses.
@@ -172,39 +124,23 @@ pub(in crate::report) struct Limit {
     pub(in crate::report) name: String,
     /// Index of the use of time.
     index: usize,
-    /// Change that would help against this cause whatever the protocol, if there is one.
-    own_advice: Option<&'static str>,
     /// Share of the team's time.
     pub(in crate::report) share: f64,
     /// True for waiting.
     pub(in crate::report) is_waiting: bool,
 }
 
-impl Limit {
-    /// Returns the change that would help a team; empty if none is known.
-    pub(in crate::report) fn advice(&self, architecture: &str, agents: u32) -> &'static str {
-        self.own_advice.unwrap_or_else(|| advice(self.index, architecture, agents))
-    }
-}
-
 /// Returns all causes of time that is not work, the largest first; every named queue is a cause of its own.
 pub(in crate::report) fn limits(shares: &TimeShares) -> Vec<Limit> {
     let mut limits = Vec::new();
     for (index, (of, share)) in USES.iter().zip(all(shares)).enumerate().filter(|(index, _)| *index != WORK) {
-        let limit = Limit {
-            short: of.short.to_owned(),
-            name: of.name.to_owned(),
-            index,
-            own_advice: None,
-            share,
-            is_waiting: is_waiting(index),
-        };
+        let limit =
+            Limit { short: of.short.to_owned(), name: of.name.to_owned(), index, share, is_waiting: is_waiting(index) };
         match (index, shares.queues.as_slice()) {
             (QUEUE, queues) if !queues.is_empty() => {
                 let named = |(queue, share): &(String, f64)| Limit {
                     short: queue_name(queue),
                     name: format!("waiting in the {}", queue_name(queue)),
-                    own_advice: (queue == MERGE_QUEUE).then_some(MERGES),
                     share: *share,
                     ..limit.clone()
                 };
@@ -222,14 +158,10 @@ pub(in crate::report) fn limits(shares: &TimeShares) -> Vec<Limit> {
     limits
 }
 
-/// Adapts the causes to runs that have used up a quota, or have given tasks to a person.
-pub(in crate::report) fn blame_outside_waits(limits: &mut [Limit], has_stalled: bool, has_person: bool) {
-    for limit in limits {
-        if has_stalled && limit.index == of_cause(WaitCause::Backoff) {
-            (limit.name, limit.own_advice) = (QUOTA.0.to_owned(), Some(QUOTA.1));
-        } else if has_person && [FIRST_CAUSE, NO_TASK].contains(&limit.index) {
-            limit.own_advice = Some(PEOPLE);
-        }
+/// Renames the back-off of runs that have used up a quota.
+pub(in crate::report) fn name_quota_waits(limits: &mut [Limit], has_stalled: bool) {
+    for limit in limits.iter_mut().filter(|limit| has_stalled && limit.index == of_cause(WaitCause::Backoff)) {
+        (limit.short, limit.name) = ("quota or retry".to_owned(), "waiting for the quota or a retry".to_owned());
     }
 }
 
@@ -241,14 +173,13 @@ pub(in crate::report) fn queue_name(resource: &str) -> String {
 /// Returns the causes of a run. Its lost time is named by the claims that caused it.
 pub(in crate::report) fn limits_of_run(run: &Metrics, queues: &[String]) -> Vec<Limit> {
     let mut limits = limits(&TimeShares::new(&run.budget, queues));
-    let has = |figure| run.incidents.added(figure) > 0;
-    blame_outside_waits(&mut limits, has(AddedFigure::QuotaWaitSeconds), has(AddedFigure::PersonTasks));
+    name_quota_waits(&mut limits, run.incidents.added(AddedFigure::QuotaWaitSeconds) > 0);
     // In a completed run every task is done: a step that the end has cut off repeats the work of another one.
     let duplicates = run.lost_claims + if run.ending == Ending::Completed { run.cut_steps } else { 0 };
     let [suspected, reassigned] =
         [IncidentKind::FalseSuspicion, IncidentKind::Reassignment].map(|it| run.incidents.of(it));
     let has_other_losses = run.llm_calls > run.attempts || run.budget.waiting_by_cause.down > Time::ZERO;
-    let (name, advice) = if duplicates > 0 && duplicates >= run.temporal_violations {
+    let name = if duplicates > 0 && duplicates >= run.temporal_violations {
         if suspected > 0 && 2 * reassigned > duplicates { REASSIGNED } else { DUPLICATED }
     } else if run.temporal_violations > 0 {
         BLOCKED
@@ -258,7 +189,7 @@ pub(in crate::report) fn limits_of_run(run: &Metrics, queues: &[String]) -> Vec<
         return limits;
     };
     for limit in limits.iter_mut().filter(|limit| limit.short == USES[LOST].short) {
-        (limit.name, limit.own_advice) = (name.to_owned(), Some(advice));
+        name.clone_into(&mut limit.name);
     }
     limits
 }
@@ -266,7 +197,6 @@ pub(in crate::report) fn limits_of_run(run: &Metrics, queues: &[String]) -> Vec<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::architecture::ARCHITECTURES;
     use crate::record::TimeBudget;
 
     fn budget(waits: &[(WaitCause, u32)]) -> TimeBudget {
@@ -313,39 +243,10 @@ mod tests {
             ("service at shared resources", 0.0),
         ];
         assert_eq!(named, expected);
-        assert_eq!(
-            (limits[0].short.as_str(), limits[0].advice("self_claim", 4)),
-            ("queue review", "raise the capacity of the resource, or shorten its service")
-        );
+        assert_eq!(limits[0].short, "queue review");
         // Without names all queues are one.
         let limits = super::limits(&TimeShares::new(&budget(&waits), &[]));
         assert_eq!((limits[0].name.as_str(), limits[0].share), ("waiting in a queue", 0.4));
-    }
-
-    #[test]
-    fn advice_is_about_what_the_team_has() {
-        let all = |architecture| [COORDINATION, MESSAGES, NO_TASK].map(|index| advice(index, architecture, 4));
-        for leaderless in ["debate", "consensus", "self_claim", "peer_review", "independent"] {
-            assert!(all(leaderless).iter().all(|advice| !advice.contains("lead")), "{leaderless}");
-        }
-        assert!(all("lead_dynamic")[..2].iter().all(|advice| advice.contains("lead")));
-        for row in ARCHITECTURES {
-            let keeps_owners = row.default_spec().keeps_owners;
-            assert_eq!(all(row.name)[2].contains("self_claim"), keeps_owners, "{}", row.name);
-        }
-        // One agent has neither a lead nor others that are free.
-        assert_eq!(advice(NO_TASK, "preassigned", 1), USES[NO_TASK].advice);
-    }
-
-    #[test]
-    fn the_merge_queue_has_no_capacity_to_raise() {
-        let queues = ["tests", MERGE_QUEUE].map(str::to_owned);
-        let advice = |queue| {
-            let limits = limits(&TimeShares::new(&budget(&[(WaitCause::Queue(queue), 10)]), &queues));
-            limits[0].advice("merge_queue", 4)
-        };
-        assert!(advice(0).contains("capacity") && !advice(1).contains("capacity"));
-        assert!(advice(1).contains("consistency.worktree.merge"));
     }
 
     #[test]

@@ -6,7 +6,7 @@
 use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{IdSet, Purpose, Sampler, Samplers, Time, key_of};
-use crate::record::AddedIncident;
+use crate::record::{AddedIncident, Service};
 use crate::simulation::api::{AttemptId, AttemptState, Context, Gate, Hold, Model, WorkedBy};
 use crate::workload::TaskId;
 
@@ -60,7 +60,11 @@ impl Escalations {
         }
         let (Some(time), Some(free_at)) = (&self.person, self.free_at.iter_mut().min()) else { return Continue(()) };
         let draws = cx.task_draws(Purpose::Service, attempt.task, const { key_of("person") }, 0);
-        *free_at = cx.now().max(*free_at) + Time::from_us_f64(time.at(draws.nth(0)));
+        let (agent, start) = (attempt.agent, cx.now().max(*free_at));
+        *free_at = start + Time::from_us_f64(time.at(draws.nth(0)));
+        // People are recorded as one more resource, after those of the scenario.
+        let resource = cx.model.scenario().resources.len() as u32;
+        cx.world.attempts[id].services.push(Service { agent, resource, start, end: *free_at, is_held: false });
         cx.detach(id);
         Break(Hold::Until(*free_at))
     }

@@ -4,7 +4,9 @@
 use serde_json::{Map, Value, json};
 
 use crate::engine::Time;
-use crate::record::{Entry, Log, Round, Service, Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause};
+use crate::record::{
+    Entry, Log, QuotaStalls, Round, Service, Step, StepKind, TaskEvent, TaskEventKind, Wait, WaitCause,
+};
 use crate::trace::RunFacts;
 use crate::trace::export::chrome_events::ChromeEvents;
 use crate::trace::run_times::cause_name;
@@ -19,6 +21,7 @@ pub fn write(trace: &RunFacts, log: &Log) -> String {
     let mut events = threads(trace);
     let mut happened = ChromeEvents::new(trace, log);
     events.extend(happened.thread());
+    let stalls = QuotaStalls::of(&log.entries);
     let mut outcomes: Vec<&'static str> = Vec::new();
     for entry in &log.entries {
         match entry {
@@ -40,7 +43,7 @@ pub fn write(trace: &RunFacts, log: &Log) -> String {
             })),
             // Events between two replies are no outcome of the next one.
             Entry::Start(_) => outcomes.clear(),
-            Entry::Wait(wait) => events.push(wait_bar(trace, wait)),
+            Entry::Wait(wait) => events.push(wait_bar(trace, wait, &stalls)),
             Entry::Service(service) => events.extend(service_bars(trace, service, events.len())),
             Entry::Incident(incident) => events.push(happened.incident(incident)),
             Entry::Message(_) if log.has_details_of(entry) && happened.draws_arrows() => {}
@@ -124,8 +127,8 @@ fn round_bar(round: &Round) -> Value {
 }
 
 /// Bar of a wait, in the thread of its agent. A wait in a step lies inside the bar of the step.
-fn wait_bar(trace: &RunFacts, wait: &Wait) -> Value {
-    let cause = cause_name(wait.cause);
+fn wait_bar(trace: &RunFacts, wait: &Wait, stalls: &QuotaStalls) -> Value {
+    let cause = cause_name(wait, stalls);
     let resource = if let WaitCause::Queue(resource) = wait.cause { trace.facts.resource(resource) } else { None };
     json!({
         "name": resource.map_or_else(|| format!("wait: {cause}"), |name| format!("wait: {cause} {name}")), "cat": "wait",

@@ -75,7 +75,7 @@ pub(super) fn replay<O: Observer>(
                 agent.from = agent.from.min(node.start);
                 agent.to = agent.to.max(now);
             }
-            last = last.max(now);
+            last = last.max(now + commit_delay(step));
             std::mem::take(&mut node.after_end)
         };
         for next in waiting {
@@ -88,6 +88,13 @@ pub(super) fn replay<O: Observer>(
         }
     }
     last
+}
+
+/// Returns how long after its end a step was committed, because a reviewer, a merge queue or a person had its task.
+fn commit_delay(step: &TraceStep) -> Time {
+    let outcomes = step.events.iter().filter(|note| note.agent.is_none() && note.task == step.task);
+    let last = outcomes.filter_map(|note| note.extra.get("x.at_us")?.as_u64()).max();
+    last.map_or(Time::ZERO, |at| Time::from_us(at).clamp(step.end, step.end.max(Time::LONGEST)) - step.end)
 }
 
 /// Returns the entry of the queue for a start or an end.

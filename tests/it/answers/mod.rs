@@ -105,15 +105,10 @@ fn a_run_without_a_chance_is_told_why() {
     assert!(!brooks(detected).run().done().contains("no attempt can succeed"));
 }
 
-/// Teams without a lead were told to change it, and idle owners to get smaller tasks.
 #[test]
 fn advice_is_about_the_team_that_ran() {
-    let advice = |line: &str| {
-        let text = brooks(line).run().done();
-        text.lines().find(|line| line.starts_with("what would help")).expect("advice").to_owned()
-    };
-    assert!(advice("run hello -a debate --set workload.amdahl.parallel_fraction=1").contains("run_by: harness"));
-    assert!(advice("run amdahl -n 4 -a pipeline").contains("self_claim"));
+    let text = brooks("run amdahl -n 4 -a pipeline").run().done();
+    assert!(text.contains("Bottleneck: the fixed assignment") && text.contains("Try --set architecture="), "{text}");
 }
 
 #[test]
@@ -192,7 +187,7 @@ fn printed(text: &str) -> Vec<String> {
             continue;
         }
         if is_first && !has_figures && cells.len() > 2 {
-            has_causes = cells.last() == Some(&"what limits it");
+            has_causes = cells.last() == Some(&"most time besides work");
             words.extend(cells.iter().map(|cell| (*cell).to_owned()));
         } else if has_causes {
             words.extend(cells.last().and_then(|cause| name(cause)));

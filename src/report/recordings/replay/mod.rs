@@ -11,11 +11,13 @@ use serde_json::{Value, json};
 
 use crate::engine::Time;
 use crate::problem::plural;
+use crate::record::Log;
 use crate::report::answer_page::AnswerPage;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::runs::budget::{budget_lines, waiting_json};
-use crate::report::wording::time_uses::limits_of_run;
+use crate::report::runs::critical_path;
+use crate::report::wording::time_uses::{largest_shares, limits_of_run, where_time_went};
 use crate::report::{footer_without_seed, json_seconds};
 use crate::scaling::stats::quantile;
 use crate::scenario::PriceFile;
@@ -28,6 +30,8 @@ use workflow::WorkflowRun;
 
 /// Most runs of the printed table: those with the largest errors.
 const MAX_ROWS: usize = 12;
+/// Most steps of a run whose critical path is analysed.
+const MOST_PATH_STEPS: usize = 10_000;
 
 const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
     while no agent works.\nMost logs do not record permission prompts, so their time is part of the tool's.\n\
@@ -52,6 +56,8 @@ struct ReplayedRun {
     spending: Option<Spending>,
     /// For recordings of frameworks only.
     workflow: Option<WorkflowRun>,
+    /// The overheads on the critical path of the first run, if it records why agents waited.
+    critical_path: Option<Vec<(String, f64)>>,
 }
 
 impl ReplayReport {
@@ -67,8 +73,14 @@ impl ReplayReport {
         let agents = trace.header.agents.iter().map(|agent| agent.name.clone()).collect();
         let queues = trace.resources();
         let spending = spending::is_log(trace).then(|| Spending::of(trace));
+        let is_shown = self.runs.is_empty() && trace.has_waits() && trace.steps.len() <= MOST_PATH_STEPS;
+        let critical_path = is_shown.then(|| {
+            let mut log = Log::default();
+            crate::trace::replay::replay(trace, &mut log);
+            critical_path::overheads(&crate::trace::replay::facts(trace), &log)
+        });
         let (workflow, trace) = (WorkflowRun::of(trace), trace.header.trace.clone());
-        self.runs.push(ReplayedRun { trace, agents, queues, replay, bill, spending, workflow });
+        self.runs.push(ReplayedRun { trace, agents, queues, replay, bill, spending, workflow, critical_path });
     }
 
     /// Breaks down the cost of the run that was added last by agent, model and role.
@@ -389,16 +401,10 @@ impl ReplayedRun {
 
     fn to_text(&self, color: bool) -> String {
         let (replay, mut text) = (&self.replay, self.agreement());
-        let team = if self.agents.len() == 1 { "agent" } else { "team" };
-        let causes: Vec<String> = self
-            .causes()
-            .into_iter()
-            .filter(|(_, share)| *share >= 0.05)
-            .take(3)
-            .map(|(cause, share)| format!("{cause} {}", number::percent(share)))
-            .collect();
-        let causes = if causes.is_empty() { "nothing but the work itself".to_owned() } else { causes.join(", ") };
-        let _ = write!(text, "what limited this {team}: {causes}\n\n");
+        if let Some(shares) = &self.critical_path {
+            let _ = writeln!(text, "on the critical path: {}", largest_shares(shares.iter().cloned()));
+        }
+        let _ = write!(text, "{}\n\n", where_time_went(self.causes().into_iter()));
         text.push_str(&budget_lines(&replay.metrics, &self.queues));
         text.push_str(&self.figures());
         text.extend(self.bill.as_ref().map(|bill| format!("  {}\n", billed(bill))));

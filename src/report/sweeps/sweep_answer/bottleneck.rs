@@ -45,8 +45,8 @@ impl Bottleneck {
         self.get(view).map(|(row, _)| *row)
     }
 
-    pub(super) fn pictures(&self, view: &SweepView<'_>) -> Vec<String> {
-        self.get(view).map(|(_, diagnosis)| causes::pictures(diagnosis)).unwrap_or_default()
+    pub(super) fn picture(&self, view: &SweepView<'_>) -> Option<String> {
+        self.get(view).and_then(|(_, diagnosis)| causes::picture(diagnosis))
     }
 }
 
@@ -58,6 +58,7 @@ fn studied_row(view: &SweepView<'_>) -> Option<usize> {
     let fixed: Vec<_> = groups.iter().filter(is_fixed).collect();
     let (rows, choice) = fixed.get(fixed.len() / 2).copied().or(groups.get(groups.len() / 2))?;
     let time = |row: usize| all[row].metric("makespan_s").map_or(f64::INFINITY, |time| time.mean);
-    let largest = || rows.iter().copied().min_by(|&a, &b| all[b].agents.cmp(&all[a].agents).then(time(a).total_cmp(&time(b))));
+    let largest =
+        || rows.iter().copied().min_by(|&a, &b| all[b].agents.cmp(&all[a].agents).then(time(a).total_cmp(&time(b))));
     choice.map(|choice| choice.team).filter(|&row| all[row].agents > 1).or_else(largest)
 }

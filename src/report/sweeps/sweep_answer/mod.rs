@@ -39,7 +39,11 @@ pub struct SweepAnswer<'a> {
 impl<'a> SweepAnswer<'a> {
     /// Computes the advice. `focus` comes from [`Sweep::focus`](crate::experiment::Sweep::focus).
     pub fn new(sweep: &'a SweepResult, focus: &Focus) -> SweepAnswer<'a> {
-        SweepAnswer { view: SweepView::new(sweep, focus), summary: SweepSummary::new(sweep, focus), bottleneck: Bottleneck::new(focus) }
+        SweepAnswer {
+            view: SweepView::new(sweep, focus),
+            summary: SweepSummary::new(sweep, focus),
+            bottleneck: Bottleneck::new(focus),
+        }
     }
 
     pub(crate) fn summary(&self) -> &SweepSummary {
@@ -118,7 +122,11 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the notes that the summary does not cover.
     pub(crate) fn remarks(&self) -> Vec<String> {
-        if self.summary.needs_overview { idle_axes::sentences(self.view.sweep) } else { [self.causes(), notes::lines(&self.view)].concat() }
+        if self.summary.needs_overview {
+            idle_axes::sentences(self.view.sweep)
+        } else {
+            [self.causes(), notes::lines(&self.view)].concat()
+        }
     }
 
     /// Returns the bottleneck of the advised team and the remedies, a line each.
@@ -126,8 +134,8 @@ impl<'a> SweepAnswer<'a> {
         self.bottleneck.lines(&self.view)
     }
 
-    pub(crate) fn cause_pictures(&self) -> Vec<String> {
-        self.bottleneck.pictures(&self.view)
+    pub(crate) fn cause_picture(&self) -> Option<String> {
+        self.bottleneck.picture(&self.view)
     }
 
     /// Returns the causes for programs, largest first. They are null if the scenario is not at hand or too large.

@@ -22,6 +22,7 @@ use crate::report::render::xml::escaped;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
+use crate::report::wording::causes;
 use crate::report::{sweeps::sweep_summary, unmodelled_effect};
 
 #[doc(hidden)]
@@ -138,6 +139,7 @@ impl SweepReport<'_> {
         self.write_answer(&mut page, &layout, &answer);
         page.push_str(&summary_sections(answer.summary()));
         if answer.overview().is_none() {
+            page.extend(answer.cause_picture().map(|bars| format!("<h2>{}</h2>\n{bars}\n", causes::HEADING)));
             page.push_str("<h2>Details</h2>\n");
             page.push_str(&drawn(sweep, &layout));
             let _ = writeln!(page, "<section class=\"sheet\">\n<h2>Points</h2>\n{}</section>", self.points());

@@ -128,9 +128,14 @@ fn laws(row: &LawRow, is_scaled: bool) -> Value {
     let test = |test: PredictionTest| json!({ "error": range(test.error), "curves": test.curves, "holds": test.holds });
     let size = |size: &SizeFigures| {
         let causes = size.gap.causes();
-        let mut lost: Map<String, Value> = LOSSES.iter().map(|(name, _)| ((*name).to_owned(), 0.0.into())).collect();
-        // The largest cause of each kind is entered last.
-        lost.extend(causes.unwrap_or_default().iter().rev().map(|(cause, by)| (loss(cause).to_owned(), (*by).into())));
+        // The released losses add up to the gap, so it is shared out in proportion to the effects.
+        let gap = size.predicted.map_or(0.0, |predicted| predicted.median - size.measured.median).max(0.0);
+        let effects = || causes.unwrap_or_default().iter();
+        let total = effects().map(|(_, by)| by).sum::<f64>().max(f64::MIN_POSITIVE);
+        let share =
+            |name| effects().filter(|(cause, _)| loss(cause) == name).fold(0.0, |sum, (_, by)| sum + by) / total;
+        let lost: Map<String, Value> =
+            LOSSES.iter().map(|&(name, _)| (name.to_owned(), (gap * share(name)).into())).collect();
         let entry = |(cause, by): &(Cause, f64)| json!({ "cause": cause.kind.key, "speedup_lost": by });
         json!({
             "agents": size.agents, "measured": range(size.measured), "predicted": size.predicted.map(range),

@@ -1,6 +1,5 @@
 //! The pictures of a sweep's summary: heat maps of the best teams, the laws by architecture, and the losses.
 
-
 use crate::experiment::summary::best_teams::{GridCell, GridSide};
 use crate::experiment::summary::laws::{ConditionBreakdown, CurvesAtValue, LawRow, SizeFigures};
 use crate::experiment::summary::ranking::PricedTeam;

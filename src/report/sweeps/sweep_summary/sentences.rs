@@ -6,7 +6,6 @@ use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
-use crate::report::wording::causes;
 use crate::report::sweeps::sweep_table::unfinished;
 
 /// Names a kind of team: `self_claim, consistency lock`.
@@ -90,7 +89,9 @@ pub(in crate::report) fn law_rows_in_words(summary: &SweepSummary) -> Vec<String
         let work = if part.is_scaled { ", scaled work" } else { "" };
         let mut clauses = vec![format!("speedup {} with {}", speedups(size.measured), plural(size.agents, "agent"))];
         clauses.extend(size.predicted.map(|law| format!("{} predicts {}", serial_law(part.is_scaled), speedups(law))));
-        clauses.extend(size.gap.largest_cause().map(|cause| format!("largest cause of the gap: {}", causes::label(cause))));
+        clauses.extend(
+            size.gap.largest_cause().map(|cause| format!("largest cause of the gap: {}", causes::label(cause))),
+        );
         clauses.extend(row.gunther.map(|test| {
             format!("Gunther, fitted up to {} agents, is off by {}", row.gunther_up_to, error(test.error.median))
         }));

@@ -8,12 +8,12 @@ use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::listed;
-use crate::report::wording::causes;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::advice::kind_names;
 use crate::report::sweeps::sweep_summary::sentences::{
     cost_format, count, error, kind_name, serial_law, shapes, speedups, yardstick,
 };
+use crate::report::wording::causes;
 
 /// Most rows of the grid in a terminal.
 const GRID_ROWS: usize = 5;

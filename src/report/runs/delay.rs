@@ -1,0 +1,48 @@
+//! Why one simulated team is slower than another, and what helps it.
+
+use serde_json::{Value, json};
+
+use crate::experiment::causes::{Cause, Diagnosis, Goal, Subject};
+use crate::report::render::number;
+use crate::report::wording::causes;
+
+/// The least share of the difference that a named cause explains.
+const NAMED: f64 = 0.2;
+const MOST_NAMED: usize = 3;
+
+pub(crate) struct DelayReport {
+    /// The share of the difference that vanishes if both teams are rid of each cause.
+    causes: Vec<(Cause, f64)>,
+    slower: Option<Diagnosis>,
+}
+
+impl DelayReport {
+    /// Returns none if the teams are not studied.
+    pub(crate) fn new(slower: Subject<'_>, faster: Subject<'_>) -> Option<DelayReport> {
+        let mut causes = slower.delay_against(faster)?;
+        causes.retain(|(_, share)| *share >= NAMED);
+        Some(DelayReport { causes, slower: slower.diagnose() })
+    }
+
+    /// Returns the causes, and a remedy for the slower team, whose name is `label`.
+    pub(crate) fn lines(&self, label: &str) -> Vec<String> {
+        let mut named = self.causes.iter().take(MOST_NAMED);
+        let first = named.next().map_or("No single cause explains the difference.".to_owned(), |(cause, share)| {
+            let rest =
+                if *share > 0.97 { "vanish".to_owned() } else { format!("be {} smaller", number::percent(*share)) };
+            format!("Cause: {}. The difference would {rest} {}.", causes::name(cause), cause.kind.off)
+        });
+        let next: Vec<String> =
+            named.map(|(it, share)| format!("{} ({})", causes::name(it), number::percent(*share))).collect();
+        let first = if next.is_empty() { first } else { format!("{first} Next: {}.", next.join(", ")) };
+        let remedy = self.slower.as_ref().and_then(|slower| causes::remedy(slower, Goal::Time));
+        std::iter::once(first).chain(remedy.map(|remedy| format!("For {label}: {remedy}"))).collect()
+    }
+
+    pub(crate) fn to_json(&self) -> Value {
+        self.causes
+            .iter()
+            .map(|(cause, share)| json!({ "cause": cause.kind.key, "share_of_difference": share }))
+            .collect()
+    }
+}
