@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::args::{DiffArgs, Format, ScenarioArgs, TraceArgs};
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::threads::on_threads;
 use crate::cli::{input, traces};
 use crate::experiment::attribution::{SideRuns, attribute};

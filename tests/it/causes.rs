@@ -39,7 +39,7 @@ const IMPAIRMENTS: [(&str, &[&str], &str); 20] = [
     ("resources", &["resources.review={service: 1m, blocks: nobody}"], "review"),
     ("variation", &["team.profile.variation.call=0.9"], "variance"),
 ];
-/// These are the work itself, which no switch removes.
+/// These are the work itself, which no switch removes. A workflow is studied by role.
 const MODELS_OF_WORK: [&str; 2] = ["learned", "workflow"];
 
 const SHARED_FILE: &str =
@@ -162,6 +162,18 @@ fn diff_names_the_cause_of_the_difference() {
     let between = "team.profile.crash_rate=0,team.profile.crash_rate=0.3";
     let text = command(&["diff", "--between", between], &["resources.tests.service=5s"]).run().done();
     assert!(text.contains("Cause: crashes. The difference would vanish without them."), "{text}");
+}
+
+#[test]
+fn roles_are_ranked_by_halving_their_time() {
+    let scenario =
+        "workload: { workflow: [{ role: search, time: 2s }, { role: writer, time: 18s }, { role: log, time: 0s }] }";
+    for name in ["run", "sweep"] {
+        let text = brooks(&[name, "-"][..]).stdin(scenario.as_bytes()).run().done();
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let ranking = "Halving the time of writer saves 45 %; halving search saves 5 %; halving log saves nothing.";
+        assert!(text.contains(ranking), "{text}");
+    }
 }
 
 fn traced(folder: &Path, settings: &[&str]) -> String {

@@ -14,13 +14,17 @@ pub(crate) struct Diagnosis {
     /// The runs of the team as it is; 0 if it is too large to be studied.
     pub(crate) runs: usize,
     pub(crate) completed: usize,
+    /// Their mean time.
+    pub(crate) seconds: f64,
     /// Without prices, the cost is the number of tokens.
     pub(crate) has_prices: bool,
-    /// If most tasks arrive during the run, the time is their response time.
+    /// If tasks or requests arrive during the run, the time is their response time.
     pub(crate) has_arrivals: bool,
     /// The causes with a measurable effect, the largest first.
     pub(crate) findings: Vec<Finding>,
     pub(crate) joint: Option<JointCause>,
+    /// For a workflow, the effect of halving the time of each role, the largest first.
+    pub(crate) roles: Vec<(String, Effect)>,
     /// The task that is worth dividing into two halves that run at the same time.
     pub(crate) split: Option<(String, Effect)>,
 }
@@ -55,10 +59,12 @@ impl Diagnosis {
         Diagnosis {
             runs: 0,
             completed: 0,
-            has_prices: team.scenario.has_prices(),
+            seconds: 0.0,
+            has_prices: team.has_prices(),
             has_arrivals: team.has_arrivals,
             findings: Vec::new(),
             joint: None,
+            roles: Vec::new(),
             split: None,
         }
     }

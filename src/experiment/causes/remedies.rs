@@ -62,7 +62,7 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: Goal) -> Vec<String> {
 
 /// Returns other team sizes, which are tried if nothing else helps.
 pub(super) fn team_sizes(team: &Trial) -> Vec<String> {
-    let agents = team.scenario.team.len();
+    let agents = team.rules.requests.as_ref().map_or(team.scenario.team.len(), |pool| pool.slots as usize);
     [agents.div_ceil(2), agents + agents.div_ceil(2)].map(|agents| format!("{TEAM_SIZE}={agents}")).to_vec()
 }
 

@@ -6,7 +6,7 @@ use crate::experiment::causes::diagnosis::{Diagnosis, Finding, JointCause, NOTAB
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{Effect, Goal, Sample, Trial, mean_time};
 use crate::experiment::causes::{remedies, work};
-use crate::scenario::{Node, ScenarioFile};
+use crate::scenario::{Node, NodeKind, ResolvedWorkflow, ScenarioFile};
 use crate::workload::Measure;
 
 /// Runs of each variant that rank the causes and choose a remedy.
@@ -80,6 +80,7 @@ struct Study<'a> {
     subject: Subject<'a>,
     team: Trial,
     causes: Vec<Cause>,
+    roles: Vec<String>,
     /// The screening runs.
     runs: u64,
     /// The screening and confirming runs of the team as it is.
@@ -110,10 +111,14 @@ impl<'a> Study<'a> {
         let (samplers, scenario) = (Samplers::default(), &team.scenario);
         subject.affordable_runs((scenario.graph.len() + scenario.team.len()) as u64, FURTHER_VARIANTS)?;
         let (causes, mut base) = (Cause::active(&team), team.run(0..1, &samplers));
-        let runs = subject.affordable_runs(base[0].events, 2 * causes.len() as u64 + FURTHER_VARIANTS)?;
+        let roles = subject.file.workflow().map(ResolvedWorkflow::roles).unwrap_or_default();
+        let runs = subject.affordable_runs(
+            base[0].events,
+            2 * causes.len() as u64 + CONFIRMING * roles.len() as u64 + FURTHER_VARIANTS,
+        )?;
         base.extend(team.run(1..CONFIRMING * runs, &samplers));
         team.limit_calls(&base);
-        Some(Study { subject, team, causes, runs, base, samplers })
+        Some(Study { subject, team, causes, roles, runs, base, samplers })
     }
 
     fn screen(&self, trial: &Trial) -> Vec<Sample> {
@@ -132,6 +137,8 @@ impl<'a> Study<'a> {
     fn explain(&self, diagnosis: &mut Diagnosis) {
         diagnosis.runs = self.base.len();
         diagnosis.completed = self.base.iter().filter(|run| run.is_complete).count();
+        diagnosis.seconds = mean_time(&self.base).unwrap_or(0.0);
+        diagnosis.roles = self.ranked_roles();
         let goal = diagnosis.goal();
         let suspects = self.ranked_suspects(goal);
         diagnosis.joint = self.joint_cause(&suspects, goal);
@@ -147,6 +154,19 @@ impl<'a> Study<'a> {
         let findings = suspects.iter().filter(is_listed).map(finding).collect();
         diagnosis.findings = findings;
         self.find_remedies(diagnosis);
+    }
+
+    fn ranked_roles(&self) -> Vec<(String, Effect)> {
+        let halved = |role: &String| {
+            let (path, Subject { file, point, .. }) = (format!("roles.{role}.time_factor"), self.subject);
+            let given = point.iter().find(|(axis, _)| *axis == path).map(|it| it.1).or_else(|| file.root().get(&path));
+            let factor = Node::new(NodeKind::Float(given.and_then(Node::number).unwrap_or(1.0) / 2.0));
+            let runs = self.subject.with(&[(&path, &factor)])?.run(0..CONFIRMING * self.runs, &self.samplers);
+            Some((role.clone(), Effect::between(&self.base, &runs)))
+        };
+        let mut roles: Vec<(String, Effect)> = self.roles.iter().filter_map(halved).collect();
+        roles.sort_by(|a, b| b.1.time.estimate.total_cmp(&a.1.time.estimate));
+        roles
     }
 
     fn ranked_suspects(&self, goal: Goal) -> Vec<Suspect<'_>> {

@@ -179,7 +179,9 @@ impl Cause {
             }
             differs
         };
-        all.filter(is_active).collect()
+        // The steps of a workflow are fixed by its code, and are studied by role.
+        let applies = |it: &Cause| !team.is_workflow() || !(it.is_about_tasks() || it.kind.key == "variance");
+        all.filter(applies).filter(is_active).collect()
     }
 
     /// Returns true if the cause is the way in which the job is divided into tasks.

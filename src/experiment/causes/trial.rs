@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use crate::engine::{Samplers, Time};
-use crate::record::{Ending, Metrics, Stats};
+use crate::record::{AddedFigure, Ending, Metrics, Stats};
 use crate::scaling::Interval;
 use crate::scaling::stats::{paired_difference, paired_ratio};
 use crate::simulation::{Scenario, Simulator};
@@ -18,7 +18,7 @@ use crate::workload::TaskGraph;
 pub(super) struct Trial {
     pub(super) scenario: Scenario,
     pub(super) rules: Rules,
-    /// Most tasks arrive during the run, so its time is the response time.
+    /// Tasks or requests arrive during the run, so its time is their response time.
     pub(super) has_arrivals: bool,
 }
 
@@ -38,7 +38,8 @@ impl Trial {
     pub(super) fn new(scenario: Scenario) -> Trial {
         let rules = Arc::unwrap_or_clone(Spec::of(&scenario).rules);
         let tasks = scenario.graph.tasks();
-        let has_arrivals = 2 * tasks.iter().filter(|task| task.release > Time::ZERO).count() > tasks.len();
+        let is_stream = 2 * tasks.iter().filter(|task| task.release > Time::ZERO).count() > tasks.len();
+        let has_arrivals = if scenario.graph.script().is_some() { rules.requests.is_some() } else { is_stream };
         Trial { scenario, rules, has_arrivals }
     }
 
@@ -50,6 +51,15 @@ impl Trial {
             || a.team.iter().zip(&b.team).any(|(a, b)| !Arc::ptr_eq(&a.profile, &b.profile) || a.skills != b.skills)
             || (a.pacing, a.consistency, &a.resources) != (b.pacing, b.consistency, &b.resources)
             || self.rules != original.rules
+    }
+
+    pub(super) fn is_workflow(&self) -> bool {
+        self.scenario.graph.script().is_some()
+    }
+
+    pub(super) fn has_prices(&self) -> bool {
+        let steps = self.scenario.graph.script().map_or(&[][..], |script| &script.steps);
+        self.scenario.has_prices() || steps.iter().flat_map(|step| step.prices).any(|price| price > 0.0)
     }
 
     pub(super) fn has_lead(&self) -> bool {
@@ -111,7 +121,7 @@ impl Trial {
 
     pub(super) fn run(&self, replications: Range<u64>, samplers: &Samplers) -> Vec<Sample> {
         let spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
-        let (mut stats, has_prices) = (Stats::new(spec.team_prices()), self.scenario.has_prices());
+        let (mut stats, has_prices) = (Stats::new(spec.team_prices()), self.has_prices());
         let mut measure = |simulator: &mut Simulator<'_>, replication| {
             self.sample(&simulator.measure(replication, &mut stats, &|| false), has_prices)
         };
@@ -134,7 +144,11 @@ impl Trial {
         let steps = if self.rules.agent_model.tool_loops().is_some() { 3 * run.attempts } else { run.llm_calls };
         Sample {
             is_complete: run.ending == Ending::Completed,
-            time: if self.has_arrivals { run.response_s } else { run.makespan.as_secs() },
+            time: match (self.has_arrivals, &self.rules.requests) {
+                (_, Some(_)) => f64::from(run.incidents.added(AddedFigure::RequestP95Ms)) / 1e3,
+                (true, None) => run.response_s,
+                (false, None) => run.makespan.as_secs(),
+            },
             cost: if has_prices { run.cost } else { (run.input_tokens + run.output_tokens) as f64 },
             quality: run.quality,
             events: u64::from(steps) + u64::from(run.agents) + run.deliveries,

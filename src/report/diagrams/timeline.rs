@@ -452,7 +452,8 @@ fn about(facts: &Facts, step: &Step, held: &[HeldTime]) -> String {
     for held in held.iter().filter(|held| held.from >= step.start && held.to <= step.end) {
         let resource = held.resource.and_then(|resource| facts.resource(resource));
         let resource = resource.map_or(String::new(), |resource| format!(" {resource}"));
-        let _ = write!(text, ", {} {}{resource}", held.to - held.from, USES[held.of].short);
+        let name = if held.is_for_quota { "quota" } else { USES[held.of].short };
+        let _ = write!(text, ", {} {name}{resource}", held.to - held.from);
     }
     text
 }

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::experiment::PointResult;
 use crate::experiment::advice::Focus;
+use crate::experiment::causes::Diagnosis;
 use crate::experiment::result::{curve_of, is_agents};
 use crate::prediction::what_if::{RANGED, WorkflowAnswer, WorkflowRow};
 use crate::problem::{one_line, plural};
@@ -17,6 +18,7 @@ use crate::report::render::chart::{Chart, ChartMark, ChartSeries, Frame};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::rows::{self, Series, Values};
+use crate::report::wording::causes;
 
 /// The most rows of the table on a screen.
 const MOST_ROWS: usize = 12;
@@ -52,6 +54,14 @@ impl WorkflowReport<'_> {
 
     fn advised(&self) -> impl Iterator<Item = usize> + Clone {
         self.answer.curves.iter().filter_map(|(_, advised)| *advised)
+    }
+
+    /// Studies the advised concurrency under the median conditions.
+    fn diagnosis(&self) -> Option<Diagnosis> {
+        let row = self.advised().nth(self.advised().count() / 2).filter(|_| !self.answer.is_unreliable())?;
+        let result = &self.answer.result;
+        let runs = result.rows.iter().map(|row| row.runs as u64).sum();
+        self.focus.source.study((&result.axes, &self.point(row).axes), runs, |team| team.diagnose())
     }
 
     /// Returns the values of a row on the axes other than the concurrency.
@@ -378,6 +388,10 @@ impl Report for WorkflowReport<'_> {
         if shown.len() < result.rows.len() {
             document.line(format!("The table has {} of {} points; -v shows all.", shown.len(), result.rows.len()));
         }
+        if let Some(diagnosis) = self.diagnosis() {
+            document.paragraphs(causes::lines(&diagnosis, ""));
+            document.figure(causes::HEADING, &causes::picture(&diagnosis).unwrap_or_default());
+        }
         document.paragraphs(self.notes()).footer(&footer(result.seed, self.command));
         document
     }
@@ -433,6 +447,8 @@ impl Report for WorkflowReport<'_> {
                 "runs": it.runs, "failed_runs": it.failed, "runs_without_calls": it.without_calls,
             })
         });
+        document["causes"] = causes::to_json(self.diagnosis().as_ref());
+        document["answer"]["causes_of_row"] = self.advised().nth(self.advised().count() / 2).into();
         document["roles"] = answer.roles.clone().into();
         document["gustafson"] =
             answer.gustafson.as_ref().map(|it| json!({ "items": it.items, "time_s": it.seconds })).into();

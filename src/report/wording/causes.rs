@@ -14,6 +14,8 @@ use crate::scaling::Interval;
 pub(crate) const HEADING: &str = "What holds the team back";
 /// Most causes that follow the first in a sentence.
 const RUNNERS_UP: usize = 2;
+/// Most roles that are named in a sentence.
+const MOST_ROLES: usize = 4;
 /// Most bars in a picture.
 const MOST_BARS: usize = 8;
 /// A smaller change is reported as none.
@@ -41,7 +43,33 @@ pub(crate) fn label(cause: &Cause) -> String {
 /// Returns the bottleneck, the remedies, and the largest causes of cost and of lost quality, a line each. `team` follows
 /// the word "Bottleneck" if the reader would not know which team is meant.
 pub(crate) fn lines(diagnosis: &Diagnosis, team: &str) -> Vec<String> {
-    [vec![bottleneck(diagnosis, team, &name)], consequences(diagnosis, true)].concat()
+    // The work of a workflow is broken down by role.
+    let is_named = diagnosis.roles.is_empty() || diagnosis.main_causes().next().is_some();
+    let first = is_named.then(|| bottleneck(diagnosis, team, &name));
+    first.into_iter().chain(consequences(diagnosis, true)).chain(roles(diagnosis)).collect()
+}
+
+/// Returns the sentence that ranks the roles of a workflow.
+pub(crate) fn roles(diagnosis: &Diagnosis) -> Option<String> {
+    let (useful, useless): (Vec<_>, Vec<_>) = diagnosis.roles.iter().partition(|(_, it)| it.time.estimate >= 0.005);
+    let mut clauses = Vec::new();
+    for (index, (role, effect)) in useful.iter().take(MOST_ROLES).enumerate() {
+        let (role, saved) = (one_line(role), percent(effect.time.estimate.max(0.01)));
+        clauses.push(if index == 0 {
+            format!("the time of {role} saves {saved}")
+        } else {
+            format!("{role} saves {saved}")
+        });
+    }
+    if useful.len() > MOST_ROLES {
+        clauses.push("any other role saves less".to_owned());
+    } else if useless.len() > MOST_ROLES {
+        clauses.push(format!("any {}role saves nothing", if useful.is_empty() { "" } else { "other " }));
+    } else if !useless.is_empty() {
+        let names: Vec<_> = useless.iter().map(|(role, _)| one_line(role)).collect();
+        clauses.push(format!("{} saves nothing", names.join(" or ")));
+    }
+    (!clauses.is_empty()).then(|| format!("Halving {}.", clauses.join("; halving ")))
 }
 
 /// Returns the sentences on the largest cause, which `describe` names.
@@ -69,7 +97,11 @@ pub(crate) fn bottleneck(diagnosis: &Diagnosis, team: &str, describe: &dyn Fn(&C
     let gain = if goal == Goal::Completion {
         format!("{finish}; {} would", completed_after(diagnosis, effect))
     } else {
-        let subject = if diagnosis.has_arrivals { "Tasks" } else { "The job" };
+        let subject = match (diagnosis.has_arrivals, diagnosis.roles.is_empty()) {
+            (true, true) => "Tasks",
+            (true, false) => "The slowest requests",
+            (false, _) => "The job",
+        };
         let is_dearest = diagnosis.largest(Goal::Cost).is_some_and(|(_, dearest)| dearest.cause == first.cause);
         let cost = if is_dearest { format!(" and {}", costs_less(diagnosis, effect)) } else { String::new() };
         format!("{subject} would take {} less time{cost}", percent(effect.time.estimate))
@@ -175,6 +207,12 @@ pub(crate) fn to_json(diagnosis: Option<&Diagnosis>) -> Value {
     if let Some((index, (task, effect))) = about_tasks.zip(diagnosis.split.as_ref()) {
         entries[index]["split"] = effect_json(json!({ "task": task }), effect);
     }
+    for (role, effect) in &diagnosis.roles {
+        let entry = effect_json(json!({ "cause": "role", "role": role, "time_factor": 0.5, "remedy": null }), effect);
+        let is_smaller = |other: &Value| other["time_saved"].as_f64() < entry["time_saved"].as_f64();
+        let place = entries.iter().position(is_smaller).filter(|_| diagnosis.goal() == Goal::Time);
+        entries.insert(place.unwrap_or(entries.len()), entry);
+    }
     entries.into()
 }
 
@@ -195,22 +233,20 @@ pub(crate) fn picture(diagnosis: &Diagnosis) -> Option<String> {
     let cost = if diagnosis.has_prices { "Cost saved" } else { "Tokens saved" };
     let picture = |(goal, what): (Goal, &str)| {
         let shown = diagnosis.findings.iter().filter(|finding| finding.effect.improves(goal, NEGLIGIBLE));
-        bars(&format!("{what} without each cause"), shown.map(|it| (&it.cause, it.effect.on(goal))), number::percent)
+        bars(&format!("{what} without each cause"), shown.map(|it| (label(&it.cause), it.effect.on(goal))))
     };
-    let charts: String = [(diagnosis.goal(), first), (Goal::Cost, cost)].into_iter().filter_map(picture).collect();
+    let roles = diagnosis.roles.iter().map(|(role, effect)| (one_line(role).into_owned(), effect.time));
+    let charts = [(diagnosis.goal(), first), (Goal::Cost, cost)].into_iter().filter_map(picture);
+    let charts: String = charts.chain(bars("Time saved by halving each role", roles)).collect();
     (!charts.is_empty()).then(|| format!("<div class=\"grid\">{charts}</div>"))
 }
 
-/// Draws a bar for each cause. Their effects overlap, so the bars are never stacked.
-pub(crate) fn bars<'a>(
-    title: &str,
-    effects: impl Iterator<Item = (&'a Cause, Interval)>,
-    shown: fn(f64) -> String,
-) -> Option<String> {
-    let bar = |(cause, value)| ValueBar { name: label(cause), style: 0, value, is_advised: false, is_pale: false };
+/// Draws a bar for each share. The effects of causes overlap, so the bars are never stacked.
+pub(crate) fn bars(title: &str, effects: impl Iterator<Item = (String, Interval)>) -> Option<String> {
+    let bar = |(name, value)| ValueBar { name, style: 0, value, is_advised: false, is_pale: false };
     let mut bars: Vec<ValueBar> = effects.map(bar).collect();
     bars.sort_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
     bars.truncate(MOST_BARS);
-    let subtitle = "Each is removed by itself, so the bars do not add up.".to_owned();
-    BarChart { title: title.to_owned(), subtitle, axis: ChartAxis::new("", shown), bars }.to_svg(false)
+    let subtitle = "Each is a separate experiment, so the bars do not add up.".to_owned();
+    BarChart { title: title.to_owned(), subtitle, axis: ChartAxis::new("", number::percent), bars }.to_svg(false)
 }

@@ -6,10 +6,12 @@ mod workflow;
 mod workflow_picture;
 
 use std::fmt::Write as _;
+use std::sync::Arc;
 
 use serde_json::{Value, json};
 
 use crate::engine::Time;
+use crate::experiment::causes::SweepSource;
 use crate::problem::plural;
 use crate::record::Log;
 use crate::report::answer_page::AnswerPage;
@@ -17,10 +19,13 @@ use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::runs::budget::{budget_lines, waiting_json};
 use crate::report::runs::critical_path;
+use crate::report::wording::causes;
 use crate::report::wording::time_uses::{largest_shares, limits_of_run, where_time_went};
 use crate::report::{footer_without_seed, json_seconds};
 use crate::scaling::stats::quantile;
 use crate::scenario::PriceFile;
+use crate::scenario::library::no_files;
+use crate::scenario::{RecordedRuns, ScenarioFile};
 use crate::trace::replay::{AgentTime, Replay};
 use crate::trace::{Bill, Trace};
 
@@ -30,7 +35,7 @@ use workflow::WorkflowRun;
 
 /// Most runs of the printed table: those with the largest errors.
 const MAX_ROWS: usize = 12;
-/// Most steps of a run whose critical path is analysed.
+/// Most steps of a run whose critical path or roles are analysed.
 const MOST_PATH_STEPS: usize = 10_000;
 
 const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent is in a model call, and as waiting only \
@@ -58,6 +63,8 @@ struct ReplayedRun {
     workflow: Option<WorkflowRun>,
     /// The overheads on the critical path of the first run, if it records why agents waited.
     critical_path: Option<Vec<(String, f64)>>,
+    /// The scenario of the first run, if it is a workflow.
+    source: SweepSource,
 }
 
 impl ReplayReport {
@@ -79,8 +86,12 @@ impl ReplayReport {
             crate::trace::replay::replay(trace, &mut log);
             critical_path::overheads(&crate::trace::replay::facts(trace), &log)
         });
-        let (workflow, trace) = (WorkflowRun::of(trace), trace.header.trace.clone());
-        self.runs.push(ReplayedRun { trace, agents, queues, replay, bill, spending, workflow, critical_path });
+        let workflow = WorkflowRun::of(trace);
+        let is_studied = self.runs.is_empty() && workflow.is_some() && trace.steps.len() <= MOST_PATH_STEPS;
+        let runs = is_studied.then(|| RecordedRuns::new("run", std::slice::from_ref(trace))).flatten();
+        let file = runs.and_then(|runs| ScenarioFile::of_workflow("run", &Arc::new(runs), &no_files()).ok());
+        let (source, trace) = (file.as_ref().map(SweepSource::new).unwrap_or_default(), trace.header.trace.clone());
+        self.runs.push(ReplayedRun { trace, agents, queues, replay, bill, spending, workflow, critical_path, source });
     }
 
     /// Breaks down the cost of the run that was added last by agent, model and role.
@@ -100,7 +111,9 @@ impl ReplayReport {
 
     /// Describes the graph of the workflows among the runs; empty without any.
     fn graph(&self) -> String {
-        workflow::describe(&self.workflows(), (self.runs.len() == 1).then(|| self.runs[0].replay.replayed))
+        let only = self.runs.first().filter(|_| self.runs.len() == 1);
+        let roles = only.and_then(ReplayedRun::ranked_roles).map(|line| line + "\n").unwrap_or_default();
+        workflow::describe(&self.workflows(), only.map(|run| run.replay.replayed)) + &roles
     }
 
     /// Returns the spending of all runs if all are logs of real agents.
@@ -360,6 +373,14 @@ fn times_json(times: &Times) -> Value {
 }
 
 impl ReplayedRun {
+    /// Ranks the roles of a workflow, if its simulation takes about as long as the recording.
+    fn ranked_roles(&self) -> Option<String> {
+        let diagnosis = self.source.study((&[], &[]), 1, |team| team.diagnose())?;
+        let mut recorded = self.replay.recorded.into_iter().chain([self.replay.replayed]);
+        causes::roles(&diagnosis)
+            .filter(|_| recorded.any(|time| (diagnosis.seconds / time.as_secs() - 1.0).abs() <= 0.1))
+    }
+
     /// Returns the waiting by cause. The engine has no cause for a person, so that time moves out of `unknown_s`.
     fn waiting_json(&self) -> Value {
         let waiting = &self.replay.metrics.budget.waiting_by_cause;

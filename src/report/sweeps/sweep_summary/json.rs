@@ -2,11 +2,11 @@
 
 use serde_json::{Map, Value, json};
 
+use crate::experiment::causes::Cause;
 use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, TeamStanding, WinningTeam};
 use crate::experiment::summary::costs::{AdviceCost, CheaperTeam};
 use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
 use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
-use crate::experiment::causes::Cause;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
 use crate::report::sweeps::sweep_summary::advice::headline;

@@ -11,9 +11,9 @@ use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
 use crate::report::render::chart::style::{Look, STYLES, for_architecture};
 use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
 use crate::report::render::xml::escaped;
-use crate::report::render::{html, number};
+use crate::report::render::html;
 use crate::report::sweeps::sweep_summary::sentences::{
-    cost_format, count, kind_name, serial_law, shape_name, shapes, speedup, speedups, yardstick,
+    cost_format, count, kind_name, serial_law, shape_name, shapes, speedups, yardstick,
 };
 use crate::report::sweeps::sweep_summary::tables::{held, tie_key, tie_name};
 use crate::report::sweeps::sweep_summary::trade_offs;
@@ -235,9 +235,9 @@ fn losses(part: &WorkSummary) -> String {
     let chart = |row: &LawRow| {
         let (size, law) = (row.largest(), serial_law(part.is_scaled));
         let share = |lost: f64| Interval { estimate: lost / size.gap.predicted, half_width: f64::INFINITY };
-        let lost = size.gap.causes()?.iter().map(|(cause, lost)| (cause, share(*lost)));
+        let lost = size.gap.causes()?.iter().map(|(cause, lost)| (causes::label(cause), share(*lost)));
         let title = format!("Share of the speedup by {law}'s law that {} lose", plural(size.agents, "agent"));
-        Some(figure(&row.name, &causes::bars(&title, lost, number::percent)?))
+        Some(figure(&row.name, &causes::bars(&title, lost)?))
     };
     let charts: String = drawn(part).filter_map(chart).collect();
     if charts.is_empty() { charts } else { format!("<div class=\"grid\">\n{charts}</div>\n") }

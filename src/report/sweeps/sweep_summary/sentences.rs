@@ -7,6 +7,7 @@ use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_table::unfinished;
+use crate::report::wording::causes;
 
 /// Names a kind of team: `self_claim, consistency lock`.
 pub(super) fn kind_name(kind: &TeamKind) -> String {
