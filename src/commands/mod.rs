@@ -1,5 +1,7 @@
 //! L11: what the command line, Python and the playground have in common. It does no I/O.
 
 mod changes;
+mod workflow;
 
 pub use changes::Changes;
+pub use workflow::workflow_answer;

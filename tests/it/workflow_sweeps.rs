@@ -205,3 +205,25 @@ fn session_gets_one_answer_from_sweep_and_replay() {
         assert_eq!(sweep[key], replay[key], "{key}");
     }
 }
+
+#[test]
+fn recording_that_is_not_reproduced_gets_no_advice() {
+    // The time at the test runner is not part of the extracted work.
+    let scenario = b"workload: { amdahl: { tasks: 4, parallel_fraction: 1 } }\n\
+        team: { agents: 2, profile: { latency: 8s } }\nresources: { tests: { service: 30s } }";
+    let folder = TempDir::new().expect("a folder");
+    brooks("run - --trace-out t.steps.jsonl").within(&folder).stdin(scenario).run().done();
+    let text = run(&folder, "sweep t.steps.jsonl -n 1,2").done();
+    assert!(text.starts_with("No advice") && text.contains("team of 2, as recorded"), "{text}");
+    let sweep = run(&folder, "replay t.steps.jsonl -n 1,2 --format json").json();
+    assert_eq!([&sweep["unreliable"], &sweep["rows"][0]["unreliable"], &sweep["advice"][0]["unreliable"]], [true; 3]);
+}
+
+#[test]
+fn overload_is_reported_first() {
+    let scenario =
+        b"workload: { workflow: [{ role: a, time: 1s, output: 1 }], requests: { count: 9, interarrival: 1s } }\n\
+        rate_limits: [{ requests_per_minute: 30, burst: 1, when_limited: wait }]\nreplications: 2";
+    let text = brooks("sweep -").stdin(scenario).run().done();
+    assert!(text.starts_with("The rate limit sustains at most 30 requests a minute, so it cannot"), "{text}");
+}

@@ -9,8 +9,10 @@ use crate::scenario::{ScenarioFile, TEAM_SIZE, to_yaml};
 use crate::trace::replay::replay;
 use crate::trace::{Bill, Trace};
 
-/// Tasks times replications of a point. The noise of single tasks averages out in a long recording.
-const TASK_RUNS: usize = 4_000;
+/// The most and the fewest replications of a point. The noise of single tasks averages out in a long recording, so each
+/// multiple of `TASKS_FOR_ALL_RUNS` divides them.
+const RUNS: (usize, usize) = (400, 40);
+const TASKS_FOR_ALL_RUNS: usize = 200;
 /// Largest relative error of time or cost at which a simulation counts as repeating its recording.
 const TOLERANCE: f64 = 0.1;
 /// Relative error of time beyond which a simulation says nothing reliable about other teams.
@@ -65,7 +67,7 @@ impl WhatIf {
     }
 
     pub(super) fn replications(&self) -> u64 {
-        (TASK_RUNS / self.data.tasks.max(1)).clamp(30, 200) as u64
+        (RUNS.0 / self.data.tasks.div_ceil(TASKS_FOR_ALL_RUNS).max(1)).max(RUNS.1) as u64
     }
 
     /// Sets the replications and the recorded team size. Returns how close that team comes to the recording, unless none

@@ -93,7 +93,7 @@ impl RunPicker {
                 let others = plural(count - self.workflows.len(), "run");
                 notes.push(format!("left out {others} of {count} with no model call, or of a coding agent"));
             }
-            let file = of_workflow(name, Arc::new(runs), self.workflows, prices)?;
+            let file = of_workflow(name, &Arc::new(runs), self.workflows, prices)?;
             return Ok(Recording { file, session: None, notes });
         }
         let Some((_, number, trace)) = self.session else {
@@ -116,7 +116,7 @@ impl RunPicker {
 /// Returns the scenario of a workflow. Its runs become text only if somebody asks for the file.
 fn of_workflow(
     name: &str,
-    runs: Arc<RecordedRuns>,
+    runs: &Arc<RecordedRuns>,
     traces: Vec<Trace>,
     prices: Option<&PriceFile>,
 ) -> Result<ScenarioFile, Problems> {
@@ -136,7 +136,7 @@ fn of_workflow(
         let text = || traces.iter().map(native::write).collect::<String>().into_bytes();
         (wanted == FILE).then(text).ok_or_else(|| "there is no other file".to_owned())
     });
-    let file = ScenarioFile::of_workflow(name, &runs, &files)?;
+    let file = ScenarioFile::of_workflow(name, runs, &files)?;
     if settings.is_empty() { Ok(file) } else { file.with(&settings.into_iter().collect::<Vec<_>>()) }
 }
 
@@ -146,8 +146,10 @@ impl Recording {
         let mut sizes: Vec<u32> = match self.file.workflow() {
             None => (1..=LARGEST_TEAM).collect(),
             Some(workflow) => {
-                let most = (workflow.widest as u32).clamp(2, HIGHEST_CONCURRENCY);
-                (0..most.ilog2() + 1).map(|power| 1 << power).chain([most]).collect()
+                // Steps that ran in sequence get a range, unless they are a conversation.
+                let least = workflow.recording().map_or(1, |runs| runs.widest().min(2));
+                let most = (workflow.widest.max(least) as u32).min(HIGHEST_CONCURRENCY);
+                (0..=most.ilog2()).map(|power| 1 << power).chain([most]).collect()
             }
         };
         sizes.extend(self.file.root().get(TEAM_SIZE).and_then(Node::whole).map(|size| size as u32));

@@ -32,8 +32,8 @@ pub(crate) struct WorkflowAnswer {
     pub(crate) curves: Vec<(Vec<usize>, Option<usize>)>,
     pub(crate) recorded: Option<RecordedWorkflow>,
     pub(crate) roles: Vec<String>,
-    /// The most steps that can run at once, unless the points differ in that.
-    pub(crate) widest: Option<usize>,
+    /// The most steps that can run at once at any point.
+    pub(crate) widest: usize,
     pub(crate) gustafson: Option<GustafsonCheck>,
 }
 
@@ -117,14 +117,15 @@ impl WorkflowAnswer {
             let file = ScenarioFile::of_workflow(file.name(), runs, &no_files())?;
             RecordedWorkflow::new(runs, &file)
         });
-        let changes_graph = |path: &str| path.starts_with("workload") && !path.starts_with("workload.requests");
+        let items = sweep.axes().iter().filter(|axis| axis.path == "workload.items").flat_map(|axis| &axis.values);
+        let widest = items.filter_map(Node::whole).map(|count| count as usize).fold(workflow.widest, usize::max);
         Ok(Some(WorkflowAnswer {
             result: result.clone(),
             rows,
             curves,
             recorded: recorded.transpose()?,
             roles: workflow.roles(),
-            widest: Some(workflow.widest).filter(|_| !sweep.axes().iter().any(|axis| changes_graph(&axis.path))),
+            widest,
             gustafson: GustafsonCheck::new(question, runs.and_then(|runs| runs.likely().find_map(Workflow::items))),
         }))
     }

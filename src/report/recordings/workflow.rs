@@ -10,6 +10,7 @@ use crate::experiment::causes::Diagnosis;
 use crate::experiment::result::{curve_of, is_agents};
 use crate::prediction::what_if::{RANGED, WorkflowAnswer, WorkflowRow};
 use crate::problem::{one_line, plural};
+use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::footer;
 use crate::report::recordings::reproduction::{mark_unreliable, unreliable};
@@ -22,6 +23,7 @@ use crate::report::wording::causes;
 
 /// The most rows of the table on a screen.
 const MOST_ROWS: usize = 12;
+const CHART: &str = "Time by concurrency";
 /// The most curves in the chart.
 const MOST_LINES: usize = 8;
 /// The most roles that are named.
@@ -81,13 +83,17 @@ impl WorkflowReport<'_> {
             (_, [(curve, advised)]) => vec![self.advice(curve, *advised)],
             _ => vec![self.overview()],
         };
-        lines.extend(self.doubt());
+        lines.extend(self.doubt().into_iter().chain(self.room()));
         lines.extend(
             self.advised()
                 .max_by(|&a, &b| self.failed(a).total_cmp(&self.failed(b)))
                 .and_then(|row| self.failures(row)),
         );
-        lines.extend(self.capacity());
+        if let Some(capacity) = self.capacity() {
+            // No concurrency makes up for too low a limit.
+            let is_overloaded = !answer.is_unreliable() && self.steady_rate() > answer.rows[0].sustained;
+            lines.insert(if is_overloaded { 0 } else { lines.len() }, capacity);
+        }
         lines
     }
 
@@ -101,15 +107,12 @@ impl WorkflowReport<'_> {
             return "No run completed: a call ran out of retries, or the run reached a limit.".to_owned();
         };
         let concurrency = self.point(row).agents;
-        let times = || curve.iter().filter_map(|&row| self.answer.rows[row].seconds);
-        let is_flat =
-            times().count() == curve.len() && times().all(|time| is_same(time, times().next().unwrap_or(0.0)));
         let figures = self.figures(row, curve);
         match curve.len() {
-            1 => format!("With a concurrency of {concurrency}: {figures}."),
-            _ if is_flat && self.answer.widest == Some(1) => {
+            _ if self.answer.widest == 1 && self.answer.rows[row].rate.is_none() => {
                 format!("Concurrency does not help, because each step waits for the one before: {figures}.")
             }
+            1 => format!("With a concurrency of {concurrency}: {figures}."),
             _ => format!("Use a concurrency of {concurrency}: {figures}."),
         }
     }
@@ -120,7 +123,12 @@ impl WorkflowReport<'_> {
         if let Some(rate) = self.answer.rows[row].rate {
             let (p50, p95) = (number::seconds(mean(point, "request_p50_s").unwrap_or(0.0)), number::seconds(time));
             let each = cost(point).map_or(String::new(), |cost| format!(", and each costs {}", number::money(cost)));
-            return format!("at {}, half take up to {p50} and 95 % up to {p95}{each}", per_minute(rate));
+            let load = if rate.is_finite() {
+                format!("at {}", per_minute(rate))
+            } else {
+                "of requests that arrive together".to_owned()
+            };
+            return format!("{load}, half take up to {p50} and 95 % up to {p95}{each}");
         }
         let recorded = self.answer.recorded.as_ref().map(|it| it.reproduction);
         let recorded = recorded.map(|it| (it.seconds.0, it.cost.map(|cost| cost.0), " as recorded".to_owned()));
@@ -212,14 +220,30 @@ impl WorkflowReport<'_> {
     fn capacity(&self) -> Option<String> {
         let first = self.answer.rows.first()?;
         let most = first.sustained.filter(|_| self.has_one_capacity())?;
-        let rate =
-            first.rate.filter(|rate| self.answer.rows.iter().all(|row| row.rate.is_some_and(|it| is_same(it, *rate))));
-        let load = match rate {
-            Some(rate) if rate > most => "; at this load, the waits grow for as long as it lasts".to_owned(),
+        let load = match self.steady_rate() {
+            Some(rate) if rate > most => ", so it cannot carry this load".to_owned(),
             Some(rate) => format!("; this load uses {} of that", number::percent(rate / most)),
             None => String::new(),
         };
         Some(format!("The rate limit sustains at most {}{load}.", per_minute(most)))
+    }
+
+    /// Returns the requests per minute, if all rows have the same.
+    fn steady_rate(&self) -> Option<f64> {
+        let rows = &self.answer.rows;
+        let is_common = |rate: &f64| rows.iter().all(|row| row.rate.is_some_and(|it| is_same(it, *rate)));
+        rows.first()?.rate.filter(|rate| rate.is_finite()).filter(is_common)
+    }
+
+    /// Suggests a higher concurrency if the advised one is the highest that was tried.
+    fn room(&self) -> Option<String> {
+        let highest = self.answer.result.rows.iter().map(|row| row.agents).max()?;
+        let is_at_top =
+            self.answer.curves[0].0.len() > 1 && self.advised().any(|row| self.point(row).agents == highest);
+        let widest = self.answer.widest;
+        (is_at_top && widest > highest as usize).then(|| {
+            format!("No higher concurrency was tried, but up to {widest} steps can run at once: -n {highest},{widest}.")
+        })
     }
 
     fn has_one_capacity(&self) -> bool {
@@ -274,11 +298,11 @@ impl WorkflowReport<'_> {
                 Cell::shown(tokens.filter(|tokens| *tokens > 0.0), number::tokens),
                 Cell::shown(has_failures.then_some(row.failed_share), number::percent),
                 Cell::shown(row.sustained.filter(|_| !self.has_one_capacity()), number::significant),
-                Cell::optional((is_advised && !self.answer.is_unreliable()).then_some("advised"), Cell::text),
+                Cell::text(if is_advised && !self.answer.is_unreliable() { "advised" } else { "" }),
             ]);
             table.push(cells);
         }
-        table.retain(|_, cells| cells.iter().any(|cell| **cell != Cell::none()));
+        table.retain(|_, cells| cells.iter().any(|cell| **cell != Cell::none() && **cell != Cell::text("")));
         table
     }
 
@@ -297,11 +321,6 @@ impl WorkflowReport<'_> {
                 f64::from(many) / f64::from(few),
             ));
         }
-        let highest = answer.result.rows.iter().map(|row| row.agents).max().unwrap_or(1);
-        let is_at_top = self.advised().any(|row| self.point(row).agents == highest) && answer.curves[0].0.len() > 1;
-        if let Some(widest) = answer.widest.filter(|&widest| is_at_top && widest > highest as usize) {
-            lines.push(format!("Up to {widest} steps can run at once; try -n {highest},{widest}."));
-        }
         lines.extend(self.recorded());
         let mut roles: Vec<_> = answer.roles.iter().take(MOST_ROLES).map(|role| one_line(role).into_owned()).collect();
         roles
@@ -314,9 +333,10 @@ impl WorkflowReport<'_> {
 
     fn recorded(&self) -> Option<String> {
         let recorded = self.answer.recorded.as_ref()?;
-        let (own, calls) = (recorded.reproduction, plural(number::mean_count(recorded.calls), "call"));
+        let (own, calls) =
+            (recorded.reproduction, plural(number::plain((recorded.calls * 10.0).round() / 10.0), "call"));
         let runs =
-            if recorded.runs == 1 { "one run".to_owned() } else { format!("{} runs, on average", recorded.runs) };
+            if recorded.runs == 1 { "one run".to_owned() } else { format!("{} runs with a mean", recorded.runs) };
         let mut text = format!(
             "Recorded: {runs} of {calls} in {} at a concurrency of {} (simulated: {}).",
             number::seconds(own.seconds.0),
@@ -373,6 +393,18 @@ impl WorkflowReport<'_> {
         let (x, y) = (ChartAxis::chosen("concurrency", AxisUnit::Whole), ChartAxis::time(time));
         Chart { x, y, series: series.collect(), ..Chart::default() }.to_svg(Frame::MAIN)
     }
+
+    pub(crate) fn page(&self) -> AnswerPage {
+        let result = &self.answer.result;
+        AnswerPage {
+            title: result.scenario.clone(),
+            verdict: self.headline(),
+            pictures: self.chart().map(|chart| (CHART.to_owned(), chart)).into_iter().collect(),
+            tables: vec![("Results".to_owned(), self.table(&self.shown(true)))],
+            method: self.notes(),
+            footer: footer(result.seed, self.command),
+        }
+    }
 }
 
 impl Report for WorkflowReport<'_> {
@@ -381,7 +413,7 @@ impl Report for WorkflowReport<'_> {
         let mut document = Document::titled(&result.scenario);
         document.wrapped_headline(self.headline()).gap();
         if detail.is_page() {
-            document.figure("Time by concurrency", &self.chart().unwrap_or_default());
+            document.figure(CHART, &self.chart().unwrap_or_default());
         }
         let shown = self.shown(detail.is_verbose || detail.is_page());
         document.table(self.table(&shown), TableFit::Wrap).gap();

@@ -51,7 +51,7 @@ static LOAD: Section = section(
     "Requests that share the rate limits. The team size is the concurrency of each.",
     &[
         key("count", COUNT, "100", "Number of requests."),
-        needed("interarrival", Expects::Dist(Unit::Seconds), "Time between two arrivals."),
+        key("interarrival", Expects::Dist(Unit::Seconds), "0s", "Time between two arrivals."),
     ],
 );
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::engine::Sampler;
+use crate::engine::{Dist, Sampler};
 use crate::problem::quantity::Unit;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems, one_line};
@@ -190,8 +190,10 @@ impl Resolver<'_> {
             }
             None => self.listed_steps(node)?,
         };
-        let load = root.get("workload.requests.interarrival").map(|time| {
-            let seconds = self.dist(time, Unit::Seconds, "workload.requests.interarrival");
+        let load = root.get("workload.requests").map(|node| {
+            let given = node.key("interarrival");
+            let seconds =
+                given.map_or(Dist::Constant(0.0), |it| self.dist(it, Unit::Seconds, "workload.requests.interarrival"));
             let count = count("workload.requests.count").unwrap_or(DEFAULT_REQUESTS);
             Load { count, interarrival: Sampler::new(&seconds), mean: seconds.mean() }
         });

@@ -69,6 +69,11 @@ impl RecordedRuns {
         self.likely().enumerate().any(|(index, likely)| !std::ptr::eq(likely, self.get(index, reading)))
     }
 
+    /// Returns the most steps that can run at once in any reading.
+    pub(crate) fn widest(&self) -> usize {
+        self.runs.iter().flatten().map(|run| run.widest()).max().unwrap_or(1)
+    }
+
     /// Returns the recorded concurrency.
     pub(crate) fn width(&self) -> u32 {
         self.likely().map(|run| run.width).max().unwrap_or(1) as u32
