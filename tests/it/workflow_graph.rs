@@ -162,6 +162,43 @@ fn later_roles_continue_the_branch_that_ended_last() {
 }
 
 #[test]
+fn the_last_branch_ends_like_the_others() {
+    let mut spans = Spans::new(4000);
+    for (role, times) in [("draft", (0, 1000)), ("draft", (0, 3000)), ("check", (1000, 2000)), ("check", (3000, 4000))]
+    {
+        spans.call(1, role, times, 300);
+    }
+    assert_eq!(spans.graph()["outline"], "[2 × (draft → check)]");
+}
+
+#[test]
+fn unlike_roles_with_one_input_are_independent() {
+    let outline = |input: u64| {
+        let mut spans = Spans::new(2000);
+        spans.call(1, "legal", (0, 1000), 300);
+        spans.call(1, "market", (0, 1500), 302);
+        spans.call(1, "risk", (1000, 2000), input);
+        spans.graph()["outline"].take()
+    };
+    assert_eq!(outline(305), "[legal | market | risk]");
+    assert_eq!(outline(400), "[market | legal → risk]");
+}
+
+#[test]
+fn branches_that_queue_between_calls_release_their_slot() {
+    let mut spans = Spans::new(4000);
+    for start in [0, 0, 1000, 1000] {
+        let item = spans.add(1, (0, start + 3000), &json!({}));
+        spans.call(item, "draft", (start, start + 1000), 300);
+        spans.call(item, "check", (start + 2000, start + 3000), 300);
+    }
+    let graph = spans.graph();
+    assert_eq!((&graph["outline"], &graph["concurrency"]), (&json!("[4 × (draft → check)]"), &json!(2)));
+    let tasks = graph["tasks"].as_array().unwrap();
+    assert!(tasks.len() == 8 && tasks.iter().all(|task| task["steps"][0]["gap_s"] == 0), "{graph}");
+}
+
+#[test]
 fn graph_steps_decide_over_times_and_roles() {
     let mut spans = Spans::new(4000);
     for (index, (node, step)) in (0..).zip([("legal", 1), ("market", 1), ("retry", 2), ("retry", 3)]) {
@@ -222,6 +259,8 @@ fn runs_that_end_in_an_error_are_not_completed() {
     let (mut raised, mut last_call, mut retried) = (map_reduce(), map_reduce(), map_reduce());
     raised.0[0]["status"] = json!({ "code": 2 });
     last_call.0[5]["attributes"]["error.type"] = json!("RateLimitError");
+    // A branch outlives the run.
+    last_call.call(1, "worker", (5500, 8000), 300);
     retried.0[2]["attributes"]["error.type"] = json!("RateLimitError");
     let runs = [raised, last_call, retried, map_reduce()];
     let lines = runs.iter().enumerate().map(|(index, run)| run.text("app").replace("\"t\"", &format!("\"t{index}\"")));

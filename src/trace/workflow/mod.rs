@@ -28,6 +28,7 @@ pub(crate) use tasks::Task;
 use std::collections::BTreeMap;
 
 use self::step::Part;
+use self::tasks::SlotUse;
 use crate::engine::{Keys, Time};
 use crate::trace::model::{Operation, Trace, TraceStep};
 
@@ -107,6 +108,7 @@ pub(crate) struct Workflow {
     /// True if the run ended in an error.
     pub(crate) failed: bool,
     arrangement: Part,
+    slot_use: SlotUse,
     /// Steps that the arrangement refers to.
     steps: Vec<Step>,
 }
@@ -117,9 +119,10 @@ impl Workflow {
         let tree::Run { root, mut steps, roles, models, end } = tree::Run::of(trace)?;
         steps.iter().find(|step| step.is_call)?;
         let arrangement = order::arrange(&root, reading, &mut steps);
-        let (width, last_end) = tasks::set_gaps(&arrangement, &mut steps);
+        let slot_use = SlotUse::of(&arrangement, &steps);
+        let (width, last_end) = tasks::set_gaps(&arrangement, &mut steps, slot_use);
         Some(Workflow {
-            tasks: tasks::tasks(&arrangement, &steps),
+            tasks: tasks::tasks(&arrangement, &steps, slot_use),
             roles,
             models,
             width,
@@ -127,6 +130,7 @@ impl Workflow {
             recorded: end,
             failed: trace.header.outcome.as_ref().is_some_and(|outcome| outcome.success == Some(false)),
             arrangement,
+            slot_use,
             steps,
         })
     }
@@ -193,7 +197,7 @@ impl Workflow {
         }
         let mut changed = self.clone();
         change(&mut changed.arrangement, &mut changed.steps);
-        changed.tasks = tasks::tasks(&changed.arrangement, &changed.steps);
+        changed.tasks = tasks::tasks(&changed.arrangement, &changed.steps, self.slot_use);
         Ok(changed)
     }
 }

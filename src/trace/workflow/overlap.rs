@@ -3,13 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::conversation::Turn;
 use super::tree::{NO_CALLS, Node, Shape};
 use crate::engine::Time;
 
 /// Spans start "together" if a slot was idle for less than this share of their median time.
 const TOGETHER: f64 = 0.15;
 
-/// Cuts siblings into blocks wherever nothing is under way, unless all slots merely came free together.
+/// Cuts siblings into blocks wherever nothing is under way, unless all slots merely came free together, or the last
+/// branch goes on as the others did.
 pub(super) fn blocks(children: &[Node]) -> Vec<&[Node]> {
     let mut starts: Vec<usize> = Vec::new();
     let mut busy_until = Time::ZERO;
@@ -21,9 +23,18 @@ pub(super) fn blocks(children: &[Node]) -> Vec<&[Node]> {
     }
     starts.push(children.len());
     let mut cuts = vec![0];
-    for wave in starts.windows(3) {
-        if !is_next_wave(&children[wave[0]..wave[1]], &children[wave[1]..wave[2]]) {
-            cuts.push(wave[1]);
+    // Shapes that open the branches of the current block, and those that continue them.
+    let (mut heads, mut later) = (BTreeSet::new(), BTreeSet::new());
+    for bounds in starts.windows(3) {
+        let (wave, next) = (&children[bounds[0]..bounds[1]], &children[bounds[1]..bounds[2]]);
+        if cuts.last() == Some(&bounds[0]) {
+            (heads, later) = (opening(wave).iter().map(|node| node.shape).collect(), BTreeSet::new());
+        }
+        later.extend(wave.iter().map(|node| node.shape).filter(|shape| !heads.contains(shape)));
+        let last = wave.iter().max_by_key(|node| node.end).map(|node| node.shape);
+        let goes_on = later.contains(&next[0].shape) && last != Some(next[0].shape);
+        if !goes_on && !is_next_wave(wave, next) {
+            cuts.push(bounds[1]);
         }
     }
     cuts.push(children.len());
@@ -34,13 +45,13 @@ pub(super) fn blocks(children: &[Node]) -> Vec<&[Node]> {
 /// free, and did not read the replies.
 fn is_next_wave(wave: &[Node], next: &[Node]) -> bool {
     let ([_, .., last], Some(first)) = (wave, next.first()) else { return false };
-    let free = wave.iter().filter(|node| node.overlaps(last)).map(|node| node.end).fold(last.end, Time::min);
+    let free = wave.iter().filter(|node| node.overlaps(last)).map(|node| node.closed).fold(last.closed, Time::min);
     let mut times: Vec<Time> = wave.iter().map(|node| node.end - node.start).collect();
     times.sort_unstable();
     let mut grown: BTreeMap<Shape, u64> = BTreeMap::new();
     for node in wave.iter().filter(|node| node.shape != NO_CALLS) {
         let input = grown.entry(node.shape).or_default();
-        *input = node.turn.map_or(u64::MAX, super::conversation::Turn::grown).max(*input);
+        *input = node.turn.map_or(u64::MAX, Turn::grown).max(*input);
     }
     let is_more_of_the_same =
         |node: &Node| grown.get(&node.shape).is_some_and(|&grown| node.turn.is_none_or(|turn| turn.input < grown));
@@ -51,8 +62,7 @@ fn is_next_wave(wave: &[Node], next: &[Node]) -> bool {
 /// Splits a block into independent branches. A role that opened the block opens a branch. Any other continues the branch
 /// that ended last, by preference one that ended in the role that it usually follows.
 pub(super) fn branches(block: &[Node]) -> Vec<Vec<&Node>> {
-    let first_end = block.iter().map(Node::firm_end).min().unwrap_or_default();
-    let heads: BTreeSet<Shape> = block.iter().filter(|node| node.opened < first_end).map(|node| node.shape).collect();
+    let heads = heads(block);
     let mut counts: BTreeMap<(Shape, Shape), usize> = BTreeMap::new();
     for branch in chain(block, &heads, &BTreeMap::new()) {
         for pair in branch.windows(2) {
@@ -62,6 +72,31 @@ pub(super) fn branches(block: &[Node]) -> Vec<Vec<&Node>> {
     let mut pairs: Vec<_> = counts.into_iter().collect();
     pairs.sort_by_key(|&((_, before), count)| (count, std::cmp::Reverse(before)));
     chain(block, &heads, &pairs.into_iter().map(|(pair, _)| pair).collect())
+}
+
+/// Returns the nodes of a block that opened before any had ended.
+fn opening(block: &[Node]) -> &[Node] {
+    let first_end = block.iter().map(Node::firm_end).min().unwrap_or_default();
+    &block[..block.partition_point(|node| node.opened < first_end)]
+}
+
+/// Returns the shapes that open branches. Where unlike roles open a block with one input, a role that follows once with
+/// the same input only waited for a slot.
+fn heads(block: &[Node]) -> BTreeSet<Shape> {
+    let mut heads: BTreeSet<Shape> = opening(block).iter().map(|node| node.shape).collect();
+    let turns = || opening(block).iter().filter_map(|node| node.turn);
+    let inputs = turns().map(|turn| turn.input).min().zip(turns().map(|turn| turn.input).max());
+    let (Some((least, most)), Some(reply)) = (inputs, turns().map(|turn| turn.output).min()) else { return heads };
+    let mut counts: BTreeMap<Shape, usize> = BTreeMap::new();
+    for node in block {
+        *counts.entry(node.shape).or_default() += 1;
+    }
+    let has_same_input = |turn: Turn| turn.input.max(most) - turn.input.min(least) <= reply / 10;
+    if heads.len() > 1 {
+        let waited = block.iter().filter(|node| counts[&node.shape] == 1 && node.turn.is_some_and(has_same_input));
+        heads.extend(waited.map(|node| node.shape));
+    }
+    heads
 }
 
 fn chain<'a>(block: &'a [Node], heads: &BTreeSet<Shape>, usual: &BTreeMap<Shape, Shape>) -> Vec<Vec<&'a Node>> {

@@ -37,7 +37,9 @@ impl Chat {
             let end = (turns.last()?.0 + 1..).find(|&at| step(at).is_none_or(|step| step.tools == 0))?;
             let speakers = turns.iter().map(|(_, turn)| turn.role).collect::<BTreeSet<_>>().len();
             let tokens: Vec<Turn> = turns.iter().filter_map(|(_, turn)| Turn::of(turn)).collect();
-            (speakers > 1 && is_conversation(&tokens)).then_some(Chat { turns, end, speakers })
+            // The inputs of a short pipeline can grow by chance.
+            let is_long = turns.len() > speakers.min(3);
+            (speakers > 1 && is_long && is_conversation(&tokens)).then_some(Chat { turns, end, speakers })
         });
         chats.max_by_key(|chat| chat.turns.len())
     }

@@ -14,25 +14,72 @@ pub(crate) struct Task<S = Step> {
     pub(crate) after: Vec<usize>,
 }
 
+/// What takes a slot.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum SlotUse {
+    /// A branch, from its first step to its last.
+    #[default]
+    Branch,
+    /// Each call, with the tools after it, as under a semaphore around the model's client.
+    Call,
+}
+
+impl SlotUse {
+    /// Returns [`SlotUse::Call`] if more branches than steps were under way, and their pauses were waits for a slot.
+    pub(super) fn of(part: &Part, steps: &[Step]) -> SlotUse {
+        let tasks = cut(part, steps, Step::is_gap, SlotUse::Branch);
+        let work =
+            || tasks.iter().flat_map(|task| &task.steps).map(|&index| &steps[index]).filter(|step| !step.is_gap());
+        let slots = most_at_once(work().map(|step| (step.start, step.end())));
+        if width(&tasks, steps) <= slots {
+            return SlotUse::Branch;
+        }
+        // Changes in the number of steps under way, and of branches that pause between two steps.
+        let mut changes: Vec<(Time, isize, isize)> =
+            work().flat_map(|step| [(step.start, 1, 0), (step.end(), -1, 0)]).collect();
+        for pair in tasks.iter().flat_map(|task| task.steps.windows(2)) {
+            let (from, to) = (steps[pair[0]].end(), steps[pair[1]].start);
+            changes.extend([(from, 0, 1), (to.max(from), 0, -1)]);
+        }
+        changes.sort_unstable();
+        let (mut running, mut pausing, mut paused, mut queued) = (0, 0, 0.0, 0.0);
+        for pair in changes.windows(2) {
+            (running, pausing) = (running + pair[0].1, pausing + pair[0].2);
+            let time = (pair[1].0 - pair[0].0).as_secs() * pausing as f64;
+            paused += time;
+            queued += if running >= slots as isize { time } else { 0.0 };
+        }
+        if queued > QUEUED_SHARE * paused { SlotUse::Call } else { SlotUse::Branch }
+    }
+}
+
+/// Pauses are waits for a slot if all slots are taken for this share of them.
+const QUEUED_SHARE: f64 = 0.75;
+
 /// Returns the tasks of an arrangement by recorded start, without the steps that take no time.
-pub(super) fn tasks(part: &Part, steps: &[Step]) -> Vec<Task> {
+pub(super) fn tasks(part: &Part, steps: &[Step], slot_use: SlotUse) -> Vec<Task> {
     let is_idle = |step: &Step| step.is_gap() && step.gap == Time::ZERO;
     let fill = |task: Task<usize>| Task {
         steps: task.steps.iter().map(|&index| steps[index]).filter(|step| !is_idle(step)).collect(),
         after: task.after,
     };
-    cut(part, steps, is_idle).into_iter().map(fill).collect()
+    cut(part, steps, is_idle, slot_use).into_iter().map(fill).collect()
 }
 
-/// Sets the gap of each step: the time that remains after the wait for its predecessors and for a slot. Returns the most
-/// tasks that were under way at once, and the end of the last step.
-pub(super) fn set_gaps(part: &Part, steps: &mut [Step]) -> (usize, Time) {
-    let tasks = cut(part, steps, |_| false);
-    let width = most_at_once(tasks.iter().filter_map(|task| {
+/// Returns the most tasks that were under way at once.
+fn width(tasks: &[Task<usize>], steps: &[Step]) -> usize {
+    most_at_once(tasks.iter().filter_map(|task| {
         let mut work = task.steps.iter().map(|&index| &steps[index]).filter(|step| !step.is_gap());
         let first = work.next()?;
         Some((first.start, work.next_back().unwrap_or(first).end()))
-    }));
+    }))
+}
+
+/// Sets the gap of each step: the time that remains after the wait for its predecessors and for a slot. Returns the number
+/// of slots, and the end of the last step.
+pub(super) fn set_gaps(part: &Part, steps: &mut [Step], slot_use: SlotUse) -> (usize, Time) {
+    let tasks = cut(part, steps, |_| false, slot_use);
+    let width = width(&tasks, steps);
     let mut slots: BinaryHeap<Reverse<Time>> = vec![Reverse(Time::ZERO); width].into();
     let mut ends: Vec<Time> = Vec::with_capacity(tasks.len());
     for task in &tasks {
@@ -63,8 +110,8 @@ pub(super) fn most_at_once(intervals: impl Iterator<Item = (Time, Time)>) -> usi
 }
 
 /// Cuts an arrangement into tasks, sorted by start and after their predecessors.
-fn cut(part: &Part, steps: &[Step], is_idle: fn(&Step) -> bool) -> Vec<Task<usize>> {
-    let mut cutter = Cutter { steps, is_idle, tasks: Vec::new() };
+fn cut(part: &Part, steps: &[Step], is_idle: fn(&Step) -> bool, slot_use: SlotUse) -> Vec<Task<usize>> {
+    let mut cutter = Cutter { steps, is_idle, slot_use, tasks: Vec::new() };
     cutter.add(part, &mut Vec::new(), &mut false);
     let mut tasks = cutter.tasks;
     let mut starts: Vec<Time> = Vec::with_capacity(tasks.len());
@@ -88,6 +135,7 @@ struct Cutter<'a> {
     steps: &'a [Step],
     /// Selects the steps that are only needed to join several tasks.
     is_idle: fn(&Step) -> bool,
+    slot_use: SlotUse,
     tasks: Vec<Task<usize>>,
 }
 
@@ -97,7 +145,9 @@ impl Cutter<'_> {
     fn add(&mut self, part: &Part, last: &mut Vec<usize>, has_slot: &mut bool) {
         match part {
             Part::Step(step) if (self.is_idle)(&self.steps[*step]) && last.len() < 2 => {}
-            Part::Step(step) if *has_slot => self.tasks[last[0]].steps.push(*step),
+            Part::Step(step) if *has_slot && (self.slot_use == SlotUse::Branch || !self.steps[*step].is_call) => {
+                self.tasks[last[0]].steps.push(*step)
+            }
             Part::Step(step) => {
                 let after = std::mem::replace(last, vec![self.tasks.len()]);
                 self.tasks.push(Task { steps: vec![*step], after });

@@ -21,6 +21,8 @@ pub(super) const NO_CALLS: Shape = 0;
 pub(super) struct Node {
     /// Start of the outermost span that contains nothing else.
     pub(super) opened: Time,
+    /// End of that span.
+    pub(super) closed: Time,
     /// Start of the first step.
     pub(super) start: Time,
     /// End of the last step.
@@ -82,7 +84,8 @@ impl Run {
             let Some(mut node) = builder.around(own[index].take(), std::mem::take(&mut children[index])) else {
                 continue;
             };
-            node.opened = times[index].map_or(node.opened, |(start, _)| at(start));
+            (node.opened, node.closed) =
+                times[index].map_or((node.start, node.end), |(start, end)| (at(start), at(end)));
             node.graph_step = spans[index].graph_step;
             node.is_tool |= recorded[index].is_some_and(|step| step.operation == Operation::ExecuteTool);
             parent.map_or(&mut roots, |parent| &mut children[parent]).push(node);

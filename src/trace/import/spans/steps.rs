@@ -245,17 +245,15 @@ impl Converter<'_> {
         builder.finish(origin.is_none_or(|origin| origin != "start"))
     }
 
-    /// Returns the outcome of a run that ended in an error: that of its last root, or of a call that nothing followed.
+    /// Returns the outcome of a run that ended in an error: that of its last root, or of the last call before the root
+    /// ended. Other branches can go on after that.
     fn failure(&self) -> Option<Outcome> {
-        let last = |is_wanted: &dyn Fn(usize) -> bool| {
-            (0..self.spans.len())
-                .filter(|&at| is_wanted(at))
-                .max_by_key(|&at| self.ends[at].at)
-                .map(|at| &self.spans[at])
-        };
-        let root = last(&|at| self.tree.parent[at].is_none());
-        let work = last(&|at| self.spans[at].kind.is_call() || self.spans[at].kind == SpanKind::Tool);
-        let reason = root.and_then(error).or_else(|| work.filter(|span| span.kind.is_call()).and_then(error))?;
+        let (all, end) = (0..self.spans.len(), |&at: &usize| self.ends[at].at);
+        let root = all.clone().filter(|&at| self.tree.parent[at].is_none()).max_by_key(end)?;
+        let is_work = |span: &Span| span.kind.is_call() || span.kind == SpanKind::Tool;
+        let last = all.filter(|at| is_work(&self.spans[*at]) && end(at) <= end(&root)).max_by_key(end);
+        let last_call = last.map(|at| &self.spans[at]).filter(|span| span.kind.is_call());
+        let reason = error(&self.spans[root]).or_else(|| last_call.and_then(error))?;
         Some(Outcome { success: Some(false), reason: Some(reason.to_owned()), ..Outcome::default() })
     }
 
