@@ -12,8 +12,9 @@ const BATCHES: usize = 10;
 const FIGURES: usize = 3;
 /// Deviations are stored as multiples of the reciprocal, so that they pass through text unchanged.
 const RESOLUTION: f64 = 4096.0;
-/// The one-sided 95 % quantile of Student's t by the number of batches. A single batch says nothing about the noise.
-const T_ONE_SIDED: [f64; BATCHES + 1] = [0.0, 0.0, 6.314, 2.920, 2.353, 2.132, 2.015, 1.943, 1.895, 1.860, 1.833];
+/// The factors of 95 % and 99 % intervals by the number of batches, from Student's t. One batch says nothing about noise.
+const T_95: [f64; BATCHES + 1] = [0.0, 0.0, 12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
+const T_99: [f64; BATCHES + 1] = [0.0, 0.0, 63.657, 9.925, 5.841, 4.604, 4.032, 3.707, 3.499, 3.355, 3.250];
 
 /// A figure that the advice weighs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,12 +34,13 @@ pub(crate) struct BatchMeans {
 }
 
 impl BatchMeans {
-    /// Returns the margin of the difference to another team in a figure, at 95 % on one side.
-    pub(crate) fn margin(&self, other: &BatchMeans, figure: WeighedFigure) -> f64 {
+    /// Returns the half-width of the 95 % interval of the difference to another team, or if `is_strict` of the 99 % interval.
+    pub(crate) fn margin(&self, other: &BatchMeans, figure: WeighedFigure, is_strict: bool) -> f64 {
         let count = usize::from(self.batches.min(other.batches));
         let pairs = self.deviations[figure as usize].iter().zip(&other.deviations[figure as usize]).take(count);
         let differences: Welford = pairs.map(|(own, other)| f64::from(*own) - f64::from(*other)).collect();
-        T_ONE_SIDED[count] * (differences.variance() / count.max(1) as f64).sqrt() / RESOLUTION
+        let t = if is_strict { T_99 } else { T_95 }[count];
+        t * (differences.variance() / count.max(1) as f64).sqrt() / RESOLUTION
     }
 
     pub(crate) fn dropped(self, is_dropped: bool) -> BatchMeans {

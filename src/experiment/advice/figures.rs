@@ -102,7 +102,7 @@ impl Criterion {
 
     /// Returns the [candidate](Self::candidate) with the noise of its figures.
     pub(crate) fn contender(&self, point: &RuleFigures) -> Option<Contender> {
-        Some(Contender { team: self.candidate(point)?, batches: point.batches })
+        Some(Contender::new(self.candidate(point)?, point.batches))
     }
 }
 

@@ -62,7 +62,7 @@ impl SweepAdvice {
         // Adaptive runs rank scaled teams by another rule, so their verdicts do not apply here.
         let contender = |point: &Option<RuleFigures>| {
             let own = criterion.contender(point.as_ref()?)?;
-            Some(Contender { batches: own.batches.filter(|_| !sweep.scaled), ..own })
+            Some(Contender::new(own.team, own.batches.filter(|_| !sweep.scaled)))
         };
         let contenders: Vec<Option<Contender>> = figures.iter().map(contender).collect();
         let decide = |rows: Vec<usize>| {

@@ -37,13 +37,18 @@ impl TeamRace {
         if self.readmit(teams) {
             return Some(self.runs);
         }
-        let marked = |(index, team): (usize, &Contender)| {
+        // Every look at the results is another chance to be misled, hence the wider intervals. Scaled work does without:
+        // its runs are long and even, and a wrong choice loses a few percent at most.
+        let is_strict = self.goal.time_tolerance > 0.0;
+        let marked = |(index, own): (usize, &Contender)| {
             let mark = |batches: BatchMeans| batches.dropped(self.is_dropped(index));
-            Contender { batches: team.batches.map(mark), ..*team }
+            Contender::new(own.team, own.batches.map(mark)).strict(is_strict)
         };
-        let decision = TeamDecision::new(&teams.iter().enumerate().map(marked).collect::<Vec<_>>(), &self.goal)?;
+        let teams: Vec<Contender> = teams.iter().enumerate().map(marked).collect();
+        let decision = TeamDecision::new(&teams, &self.goal)?;
+        let least = if is_strict { STEP } else { 2 };
         let may_fail = self.runs < RELIABILITY_RUNS && teams.iter().any(|own| !own.team.is_eligible);
-        if self.runs >= self.most || decision.is_settled && !may_fail && self.runs > 1 {
+        if self.runs >= self.most || decision.is_settled && !may_fail && self.runs >= least {
             return None;
         }
         for index in 0..teams.len() {

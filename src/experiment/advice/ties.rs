@@ -18,14 +18,24 @@ const TIE_SLACK: f64 = 0.10;
 pub(crate) struct Contender {
     pub(crate) team: Candidate,
     pub(crate) batches: Option<BatchMeans>,
+    /// True if it is judged by 99 % intervals instead of 95 %.
+    is_strict: bool,
 }
 
 impl Contender {
+    pub(crate) fn new(team: Candidate, batches: Option<BatchMeans>) -> Contender {
+        Contender { team, batches, is_strict: false }
+    }
+
+    pub(super) fn strict(self, is_strict: bool) -> Contender {
+        Contender { is_strict, ..self }
+    }
+
     pub(crate) fn from_sums(agents: u32, sums: &BatchSums) -> Contender {
         let [time, cost, quality] = sums.means();
         let (quality_margin, is_eligible) = (sums.quality_margin(), sums.completing() >= COMPLETING);
         let team = Candidate { quality, quality_margin, is_eligible, ..Candidate::new(agents, time, time, cost) };
-        Contender { team, batches: Some(sums.batch_means()) }
+        Contender::new(team, Some(sums.batch_means()))
     }
 
     /// Converts a team with scaled work, which is judged by its `rate` alone.
@@ -40,7 +50,8 @@ impl Contender {
 
     /// Returns true if this team is worse than `other` by more than `by`, after `margins` times the noise is added.
     fn is_worse(&self, other: &Contender, figure: WeighedFigure, by: f64, margins: f64) -> bool {
-        let margin = self.batches.zip(other.batches).map_or(0.0, |(own, other)| own.margin(&other, figure));
+        let margin =
+            self.batches.zip(other.batches).map_or(0.0, |(own, other)| own.margin(&other, figure, self.is_strict));
         let (own, other) = (&self.team, &other.team);
         let (own, other) = match figure {
             Time => (own.time, other.time),

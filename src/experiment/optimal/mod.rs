@@ -458,10 +458,7 @@ impl OptimalResult {
             let mut candidate = self.outcome(team).filter(|outcome| outcome.is_eligible)?.candidate(self.has_prices);
             let sums = team.runs.batch_sums(self.advised_on(team));
             candidate.is_eligible = sums.completing() >= COMPLETING;
-            Some((
-                index,
-                Contender { team: candidate, batches: Some(sums.batch_means().dropped(team.runs.is_dropped)) },
-            ))
+            Some((index, Contender::new(candidate, Some(sums.batch_means().dropped(team.runs.is_dropped)))))
         };
         self.teams.iter().enumerate().filter_map(contender).unzip()
     }

@@ -13,7 +13,7 @@ pub(crate) struct AdviceCost {
     pub(crate) cheaper: Option<(usize, CheaperTeam)>,
 }
 
-/// The fastest team that is much cheaper than the advised one.
+/// The best bargain among the teams that are much cheaper than the advised one.
 pub(crate) struct CheaperTeam {
     pub(crate) advised: PricedTeam,
     pub(crate) team: PricedTeam,

@@ -43,7 +43,7 @@ pub(crate) struct ConditionAdvice {
     pub(crate) is_settled: bool,
     /// The cheapest point with one agent.
     pub(super) alone: Option<usize>,
-    /// The fastest team that is much cheaper.
+    /// Of the teams that are much cheaper, the one with the least product of time and cost.
     pub(super) cheaper: Option<usize>,
 }
 
@@ -121,7 +121,7 @@ impl Ranking<'_> {
             ties,
             is_settled,
             alone: alone.min_by(|a, b| a.1.1.total_cmp(&b.1.1)).map(|(point, _)| point),
-            cheaper: cheaper.min_by(|a, b| a.1.0.total_cmp(&b.1.0)).map(|(point, _)| point),
+            cheaper: cheaper.min_by(|a, b| (a.1.0 * a.1.1).total_cmp(&(b.1.0 * b.1.1))).map(|(point, _)| point),
         })
     }
 

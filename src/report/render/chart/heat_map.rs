@@ -37,7 +37,7 @@ impl HeatMap {
     pub(crate) fn to_svg(&self, is_file: bool) -> String {
         let widest = |texts: &mut dyn Iterator<Item = &String>| texts.map(|text| width(text)).fold(0.0, f64::max);
         let texts = self.cells.iter().flatten().flatten().flat_map(|cell| [&cell.text, &cell.detail]);
-        let column = widest(&mut texts.chain(&self.columns.1)).max(40.0) * 1.1 + 10.0;
+        let column = widest(&mut texts.chain(&self.columns.1)).max(40.0) * 1.15 + 12.0;
         let left = widest(&mut self.rows.1.iter().chain([&self.rows.0])) + 14.0;
         let wide = column * self.columns.1.len() as f64;
         let title_room = width(&self.columns.0).max(wide);

@@ -145,7 +145,8 @@ impl SweepReport<'_> {
             let _ = writeln!(page, "<section class=\"sheet\">\n<h2>Points</h2>\n{}</section>", self.points());
         } else {
             let (table, is_all) = points::in_short(sweep);
-            let _ = writeln!(page, "<h2>Points</h2>\n{}", html::folded(&points::caption(sweep, is_all), &table));
+            let title = if is_all { "All points".to_owned() } else { points::caption(sweep, false) };
+            let _ = writeln!(page, "<h2>Points</h2>\n{}", html::folded(&title, &table));
         }
         page.push_str("<h2>What was assumed</h2>\n");
         page.push_str(&list(&words::assumed(self.sweep, &self.origin)));
@@ -208,7 +209,7 @@ fn headline(advice: &[String], summary: &SweepSummary) -> String {
     let lines: Vec<String> =
         advice.iter().chain(&sweep_summary::law_lines(summary)).map(|line| escaped(line)).collect();
     let Some((first, others)) = lines.split_first() else { return String::new() };
-    format!("<p class=\"v\"><b>{first}</b></p>\n<p>{}</p>\n", others.join("<br/>"))
+    format!("<p class=\"v\"><b>{first}</b></p>\n<p>{}</p>\n", others.join("</p>\n<p>"))
 }
 
 fn summary_sections(summary: &SweepSummary) -> String {

@@ -127,8 +127,8 @@ pub(super) fn in_short(sweep: &SweepResult) -> (Table, bool) {
     let (rows, is_all) = shown(sweep);
     let names: Vec<&str> = (0..sweep.axes.len()).map(|axis| axis_name(&sweep.axes, axis)).collect();
     let mut table = Table::new(vec![
-        Column::text("point", &names.join(", ")),
-        Column::number("time", "mean time [95 %]"),
+        Column::text("point", &names.join(", ").replace('_', " ")),
+        Column::number("time", "mean time"),
         Column::number("speedup", "speedup"),
         Column::number("cost", "cost"),
         Column::number("runs", "runs done"),
@@ -138,7 +138,13 @@ pub(super) fn in_short(sweep: &SweepResult) -> (Table, bool) {
             if row.completed == row.runs { row.runs.to_string() } else { format!("{} of {}", row.completed, row.runs) };
         let speedup = Cell::ratio(row.speedup.map(|speedup| speedup.estimate));
         let cost = sweep_table::mean(row, "cost", number::money);
-        table.push(vec![Cell::text(row.axes.join(", ")), sweep_table::makespan(row), speedup, cost, Cell::text(runs)]);
+        table.push(vec![
+            Cell::text(row.axes.join(", ")),
+            sweep_table::mean(row, "makespan_s", number::seconds),
+            speedup,
+            cost,
+            Cell::text(runs),
+        ]);
     }
     table.retain(|column, cells| {
         column.key != "cost" || cells.iter().any(|cell| !matches!(cell.raw.as_str(), "0" | ""))

@@ -41,7 +41,8 @@ fn advice(part: &WorkSummary) -> Option<String> {
         }
         kinds => (plural(most, "agent"), format!("{} tie", kind_names(kinds))),
     };
-    let lead = if part.is_scaled { "If the work grows with the team, use" } else { "Use" };
+    let lead =
+        if part.is_scaled { "For the highest scaled speedup, where the work grows with the team, use" } else { "Use" };
     let scope = match best.conditions {
         1 if first.kinds.len() == 1 => return Some(format!("{lead} {from}{team}.")),
         1 => String::new(),
@@ -152,7 +153,7 @@ fn unsettled(summary: &SweepSummary) -> Option<String> {
 
 /// Gives the parameters that the short names of the advised architectures leave out.
 fn parameters(summary: &SweepSummary) -> Option<String> {
-    let standings = || summary.parts.iter().flat_map(|part| &part.best.standings);
+    let standings = || summary.parts.iter().take(1).flat_map(|part| &part.best.standings);
     let is_named = |name: &str| standings().flat_map(|team| &team.kinds).any(|kind| kind.architecture == name);
     let describe = |label: &String| {
         let (name, parameters) = label.strip_suffix(')')?.split_once(" (").filter(|(name, _)| is_named(name))?;

@@ -85,6 +85,7 @@ fn bound(part: &WorkSummary, tally: &Tally) -> String {
         Some(best) if best < 1.0 - HOLDS_WITHIN => {
             format!("{law}'s bound is not reached (the largest teams get at most {:.0} % of it)", 100.0 * best)
         }
+        Some(..=1.0) => format!("{law}'s bound is not reached within {within} on any curve"),
         _ => format!(
             "{law}'s law misses {} by over {within}",
             if tally.curves == 1 { "the curve" } else { "every curve" }

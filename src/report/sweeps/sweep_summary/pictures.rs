@@ -6,6 +6,7 @@ use crate::experiment::summary::ranking::PricedTeam;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::plural;
+use crate::report::listed;
 use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
 use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
 use crate::report::render::chart::style::{Look, STYLES, for_architecture};
@@ -13,7 +14,7 @@ use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
 use crate::report::render::xml::escaped;
 use crate::report::render::html;
 use crate::report::sweeps::sweep_summary::sentences::{
-    cost_format, count, kind_name, serial_law, shape_name, shapes, speedups, yardstick,
+    cost_format, count, kind_name, law_rows_in_words, serial_law, shape_name, shapes, speedups, yardstick,
 };
 use crate::report::sweeps::sweep_summary::tables::{held, tie_key, tie_name};
 use crate::report::sweeps::sweep_summary::trade_offs;
@@ -243,7 +244,7 @@ fn losses(part: &WorkSummary) -> String {
     if charts.is_empty() { charts } else { format!("<div class=\"grid\">\n{charts}</div>\n") }
 }
 
-/// Returns the pictures as sections of a page. `tables` follow the panels.
+/// Returns the pictures as sections of a page. `tables` follow the panels, except on a phone.
 pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
     let by_work = |draw: &dyn Fn(&WorkSummary) -> String| {
         let drawn = summary.parts.iter().map(|part| (part.is_scaled, draw(part))).filter(|(_, html)| !html.is_empty());
@@ -261,10 +262,15 @@ pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
         let drawn = maps([team_map(part), value_map(part), cost_map(part)]);
         let key = format!("The maps show the advice{}{}.", held(summary, part), tie_key(part));
         let key = if drawn.is_empty() { String::new() } else { format!("<p class=\"faint\">{}</p>\n", escaped(&key)) };
-        let title =
-            format!("The advice under {} of {} conditions", count(part.best.listed.len()), count(part.best.conditions));
-        let listed = trade_offs::table(part).map(|table| html::folded(&title, &table));
-        drawn + &key + &listed.unwrap_or_default()
+        let shown = part.best.listed.len();
+        let first = if shown < part.best.advised.len() {
+            format!(" (the first {} combinations)", count(shown))
+        } else {
+            String::new()
+        };
+        let title = format!("The advice by {}{first}", listed(&part.best.listed_by));
+        let table = trade_offs::table(part).map(|table| html::folded(&title, &table));
+        drawn + &key + &table.unwrap_or_default()
     };
     let shapes = |part: &WorkSummary| {
         let sigma = parameter_map(part, "Gunther's sigma (contention), median", |value| value.sigma, 3);
@@ -274,8 +280,15 @@ pub(crate) fn sections(summary: &SweepSummary, tables: &str) -> String {
             parameter_map(part, "Gunther's kappa (coherence), median", |value| value.kappa, 4),
         ])
     };
+    let sentences =
+        law_rows_in_words(summary).iter().fold(String::new(), |text, row| text + "<p>" + &escaped(row) + "</p>\n");
     let panels = law_panels(summary, None, false).zip(law_panels(summary, Some(1), false));
-    let panels = panels.map(|(wide, narrow)| html::by_width(&wide, &narrow) + tables);
+    let panels = panels.map(|(wide, narrow)| {
+        html::by_width(
+            &format!("<figure>{wide}</figure>\n{tables}"),
+            &format!("<figure>{narrow}</figure>\n{sentences}"),
+        )
+    });
     let costs = summary.parts.first().filter(|_| summary.needs_overview).map(trade_offs::charts);
     let all = [
         ("Which team?", by_work(&teams)),

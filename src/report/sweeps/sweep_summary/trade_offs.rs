@@ -46,19 +46,22 @@ fn chart(part: &WorkSummary, own: &TradeOff) -> Chart {
         }
     }
     series.iter_mut().zip(for_architectures(&architectures)).for_each(|(series, style)| series.style = style);
-    let costs = || own.teams.iter().map(|(team, _)| team.cost);
-    let (least, most) = (costs().fold(f64::INFINITY, f64::min), costs().fold(0.0, f64::max));
-    let mut x = ChartAxis::new(if part.best.has_prices { "cost per run" } else { "tokens per run" }, show);
-    if least > 0.0 && most > 5.0 * least {
-        x = x.within(AxisRange { low: least / 1.3, high: most * 1.3, is_log: true });
-    }
+    let spread = |axis: ChartAxis, of: fn(&PricedTeam) -> f64| {
+        let values = || own.teams.iter().map(|(team, _)| of(team));
+        let (least, most) = (values().fold(f64::INFINITY, f64::min), values().fold(0.0, f64::max));
+        let range = AxisRange { low: least / 1.3, high: most * 1.3, is_log: true };
+        if least > 0.0 && most > 5.0 * least { axis.within(range) } else { axis }
+    };
+    let x =
+        spread(ChartAxis::new(if part.best.has_prices { "cost per run" } else { "tokens per run" }, show), |team| {
+            team.cost
+        });
     Chart {
         title: "Time against cost, by number of agents".to_owned(),
         description: "Mean time and cost of each team; the advised one has a ring.".to_owned(),
         x,
-        y: ChartAxis::time("mean time"),
+        y: spread(ChartAxis::time("mean time"), |team| team.time),
         series,
-        lines: Vec::new(),
         ..Chart::default()
     }
 }
@@ -67,7 +70,7 @@ fn chart(part: &WorkSummary, own: &TradeOff) -> Chart {
 pub(super) fn table(part: &WorkSummary) -> Option<Table> {
     let (best, (figure, show)) = (&part.best, yardstick(part));
     let mut table = Table::new(vec![
-        Column::text("conditions", &best.listed_by.join(", ")),
+        Column::text("conditions", "conditions"),
         Column::text("team", "team"),
         Column::number("time", "time"),
         Column::number("value", figure),
