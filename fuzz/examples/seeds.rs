@@ -123,6 +123,8 @@ fn main() -> std::io::Result<()> {
             }
         }
     }
+    let answers = "1,a,x,1,90\n1,a,y,0,80\n1,b,x,1,9\n1,b,x,1,8\n2,a,x,0,70\n2,a,x,0,60\n2,b,y,1,7\n2,b,z,0,9\n";
+    put("scenario", "pilot.csv", format!("task,model,answer,right,output_tokens\n{answers}").as_bytes())?;
     put("measurements", "times.csv", b"agents,makespan_s\n1,100\n2,55\n4,31\n8,24\n")?;
     put("measurements", "times.json", br#"[{"agents":1,"time":9},{"agents":2,"time":5},{"agents":4,"time":3}]"#)?;
     put("plan", "web-shop.md", &fs::read(root.join("../scenarios/plans/web-shop.md"))?)?;

@@ -14,9 +14,14 @@ use brooks::table::measurements::Columns;
 /// Largest team and workload that is simulated.
 const MOST: usize = 64;
 
-/// Reads a scenario. A small one runs, with few calls.
+/// Reads a scenario, or a pilot's table of graded answers.
 pub fn scenario(bytes: &[u8]) {
-    let file = match ScenarioFile::parse("f", bytes, &library::no_files()) {
+    run(ScenarioFile::parse("f", bytes, &library::no_files()));
+}
+
+/// Runs a scenario if it is small, with few calls.
+pub(crate) fn run(file: Result<ScenarioFile, Problems>) {
+    let file = match file {
         Ok(file) => file,
         Err(problems) => return told(&problems),
     };

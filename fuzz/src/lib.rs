@@ -4,6 +4,7 @@
 pub mod files;
 pub mod plans;
 
+use brooks::prediction::what_if::scenario_of_recording;
 use brooks::table::{Head, ImportContext, SourceFile};
 use brooks::trace::import::{self, Importer};
 use brooks::trace::{Trace, check, export, native as own, replay, work_of};
@@ -116,4 +117,8 @@ fn hold(trace: &Trace) {
     }
     assert!(back.next().is_none(), "a trace comes back as several");
     let _ = export::otlp::write(trace);
+    // Recordings of frameworks are also read as the graph of a workflow, and simulated.
+    if matches!(trace.header.source.format.as_str(), "otlp" | "observations" | "adk") {
+        files::run(scenario_of_recording("t.steps.jsonl", text.clone().into_bytes()).map(|(file, _)| file));
+    }
 }
