@@ -15,7 +15,11 @@ use crate::problem::plural;
 const PAGE: usize = 30;
 
 pub(super) fn matches(input: &PlanInput<'_>) -> bool {
-    ["body", "url", "htmlurl", "blockedby", "subissues"].iter().any(|key| input.has_keys(&["number", "title", key]))
+    let is_issue = |record: &Tree| {
+        let has = |key: &str| record.get(key).is_some();
+        has("number") && has("title") && ["body", "url", "htmlurl", "subissues"].into_iter().any(has)
+    };
+    input.records().iter().any(is_issue)
 }
 
 pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {

@@ -13,6 +13,7 @@ use crate::table::{self, ImportContext, SourceFile};
 const LISTS: &[&str] = &["tasks", "issues", "items", "stories", "todos", "steps", "features", "nodes", "plan", "data"];
 /// Subfolders in which GSD and Backlog.md keep task files.
 const TASK_FOLDERS: &[&str] = &["phases/", "plans/", "tasks/", "completed/"];
+const COLOUR_START: &str = "\x1b[";
 const NO_BREAK_SPACES: [char; 3] = ['\u{a0}', '\u{2007}', '\u{202f}'];
 
 pub(super) enum PlanContent {
@@ -226,7 +227,19 @@ pub(super) fn decode(path: &str, bytes: &[u8]) -> PlanSource {
     if text.contains(NO_BREAK_SPACES) {
         text = text.replace(NO_BREAK_SPACES, " ");
     }
+    if text.contains(COLOUR_START) {
+        text = without_colours(&text);
+    }
     PlanSource { path: path.to_owned(), text: unfenced(&text).map(str::to_owned).unwrap_or(text) }
+}
+
+/// Removes the colour codes of text that was captured from a terminal.
+fn without_colours(text: &str) -> String {
+    let mut parts = text.split(COLOUR_START);
+    let first = parts.next().unwrap_or_default();
+    let is_parameter = |c: char| c.is_ascii_digit() || c == ';';
+    let rest = parts.map(|part| part.trim_start_matches(is_parameter).strip_prefix('m').unwrap_or(part));
+    std::iter::once(first).chain(rest).collect()
 }
 
 /// Removes a code fence around the whole file, which models sometimes write. Line numbers stay.

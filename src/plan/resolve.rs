@@ -214,12 +214,16 @@ impl EntryIndex {
         index
     }
 
-    /// Ignores case, `#` and leading zeros, and in Backlog.md the configurable prefix.
+    /// Ignores case, `#`, a final period and leading zeros, and in Backlog.md the configurable prefix.
     fn loosen(&self, id: &str) -> String {
         let is_prefix = |c: char| c == '#' || self.format == PlanFormat::Backlog && (c.is_alphabetic() || c == '-');
         // Data frames write whole numbers as 1.0.
         let id = id.strip_suffix(".0").filter(|_| self.format == PlanFormat::Table).unwrap_or(id);
-        let id = id.trim_start_matches(is_prefix).to_lowercase();
+        // An input method for Chinese or Japanese may type full-width letters.
+        let narrow =
+            |c: char| if ('！'..='～').contains(&c) { char::from_u32(u32::from(c) - 0xfee0).unwrap_or(c) } else { c };
+        let id: String = id.chars().map(narrow).collect();
+        let id = id.trim_start_matches(is_prefix).trim_end_matches('.').to_lowercase();
         let mut loose = String::new();
         for (at, c) in id.char_indices() {
             let is_digit = |c: char| c.is_ascii_digit();

@@ -224,7 +224,9 @@ fn lenient_map<'a>(lines: impl Iterator<Item = (&'a str, u32)>) -> Tree {
             blocks.push((name, number, value.to_owned()));
         } else if let Some((_, _, value)) = blocks.last_mut() {
             value.push('\n');
-            value.push_str(line);
+            // YAML forbids tabs as indentation.
+            let content = line.trim_start();
+            value.extend([&line[..line.len() - content.len()].replace('\t', "  "), content]);
         }
     }
     let field = |(name, line, text): (&str, u32, String)| {

@@ -101,6 +101,7 @@ mod report;
 mod scenario_files;
 mod scenario_keys;
 mod scenarios;
+mod schedules;
 mod scheduling;
 mod shipped;
 mod spreadsheets;

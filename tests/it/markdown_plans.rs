@@ -241,7 +241,7 @@ fn a_series_survives_letters_boxes_and_no_break_spaces() {
     for text in [
         "## Track A: x\n### A1. a\n### A2. b\n## Track B: y\n### B-Step 1. c\n",
         "## Phase A: x\n### A.1 a\n### A.2 b\n## Phase B: y\n### B.1 c\n",
-        "## Step 1: a\n## [ ] Step 2: b\n## [x] Step 3: d\n## Step 4: c\n",
+        "\x1b[1;32m## Step 1: a\x1b[0m\n## [ ] Step 2: b\n## [x] Step 3: d\n## Step 4: c\n",
         "##\u{a0}Task\u{a0}0: d\nStatus: complete\n## Task 1: a\n## Task 2: b\n## Task 3: c\n",
         "## Completed phases\n### Phase 1: d\n## Remaining\n### Phase 2: a\n### Phase 3: b\n### Phase 4: c\n",
     ] {

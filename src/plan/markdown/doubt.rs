@@ -47,6 +47,9 @@ impl Choice<'_, '_> {
             let first = &outline.nodes[list.items[0]];
             draft.rivals.push(rival(&list.items, first.line, first.is_heading() && first.label.is_some()));
         }
+        if let Some(rows) = self.sized_table() {
+            draft.rivals.push(rival(&rows, outline.nodes[rows[0]].line, false));
+        }
         let allowance = if is_foreign { UNREAD_TITLE } else { 0.0 };
         let mut others: Vec<&TaskSet> = self.sets.iter().filter(|set| set.score > 0.0 && self.is_apart(set)).collect();
         others.sort_by(|a, b| b.score.total_cmp(&a.score));
@@ -127,6 +130,21 @@ impl Choice<'_, '_> {
         };
         let lists = lists::in_phases(self.outline, &phases).into_iter().filter(is_work);
         lists.max_by_key(|list| (list.role != ListRole::Plain, list.items.len()))
+    }
+
+    /// Returns the rows of a longer table that gives sizes or priorities, if the tasks are only phases.
+    fn sized_table(&self) -> Option<Vec<usize>> {
+        let nodes = &self.outline.nodes;
+        if !self.tasks.iter().all(|&task| words::is_phase_prefix(nodes[task].prefix())) {
+            return None;
+        }
+        let is_sized = |&row: &usize| {
+            let has_size =
+                |header: &[String]| header.iter().any(|name| words::mentions("effort|estimate|priority", name));
+            nodes[row].aside.is_none() && self.outline.cells(row).is_some_and(|(header, _)| has_size(header))
+        };
+        let rows = lists::siblings(self.outline, (0..nodes.len()).find(is_sized)?);
+        (rows.len() > 2 * self.tasks.len()).then_some(rows)
     }
 
     /// Warns about open checkboxes that count although they stand after the numbered phases, where criteria usually are.

@@ -3,47 +3,63 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::prediction::forecast::Forecast;
+use crate::plan::{Plan, PlanTask, Reading};
+use crate::prediction::forecast::{Forecast, ScheduledTask};
+use crate::problem::one_line;
+use crate::record::{Entry, WaitCause};
 use crate::report::forecast::words::{headline, rough_time};
-use crate::report::render::table::{Cell, Column, Table, markdown};
+use crate::report::render::table::markdown;
 use crate::workload::contention::contested;
+
+const COLUMNS: [&str; 8] = ["task", "line", "title", "agent", "start", "takes", "after", "files"];
+/// The shortest wait for the provider that gets a row of its own, in seconds.
+const MIN_STALL: f64 = 300.0;
 
 /// Returns the schedule as Markdown: the tasks in order of start, and those that must not run together.
 pub(crate) fn to_schedule(forecast: &Forecast) -> String {
-    let (facts, graph) = (&forecast.handover.run.facts, &forecast.schedule().graph);
-    let titles: BTreeMap<_, _> = graph.tasks().iter().map(|task| &task.id).zip(&forecast.schedule().titles).collect();
-    let columns = ["task", "title", "agent", "start", "takes", "after", "files"];
-    let mut table = Table::new(columns.map(|name| Column::text(name, name)).to_vec());
-    let mut writers: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    let (plan, stalls) = (forecast.scenario().plan(), stalls(forecast));
+    let planned: BTreeMap<&str, &PlanTask> =
+        plan.into_iter().flat_map(Plan::tasks).map(|task| (task.id.as_str(), task)).collect();
+    let facts = &forecast.handover.run.facts;
+    let (mut rows, mut writers) = (Vec::new(), BTreeMap::<&str, Vec<&str>>::new());
+    let limit = if forecast.stalls.is_some() { "the quota resets" } else { "the rate limit allows more" };
+    for &(start, end) in &stalls {
+        let (title, none) = (format!("*stall: no work until {limit}*"), String::new);
+        rows.push((start, [none(), none(), title, none(), rough_time(start), rough_time(end - start), none(), none()]));
+    }
     for task in &forecast.handover.tasks {
-        let known = &facts.tasks[task.id.index()];
-        let after: Vec<&str> = known.depends_on.iter().map(|&earlier| facts.task(earlier)).collect();
+        let (known, own) = (&facts.tasks[task.id.index()], planned.get(task.task.as_str()));
         // A task that names no file writes an artifact with its own name.
+        let written = known.writes.iter().map(|&file| facts.artifact(file)).filter(|file| *file != task.task);
         let files: Vec<&str> =
-            known.writes.iter().map(|&file| facts.artifact(file)).filter(|file| *file != task.task).collect();
+            own.map_or_else(|| written.collect(), |own| own.files.iter().map(String::as_str).collect());
         for &file in &files {
             writers.entry(file).or_default().push(&task.task);
         }
-        table.push(vec![
-            Cell::text(&task.task),
-            Cell::text(titles.get(&task.task).map_or("", |title| title.as_str())),
-            Cell::text(task.agent.to_string()),
-            Cell::text(rough_time(task.start_s)),
-            Cell::text(rough_time(task.end_s - task.start_s)),
-            Cell::text(after.join(", ")),
-            Cell::text(files.join(", ")),
-        ]);
+        let cells = [
+            literal(&task.task),
+            plan.zip(own).map(|(plan, own)| place(plan, own)).unwrap_or_default(),
+            literal(own.map_or("", |own| &own.title)),
+            task.agent.to_string(),
+            rough_time(task.start_s),
+            rough_time(working_time(task, &stalls)),
+            joined(known.depends_on.iter().map(|&earlier| literal(facts.task(earlier)))),
+            joined(files.into_iter().map(code)),
+        ];
+        rows.push((task.start_s, cells));
     }
-    table.retain(|_, cells| cells.iter().any(|cell| !cell.shown.is_empty()));
+    rows.sort_by(|a, b| a.0.total_cmp(&b.0));
 
     let mut text = format!(
-        "# Schedule: {}\n\n{}\n\nStart the tasks in this order. A task is ready once the tasks under \"after\" are \
+        "# Schedule: {}\n\n{}\n\n{}Start the tasks in this order. A task is ready once the tasks under \"after\" are \
          merged. The agents and times are those of a typical job; when an agent is free, give it the first ready \
          task.\n\n{}",
         markdown(forecast.scenario().name()),
         markdown(&headline(forecast)[0]),
-        table.to_markdown()
+        plan.map(origin).unwrap_or_default(),
+        table(&rows.into_iter().map(|(_, cells)| cells).collect::<Vec<_>>())
     );
+    let graph = &forecast.schedule().graph;
     let shared = contested(graph);
     if !shared.is_empty() && forecast.advice().workers > 1 {
         text.push_str(
@@ -51,9 +67,85 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
              Where they overlap above, give each its own worktree, merge them one at a time and expect conflicts.\n\n",
         );
         for file in shared.iter().map(|file| graph.artifacts()[file.artifact.index()].as_str()) {
-            let tasks = writers.get(file).map(|tasks| tasks.join(", ")).unwrap_or_default();
-            let _ = writeln!(text, "- {}", markdown(&format!("{file}: {tasks}")));
+            let tasks = joined(writers.get(file).into_iter().flatten().map(|task| literal(task)));
+            let _ = writeln!(text, "- {}: {tasks}", code(file));
         }
     }
     text
+}
+
+/// Says where the tasks are described, and whether their order is a guess.
+fn origin(plan: &Plan) -> String {
+    let guess = if plan.reading() == Reading::Lanes {
+        " Tasks overlap because they name different files; check that they need nothing from each other."
+    } else {
+        ""
+    };
+    format!("The plan is {}; \"line\" is where it describes each task.{guess}\n\n", code(plan.path()))
+}
+
+/// Returns the line of a task, with its file if the plan is a folder.
+fn place(plan: &Plan, task: &PlanTask) -> String {
+    match (task.source == plan.path(), task.line) {
+        (true, 0) => String::new(),
+        (true, line) => line.to_string(),
+        (false, 0) => code(&task.source),
+        (false, line) => code(&format!("{}:{line}", task.source)),
+    }
+}
+
+/// Returns the start and end in seconds of each long wait for the provider. Overlapping waits of several agents are one.
+fn stalls(forecast: &Forecast) -> Vec<(f64, f64)> {
+    let waits = forecast.handover.run.log.entries.iter().filter_map(|entry| match entry {
+        Entry::Wait(wait) if wait.cause == WaitCause::Backoff => Some((wait.start.as_secs(), wait.end.as_secs())),
+        _ => None,
+    });
+    let mut waits: Vec<(f64, f64)> = waits.filter(|(start, end)| end - start >= MIN_STALL).collect();
+    waits.sort_by(|a, b| a.0.total_cmp(&b.0));
+    waits.dedup_by(|next, stall| {
+        let overlaps = next.0 <= stall.1;
+        if overlaps {
+            stall.1 = stall.1.max(next.1);
+        }
+        overlaps
+    });
+    waits
+}
+
+/// Returns the seconds of a task without the stalls that it spans.
+fn working_time(task: &ScheduledTask, stalls: &[(f64, f64)]) -> f64 {
+    let spanned = stalls.iter().filter(|&&(_, end)| task.start_s < end && end < task.end_s);
+    task.end_s - task.start_s - spanned.map(|&(start, end)| end - start.max(task.start_s)).sum::<f64>()
+}
+
+/// Writes cells that are Markdown already as a table, without its empty columns.
+fn table(rows: &[[String; COLUMNS.len()]]) -> String {
+    let used: Vec<usize> =
+        (0..COLUMNS.len()).filter(|&column| rows.iter().any(|row| !row[column].is_empty())).collect();
+    let line = |cell: &dyn Fn(usize) -> String| {
+        format!("| {} |\n", used.iter().map(|&column| cell(column)).collect::<Vec<_>>().join(" | "))
+    };
+    let body = rows.iter().map(|row| line(&|column| row[column].clone()));
+    [line(&|column| COLUMNS[column].to_owned()), line(&|_| "---".to_owned())].into_iter().chain(body).collect()
+}
+
+fn joined(parts: impl Iterator<Item = String>) -> String {
+    parts.collect::<Vec<_>>().join(", ")
+}
+
+/// Writes a code span, so that an agent that reads the source finds `__init__.py` without backslashes.
+fn code(text: &str) -> String {
+    let text = one_line(text).replace('|', "\\|");
+    let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
+    let (fence, space) = ("`".repeat(longest + 1), if longest > 0 { " " } else { "" });
+    format!("{fence}{space}{text}{space}{fence}")
+}
+
+/// Escapes text, except that a name or path which would need escapes becomes a code span.
+fn literal(text: &str) -> String {
+    let is_name = |word: &str| word.contains(['_', '/']) && markdown(word) != word;
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let runs = words.chunk_by(|a, b| is_name(a) == is_name(b));
+    let runs = runs.map(|run| if is_name(run[0]) { code(&run.join(" ")) } else { markdown(&run.join(" ")) });
+    runs.collect::<Vec<_>>().join(" ")
 }
