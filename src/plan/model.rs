@@ -28,16 +28,6 @@ pub struct PlanTask {
     pub(crate) source: String,
 }
 
-/// The plan with another list as its tasks, where that is plausible and changes the work by more than a factor of two.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct OtherTasks {
-    pub(crate) plan: Plan,
-    /// The warning about it, as it stands in the plan's warnings.
-    pub(crate) warning: Problem,
-    /// The start of that warning, without its figure.
-    pub(crate) condition: String,
-}
-
 /// A plan with at least one task and no dependency cycle.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan {
@@ -52,7 +42,8 @@ pub struct Plan {
     pub(super) rule: &'static str,
     pub(super) warnings: Vec<Problem>,
     pub(super) alternative: Option<Box<Plan>>,
-    pub(crate) other_tasks: Option<Box<OtherTasks>>,
+    /// The plan with another list as its tasks, where that is plausible and changes the work by more than a factor of two.
+    pub(crate) other_tasks: Option<Box<Plan>>,
     /// The times that the plan records for the finished tasks that were left out.
     pub(crate) pace: Option<FinishedTasks>,
 }
@@ -78,6 +69,11 @@ impl Plan {
     /// Says what was taken as the tasks of a Markdown plan, and what was left out.
     pub(crate) fn selection(&self) -> Option<&str> {
         self.selection.as_deref()
+    }
+
+    /// Returns the line that selected the tasks, if the reader did not choose them.
+    pub(crate) fn tasks_at(&self) -> Option<u32> {
+        self.options.tasks_at
     }
 
     /// Returns the reading that ordered the tasks.

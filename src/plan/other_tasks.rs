@@ -1,7 +1,7 @@
 //! Reads a Markdown plan again with each list that may also be its tasks, and reports those that matter.
 
 use crate::plan::draft::{RivalList, problem};
-use crate::plan::model::{OtherTasks, Plan};
+use crate::plan::model::Plan;
 use crate::problem::{Problems, plural};
 
 /// The ratio of two amounts of work above which the choice between them is reported.
@@ -18,16 +18,16 @@ pub(super) fn report(plan: &mut Plan, rivals: &[RivalList], read_at: ReadAt<'_>)
         let RivalList { line, description, .. } = rival;
         let ratio = work(&other) / work(plan);
         if ratio.max(1.0 / ratio) > MATERIAL {
-            let condition = format!("the tasks may be the {description}: with --tasks-at {line}");
             let change = if ratio > 1.0 {
                 format!("{ratio:.1} times as long")
             } else {
                 format!("{:.0} % of the time", (100.0 * ratio).max(1.0))
             };
-            let warning = problem(&plan.path, *line, format!("{condition}, one agent needs {change}"), "");
+            let message =
+                format!("the tasks may be the {description}: with --tasks-at {line}, one agent needs {change}");
             // Only the first warnings are printed by default.
-            plan.warnings.insert(0, warning.clone());
-            plan.other_tasks = Some(Box::new(OtherTasks { plan: other, warning, condition }));
+            plan.warnings.insert(0, problem(&plan.path, *line, message, ""));
+            plan.other_tasks = Some(Box::new(other));
             return;
         }
         if rival.is_close && other.tasks.len() != plan.tasks.len() {

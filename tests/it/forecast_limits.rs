@@ -196,7 +196,7 @@ fn the_schedule_starts_the_longest_chain_and_respects_dependencies() {
     assert_eq!(schedule[0]["task"], "base");
     assert!(at("top", "start_s") >= at("base", "end_s") && at("base", "end_s") >= Some(1200.0), "{schedule:?}");
     let text = fs::read_to_string(folder.path().join("out.md")).expect("a schedule");
-    assert!(text.contains("- x.rs: a, b") && text.contains("top.rs"), "{text}");
+    assert!(text.contains("- `x.rs`: a, b") && text.contains("top.rs"), "{text}");
 }
 
 #[test]

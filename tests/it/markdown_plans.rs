@@ -270,3 +270,15 @@ fn lanes_follow_the_files_that_tasks_name() {
     assert_eq!(shape(&read_as(in_phases, Reading::Lanes)), "1 2 3<1,2 4<1,2 5<3,4 6<5");
     assert!(read("## Task 1: Add the API\n## Task 2: Add the page\n").alternative().is_none());
 }
+
+#[test]
+fn a_forecast_gives_the_figure_of_the_other_list() {
+    let folder = project(&[("p.md", &phases_with("- a\n- b\n- c\n- d"))]);
+    let run = |options: &str| brooks(&format!("forecast p.md -r 20 --format json {options}")).within(&folder).run();
+    run("").fails(0, "warning: p.md:3: the tasks may be the 8 list items");
+    let (found, other) = (run("").json(), run("--tasks-at 3").json());
+    assert_eq!(found["other_tasks"]["team"]["time_s"], other["teams"][0]["time_s"]);
+    assert!(
+        found["findings"][0].as_str().is_some_and(|line| line.starts_with("If the plan has 9 tasks (--tasks-at 3)"))
+    );
+}

@@ -40,6 +40,8 @@ pub struct Forecast {
     pub(crate) with_review: Option<TeamForecast>,
     /// The advice at each end of what tasks may do in a shared file, where it differs.
     pub(crate) by_coupling: Vec<(SharedFiles, TeamForecast)>,
+    /// The advice if another list of the plan were its tasks, where that is plausible and far more or less work.
+    pub(crate) with_other_tasks: Option<TeamForecast>,
     pub(crate) handover: Handover,
     teams: Vec<TeamForecast>,
     schedule: TaskSchedule,
@@ -87,7 +89,9 @@ impl Forecast {
                 by_coupling.extend(team.filter(differs).map(|team| (end, team)));
             }
         }
-        Ok(Forecast { by_coupling, alternative, ..forecast })
+        let other_tasks = plan.other_tasks.as_ref();
+        let with_other_tasks = other_tasks.and_then(|other| advise(other, settings).ok()?);
+        Ok(Forecast { by_coupling, with_other_tasks, alternative, ..forecast })
     }
 
     /// Forecasts a scenario, such as a saved and edited forecast, for the team sizes and architectures of its sweep.
@@ -179,6 +183,7 @@ impl Forecast {
             history: None,
             stalls,
             with_review: None,
+            with_other_tasks: None,
             by_coupling: Vec::new(),
             teams,
             assumptions,

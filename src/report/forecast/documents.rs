@@ -130,6 +130,7 @@ pub fn to_markdown(forecast: &Forecast, all_teams: bool) -> String {
 pub fn to_json(forecast: &Forecast) -> Value {
     let (schedule, TeamForecast { agents, architecture, .. }) = (forecast.schedule(), forecast.advice());
     let start: Vec<&String> = forecast.handover.first_tasks().map(|task| &task.task).collect();
+    let other_tasks = forecast.scenario().plan().and_then(|plan| plan.other_tasks.as_ref());
     let by_coupling =
         forecast.by_coupling.iter().map(|(end, team)| json!({ "shared_files": end.name(), "team": team }));
     let plan = forecast.scenario().plan().map(|plan| {
@@ -152,6 +153,9 @@ pub fn to_json(forecast: &Forecast) -> Value {
         "critical_path": schedule.critical_path(),
         "start_with": start,
         "alternative": forecast.alternative().map(|(reading, team)| json!({ "reading": reading.name(), "team": team })),
+        "other_tasks": other_tasks.zip(forecast.with_other_tasks.as_ref()).map(|(other, team)| {
+            json!({ "tasks_at": other.tasks_at(), "tasks": other.tasks().len(), "team": team })
+        }),
         "replications": forecast.scenario().replications(),
         "teams": forecast.teams(),
         "schedule": forecast.handover.tasks,

@@ -1,6 +1,8 @@
 //! The sentences of a forecast.
 
-use crate::plan::RepoHistory;
+use std::collections::BTreeMap;
+
+use crate::plan::{Reading, RepoHistory};
 use crate::prediction::forecast::{Forecast, SHORT_REVIEW_MINUTES, ScheduledTask, TeamForecast};
 use crate::problem::{one_line, plural};
 use crate::report::forecast::bottleneck;
@@ -88,7 +90,7 @@ fn in_tokens(reason: &str) -> String {
 
 /// Returns what limits the job, where to start, which files may collide, and what another reading would change.
 pub fn findings(forecast: &Forecast) -> Vec<String> {
-    let mut lines = bottleneck::lines(forecast);
+    let mut lines: Vec<String> = other_tasks(forecast).into_iter().chain(bottleneck::lines(forecast)).collect();
     lines.push(format!("Start with: {}.", start(forecast)));
     lines.extend(
         quota(forecast)
@@ -103,7 +105,9 @@ pub fn findings(forecast: &Forecast) -> Vec<String> {
     }
     if let Some((reading, team)) = forecast.alternative() {
         let (rule, name) = (reading.rule(), reading.name());
-        lines.push(format!("If {rule} (--reading {name}), use {}: {}.", phrase(team), time_and_cost(team)));
+        let together = if reading == Reading::Lanes { side_by_side(forecast) } else { None };
+        let (answer, together) = (time_and_cost(team), together.unwrap_or_default());
+        lines.push(format!("If {rule} (--reading {name}), use {}: {answer}.{together}", phrase(team)));
     }
     for (end, team) in &forecast.by_coupling {
         let edit = if *end == SharedFiles::SameLines { "edit" } else { "do not edit" };
@@ -115,6 +119,24 @@ pub fn findings(forecast: &Forecast) -> Vec<String> {
         lines.push(format!("With {review}, use {}: {}.", phrase(team), time_and_cost(team)));
     }
     lines
+}
+
+/// Gives the advice for the other list that may be the plan's tasks.
+fn other_tasks(forecast: &Forecast) -> Option<String> {
+    let (other, team) = (forecast.scenario().plan()?.other_tasks.as_ref()?, forecast.with_other_tasks.as_ref()?);
+    let (tasks, line) = (plural(other.tasks().len(), "task"), other.tasks_at()?);
+    Some(format!("If the plan has {tasks} (--tasks-at {line}), use {}: {}.", phrase(team), time_and_cost(team)))
+}
+
+/// Names the largest group of tasks that the other reading starts together, so that the user can judge it.
+fn side_by_side(forecast: &Forecast) -> Option<String> {
+    let mut groups: BTreeMap<&[usize], Vec<String>> = BTreeMap::new();
+    for task in forecast.scenario().plan()?.alternative()?.tasks() {
+        groups.entry(&task.depends_on).or_default().push(cut(&task.id, 24));
+    }
+    let group = groups.into_values().rev().max_by_key(Vec::len).filter(|group| group.len() > 1)?;
+    let more = if group.len() > 4 { format!(" and {} more", group.len() - 4) } else { String::new() };
+    Some(format!(" Tasks {}{more} would start together.", group[..group.len().min(4)].join(", ")))
 }
 
 /// Says whether the job fits into the quotas, and when it stalls.

@@ -11,8 +11,8 @@ use crate::report::render::chart::heat_map::{HeatCell, HeatMap};
 use crate::report::render::chart::panels::{ChartPanel, PanelChart, PanelGroup};
 use crate::report::render::chart::style::{Look, STYLES, for_architecture};
 use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
-use crate::report::render::xml::escaped;
 use crate::report::render::html;
+use crate::report::render::xml::escaped;
 use crate::report::sweeps::sweep_summary::sentences::{
     cost_format, count, kind_name, law_rows_in_words, serial_law, shape_name, shapes, speedups, yardstick,
 };
