@@ -1,6 +1,6 @@
 //! `brooks analyze`: metrics of recorded runs by group, with significance tests.
 
-use crate::cli::args::{AnalyzeArgs, Format, StudyPreset};
+use crate::cli::args::{AnalyzeArgs, StudyPreset};
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::{prices, traces};
 use crate::corpus::{CorpusBaseline, Grouping, RecordedRun, findings, groups, paper};
@@ -37,20 +37,7 @@ fn as_paper(console: &Console, runs: &[RecordedRun]) -> CommandResult {
         let message = format!("--as paper: no run has the label {label}; expected runs of the importer llm-teams");
         return Err(Failure::Usage(message));
     }
-    let figures = paper::figures(runs);
-    match console.format {
-        Format::Table => {
-            let footer = report::footer_without_seed(&command());
-            console.print(&format!("{}\n{footer}", report::paper::to_text(&figures, console.color)));
-        }
-        Format::Csv => console.print(&report::paper::cells(&figures).to_csv()),
-        Format::Markdown => {
-            let tables = [report::paper::contrasts(&figures), report::paper::cells(&figures)];
-            console.print(&tables.map(|table| table.to_markdown()).join("\n"));
-        }
-        Format::Json => console.print_document(None, &command(), report::paper::to_json(&figures).into()),
-    }
-    Ok(())
+    console.emit_with_footer(&paper::figures(runs), None, None)
 }
 
 fn in_groups(console: &Console, args: &AnalyzeArgs, runs: &[RecordedRun]) -> CommandResult {
@@ -88,22 +75,7 @@ fn in_groups(console: &Console, args: &AnalyzeArgs, runs: &[RecordedRun]) -> Com
     if let Some(path) = &args.page.html {
         console.write(path, report.page(report::footer_without_seed(&command())).to_html().as_bytes())?;
     }
-    match console.format {
-        Format::Table => {
-            let footer = report::footer_without_seed(&command());
-            console.print(&format!("{}\n{footer}", report.to_text(console.color, console.width)));
-        }
-        Format::Csv => console.print(&report.table().to_csv()),
-        Format::Markdown => console.print(&report.table().to_markdown()),
-        Format::Json => {
-            let mut document = report::document(None, &command());
-            document["by"] = report.by.clone().into();
-            document["baseline"] = args.baseline.as_str().into();
-            (document["groups"], document["tests"]) = report.to_json();
-            console.print_json(&document);
-        }
-    }
-    Ok(())
+    console.emit_with_footer(&report, None, None)
 }
 
 /// Parses `self`, `solo`, or labels: `n=1,mode=alone`.

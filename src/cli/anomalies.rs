@@ -4,29 +4,30 @@ use std::path::Path;
 
 use crate::cli::args::{AnomaliesArgs, ScenarioArgs, TraceArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::input::{Input, InputKind, PlanFlags};
 use crate::cli::progress::Progress;
-use crate::cli::{input, traces};
+use crate::cli::traces;
 use crate::corpus::anomalies::judge;
 use crate::record::Log;
 use crate::report::anomalies::AnomalyReport;
 use crate::simulation::Simulator;
 use crate::trace::{RunFacts, Trace};
 
-pub(super) fn anomalies(console: &Console, args: &AnomaliesArgs) -> CommandResult {
+#[derive(Debug, clap::Args)]
+pub(super) struct AnomaliesCommand {
+    #[command(flatten)]
+    args: AnomaliesArgs,
+    #[command(flatten)]
+    plan: PlanFlags,
+}
+
+pub(super) fn anomalies(console: &Console, AnomaliesCommand { args, plan }: &AnomaliesCommand) -> CommandResult {
     let mut report = AnomalyReport::new(args.all);
-    let seed = match args.runs.as_slice() {
-        [run] if input::is_scenario(run) => Some(simulate(console, args, run, &mut report)?),
-        runs => {
-            if let Some(scenario) = runs.iter().find(|run| input::is_scenario(run)) {
-                let message = format!(
-                    "{}: a scenario cannot be combined with other inputs; expected one scenario, or recorded runs",
-                    scenario.display()
-                );
-                return Err(Failure::Usage(message));
-            }
-            read(console, args, &mut report)?;
-            None
-        }
+    let seed = if let Some((run, input)) = scenario_among(args, plan)? {
+        Some(simulate(console, args, run, &input, &mut report)?)
+    } else {
+        read(console, args, &mut report)?;
+        None
     };
     console.emit_with_footer(&report, seed, None)?;
     if report.has_found() {
@@ -39,22 +40,38 @@ pub(super) fn anomalies(console: &Console, args: &AnomaliesArgs) -> CommandResul
     }
 }
 
+/// Returns the argument that is a scenario or a plan. It has to be the only one.
+fn scenario_among<'a>(args: &'a AnomaliesArgs, plan: &PlanFlags) -> Result<Option<(&'a Path, Input)>, Failure> {
+    let is_imported = args.from.is_some() || args.columns.is_some() || args.skip_bad;
+    for run in &args.runs {
+        // With the options of an importer, a table is a recording even if it would also do as a plan.
+        if is_imported && !matches!(InputKind::of(&run.to_string_lossy()), InputKind::Scenario | InputKind::Plan) {
+            continue;
+        }
+        let Some(input) = Input::open_unless_recorded(run, plan.options())? else { continue };
+        let problem = if args.runs.len() > 1 {
+            ": a scenario cannot be combined with other inputs; expected one scenario, or recorded runs"
+        } else if is_imported {
+            " is a scenario; --from, --columns and --skip-bad apply to recorded runs"
+        } else {
+            return Ok(Some((run, input)));
+        };
+        return Err(Failure::Usage(format!("{}{problem}", run.display())));
+    }
+    Ok(None)
+}
+
 /// Simulates a scenario and judges its runs; returns the seed.
-fn simulate(console: &Console, args: &AnomaliesArgs, run: &Path, report: &mut AnomalyReport) -> Result<u64, Failure> {
-    let name = run.to_string_lossy().into_owned();
-    if args.from.is_some() || args.columns.is_some() || args.skip_bad {
-        let message = format!("{name} is a scenario; --from, --columns and --skip-bad apply to recorded runs");
-        return Err(Failure::Usage(message));
-    }
-    let mut settings = Vec::new();
-    if let Some(agents) = &args.agents {
-        settings.push(("--agents", "team.agents", agents.as_str()));
-    }
-    if let Some(architecture) = &args.architecture {
-        settings.push(("--architecture", "architecture", architecture.as_str()));
-    }
-    let scenario = ScenarioArgs { scenario: name, agents: args.agents.clone(), set: args.set.clone() };
-    let scenario = input::scenario(console, &scenario, &settings)?.scenario()?;
+fn simulate(
+    console: &Console,
+    args: &AnomaliesArgs,
+    run: &Path,
+    input: &Input,
+    report: &mut AnomalyReport,
+) -> Result<u64, Failure> {
+    let given =
+        ScenarioArgs { scenario: run.display().to_string(), agents: args.agents.clone(), set: args.set.clone() };
+    let scenario = input.point(console, &given, args.architecture.as_deref())?.scenario()?;
     let progress = (args.reps > 1).then(|| Progress::new(console, args.reps));
     for replication in 0..args.reps {
         let drawn = scenario.of_replication(replication);

@@ -6,17 +6,18 @@ use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
+use crate::cli::args::Format;
 use crate::cli::args::{BaselineCommand, PendingArgs, RecordArgs};
-use crate::cli::args::{Format, ScenarioArgs};
 use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
-use crate::cli::input;
+use crate::cli::input::{self, Input};
 use crate::cli::progress::Progress;
 use crate::cli::regular_file;
 use crate::cli::threads::on_threads;
 use crate::experiment::baseline::{
     self, Grid, Held, RecordedBaseline, RecordedPoint, ScenarioSource, file, usual_replications,
 };
+use crate::plan::ReadOptions;
 use crate::problem::plural;
 use crate::report::VERSION;
 use crate::report::check::{self, CheckedScenario};
@@ -130,8 +131,7 @@ pub(super) fn file_name(scenario: &str) -> String {
 /// Opens the scenario of a source, with this seed or its own.
 pub(super) fn open(source: &ScenarioSource, seed: Option<u64>) -> Result<ScenarioFile, Failure> {
     let ScenarioSource { scenario, agents, architecture, set } = source;
-    let args = ScenarioArgs { scenario: scenario.clone(), agents: None, set: set.clone() };
-    let file = input::scenario_with_seed(&args, &[], seed)?;
+    let file = input::with_settings(Input::open(scenario, ReadOptions::default())?.file, set, &[], seed)?;
     input::with_axes(file, set, agents.as_deref(), architecture.as_deref())
 }
 

@@ -1,18 +1,12 @@
-//! The complete command line. The types in [`args`](crate::cli::args) are released API and cannot grow, so new
-//! commands and options are added here.
+//! The commands. One with options beyond its released type in [`args`] declares them in its own file.
 
-use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
+use std::path::PathBuf;
 
-use crate::cli::args::{Command, Global};
-use crate::cli::diagram::DiagramOptions;
-use crate::cli::explore::ExploreOptions;
+use clap::{CommandFactory, Parser, Subcommand};
+
+use crate::cli::args::{self, Global};
 use crate::cli::forecast::ForecastArgs;
-use crate::cli::help;
-use crate::cli::input::PlanFlags;
-use crate::cli::lesson::LessonOptions;
-use crate::cli::plan::PlanOptions;
-use crate::cli::replay::ReplayOptions;
-use crate::plan::ReadOptions;
+use crate::cli::{anomalies, compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep};
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]
@@ -28,46 +22,84 @@ pub(super) struct CommandLine {
 pub(super) enum AnyCommand {
     /// Forecast the time and cost of a plan, and recommend a team size and architecture
     Forecast(ForecastArgs),
-    #[command(flatten)]
-    Released(Command),
+    /// Simulate one run and show its metrics, where the time went, and the bottleneck
+    Run(run::RunCommand),
+    /// Simulate each team size and architecture many times to get the scaling curve
+    Sweep(sweep::SweepCommand),
+    /// Merge the shards of a sweep into one result
+    Merge(args::MergeArgs),
+    /// Write the results of a sweep as an HTML page with a summary, charts and all points
+    Report(args::ReportArgs),
+    /// Compare architectures or settings, using the same random numbers for each
+    Compare(compare::CompareCommand),
+    /// Explain why one team is slower than another by comparing where their time goes
+    Diff(diff::DiffCommand),
+    /// Find the best team for time, cost or quality, and show what each extra agent adds
+    Optimal(optimal::OptimalCommand),
+    /// Analyze the task graph without simulating: work, span, width and maximum speedup
+    Plan(plan::PlanCommand),
+    /// Try every order of events in a small scenario to find deadlocks and lost updates
+    Explore(explore::ExploreCommand),
+    /// Convert recorded runs (Claude Code, OpenTelemetry, Langfuse, tables) to the brooks trace format
+    Import(args::ImportArgs),
+    /// Replay a recorded run exactly, or predict how another team would do the same work
+    Replay(replay::ReplayCommand),
+    /// Analyze recorded runs: metrics by group, with significance tests
+    Analyze(args::AnalyzeArgs),
+    /// Find lost updates, stale reads, deadlocks and more in recorded or simulated runs
+    Anomalies(anomalies::AnomaliesCommand),
+    /// Compare simulated with recorded teams: prediction error, noise floor, scaling laws
+    Validate(args::ValidateArgs),
+    /// Learn a profile from recorded runs, to predict other teams
+    Calibrate(args::CalibrateArgs),
+    /// Fit scaling laws (Amdahl, Gustafson, USL) to measurements: parameters, intervals, tests
+    Fit(args::FitArgs),
+    /// Compute the serial fraction from two times (Karp-Flatt)
+    InferP(args::InferPArgs),
+    /// Check results against saved baselines and the scenario's assertions, for CI
+    Check(args::CheckArgs),
+    /// Record, review or accept the baselines of `check`
+    Baseline {
+        #[command(subcommand)]
+        command: args::BaselineCommand,
+    },
+    /// List architectures, scenarios, profiles, metrics, importers, laws or anomalies
+    List {
+        /// Table to print
+        #[arg(value_enum)]
+        table: args::Listed,
+    },
+    /// Take a short lesson on agent teams: guess the answer, then see it simulated
+    Lesson(lesson::LessonCommand),
+    /// Explain a term, a metric, a scenario key or an error code
+    Explain {
+        /// Term to explain [default: list all terms]
+        word: Vec<String>,
+    },
+    /// Print the JSON Schema of scenario files, for editors
+    Schema,
+    /// Write a commented scenario to start from
+    New {
+        /// Scenario file to write; `-` for stdout
+        path: PathBuf,
+        /// Built-in scenario to copy, or `tasks` for a task list for coding agents
+        #[arg(long, default_value = "tasks")]
+        from: String,
+    },
+    /// Print shell completions
+    Completions {
+        /// Shell
+        shell: clap_complete::Shell,
+    },
+    /// Write man pages, one per command
+    Man {
+        /// Folder to write to
+        #[arg(short, long, default_value = "man")]
+        output: PathBuf,
+    },
 }
 
 /// Returns the definition of all commands and options, for parsing, help, completions and man pages.
 pub(super) fn definition() -> clap::Command {
-    help::grouped(CommandLine::command()).mut_subcommands(with_plan_flags).mut_subcommands(|command| {
-        match command.get_name() {
-            "explore" => extend::<ExploreOptions>(command),
-            "plan" => extend::<PlanOptions>(command),
-            "run" => extend::<DiagramOptions>(command),
-            "replay" => extend::<ReplayOptions>(command),
-            "lesson" => extend::<LessonOptions>(command),
-            _ => command,
-        }
-    })
-}
-
-/// Released commands that take `--all` and `--reading` for a plan.
-const READ_PLANS: [&str; 5] = ["plan", "run", "sweep", "optimal", "compare"];
-
-fn with_plan_flags(command: clap::Command) -> clap::Command {
-    if READ_PLANS.contains(&command.get_name()) { extend::<PlanFlags>(command) } else { command }
-}
-
-/// Returns the values of `--all` and `--reading`, or the defaults for a command without them.
-pub(super) fn plan_options(matches: &ArgMatches) -> ReadOptions {
-    let has_flags = matches.subcommand_name().is_some_and(|name| READ_PLANS.contains(&name));
-    if has_flags { added::<PlanFlags>(matches).options() } else { ReadOptions::default() }
-}
-
-/// Adds options to a released command, as in `"plan" => extend::<PlanOptions>(command)`.
-fn extend<Options: Args>(command: clap::Command) -> clap::Command {
-    // The doc comment of `Options` would replace the description of the command.
-    let about = command.get_about().cloned().unwrap_or_default();
-    Options::augment_args(command).about(about).long_about(None)
-}
-
-/// Returns the options that [`definition`] added to the command that was typed.
-pub(super) fn added<Options: FromArgMatches>(matches: &ArgMatches) -> Options {
-    let (_, own) = matches.subcommand().expect("a command was parsed");
-    Options::from_arg_matches(own).expect("the definition includes these options")
+    help::grouped(CommandLine::command())
 }

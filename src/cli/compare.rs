@@ -3,15 +3,25 @@
 use crate::cli::args::{CompareArgs, Format, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::idle_settings::{self, Question};
+use crate::cli::input::{self, Input, PlanFlags};
 use crate::cli::progress::Progress;
-use crate::cli::{input, threads};
+use crate::cli::threads;
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::result::is_agents;
 use crate::report::selection::compare_report::CompareReport;
 use crate::scenario::{Node, ScenarioFile, TEAM_SIZE};
 
-pub(super) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
-    let file = input::scenario(console, &args.scenario, &[])?;
+#[derive(Debug, clap::Args)]
+pub(super) struct CompareCommand {
+    #[command(flatten)]
+    args: CompareArgs,
+    #[command(flatten)]
+    plan: PlanFlags,
+}
+
+pub(super) fn compare(console: &Console, CompareCommand { args, plan }: &CompareCommand) -> CommandResult {
+    let input = Input::open(&args.scenario.scenario, plan.options())?;
+    let file = input.scenario(console, &args.scenario)?;
     let variants = input::variants(&file, &args.architectures, args.between.as_deref())?;
     let sizes = sizes_of(&file, args)?;
     if let Some(fixed) = input::fixed_axes(&file, &variants, TEAM_SIZE) {
@@ -46,7 +56,7 @@ pub(super) fn compare(console: &Console, args: &CompareArgs) -> CommandResult {
     }
     console.emit(&report, args.page.html.as_deref())?;
     let ask = |given: &ScenarioArgs| {
-        let file = input::scenario(console, given, &[])?;
+        let file = input.scenario(console, given)?;
         let variants = input::variants(&file, &args.architectures, args.between.as_deref())?;
         Ok(Question::of_teams(&file, &variants, &sizes_of(&file, args)?))
     };

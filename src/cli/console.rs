@@ -11,7 +11,6 @@ use crate::cli::args::{Color, Format, Global};
 use crate::cli::arguments;
 use crate::cli::atomic_file::{self, ReplacesInput, WriteError};
 use crate::cli::safe_output;
-use crate::plan::ReadOptions;
 use crate::problem::{Problems, is_obeyed, one_line};
 use crate::report::document::{Detail, Document, Listing, Report, WithFooter};
 pub(super) use crate::report::render::shell::{shell_os_word, shell_word};
@@ -60,8 +59,6 @@ pub(super) type CommandResult = Result<(), Failure>;
 pub(super) struct Console {
     pub(super) format: Format,
     pub(super) seed: Option<u64>,
-    /// How to read a plan that stands in for a scenario.
-    pub(super) plan: ReadOptions,
     pub(super) color: bool,
     /// Greatest width of a table.
     pub(super) width: usize,
@@ -85,7 +82,6 @@ impl Console {
         Console {
             format: global.format,
             seed: global.seed,
-            plan: ReadOptions::default(),
             color,
             width: if global.wide { usize::MAX } else { TERMINAL_WIDTH },
             is_terminal: std::io::stdout().is_terminal(),
@@ -94,6 +90,19 @@ impl Console {
             progress: !global.no_progress && !global.quiet,
             stdout_error: Mutex::new(None),
         }
+    }
+
+    /// Returns a console that prints no notes, for work whose notes are printed later or not at all.
+    pub(super) fn silent() -> Console {
+        Console::new(&Global {
+            format: Format::Table,
+            seed: None,
+            color: Color::Never,
+            wide: false,
+            quiet: true,
+            verbose: false,
+            no_progress: true,
+        })
     }
 
     /// Prints a result to stdout. [`Console::check_stdout`] has the error, so that the files of a command are written all

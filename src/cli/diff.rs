@@ -4,8 +4,9 @@ use std::path::Path;
 
 use crate::cli::args::{DiffArgs, Format, ScenarioArgs, TraceArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::input::{self, Input, PlanFlags};
 use crate::cli::threads::on_threads;
-use crate::cli::{input, traces};
+use crate::cli::traces;
 use crate::experiment::attribution::{SideRuns, attribute};
 use crate::experiment::causes::Subject;
 use crate::experiment::replication::runner;
@@ -19,29 +20,41 @@ use crate::trace::replay::replay;
 /// The runs of one side, and its team unless they were recorded.
 type Side = (SideRuns, Option<(ScenarioFile, Variant)>);
 
-pub(super) fn diff(console: &Console, args: &DiffArgs) -> CommandResult {
-    let (sides, seed) = match (args.sides.as_slice(), &args.between) {
-        ([one], Some(between)) if input::is_scenario(one) => {
-            let file = open(console, args, one)?;
-            let variants = input::variants(&file, &[], Some(between))?;
+#[derive(Debug, clap::Args)]
+pub(super) struct DiffCommand {
+    #[command(flatten)]
+    args: DiffArgs,
+    #[command(flatten)]
+    plan: PlanFlags,
+}
+
+pub(super) fn diff(console: &Console, DiffCommand { args, plan }: &DiffCommand) -> CommandResult {
+    // A side without a scenario is recorded.
+    let files = args.sides.iter().map(|side| open(console, args, side, plan)).collect::<Result<Vec<_>, _>>()?;
+    let (sides, seed) = match (files.as_slice(), &args.between) {
+        ([Some(file)], Some(between)) => {
+            let variants = input::variants(file, &[], Some(between))?;
             let Ok(variants) = <[Variant; 2]>::try_from(variants) else {
                 let expected =
                     "expected two settings or architectures, such as consistency=lock,consistency=optimistic";
                 return Err(Failure::Usage(format!("--between {between}: {expected}")));
             };
             let [first, second] = &variants;
-            ([simulated(args, &file, first)?, simulated(args, &file, second)?], Some(file.seed()))
+            ([simulated(args, file, first)?, simulated(args, file, second)?], Some(file.seed()))
         }
         ([first, second], None) => {
-            let seed = if input::is_scenario(first) { Some(open(console, args, first)?.seed()) } else { None };
-            ([side(console, args, first)?, side(console, args, second)?], seed)
+            let sides = [
+                side(console, args, &args.sides[0], first.as_ref())?,
+                side(console, args, &args.sides[1], second.as_ref())?,
+            ];
+            (sides, first.as_ref().map(ScenarioFile::seed))
         }
         _ => {
             let expected = "expected two runs or scenarios, or one scenario with --between A,B";
             return Err(Failure::Usage(format!("{}: {expected}", names(args))));
         }
     };
-    let is_paired = args.sides.iter().all(|side| input::is_scenario(side));
+    let is_paired = files.iter().all(Option::is_some);
     let [(first, _), (second, _)] = &sides;
     let Some(answer) = attribute([first, second], is_paired) else {
         let message = format!("{} and {}: no completed runs to compare", first.label, second.label);
@@ -73,17 +86,17 @@ fn names(args: &DiffArgs) -> String {
     args.sides.iter().map(|side| side.display().to_string()).collect::<Vec<_>>().join(", ")
 }
 
-fn open(console: &Console, args: &DiffArgs, scenario: &Path) -> Result<ScenarioFile, Failure> {
-    let (scenario, agents, set) = (scenario.display().to_string(), args.agents.clone(), args.set.clone());
-    input::point(console, &ScenarioArgs { scenario, agents, set }, None)
+fn open(console: &Console, args: &DiffArgs, side: &Path, plan: &PlanFlags) -> Result<Option<ScenarioFile>, Failure> {
+    let given =
+        ScenarioArgs { scenario: side.display().to_string(), agents: args.agents.clone(), set: args.set.clone() };
+    Input::open_unless_recorded(side, plan.options())?.map(|input| input.point(console, &given, None)).transpose()
 }
 
 /// Returns the runs of a scenario, or recorded ones.
-fn side(console: &Console, args: &DiffArgs, path: &Path) -> Result<Side, Failure> {
+fn side(console: &Console, args: &DiffArgs, path: &Path, file: Option<&ScenarioFile>) -> Result<Side, Failure> {
     let label = path.display().to_string();
-    if input::is_scenario(path) {
-        let file = open(console, args, path)?;
-        return simulated(args, &file, &Variant { label, settings: Vec::new(), mix: None });
+    if let Some(file) = file {
+        return simulated(args, file, &Variant { label, settings: Vec::new(), mix: None });
     }
     let (mut runs, mut architecture) = (Vec::new(), String::new());
     let traces = TraceArgs { traces: vec![path.to_owned()], ..TraceArgs::default() };

@@ -3,9 +3,10 @@
 use crate::cli::args::{ExploreArgs, Format};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::diagram::DiagramOptions;
-use crate::cli::input;
+use crate::cli::input::Input;
 use crate::cli::progress::Progress;
 use crate::experiment::LoggedRun;
+use crate::plan::ReadOptions;
 use crate::problem::{Problem, Problems};
 use crate::report::explore::ExplorationReport;
 use crate::report::{GuidedReport, SpaceTime, narrate};
@@ -20,9 +21,10 @@ const FEW_TASKS: [&str; 4] = ["3", "4", "6", "8"];
 /// Number of states that show whether decisions are random.
 const FIRST_STATES: usize = 1_000;
 
-/// Options of `explore` besides [`ExploreArgs`].
 #[derive(Debug, clap::Args)]
-pub(super) struct ExploreOptions {
+pub(super) struct ExploreCommand {
+    #[command(flatten)]
+    args: ExploreArgs,
     /// Maximum messages to deliver twice [default: 1 if the network can duplicate one, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=100))]
     duplicates: Option<u32>,
@@ -39,8 +41,10 @@ pub(super) struct ExploreOptions {
     diagram: DiagramOptions,
 }
 
-pub(super) fn explore(console: &Console, args: &ExploreArgs, options: &ExploreOptions) -> CommandResult {
-    let file = input::point(console, &args.scenario, args.architecture.as_deref())?;
+pub(super) fn explore(console: &Console, options: &ExploreCommand) -> CommandResult {
+    let args = &options.args;
+    let input = Input::open(&args.scenario.scenario, ReadOptions::default())?;
+    let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
     let scenario = file.scenario()?;
     let bounds = bounds(&scenario, args);
     if let Some(events) = &options.events {

@@ -3,13 +3,12 @@
 use std::io::Read;
 use std::path::PathBuf;
 
-use crate::cli::args::{FitArgs, FitErrorChoice, FitKind, Format};
+use crate::cli::args::{FitArgs, FitErrorChoice, FitKind};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat};
-use crate::cli::infer_p;
 use crate::cli::regular_file;
 use crate::experiment::growth::{self, Growth};
 use crate::experiment::measured_curves::{self, MAX_BYTES, MeasuredCurves};
-use crate::report::fit::FitReport;
+use crate::report::fit::{FitAnswer, FitReport};
 use crate::report::infer_p::TwoTimes;
 use crate::report::laws::growth::GrowthReport;
 use crate::report::{self, fit_picture};
@@ -37,7 +36,7 @@ pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
             console.note(
                 "two team sizes determine no law; the serial fraction is by Karp and Flatt, as in brooks infer-p",
             );
-            infer_p::print(console, &times);
+            console.emit_with_footer(&times, None, None)?;
             if args.svg.is_some() || args.page.html.is_some() {
                 console.status("no picture written: two team sizes have no curve");
             }
@@ -50,15 +49,8 @@ pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
     }
     let report = FitReport { x, y, curves, predict: args.predict.clone() };
     let command = repeat(seed);
-    match console.format {
-        Format::Table => {
-            let text = report.to_text(console.is_terminal, console.color);
-            console.print(&format!("{text}{}", report::footer(seed, &command)));
-        }
-        Format::Markdown => console.print(&report.to_markdown()),
-        Format::Csv => console.print(&report.to_csv()),
-        Format::Json => console.print_document(Some(seed), &command, report.to_json().into()),
-    }
+    let plots = console.is_terminal.then_some(console.color);
+    console.emit_with_footer(&FitAnswer { fit: &report, plots }, Some(seed), None)?;
     let name = args.table.file_stem().map_or("stdin".to_owned(), |name| name.to_string_lossy().into_owned());
     let title = format!("{}: {} over {}", if name == "-" { "stdin" } else { &name }, report.y, report.x);
     let picture = fit_picture::to_svg(&report, &title);

@@ -10,7 +10,7 @@ use crate::architecture::Registry;
 use crate::cli::args::{Global, PageArgs};
 use crate::cli::calibrate::sessions;
 use crate::cli::console::{CommandResult, Console, Failure, repeat, shell_os_word};
-use crate::cli::input::{self, PlanFlags};
+use crate::cli::input::{self, Input, InputKind, PlanFlags};
 use crate::cli::threads::on_threads;
 use crate::cli::{git_history, prices};
 use crate::experiment::advice::AdviceGoal;
@@ -20,7 +20,6 @@ use crate::problem::{Problem, Problems, quantity};
 use crate::report::document::Report;
 use crate::report::forecast::ForecastReport;
 use crate::report::{self, forecast as render};
-use crate::scenario::library::find_scenario;
 use crate::scenario::{MAX_BYTES, MinuteLimits, PlanSettings, PriceFile, Quota, ScenarioFile, SharedFiles};
 
 #[derive(Debug, Args)]
@@ -137,9 +136,8 @@ fn yaml_path(text: &str) -> Result<PathBuf, String> {
 }
 
 pub(super) fn forecast(console: &Console, args: &ForecastArgs) -> CommandResult {
-    let stdin = (args.plan.as_deref() == Some("-")).then(input::stdin).transpose();
-    let stdin = stdin.map_err(|error| Failure::Io { path: "stdin".into(), error })?;
-    let forecast = compute(console, args, stdin.map(|bytes| ("stdin", bytes)))?;
+    let stdin = (args.plan.as_deref() == Some("-")).then(input::stdin).transpose()?;
+    let forecast = compute(console, args, stdin.as_deref().map(|bytes| ("stdin", bytes)))?;
     let seed = forecast.scenario().seed();
     console.emit(&ForecastReport { forecast: &forecast, command: &repeat(seed) }, None)?;
     console.verbose(report::footer(seed, &repeat(seed)).trim_end());
@@ -216,8 +214,8 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
                 goal,
             );
         }
-        (None, Some(name)) if is_scenario(name, &*files) => {
-            return of_scenario(console, args, &input::open(name, options)?, goal);
+        (None, Some(name)) if InputKind::of(name) == InputKind::Scenario => {
+            return of_scenario(console, args, &Input::open(name, options)?.file, goal);
         }
         (None, Some(path)) => Plan::open(path, &*files, options)?,
         (None, None) => Plan::open(&project(&*files), &*files, options)?,
@@ -264,14 +262,6 @@ fn read_history(path: &Path, read: plan::ReadFile<'_>) -> Result<FinishedTasks, 
     let hint = if path.is_dir() { "; expected a table of tasks. For a folder of logs, use --sessions" } else { "" };
     let bytes = read(&name).map_err(|why| Failure::Usage(format!("--history {name}: {why}{hint}")))?;
     Ok(FinishedTasks::parse(&name, &bytes)?)
-}
-
-fn is_scenario(name: &str, read: plan::ReadFile<'_>) -> bool {
-    if Path::new(name).exists() {
-        is_yaml(name) && read(name).is_ok_and(|bytes| !plan::is_plan(name, &bytes))
-    } else {
-        find_scenario(name).is_some()
-    }
 }
 
 /// Returns the nearest folder that has a plan, from the current one up to the root of its git repository.

@@ -1,9 +1,8 @@
 //! `brooks infer-p`: the serial fraction from two times (Karp-Flatt).
 
-use crate::cli::args::{Format, InferPArgs};
-use crate::cli::console::{CommandResult, Console, Failure, command};
+use crate::cli::args::InferPArgs;
+use crate::cli::console::{CommandResult, Console, Failure};
 use crate::problem::quantity::duration;
-use crate::report;
 use crate::report::infer_p::TwoTimes;
 
 pub(super) fn infer_p(console: &Console, args: &InferPArgs) -> CommandResult {
@@ -16,21 +15,7 @@ pub(super) fn infer_p(console: &Console, args: &InferPArgs) -> CommandResult {
     if let Some(refusal) = times.refusal() {
         return Err(Failure::Usage(format!("--t1 {} --tn {} --n {}: {refusal}", args.t1, args.tn, args.n)));
     }
-    print(console, &times);
-    Ok(())
-}
-
-/// Prints the serial fraction of two times.
-pub(super) fn print(console: &Console, times: &TwoTimes) {
-    match console.format {
-        Format::Table => {
-            let footer = report::footer_without_seed(&command());
-            console.print(&format!("{}\n{footer}", times.to_text(console.color)));
-        }
-        Format::Markdown => console.print(&times.table().to_markdown()),
-        Format::Csv => console.print(&times.table().to_csv()),
-        Format::Json => console.print_document(None, &command(), times.to_json()),
-    }
+    console.emit_with_footer(&times, None, None)
 }
 
 /// Parses a time above 0, in seconds.

@@ -17,13 +17,15 @@ const LINES: usize = 23;
 const LETTERS: [&str; 3] = ["a", "b", "c"];
 
 #[derive(Debug, Args)]
-pub(super) struct LessonOptions {
+pub(super) struct LessonCommand {
+    #[command(flatten)]
+    args: LessonArgs,
     /// Answer the lesson's question without being asked
     #[arg(long, value_parser = LETTERS, requires = "name", conflicts_with = "list")]
     guess: Option<String>,
 }
 
-pub(super) fn lesson(console: &Console, args: &LessonArgs, options: &LessonOptions) -> CommandResult {
+pub(super) fn lesson(console: &Console, LessonCommand { args, guess }: &LessonCommand) -> CommandResult {
     let Some(name) = args.name.as_deref().filter(|_| !args.list) else {
         console.print_table("lessons", &table(), Value::Null);
         console.status("\nusage: brooks lesson NAME");
@@ -36,7 +38,7 @@ pub(super) fn lesson(console: &Console, args: &LessonArgs, options: &LessonOptio
     let is_interactive = console.is_terminal && std::io::stdin().is_terminal() && !console.quiet;
     let [question, answers, explanation] = lesson.parts();
     console.print(&blocks(question).concat());
-    let guess = options.guess.clone().or_else(|| is_interactive.then(ask_for_guess).flatten());
+    let guess = guess.clone().or_else(|| is_interactive.then(ask_for_guess).flatten());
     let mut shown = 0;
     for block in blocks(&format!("{}\n\n{explanation}", response(answers, guess.as_deref()))) {
         shown += block.lines().count();

@@ -54,8 +54,7 @@ use std::process::ExitCode;
 
 use clap::{ArgMatches, FromArgMatches};
 
-use crate::cli::args::Command;
-use crate::cli::command_line::{AnyCommand, CommandLine, added};
+use crate::cli::command_line::{AnyCommand, CommandLine};
 use crate::cli::console::{CommandResult, Console};
 
 pub use forecast::forecast_with;
@@ -91,12 +90,10 @@ fn execute() -> u8 {
             };
         }
     };
-    let mut console = Console::new(&cli.global);
-    console.plan = command_line::plan_options(&matches);
+    let console = Console::new(&cli.global);
     let result = match &cli.command {
         None => tour::tour(&console),
-        Some(AnyCommand::Forecast(args)) => forecast::forecast(&console, args),
-        Some(AnyCommand::Released(command)) => dispatch(&console, command, &matches),
+        Some(command) => dispatch(&console, command, &matches),
     };
     match result.and_then(|()| console.check_stdout()) {
         Ok(()) => exit_code::SUCCESS,
@@ -107,33 +104,34 @@ fn execute() -> u8 {
     }
 }
 
-fn dispatch(console: &Console, command: &Command, matches: &ArgMatches) -> CommandResult {
+fn dispatch(console: &Console, command: &AnyCommand, matches: &ArgMatches) -> CommandResult {
     match command {
-        Command::Run(args) => run::run(console, args, &added(matches)),
-        Command::Sweep(args) => sweep::sweep(console, args),
-        Command::Merge(args) => merge::merge(console, args),
-        Command::Report(args) => report::report(console, args),
-        Command::Compare(args) => compare::compare(console, args),
-        Command::Diff(args) => diff::diff(console, args),
-        Command::Optimal(args) => optimal::optimal(console, args),
-        Command::Plan(args) => plan::plan(console, args, &added(matches)),
-        Command::Explore(args) => explore::explore(console, args, &added(matches)),
-        Command::Import(args) => import::import(console, args),
-        Command::Replay(args) => replay::replay(console, args, &added(matches)),
-        Command::Analyze(args) => analyze::analyze(console, args),
-        Command::Anomalies(args) => anomalies::anomalies(console, args),
-        Command::Validate(args) => validate::validate(console, args),
-        Command::Calibrate(args) => calibrate::calibrate(console, args, matches),
-        Command::Fit(args) => fit::fit(console, args),
-        Command::InferP(args) => infer_p::infer_p(console, args),
-        Command::Check(args) => check::check(console, args),
-        Command::Baseline { command } => baseline::baseline(console, command),
-        Command::Lesson(args) => lesson::lesson(console, args, &added(matches)),
-        Command::List { table } => list::list(console, *table),
-        Command::Explain { word } => explain::explain(console, &word.join(" ")),
-        Command::Schema => pages::schema(console),
-        Command::New { path, from } => new::new(console, path, from),
-        Command::Completions { shell } => pages::completions(console, *shell),
-        Command::Man { output } => pages::man(console, output),
+        AnyCommand::Forecast(args) => forecast::forecast(console, args),
+        AnyCommand::Run(args) => run::run(console, args),
+        AnyCommand::Sweep(args) => sweep::sweep(console, args),
+        AnyCommand::Merge(args) => merge::merge(console, args),
+        AnyCommand::Report(args) => report::report(console, args),
+        AnyCommand::Compare(args) => compare::compare(console, args),
+        AnyCommand::Diff(args) => diff::diff(console, args),
+        AnyCommand::Optimal(args) => optimal::optimal(console, args),
+        AnyCommand::Plan(args) => plan::plan(console, args),
+        AnyCommand::Explore(args) => explore::explore(console, args),
+        AnyCommand::Import(args) => import::import(console, args),
+        AnyCommand::Replay(args) => replay::replay(console, args),
+        AnyCommand::Analyze(args) => analyze::analyze(console, args),
+        AnyCommand::Anomalies(args) => anomalies::anomalies(console, args),
+        AnyCommand::Validate(args) => validate::validate(console, args),
+        AnyCommand::Calibrate(args) => calibrate::calibrate(console, args, matches),
+        AnyCommand::Fit(args) => fit::fit(console, args),
+        AnyCommand::InferP(args) => infer_p::infer_p(console, args),
+        AnyCommand::Check(args) => check::check(console, args),
+        AnyCommand::Baseline { command } => baseline::baseline(console, command),
+        AnyCommand::Lesson(args) => lesson::lesson(console, args),
+        AnyCommand::List { table } => list::list(console, *table),
+        AnyCommand::Explain { word } => explain::explain(console, &word.join(" ")),
+        AnyCommand::Schema => pages::schema(console),
+        AnyCommand::New { path, from } => new::new(console, path, from),
+        AnyCommand::Completions { shell } => pages::completions(console, *shell),
+        AnyCommand::Man { output } => pages::man(console, output),
     }
 }

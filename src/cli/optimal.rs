@@ -5,8 +5,9 @@ use std::path::Path;
 use crate::cli::args::{Format, Goal, OptimalArgs, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::idle_settings::{self, Question};
+use crate::cli::input::{self, Input, PlanFlags};
 use crate::cli::progress::Progress;
-use crate::cli::{input, threads};
+use crate::cli::threads;
 use crate::experiment::mixed_teams;
 use crate::experiment::optimal::{
     FIRST, LEAST_PILOT, MOST_TEAMS, Objective, OptimalProgress, OptimalQuestion, OptimalResult, Pays, optimal as find,
@@ -24,8 +25,17 @@ const DEFAULT_MAX_AGENTS: u32 = 8;
 /// Default replications with a deadline: its fraction of runs needs more of them.
 const PILOT_WITH_DEADLINE: u64 = 1000;
 
-pub(super) fn optimal(console: &Console, args: &OptimalArgs) -> CommandResult {
-    let file = input::scenario(console, &args.scenario, &[])?;
+#[derive(Debug, clap::Args)]
+pub(super) struct OptimalCommand {
+    #[command(flatten)]
+    args: OptimalArgs,
+    #[command(flatten)]
+    plan: PlanFlags,
+}
+
+pub(super) fn optimal(console: &Console, OptimalCommand { args, plan }: &OptimalCommand) -> CommandResult {
+    let input = Input::open(&args.scenario.scenario, plan.options())?;
+    let file = input.scenario(console, &args.scenario)?;
     let question = question(&file, args)?;
     let progress = Progress::new(console, 0);
     let (ahead, done) = (|runs| progress.expect(runs), |runs| progress.add(runs));
@@ -35,7 +45,7 @@ pub(super) fn optimal(console: &Console, args: &OptimalArgs) -> CommandResult {
     console.verbose(&format!("{} runs in {took:.2} s", answer.runs()));
     let picture = report::front_picture::to_svg(file.name(), &answer);
     print(console, &file, &answer, args.page.html.as_deref(), picture.as_deref())?;
-    tell_idle_settings(console, args);
+    tell_idle_settings(console, &input, args);
     if let Some(path) = &args.svg {
         match &picture {
             Some(picture) => console.write(path, picture.as_bytes())?,
@@ -55,9 +65,9 @@ pub(super) fn optimal(console: &Console, args: &OptimalArgs) -> CommandResult {
 }
 
 /// Tells which settings make no difference to the smallest and the largest team of every variant.
-fn tell_idle_settings(console: &Console, args: &OptimalArgs) {
+fn tell_idle_settings(console: &Console, input: &Input, args: &OptimalArgs) {
     let ask = |given: &ScenarioArgs| {
-        let file = input::scenario(console, given, &[])?;
+        let file = input.scenario(console, given)?;
         let sizes = sizes(&file, args)?;
         let ends: Vec<Node> = [sizes.first(), sizes.last()].into_iter().flatten().map(|&size| size.into()).collect();
         Ok(Question::of_teams(&file, &variants(&file, args, &sizes)?, &ends))

@@ -4,7 +4,7 @@ use clap::Args;
 
 use crate::cli::args::{PageArgs, PlanArgs};
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
-use crate::cli::input;
+use crate::cli::input::{self, Input, PlanFlags};
 use crate::report::plans::{PlanReport, TaskList};
 use crate::scenario::ScenarioFile;
 
@@ -12,7 +12,11 @@ use crate::scenario::ScenarioFile;
 const SIZES: [u32; 8] = [1, 2, 3, 4, 5, 8, 16, 32];
 
 #[derive(Debug, Args)]
-pub(super) struct PlanOptions {
+pub(super) struct PlanCommand {
+    #[command(flatten)]
+    args: PlanArgs,
+    #[command(flatten)]
+    flags: PlanFlags,
     #[command(flatten)]
     page: PageArgs,
     /// List the tasks of a plan as they were read; with --format csv, the list is a plan that you can correct
@@ -20,15 +24,16 @@ pub(super) struct PlanOptions {
     tasks: bool,
 }
 
-pub(super) fn plan(console: &Console, args: &PlanArgs, options: &PlanOptions) -> CommandResult {
-    let file = input::scenario(console, &args.scenario, &[])?;
-    if options.tasks {
+pub(super) fn plan(console: &Console, PlanCommand { args, flags, page, tasks }: &PlanCommand) -> CommandResult {
+    let input = Input::open(&args.scenario.scenario, flags.options())?;
+    let file = input.scenario(console, &args.scenario)?;
+    if *tasks {
         let plan = file.plan().ok_or_else(|| Failure::Usage("--tasks applies only to plans".to_owned()))?;
         return console.emit(&TaskList { plan, command: repeat(file.seed()) }, None);
     }
     let (sizes, scenario) = (sizes(&file, args.scenario.agents.as_deref())?, file.scenario()?);
     let report = PlanReport::new(&scenario, file.plan(), &sizes);
-    console.emit_with_footer(&report, Some(scenario.seed), options.page.html.as_deref())?;
+    console.emit_with_footer(&report, Some(scenario.seed), page.html.as_deref())?;
     report.conflicts().filter(|_| args.lint).map_or(Ok(()), |conflicts| Err(Failure::Finding(conflicts)))
 }
 

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::cli::args::{Format, ReplayArgs, ScenarioArgs};
+use crate::cli::args::{Format, ReplayArgs};
 use crate::cli::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::cli::recording::Recording;
 use crate::cli::threads::on_threads;
@@ -15,8 +15,8 @@ use crate::experiment::Sweep;
 use crate::prediction::what_if::{RunPicker, SavedScenario};
 use crate::problem::one_line;
 use crate::record::Log;
-use crate::report;
-use crate::report::render::table::markdown;
+use crate::report::document::Document;
+use crate::report::render::table::joined_csv;
 use crate::report::replay::{ReplayReport, log_timeline};
 use crate::report::timeline;
 use crate::scenario::ScenarioFile;
@@ -25,7 +25,9 @@ use crate::trace::workflow::is_workflow;
 use crate::trace::{Trace, TraceStep};
 
 #[derive(Debug, Args)]
-pub(super) struct ReplayOptions {
+pub(super) struct ReplayCommand {
+    #[command(flatten)]
+    args: ReplayArgs,
     /// Predict the recorded work with a scenario key changed, repeatable: --set team.profile.error_rate=0.2
     #[arg(long = "set", value_name = "PATH=VALUE")]
     set: Vec<String>,
@@ -37,7 +39,8 @@ pub(super) struct ReplayOptions {
     save: Option<PathBuf>,
 }
 
-pub(super) fn replay(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> CommandResult {
+pub(super) fn replay(console: &Console, options: &ReplayCommand) -> CommandResult {
+    let args = &options.args;
     if let Some(path) = &options.save {
         return save(console, args, options, path);
     }
@@ -83,17 +86,7 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs, options: &ReplayOptio
     if let (Some((trace, log)), Some(path), Some(format)) = (&drawn, &args.trace_out, &format) {
         console.write(path, format.write_recorded(trace, log).as_bytes())?;
     }
-    match console.format {
-        Format::Table => console.print(&report.to_text(console.color, &command())),
-        Format::Markdown => console.print(&report.full_table().to_markdown()),
-        Format::Csv => console.print(&report.full_table().to_csv()),
-        Format::Json => {
-            let mut document = report::document(None, &command());
-            (document["runs"], document["summary"]) = report.to_json();
-            console.print_json(&document);
-        }
-    }
-    Ok(())
+    console.emit_with_footer(&report, None, None)
 }
 
 /// Applies `--set`, `--seed`, `--agents`, `--architecture` and `--axis`.
@@ -101,10 +94,9 @@ fn changed(
     console: &Console,
     file: ScenarioFile,
     args: &ReplayArgs,
-    options: &ReplayOptions,
+    options: &ReplayCommand,
 ) -> Result<ScenarioFile, Failure> {
-    let given = ScenarioArgs { scenario: String::new(), agents: None, set: options.set.clone() };
-    let file = input::with_settings(file, &given, &[], console.seed)?;
+    let file = input::with_settings(file, &options.set, &[], console.seed)?;
     let mut file = input::with_axes(file, &options.set, args.agents.as_deref(), args.architecture.as_deref())?;
     for axis in &options.axis {
         let Some((path, values)) = axis.split_once('=') else {
@@ -117,7 +109,7 @@ fn changed(
 }
 
 /// Writes the scenario that `brooks sweep` makes of the recording.
-fn save(console: &Console, args: &ReplayArgs, options: &ReplayOptions, path: &Path) -> CommandResult {
+fn save(console: &Console, args: &ReplayArgs, options: &ReplayCommand, path: &Path) -> CommandResult {
     if !path.extension().is_some_and(|own| own == "yaml" || own == "yml") {
         return Err(Failure::Usage(format!("--save {}: expected a file name ending in .yaml", path.display())));
     }
@@ -143,7 +135,7 @@ fn save(console: &Console, args: &ReplayArgs, options: &ReplayOptions, path: &Pa
 }
 
 /// Predicts the recorded work for other teams, with a sweep of the scenario inferred from it.
-fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> CommandResult {
+fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayCommand) -> CommandResult {
     if args.timeline.is_some() || args.trace_out.is_some() {
         let message = "--timeline and --trace-out show the recorded team; expected neither --agents nor --architecture, \
                        --set or --axis";
@@ -155,26 +147,32 @@ fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayOptions) -> Com
         let message = "--html shows the prediction for one run; the files contain several";
         return Err(Failure::Usage(message.to_owned()));
     }
-    let mut documents = Vec::new();
+    let (mut documents, mut tables) = (Vec::new(), Vec::new());
     for (place, Question { number, name, runs, .. }) in questions.into_iter().enumerate() {
         let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""))?;
         let file = changed(console, recording.scenario.file.clone(), args, options)?;
         let (sweep, command) = (Sweep::new(&file, file.replications()), repeat(file.seed()));
         let result = on_threads(None, || sweep.run(&|_| ()))??;
         recording.print_notes(console);
-        if has_several && matches!(console.format, Format::Table | Format::Markdown) {
-            let name = if console.format == Format::Markdown { markdown(&name) } else { one_line(&name).to_string() };
-            console.print(&format!("{}Run {number} of {count}: {name}\n\n", if place > 0 { "\n" } else { "" }));
+        if has_several && console.is_prose() {
+            if place > 0 {
+                console.print("\n");
+            }
+            console.show(Document::default().heading(&format!("Run {number} of {count}: {}", one_line(&name))).gap());
         }
         let question =
             WhatIfSweep { file: &file, sweep: &sweep, session: recording.scenario.session.as_ref(), command: &command };
         question.report(&result, |report| {
-            if has_several && console.format == Format::Json {
-                documents.push(report.json());
-                return Ok(());
+            match console.format {
+                Format::Json if has_several => documents.push(report.json()),
+                Format::Csv if has_several => tables.push((name.clone(), report.csv())),
+                _ => console.emit(report, args.page.html.as_deref())?,
             }
-            console.emit(report, args.page.html.as_deref())
+            Ok(())
         })?;
+    }
+    if !tables.is_empty() {
+        console.print(&joined_csv("trace", &tables));
     }
     if !documents.is_empty() {
         console.print_json(&documents.into());

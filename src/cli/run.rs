@@ -6,7 +6,7 @@ use crate::cli::args::{Format, RunArgs, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure, command_without, repeat};
 use crate::cli::diagram::DiagramOptions;
 use crate::cli::idle_settings::{self, Question};
-use crate::cli::input;
+use crate::cli::input::{Input, PlanFlags};
 use crate::cli::step;
 use crate::cli::trace_format::TraceFormat;
 use crate::corpus::anomalies::judge;
@@ -26,10 +26,21 @@ const MAX_ENTRIES: usize = 100_000;
 /// Most calls of a run that is repeated without each setting.
 const MAX_CALLS: u32 = 10_000;
 
-pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -> CommandResult {
+#[derive(Debug, clap::Args)]
+pub(super) struct RunCommand {
+    #[command(flatten)]
+    args: RunArgs,
+    #[command(flatten)]
+    plan: PlanFlags,
+    #[command(flatten)]
+    diagram: DiagramOptions,
+}
+
+pub(super) fn run(console: &Console, RunCommand { args, plan, diagram }: &RunCommand) -> CommandResult {
     // A file that cannot be written is an error before the run.
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let file = input::point(console, &args.scenario, args.architecture.as_deref())?;
+    let input = Input::open(&args.scenario.scenario, plan.options())?;
+    let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
     let scenario = file.scenario()?;
     let scenario = scenario.of_replication(args.replication).into_owned();
     if args.step {
@@ -70,7 +81,7 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
         console.note(&note);
     }
     if report.run.llm_calls <= MAX_CALLS {
-        tell_idle_settings(console, args);
+        tell_idle_settings(console, &input, args);
     }
     let picture = || timeline::to_svg(&format!("{}: {}", scenario.name, scenario.architecture_name), &facts, &log);
     if let Some(path) = &args.timeline {
@@ -90,9 +101,9 @@ pub(super) fn run(console: &Console, args: &RunArgs, diagram: &DiagramOptions) -
 }
 
 /// Tells which settings make no difference to the run.
-fn tell_idle_settings(console: &Console, args: &RunArgs) {
+fn tell_idle_settings(console: &Console, input: &Input, args: &RunArgs) {
     let ask = |given: &ScenarioArgs| {
-        let file = input::point(console, given, args.architecture.as_deref())?;
+        let file = input.point(console, given, args.architecture.as_deref())?;
         Ok(Question::new(&file, &[Vec::new()]))
     };
     for note in idle_settings::notes_of_run(&args.scenario, &ask, args.replication) {

@@ -218,6 +218,30 @@ impl Problems {
         if self.is_empty() { Ok(value) } else { Err(self) }
     }
 
+    /// Keeps the first of many problems that differ only in their place and their value, and counts the others.
+    pub(crate) fn grouped(&self) -> Problems {
+        /// Up to this many similar problems are all shown.
+        const FEW: usize = 3;
+        let pattern = |problem: &Problem| -> String {
+            let text = [problem.path.rsplit(": ").next().unwrap_or_default(), &problem.message, &problem.expected];
+            text.concat().split('"').step_by(2).flat_map(str::chars).filter(|c| !c.is_ascii_digit()).collect()
+        };
+        let patterns: Vec<String> = self.list.iter().map(pattern).collect();
+        let mut list = Vec::new();
+        for (index, (problem, own)) in self.list.iter().zip(&patterns).enumerate() {
+            let count = patterns.iter().filter(|other| *other == own).count();
+            if count <= FEW {
+                list.push(problem.clone());
+            } else if !patterns[..index].contains(own) {
+                let mut first = problem.clone();
+                let end = if first.expected.is_empty() { &mut first.message } else { &mut first.expected };
+                *end = format!("{end} (and {} similar; -v lists them)", count - 1);
+                list.push(first);
+            }
+        }
+        Problems { list, more: self.more }
+    }
+
     /// Sorts by line; stable within a line.
     pub(crate) fn sorted(mut self) -> Problems {
         self.list.sort_by_key(|problem| problem.line);

@@ -64,6 +64,7 @@ mod markdown_plans;
 mod metamorphic;
 mod money;
 mod network;
+mod one_path;
 mod optimal;
 mod optimal_coverage;
 mod oracles;

@@ -55,7 +55,7 @@ pub struct RecordArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
     /// Architectures, instead of those of the scenario: preassigned,self_claim
-    #[arg(short, long)]
+    #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
     /// Runs per point [default: the number in the scenario, within 10 to 200]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64).range(2..=1_000_000)))]

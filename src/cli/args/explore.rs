@@ -14,7 +14,7 @@ pub struct ExploreArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
     /// Architecture [default: the one in the scenario]
-    #[arg(short, long)]
+    #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
     /// Maximum wrong replies to inject [default: 1 if the scenario has an error_rate, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]

@@ -34,6 +34,7 @@ pub struct Cli {
     pub command: Option<Command>,
 }
 
+// Frozen, and kept for programs that use it. The commands of the binary are in `command_line`.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Simulate one run and show its metrics, where the time went, and the bottleneck
@@ -118,7 +119,7 @@ pub struct RunArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
     /// Architecture [default: the one in the scenario]
-    #[arg(short, long)]
+    #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
     /// Which replication to run; each one uses different random numbers
     #[arg(long, default_value_t = 0)]
@@ -149,7 +150,7 @@ pub struct SweepArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
     /// Architectures, instead of those of the scenario: preassigned,self_claim
-    #[arg(short, long)]
+    #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
     /// Folder for sweep.csv, sweep.parquet and curve.svg; progress is also saved there
     #[arg(short, long, value_name = "DIR")]
@@ -284,7 +285,7 @@ pub struct CompareArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
     /// Architectures, separated by commas [default: those that the scenario sweeps, or all]
-    #[arg(short, long, value_delimiter = ',')]
+    #[arg(short, long, value_delimiter = ',', alias = "architecture")]
     pub architectures: Vec<String>,
     /// Settings to compare instead of architectures: consistency=lock,consistency=optimistic. Use + to combine several
     /// settings on one side
@@ -318,7 +319,7 @@ pub struct OptimalArgs {
     #[arg(value_parser = TypedCount(clap::value_parser!(u32).range(1..=100_000)))]
     pub max_agents: Option<u32>,
     /// Architectures, separated by commas [default: those that the scenario sweeps, or all]
-    #[arg(short, long, value_delimiter = ',')]
+    #[arg(short, long, value_delimiter = ',', alias = "architecture")]
     pub architectures: Vec<String>,
     /// Settings to compare instead of architectures: consistency=lock,consistency=optimistic. Use + to combine several
     /// settings on one side

@@ -75,7 +75,7 @@ pub struct ReplayArgs {
     #[arg(short = 'n', long)]
     pub agents: Option<String>,
     /// Predict how one or more other architectures would do the recorded work
-    #[arg(short, long)]
+    #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
     /// Write a timeline chart of the replayed run with one row per agent
     #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]))]
@@ -214,7 +214,7 @@ pub struct AnomaliesArgs {
     #[arg(short = 'n', long)]
     pub agents: Option<String>,
     /// Architecture of the scenario
-    #[arg(short, long)]
+    #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
     /// Set a scenario key, repeatable: --set consistency=lock
     #[arg(long = "set", value_name = "PATH=VALUE")]

@@ -27,7 +27,7 @@ pub(super) fn check_page(path: Option<&Path>, sweep: &Sweep<'_>) -> CommandResul
 /// Prints a result, whose folder is `output`, and writes its page if one is asked for. CSV rows were printed while they
 /// passed.
 pub(super) fn answer(job: SweepJob<'_>, result: &SweepResult, total: &Total, output: Option<&Path>) -> CommandResult {
-    let SweepJob { console, args, sweep, command, what_if } = job;
+    let SweepJob { console, args, sweep, command, what_if, .. } = job;
     if let Some(what_if) = what_if {
         return what_if.report(result, |report| console.emit(report, args.page.html.as_deref()));
     }
@@ -43,7 +43,8 @@ pub(super) fn answer(job: SweepJob<'_>, result: &SweepResult, total: &Total, out
     if let Some(summary) = &total.summary {
         return console.write(path, summary_page(&result.scenario, summary, &footer(result.seed, command)).as_bytes());
     }
-    let PlanFile { plan, brooks, points, command, .. } = PlanFile::new(sweep, None, Shard::WHOLE);
+    let PlanFile { plan, brooks, points, command, .. } =
+        PlanFile::new(sweep, &job.input.files_read(), None, Shard::WHOLE);
     let origin = Provenance { plan, brooks, points, in_folder: output.is_some(), command, missing_shards: None };
     console.write(path, SweepReport { sweep: result, origin }.html_with(&focus).as_bytes())
 }

@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use crate::cli::args::Format;
 use crate::cli::console::{CommandResult, Console};
 use crate::experiment::Sweep;
+use crate::report::document::Document;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 
@@ -15,11 +15,11 @@ pub(super) fn dry_run(console: &Console, sweep: &Sweep<'_>) -> CommandResult {
         let values: Vec<String> = axis.values.iter().map(ToString::to_string).collect();
         table.push(vec![Cell::text(axis.label.as_str()), Cell::text(values.join(", "))]);
     }
-    if console.format == Format::Table {
+    if console.is_prose() {
         let runs = number::count(runs);
         let more = if sweep.is_adaptive() { ", and more where the advice is close" } else { "" };
-        console
-            .print(&format!("{points} points, {replications} replications each, with baselines {runs} runs{more}\n"));
+        let line = format!("{points} points, {replications} replications each, with baselines {runs} runs{more}");
+        console.show(Document::default().line(line));
     }
     console.print_table("axes", &table, json!({ "points": points, "replications": replications, "runs": runs }));
     Ok(())

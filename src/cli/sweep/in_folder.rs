@@ -21,7 +21,8 @@ pub(super) fn run(job: SweepJob<'_>, output: &Path) -> Result<Option<SweepTotals
     let shard = args.shard.as_deref().map_or(Ok(Shard::WHOLE), shard::parse)?;
     let interval = duration(&args.save_every).map_err(|why| Failure::Usage(format!("--save-every: {why}")))?;
     sweep.check()?;
-    let plan = PlanFile::new(sweep, args.per_run.map(|format| format.name().to_owned()), shard);
+    let plan =
+        PlanFile::new(sweep, &job.input.files_read(), args.per_run.map(|format| format.name().to_owned()), shard);
     let path = if args.shard.is_some() {
         output.join(format!("shard-{:04}-of-{:04}", shard.index, shard.of))
     } else {

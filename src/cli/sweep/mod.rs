@@ -30,9 +30,10 @@ mod verify;
 use crate::cli::args::{Format, ScenarioArgs, SweepArgs};
 use crate::cli::console::{CommandResult, Console, repeat};
 use crate::cli::idle_settings::{self, Question};
+use crate::cli::input::{Input, PlanFlags};
 use crate::cli::sweep::stream::SweepJob;
+use crate::cli::traces::pilot::asks_for_votes;
 use crate::cli::what_if::WhatIfSweep;
-use crate::cli::{input, recording};
 
 pub(super) use assemble::assemble;
 pub(super) use folder::shards;
@@ -42,8 +43,19 @@ pub(super) use plan::PlanFile;
 pub(super) use shard::{Shard, ranges};
 pub(super) use show::show;
 
-pub(super) fn sweep(console: &Console, args: &SweepArgs) -> CommandResult {
-    let file = pilot::open(console, args)?;
+#[derive(Debug, clap::Args)]
+pub(super) struct SweepCommand {
+    #[command(flatten)]
+    args: SweepArgs,
+    #[command(flatten)]
+    plan: PlanFlags,
+}
+
+pub(super) fn sweep(console: &Console, SweepCommand { args, plan }: &SweepCommand) -> CommandResult {
+    let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
+    let open = if is_about_votes { Input::open_as_pilot } else { Input::open };
+    let input = open(&args.scenario.scenario, plan.options())?;
+    let file = input.scenario(console, &args.scenario)?;
     if pilot::answer(console, args, &file)? {
         return Ok(());
     }
@@ -65,13 +77,12 @@ pub(super) fn sweep(console: &Console, args: &SweepArgs) -> CommandResult {
     prepare::check(console, args, &sweep)?;
     answer::check_page(args.page.html.as_deref(), &sweep)?;
     let command = repeat(file.seed()).replace(" --resume", "");
-    let recording = recording::opened(&args.scenario.scenario);
-    let session = recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
+    let session = input.recording.as_ref().and_then(|recording| recording.scenario.session.as_ref());
     let what_if = WhatIfSweep { file: &file, sweep: &sweep, session, command: &command };
     // Into a folder, rows of CSV are printed as they pass.
     let is_streamed = sweep.points() > totals::SHOWN || args.output.is_some() && console.format == Format::Csv;
     let what_if = Some(what_if).filter(|it| it.applies() && !is_streamed);
-    let job = SweepJob { console, args, sweep: &sweep, command: &command, what_if };
+    let job = SweepJob { console, args, input: &input, sweep: &sweep, command: &command, what_if };
     let totals = match &args.output {
         Some(output) => in_folder::run(job, output)?,
         None => Some(in_memory::run(job)?),
@@ -79,7 +90,7 @@ pub(super) fn sweep(console: &Console, args: &SweepArgs) -> CommandResult {
     // A shard has no totals yet: `brooks merge` computes them.
     let Some(totals) = totals else { return Ok(()) };
     totals.warn_of_imprecise_points(console, args);
-    tell_idle_settings(console, args);
+    tell_idle_settings(console, &input, args);
     if args.verify {
         verify::verify(job, &totals)?;
     }
@@ -87,12 +98,12 @@ pub(super) fn sweep(console: &Console, args: &SweepArgs) -> CommandResult {
 }
 
 /// Tells which settings make no difference to runs all over the sweep.
-fn tell_idle_settings(console: &Console, args: &SweepArgs) {
+fn tell_idle_settings(console: &Console, input: &Input, args: &SweepArgs) {
     /// Points that are tried.
     const TRIED: usize = 16;
     let ask = |given: &ScenarioArgs| {
         let args = SweepArgs { scenario: given.clone(), ..args.clone() };
-        let file = prepare::with_axes(input::scenario(console, given, &[])?, &args)?;
+        let file = prepare::with_axes(input.scenario(console, given)?, &args)?;
         let sweep = prepare::with_design(prepare::sweep(&file, &args)?, &file, &args)?;
         let tried = TRIED.min(sweep.points());
         let points: Vec<_> = (0..tried).map(|place| sweep.point(place * sweep.points() / tried)).collect();

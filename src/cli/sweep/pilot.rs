@@ -1,28 +1,14 @@
 //! `brooks sweep` on a pilot: how many votes of which model or mix to use.
 
-use std::path::PathBuf;
-
 use crate::cli::args::SweepArgs;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::input;
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::prepare;
-use crate::cli::traces::pilot::{asks_for_votes, of_inspect_logs};
 use crate::experiment::pilot::PilotSweep;
 use crate::report::document::Report;
 use crate::report::pilot::PilotReport;
 use crate::scenario::ScenarioFile;
-
-/// Opens the scenario of a sweep. Inspect logs are a pilot if the sweep asks for votes.
-pub(super) fn open(console: &Console, args: &SweepArgs) -> Result<ScenarioFile, Failure> {
-    let given = &args.scenario;
-    if asks_for_votes(given.set.iter().chain(&args.questions.axis))
-        && let Some(file) = of_inspect_logs(&given.scenario, &input::files(PathBuf::new(), ""))?
-    {
-        return input::with_settings(file, given, &[], console.seed);
-    }
-    input::scenario(console, given, &[])
-}
 
 /// Answers the sweep if it is one of a pilot and needs no simulation. Returns false if it is still to be run.
 pub(super) fn answer(console: &Console, args: &SweepArgs, file: &ScenarioFile) -> Result<bool, Failure> {

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::cli::console::{Failure, command_without};
-use crate::cli::input;
 use crate::cli::sweep::shard::{MAX_SHARDS, Shard};
 use crate::engine::MODEL_VERSION;
 use crate::experiment::advice::Focus;
@@ -60,7 +59,12 @@ const FLAGS_WITHOUT_EFFECT: [&str; 9] =
 
 impl PlanFile {
     /// Creates the plan of a sweep after its check, which reads all files that the scenario names.
-    pub(super) fn new(sweep: &Sweep<'_>, per_run: Option<String>, shard: Shard) -> PlanFile {
+    pub(super) fn new(
+        sweep: &Sweep<'_>,
+        files: &[(String, String)],
+        per_run: Option<String>,
+        shard: Shard,
+    ) -> PlanFile {
         let head = sweep.head();
         let typed = command_without(&OPTIONS_WITHOUT_EFFECT, &FLAGS_WITHOUT_EFFECT);
         let has_seed = typed.split(' ').any(|word| word == "--seed" || word.starts_with("--seed="));
@@ -69,7 +73,7 @@ impl PlanFile {
             schema_version: SCHEMA_VERSION,
             brooks: VERSION.to_owned(),
             model_version: MODEL_VERSION,
-            plan: fingerprint(sweep, &input::files_read()),
+            plan: fingerprint(sweep, files),
             scenario: head.scenario,
             question: head.question,
             seed: head.seed,

@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use crate::cli::args::SweepArgs;
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::cli::input::Input;
 use crate::cli::interrupt;
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
@@ -20,6 +21,7 @@ const BLOCK_TIME: f64 = 0.5;
 pub(super) struct SweepJob<'a> {
     pub(super) console: &'a Console,
     pub(super) args: &'a SweepArgs,
+    pub(super) input: &'a Input,
     pub(super) sweep: &'a Sweep<'a>,
     pub(super) command: &'a str,
     /// Set if the answer is that of a recording or a workflow.

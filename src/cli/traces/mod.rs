@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use rayon::prelude::*;
 
-use crate::cli::args::TraceArgs;
+use crate::cli::args::{Format, TraceArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::cli::progress::Progress;
 use crate::engine::Time;
@@ -145,11 +145,13 @@ fn read_files(
     }
     progress.finish();
     let (intake, count) = (reader.intake, reader.count);
-    if !intake.skipped.is_empty() && !args.skip_bad {
-        return Err(Failure::Problems(intake.skipped));
+    let lists_all = console.verbose || console.format == Format::Json;
+    let problems = if lists_all { intake.skipped.clone() } else { intake.skipped.grouped() };
+    if !problems.is_empty() && !args.skip_bad {
+        return Err(Failure::Problems(problems));
     }
     if !intake.skipped.is_empty() {
-        console.status(&format!("skipped as invalid:\n{}", intake.skipped));
+        console.status(&format!("skipped as invalid:\n{problems}"));
     }
     if count == 0 && intake.skipped.is_empty() {
         let paths: Vec<String> = args.traces.iter().map(|path| path.display().to_string()).collect();

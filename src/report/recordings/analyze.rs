@@ -1,12 +1,11 @@
 //! Report of `brooks analyze`: groups of recorded runs, their speedups, and significant differences.
 
-use std::fmt::Write as _;
-
 use serde_json::{Map, Value, json};
 
 use crate::corpus::{CorpusBaseline, Finding, GroupFigures, RunGroup, SIGNIFICANT};
 use crate::record::METRICS;
 use crate::report::answer_page::AnswerPage;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::render::waterfall;
@@ -57,6 +56,11 @@ const MOST_BARS: usize = 40;
 impl AnalyzeReport {
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool, width: usize) -> String {
+        self.document(Detail::terminal(width)).to_text(color, width)
+    }
+
+    /// Returns the verdict, and the number of runs behind it.
+    fn answer(&self) -> Vec<String> {
         let count = |count: usize| number::count(count as u64);
         let cut_off = self.runs - self.completed;
         let runs = match (self.runs, self.completed) {
@@ -64,40 +68,11 @@ impl AnalyzeReport {
             (1, _) => "one recorded run, not completed".to_owned(),
             (runs, completed) => format!("{} recorded runs, {} completed", count(runs), count(completed)),
         };
-        let mut text = format!("{}\n{runs}", self.verdict());
-        if cut_off > 0 {
-            let _ = write!(
-                text,
-                ", {} failed or cut off. The \"all\" columns include those, which understates the length.",
-                count(cut_off)
-            );
-        }
-        text.push_str("\n\n");
-        let mut table = self.table();
-        let mut important: Vec<&str> = self.by.iter().map(String::as_str).collect();
-        important.extend(IMPORTANT);
-        let note = table.fit(width, &important);
-        text.push_str(&table.to_text(color));
-        text.extend(note.map(|note| format!("  {note}\n")));
-        if self.groups.iter().any(|group| group.of_all.as_ref().is_some_and(|figures| figures.speedup.is_some())) {
-            let _ = write!(text, "\nspeedup: {}\n", baseline(&self.baseline));
-        }
-        if self.for_person_s > 0.0 {
-            let waits = number::seconds(self.for_person_s);
-            let _ = write!(text, "\nlengths exclude {waits} of waiting for a person\n");
-        }
-        if self.findings.is_empty() {
-            if self.groups.len() > 1 {
-                text.push_str("\nno tests: there are too few runs to detect a difference\n");
-            }
-        } else {
-            text.push_str("\nTests for differences between completed runs (p adjusted by Benjamini-Hochberg):\n");
-            let mut findings = self.finding_table();
-            // The statistics are long, and in every other format.
-            findings.retain(|column, _| width == usize::MAX || column.key != "statistic");
-            text.push_str(&findings.wrapped(width).to_text(color));
-        }
-        text
+        let caveat = format!(
+            ", {} failed or cut off. The \"all\" columns include those, which understates the length.",
+            count(cut_off)
+        );
+        vec![self.verdict(), if cut_off > 0 { runs + &caveat } else { runs }]
     }
 
     /// Returns the page of the groups.
@@ -111,11 +86,9 @@ impl AnalyzeReport {
         } else {
             title.to_owned()
         };
-        let text = self.to_text(false, usize::MAX);
-        let verdict = text.split("\n\n").next().unwrap_or_default().to_owned();
         AnswerPage {
             title: "Recorded runs".to_owned(),
-            verdict: vec![verdict],
+            verdict: self.answer(),
             pictures: if bars.is_empty() {
                 Vec::new()
             } else {
@@ -288,5 +261,52 @@ fn baseline(baseline: &CorpusBaseline) -> String {
             let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name} {value}")).collect();
             format!("mean length with {}, divided by the row's", labels.join(", "))
         }
+    }
+}
+
+impl Report for AnalyzeReport {
+    fn document(&self, detail: Detail) -> Document {
+        let mut document = Document::default();
+        // Labels of the user's own come before all figures.
+        let mut table = self.table();
+        let note = table.fit(detail.width, &self.by.iter().map(String::as_str).chain(IMPORTANT).collect::<Vec<_>>());
+        document
+            .headline(self.answer())
+            .gap()
+            .table(table, TableFit::Whole)
+            .lines(note.map(|note| format!("  {note}")));
+        if self.groups.iter().any(|group| group.of_all.as_ref().is_some_and(|figures| figures.speedup.is_some())) {
+            document.gap().line(format!("speedup: {}", baseline(&self.baseline)));
+        }
+        if self.for_person_s > 0.0 {
+            let waits = number::seconds(self.for_person_s);
+            document.gap().line(format!("lengths exclude {waits} of waiting for a person"));
+        }
+        if !self.findings.is_empty() {
+            let mut findings = self.finding_table();
+            // The statistics are long, and in every other format.
+            findings.retain(|column, _| detail.width == usize::MAX || column.key != "statistic");
+            let caption = "Tests for differences between completed runs (p adjusted by Benjamini-Hochberg):";
+            document.gap().captioned_table(caption, findings, TableFit::Wrap);
+        } else if self.groups.len() > 1 {
+            document.gap().line("no tests: there are too few runs to detect a difference");
+        }
+        document
+    }
+
+    fn json(&self) -> Value {
+        let baseline = match &self.baseline {
+            CorpusBaseline::Own => "self".to_owned(),
+            CorpusBaseline::Solo => "solo".to_owned(),
+            CorpusBaseline::Labels(labels) => {
+                labels.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(",")
+            }
+        };
+        let (groups, tests) = self.to_json();
+        json!({ "by": self.by, "baseline": baseline, "groups": groups, "tests": tests })
+    }
+
+    fn csv(&self) -> String {
+        self.table().to_csv()
     }
 }

@@ -379,6 +379,26 @@ pub(crate) fn csv<'a>(lines: impl Iterator<Item = Vec<&'a str>>) -> String {
     String::from_utf8(writer.into_inner().unwrap_or_default()).unwrap_or_default()
 }
 
+/// Joins named CSV tables under one header. A last column `key` has the names, and a column that a table lacks is empty.
+pub(crate) fn joined_csv(key: &str, tables: &[(String, String)]) -> String {
+    let (mut columns, mut rows) = (Vec::<String>::new(), Vec::new());
+    for (name, text) in tables {
+        let mut reader = csv::Reader::from_reader(text.as_bytes());
+        let head = reader.headers().cloned().unwrap_or_default();
+        let new: Vec<String> = head.iter().map(str::to_owned).filter(|column| !columns.contains(column)).collect();
+        columns.extend(new);
+        rows.extend(reader.records().flatten().map(|row| (csv_cell::cell(name), head.clone(), row)));
+    }
+    // The cells are escaped already, and writing to memory does not fail.
+    let mut writer = csv::Writer::from_writer(Vec::new());
+    let _ = writer.write_record(columns.iter().map(String::as_str).chain([key]));
+    for (name, head, row) in &rows {
+        let cell = |column: &String| head.iter().zip(row).find(|(own, _)| own == column).map_or("", |(_, cell)| cell);
+        let _ = writer.write_record(columns.iter().map(cell).chain([name.as_ref()]));
+    }
+    String::from_utf8(writer.into_inner().unwrap_or_default()).unwrap_or_default()
+}
+
 /// Escapes text for Markdown and its tables. Characters that cannot start markup where they stand stay as they are.
 pub(crate) fn markdown(text: &str) -> String {
     let text = one_line(text);

@@ -15,6 +15,7 @@ use crate::experiment::causes::SweepSource;
 use crate::problem::plural;
 use crate::record::Log;
 use crate::report::answer_page::AnswerPage;
+use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::runs::budget::{budget_lines, waiting_json};
@@ -213,31 +214,8 @@ impl ReplayReport {
 
     /// Returns text for a terminal.
     pub fn to_text(&self, color: bool, command: &str) -> String {
-        let more = |which: &str| {
-            let is_cut = self.runs.len() > MAX_ROWS;
-            if is_cut { format!("  .. the {MAX_ROWS} {which}; --format csv has all\n") } else { String::new() }
-        };
-        let body = match (self.runs.as_slice(), self.logs()) {
-            ([], _) => "no runs to replay\n".to_owned(),
-            ([run], None) => run.to_text(color),
-            (_, None) => {
-                let total = self.total_bill().map_or_else(String::new, |bill| format!("total {}\n", billed(&bill)));
-                let table = self.table(MAX_ROWS).to_text(color);
-                format!("{}{total}\n{table}{}", self.agreement(), more("with the largest errors"))
-            }
-            (runs, Some(logs)) => {
-                let workflows = self.workflows();
-                let roles = || workflow::role_table(&workflows, MAX_ROWS).to_text(color);
-                let details = match runs {
-                    [run] if run.workflow.is_some() => format!("{}\n{}", run.figures(), roles()),
-                    [run] => format!("{}\n{}", run.figures(), run.agent_table().to_text(color)),
-                    _ if workflows.len() == runs.len() => roles(),
-                    _ => self.log_table(MAX_ROWS).to_text(color) + &more("most expensive"),
-                };
-                format!("{}{}\n{details}\n{}", self.headline(&logs), self.graph(), self.agreement())
-            }
-        };
-        format!("{body}\n{}", footer_without_seed(command))
+        let mut document = self.document(Detail::terminal(usize::MAX));
+        document.gap().footer(&footer_without_seed(command)).to_text(color, usize::MAX)
     }
 
     /// Returns the page of the replayed runs, with the timeline of a single one.
@@ -364,6 +342,50 @@ impl ReplayReport {
     }
 }
 
+impl Report for ReplayReport {
+    fn document(&self, detail: Detail) -> Document {
+        let most = if detail.is_terminal() { MAX_ROWS } else { usize::MAX };
+        let more =
+            |which: &str| (self.runs.len() > most).then(|| format!("  .. the {most} {which}; --format csv has all"));
+        let mut document = Document::default();
+        match (self.runs.as_slice(), self.logs()) {
+            ([], _) => _ = document.line("no runs to replay"),
+            ([run], None) => run.add_to(&mut document),
+            (_, None) => {
+                document
+                    .headline([self.agreement()])
+                    .lines(self.total_bill().map(|bill| format!("total {}", billed(&bill))));
+                document.gap().table(self.table(most), TableFit::Whole).lines(more("with the largest errors"));
+            }
+            (runs, Some(logs)) => {
+                let workflows = self.workflows();
+                let roles = || workflow::role_table(&workflows, most);
+                document.headline([self.headline(&logs), self.graph()]).gap();
+                match runs {
+                    [run] if run.workflow.is_some() => {
+                        document.details([run.figures()]).gap().table(roles(), TableFit::Whole)
+                    }
+                    [run] => document.details([run.figures()]).gap().table(run.agent_table(), TableFit::Whole),
+                    _ if workflows.len() == runs.len() => document.table(roles(), TableFit::Whole),
+                    _ => document.table(self.log_table(most), TableFit::Whole).lines(more("most expensive")),
+                };
+                document.gap().line(self.agreement());
+            }
+        }
+        document
+    }
+
+    fn json(&self) -> Value {
+        let mut document = json!({});
+        (document["runs"], document["summary"]) = self.to_json();
+        document
+    }
+
+    fn csv(&self) -> String {
+        self.full_table().to_csv()
+    }
+}
+
 fn error(run: &ReplayedRun) -> f64 {
     run.replay.error_percent().unwrap_or(0.0)
 }
@@ -420,18 +442,13 @@ impl ReplayedRun {
         text + "\n"
     }
 
-    fn to_text(&self, color: bool) -> String {
-        let (replay, mut text) = (&self.replay, self.agreement());
-        if let Some(shares) = &self.critical_path {
-            let _ = writeln!(text, "on the critical path: {}", largest_shares(shares.iter().cloned()));
-        }
-        let _ = write!(text, "{}\n\n", where_time_went(self.causes().into_iter()));
-        text.push_str(&budget_lines(&replay.metrics, &self.queues));
-        text.push_str(&self.figures());
-        text.extend(self.bill.as_ref().map(|bill| format!("  {}\n", billed(bill))));
-        text.push('\n');
-        text.push_str(&self.agent_table().to_text(color));
-        text
+    fn add_to(&self, document: &mut Document) {
+        let path = self.critical_path.as_ref().map(|shares| largest_shares(shares.iter().cloned()));
+        document.headline([self.agreement()]).lines(path.map(|path| format!("on the critical path: {path}")));
+        document.line(where_time_went(self.causes().into_iter())).gap();
+        let bill = self.bill.as_ref().map(|bill| format!("  {}", billed(bill)));
+        document.details([budget_lines(&self.replay.metrics, &self.queues), self.figures()].into_iter().chain(bill));
+        document.gap().table(self.agent_table(), TableFit::Whole);
     }
 
     /// Reports the shares of time other than work, the largest first.

@@ -1,0 +1,113 @@
+//! What the command line changes in a scenario: settings, axes, and variants to compare.
+
+use crate::architecture;
+use crate::cli::console::Failure;
+use crate::commands::Changes;
+use crate::experiment::compare;
+use crate::experiment::result::is_agents;
+use crate::experiment::variant::{self, Variant};
+use crate::scenario::{ScenarioFile, given_by};
+
+/// Value of a dedicated argument: argument, path, value.
+pub(in crate::cli) type Given<'a> = (&'a str, &'a str, &'a str);
+
+pub(in crate::cli) fn with_settings(
+    file: ScenarioFile,
+    set: &[String],
+    more: &[Given<'_>],
+    seed: Option<u64>,
+) -> Result<ScenarioFile, Failure> {
+    let mut changes = settings(set)?;
+    for (argument, path, value) in more {
+        changes = changes.set_by(argument, path, value);
+    }
+    if let Some(seed) = seed {
+        changes = changes.set("seed", &seed.to_string());
+    }
+    Ok(changes.apply_settings(file)?)
+}
+
+/// Parses the values of `--set`.
+fn settings(set: &[String]) -> Result<Changes, Failure> {
+    set.iter().try_fold(Changes::default(), |changes, set| match set.split_once('=') {
+        Some((path, value)) => Ok(changes.set(path, value)),
+        None => Err(Failure::Usage(format!("--set {set}: expected PATH=VALUE, such as team.agents=8"))),
+    })
+}
+
+/// Returns the variants that a question compares: those of `--between`, or architectures.
+pub(in crate::cli) fn variants(
+    file: &ScenarioFile,
+    names: &[String],
+    between: Option<&str>,
+) -> Result<Vec<Variant>, Failure> {
+    let Some(list) = between else { return Ok(compare::choose(file, &architectures("--architectures", names)?)) };
+    let mut variants = Vec::new();
+    for item in variant::split(list) {
+        if item.contains('=') {
+            variants.push(Variant::parse(item).map_err(|wrong| given_by("--between", None, wrong))?);
+        } else {
+            variants.extend(compare::choose(file, &architectures("--between", &[item.to_owned()])?));
+        }
+    }
+    Ok(variants)
+}
+
+/// Checks the names of architectures in an argument.
+pub(in crate::cli) fn architectures<'a>(argument: &str, names: &'a [String]) -> Result<Vec<&'a str>, Failure> {
+    let known = architecture::names();
+    let names: Vec<&str> = names.iter().map(|name| name.trim()).collect();
+    match names.iter().find(|name| !known.contains(name)) {
+        Some(unknown) => {
+            let known = known.join(", ");
+            Err(Failure::Usage(format!("{argument} {unknown}: unknown architecture; expected one of {known}")))
+        }
+        None => Ok(names),
+    }
+}
+
+/// Returns the scenario with the values of an argument on an axis.
+pub(in crate::cli) fn with_axis(
+    file: &ScenarioFile,
+    argument: &str,
+    path: &str,
+    values: &str,
+) -> Result<ScenarioFile, Failure> {
+    Ok(Changes::default().axis_by(argument, path, values).apply(file.clone())?)
+}
+
+/// Describes the axes that keep the value of the scenario: all but the axis of the question and the settings that are
+/// compared.
+pub(in crate::cli) fn fixed_axes(file: &ScenarioFile, variants: &[Variant], along: &str) -> Option<String> {
+    let is_compared = |path: &str| {
+        let mut settings = variants.iter().flat_map(|variant| &variant.settings);
+        settings.any(|(set, _)| {
+            path.strip_prefix(set.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+        })
+    };
+    let others = file.axes().iter().filter(|axis| {
+        axis.path != along && !(is_agents(along) && is_agents(&axis.path)) && axis.path != "architecture"
+    });
+    let mut fixed: Vec<String> = others
+        .filter(|axis| !is_compared(&axis.path))
+        .map(|axis| match file.root().get(&axis.path) {
+            Some(value) => format!("{} = {value}", axis.label),
+            None => format!("{} at its default", axis.label),
+        })
+        .collect();
+    fixed.sort();
+    (!fixed.is_empty()).then(|| format!("other axes are fixed: {} (change with --set)", fixed.join(", ")))
+}
+
+/// Returns the scenario with the axes of the command line added or replaced. A `--set` value replaces the axis of the
+/// same path, which would override it otherwise.
+pub(in crate::cli) fn with_axes(
+    file: ScenarioFile,
+    set: &[String],
+    agents: Option<&str>,
+    architecture: Option<&str>,
+) -> Result<ScenarioFile, Failure> {
+    let axes = [("architecture", architecture), ("agents", agents)].into_iter();
+    let axes = axes.filter_map(|(path, values)| Some((path, values?)));
+    Ok(axes.fold(settings(set)?, |changes, (path, values)| changes.axis(path, values)).apply_axes(file)?)
+}

@@ -1,0 +1,68 @@
+//! The files that a scenario names, and stdin.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use crate::cli::console::Failure;
+use crate::cli::regular_file;
+use crate::experiment::sweep::fingerprint::sha256;
+use crate::scenario::library::Files;
+
+/// The SHA-256 sums of files by name. A setting can name a file later on, so the scenario's reader shares them.
+#[derive(Clone, Default)]
+pub(super) struct FileHashes(Arc<Mutex<BTreeMap<String, String>>>);
+
+impl FileHashes {
+    pub(super) fn add(&self, name: &str, contents: &[u8]) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(name.to_owned(), sha256(contents));
+    }
+
+    pub(super) fn list(&self) -> Vec<(String, String)> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone().into_iter().collect()
+    }
+
+    /// Like [`files`], and adds each named file when it is read.
+    pub(super) fn reader(&self, folder: PathBuf, scenario: &str) -> Files {
+        let (read, hashes, scenario) = (files(folder, scenario), self.clone(), scenario.to_owned());
+        Arc::new(move |name| {
+            let bytes = read(name)?;
+            if name != scenario && !name.ends_with('/') {
+                hashes.add(name, &bytes);
+            }
+            Ok(bytes)
+        })
+    }
+}
+
+pub(in crate::cli) fn stdin() -> Result<Vec<u8>, Failure> {
+    regular_file::read_all(std::io::stdin().lock()).map_err(|error| Failure::Io { path: "stdin".into(), error })
+}
+
+/// Returns a reader of the scenario at its given path, and of the files that it names, relative to it.
+pub(in crate::cli) fn files(folder: PathBuf, scenario: &str) -> Files {
+    let scenario = scenario.to_owned();
+    Arc::new(move |name| {
+        let path = if name == scenario { PathBuf::from(name) } else { folder.join(name) };
+        let text = |error: std::io::Error| error.to_string();
+        if name.ends_with('/') {
+            return listing(&path).map_err(text);
+        }
+        let file = regular_file::open(&path).map_err(text)?;
+        if file.metadata().map_err(text)?.is_dir() {
+            return Err("it is a folder".to_owned());
+        }
+        regular_file::read_all(file).map_err(text)
+    })
+}
+
+/// Lists a folder as [`crate::plan::ReadFile`] describes.
+fn listing(folder: &Path) -> std::io::Result<Vec<u8>> {
+    let mut names = String::new();
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        names.push_str(&entry.file_name().to_string_lossy());
+        names.push_str(if entry.path().is_dir() { "/\n" } else { "\n" });
+    }
+    Ok(names.into_bytes())
+}

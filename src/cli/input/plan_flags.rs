@@ -1,0 +1,70 @@
+//! The options for reading a plan, and the notes on how it was read.
+
+use clap::Args;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+
+use crate::cli::console::Console;
+use crate::plan::{Plan, PlanEstimates, PlanTag, ReadOptions, Reading};
+use crate::scenario::ScenarioFile;
+
+/// The most warnings about a plan without `--verbose`.
+const MAX_WARNINGS: usize = 5;
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct PlanFlags {
+    /// Include tasks that the plan marks as finished
+    #[arg(long)]
+    all: bool,
+    /// In a Markdown plan, read the tasks from the list at this line number
+    #[arg(long, value_name = "LINE")]
+    tasks_at: Option<u32>,
+    /// How to order a plan's tasks where it states no dependencies
+    #[arg(long, value_name = "RULE", value_parser = readings())]
+    reading: Option<Reading>,
+    /// Whether the plan's time estimates are for a person (ignored) or an agent (used) [default: person]
+    #[arg(long, value_name = "WHOSE", value_parser = estimates())]
+    estimates: Option<PlanEstimates>,
+    /// Task Master tag to read instead of the current one
+    #[arg(long, value_name = "NAME")]
+    tag: Option<PlanTag>,
+}
+
+fn estimates() -> impl TypedValueParser<Value = PlanEstimates> {
+    PossibleValuesParser::new(["person", "agent"]).try_map(|name| name.parse::<PlanEstimates>())
+}
+
+fn readings() -> impl TypedValueParser<Value = Reading> {
+    let names = Reading::ALL.iter().map(|reading| PossibleValue::new(reading.name()));
+    PossibleValuesParser::new(names).try_map(|name| name.parse::<Reading>())
+}
+
+impl PlanFlags {
+    pub(in crate::cli) fn options(&self) -> ReadOptions {
+        let mut options = ReadOptions::new(self.all, self.reading.unwrap_or_default());
+        (options.estimates, options.tag) = (self.estimates.unwrap_or_default(), self.tag);
+        options.tasks_at = self.tasks_at;
+        options
+    }
+}
+
+/// Prints what the reader of a plan could not use.
+pub(in crate::cli) fn print_warnings(console: &Console, plan: &Plan) {
+    let shown = if console.verbose { usize::MAX } else { MAX_WARNINGS };
+    for warning in plan.warnings().iter().take(shown) {
+        console.status(&format!("warning: {warning}"));
+    }
+    if plan.warnings().len() > shown {
+        console.status(&format!("warning: and {} more; -v lists them", plan.warnings().len() - shown));
+    }
+}
+
+/// Says how the plan behind a scenario was read, if there is one.
+pub(in crate::cli) fn describe_plan(console: &Console, file: &ScenarioFile) {
+    if let Some(plan) = file.plan() {
+        console.note(&format!("{}: {}", plan.path(), plan.summary()));
+        if let Some(selection) = plan.selection() {
+            console.note(&format!("read as tasks: {selection}"));
+        }
+        print_warnings(console, plan);
+    }
+}
