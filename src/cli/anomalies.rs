@@ -4,26 +4,19 @@ use std::path::Path;
 
 use crate::cli::args::{AnomaliesArgs, ScenarioArgs, TraceArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
-use crate::cli::input::{Input, InputKind, PlanFlags};
+use crate::cli::input::{Input, InputKind};
 use crate::cli::progress::Progress;
 use crate::cli::traces;
 use crate::corpus::anomalies::judge;
+use crate::plan::ReadOptions;
 use crate::record::Log;
 use crate::report::anomalies::AnomalyReport;
 use crate::simulation::Simulator;
 use crate::trace::{RunFacts, Trace};
 
-#[derive(Debug, clap::Args)]
-pub(super) struct AnomaliesCommand {
-    #[command(flatten)]
-    args: AnomaliesArgs,
-    #[command(flatten)]
-    plan: PlanFlags,
-}
-
-pub(super) fn anomalies(console: &Console, AnomaliesCommand { args, plan }: &AnomaliesCommand) -> CommandResult {
+pub(super) fn anomalies(console: &Console, args: &AnomaliesArgs) -> CommandResult {
     let mut report = AnomalyReport::new(args.all);
-    let seed = if let Some((run, input)) = scenario_among(args, plan)? {
+    let seed = if let Some((run, input)) = scenario_among(args)? {
         Some(simulate(console, args, run, &input, &mut report)?)
     } else {
         read(console, args, &mut report)?;
@@ -41,14 +34,14 @@ pub(super) fn anomalies(console: &Console, AnomaliesCommand { args, plan }: &Ano
 }
 
 /// Returns the argument that is a scenario or a plan. It has to be the only one.
-fn scenario_among<'a>(args: &'a AnomaliesArgs, plan: &PlanFlags) -> Result<Option<(&'a Path, Input)>, Failure> {
+fn scenario_among(args: &AnomaliesArgs) -> Result<Option<(&Path, Input)>, Failure> {
     let is_imported = args.from.is_some() || args.columns.is_some() || args.skip_bad;
     for run in &args.runs {
         // With the options of an importer, a table is a recording even if it would also do as a plan.
         if is_imported && !matches!(InputKind::of(&run.to_string_lossy()), InputKind::Scenario | InputKind::Plan) {
             continue;
         }
-        let Some(input) = Input::open_unless_recorded(run, plan.options())? else { continue };
+        let Some(input) = Input::open_unless_recorded(run, ReadOptions::default())? else { continue };
         let problem = if args.runs.len() > 1 {
             ": a scenario cannot be combined with other inputs; expected one scenario, or recorded runs"
         } else if is_imported {

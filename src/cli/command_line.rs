@@ -6,7 +6,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::cli::args::{self, Global};
 use crate::cli::forecast::ForecastArgs;
-use crate::cli::{anomalies, compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep};
+use crate::cli::{compare, diff, explore, help, lesson, optimal, plan, replay, run, sweep};
 
 /// Simulates teams of LLM agents: which team size and architecture, at what cost in time and tokens
 #[derive(Debug, Parser)]
@@ -47,7 +47,7 @@ pub(super) enum AnyCommand {
     /// Analyze recorded runs: metrics by group, with significance tests
     Analyze(args::AnalyzeArgs),
     /// Find lost updates, stale reads, deadlocks and more in recorded or simulated runs
-    Anomalies(anomalies::AnomaliesCommand),
+    Anomalies(args::AnomaliesArgs),
     /// Compare simulated with recorded teams: prediction error, noise floor, scaling laws
     Validate(args::ValidateArgs),
     /// Learn a profile from recorded runs, to predict other teams

@@ -54,7 +54,7 @@ pub(in crate::cli) fn variants(
 }
 
 /// Checks the names of architectures in an argument.
-pub(in crate::cli) fn architectures<'a>(argument: &str, names: &'a [String]) -> Result<Vec<&'a str>, Failure> {
+fn architectures<'a>(argument: &str, names: &'a [String]) -> Result<Vec<&'a str>, Failure> {
     let known = architecture::names();
     let names: Vec<&str> = names.iter().map(|name| name.trim()).collect();
     match names.iter().find(|name| !known.contains(name)) {

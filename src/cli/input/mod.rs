@@ -17,7 +17,7 @@ use crate::plan::ReadOptions;
 use crate::prediction::what_if::SavedScenario;
 use crate::scenario::ScenarioFile;
 
-pub(super) use changes::{architectures, fixed_axes, variants, with_axes, with_axis, with_settings};
+pub(super) use changes::{fixed_axes, variants, with_axes, with_axis, with_settings};
 use files::FileHashes;
 pub(super) use files::{files, stdin};
 pub(super) use kind::InputKind;
