@@ -230,6 +230,7 @@ fn coding_agents_are_told_from_workflows_by_service_or_edits() {
     };
     assert!(is_workflow("app", "search") && is_workflow("brooks-brothers", "search"));
     assert!(!is_workflow("app", "apply_patch") && !is_workflow("claude-code", "search"));
+    assert!(!replayed(&map_reduce().text("claude-code"))["workflow"].is_null(), "calls alone show no coding");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //!
 //! | step | file |
 //! |---|---|
+//! | workflow or coding agent? | `evidence` |
 //! | the span tree, with roles | `tree` |
 //! | sequences and fan-outs | `order`, from `overlap`, `repetition` and `conversation` |
 //! | tasks that hold a slot, and gaps | `tasks` |
@@ -10,6 +11,7 @@
 //! | other numbers of items and speakers | `items`, `speakers` |
 
 mod conversation;
+mod evidence;
 mod items;
 mod order;
 mod outline;
@@ -20,6 +22,7 @@ mod step;
 mod tasks;
 mod tree;
 
+pub(crate) use evidence::is_workflow;
 pub(crate) use order::Reading;
 pub(crate) use outline::Outline;
 pub(crate) use step::{Step, role_stem};
@@ -30,55 +33,10 @@ use std::collections::BTreeMap;
 use self::step::Part;
 use self::tasks::SlotUse;
 use crate::engine::{Keys, Time};
-use crate::trace::model::{Operation, Trace, TraceStep};
+use crate::trace::model::Trace;
 
-/// Formats in which frameworks are recorded.
-const FORMATS: [&str; 3] = ["otlp", "observations", "adk"];
-/// Services that export spans but are no frameworks: coding agents, and brooks itself.
-const OTHER_SERVICES: [&str; 9] = [
-    "brooks",
-    "claude-code",
-    "claude_code",
-    "codex",
-    "github-copilot",
-    "copilot-chat",
-    "gemini-cli",
-    "opencode",
-    "qwen-code",
-];
-/// Tools with which coding agents edit files.
-const EDITORS: [&str; 7] = [
-    "Edit",
-    "MultiEdit",
-    "NotebookEdit",
-    "apply_patch",
-    "replace_in_file",
-    "str_replace_editor",
-    "str_replace_based_edit_tool",
-];
 /// Most steps of a workflow with added items or speakers.
 const MAX_STEPS: usize = 1_000_000;
-
-/// Returns true for a recording of a framework, and false for a coding agent's log, a task board or a simulation. The
-/// evidence is the format, the program that wrote it, and edits of files; a tool call alone is none.
-pub(crate) fn is_workflow(trace: &Trace) -> bool {
-    let (header, source) = (&trace.header, &trace.header.source);
-    let is_service = |name: &&str| {
-        source
-            .producer
-            .strip_prefix(name)
-            .is_some_and(|rest| rest.is_empty() || *name != "brooks" && rest.starts_with(['-', '_']))
-    };
-    let edits = |step: &TraceStep| {
-        !step.writes.is_empty() || step.more().tool.is_some_and(|tool| EDITORS.contains(&trace.name(tool)))
-    };
-    let is_attempt = |step: &TraceStep| matches!(step.operation, Operation::Other(_)) && step.more().error.is_some();
-    FORMATS.contains(&source.format.as_str())
-        && header.tasks.is_empty()
-        && !OTHER_SERVICES.iter().any(is_service)
-        && !trace.steps.iter().any(edits)
-        && trace.steps.iter().any(|step| step.is_call() || is_attempt(step))
-}
 
 /// Returns the role of each step of a trace.
 pub(crate) fn step_roles(trace: &Trace) -> Vec<String> {
