@@ -3,7 +3,7 @@
 use crate::cli::console::CommandResult;
 use crate::cli::threads::on_threads;
 use crate::experiment::{Sweep, SweepResult};
-use crate::prediction::what_if::{Session, WorkflowAnswer};
+use crate::prediction::what_if::{RecordedSession, WorkflowAnswer};
 use crate::report::document::Report;
 use crate::report::recordings::what_if::{SessionReport, WhatIfReport};
 use crate::report::recordings::workflow::WorkflowReport;
@@ -14,7 +14,7 @@ use crate::scenario::ScenarioFile;
 pub(super) struct WhatIfSweep<'a> {
     pub(super) file: &'a ScenarioFile,
     pub(super) sweep: &'a Sweep<'a>,
-    pub(super) session: Option<&'a Session>,
+    pub(super) session: Option<&'a RecordedSession>,
     pub(super) command: &'a str,
 }
 
@@ -35,7 +35,7 @@ impl WhatIfSweep<'_> {
         if let Some(answer) = on_threads(None, || WorkflowAnswer::new(file, sweep, result))?? {
             return show(&WorkflowReport { answer: &answer, focus: &focus, command });
         }
-        let Some(Session { trace, what_if, reproduction }) = session else { return Ok(()) };
+        let Some(RecordedSession { trace, what_if, reproduction }) = session else { return Ok(()) };
         let answer = what_if.answer(file, sweep, result.clone())?;
         let teams = WhatIfReport { trace, what_if, answer: &answer };
         show(&SessionReport { teams, reproduction: *reproduction, focus, command })

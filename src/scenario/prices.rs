@@ -98,7 +98,7 @@ pub(super) fn assumed(root: &Node, team: &TeamPrices) -> Option<Prices> {
 pub(super) fn note(source: Document<'_>, prices: Prices) -> Option<String> {
     let Some(given) = source.root.key("prices") else {
         let model = PriceFile::DEFAULT_MODEL;
-        return (prices != Prices::default())
+        return (prices != Prices::default() && source.root.get("workload.workflow").is_none())
             .then(|| format!("limits.cost: assuming the list prices of {model}; set prices.model for another model"));
     };
     let (file, model) = (given.key("file")?.text()?, given.key("model")?.text()?);

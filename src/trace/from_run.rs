@@ -206,7 +206,7 @@ impl RunStep {
         let (step, agents) = (&self.step, trace.header.agents.len());
         let mut out = model::TraceStep {
             id: self.id.as_str().into(),
-            operation: Operation::Chat,
+            operation: if step.kind == StepKind::Tool { Operation::ExecuteTool } else { Operation::Chat },
             agent: step.agent,
             start: step.start,
             end: step.end,

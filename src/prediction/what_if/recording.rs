@@ -40,12 +40,12 @@ pub fn scenario_of_recording(name: &str, bytes: Vec<u8>) -> Result<(ScenarioFile
 pub(crate) struct Recording {
     pub(crate) file: ScenarioFile,
     /// `None` for a workflow, whose scenario holds its runs.
-    pub(crate) session: Option<Session>,
+    pub(crate) session: Option<RecordedSession>,
     pub(crate) notes: Vec<String>,
 }
 
 /// A recording that is no workflow: a coding session or a task board.
-pub(crate) struct Session {
+pub(crate) struct RecordedSession {
     pub(crate) trace: Trace,
     pub(crate) what_if: WhatIf,
     /// `None` if no simulated run of the recorded team completes.
@@ -109,7 +109,11 @@ impl RunPicker {
         }
         let bill = prices.unwrap_or(PriceFile::built_in()).bill(&trace);
         let (what_if, reproduction) = WhatIf::as_workload(&trace, &bill)?;
-        Ok(Recording { file: what_if.file.clone(), session: Some(Session { trace, what_if, reproduction }), notes })
+        Ok(Recording {
+            file: what_if.file.clone(),
+            session: Some(RecordedSession { trace, what_if, reproduction }),
+            notes,
+        })
     }
 }
 

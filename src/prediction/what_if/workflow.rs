@@ -70,7 +70,7 @@ pub(crate) struct GustafsonCheck {
     pub(crate) seconds: [f64; 2],
 }
 
-type Point<'a> = [(&'a str, &'a Node)];
+type AxisValues<'a> = [(&'a str, &'a Node)];
 
 /// A sweep and its scenario.
 #[derive(Clone, Copy)]
@@ -82,7 +82,7 @@ struct Question<'a> {
 /// Simulates a point with some of its values replaced.
 fn simulate(
     Question { file, sweep }: Question<'_>,
-    point: &Point<'_>,
+    point: &AxisValues<'_>,
     settings: &[(&'static str, Node)],
 ) -> Option<Replications> {
     let scenario = file.at(&with(point, settings)).ok()?;
@@ -90,7 +90,7 @@ fn simulate(
 }
 
 /// Returns a value of a point, from its axis or else from the scenario.
-fn value<'a>(file: &'a ScenarioFile, point: &Point<'a>, path: &str) -> Option<&'a Node> {
+fn value<'a>(file: &'a ScenarioFile, point: &AxisValues<'a>, path: &str) -> Option<&'a Node> {
     point.iter().find(|(axis, _)| *axis == path).map(|(_, value)| *value).or_else(|| file.root().get(path))
 }
 

@@ -46,7 +46,8 @@ fn cost(row: &PointResult) -> Option<f64> {
 }
 
 fn per_minute(rate: f64) -> String {
-    format!("{} requests a minute", number::plain((rate * 10.0).round() / 10.0))
+    let rounded = if rate < 1.0 { number::significant(rate) } else { number::plain((rate * 10.0).round() / 10.0) };
+    format!("{rounded} requests a minute")
 }
 
 impl WorkflowReport<'_> {
@@ -117,7 +118,8 @@ impl WorkflowReport<'_> {
         }
     }
 
-    /// Returns the time and cost of a row, beside those of the recording or else of the lowest concurrency.
+    /// Returns the time and cost of a row, beside those at the recorded concurrency, or else at the lowest one, or else
+    /// those of the recording.
     fn figures(&self, row: usize, curve: &[usize]) -> String {
         let (point, time) = (self.point(row), self.answer.rows[row].seconds.unwrap_or(0.0));
         if let Some(rate) = self.answer.rows[row].rate {
@@ -132,12 +134,15 @@ impl WorkflowReport<'_> {
         }
         let recorded = self.answer.recorded.as_ref().map(|it| it.reproduction);
         let recorded = recorded.map(|it| (it.seconds.0, it.cost.map(|cost| cost.0), " as recorded".to_owned()));
-        let lowest = curve.first().filter(|&&first| first != row).and_then(|&first| {
-            let point = self.point(first);
-            Some((self.answer.rows[first].seconds?, cost(point), format!(" with {}", point.agents)))
-        });
         let is_change = |other: &(f64, Option<f64>, String)| !is_same(other.0, time);
-        let other = recorded.clone().filter(is_change).or(lowest.filter(is_change)).or(recorded);
+        let at = |&other: &usize| {
+            let (point, seconds) = (self.point(other), self.answer.rows[other].seconds?);
+            let own = (seconds, cost(point), format!(" at a concurrency of {}", point.agents));
+            Some(recorded.clone().filter(|recorded| is_same(recorded.0, seconds)).unwrap_or(own)).filter(is_change)
+        };
+        let width = self.answer.recorded.as_ref().map(|it| it.reproduction.agents);
+        let as_recorded = curve.iter().find(|&&other| Some(self.point(other).agents) == width).and_then(at);
+        let other = as_recorded.or_else(|| curve.first().and_then(at)).or_else(|| recorded.clone());
         let mut text = number::seconds(time);
         let _ = match &other {
             Some(other) if is_change(other) => write!(text, " instead of {}{}", number::seconds(other.0), other.2),
@@ -209,10 +214,16 @@ impl WorkflowReport<'_> {
 
     fn failures(&self, row: usize) -> Option<String> {
         let at = if self.answer.curves.len() > 1 { format!("With {}, ", self.condition(row)) } else { String::new() };
-        let times = if self.answer.rows[row].rate.is_some() { "count until they fail" } else { "are not in the time" };
+        let times = if self.answer.rows[row].rate.is_some() {
+            "the percentiles include them"
+        } else {
+            "the time leaves them out"
+        };
         (self.failed(row) > 0.0).then(|| {
             let share = number::percent(self.failed(row));
-            format!("{at}{share} of the requests fail, and {times}. A call gives up after retry.attempts tries.")
+            format!(
+                "{at}{share} of the requests fail, and {times}. Set retry.attempts to the tries that your client makes."
+            )
         })
     }
 

@@ -83,7 +83,11 @@ impl RunReport {
             work: WorkBounds::new(scenario),
             queues: scenario.resources.iter().map(|resource| resource.name.clone()).collect(),
             has_prices: scenario.has_prices(),
-            bill: (scenario.has_prices() && scenario.team_prices().by_agent.is_empty()).then(|| {
+            // The calls of a workflow have prices of their own.
+            bill: (scenario.has_prices()
+                && scenario.team_prices().by_agent.is_empty()
+                && scenario.graph.script().is_none())
+            .then(|| {
                 scenario.prices.bill(BilledTokens {
                     input: run.input_tokens,
                     cache_write: run.cache_write_tokens,

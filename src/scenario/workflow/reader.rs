@@ -147,6 +147,9 @@ impl ResolvedWorkflow {
             let expected = "latency: recorded, without batching or prices; roles.NAME changes the calls of a role";
             return refuse("team.profile", "the steps of a workflow have their own times and prices", expected);
         }
+        if let Some(key) = ["agreement", "verification"].into_iter().find(|key| source.root.key(key).is_some()) {
+            return refuse(key, "this does not apply to a workflow, whose steps include tools and program code", "");
+        }
         let Some(load) = &self.source.load else { return Ok(None) };
         if scenario.architecture_name != "self_claim" || source.root.get("team.members").is_some() {
             let message = "requests need equal slots that take the next ready step";

@@ -107,7 +107,7 @@ mechanisms! {
     reading: reading::InputReading,
     resources: resources::Resources,
     variation: variation::LatencyVariation,
-    workflow: workflow::Workflow,
+    workflow: workflow::WorkflowSteps,
 }
 
 /// How close a run is to its end.

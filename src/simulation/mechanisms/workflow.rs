@@ -12,7 +12,7 @@ use crate::team::{BilledTokens, Status};
 use crate::workload::{ScriptRequest, ScriptStep};
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Workflow {
+pub(crate) struct WorkflowSteps {
     /// The most steps of one request at a time, if requests share the agents.
     slots: Option<u32>,
     requests: Vec<Request>,
@@ -49,10 +49,10 @@ fn set_hidden(cx: &mut Context<'_>, request: &ScriptRequest, is_hidden: bool) {
     cx.world.wait_sets.ready_signalled |= !is_hidden;
 }
 
-impl Workflow {
+impl WorkflowSteps {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let slots = model.rules().requests.as_ref().map(|pool| pool.slots);
-        model.graph().script().map(|_| Workflow { slots, ..Workflow::default() })
+        model.graph().script().map(|_| WorkflowSteps { slots, ..WorkflowSteps::default() })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
