@@ -25,3 +25,5 @@ replications: 200
 # More keys, to uncomment; `brooks explain KEY` describes each.
 # rate_limits: [{ input_tokens_per_minute: 450k, when_limited: wait }]
 # resources: { tests: { capacity: 1, service: 30s } }
+# agreement: { of: 3, vote: first_right }   # best of three attempts; needs an error_rate in the profile
+# error_correlation: 0.55                   # real models fail on the same tasks

@@ -37,7 +37,7 @@ pub(crate) fn note(file: &ScenarioFile, points: &[Vec<(&str, &Node)>]) -> Option
     };
     let tasks = scenario.graph.len().max(1);
     let runs = (TASKS.min(MAX_ANSWERS / agreement.of as usize) / tasks).clamp(1, MAX_RUNS);
-    let (before, after) = (Outcome::of(&scenario, runs), Outcome::of(&file.at(&settings).ok()?, runs));
+    let (before, after) = (VoteTotals::of(&scenario, runs), VoteTotals::of(&file.at(&settings).ok()?, runs));
     Some(format!(
         "the vote assumes that {assumption}, but real models fail on the same tasks. With a realistic {setting}, {}. \
          Set that key (0 for independence), or learn it from a pilot: brooks sweep answers.csv",
@@ -58,16 +58,16 @@ fn assumes_independence(scenario: &Scenario) -> bool {
 
 /// Totals over the runs that complete.
 #[derive(Default)]
-struct Outcome {
+struct VoteTotals {
     runs: usize,
     completed: usize,
     quality: f64,
     calls: f64,
 }
 
-impl Outcome {
-    fn of(scenario: &Scenario, runs: usize) -> Outcome {
-        let (mut outcome, samplers) = (Outcome::default(), Samplers::default());
+impl VoteTotals {
+    fn of(scenario: &Scenario, runs: usize) -> VoteTotals {
+        let (mut outcome, samplers) = (VoteTotals::default(), Samplers::default());
         // A run that stalls takes long, and a few of them make the point.
         for first in (0..runs as u64).step_by(10) {
             Replications::run_on(scenario, first..(runs as u64).min(first + 10), &samplers, Digest::default(), |run| {
@@ -85,12 +85,12 @@ impl Outcome {
         outcome
     }
 
-    fn in_words(&self, independent: &Outcome, votes: u32) -> String {
+    fn in_words(&self, independent: &VoteTotals, votes: u32) -> String {
         let unfinished = self.runs - self.completed;
         if unfinished * 10 > self.runs || self.completed == 0 {
             return format!("{unfinished} of {} runs with {votes} answers to each task do not finish", self.runs);
         }
-        let mean = |outcome: &Outcome, total: f64| total / outcome.completed as f64;
+        let mean = |outcome: &VoteTotals, total: f64| total / outcome.completed as f64;
         let calls = mean(self, self.calls) / mean(independent, independent.calls);
         let more = if calls >= 1.15 { format!(", with {calls:.1} times the calls") } else { String::new() };
         format!("{votes} answers to each task give a quality of about {:.0} %{more}", 100.0 * mean(self, self.quality))

@@ -4,9 +4,11 @@
 //! the advice rests on. Intervals come from resampling the pilot's tasks, with the same resamples for every team.
 
 use crate::engine::{Keys, Purpose, key_of};
+use crate::problem::Problems;
 use crate::scaling::Ranged;
 use crate::scaling::shared_difficulty::{Plurality, right_answers};
 use crate::scaling::stats::quantile;
+use crate::scenario::ScenarioFile;
 use crate::scenario::pilot::{Pilot, PilotQuestion, TeamAnswers, TeamFit};
 use crate::table::answers::AnswerUsage;
 use crate::team::{Prices, VoteRule};
@@ -60,8 +62,14 @@ fn ranged(estimate: f64, mut resampled: Vec<f64>) -> Ranged {
 }
 
 impl<'a> PilotSweep<'a> {
-    /// Answers a question. `prices` replace the costs of the pilot.
-    pub(crate) fn new(pilot: &'a Pilot, question: PilotQuestion, prices: Option<Prices>, seed: u64) -> PilotSweep<'a> {
+    /// Answers a question with the seed of the pilot's scenario, and with its prices if it states any.
+    pub(crate) fn of(
+        file: &ScenarioFile,
+        pilot: &'a Pilot,
+        question: PilotQuestion,
+    ) -> Result<PilotSweep<'a>, Problems> {
+        let prices = file.root().key("prices").map(|_| file.scenario()).transpose()?.map(|it| it.prices);
+        let seed = file.seed();
         let mut estimator = Estimator { pilot, question: &question, prices, seed, plurality: Plurality::default() };
         let (mut fits, mut rows) = (Vec::new(), Vec::new());
         for team in &question.teams {
@@ -74,7 +82,7 @@ impl<'a> PilotSweep<'a> {
         }
         let best = question.teams.iter().flatten().copied().min().unwrap_or(0);
         let single = estimator.rows(&[best], &[1]).1.swap_remove(0);
-        PilotSweep { pilot, question, fits, rows, single, has_given_prices: prices.is_some() }
+        Ok(PilotSweep { pilot, question, fits, rows, single, has_given_prices: prices.is_some() })
     }
 
     /// Returns the rows of one team under one rule.
@@ -103,6 +111,14 @@ impl<'a> PilotSweep<'a> {
     /// Returns the advised row, which may be the single answer.
     pub(crate) fn advised(&self, rule: VoteRule) -> &VoteRow {
         self.advised_votes(self.advised_team(rule), rule).unwrap_or(&self.single)
+    }
+
+    /// Returns the row of another team that is predicted to be much more accurate than any of the advised team.
+    pub(crate) fn unproven_rival(&self, rule: VoteRule) -> Option<&VoteRow> {
+        let own = self.curve(self.advised_team(rule), rule);
+        let top = own.iter().map(|row| row.accuracy.estimate).fold(self.single.accuracy.estimate, f64::max);
+        let rivals = self.rows.iter().filter(|row| row.rule == rule && row.accuracy.estimate > top + TOLERANCE);
+        rivals.max_by(|a, b| a.accuracy.estimate.total_cmp(&b.accuracy.estimate))
     }
 
     /// Returns the fewest votes of a team that bring most of its gain, or `None` if it gains less than a point.

@@ -372,9 +372,7 @@ impl ScenarioFile {
     /// Returns notes on keys that do not act on these points, or not as a reader might expect.
     pub(crate) fn key_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
         let of_times = task_times::notes(self.source(&self.root), points);
-        let of_pilot =
-            |pilot: &Pilot| pilot.notes.iter().cloned().chain(pilot.assumptions(&self.root, points)).collect();
-        let of_pilot = self.pilot().map(of_pilot).unwrap_or_default();
+        let of_pilot = self.pilot().map(|pilot| pilot.simulation_notes(&self.root, points)).unwrap_or_default();
         [of_times, of_pilot, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat()
     }
 

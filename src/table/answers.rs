@@ -56,7 +56,7 @@ impl AnswerUsage {
 
 /// The columns, in the order of [`NAMES`].
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Column {
+enum AnswerColumn {
     Task,
     Right,
     Model,
@@ -81,7 +81,7 @@ const NAMES: [&[&str]; 8] = [
     &["seconds", "time s", "latency s", "duration s", "elapsed s", "total time", "duration", "latency", "elapsed"],
     &["cost", "cost usd", "usd", "total cost"],
 ];
-/// The first names of [`Column::Right`] occur in no other kind of table.
+/// The first names of [`AnswerColumn::Right`] occur in no other kind of table.
 const DISTINCT_NAMES: usize = 5;
 /// Columns of recorded runs and of plans.
 #[rustfmt::skip]
@@ -114,7 +114,7 @@ fn named<'a>(names: &'a [String], known: &[&str]) -> Option<&'a String> {
     known.iter().find_map(|known| forms.iter().position(|form| *form == bare(known))).map(|place| &names[place])
 }
 
-fn find(names: &[String], column: Column) -> Option<&String> {
+fn find(names: &[String], column: AnswerColumn) -> Option<&String> {
     named(names, NAMES[column as usize])
 }
 
@@ -125,10 +125,10 @@ pub(crate) fn is_answer_table(head: &Head<'_>) -> bool {
         return false;
     }
     let names = format::names_of(head);
-    let [task, right, model, text] =
-        [Column::Task, Column::Right, Column::Model, Column::Text].map(|column| find(&names, column));
+    let [task, right, model, text] = [AnswerColumn::Task, AnswerColumn::Right, AnswerColumn::Model, AnswerColumn::Text]
+        .map(|column| find(&names, column));
     let found = [task, right, model, text].iter().flatten().count();
-    let is_distinct = named(&names, &NAMES[Column::Right as usize][..DISTINCT_NAMES]).is_some();
+    let is_distinct = named(&names, &NAMES[AnswerColumn::Right as usize][..DISTINCT_NAMES]).is_some();
     // A pilot may have one such column, such as a timestamp.
     let foreign = OF_OTHER_TABLES.iter().filter(|name| named(&names, &[name]).is_some()).count();
     if foreign > usize::from(is_distinct || text.is_some()) && !(is_distinct && text.is_some()) {
@@ -156,7 +156,7 @@ pub(crate) fn read(file: &SourceFile, reading: &mut ImportContext) -> Vec<Graded
         return Vec::new();
     }
     let wanted: Vec<String> = chosen.iter().flatten().map(|name| (*name).clone()).collect();
-    let mut rows = Rows { path: &file.path, table: format::read(file, &wanted, reading), chosen };
+    let mut rows = AnswerRows { path: &file.path, table: format::read(file, &wanted, reading), chosen };
     rows.settle_numbers(reading);
     let totals = totals::single(&rows.table.totals);
     if !totals.is_empty() {
@@ -164,7 +164,7 @@ pub(crate) fn read(file: &SourceFile, reading: &mut ImportContext) -> Vec<Graded
     }
     let (mut answers, mut ungraded) = (Vec::new(), 0);
     for row in (0..rows.table.rows()).filter(|&row| !totals.contains(&rows.table.positions[row])) {
-        match rows.text(row, Column::Right) {
+        match rows.text(row, AnswerColumn::Right) {
             Some(verdict) => answers.extend(rows.answer(row, &verdict, reading)),
             None => ungraded += 1,
         }
@@ -179,8 +179,13 @@ fn check_columns(file: &SourceFile, names: &[String], chosen: &[Option<&String>;
     let unused: Vec<String> = names.iter().filter(|name| !chosen.contains(&Some(name))).cloned().collect();
     let others = if unused.is_empty() { String::new() } else { format!("; not recognised: {}", listed(&unused)) };
     for (column, name, what, expected) in [
-        (Column::Task, "task", "names the task", "a column called task, question or problem"),
-        (Column::Right, "right", "says whether an answer is right", "a column called right or correct, with 1 or 0"),
+        (AnswerColumn::Task, "task", "names the task", "a column called task, question or problem"),
+        (
+            AnswerColumn::Right,
+            "right",
+            "says whether an answer is right",
+            "a column called right or correct, with 1 or 0",
+        ),
     ] {
         if chosen[column as usize].is_none() {
             reading.bad(&file.path, 1, name, format!("no column {what}{others}"), expected);
@@ -189,7 +194,7 @@ fn check_columns(file: &SourceFile, names: &[String], chosen: &[Option<&String>;
     for name in chosen.iter().flatten().filter(|name| names.iter().filter(|other| other == *name).count() > 1) {
         reading.bad(&file.path, 1, "", format!("two columns are named {name}"), "unique names");
     }
-    if chosen[Column::Model as usize].is_none() {
+    if chosen[AnswerColumn::Model as usize].is_none() {
         reading.note("no column is called model, so all answers count as those of one model");
     }
     if !unused.is_empty() {
@@ -197,34 +202,33 @@ fn check_columns(file: &SourceFile, names: &[String], chosen: &[Option<&String>;
     }
 }
 
-struct Rows<'a> {
+struct AnswerRows<'a> {
     path: &'a str,
     /// The columns of `chosen` that exist, in that order.
     table: DataTable,
     chosen: [Option<&'a String>; 8],
 }
 
-impl Rows<'_> {
-    fn place(&self, column: Column) -> Option<usize> {
+impl AnswerRows<'_> {
+    fn place(&self, column: AnswerColumn) -> Option<usize> {
         self.chosen[column as usize].map(|_| self.chosen[..column as usize].iter().flatten().count())
     }
 
-    fn name(&self, column: Column) -> &str {
+    fn name(&self, column: AnswerColumn) -> &str {
         self.chosen[column as usize].map_or("", String::as_str)
     }
 
-    fn text(&self, row: usize, column: Column) -> Option<String> {
+    fn text(&self, row: usize, column: AnswerColumn) -> Option<String> {
         let cell = self.table.cell(row, self.place(column)?);
-        let is_name = matches!(column, Column::Task | Column::Model);
-        cell.text().filter(|_| is_name || !cell.is_word_for_nothing())
+        cell.text().filter(|_| !cell.is_word_for_nothing())
     }
 
     /// Converts decimal commas and thousands separators.
     fn settle_numbers(&mut self, reading: &mut ImportContext) {
-        for column in [Column::Input, Column::Output, Column::Seconds, Column::Cost] {
+        for column in [AnswerColumn::Input, AnswerColumn::Output, AnswerColumn::Seconds, AnswerColumn::Cost] {
             let Some(place) = self.place(column) else { continue };
             let (cells, separator) = (self.table.column(place), self.table.separator);
-            let is_count = matches!(column, Column::Input | Column::Output);
+            let is_count = matches!(column, AnswerColumn::Input | AnswerColumn::Output);
             let notation = match Commas::infer(cells, separator, None) {
                 Commas::Unclear if is_count => Commas::Thousands,
                 Commas::Unclear => Commas::Decimal,
@@ -237,14 +241,14 @@ impl Rows<'_> {
         }
     }
 
-    fn bad(&self, row: usize, column: Column, expected: &str, reading: &mut ImportContext) {
+    fn bad(&self, row: usize, column: AnswerColumn, expected: &str, reading: &mut ImportContext) {
         let shown = self.text(row, column).map_or("no value".to_owned(), |text| format!("\"{text}\""));
         reading.bad(self.path, self.table.positions[row] as usize, self.name(column), shown, expected);
     }
 
-    fn amount(&self, row: usize, column: Column, reading: &mut ImportContext) -> Option<f64> {
+    fn amount(&self, row: usize, column: AnswerColumn, reading: &mut ImportContext) -> Option<f64> {
         let text = self.text(row, column)?;
-        let with_unit = || duration(&text).ok().filter(|_| column == Column::Seconds);
+        let with_unit = || duration(&text).ok().filter(|_| column == AnswerColumn::Seconds);
         let amount = CellValue::from_text(text.trim_start_matches('$')).number().or_else(with_unit);
         let amount = amount.filter(|amount| (0.0..=1e9).contains(amount));
         if amount.is_none() {
@@ -254,21 +258,21 @@ impl Rows<'_> {
     }
 
     fn answer(&self, row: usize, verdict: &str, reading: &mut ImportContext) -> Option<GradedAnswer> {
-        let (task, model) = (self.text(row, Column::Task), self.text(row, Column::Model));
+        let (task, model) = (self.text(row, AnswerColumn::Task), self.text(row, AnswerColumn::Model));
         let is_right = grade(verdict);
         for (is_missing, column, expected) in [
-            (task.is_none(), Column::Task, "the name of a task, of at most 512 bytes"),
-            (model.is_none() && self.place(Column::Model).is_some(), Column::Model, "the name of a model"),
-            (is_right.is_none(), Column::Right, "right or wrong: 1 or 0, true or false, C or I"),
+            (task.is_none(), AnswerColumn::Task, "the name of a task, of at most 512 bytes"),
+            (model.is_none() && self.place(AnswerColumn::Model).is_some(), AnswerColumn::Model, "the name of a model"),
+            (is_right.is_none(), AnswerColumn::Right, "right or wrong: 1 or 0, true or false, C or I"),
         ] {
             if is_missing {
                 self.bad(row, column, expected, reading);
             }
         }
         let [input_tokens, output_tokens, seconds, cost] =
-            [Column::Input, Column::Output, Column::Seconds, Column::Cost]
+            [AnswerColumn::Input, AnswerColumn::Output, AnswerColumn::Seconds, AnswerColumn::Cost]
                 .map(|column| self.amount(row, column, reading));
         let usage = AnswerUsage { input_tokens, output_tokens, seconds, cost };
-        Some(GradedAnswer { task: task?, model, is_right: is_right?, text: self.text(row, Column::Text), usage })
+        Some(GradedAnswer { task: task?, model, is_right: is_right?, text: self.text(row, AnswerColumn::Text), usage })
     }
 }

@@ -2,7 +2,9 @@
 
 use std::fmt::Write as _;
 
+use brooks::commands::sweep_pilot;
 use brooks::scaling::voting::majority_beta;
+use brooks::{ScenarioFile, no_files};
 use serde_json::{Value, json};
 
 use crate::binary::{Ran, brooks};
@@ -113,6 +115,29 @@ fn advice_follows_from_how_errors_repeat() {
     };
     assert_eq!(first_line("aaa aaa bbb "), "Use one answer of m: 67 % right.");
     assert!(first_line("aab aca daa ").starts_with("Use 9 votes of m: "));
+}
+
+#[test]
+fn the_most_accurate_model_wins_unless_another_is_clearly_better() {
+    // `m` is right on 70 % of the tasks every time. `n` is right on two of three answers to any task, so votes fix it.
+    let both = |times: usize| {
+        let other = pilot(&"aab aca daa aae afa gaa aah aia jaa aak ".repeat(times)).replace(",m,", ",n,");
+        let text =
+            pilot(&"aaa aaa aaa aaa aaa aaa aaa bbb bbb bbb ".repeat(times)) + other.split_once('\n').expect("rows").1;
+        sweep(&text, &["--axis", "profile=m,n", "-n", "1,9"])["advice"][0].clone()
+    };
+    assert_eq!((&both(10)["models"], &both(10)["agreement.of"]), (&json!(["n"]), &json!(9)));
+    let small = pilot("aaa aaa aaa bbb") + "0,n,a,1\n0,n,b,0\n1,n,a,1\n1,n,a,1\n2,n,a,1\n2,n,c,0\n3,n,a,1\n3,n,b,0\n";
+    let advice = &sweep(&small, &["--axis", "profile=m,n", "-n", "1,9"])["advice"][0];
+    assert_eq!(advice["models"], json!(["m"]), "{advice}");
+}
+
+#[test]
+fn library_and_command_give_the_same_answer() {
+    let text = pilot("aa ab bb ac");
+    let file = ScenarioFile::parse("a.csv", text.as_bytes(), &no_files()).expect("a pilot");
+    let answer = sweep_pilot(&file, "").expect("valid").expect("a closed form");
+    assert_eq!(answer["advice"][0]["text"], sweep(&text, &[])["advice"][0]["text"]);
 }
 
 #[test]

@@ -21,8 +21,7 @@ pub(super) fn answer(console: &Console, args: &SweepArgs, file: &ScenarioFile) -
     match question {
         Ok(question) => {
             pilot.notes.iter().for_each(|note| console.note(note));
-            let prices = file.root().key("prices").map(|_| file.scenario()).transpose()?.map(|it| it.prices);
-            let (sweep, command) = (PilotSweep::new(pilot, question, prices, file.seed()), repeat(file.seed()));
+            let (sweep, command) = (PilotSweep::of(&file, pilot, question)?, repeat(file.seed()));
             print(
                 console,
                 args,

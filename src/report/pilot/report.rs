@@ -83,6 +83,7 @@ impl Report for PilotReport<'_> {
             "tasks": sweep.pilot.tasks(),
             "advice": advice.collect::<Vec<_>>(),
             "assumptions": words::assumptions(sweep),
+            "notes": sweep.pilot.notes,
             "fits": tables::fits(sweep).to_json(),
             "rows": tables::rows(sweep).to_json(),
         });

@@ -38,7 +38,7 @@ pub(super) fn short_name(sweep: &PilotSweep<'_>, team: &[usize]) -> String {
 
 /// Formats an accuracy, which is never rounded up to 100 %.
 fn accuracy(share: f64) -> String {
-    if share >= 0.985 && share < 1.0 { format!("{:.1} %", (100.0 * share).min(99.9)) } else { number::percent(share) }
+    if (0.99..1.0).contains(&share) { format!("{:.1} %", (100.0 * share).min(99.9)) } else { number::percent(share) }
 }
 
 fn points(gain: f64) -> String {
@@ -51,6 +51,15 @@ fn between(Ranged { low, high, .. }: Ranged) -> String {
 
 /// Returns the advice under one rule, then what supports it.
 pub(super) fn advice(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
+    let mut lines = advice_on_votes(sweep, rule);
+    lines.extend(sweep.unproven_rival(rule).map(|row| {
+        let (name, reach) = (short_name(sweep, &row.team), accuracy(row.accuracy.estimate));
+        format!("With {}, {name} may reach {reach}; a larger pilot would tell.", votes(row.votes, rule))
+    }));
+    lines
+}
+
+fn advice_on_votes(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
     let (team, row, single) = (sweep.advised_team(rule), sweep.advised(rule), &sweep.single);
     let name = |row: &VoteRow| one_line(&team_name(sweep, &row.team)).into_owned();
     let curve = sweep.curve(team, rule);
@@ -61,7 +70,8 @@ pub(super) fn advice(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
     if row.votes == 1 {
         let mut lines = vec![format!("Use one answer of {}: {} right.", name(row), accuracy(row.accuracy.estimate))];
         let last = curve[curve.len() - 1];
-        let more = format!("{} of {}", votes(last.votes, rule), name(last));
+        let whose = if last.team == row.team { String::new() } else { format!(" of {}", name(last)) };
+        let more = votes(last.votes, rule) + &whose;
         lines.push(if last.votes == 1 {
             format!("{interval}.")
         } else if last.accuracy.estimate < row.accuracy.estimate - POINT {
@@ -72,7 +82,7 @@ pub(super) fn advice(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
         return lines;
     }
     let with = if row.team == single.team { String::new() } else { format!(" with one answer of {}", name(single)) };
-    let mut first = format!(
+    let first = format!(
         "Use {} of {}: {} right instead of {}{with}, for {}.",
         votes(row.votes, rule),
         name(row),
@@ -82,16 +92,17 @@ pub(super) fn advice(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
     );
     let enough = curve.iter().find(|it| it.accuracy.estimate > top.accuracy.estimate - POINT).unwrap_or(top);
     let most = curve[curve.len() - 1];
-    if enough.votes < most.votes {
-        first = format!("{first} More than {} add under a point.", enough.votes);
+    let beyond = if enough.votes < most.votes {
+        format!("More than {} add under a point.", enough.votes)
     } else if top.votes > row.votes {
-        first = format!("{first} {} would reach {}.", top.votes, accuracy(top.accuracy.estimate));
+        format!("With {} it would be {}.", top.votes, accuracy(top.accuracy.estimate))
     } else {
-        first = format!("{first} More were not tried.");
-    }
+        "More were not tried.".to_owned()
+    };
     let gain = row.gain_over(single);
     let doubt = if gain.low > 0.0 { "" } else { ", so the pilot is too small to be sure of any" };
-    vec![first, format!("{interval}, and the gain is {} to {} points{doubt}.", points(gain.low), points(gain.high))]
+    let (low, high) = (points(gain.low), points(gain.high));
+    vec![format!("{first} {beyond}"), format!("{interval}, and the gain is {low} to {high} points{doubt}.")]
 }
 
 /// Compares the cost of a row with that of one answer.

@@ -20,7 +20,7 @@ pub(crate) struct Pilot {
     /// The most accurate model comes first; of equally accurate ones, that with fewer tokens.
     pub(crate) models: Vec<PilotModel>,
     /// The answers to each task.
-    pub(super) tasks: Vec<Vec<Answer>>,
+    pub(super) tasks: Vec<Vec<CodedAnswer>>,
     /// How the input was read.
     pub(crate) notes: Vec<String>,
 }
@@ -36,7 +36,7 @@ pub(crate) struct PilotModel {
 }
 
 #[derive(Debug)]
-pub(super) struct Answer {
+pub(super) struct CodedAnswer {
     pub(super) model: usize,
     pub(super) is_right: bool,
     /// Equal texts have equal numbers.
@@ -68,13 +68,13 @@ impl Pilot {
         let mut models: Vec<PilotModel> = by_model.iter().map(|(name, own)| PilotModel::new(name, own)).collect();
         let tokens = |model: &PilotModel| model.usage.tokens().unwrap_or(f64::INFINITY);
         models.sort_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
-        let mut tasks: BTreeMap<&str, Vec<Answer>> = BTreeMap::new();
+        let mut tasks: BTreeMap<&str, Vec<CodedAnswer>> = BTreeMap::new();
         let mut texts: BTreeMap<&str, usize> = BTreeMap::new();
         for (model, own) in models.iter().enumerate() {
             for answer in &by_model[own.name.as_str()] {
                 let next = texts.len();
                 let text = answer.text.as_deref().map(|text| *texts.entry(text).or_insert(next));
-                tasks.entry(&answer.task).or_default().push(Answer { model, is_right: answer.is_right, text });
+                tasks.entry(&answer.task).or_default().push(CodedAnswer { model, is_right: answer.is_right, text });
             }
         }
         if reading.problems.is_empty() && tasks.len() < 2 {

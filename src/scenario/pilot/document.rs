@@ -78,8 +78,17 @@ impl Pilot {
         Ok(done)
     }
 
-    /// Returns a note on what a simulation of these points assumes, because the pilot does not say.
-    pub(in crate::scenario) fn assumptions(&self, root: &Node, points: &[Spec<'_>]) -> Option<String> {
+    /// Returns the notes for a simulation of these points: how the pilot was read, and what had to be chosen for it.
+    pub(in crate::scenario) fn simulation_notes(&self, root: &Node, points: &[Spec<'_>]) -> Vec<String> {
+        let best = &self.models[0].name;
+        let is_default = root.get("team.profile").is_some_and(|profile| profile.line > 0)
+            && points.iter().flat_map(|point| point.team).all(|agent| agent.profile.name == *best);
+        let choice = (is_default && self.models.len() > 1)
+            .then(|| format!("the agents are {best}, the most accurate model; --set profile=NAME picks another"));
+        self.notes.iter().cloned().chain(choice).chain(self.assumptions(root, points)).collect()
+    }
+
+    fn assumptions(&self, root: &Node, points: &[Spec<'_>]) -> Option<String> {
         let teams = points.iter().map(|point| point.team.iter().filter_map(|it| self.find(&it.profile.name)).collect());
         let teams: BTreeSet<Vec<usize>> = teams.collect();
         let fits: Vec<TeamFit> = teams.iter().map(|team| TeamAnswers::new(self, team).fit()).collect();
