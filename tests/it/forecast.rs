@@ -66,7 +66,8 @@ fn task_time_sizes_tasks_without_a_size() {
 fn task_time_replaces_estimates_in_beads() {
     let plan = r#"{"id":"a","issue_type":"task","estimated_minutes":100}"#;
     let time = |option| mean(&forecast(plan, option)["teams"][0], "time_s");
-    assert!((time("--estimates agent") / time("--estimates agent --task-time 10m") - 10.0).abs() < 0.1);
+    assert!(time("--estimates agent") > 5.0 * time("--task-time 10m"));
+    assert!((time("--estimates agent --task-time 10m") - time("--task-time 10m")).abs() < 1e-9);
 }
 
 #[test]

@@ -237,3 +237,26 @@ fn a_named_model_bills_the_cache_lifetime_of_the_profile() {
     assert_eq!(cost(""), cost(", cache_lifetime: 1h"));
     assert_ne!(cost(""), cost(", cache_lifetime: 5m"));
 }
+
+#[test]
+fn the_reason_shows_the_means_that_decided() {
+    let run = |option: &str| forecast(&[("p.csv", APART)], &format!("p.csv -r 10 --max-agents 2 {option}"));
+    assert_says(&run(""), "verdict", "(mean ");
+    assert_says(&run("--deadline 1m"), "verdict", "(p90 ");
+    let teams = run("")["teams"].as_array().expect("teams").clone();
+    let cheapest = teams.iter().filter_map(|team| team["cost"]["mean"].as_f64()).fold(f64::INFINITY, f64::min);
+    let missed = run(&format!("--budget {}", cheapest - 0.5));
+    let mean =
+        teams.iter().find(|team| ["agents", "architecture"].iter().all(|&key| team[key] == missed["advice"][key]));
+    let mean = mean.and_then(|team| team["cost"]["mean"].as_f64()).expect("a cost");
+    assert_says(&missed, "verdict", &format!("this one is the cheapest (mean cost ${mean:.2})"));
+}
+
+#[test]
+fn a_plain_chain_says_nothing_about_teams() {
+    let files = [("p.csv", "id,time,depends_on\na,30m,\nb,30m,a\n")];
+    let text = brooks("forecast p.csv -r 10 --quota 7d=900usd").within(project(&files).path()).run().done();
+    assert!(["team", "peers", "agents"].iter().all(|word| !text.contains(word)), "{text}");
+    assert!(text.contains("Start with: a") && text.contains("resets only after a full window"), "{text}");
+    assert!(forecast(&files, "p.csv -r 10")["teams"].as_array().expect("teams").len() > 1);
+}

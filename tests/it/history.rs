@@ -25,7 +25,7 @@ fn a_time_far_above_the_others_is_left_out() {
         ("5 6 4 2880", "3 finished tasks (--history): 5 min on average"),
         ("5 6 4 2880", "left out as a break: one time of 48.0 h"),
         ("5 600 6 4 5 900", "left out as breaks: 2 times of 10.0 to 15.0 h"),
-        ("2880", "as in public projects (--history or --task-time for your own); left out"),
+        ("2880", "a guess (--history or --task-time for your own); left out"),
         ("180 240", "2 finished tasks (--history): 210 min on average"),
         ("1 1 55", "3 finished tasks (--history): 19 min on average"),
         ("20 1.8E+01 22", "3 finished tasks (--history): 20 min on average"),

@@ -148,9 +148,6 @@ impl Forecast {
         for team in &mut teams {
             team.candidate.is_eligible = teams::may_be_advised(&file, &team.setup);
         }
-        if !teams.iter().all(TeamForecast::is_eligible) {
-            assumptions.push("peers are not advised: recorded ones were slower than one agent".to_owned());
-        }
         let Some(choice) = best(&teams, &goal).filter(|_| teams[0].agents == 1) else {
             return Err(refusal(
                 &file,
@@ -191,6 +188,9 @@ impl Forecast {
             yaml: None,
             diagnosis: OnceLock::new(),
         };
+        if !forecast.is_plain_chain() && !forecast.teams.iter().all(TeamForecast::is_eligible) {
+            forecast.assume("peers are not advised: recorded ones were slower than one agent".to_owned());
+        }
         forecast.with_review = if has_loops { forecast.advice_with_review() } else { None };
         Ok(forecast)
     }
@@ -227,9 +227,10 @@ impl Forecast {
         &self.teams[self.choice.team]
     }
 
-    /// Returns the advised team or, if that is one agent, the fastest of the largest teams.
+    /// Returns the advised team or, if that is one agent and the plan is no plain chain, the fastest of the largest teams.
     pub(crate) fn diagnosed_team(&self) -> &TeamForecast {
-        let rivals = self.teams.iter().filter(|team| self.advice().agents == 1 && team.is_eligible());
+        let has_rivals = self.advice().agents == 1 && !self.is_plain_chain();
+        let rivals = self.teams.iter().filter(|team| has_rivals && team.is_eligible());
         let largest = rivals.max_by(|a, b| a.agents.cmp(&b.agents).then(b.time_s.mean.total_cmp(&a.time_s.mean)));
         largest.unwrap_or(self.advice())
     }
@@ -242,6 +243,14 @@ impl Forecast {
             Subject { file: &self.file, point: &point, compared: &[TEAM_SIZE, "architecture"], runs }.diagnose()
         };
         self.diagnosis.get_or_init(diagnose).as_ref()
+    }
+
+    /// Returns true if each task waits for the one before, and no team has anything to offer.
+    pub(crate) fn is_plain_chain(&self) -> bool {
+        let alone = &self.teams[0];
+        let is_no_faster =
+            |team: &TeamForecast| team.time_s.mean * (1.0 + self.goal.time_tolerance) >= alone.time_s.mean;
+        self.schedule.measure.width.value() == 1 && self.choice.team == 0 && self.teams.iter().all(is_no_faster)
     }
 
     /// Returns all teams; the first is one agent.
@@ -340,12 +349,17 @@ fn given_limits(settings: &PlanSettings) -> Vec<String> {
     let ci = settings.ci_seconds.map(|seconds| format!("{} of tests per merge, one merge at a time", time(seconds)));
     let queues = [review, ci].into_iter().flatten().collect::<Vec<_>>().join("; ");
     let set = settings.overrides.iter().map(|(path, value)| format!("{path}={value}")).collect::<Vec<_>>().join(", ");
+    let resets = if settings.quotas.iter().any(|quota| quota.resets_late()) {
+        ", and it resets only after a full window (resets= for an earlier time)"
+    } else {
+        ""
+    };
     let lines = [
         (!queues.is_empty()).then(|| format!("{queues}; agents work on meanwhile")),
         settings
             .error_rate
             .map(|rate| format!("{} % of attempts are wrong and redone", (rate * 1000.0).round() / 10.0)),
-        (!settings.quotas.is_empty()).then(|| "nothing else uses the quota during the job".to_owned()),
+        (!settings.quotas.is_empty()).then(|| format!("nothing else uses the quota during the job{resets}")),
         (!set.is_empty()).then(|| format!("these keys override the above: {set}")),
     ];
     lines.into_iter().flatten().collect()

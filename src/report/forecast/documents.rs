@@ -9,7 +9,8 @@ use crate::plan::Plan;
 use crate::prediction::forecast::{Forecast, TeamForecast};
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::forecast::figures::{charts, full_table, short_table, shortest_table};
-use crate::report::forecast::words::{findings, headline};
+use crate::report::forecast::reason::headline;
+use crate::report::forecast::words::findings;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::wording::causes;
 use crate::report::{diagrams::task_graph, diagrams::timeline};
@@ -66,7 +67,10 @@ fn document(forecast: &Forecast, detail: Detail) -> Document {
     }
     let with = |table: &Table, assumptions: &[String]| {
         let mut document = start.clone();
-        document.table(table.clone(), TableFit::Whole).gap().list("", &findings).list(ASSUMED, assumptions);
+        if detail.is_verbose || !forecast.is_plain_chain() {
+            document.table(table.clone(), TableFit::Whole).gap();
+        }
+        document.list("", &findings).list(ASSUMED, assumptions);
         document
     };
     let fits = |document: &Document| document.to_text(false, TERMINAL_WIDTH).lines().count() <= SCREEN_LINES;
@@ -95,8 +99,12 @@ fn page(forecast: &Forecast, mut page: Document, findings: &[String]) -> Documen
     }
     let schedule = timeline::to_svg("A typical job", &forecast.handover.run.facts, &forecast.handover.run.log);
     let caption = "Medians, and what 9 in 10 jobs stay below (p90)";
-    page.captioned_table(caption, short_table(forecast, false), TableFit::Whole).list("", findings);
-    page.markup(format!("<div class=\"grid\">{}</div>", charts(forecast).concat()));
+    if forecast.is_plain_chain() {
+        page.list("", findings);
+    } else {
+        page.captioned_table(caption, short_table(forecast, false), TableFit::Whole).list("", findings);
+        page.markup(format!("<div class=\"grid\">{}</div>", charts(forecast).concat()));
+    }
     if let Some(bars) = forecast.diagnosis().and_then(causes::picture) {
         page.heading(causes::HEADING).markup(bars);
     }

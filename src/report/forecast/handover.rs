@@ -7,7 +7,7 @@ use crate::plan::{Plan, PlanTask, Reading};
 use crate::prediction::forecast::{Forecast, ScheduledTask};
 use crate::problem::one_line;
 use crate::record::{Entry, WaitCause};
-use crate::report::forecast::words::{headline, rough_time};
+use crate::report::forecast::words::{advice, rough_time};
 use crate::report::render::table::markdown;
 use crate::workload::contention::contested;
 
@@ -55,7 +55,7 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
          merged. The agents and times are those of a typical job; when an agent is free, give it the first ready \
          task.\n\n{}",
         markdown(forecast.scenario().name()),
-        markdown(&headline(forecast)[0]),
+        markdown(&advice(forecast)[0]),
         plan.map(origin).unwrap_or_default(),
         table(&rows.into_iter().map(|(_, cells)| cells).collect::<Vec<_>>())
     );

@@ -4,10 +4,12 @@ mod bottleneck;
 mod documents;
 mod figures;
 mod handover;
+mod reason;
 mod words;
 
 pub(crate) use documents::ForecastReport;
 pub use documents::{to_html, to_json, to_markdown, to_text};
 pub use figures::{charts, full_table, short_table};
 pub(crate) use handover::to_schedule;
-pub use words::{findings, headline};
+pub use reason::headline;
+pub use words::findings;

@@ -8,7 +8,6 @@ use crate::problem::{one_line, plural};
 use crate::report::forecast::bottleneck;
 use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
-use crate::report::wording::advice::reason_with_rival;
 use crate::scenario::SharedFiles;
 use crate::spec::Spec;
 use crate::workload::contention::contested;
@@ -61,31 +60,18 @@ fn time_and_cost(team: &TeamForecast) -> String {
     format!("about {}{}", rough_time(team.time_s.p50), cost.unwrap_or_default())
 }
 
-/// Returns the advice, its range and the rule that chose it, a sentence each.
-pub fn headline(forecast: &Forecast) -> Vec<String> {
+/// Returns the advice and its range, a sentence each.
+pub(super) fn advice(forecast: &Forecast) -> Vec<String> {
     let team = forecast.advice();
     let cost = team.cost.map_or("; the cost is unknown".to_owned(), |cost| {
         format!(" and cost {} to {}", rough_money(cost.p10), rough_money(cost.p90))
-    });
-    let reason = reason_with_rival(&forecast.goal, &forecast.choice, &|index| {
-        let rival = &forecast.teams()[index];
-        format!("{}: {}", label(rival), time_and_cost(rival))
     });
     let open = forecast.scenario().plan().filter(|plan| plan.finished() > 0).map(|plan| plan.tasks().len());
     let left = open.map(|tasks| format!(" for the {} left", plural(tasks, "task"))).unwrap_or_default();
     vec![
         format!("Use {}: {} (median){left}.", phrase(team), time_and_cost(team)),
         format!("8 in 10 such jobs take {} to {}{cost}.", rough_time(team.time_s.p10), rough_time(team.time_s.p90)),
-        if team.cost.is_some() { reason } else { in_tokens(&reason) },
     ]
-}
-
-/// Rewords a reason for teams that have no price and were compared by tokens.
-fn in_tokens(reason: &str) -> String {
-    reason
-        .replace("cheapest team", "team with the fewest tokens")
-        .replace("same cost", "same token use")
-        .replace("is clearly cheaper", "uses clearly fewer tokens")
 }
 
 /// Returns what limits the job, where to start, which files may collide, and what another reading would change.

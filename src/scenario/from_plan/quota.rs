@@ -17,6 +17,11 @@ pub struct Quota {
 }
 
 impl Quota {
+    /// Returns true if the current window has its whole length ahead, as it has by default.
+    pub(crate) fn resets_late(self) -> bool {
+        self.resets >= self.seconds
+    }
+
     /// Returns the window as an item of the scenario key `quotas`.
     pub(super) fn to_yaml(self) -> String {
         let Quota { seconds, dollars, used, resets } = self;

@@ -1,0 +1,63 @@
+//! Why a team is advised, with the figures that decided. The rule compares means, whereas the headline has medians.
+
+use crate::experiment::advice::AdviceGoal;
+use crate::prediction::forecast::Forecast;
+use crate::report::forecast::words::{advice, label, rough_money, rough_time};
+use crate::report::wording::advice::reason_with_rival;
+
+/// Returns the advice, its range and the rule that chose it, a sentence each. A plain chain without a goal has no rule.
+pub fn headline(forecast: &Forecast) -> Vec<String> {
+    advice(forecast).into_iter().chain(reason(forecast)).collect()
+}
+
+/// Returns the sentence; none for a plain chain without a goal, where there is nothing to choose.
+fn reason(forecast: &Forecast) -> Option<String> {
+    let (team, goal, choice) = (forecast.advice(), &forecast.goal, &forecast.choice);
+    let has_goal = *goal != AdviceGoal::default();
+    if forecast.is_plain_chain() && !has_goal {
+        return None;
+    }
+    let mean = rough_time(team.time_s.mean);
+    let sentence = reason_with_rival(goal, choice, &|index| {
+        let rival = &forecast.teams()[index];
+        let (name, time) = (label(rival), rough_time(rival.time_s.mean));
+        if choice.lower_quality.is_some() {
+            format!("{name} (mean {time})")
+        } else {
+            format!("mean {mean}; {name}: {time}")
+        }
+    });
+    let sentence = if choice.lower_quality.is_some() || !has_goal && choice.fastest != choice.team {
+        sentence
+    } else if has_goal {
+        format!("{} ({}).", sentence.trim_end_matches('.'), deciding_figures(forecast))
+    } else {
+        sentence.replacen("the fastest", &format!("the fastest (mean {mean})"), 1)
+    };
+    Some(if team.cost.is_some() { sentence } else { in_tokens(&sentence) })
+}
+
+/// Lists the figures of the advised team that a deadline, a budget or a value of time was compared with.
+fn deciding_figures(forecast: &Forecast) -> String {
+    let (team, goal) = (forecast.advice(), &forecast.goal);
+    let compares_times = goal.value_of_hour.is_some() || goal.deadline.is_none() && !forecast.choice.misses_budget;
+    // Whole dollars would hide on which side of the budget a cost is.
+    let money = |dollars: f64| match goal.budget {
+        Some(budget) if dollars >= 1.0 && (dollars - budget).abs() < 1.0 => format!("${dollars:.2}"),
+        _ => rough_money(dollars),
+    };
+    let figures = [
+        goal.deadline.map(|_| format!("p90 {}", rough_time(team.time_s.p90))),
+        compares_times.then(|| format!("mean time {}", rough_time(team.time_s.mean))),
+        team.cost.map(|cost| format!("mean cost {}", money(cost.mean))),
+    ];
+    figures.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+/// Rewords a reason for teams that have no price and were compared by tokens.
+fn in_tokens(reason: &str) -> String {
+    reason
+        .replace("cheapest team", "team with the fewest tokens")
+        .replace("same cost", "same token use")
+        .replace("is clearly cheaper", "uses clearly fewer tokens")
+}
