@@ -14,7 +14,7 @@ use crate::scenario::{Node, RecordedRuns, ScenarioFile, TEAM_SIZE};
 use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::team::{CountedUse, LimitScope, Renewal};
-use crate::trace::workflow::{Reading, Workflow};
+use crate::trace::workflow::{OrderReading, Workflow};
 
 /// The times for which a row gives the range over the readings of its recording.
 pub(crate) const RANGED: [&str; 3] = ["makespan_s", "request_p50_s", "request_p95_s"];
@@ -162,9 +162,10 @@ impl WorkflowRow {
             // Without its fan-out, a run that was recorded in sequence takes more items one after another.
             let in_sequence = || simulate(question, &point, &[(TEAM_SIZE, Node::from(1))]);
             simulate(question, &point, &[("workload.reading", Node::from(name))])
-                .or_else(|| (reading == Reading::AsRecorded && runs.width() == 1).then(in_sequence)?)
+                .or_else(|| (reading == OrderReading::AsRecorded && runs.width() == 1).then(in_sequence)?)
         };
-        let others = [read_as(Reading::Independent, "independent"), read_as(Reading::AsRecorded, "as_recorded")];
+        let others =
+            [read_as(OrderReading::Independent, "independent"), read_as(OrderReading::AsRecorded, "as_recorded")];
         let ranges = RANGED.map(|metric| {
             let likely = own(metric).filter(|_| runs.is_some())?;
             let [low, high] = others.each_ref().map(|runs| runs.as_ref().and_then(|runs| mean(runs, metric)));

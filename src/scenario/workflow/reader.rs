@@ -19,7 +19,7 @@ use crate::simulation::{GraphSource, Scenario};
 use crate::spec::RequestPool;
 use crate::team::{Batching, Latency, Prices};
 use crate::trace::import;
-use crate::trace::workflow::{Reading, Workflow, role_stem};
+use crate::trace::workflow::{OrderReading, Workflow, role_stem};
 use crate::workload::{MAX_TASKS, TaskGraph};
 
 const PATH: &str = "workload.workflow";
@@ -224,11 +224,11 @@ impl Resolver<'_> {
         Some(ResolvedWorkflow { source: Arc::new(source), widest, is_drawn, prices })
     }
 
-    fn workflow_reading(&self) -> Reading {
+    fn workflow_reading(&self) -> OrderReading {
         match self.root.get("workload.reading").and_then(Node::text) {
-            Some("as_recorded") => Reading::AsRecorded,
-            Some("independent") => Reading::Independent,
-            _ => Reading::Likely,
+            Some("as_recorded") => OrderReading::AsRecorded,
+            Some("independent") => OrderReading::Independent,
+            _ => OrderReading::Likely,
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::engine::Digest;
 use crate::trace::Trace;
-use crate::trace::workflow::{Reading, Step, Workflow};
+use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep};
 
 /// The runs of a recording that are simulated.
 pub(crate) struct RecordedRuns {
@@ -22,13 +22,14 @@ impl RecordedRuns {
     /// Returns `None` if no run has a model call.
     pub(crate) fn new(name: &str, traces: &[Trace]) -> Option<RecordedRuns> {
         let readings = |trace: &Trace| {
-            let likely = Arc::new(Workflow::of(trace, Reading::Likely)?);
+            let likely = Arc::new(Workflow::of(trace, OrderReading::Likely)?);
             let other = |reading| {
                 let differs = Workflow::of(trace, reading).filter(|other| !other.same_graph(&likely));
                 differs.map_or_else(|| Arc::clone(&likely), Arc::new)
             };
-            let independent = if likely.is_sequential() { other(Reading::Independent) } else { Arc::clone(&likely) };
-            Some([Arc::clone(&likely), other(Reading::AsRecorded), independent])
+            let independent =
+                if likely.is_sequential() { other(OrderReading::Independent) } else { Arc::clone(&likely) };
+            Some([Arc::clone(&likely), other(OrderReading::AsRecorded), independent])
         };
         let mut runs: Vec<[Arc<Workflow>; 3]> = traces.iter().filter_map(readings).collect();
         let (failed, without_calls) = (runs.iter().filter(|run| run[0].failed).count(), traces.len() - runs.len());
@@ -38,12 +39,12 @@ impl RecordedRuns {
         (!runs.is_empty()).then(|| RecordedRuns { name: name.to_owned(), runs, failed, without_calls })
     }
 
-    pub(super) fn get(&self, index: usize, reading: Reading) -> &Workflow {
+    pub(super) fn get(&self, index: usize, reading: OrderReading) -> &Workflow {
         let [likely, as_recorded, independent] = &self.runs[index];
         match reading {
-            Reading::Likely => likely,
-            Reading::AsRecorded => as_recorded,
-            Reading::Independent => independent,
+            OrderReading::Likely => likely,
+            OrderReading::AsRecorded => as_recorded,
+            OrderReading::Independent => independent,
         }
     }
 
@@ -56,7 +57,7 @@ impl RecordedRuns {
         let mut digest = Digest::default();
         for task in self.likely().flat_map(|run| &run.tasks) {
             task.after.iter().for_each(|&before| digest.add(before as u64));
-            for Step { role, gap, time, usage, .. } in &task.steps {
+            for WorkflowStep { role, gap, time, usage, .. } in &task.steps {
                 let [input, output] = [usage.input, usage.output].map(|tokens| u64::from(tokens.unwrap_or(0)));
                 digest.add_all([*role as u64, gap.as_us(), time.as_us(), input, output]);
             }
@@ -65,7 +66,7 @@ impl RecordedRuns {
     }
 
     /// Returns true if this reading differs from the likely one in any run.
-    pub(crate) fn differs(&self, reading: Reading) -> bool {
+    pub(crate) fn differs(&self, reading: OrderReading) -> bool {
         self.likely().enumerate().any(|(index, likely)| !std::ptr::eq(likely, self.get(index, reading)))
     }
 

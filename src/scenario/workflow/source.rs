@@ -10,12 +10,12 @@ use crate::scenario::workflow::steps::{self, ListedStep};
 use crate::simulation::GraphSource;
 use crate::team::Prices;
 use crate::team::prices::ModelPrices;
-use crate::trace::workflow::{Reading, Step, Workflow, role_stem};
+use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep, role_stem};
 use crate::workload::{RecordedCost, Script, ScriptRequest, ScriptStep, TaskGraph, TaskSpec};
 
 /// Where the runs come from.
 pub(super) enum Runs {
-    Recorded(Arc<RecordedRuns>, Reading),
+    Recorded(Arc<RecordedRuns>, OrderReading),
     Listed(Vec<ListedStep>),
 }
 
@@ -89,7 +89,7 @@ impl WorkflowSource {
         RoleChange { time_factor: found().find_map(|it| it.time_factor), prices: found().find_map(|it| it.prices) }
     }
 
-    fn prices_of(&self, run: &Workflow, step: &Step, change: RoleChange) -> Option<Prices> {
+    fn prices_of(&self, run: &Workflow, step: &WorkflowStep, change: RoleChange) -> Option<Prices> {
         let listed = || Some(self.model_prices.get(&run.models[step.model?])?.at(step.usage.input?.into(), 0.0));
         change.prices.or(self.prices).or_else(listed)
     }

@@ -2,7 +2,7 @@
 
 use crate::engine::{Keys, Purpose, Sampler, Time, key_of};
 use crate::trace::Usage;
-use crate::trace::workflow::{Step, Task, Workflow};
+use crate::trace::workflow::{Workflow, WorkflowStep, WorkflowTask};
 
 /// How often a step runs.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub(super) fn unrolled(listed: &[ListedStep], items: usize, speakers: usize, see
         }
         let draws = keys.stream_nth(Purpose::Workload, const { key_of("step") } ^ index as u64, copy as u64);
         let time = Time::from_secs(seconds.at(draws.nth(0)));
-        Step { role: index, is_call, tools: usize::from(!is_call), time, usage, ..Step::default() }
+        WorkflowStep { role: index, is_call, tools: usize::from(!is_call), time, usage, ..WorkflowStep::default() }
     };
     let (mut tasks, mut after, mut unread, mut first) = (Vec::new(), Vec::new(), 0, 0);
     for stage in listed.chunk_by(|one, next| one.per == next.per) {
@@ -44,7 +44,7 @@ pub(super) fn unrolled(listed: &[ListedStep], items: usize, speakers: usize, see
         for branch in 0..if stage[0].per == Per::Item { items } else { 1 } {
             let mut own = shared;
             let all = indices.clone().flat_map(|index| (0..turns).map(move |turn| (index, branch + turn)));
-            tasks.push(Task {
+            tasks.push(WorkflowTask {
                 steps: all.map(|(index, copy)| step(index, copy, &mut own)).collect(),
                 after: after.clone(),
             });

@@ -1,6 +1,6 @@
 //! Evidence from token counts that a call read the replies before it.
 
-use super::step::Step;
+use super::step::WorkflowStep;
 
 /// The first prompt and the last reply of some calls, in tokens.
 #[derive(Clone, Copy, Debug)]
@@ -13,7 +13,7 @@ pub(super) struct Turn {
 
 impl Turn {
     /// Returns the turn of a call; none if its input is unknown.
-    pub(super) fn of(step: &Step) -> Option<Turn> {
+    pub(super) fn of(step: &WorkflowStep) -> Option<Turn> {
         let input = step.usage.input.filter(|&tokens| step.is_call && tokens > 0)?;
         Some(Turn { role: step.role, input: input.into(), output: step.usage.output.unwrap_or(0).into() })
     }

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use super::step::{Part, Step, role_stem};
+use super::step::{GraphPart, WorkflowStep, role_stem};
 use crate::engine::{Keys, Purpose, Time, math};
 
 /// Returns the number of items of the fan-out with the most calls, and whether they all begin in one role. Such fan-outs
 /// are preferred to unlike branches.
-pub(super) fn main_fan_out(part: &Part, steps: &[Step], roles: &[String]) -> Option<(usize, bool)> {
+pub(super) fn main_fan_out(part: &GraphPart, steps: &[WorkflowStep], roles: &[String]) -> Option<(usize, bool)> {
     let mut best = None;
     part.visit(&mut |part| {
-        if let Part::FanOut(items) = part {
+        if let GraphPart::FanOut(items) = part {
             let rank = (are_alike(items, steps, roles), part.steps(steps).iter().filter(|step| step.is_call).count());
             if best.is_none_or(|(known, _)| rank > known) {
                 best = Some((rank, items.len()));
@@ -20,8 +20,8 @@ pub(super) fn main_fan_out(part: &Part, steps: &[Step], roles: &[String]) -> Opt
     best.map(|((are_alike, _), count)| (count, are_alike))
 }
 
-fn are_alike(items: &[Part], steps: &[Step], roles: &[String]) -> bool {
-    let first_call = |item: &Part| item.steps(steps).into_iter().find(|step| step.is_call);
+fn are_alike(items: &[GraphPart], steps: &[WorkflowStep], roles: &[String]) -> bool {
+    let first_call = |item: &GraphPart| item.steps(steps).into_iter().find(|step| step.is_call);
     let mut stems = items.iter().filter_map(first_call).map(|step| role_stem(&roles[step.role]));
     stems.next().is_some_and(|first| stems.all(|stem| stem == first))
 }
@@ -36,7 +36,7 @@ struct Replies {
 
 /// Gives every fan-out like the main one another number of items: the stages of a job have the same items.
 pub(super) struct Resizer<'a> {
-    pub(super) steps: &'a mut Vec<Step>,
+    pub(super) steps: &'a mut Vec<WorkflowStep>,
     pub(super) roles: &'a [String],
     /// The result of [`main_fan_out`].
     pub(super) main: (usize, bool),
@@ -45,13 +45,13 @@ pub(super) struct Resizer<'a> {
 }
 
 impl Resizer<'_> {
-    pub(super) fn resize(&mut self, part: &mut Part) {
+    pub(super) fn resize(&mut self, part: &mut GraphPart) {
         self.walk(part, &mut None, true);
     }
 
-    fn walk(&mut self, part: &mut Part, replies: &mut Option<Replies>, may_resize: bool) {
+    fn walk(&mut self, part: &mut GraphPart, replies: &mut Option<Replies>, may_resize: bool) {
         match part {
-            Part::Step(index) => {
+            GraphPart::Step(index) => {
                 let step = &mut self.steps[*index];
                 if let Some(input) = step.usage.input.filter(|_| step.is_call) {
                     // A later call with at least this input continues the conversation.
@@ -62,8 +62,8 @@ impl Resizer<'_> {
                     }
                 }
             }
-            Part::Sequence(parts) => parts.iter_mut().for_each(|part| self.walk(part, replies, may_resize)),
-            Part::FanOut(items) => {
+            GraphPart::Sequence(parts) => parts.iter_mut().for_each(|part| self.walk(part, replies, may_resize)),
+            GraphPart::FanOut(items) => {
                 let is_resized = may_resize && (items.len(), are_alike(items, self.steps, self.roles)) == self.main;
                 let before = *replies;
                 for item in items.iter_mut() {
@@ -82,16 +82,16 @@ impl Resizer<'_> {
     }
 
     /// Returns the tokens of the last replies of items.
-    fn output(&self, items: &[Part]) -> u64 {
-        let last = |item: &Part| item.steps(self.steps).iter().rfind(|step| step.is_call)?.usage.output;
+    fn output(&self, items: &[GraphPart]) -> u64 {
+        let last = |item: &GraphPart| item.steps(self.steps).iter().rfind(|step| step.is_call)?.usage.output;
         items.iter().filter_map(last).map(u64::from).sum()
     }
 
     /// Drops the last items, or adds copies that draw their times from a log-normal fit by role.
-    fn set_count(&mut self, items: &mut Vec<Part>) {
-        let recorded: Vec<Step> = items.iter().flat_map(|item| item.steps(self.steps)).collect();
+    fn set_count(&mut self, items: &mut Vec<GraphPart>) {
+        let recorded: Vec<WorkflowStep> = items.iter().flat_map(|item| item.steps(self.steps)).collect();
         let roles = self.roles;
-        let kind = |step: &Step| (role_stem(&roles[step.role]), step.is_call);
+        let kind = |step: &WorkflowStep| (role_stem(&roles[step.role]), step.is_call);
         let mut logs: BTreeMap<_, Vec<f64>> = BTreeMap::new();
         for step in recorded.iter().filter(|step| step.time > Time::ZERO) {
             logs.entry(kind(step)).or_default().push(math::ln(step.time.as_secs()));
@@ -105,21 +105,25 @@ impl Resizer<'_> {
             let copy = copy(&items[index % known], self.steps, &mut |step| {
                 let fit = fits.get(&kind(&step)).filter(|_| step.time > Time::ZERO);
                 let time = fit.map_or(step.time, |(mean, sd)| Time::from_secs(math::exp(mean + sd * draws.normal())));
-                Step { time, start: last_start, ..step }
+                WorkflowStep { time, start: last_start, ..step }
             });
             items.push(copy);
         }
     }
 }
 
-fn copy(part: &Part, steps: &mut Vec<Step>, change: &mut impl FnMut(Step) -> Step) -> Part {
+fn copy(
+    part: &GraphPart,
+    steps: &mut Vec<WorkflowStep>,
+    change: &mut impl FnMut(WorkflowStep) -> WorkflowStep,
+) -> GraphPart {
     match part {
-        Part::Step(index) => {
+        GraphPart::Step(index) => {
             steps.push(change(steps[*index]));
-            Part::Step(steps.len() - 1)
+            GraphPart::Step(steps.len() - 1)
         }
-        Part::Sequence(parts) => Part::Sequence(parts.iter().map(|part| copy(part, steps, change)).collect()),
-        Part::FanOut(parts) => Part::FanOut(parts.iter().map(|part| copy(part, steps, change)).collect()),
+        GraphPart::Sequence(parts) => GraphPart::Sequence(parts.iter().map(|part| copy(part, steps, change)).collect()),
+        GraphPart::FanOut(parts) => GraphPart::FanOut(parts.iter().map(|part| copy(part, steps, change)).collect()),
     }
 }
 

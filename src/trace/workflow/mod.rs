@@ -23,14 +23,14 @@ mod tasks;
 mod tree;
 
 pub(crate) use evidence::is_workflow;
-pub(crate) use order::Reading;
-pub(crate) use outline::Outline;
-pub(crate) use step::{Step, role_stem};
-pub(crate) use tasks::Task;
+pub(crate) use order::OrderReading;
+pub(crate) use outline::GraphOutline;
+pub(crate) use step::{WorkflowStep, role_stem};
+pub(crate) use tasks::WorkflowTask;
 
 use std::collections::BTreeMap;
 
-use self::step::Part;
+use self::step::GraphPart;
 use self::tasks::SlotUse;
 use crate::engine::{Keys, Time};
 use crate::trace::model::Trace;
@@ -53,7 +53,7 @@ pub(crate) fn step_roles(trace: &Trace) -> Vec<String> {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Workflow {
     /// Tasks by recorded start. Of the ready ones, the first starts first.
-    pub(crate) tasks: Vec<Task>,
+    pub(crate) tasks: Vec<WorkflowTask>,
     /// Names of roles in order of first use: nodes of a graph, or agents.
     pub(crate) roles: Vec<String>,
     pub(crate) models: Vec<String>,
@@ -65,16 +65,16 @@ pub(crate) struct Workflow {
     pub(crate) recorded: Time,
     /// True if the run ended in an error.
     pub(crate) failed: bool,
-    arrangement: Part,
+    arrangement: GraphPart,
     slot_use: SlotUse,
     /// Steps that the arrangement refers to.
-    steps: Vec<Step>,
+    steps: Vec<WorkflowStep>,
 }
 
 impl Workflow {
     /// Returns the workflow of a trace; none without a model call.
-    pub(crate) fn of(trace: &Trace, reading: Reading) -> Option<Workflow> {
-        let tree::Run { root, mut steps, roles, models, end } = tree::Run::of(trace)?;
+    pub(crate) fn of(trace: &Trace, reading: OrderReading) -> Option<Workflow> {
+        let tree::SpanRun { root, mut steps, roles, models, end } = tree::SpanRun::of(trace)?;
         steps.iter().find(|step| step.is_call)?;
         let arrangement = order::arrange(&root, reading, &mut steps);
         let slot_use = SlotUse::of(&arrangement, &steps);
@@ -94,7 +94,7 @@ impl Workflow {
     }
 
     /// Returns the model calls.
-    pub(crate) fn calls(&self) -> impl Iterator<Item = &Step> {
+    pub(crate) fn calls(&self) -> impl Iterator<Item = &WorkflowStep> {
         self.tasks.iter().flat_map(|task| &task.steps).filter(|step| step.is_call)
     }
 
@@ -114,8 +114,8 @@ impl Workflow {
     }
 
     /// Returns the graph in short.
-    pub(crate) fn outline(&self) -> Outline {
-        Outline::of(&self.arrangement, &self.steps, &self.roles).unwrap_or(Outline::Sequence(Vec::new()))
+    pub(crate) fn outline(&self) -> GraphOutline {
+        GraphOutline::of(&self.arrangement, &self.steps, &self.roles).unwrap_or(GraphOutline::Sequence(Vec::new()))
     }
 
     /// Returns the number of items of the main fan-out.
@@ -147,7 +147,7 @@ impl Workflow {
         &self,
         recorded: usize,
         count: usize,
-        change: impl FnOnce(&mut Part, &mut Vec<Step>),
+        change: impl FnOnce(&mut GraphPart, &mut Vec<WorkflowStep>),
     ) -> Result<Workflow, String> {
         let most = (MAX_STEPS / self.steps.len().div_ceil(recorded)).max(recorded);
         if !(1..=most).contains(&count) {

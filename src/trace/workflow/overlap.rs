@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::conversation::Turn;
-use super::tree::{NO_CALLS, Node, Shape};
+use super::tree::{CallShape, NO_CALLS, SpanNode};
 use crate::engine::Time;
 
 /// Spans start "together" if a slot was idle for less than this share of their median time.
@@ -12,7 +12,7 @@ const TOGETHER: f64 = 0.15;
 
 /// Cuts siblings into blocks wherever nothing is under way, unless all slots merely came free together, or the last
 /// branch goes on as the others did.
-pub(super) fn blocks(children: &[Node]) -> Vec<&[Node]> {
+pub(super) fn blocks(children: &[SpanNode]) -> Vec<&[SpanNode]> {
     let mut starts: Vec<usize> = Vec::new();
     let mut busy_until = Time::ZERO;
     for (index, child) in children.iter().enumerate() {
@@ -43,27 +43,27 @@ pub(super) fn blocks(children: &[Node]) -> Vec<&[Node]> {
 
 /// Returns true if `next` only waited for the slots of `wave`: it does the same work, took a slot as soon as one was
 /// free, and did not read the replies.
-fn is_next_wave(wave: &[Node], next: &[Node]) -> bool {
+fn is_next_wave(wave: &[SpanNode], next: &[SpanNode]) -> bool {
     let ([_, .., last], Some(first)) = (wave, next.first()) else { return false };
     let free = wave.iter().filter(|node| node.overlaps(last)).map(|node| node.closed).fold(last.closed, Time::min);
     let mut times: Vec<Time> = wave.iter().map(|node| node.end - node.start).collect();
     times.sort_unstable();
-    let mut grown: BTreeMap<Shape, u64> = BTreeMap::new();
+    let mut grown: BTreeMap<CallShape, u64> = BTreeMap::new();
     for node in wave.iter().filter(|node| node.shape != NO_CALLS) {
         let input = grown.entry(node.shape).or_default();
         *input = node.turn.map_or(u64::MAX, Turn::grown).max(*input);
     }
     let is_more_of_the_same =
-        |node: &Node| grown.get(&node.shape).is_some_and(|&grown| node.turn.is_none_or(|turn| turn.input < grown));
+        |node: &SpanNode| grown.get(&node.shape).is_some_and(|&grown| node.turn.is_none_or(|turn| turn.input < grown));
     (first.opened - free).as_secs() < TOGETHER * times[times.len() / 2].as_secs()
         && next.iter().any(is_more_of_the_same)
 }
 
 /// Splits a block into independent branches. A role that opened the block opens a branch. Any other continues the branch
 /// that ended last, by preference one that ended in the role that it usually follows.
-pub(super) fn branches(block: &[Node]) -> Vec<Vec<&Node>> {
+pub(super) fn branches(block: &[SpanNode]) -> Vec<Vec<&SpanNode>> {
     let heads = heads(block);
-    let mut counts: BTreeMap<(Shape, Shape), usize> = BTreeMap::new();
+    let mut counts: BTreeMap<(CallShape, CallShape), usize> = BTreeMap::new();
     for branch in chain(block, &heads, &BTreeMap::new()) {
         for pair in branch.windows(2) {
             *counts.entry((pair[1].shape, pair[0].shape)).or_default() += 1;
@@ -75,19 +75,19 @@ pub(super) fn branches(block: &[Node]) -> Vec<Vec<&Node>> {
 }
 
 /// Returns the nodes of a block that opened before any had ended.
-fn opening(block: &[Node]) -> &[Node] {
-    let first_end = block.iter().map(Node::firm_end).min().unwrap_or_default();
+fn opening(block: &[SpanNode]) -> &[SpanNode] {
+    let first_end = block.iter().map(SpanNode::firm_end).min().unwrap_or_default();
     &block[..block.partition_point(|node| node.opened < first_end)]
 }
 
 /// Returns the shapes that open branches. Where unlike roles open a block with one input, a role that follows once with
 /// the same input only waited for a slot.
-fn heads(block: &[Node]) -> BTreeSet<Shape> {
-    let mut heads: BTreeSet<Shape> = opening(block).iter().map(|node| node.shape).collect();
+fn heads(block: &[SpanNode]) -> BTreeSet<CallShape> {
+    let mut heads: BTreeSet<CallShape> = opening(block).iter().map(|node| node.shape).collect();
     let turns = || opening(block).iter().filter_map(|node| node.turn);
     let inputs = turns().map(|turn| turn.input).min().zip(turns().map(|turn| turn.input).max());
     let (Some((least, most)), Some(reply)) = (inputs, turns().map(|turn| turn.output).min()) else { return heads };
-    let mut counts: BTreeMap<Shape, usize> = BTreeMap::new();
+    let mut counts: BTreeMap<CallShape, usize> = BTreeMap::new();
     for node in block {
         *counts.entry(node.shape).or_default() += 1;
     }
@@ -99,10 +99,14 @@ fn heads(block: &[Node]) -> BTreeSet<Shape> {
     heads
 }
 
-fn chain<'a>(block: &'a [Node], heads: &BTreeSet<Shape>, usual: &BTreeMap<Shape, Shape>) -> Vec<Vec<&'a Node>> {
-    let mut branches: Vec<Vec<&Node>> = Vec::new();
+fn chain<'a>(
+    block: &'a [SpanNode],
+    heads: &BTreeSet<CallShape>,
+    usual: &BTreeMap<CallShape, CallShape>,
+) -> Vec<Vec<&'a SpanNode>> {
+    let mut branches: Vec<Vec<&SpanNode>> = Vec::new();
     // Each branch by its end, twice: under the shape of its last node, and under none.
-    let mut ends: BTreeSet<(Option<Shape>, Time, usize)> = BTreeSet::new();
+    let mut ends: BTreeSet<(Option<CallShape>, Time, usize)> = BTreeSet::new();
     for node in block {
         let ended_last = |shape| ends.range((shape, Time::ZERO, 0)..=(shape, node.opened, usize::MAX)).next_back();
         let found = ended_last(usual.get(&node.shape).copied()).or_else(|| ended_last(None));

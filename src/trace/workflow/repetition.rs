@@ -5,48 +5,48 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
 use super::conversation::{Turn, is_conversation, refines, rounds};
-use super::tree::{NO_CALLS, Node};
+use super::tree::{NO_CALLS, SpanNode};
 
 /// Most spans in one item.
 const MAX_PERIOD: usize = 8;
 
 /// A stretch of siblings.
-pub(super) enum Stretch<'r, 'a> {
+pub(super) enum RowStretch<'r, 'a> {
     /// Spans that show no dependency and no repetition.
-    Unrelated(&'r [&'a Node]),
+    Unrelated(&'r [&'a SpanNode]),
     /// A conversation or a tool loop.
-    Loop(&'r [&'a Node]),
+    Loop(&'r [&'a SpanNode]),
     /// Items of a fan-out.
-    Items(Vec<&'r [&'a Node]>),
+    Items(Vec<&'r [&'a SpanNode]>),
 }
 
 /// Cuts siblings in sequence into stretches.
-pub(super) fn stretches<'r, 'a>(row: &'r [&'a Node]) -> Vec<Stretch<'r, 'a>> {
+pub(super) fn stretches<'r, 'a>(row: &'r [&'a SpanNode]) -> Vec<RowStretch<'r, 'a>> {
     let (mut stretches, mut done) = (Vec::new(), 0);
     for (start, end, period) in repetitions(row) {
-        stretches.push(Stretch::Unrelated(&row[done..start]));
+        stretches.push(RowStretch::Unrelated(&row[done..start]));
         let nodes = &row[start..end];
-        let items: Vec<&[&Node]> = nodes.chunks(period).collect();
-        let turn = |item: &&[&Node]| Turn::spanning(item.iter().filter_map(|node| node.turn));
+        let items: Vec<&[&SpanNode]> = nodes.chunks(period).collect();
+        let turn = |item: &&[&SpanNode]| Turn::spanning(item.iter().filter_map(|node| node.turn));
         let turns: Vec<Option<Turn>> = items.iter().map(turn).collect();
         let known: Vec<Turn> = turns.iter().flatten().copied().collect();
         let each: Vec<Turn> = nodes.iter().filter_map(|node| node.turn).collect();
         let has_tool = items[0].iter().any(|node| node.shape == NO_CALLS);
         if has_tool || known.len() < 2 || is_conversation(&known) || refines(&each) {
-            stretches.push(Stretch::Loop(nodes));
+            stretches.push(RowStretch::Loop(nodes));
         } else {
             let mut items = items.into_iter();
             let lengths = rounds(&turns).into_iter();
-            stretches.extend(lengths.map(|length| Stretch::Items(items.by_ref().take(length).collect())));
+            stretches.extend(lengths.map(|length| RowStretch::Items(items.by_ref().take(length).collect())));
         }
         done = end;
     }
-    stretches.push(Stretch::Unrelated(&row[done..]));
+    stretches.push(RowStretch::Unrelated(&row[done..]));
     stretches
 }
 
 /// Returns the start, end and period of repetitions of shapes, in order. Where they overlap, the longest wins.
-fn repetitions(row: &[&Node]) -> BTreeSet<(usize, usize, usize)> {
+fn repetitions(row: &[&SpanNode]) -> BTreeSet<(usize, usize, usize)> {
     let candidate = |start: usize, end: usize, period: usize| {
         let start = (start..end).find(|&at| row[at].shape != NO_CALLS)?;
         let count = (end - start) / period;

@@ -8,7 +8,7 @@ const TOUCH: Time = Time::from_us(10_000);
 
 /// A model call, a tool, or program time before a fan-out.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Step {
+pub(crate) struct WorkflowStep {
     /// Index of the role.
     pub(crate) role: usize,
     /// True for a model call. An attempt that failed without a reply is none.
@@ -29,7 +29,7 @@ pub(crate) struct Step {
     pub(crate) start: Time,
 }
 
-impl Step {
+impl WorkflowStep {
     /// Returns the recorded end.
     pub(crate) fn end(&self) -> Time {
         self.start + self.time
@@ -51,32 +51,32 @@ impl Step {
 
 /// An arrangement of steps.
 #[derive(Clone, Debug)]
-pub(super) enum Part {
+pub(super) enum GraphPart {
     /// A step, by its index.
     Step(usize),
     /// Parts that wait for each other; none of them is a sequence.
-    Sequence(Vec<Part>),
+    Sequence(Vec<GraphPart>),
     /// Independent sequences.
-    FanOut(Vec<Part>),
+    FanOut(Vec<GraphPart>),
 }
 
-impl Default for Part {
-    fn default() -> Part {
-        Part::Sequence(Vec::new())
+impl Default for GraphPart {
+    fn default() -> GraphPart {
+        GraphPart::Sequence(Vec::new())
     }
 }
 
-impl Part {
+impl GraphPart {
     /// Returns the parts directly inside.
-    pub(super) fn parts(&self) -> &[Part] {
+    pub(super) fn parts(&self) -> &[GraphPart] {
         match self {
-            Part::Step(_) => &[],
-            Part::Sequence(parts) | Part::FanOut(parts) => parts,
+            GraphPart::Step(_) => &[],
+            GraphPart::Sequence(parts) | GraphPart::FanOut(parts) => parts,
         }
     }
 
     /// Calls `each` with this part and all parts inside it, in order.
-    pub(super) fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Part)) {
+    pub(super) fn visit<'a>(&'a self, each: &mut impl FnMut(&'a GraphPart)) {
         each(self);
         for part in self.parts() {
             part.visit(each);
@@ -84,10 +84,10 @@ impl Part {
     }
 
     /// Returns all steps inside, in order.
-    pub(super) fn steps(&self, all: &[Step]) -> Vec<Step> {
+    pub(super) fn steps(&self, all: &[WorkflowStep]) -> Vec<WorkflowStep> {
         let mut steps = Vec::new();
         self.visit(&mut |part| {
-            if let Part::Step(index) = part {
+            if let GraphPart::Step(index) = part {
                 steps.push(all[*index]);
             }
         });
@@ -96,8 +96,8 @@ impl Part {
 
     /// Returns the most steps that can be under way at once.
     pub(super) fn widest(&self) -> usize {
-        let widths = self.parts().iter().map(Part::widest);
-        if matches!(self, Part::FanOut(_)) { widths.sum() } else { widths.max().unwrap_or(1) }
+        let widths = self.parts().iter().map(GraphPart::widest);
+        if matches!(self, GraphPart::FanOut(_)) { widths.sum() } else { widths.max().unwrap_or(1) }
     }
 }
 

@@ -3,12 +3,12 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::step::{Part, Step, firm_end};
+use super::step::{GraphPart, WorkflowStep, firm_end};
 use crate::engine::Time;
 
 /// Steps in sequence that hold one slot. A task without steps joins two fan-outs.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Task<S = Step> {
+pub(crate) struct WorkflowTask<S = WorkflowStep> {
     pub(crate) steps: Vec<S>,
     /// Indices of the tasks that it waits for, which all come earlier.
     pub(crate) after: Vec<usize>,
@@ -26,8 +26,8 @@ pub(super) enum SlotUse {
 
 impl SlotUse {
     /// Returns [`SlotUse::Call`] if more branches than steps were under way, and their pauses were waits for a slot.
-    pub(super) fn of(part: &Part, steps: &[Step]) -> SlotUse {
-        let tasks = cut(part, steps, Step::is_gap, SlotUse::Branch);
+    pub(super) fn of(part: &GraphPart, steps: &[WorkflowStep]) -> SlotUse {
+        let tasks = cut(part, steps, WorkflowStep::is_gap, SlotUse::Branch);
         let work =
             || tasks.iter().flat_map(|task| &task.steps).map(|&index| &steps[index]).filter(|step| !step.is_gap());
         let slots = most_at_once(work().map(|step| (step.start, step.end())));
@@ -57,9 +57,9 @@ impl SlotUse {
 const QUEUED_SHARE: f64 = 0.75;
 
 /// Returns the tasks of an arrangement by recorded start, without the steps that take no time.
-pub(super) fn tasks(part: &Part, steps: &[Step], slot_use: SlotUse) -> Vec<Task> {
-    let is_idle = |step: &Step| step.is_gap() && step.gap == Time::ZERO;
-    let fill = |task: Task<usize>| Task {
+pub(super) fn tasks(part: &GraphPart, steps: &[WorkflowStep], slot_use: SlotUse) -> Vec<WorkflowTask> {
+    let is_idle = |step: &WorkflowStep| step.is_gap() && step.gap == Time::ZERO;
+    let fill = |task: WorkflowTask<usize>| WorkflowTask {
         steps: task.steps.iter().map(|&index| steps[index]).filter(|step| !is_idle(step)).collect(),
         after: task.after,
     };
@@ -67,7 +67,7 @@ pub(super) fn tasks(part: &Part, steps: &[Step], slot_use: SlotUse) -> Vec<Task>
 }
 
 /// Returns the most tasks that were under way at once.
-fn width(tasks: &[Task<usize>], steps: &[Step]) -> usize {
+fn width(tasks: &[WorkflowTask<usize>], steps: &[WorkflowStep]) -> usize {
     most_at_once(tasks.iter().filter_map(|task| {
         let mut work = task.steps.iter().map(|&index| &steps[index]).filter(|step| !step.is_gap());
         let first = work.next()?;
@@ -77,7 +77,7 @@ fn width(tasks: &[Task<usize>], steps: &[Step]) -> usize {
 
 /// Sets the gap of each step: the time that remains after the wait for its predecessors and for a slot. Returns the number
 /// of slots, and the end of the last step.
-pub(super) fn set_gaps(part: &Part, steps: &mut [Step], slot_use: SlotUse) -> (usize, Time) {
+pub(super) fn set_gaps(part: &GraphPart, steps: &mut [WorkflowStep], slot_use: SlotUse) -> (usize, Time) {
     let tasks = cut(part, steps, |_| false, slot_use);
     let width = width(&tasks, steps);
     let mut slots: BinaryHeap<Reverse<Time>> = vec![Reverse(Time::ZERO); width].into();
@@ -110,7 +110,12 @@ pub(super) fn most_at_once(intervals: impl Iterator<Item = (Time, Time)>) -> usi
 }
 
 /// Cuts an arrangement into tasks, sorted by start and after their predecessors.
-fn cut(part: &Part, steps: &[Step], is_idle: fn(&Step) -> bool, slot_use: SlotUse) -> Vec<Task<usize>> {
+fn cut(
+    part: &GraphPart,
+    steps: &[WorkflowStep],
+    is_idle: fn(&WorkflowStep) -> bool,
+    slot_use: SlotUse,
+) -> Vec<WorkflowTask<usize>> {
     let mut cutter = Cutter { steps, is_idle, slot_use, tasks: Vec::new() };
     cutter.add(part, &mut Vec::new(), &mut false);
     let mut tasks = cutter.tasks;
@@ -125,36 +130,36 @@ fn cut(part: &Part, steps: &[Step], is_idle: fn(&Step) -> bool, slot_use: SlotUs
         place[old] = new;
     }
     let moved = |&old: &usize| {
-        let Task { steps, after } = std::mem::take(&mut tasks[old]);
-        Task { steps, after: after.into_iter().map(|before| place[before]).collect() }
+        let WorkflowTask { steps, after } = std::mem::take(&mut tasks[old]);
+        WorkflowTask { steps, after: after.into_iter().map(|before| place[before]).collect() }
     };
     order.iter().map(moved).collect()
 }
 
 struct Cutter<'a> {
-    steps: &'a [Step],
+    steps: &'a [WorkflowStep],
     /// Selects the steps that are only needed to join several tasks.
-    is_idle: fn(&Step) -> bool,
+    is_idle: fn(&WorkflowStep) -> bool,
     slot_use: SlotUse,
-    tasks: Vec<Task<usize>>,
+    tasks: Vec<WorkflowTask<usize>>,
 }
 
 impl Cutter<'_> {
     /// Adds a part after the tasks `last`, and replaces them with its own last ones. `has_slot` is true while a step may
     /// extend the last task.
-    fn add(&mut self, part: &Part, last: &mut Vec<usize>, has_slot: &mut bool) {
+    fn add(&mut self, part: &GraphPart, last: &mut Vec<usize>, has_slot: &mut bool) {
         match part {
-            Part::Step(step) if (self.is_idle)(&self.steps[*step]) && last.len() < 2 => {}
-            Part::Step(step) if *has_slot && (self.slot_use == SlotUse::Branch || !self.steps[*step].is_call) => {
+            GraphPart::Step(step) if (self.is_idle)(&self.steps[*step]) && last.len() < 2 => {}
+            GraphPart::Step(step) if *has_slot && (self.slot_use == SlotUse::Branch || !self.steps[*step].is_call) => {
                 self.tasks[last[0]].steps.push(*step)
             }
-            Part::Step(step) => {
+            GraphPart::Step(step) => {
                 let after = std::mem::replace(last, vec![self.tasks.len()]);
-                self.tasks.push(Task { steps: vec![*step], after });
+                self.tasks.push(WorkflowTask { steps: vec![*step], after });
                 *has_slot = true;
             }
-            Part::Sequence(parts) => parts.iter().for_each(|part| self.add(part, last, has_slot)),
-            Part::FanOut(branches) => {
+            GraphPart::Sequence(parts) => parts.iter().for_each(|part| self.add(part, last, has_slot)),
+            GraphPart::FanOut(branches) => {
                 let before = std::mem::take(last);
                 for branch in branches {
                     let mut ends = before.clone();

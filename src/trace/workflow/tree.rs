@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::conversation::Turn;
-use super::step::{Step, firm_end, role_stem};
+use super::step::{WorkflowStep, firm_end, role_stem};
 use crate::engine::Time;
 use crate::trace::model::{Operation, Trace, TraceStep};
 use crate::trace::span_tree::StoredSpan;
@@ -12,13 +12,13 @@ use crate::trace::span_tree::StoredSpan;
 const MAX_DEPTH: usize = 100;
 
 /// The roles of the calls in a span, without their numbers, as an index. Spans with equal ones do the same kind of work.
-pub(super) type Shape = usize;
+pub(super) type CallShape = usize;
 /// Shape of a span without calls.
-pub(super) const NO_CALLS: Shape = 0;
+pub(super) const NO_CALLS: CallShape = 0;
 
 /// A step, or a span around several.
 #[derive(Debug, Default)]
-pub(super) struct Node {
+pub(super) struct SpanNode {
     /// Start of the outermost span that contains nothing else.
     pub(super) opened: Time,
     /// End of that span.
@@ -32,8 +32,8 @@ pub(super) struct Node {
     /// Index of the step of a leaf.
     pub(super) step: Option<usize>,
     /// Children, in the order in which they opened.
-    pub(super) children: Vec<Node>,
-    pub(super) shape: Shape,
+    pub(super) children: Vec<SpanNode>,
+    pub(super) shape: CallShape,
     pub(super) turn: Option<Turn>,
     /// True if it contains a call or an attempt at one.
     pub(super) has_call: bool,
@@ -41,9 +41,9 @@ pub(super) struct Node {
     pub(super) is_tool: bool,
 }
 
-impl Node {
+impl SpanNode {
     /// Returns true if another node opened before this one had ended.
-    pub(super) fn overlaps(&self, later: &Node) -> bool {
+    pub(super) fn overlaps(&self, later: &SpanNode) -> bool {
         later.opened < self.firm_end()
     }
 
@@ -53,32 +53,32 @@ impl Node {
 }
 
 /// A recorded run. Times count from the start of its outermost span.
-pub(super) struct Run {
-    pub(super) root: Node,
-    pub(super) steps: Vec<Step>,
+pub(super) struct SpanRun {
+    pub(super) root: SpanNode,
+    pub(super) steps: Vec<WorkflowStep>,
     pub(super) roles: Vec<String>,
     pub(super) models: Vec<String>,
     pub(super) end: Time,
 }
 
-impl Run {
+impl SpanRun {
     /// Returns the run of a trace; none without a step.
-    pub(super) fn of(trace: &Trace) -> Option<Run> {
+    pub(super) fn of(trace: &Trace) -> Option<SpanRun> {
         let (spans, recorded) = spans(trace);
         let order = parents_first(&spans);
         // A wrapper can open before the first step, which is time zero of the trace.
         let times = intervals(&order, &spans, &recorded);
         let lead = Time::from_us(times.iter().flatten().map(|(start, _)| -start).max()?.max(0) as u64);
         let at = |us: i64| Time::from_us((us + lead.as_us() as i64) as u64);
-        let mut builder = TreeBuilder { trace, lead, steps: Vec::new(), names: Names::default() };
-        let mut own: Vec<Option<Node>> = spans.iter().map(|_| None).collect();
+        let mut builder = TreeBuilder { trace, lead, steps: Vec::new(), names: RunNames::default() };
+        let mut own: Vec<Option<SpanNode>> = spans.iter().map(|_| None).collect();
         let mut by_start: Vec<(usize, &TraceStep)> =
             recorded.iter().enumerate().filter_map(|(index, step)| Some((index, (*step)?))).collect();
         by_start.sort_by_key(|(_, step)| step.start);
         for (index, step) in by_start.into_iter().filter(|(_, step)| !step.operation.is_container()) {
             own[index] = Some(builder.leaf(step, spans[index].role.as_deref()));
         }
-        let mut children: Vec<Vec<Node>> = spans.iter().map(|_| Vec::new()).collect();
+        let mut children: Vec<Vec<SpanNode>> = spans.iter().map(|_| Vec::new()).collect();
         let mut roots = Vec::new();
         for &(index, parent) in order.iter().rev() {
             let Some(mut node) = builder.around(own[index].take(), std::mem::take(&mut children[index])) else {
@@ -92,8 +92,8 @@ impl Run {
         }
         let root = builder.around(None, roots)?;
         let end = at(times.iter().flatten().map(|(_, end)| *end).max()?);
-        let Names { roles, models, .. } = builder.names;
-        Some(Run { root, steps: builder.steps, roles: roles.list, models: models.list, end })
+        let RunNames { roles, models, .. } = builder.names;
+        Some(SpanRun { root, steps: builder.steps, roles: roles.list, models: models.list, end })
     }
 }
 
@@ -179,11 +179,11 @@ impl<T: Ord + Clone> Numbered<T> {
 }
 
 #[derive(Default)]
-struct Names {
+struct RunNames {
     roles: Numbered<String>,
     stems: Numbered<String>,
     models: Numbered<String>,
-    /// Sets of stems; a [`Shape`] is one more than their number.
+    /// Sets of stems; a [`CallShape`] is one more than their number.
     shapes: Numbered<BTreeSet<usize>>,
 }
 
@@ -191,18 +191,18 @@ struct TreeBuilder<'a> {
     trace: &'a Trace,
     /// Time from the start of the run to time zero of the trace.
     lead: Time,
-    steps: Vec<Step>,
-    names: Names,
+    steps: Vec<WorkflowStep>,
+    names: RunNames,
 }
 
 impl TreeBuilder<'_> {
-    fn leaf(&mut self, recorded: &TraceStep, role: Option<&str>) -> Node {
+    fn leaf(&mut self, recorded: &TraceStep, role: Option<&str>) -> SpanNode {
         let (trace, names) = (self.trace, &mut self.names);
         let role = role.unwrap_or_else(|| agent(trace, recorded));
         let (is_call, failed) = (recorded.is_call(), recorded.more().error.is_some());
         let has_call = is_call || failed && matches!(recorded.operation, Operation::Other(_));
         let model = trace.model_of(recorded).filter(|_| is_call);
-        let step = Step {
+        let step = WorkflowStep {
             role: names.roles.number(role.to_owned()),
             is_call,
             tools: usize::from(recorded.operation == Operation::ExecuteTool),
@@ -213,7 +213,8 @@ impl TreeBuilder<'_> {
             failed,
             start: recorded.start + self.lead,
         };
-        let mut node = Node { opened: step.start, start: step.start, end: step.end(), has_call, ..Node::default() };
+        let mut node =
+            SpanNode { opened: step.start, start: step.start, end: step.end(), has_call, ..SpanNode::default() };
         if has_call && !recorded.is_side_call() {
             let stem = names.stems.number(role_stem(role).to_owned());
             (node.shape, node.turn) = (1 + names.shapes.number([stem].into()), Turn::of(&step));
@@ -224,7 +225,7 @@ impl TreeBuilder<'_> {
     }
 
     /// Returns the node of a span, from its own step and its children.
-    fn around(&mut self, own: Option<Node>, mut children: Vec<Node>) -> Option<Node> {
+    fn around(&mut self, own: Option<SpanNode>, mut children: Vec<SpanNode>) -> Option<SpanNode> {
         let first = children.iter().map(|child| child.opened).min();
         // A tool that runs an agent is only a wrapper. A call that stays open for its tools ends with the first.
         if let Some(mut own) = own.filter(|own| own.has_call || !children.iter().any(|child| child.has_call)) {
@@ -238,10 +239,10 @@ impl TreeBuilder<'_> {
             return children.pop();
         }
         children.sort_by_key(|child| (child.opened, child.start, child.end, child.step));
-        let shapes: BTreeSet<Shape> = children.iter().map(|child| child.shape).collect();
+        let shapes: BTreeSet<CallShape> = children.iter().map(|child| child.shape).collect();
         let sets = shapes.iter().filter_map(|shape| self.names.shapes.list.get(shape.checked_sub(1)?));
         let stems: BTreeSet<usize> = sets.flatten().copied().collect();
-        Some(Node {
+        Some(SpanNode {
             opened: children[0].opened,
             start: children.iter().map(|child| child.start).min()?,
             end: children.iter().map(|child| child.end).max()?,
@@ -249,7 +250,7 @@ impl TreeBuilder<'_> {
             turn: Turn::spanning(children.iter().filter_map(|child| child.turn)),
             has_call: children.iter().any(|child| child.has_call),
             children,
-            ..Node::default()
+            ..SpanNode::default()
         })
     }
 }

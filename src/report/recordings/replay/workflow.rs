@@ -13,7 +13,7 @@ use crate::report::render::chart::svg::cut;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::PriceFile;
-use crate::trace::workflow::{self, Outline, Reading, Step, Workflow, role_stem};
+use crate::trace::workflow::{self, GraphOutline, OrderReading, Workflow, WorkflowStep, role_stem};
 use crate::trace::{Bill, Operation, TokenUsage, Trace, TraceStep};
 
 /// Most columns of the graph in text. The page and JSON have all of it.
@@ -29,12 +29,12 @@ pub(super) struct WorkflowRun {
     /// Type of the error in which the run ended.
     error: Option<String>,
     /// Empty until [`WorkflowRun::count_roles`] is called.
-    roles: Vec<Role>,
+    roles: Vec<RoleTotals>,
 }
 
 /// What the agents or nodes of one name did. Numbered ones, such as `worker1` and `worker2`, are one role.
 #[derive(Clone, Debug, Default)]
-struct Role {
+struct RoleTotals {
     name: String,
     calls: usize,
     call_time: Time,
@@ -50,7 +50,8 @@ impl WorkflowRun {
         if !workflow::is_workflow(trace) {
             return None;
         }
-        let [graph, as_recorded] = [Reading::Likely, Reading::AsRecorded].map(|reading| Workflow::of(trace, reading));
+        let [graph, as_recorded] =
+            [OrderReading::Likely, OrderReading::AsRecorded].map(|reading| Workflow::of(trace, reading));
         let is_inferred = graph.as_ref().zip(as_recorded).is_some_and(|(graph, other)| !graph.same_graph(&other));
         let failure = trace.header.outcome.as_ref().filter(|outcome| outcome.success == Some(false));
         let error = failure.map(|outcome| outcome.reason.clone().unwrap_or_else(|| "error".to_owned()));
@@ -64,10 +65,10 @@ impl WorkflowRun {
         let roles = steps.filter(|(step, _)| step.is_call() || is_tool(step)).map(|(step, name)| {
             let (name, time) = (role_stem(&name).to_owned(), step.end - step.start);
             if is_tool(step) {
-                return Role { name, tools: 1, tool_time: time, ..Role::default() };
+                return RoleTotals { name, tools: 1, tool_time: time, ..RoleTotals::default() };
             }
             let (tokens, bill) = (step.tokens().unwrap_or_default(), prices.bill_steps(trace, &mut [step].into_iter()));
-            Role { name, calls: 1, call_time: time, tokens, bill, ..Role::default() }
+            RoleTotals { name, calls: 1, call_time: time, tokens, bill, ..RoleTotals::default() }
         });
         self.roles = sum_by_name(roles);
     }
@@ -81,7 +82,7 @@ impl WorkflowRun {
             })
         });
         let graph = self.graph.as_ref().map(|graph| {
-            let step = |step: &Step| {
+            let step = |step: &WorkflowStep| {
                 json!({
                     "role": graph.roles[step.role], "is_call": step.is_call, "tools": step.tools, "failed": step.failed,
                     "gap_s": json_seconds(step.gap), "time_s": json_seconds(step.time),
@@ -103,8 +104,8 @@ impl WorkflowRun {
 }
 
 /// Adds up roles with the same name, in order of first use.
-fn sum_by_name(parts: impl Iterator<Item = Role>) -> Vec<Role> {
-    let (mut roles, mut index_of) = (Vec::<Role>::new(), BTreeMap::new());
+fn sum_by_name(parts: impl Iterator<Item = RoleTotals>) -> Vec<RoleTotals> {
+    let (mut roles, mut index_of) = (Vec::<RoleTotals>::new(), BTreeMap::new());
     for part in parts {
         let index = *index_of.entry(part.name.clone()).or_insert(roles.len());
         let Some(role) = roles.get_mut(index) else {
@@ -120,8 +121,8 @@ fn sum_by_name(parts: impl Iterator<Item = Role>) -> Vec<Role> {
 }
 
 /// Returns the most common graph among runs, and the runs that have it.
-pub(super) fn usual_graph<'a>(runs: &[&'a WorkflowRun]) -> Option<(Outline, Vec<&'a WorkflowRun>)> {
-    let mut kinds: BTreeMap<Outline, Vec<&WorkflowRun>> = BTreeMap::new();
+pub(super) fn usual_graph<'a>(runs: &[&'a WorkflowRun]) -> Option<(GraphOutline, Vec<&'a WorkflowRun>)> {
+    let mut kinds: BTreeMap<GraphOutline, Vec<&WorkflowRun>> = BTreeMap::new();
     for run in runs {
         if let Some(graph) = &run.graph {
             kinds.entry(graph.outline()).or_default().push(run);
@@ -168,7 +169,7 @@ pub(super) fn role_table(runs: &[&WorkflowRun], most: usize) -> Table {
     if roles.len() > most {
         roles.sort_by_key(|role| Reverse(role.call_time));
         let name = format!("{} more", roles.len() + 1 - most);
-        let rest = roles.split_off(most - 1).into_iter().map(|role| Role { name: name.clone(), ..role });
+        let rest = roles.split_off(most - 1).into_iter().map(|role| RoleTotals { name: name.clone(), ..role });
         roles.extend(sum_by_name(rest));
     }
     let mut columns = vec![Column::text("role", "role")];

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::report::render::chart::style::STYLE;
 use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::report::render::xml::escaped;
-use crate::trace::workflow::Outline;
+use crate::trace::workflow::GraphOutline;
 
 const BOX_HEIGHT: f64 = 26.0;
 /// Length of an arrow, and the space around a branch.
@@ -18,14 +18,14 @@ rect.tool{fill-opacity:0}.frame{fill:none;stroke:currentColor;stroke-opacity:.5;
 
 /// A drawing with its origin at the middle of its top edge. Lines enter there, and leave at the middle of the bottom.
 #[derive(Default)]
-struct Block {
+struct Drawing {
     width: f64,
     height: f64,
     markup: String,
 }
 
 /// Returns the graph as a self-contained SVG.
-pub(super) fn to_svg(outline: &Outline) -> String {
+pub(super) fn to_svg(outline: &GraphOutline) -> String {
     let block = draw(outline);
     let (width, style) = ((block.width + 2.0 * GAP).max(640.0), format!("{STYLE}{OWN_STYLE}"));
     let about = cut(&outline.to_string(), 200);
@@ -34,25 +34,25 @@ pub(super) fn to_svg(outline: &Outline) -> String {
     svg.finish()
 }
 
-fn draw(outline: &Outline) -> Block {
+fn draw(outline: &GraphOutline) -> Drawing {
     match outline {
-        Outline::Call(role) => labelled(role, "call"),
-        Outline::Tool => labelled("tool", "tool"),
-        Outline::Sequence(parts) => below_each_other(&limited(parts.iter().map(draw))),
-        Outline::Repeat(count, turn) => framed(&draw(turn), &format!("{count} times")),
-        Outline::FanOut(kinds) => side_by_side(&limited(kinds.iter().map(|(count, branch)| match count {
+        GraphOutline::Call(role) => labelled(role, "call"),
+        GraphOutline::Tool => labelled("tool", "tool"),
+        GraphOutline::Sequence(parts) => below_each_other(&limited(parts.iter().map(draw))),
+        GraphOutline::Repeat(count, turn) => framed(&draw(turn), &format!("{count} times")),
+        GraphOutline::FanOut(kinds) => side_by_side(&limited(kinds.iter().map(|(count, branch)| match count {
             1 => draw(branch),
             _ => framed(&draw(branch), &format!("{count} side by side")),
         }))),
     }
 }
 
-fn limited(blocks: impl ExactSizeIterator<Item = Block>) -> Vec<Block> {
+fn limited(blocks: impl ExactSizeIterator<Item = Drawing>) -> Vec<Drawing> {
     let more = blocks.len().saturating_sub(MAX_PARTS);
     blocks.take(MAX_PARTS).chain((more > 0).then(|| labelled(&format!("{more} more"), "frame"))).collect()
 }
 
-fn labelled(label: &str, class: &str) -> Block {
+fn labelled(label: &str, class: &str) -> Drawing {
     let label = cut(label, 28);
     let width = (svg::width(&label) + GAP).max(80.0);
     let markup = format!(
@@ -61,11 +61,11 @@ fn labelled(label: &str, class: &str) -> Block {
         -width / 2.0,
         escaped(&label)
     );
-    Block { width, height: BOX_HEIGHT, markup }
+    Drawing { width, height: BOX_HEIGHT, markup }
 }
 
-fn below_each_other(blocks: &[Block]) -> Block {
-    let mut all = Block::default();
+fn below_each_other(blocks: &[Drawing]) -> Drawing {
+    let mut all = Drawing::default();
     for block in blocks {
         if all.height > 0.0 {
             all.line(&format!("M0 {:.1}v{GAP}m-4 -6l4 6l4 -6", all.height));
@@ -77,11 +77,11 @@ fn below_each_other(blocks: &[Block]) -> Block {
     all
 }
 
-fn side_by_side(blocks: &[Block]) -> Block {
+fn side_by_side(blocks: &[Drawing]) -> Drawing {
     let edge = if blocks.len() > 1 { GAP / 2.0 } else { 0.0 };
     let width = blocks.iter().map(|block| block.width + GAP).sum::<f64>() - GAP;
     let height = blocks.iter().map(|block| block.height).fold(0.0, f64::max) + 2.0 * edge;
-    let (mut all, mut left) = (Block { width, height, markup: String::new() }, -width / 2.0);
+    let (mut all, mut left) = (Drawing { width, height, markup: String::new() }, -width / 2.0);
     for block in blocks {
         let x = left + block.width / 2.0;
         all.line(&format!("M0 0H{x:.1}V{edge}m0 {:.1}V{height:.1}H0", block.height));
@@ -91,9 +91,9 @@ fn side_by_side(blocks: &[Block]) -> Block {
     all
 }
 
-fn framed(inner: &Block, label: &str) -> Block {
+fn framed(inner: &Drawing, label: &str) -> Drawing {
     let (width, height) = (inner.width.max(2.0 * svg::width(label)) + GAP, inner.height + 1.75 * GAP);
-    let (mut block, left) = (Block { width, height, markup: inner.at(0.0, 1.25 * GAP) }, -width / 2.0);
+    let (mut block, left) = (Drawing { width, height, markup: inner.at(0.0, 1.25 * GAP) }, -width / 2.0);
     block.line(&format!("M0 0v{}m0 {:.1}V{height:.1}", 1.25 * GAP, inner.height));
     let _ = write!(
         block.markup,
@@ -104,7 +104,7 @@ fn framed(inner: &Block, label: &str) -> Block {
     block
 }
 
-impl Block {
+impl Drawing {
     fn at(&self, x: f64, y: f64) -> String {
         format!("<g transform=\"translate({x:.1} {y:.1})\">{}</g>", self.markup)
     }

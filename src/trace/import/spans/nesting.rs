@@ -14,7 +14,7 @@ const GENERIC_NODES: [&str; 4] = ["agent", "model", "model_request", "tools"];
 
 /// What a span inherits from the spans around it.
 #[derive(Clone, Copy, Default)]
-struct Scope<'a> {
+struct Inherited<'a> {
     /// Execution of a graph node: its name, step and namespace.
     execution: Option<(&'a str, Option<u32>, Option<&'a str>)>,
     /// Innermost node with a name of its own.
@@ -28,14 +28,14 @@ struct Scope<'a> {
 /// Returns the calls, tools and waits with all spans around them, parents first.
 pub(super) fn stored(spans: &[Span], tree: &Tree, ends: &[Moment], attribution: &Attribution) -> Vec<StoredSpan> {
     let inside = times_inside(spans, tree, ends);
-    let mut scopes = vec![Scope::default(); spans.len()];
+    let mut scopes = vec![Inherited::default(); spans.len()];
     let mut list = Vec::new();
     for &at in &tree.order {
         let (span, facts) = (&spans[at], &spans[at].facts);
         if span.kind == SpanKind::Other && inside[at].is_none() {
             continue;
         }
-        let mut scope = tree.parent[at].map_or_else(Scope::default, |parent| scopes[parent]);
+        let mut scope = tree.parent[at].map_or_else(Inherited::default, |parent| scopes[parent]);
         let mut stored = StoredSpan { parent: scope.stored, ..StoredSpan::default() };
         if let Some(node) = facts.name(SpanField::Node) {
             let step = facts.tokens(SpanField::GraphStep);
