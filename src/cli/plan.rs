@@ -5,7 +5,7 @@ use clap::Args;
 use crate::cli::args::{PageArgs, PlanArgs};
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::input::{self, Input, PlanFlags};
-use crate::report::plans::{PlanReport, TaskList};
+use crate::report::plans::{PlanReport, PlanTaskList};
 use crate::scenario::ScenarioFile;
 
 /// Default team sizes of the table.
@@ -29,7 +29,7 @@ pub(super) fn plan(console: &Console, PlanCommand { args, flags, page, tasks }: 
     let file = input.scenario(console, &args.scenario)?;
     if *tasks {
         let plan = file.plan().ok_or_else(|| Failure::Usage("--tasks applies only to plans".to_owned()))?;
-        return console.emit(&TaskList { plan, command: repeat(file.seed()) }, None);
+        return console.emit(&PlanTaskList { plan, command: repeat(file.seed()) }, None);
     }
     let (sizes, scenario) = (sizes(&file, args.scenario.agents.as_deref())?, file.scenario()?);
     let report = PlanReport::new(&scenario, file.plan(), &sizes);

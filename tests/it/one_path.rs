@@ -127,3 +127,14 @@ fn import_reports_a_repeated_error_once() {
         assert_eq!(errors(&format!("import auto bad.csv {flag}")).matches("is not a time").count(), 20);
     }
 }
+
+#[test]
+fn names_stay_text_in_markdown_and_pages() {
+    let folder = TempDir::new().expect("a folder");
+    let scenario = "workload:\n  tasks:\n    - { id: '<i>*a*', size: 100, writes: ['x|y'] }\n    - { id: b, size: 50, writes: ['x|y'] }\n";
+    fs::write(folder.path().join("odd.yaml"), scenario).expect("written");
+    let markdown = done(folder.path(), "plan odd.yaml --format markdown --html page.html");
+    assert!(markdown.contains(r"\<i>\*a\*") && markdown.contains(r"x\|y") && !markdown.contains("x|y"), "{markdown}");
+    let page = fs::read_to_string(folder.path().join("page.html")).expect("a page");
+    assert!(page.contains("&lt;i&gt;*a*") && !page.contains("<i>"));
+}

@@ -4,4 +4,4 @@ mod bounds;
 mod task_list;
 
 pub(crate) use bounds::PlanReport;
-pub(crate) use task_list::TaskList;
+pub(crate) use task_list::PlanTaskList;

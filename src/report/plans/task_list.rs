@@ -11,12 +11,12 @@ use crate::report::render::table::{Cell, Column, Table};
 const WIDTH: usize = 120;
 
 /// The tasks of a plan.
-pub(crate) struct TaskList<'a> {
+pub(crate) struct PlanTaskList<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) command: String,
 }
 
-impl Report for TaskList<'_> {
+impl Report for PlanTaskList<'_> {
     fn document(&self, detail: Detail) -> Document {
         let (tasks, mut table) = (self.plan.tasks(), table(self.plan));
         table.retain(|column, _| match column.key.as_str() {

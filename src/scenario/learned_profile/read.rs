@@ -98,7 +98,7 @@ pub(crate) fn calibration(file: &str, node: &Node) -> Result<LearnedProfile, Pro
 const CUT_OFF: &str = "at least one; the file may be cut off";
 
 /// Callback that reports a problem: line, path, message, expected value.
-type Report<'a> = dyn FnMut(u32, &str, String, &str) + 'a;
+type ReportProblem<'a> = dyn FnMut(u32, &str, String, &str) + 'a;
 
 /// Call model of a manner, the digest of the files of its workload, and true if its tasks were assigned before the start.
 type ReadCallModel = (CallModel, u64, bool);
@@ -106,7 +106,7 @@ type ReadCallModel = (CallModel, u64, bool);
 fn read_part(
     node: &Node,
     (method, shared, common): (SamplingMethod, f64, Option<f64>),
-    report: &mut Report<'_>,
+    report: &mut ReportProblem<'_>,
 ) -> ModelPart {
     let model = node.key("model").and_then(Node::text).filter(|model| *model != "unknown").map(ToOwned::to_owned);
     let items = node.key("manners").map_or(&[][..], Node::items);
@@ -149,7 +149,7 @@ fn read_trajectories(
     node: &Node,
     call_models: &[ReadCallModel],
     learned_policy: &mut LearnedPolicy,
-    report: &mut Report<'_>,
+    report: &mut ReportProblem<'_>,
 ) {
     for (index, trajectory) in node.key("scripts").map_or(&[][..], Node::items).iter().enumerate() {
         let call_model = whole(trajectory, "manner") as usize;
@@ -186,7 +186,7 @@ fn read_trajectories(
     }
 }
 
-fn read_styles(node: &Node, call_models: usize, report: &mut Report<'_>) -> Vec<WorkStyle> {
+fn read_styles(node: &Node, call_models: usize, report: &mut ReportProblem<'_>) -> Vec<WorkStyle> {
     let mut styles: Vec<WorkStyle> = Vec::new();
     for (index, node) in node.key("styles").map_or(&[][..], Node::items).iter().enumerate() {
         let call_model = whole(node, "manner") as usize;
@@ -198,7 +198,7 @@ fn read_styles(node: &Node, call_models: usize, report: &mut Report<'_>) -> Vec<
     styles
 }
 
-fn report_call_model(line: u32, path: &str, call_model: usize, call_models: usize, report: &mut Report<'_>) {
+fn report_call_model(line: u32, path: &str, call_model: usize, call_models: usize, report: &mut ReportProblem<'_>) {
     let expected = format!("below {call_models}, counted from 0");
     report(line, &format!("{path}.manner"), format!("there is no manner {call_model}"), &expected);
 }
