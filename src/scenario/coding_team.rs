@@ -6,7 +6,7 @@ use crate::architecture::{Solo, Waves, protocol};
 use crate::engine::Dist;
 use crate::problem::{Problem, Problems};
 use crate::scenario::node::{Node, quoted};
-use crate::scenario::resolver::{Document, file_at};
+use crate::scenario::resolver::{ScenarioDocument, file_at};
 use crate::scenario::tool_loop::{self, EFFORT_KEYS};
 use crate::scenario::workload::Workload;
 use crate::simulation::Scenario;
@@ -47,7 +47,7 @@ impl CodingTeam {
         scenario: &mut Scenario,
         (loops, stronger): (Vec<Option<Arc<ToolLoop>>>, Option<&Arc<ToolLoop>>),
         workload: &Workload,
-        source: Document<'_>,
+        source: ScenarioDocument<'_>,
     ) -> Result<AgentModel, Problems> {
         self.check_protocol(scenario, source)?;
         if self.setup == Some(Setup::Subagents) {
@@ -86,7 +86,7 @@ impl CodingTeam {
         Ok(AgentModel::ToolLoop(Arc::new(settings)))
     }
 
-    fn check_protocol(&self, scenario: &Scenario, source: Document<'_>) -> Result<(), Problems> {
+    fn check_protocol(&self, scenario: &Scenario, source: ScenarioDocument<'_>) -> Result<(), Problems> {
         let (name, spec) = (&scenario.architecture_name, scenario.architecture.spec());
         let expected = match self.setup {
             _ if spec.alone => return Ok(()),
@@ -98,7 +98,7 @@ impl CodingTeam {
         Err(problem(source, "teamwork.setup", format!("this setup does not work with {name}"), expected))
     }
 
-    fn check_unused(&self, workload: &Workload, source: Document<'_>) -> Result<(), Problems> {
+    fn check_unused(&self, workload: &Workload, source: ScenarioDocument<'_>) -> Result<(), Problems> {
         let path = if *workload.efforts != Efforts::default() {
             let tasks = source.root.get("workload.tasks").map_or(0, |tasks| tasks.items().len());
             let places = (0..tasks).map(|index| format!("workload.tasks[{index}]")).chain(["workload".to_owned()]);
@@ -117,7 +117,7 @@ impl CodingTeam {
 }
 
 /// Returns the mean calls of all tasks, or an error for a task that is too long for one step.
-fn expected_calls(scenario: &Scenario, settings: &LoopSettings, source: Document<'_>) -> Result<f64, Problems> {
+fn expected_calls(scenario: &Scenario, settings: &LoopSettings, source: ScenarioDocument<'_>) -> Result<f64, Problems> {
     let mut total = 0.0;
     for task in scenario.graph.tasks() {
         let calls = settings.agents.iter().map(|agent| settings.effort(task, &scenario.graph, agent).mean_calls(agent));
@@ -151,7 +151,7 @@ fn set_expected_times(scenario: &mut Scenario, settings: &LoopSettings) {
     }
 }
 
-fn problem(source: Document<'_>, path: &str, message: String, expected: &str) -> Problems {
+fn problem(source: ScenarioDocument<'_>, path: &str, message: String, expected: &str) -> Problems {
     let line = source.root.get(path).map_or(0, |node| node.line);
     let (file, path, expected) = (file_at(source.file, line), path.to_owned(), expected.to_owned());
     Problems::one(Problem { code: "combination", file, line, path, message, expected })

@@ -5,7 +5,7 @@ use crate::problem::quantity::Unit;
 use crate::problem::{Problem, Problems};
 use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::node::{Node, NodeKind};
-use crate::scenario::resolver::{Document, Resolver, duration, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at};
 use crate::team::{
     Agent, Blocks, Consistency, LockHeld, LockOrder, Locking, MERGE_QUEUE, MergeConflict, Resource, WhenLocked,
 };
@@ -246,7 +246,7 @@ pub(super) fn check(
     consistency: Consistency,
     graph: &TaskGraph,
     team: &[Agent],
-    source: Document<'_>,
+    source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
     let Consistency::Lease { length, renew: false } = consistency else { return Ok(()) };
     let expected = |task| {

@@ -4,7 +4,7 @@ use crate::engine::Time;
 use crate::problem::{Problem, Problems};
 use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::node::{Node, NodeKind};
-use crate::scenario::resolver::{Document, Resolver, duration, file_at, value_or_default};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at, value_or_default};
 use crate::spec::{Checkpointing, FailureSpec, ScriptedCrash};
 use crate::team::RunBy;
 use crate::team::failure::{CircuitBreaker, FailureDetector};
@@ -74,7 +74,11 @@ static BREAKER: Section = section(
 );
 
 /// Checks that scripted crashes name agents of the team. The single agent of a baseline suffers only those of agent 0.
-pub(super) fn check_crashes(crashes: &[ScriptedCrash], agents: usize, source: Document<'_>) -> Result<(), Problems> {
+pub(super) fn check_crashes(
+    crashes: &[ScriptedCrash],
+    agents: usize,
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
     let mut problems = Problems::default();
     for (index, crash) in crashes.iter().enumerate().filter(|(_, crash)| agents > 1 && crash.agent as usize >= agents) {
         let path = format!("failure.crashes[{index}].agent");

@@ -19,7 +19,7 @@ use crate::scenario::node::{Node, NodeKey, NodeKind};
 use crate::scenario::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, put};
 use crate::scenario::pilot::{Pilot, PilotQuestion};
 use crate::scenario::resolve::{self, Keep, Parts};
-use crate::scenario::resolver::Document;
+use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::unused_keys;
 use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow};
 use crate::scenario::{architecture, axis_values, check, organisation, prices, read, task_times, team, typed_numbers};
@@ -335,8 +335,8 @@ impl ScenarioFile {
         let completed = completed_by(pilot.as_deref(), &root)?;
         let organised = organisation::organised(file, &completed)?;
         check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
-        let listed = with_tasks_of(named.as_ref(), Document { file, root: &organised, files }, &registry)?;
-        let source = Document { file, root: &listed, files };
+        let listed = with_tasks_of(named.as_ref(), ScenarioDocument { file, root: &organised, files }, &registry)?;
+        let source = ScenarioDocument { file, root: &listed, files };
         match (resolve::parts(source, &root, None, (&registry, runs.as_ref())), axes::axes(file, &root, &registry)) {
             (Ok(parts), Ok(axes)) => {
                 // The file itself is a point. Building it finds errors of combinations of values.
@@ -570,8 +570,8 @@ impl ScenarioFile {
         Ok(resolved)
     }
 
-    fn source<'a>(&'a self, root: &'a Node) -> Document<'a> {
-        Document { file: &self.file, root, files: &self.files }
+    fn source<'a>(&'a self, root: &'a Node) -> ScenarioDocument<'a> {
+        ScenarioDocument { file: &self.file, root, files: &self.files }
     }
 }
 
@@ -583,11 +583,11 @@ fn completed_by<'a>(pilot: Option<&Pilot>, root: &'a Node) -> Result<Cow<'a, Nod
 /// Returns the document with the tasks of the plan that it names, if any.
 fn with_tasks_of<'a>(
     plan: Option<&NamedPlan>,
-    source: Document<'a>,
+    source: ScenarioDocument<'a>,
     registry: &Registry,
 ) -> Result<Cow<'a, Node>, Problems> {
     let Some(plan) = plan else { return Ok(Cow::Borrowed(source.root)) };
-    let team_only = Document { root: &base_of_point(source.root, false), ..source };
+    let team_only = ScenarioDocument { root: &base_of_point(source.root, false), ..source };
     let probe = resolve::parts(team_only, team_only.root, None, (registry, None))
         .and_then(|parts| parts.scenario(team_only, None, None));
     let listed = plan.listed_in(source.root, probe.is_ok_and(|scenario| Spec::of(&scenario).has_tool_loops()));

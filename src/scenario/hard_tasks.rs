@@ -7,7 +7,7 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
 use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::node::Node;
-use crate::scenario::resolver::{Document, Resolver, file_at, value_or_default};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, file_at, value_or_default};
 use crate::spec::{HardTaskSpec, Rules, Spec};
 use crate::team::{Agent, Batching, CorrelatedBy, Latency, Profile};
 
@@ -55,7 +55,7 @@ impl Resolver<'_> {
 }
 
 /// Checks that an attempt is one agent's work on one task, and that a stronger profile is of the agents' kind.
-pub(super) fn check(rules: &Rules, team: &[Agent], source: Document<'_>) -> Result<(), Problems> {
+pub(super) fn check(rules: &Rules, team: &[Agent], source: ScenarioDocument<'_>) -> Result<(), Problems> {
     let (hard, mut problems) = (&rules.hard_tasks, Problems::default());
     let mut refuse = |is_wrong: bool, path: &str, message: &str, expected: &str| {
         if is_wrong {

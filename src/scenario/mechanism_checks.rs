@@ -3,7 +3,7 @@
 use crate::architecture::Architecture;
 use crate::architecture::agreement::participant::MOST_MEMBERS;
 use crate::problem::{Problem, Problems};
-use crate::scenario::resolver::{Document, file_at};
+use crate::scenario::resolver::{ScenarioDocument, file_at};
 use crate::scenario::{agreement, quality};
 use crate::spec::{BoardPlacement, NetworkSpec, Pacing, Rules};
 use crate::team::quality::{VerifiedAt, Verifier};
@@ -22,7 +22,7 @@ pub(super) fn announcements(
     rules: &Rules,
     (tasks, agents): (usize, usize),
     (architecture, name): (&dyn Architecture, &str),
-    source: Document<'_>,
+    source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
     let path = if architecture.spec().handlers.is_some() {
         "architecture"
@@ -43,7 +43,11 @@ pub(super) fn announcements(
 }
 
 /// Checks that link cuts and the board name agents of the team. A single agent needs no network.
-pub(super) fn network_members(network: &NetworkSpec, agents: usize, source: Document<'_>) -> Result<(), Problems> {
+pub(super) fn network_members(
+    network: &NetworkSpec,
+    agents: usize,
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
     let mut problems = Problems::default();
     let mut check = |path: String, agent: u32| {
         let (message, expected) = if agents > MAX_LINKED {
@@ -71,7 +75,7 @@ pub(super) fn check(
     calls: (Pacing, Consistency),
     team: &[Agent],
     (architecture, name): (&dyn Architecture, &str),
-    source: Document<'_>,
+    source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
     let mut problems = Problems::default();
     let mut report = |path: &str, message: String, expected: &str| {

@@ -4,7 +4,7 @@ use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::price_file::{PriceFile, model_prices};
-use crate::scenario::resolver::{Document, Resolver, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, file_at};
 use crate::team::prices::{ModelPrices, Prices, TeamPrices};
 
 /// Most model names in a message.
@@ -95,7 +95,7 @@ pub(super) fn assumed(root: &Node, team: &TeamPrices) -> Option<Prices> {
 }
 
 /// Returns a warning if the `prices` that a scenario resolved to are assumed, or are those of a similarly named model.
-pub(super) fn note(source: Document<'_>, prices: Prices) -> Option<String> {
+pub(super) fn note(source: ScenarioDocument<'_>, prices: Prices) -> Option<String> {
     let Some(given) = source.root.key("prices") else {
         let model = PriceFile::DEFAULT_MODEL;
         return (prices != Prices::default() && source.root.get("workload.workflow").is_none())
@@ -106,7 +106,7 @@ pub(super) fn note(source: Document<'_>, prices: Prices) -> Option<String> {
 }
 
 /// Checks that the team of a point has prices, which a limit of its cost needs.
-pub(super) fn check_limit(prices: &TeamPrices, source: Document<'_>) -> Result<(), Problems> {
+pub(super) fn check_limit(prices: &TeamPrices, source: ScenarioDocument<'_>) -> Result<(), Problems> {
     if *prices != TeamPrices::default() {
         return Ok(());
     }

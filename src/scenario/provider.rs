@@ -6,7 +6,7 @@ use crate::problem::{Problem, Problems};
 use crate::scenario::backoff;
 use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::node::{Node, NodeKind};
-use crate::scenario::resolver::{Document, Resolver, duration, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at};
 use crate::spec::ProviderSpec;
 use crate::team::provider::{CountedTokens, TokenCounting};
 use crate::team::{
@@ -283,7 +283,7 @@ pub(super) fn check(
     provider: &ProviderSpec,
     team: &[Agent],
     graph: &TaskGraph,
-    source: Document<'_>,
+    source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
     let mut problems = Problems::default();
     let mut report = |code, path: String, message: String, expected: String| {

@@ -4,7 +4,7 @@ use crate::engine::Time;
 use crate::problem::{Problem, Problems};
 use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::node::Node;
-use crate::scenario::resolver::{Document, Resolver, duration, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at};
 use crate::spec::QuotaSpec;
 use crate::team::TeamPrices;
 
@@ -43,7 +43,7 @@ impl Resolver<'_> {
 }
 
 /// Checks that calls have a price, without which they would use no quota.
-pub(super) fn check(quotas: &[QuotaSpec], prices: &TeamPrices, source: Document<'_>) -> Result<(), Problems> {
+pub(super) fn check(quotas: &[QuotaSpec], prices: &TeamPrices, source: ScenarioDocument<'_>) -> Result<(), Problems> {
     if quotas.is_empty() || *prices != TeamPrices::default() {
         return Ok(());
     }

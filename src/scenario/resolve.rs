@@ -17,7 +17,7 @@ use crate::scenario::node::{Node, NodeKey, NodeKind};
 use crate::scenario::prices;
 use crate::scenario::provider;
 use crate::scenario::quotas;
-use crate::scenario::resolver::{Document, Resolver, stem};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, stem};
 use crate::scenario::team::TeamTemplate;
 use crate::scenario::team_checks;
 use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
@@ -73,7 +73,7 @@ pub(super) struct Keep<'a> {
 /// Resolves the parts of a document. `given` is the document without the settings that its architecture brings. `runs`
 /// is the recording of its workflow, if that has been read.
 pub(super) fn parts(
-    source: Document<'_>,
+    source: ScenarioDocument<'_>,
     given: &Node,
     keep: Option<Keep<'_>>,
     (registry, runs): (&Registry, Option<&Arc<RecordedRuns>>),
@@ -215,7 +215,7 @@ impl Parts {
     /// Returns the scenario of a point: this team size and architecture, or those of the document.
     pub(super) fn scenario(
         &self,
-        source: Document<'_>,
+        source: ScenarioDocument<'_>,
         agents: Option<u32>,
         architecture: Option<architecture::Named>,
     ) -> Result<Scenario, Problems> {
@@ -280,7 +280,7 @@ impl Parts {
         Ok(scenario.with_rules(rules))
     }
 
-    fn work_for(&self, size: u32, source: Document<'_>) -> Result<Work, Problems> {
+    fn work_for(&self, size: u32, source: ScenarioDocument<'_>) -> Result<Work, Problems> {
         let grown = self.workload.grows.as_ref().and_then(|generator| generator.for_team(u64::from(size)));
         let Some(generator) = grown.filter(|_| size > 1) else {
             let Workload { graph, graphs, parallel_fraction, .. } = &self.workload;

@@ -15,7 +15,7 @@ use crate::team::tool_loop::ToolLoop;
 
 /// Document and its origin.
 #[derive(Clone, Copy)]
-pub(super) struct Document<'a> {
+pub(super) struct ScenarioDocument<'a> {
     pub(super) file: &'a str,
     pub(super) root: &'a Node,
     pub(super) files: &'a Files,
@@ -45,7 +45,7 @@ pub(super) struct GivenKey {
 }
 
 impl<'a> Resolver<'a> {
-    pub(super) fn new(Document { file, root, files }: Document<'a>) -> Resolver<'a> {
+    pub(super) fn new(ScenarioDocument { file, root, files }: ScenarioDocument<'a>) -> Resolver<'a> {
         let (file, problems, of_a_lead) = (file.to_owned(), Problems::default(), Vec::new());
         Resolver { file, root, files, problems, of_a_lead, tool_loop: None, runs: None }
     }

@@ -2,7 +2,7 @@
 
 use crate::scenario::node::Node;
 use crate::scenario::read::read;
-use crate::scenario::resolver::{Document, Resolver};
+use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::unused_keys::is_given;
 use crate::spec::Spec;
 use crate::team::tool_loop::LoopSettings;
@@ -46,7 +46,7 @@ fn flow(node: &Node) -> String {
 }
 
 /// Returns the notes on a document, given some of its points.
-pub(super) fn notes(source: Document<'_>, points: &[Spec<'_>]) -> Vec<String> {
+pub(super) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_>]) -> Vec<String> {
     let root = source.root;
     let loops = || points.iter().filter_map(|point| Some((point, &**point.rules.agent_model.tool_loops()?)));
     let axes = || root.key("sweep").map_or(&[][..], Node::entries).iter().map(|(axis, _)| axis.name.as_str());

@@ -3,7 +3,7 @@
 use crate::architecture::Architecture;
 use crate::problem::{Problem, Problems};
 use crate::scenario::node::Node;
-use crate::scenario::resolver::{Document, file_at};
+use crate::scenario::resolver::{ScenarioDocument, file_at};
 use crate::scenario::team::TeamTemplate;
 use crate::team::{Agent, Latency};
 use crate::workload::TaskGraph;
@@ -16,7 +16,7 @@ pub(super) fn skills(
     graph: &TaskGraph,
     team: &[Agent],
     (architecture, name): NamedProtocol<'_>,
-    source: Document<'_>,
+    source: ScenarioDocument<'_>,
 ) -> Result<(), Problems> {
     let leads = usize::from(architecture.spec().has_lead && team.len() > 1);
     let mut problems = Problems::default();
@@ -49,7 +49,7 @@ pub(super) fn skills(
 }
 
 /// Checks that all tasks have a recorded time if a profile uses it.
-pub(super) fn recorded(graph: &TaskGraph, team: &[Agent], source: Document<'_>) -> Result<(), Problems> {
+pub(super) fn recorded(graph: &TaskGraph, team: &[Agent], source: ScenarioDocument<'_>) -> Result<(), Problems> {
     let wants_recorded = team.iter().any(|agent| agent.profile.latency == Latency::Recorded);
     if !wants_recorded || graph.tasks().iter().all(|task| task.recorded.is_some()) {
         return Ok(());

@@ -11,7 +11,7 @@ use crate::scenario::library::Files;
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::price_file::PriceFile;
 use crate::scenario::read::read_generated;
-use crate::scenario::resolver::{Document, Resolver, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, file_at};
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::scenario::workflow::source::{Load, RoleChange, Runs, WorkflowSource, role_key};
 use crate::scenario::workflow::steps::{ListedStep, Per};
@@ -132,7 +132,7 @@ impl ResolvedWorkflow {
     pub(in crate::scenario) fn pool(
         &self,
         scenario: &Scenario,
-        source: Document<'_>,
+        source: ScenarioDocument<'_>,
     ) -> Result<Option<RequestPool>, Problems> {
         let refuse = |path: &str, message: &str, expected: &str| {
             let line = source.root.get(path).map_or(0, |node| node.line);
