@@ -31,7 +31,8 @@ KEYS = {
     "output": "output_cost_per_token",
 }
 
-# Models that are newer than the package, and an older one with the same prices: github.com/BerriAI/litellm/discussions/60238
+# Models that are newer than the package, and an older one with the same prices.
+# Source: github.com/BerriAI/litellm/discussions/60238
 SAME_PRICE = {"claude-opus-5-6": "claude-opus-5-5", "claude-sonnet-5-6": "claude-sonnet-5-5"}
 
 
