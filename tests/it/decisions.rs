@@ -56,7 +56,7 @@ fn a_slower_architecture_is_no_tie() {
 #[test]
 fn an_unsettled_choice_names_the_option_that_settles_it() {
     assert!(text(CLOSE, "").contains("--adaptive adds runs"));
-    let found = json(CLOSE, "--set adaptive=true");
+    let found = json(CLOSE, "--adaptive");
     assert!(list(&found["answer"]["advised"]).iter().all(|advised| advised["settled"] == true), "{}", found["answer"]);
 }
 
@@ -73,6 +73,24 @@ fn adaptive_runs_go_to_the_close_teams_and_equal_fixed_runs() {
     for column in ["digest", "speedup.mean", "batch_means"] {
         assert_eq!(fixed["rows"][index][column], longest[column], "{column}");
     }
+}
+
+#[test]
+fn adaptive_runs_keep_to_the_stated_bounds() {
+    let found = json(CLOSE, "--adaptive --reps 6 --max-reps 8");
+    let runs = || list(&found["rows"]).iter().filter_map(|row| row["runs"].as_u64());
+    assert_eq!((runs().min(), runs().max()), (Some(6), Some(8)));
+    assert!(found["answer"]["headline"].to_string().contains("a higher --max-reps"), "{}", found["answer"]);
+}
+
+#[test]
+fn optimal_settles_a_close_choice_as_an_adaptive_sweep_does() {
+    let team = "workload: {amdahl: {tasks: 8, parallel_fraction: 1}}\narchitecture: self_claim\nsweep: {agents: [5, 8]}
+team: {profile: {latency: {task: 30s, idle: 1s}, variation: {call: 0.6}, tokens: {briefing: 2000}}}";
+    let swept = json(team, "--adaptive --reps 100");
+    let line = "optimal - -n 5,8 -a self_claim --reps 100 --format json";
+    let selected = brooks(line).stdin(team.as_bytes()).run().json();
+    assert_eq!(selected["advised"]["agents"], swept["answer"]["advised"][0]["agents"]);
 }
 
 #[test]

@@ -163,7 +163,7 @@ pub struct SweepArgs {
     /// Add replications until every mean makespan is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with_all = ["reps", "dry_run"], group = "until", value_parser = share)]
     pub precision: Option<f64>,
-    /// Maximum replications with --precision
+    /// Maximum replications with --precision or --adaptive
     #[arg(long, default_value_t = 100_000, requires = "until", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
     /// Points to run: grid (every combination), lhs:K (a Latin hypercube of K points) or sobol:K (a scrambled Sobol

@@ -47,11 +47,27 @@ pub(super) use show::show;
 pub(super) struct SweepCommand {
     #[command(flatten)]
     args: SweepArgs,
+    /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
+    #[arg(long, group = "until", conflicts_with = "sensitivity")]
+    adaptive: bool,
     #[command(flatten)]
     plan: PlanFlags,
 }
 
-pub(super) fn sweep(console: &Console, SweepCommand { args, plan }: &SweepCommand) -> CommandResult {
+impl SweepCommand {
+    /// Returns the arguments with `--adaptive` as the settings that it stands for.
+    fn resolved(&self) -> SweepArgs {
+        let mut args = self.args.clone();
+        if self.adaptive {
+            args.scenario.set.push("adaptive=true".to_owned());
+            args.scenario.set.extend(args.reps.take().map(|first| format!("replications={first}")));
+        }
+        args
+    }
+}
+
+pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
+    let (args, plan) = (&given.resolved(), &given.plan);
     let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
     let open = if is_about_votes { Input::open_as_pilot } else { Input::open };
     let input = open(&args.scenario.scenario, plan.options())?;

@@ -326,7 +326,10 @@ impl Trial<'_> {
                 answer.teams[index].runs.is_dropped = race.is_dropped(place);
                 if !race.is_dropped(place) {
                     let have = answer.teams[index].runs.len() as u64;
-                    self.run(&[index], have..runs.max(have), &mut answer.teams);
+                    // The selection may already have run these replications.
+                    if have < runs {
+                        self.run(&[index], have..runs, &mut answer.teams);
+                    }
                     answer.teams[index].runs.advised_on = Some(runs as usize);
                 }
             }

@@ -66,7 +66,7 @@ fn detailed(sweep: &SweepResult, focus: &Focus, command: &str, detail: Detail) -
             detail,
         );
         if !detail.is_terminal() {
-            document.lines(sweep_summary::law_lines(answer.summary()));
+            document.paragraphs(sweep_summary::law_lines(answer.summary()));
         }
     }
     for curve in sweep.curves().iter().filter(|_| more.is_none()) {

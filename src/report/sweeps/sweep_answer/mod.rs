@@ -177,7 +177,7 @@ impl<'a> SweepAnswer<'a> {
         }
         document.table(self.table(), TableFit::DropQuietly(table::IMPORTANT.to_vec())).gap();
         sweep_summary::add_laws(&mut document, summary, detail);
-        document.lines(self.remarks()).lines(sweep_summary::law_lines(summary));
+        document.lines(self.remarks()).paragraphs(sweep_summary::law_lines(summary));
         document.lines(incomplete_runs(self.view.sweep)).line(more);
         document
     }

@@ -168,7 +168,7 @@ fn scattered_points_are_pooled() {
         row.axes[2] = format!("0.{place:02}");
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("Best team, from pooled samples") && !page.contains("Every combination"));
+    assert!(page.contains("they settle no choice") && !page.contains("The advice by"));
     assert_eq!(rows(&page), 18);
 }
 
