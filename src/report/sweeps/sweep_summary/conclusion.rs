@@ -68,7 +68,7 @@ pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
     let fitted = Tally::new(summary.law_rows().filter_map(|row| row.gunther), noise);
     let varies =
         summary.parts.iter().filter_map(tally).any(|own| own.varies) || fitted.as_ref().is_some_and(|own| own.varies);
-    let seed = if varies { " (this varies with the seed; more --reps steady it)" } else { "" };
+    let seed = if varies { " (varies with the seed)" } else { "" };
     let sentence = format!("{}; {}; {}{seed}.", serial(false), serial(true), gunther(summary, fitted.as_ref()));
     vec![one_line(&sentence).into_owned()]
 }
@@ -83,7 +83,7 @@ fn bound(part: &WorkSummary, tally: &Tally) -> String {
     let share = |row: &LawRow| Some(row.largest().measured.high / row.largest().predicted?.median);
     match part.laws.iter().filter_map(share).reduce(f64::max) {
         Some(best) if best < 1.0 - HOLDS_WITHIN => {
-            format!("{law}'s bound is not reached (the largest teams get at most {:.0} % of it)", 100.0 * best)
+            format!("{law}'s bound is not reached (at best {:.0} % of it)", 100.0 * best)
         }
         Some(..=1.0) => format!("{law}'s bound is not reached within {within} on any curve"),
         _ => format!(
