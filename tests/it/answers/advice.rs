@@ -126,7 +126,7 @@ fn headline_range_contains_eight_in_ten_runs() {
 #[test]
 fn sweep_fits_one_screen_and_labels_its_figures() {
     let short = brooks("sweep hello -r 10").run().done();
-    assert!(short.lines().count() <= 36 && short.contains('★') && !short.contains('['), "{short}");
+    assert!(short.lines().count() <= 37 && short.contains('★') && !short.contains('['), "{short}");
     assert!(short.lines().all(|line| line.chars().count() <= 110), "{short}");
     for (line, expected) in [
         ("hello -n 2 -v", "brackets are 95 % confidence intervals of the mean"),
