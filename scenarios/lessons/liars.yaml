@@ -11,4 +11,5 @@ team:
     - { profile: { base: plain, equivocation: 1 } }
 architecture: { split_vote: { quorum: 3 } }
 network: { delay: "exponential(mean=200ms)", order: none, delivery: at_most_once }
+diagnosis: { runs: 0 } # the question is safety, not speed
 seed: 42

@@ -8,4 +8,5 @@ workload:
 team: { agents: 3, profile: plain }
 architecture: { consensus: { algorithm: paxos, run_by: harness } }
 network: { delay: "exponential(mean=200ms)", order: fifo, delivery: at_most_once }
+diagnosis: { runs: 0 } # the question is safety, not speed
 seed: 42

@@ -8,4 +8,5 @@ workload:
 team: { agents: 3, profile: plain }
 architecture: { leased_store: { fencing: true, idempotent: true } }
 network: { delay: "exponential(mean=200ms)", order: none, delivery: at_most_once }
+diagnosis: { runs: 0 } # the question is safety, not speed
 seed: 42

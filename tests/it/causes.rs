@@ -122,7 +122,7 @@ fn slow_commands_agree_and_the_remedy_does_what_it_says() {
 fn expiring_cache_is_the_cause_of_cost() {
     let cache = "team.profile.tokens={system: 100000, cached_share: 0, cache_lifetime: 5s}";
     let text = command(&["run"], &[cache, "team.profile.input_tokens_per_second=1e9"]).run().done();
-    assert!(text.contains("Largest cost: the expiring prompt cache."), "{text}");
+    assert!(text.contains("Cause of cost: the expiring prompt cache."), "{text}");
     assert!(text.contains("Try --set team.profile.tokens.cache_lifetime=5m: the same time, "), "{text}");
 }
 
@@ -166,8 +166,11 @@ fn diff_names_the_cause_of_the_difference() {
 
 #[test]
 fn roles_are_ranked_by_halving_their_time() {
-    let scenario =
-        "workload: { workflow: [{ role: search, time: 2s }, { role: writer, time: 18s }, { role: log, time: 0s }] }";
+    let scenario = "workload:
+  workflow:
+    - { role: search, time: 2s, output: 9 }
+    - { role: writer, time: 18s, output: 9 }
+    - { role: log, time: 1ms, output: 9 }";
     for name in ["run", "sweep"] {
         let text = brooks(&[name, "-"][..]).stdin(scenario.as_bytes()).run().done();
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -196,7 +199,10 @@ fn traces_record_quota_stalls() {
     // Earlier releases wrote the stall as an outage.
     let old = trace.replace("quota_stall", "outages").replace(r#""seconds""#, r#""number""#);
     let old = old.replace(r#""cause":"quota""#, r#""cause":"backoff""#);
-    let budget = |text: &str| brooks("replay - --format json").stdin(text.as_bytes()).run().json()["runs"].clone();
+    let budget = |text: &str| {
+        std::fs::write(folder.path().join("any.steps.jsonl"), text).expect("written");
+        brooks("replay any.steps.jsonl --format json").within(folder.path()).run().json()["runs"].clone()
+    };
     assert_eq!(budget(&old), budget(&trace));
 }
 
@@ -206,4 +212,14 @@ fn runs_with_a_person_or_a_reviewer_replay_exactly() {
     let trace = traced(folder.path(), &["team.profile.error_rate=0.4", "escalation={after: 1, person: 5m}"]);
     assert!(trace.contains(r#""resource":"person""#) && trace.contains("person_step"), "{trace}");
     traced(folder.path(), &["team.profile.error_rate=0.2", "resources.review={service: 1m, blocks: nobody}"]);
+}
+
+#[test]
+#[ignore = "needs BROOKS_DATA"]
+fn every_agent_of_a_recorded_team_does_its_own_task() {
+    let folder = Path::new(&std::env::var_os("BROOKS_DATA").expect("the data")).join("faults/claude_agent_team");
+    let run = brooks("run . --format json").within(folder).run().json();
+    assert_eq!((&run["agents"], &run["metrics"]["lost_claims"]), (&3.into(), &0.into()), "{run}");
+    // Three sessions of 30 s overlap, and end after 40 s.
+    assert!((1.8..2.6).contains(&number(&run["mean_speedup"]["mean"])), "{run}");
 }

@@ -10,16 +10,16 @@ use crate::experiment::sweep::baseline_settings;
 const GAP_RUNS: u64 = 6;
 
 /// Two teams that are run under the same switches.
-struct Contrast {
+struct TeamPair {
     sides: [Trial; 2],
     causes: Vec<Cause>,
     runs: u64,
     samplers: Samplers,
 }
 
-impl Contrast {
+impl TeamPair {
     /// Returns none if the teams are too large, or if the scenario switches the diagnosis off.
-    fn new(subject: Subject<'_>, mut sides: [Trial; 2], runs: impl Fn(u64) -> u64) -> Option<Contrast> {
+    fn new(subject: Subject<'_>, mut sides: [Trial; 2], runs: impl Fn(u64) -> u64) -> Option<TeamPair> {
         subject.affordable_runs(sides[0].scenario.graph.len() as u64, 8).filter(|&runs| runs > 0)?;
         let (samplers, mut causes, mut events) = (Samplers::default(), Vec::new(), 0);
         for side in &mut sides {
@@ -30,7 +30,7 @@ impl Contrast {
             events += first[0].events;
         }
         let runs = runs(subject.affordable_runs(events, 2 * causes.len() as u64 + 4)?);
-        Some(Contrast { sides, causes, runs, samplers })
+        Some(TeamPair { sides, causes, runs, samplers })
     }
 
     /// Returns the mean times of both sides without some causes.
@@ -46,7 +46,7 @@ impl Subject<'_> {
         let baseline = baseline_settings(&self.file.baseline());
         let baseline: Vec<_> = baseline.iter().map(|(path, value)| (*path, value)).collect();
         let runs = |affordable: u64| self.stated_runs().unwrap_or(affordable.min(GAP_RUNS));
-        let contrast = Contrast::new(self, [self.with(&[])?, self.with(&baseline)?], runs)?;
+        let contrast = TeamPair::new(self, [self.with(&[])?, self.with(&baseline)?], runs)?;
         let speedup = |off: &[&Cause]| contrast.times(off).map(|[team, alone]| alone / team);
         let own = speedup(&[])?;
         let factor = |off: &[&Cause]| speedup(off).map_or(1.0, |speedup| speedup / own);
@@ -62,13 +62,14 @@ impl Subject<'_> {
             |cause: &&Cause| factor(&[&overheads[..], &[*cause]].concat()) * measured / workers > 1.0 / remainder;
         let shape = dependencies.filter(|_| remainder > 1.0).filter(is_closer);
         factors.push((shape.cloned().unwrap_or_else(Cause::whole_tasks), remainder));
-        Some(largest_first(factors.into_iter().map(|(cause, by)| (cause, (measured * by).min(predicted) - measured))))
+        let gains = largest_first(factors.into_iter().map(|(cause, by)| (cause, measured * (by - 1.0))));
+        Some(gains.into_iter().map(|(cause, gain)| (cause, gain.min(predicted - measured))).collect())
     }
 
     /// Returns the share of its delay against a `faster` team that each cause explains, the largest first.
     pub(crate) fn delay_against(self, faster: Subject<'_>) -> Option<Vec<(Cause, f64)>> {
         let runs = |affordable: u64| self.stated_runs().unwrap_or(2 * affordable);
-        let contrast = Contrast::new(self, [self.with(&[])?, faster.with(&[])?], runs)?;
+        let contrast = TeamPair::new(self, [self.with(&[])?, faster.with(&[])?], runs)?;
         let delay = |off: &[&Cause]| contrast.times(off).map(|[slower, faster]| slower - faster);
         let whole = delay(&[]).filter(|&delay| delay > 0.0)?;
         let share = |cause: &Cause| Some((cause.clone(), (1.0 - delay(&[cause])? / whole).min(1.0)));

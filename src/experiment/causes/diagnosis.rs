@@ -1,7 +1,7 @@
 //! The result of a study of causes.
 
 use crate::experiment::causes::switches::Cause;
-use crate::experiment::causes::trial::{Effect, Goal, Trial};
+use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial};
 
 /// The least gain that is worth a sentence.
 pub(crate) const NOTABLE: f64 = 0.05;
@@ -21,19 +21,19 @@ pub(crate) struct Diagnosis {
     /// If tasks or requests arrive during the run, the time is their response time.
     pub(crate) has_arrivals: bool,
     /// The causes with a measurable effect, the largest first.
-    pub(crate) findings: Vec<Finding>,
+    pub(crate) findings: Vec<CauseFinding>,
     pub(crate) joint: Option<JointCause>,
     /// For a workflow, the effect of halving the time of each role, the largest first.
-    pub(crate) roles: Vec<(String, Effect)>,
+    pub(crate) roles: Vec<(String, PairedEffect)>,
     /// The task that is worth dividing into two halves that run at the same time.
-    pub(crate) split: Option<(String, Effect)>,
+    pub(crate) split: Option<(String, PairedEffect)>,
 }
 
 /// A cause, and the effect of switching it off.
 #[derive(Clone, Debug)]
-pub(crate) struct Finding {
+pub(crate) struct CauseFinding {
     pub(crate) cause: Cause,
-    pub(crate) effect: Effect,
+    pub(crate) effect: PairedEffect,
     /// At most one for each goal.
     pub(crate) remedies: Vec<Remedy>,
 }
@@ -42,16 +42,16 @@ pub(crate) struct Finding {
 #[derive(Clone, Debug)]
 pub(crate) struct JointCause {
     pub(crate) causes: [Cause; 2],
-    pub(crate) effect: Effect,
+    pub(crate) effect: PairedEffect,
 }
 
 /// A change that was simulated and helped.
 #[derive(Clone, Debug)]
 pub(crate) struct Remedy {
-    pub(crate) goal: Goal,
+    pub(crate) goal: RemedyGoal,
     /// Values of `--set`.
     pub(crate) set: Vec<String>,
-    pub(crate) effect: Effect,
+    pub(crate) effect: PairedEffect,
 }
 
 impl Diagnosis {
@@ -70,21 +70,23 @@ impl Diagnosis {
     }
 
     /// Returns what the causes are ranked by.
-    pub(crate) fn goal(&self) -> Goal {
-        if (self.completed as f64) < RELIABLE * self.runs as f64 { Goal::Completion } else { Goal::Time }
+    pub(crate) fn goal(&self) -> RemedyGoal {
+        if (self.completed as f64) < RELIABLE * self.runs as f64 { RemedyGoal::Completion } else { RemedyGoal::Time }
     }
 
     /// Returns the causes that matter for [`Diagnosis::goal`], the largest first, with their indices.
-    pub(crate) fn main_causes(&self) -> impl Iterator<Item = (usize, &Finding)> {
+    pub(crate) fn main_causes(&self) -> impl Iterator<Item = (usize, &CauseFinding)> {
         let joint = if self.joint.is_some() { 2 } else { 0 };
         let all = self.findings.iter().enumerate();
         all.filter(move |(index, finding)| *index < joint || finding.effect.improves(self.goal(), NOTABLE))
     }
 
-    /// Returns the largest cause of cost or of lost quality, if it is notable, with its index.
-    pub(crate) fn largest(&self, goal: Goal) -> Option<(usize, &Finding)> {
-        let least = if goal == Goal::Cost { 2.0 * NOTABLE } else { NOTABLE };
+    /// Returns the largest cause of cost or of lost quality, if it is notable, with its index. An inherent cause is
+    /// returned only if no other is notable.
+    pub(crate) fn largest(&self, goal: RemedyGoal) -> Option<(usize, &CauseFinding)> {
+        let least = if goal == RemedyGoal::Cost { 2.0 * NOTABLE } else { NOTABLE };
         let notable = self.findings.iter().enumerate().filter(|(_, finding)| finding.effect.improves(goal, least));
-        notable.min_by(|a, b| b.1.effect.on(goal).estimate.total_cmp(&a.1.effect.on(goal).estimate))
+        let key = |finding: &CauseFinding| (!finding.cause.is_inherent(), finding.effect.on(goal).estimate);
+        notable.min_by(|(_, a), (_, b)| key(b).0.cmp(&key(a).0).then(key(b).1.total_cmp(&key(a).1)))
     }
 }

@@ -12,8 +12,8 @@ mod switches;
 mod trial;
 mod work;
 
-pub(crate) use diagnosis::{Diagnosis, Finding, NOTABLE, Remedy};
+pub(crate) use diagnosis::{CauseFinding, Diagnosis, NOTABLE, Remedy};
 pub(crate) use source::SweepSource;
 pub(crate) use study::Subject;
 pub(crate) use switches::Cause;
-pub(crate) use trial::{Effect, Goal};
+pub(crate) use trial::{PairedEffect, RemedyGoal};

@@ -1,12 +1,12 @@
 //! Changes that a user could make against each cause. They are only candidates: the study simulates them.
 
 use crate::experiment::causes::switches::Cause;
-use crate::experiment::causes::trial::{Goal, Trial};
+use crate::experiment::causes::trial::{RemedyGoal, Trial};
 use crate::scenario::TEAM_SIZE;
 use crate::team::{Allowed, CountedUse, MERGE_QUEUE, Renewal};
 
 /// Returns the candidates against a cause, the smallest change first. Each is a list of settings, joined by `+`.
-pub(super) fn against(cause: &Cause, team: &Trial, goal: Goal) -> Vec<String> {
+pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<String> {
     let seconds = team.task_seconds(team.workers().start);
     let task = seconds.iter().sum::<f64>() / seconds.len() as f64;
     let has_loops = team.rules.agent_model.tool_loops().is_some();
@@ -20,9 +20,9 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: Goal) -> Vec<String> {
     let listed = |all: &[&str]| all.iter().map(|&settings| settings.to_owned()).collect();
     match (cause.kind.key, goal) {
         _ if cause.resource.is_some() => for_resource(cause, team),
-        ("errors", Goal::Quality) => listed(&["verification.by=self", "verification.by=peer", "agreement.of=3"]),
+        ("errors", RemedyGoal::Quality) => listed(&["verification.by=self", "verification.by=peer", "agreement.of=3"]),
         ("conflicts", _) => listed(&["consistency=lock", "consistency=optimistic", "consistency=advisory"]),
-        ("locks", Goal::Completion) => listed(&["consistency.lock.acquire=ordered", "consistency=lock"]),
+        ("locks", RemedyGoal::Completion) => listed(&["consistency.lock.acquire=ordered", "consistency=lock"]),
         ("locks", _) => listed(&["consistency.lock.held=write", "consistency=advisory", "consistency=optimistic"]),
         ("crashes", _) => {
             let (both, failover) = (format!("{checkpoint}+{reassign}"), format!("{reassign}+failure.failover=true"));
@@ -47,7 +47,8 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: Goal) -> Vec<String> {
         ("partition", _) => listed(&[&reassign, "network.board=available"]),
         ("message_loss", _) => listed(&["network.delivery=exactly_once"]),
         ("lead", _) => listed(&["architecture=lead_dynamic", leaderless]),
-        ("messages" | "consensus", _) => listed(&[leaderless]),
+        ("messages", RemedyGoal::Completion) => listed(&["network.order=causal"]),
+        ("messages" | "consensus", RemedyGoal::Time | RemedyGoal::Cost) => listed(&[leaderless]),
         ("assignment", _) => listed(&["architecture=work_stealing", leaderless]),
         ("late_claims", _) => listed(&["architecture.self_claim.claims=at_decision"]),
         ("stale_board", _) => listed(&["knowledge=shared"]),

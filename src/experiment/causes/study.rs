@@ -2,9 +2,9 @@
 
 use crate::engine::Samplers;
 use crate::experiment::Variant;
-use crate::experiment::causes::diagnosis::{Diagnosis, Finding, JointCause, NOTABLE, Remedy};
+use crate::experiment::causes::diagnosis::{CauseFinding, Diagnosis, JointCause, NOTABLE, Remedy};
 use crate::experiment::causes::switches::{Cause, without};
-use crate::experiment::causes::trial::{Effect, Goal, Sample, Trial, mean_time};
+use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial, TrialRun, mean_time};
 use crate::experiment::causes::{remedies, work};
 use crate::scenario::{Node, NodeKind, ResolvedWorkflow, ScenarioFile};
 use crate::workload::Measure;
@@ -62,7 +62,7 @@ impl<'a> Subject<'a> {
     pub(crate) fn diagnose(self) -> Option<Diagnosis> {
         let team = self.with(&[]).filter(|_| self.stated_runs() != Some(0))?;
         let mut diagnosis = Diagnosis::new(&team);
-        if let Some(study) = Study::new(self, team) {
+        if let Some(study) = CauseStudy::new(self, team) {
             study.explain(&mut diagnosis);
         }
         Some(diagnosis)
@@ -76,7 +76,7 @@ impl<'a> Subject<'a> {
     }
 }
 
-struct Study<'a> {
+struct CauseStudy<'a> {
     subject: Subject<'a>,
     team: Trial,
     causes: Vec<Cause>,
@@ -84,7 +84,7 @@ struct Study<'a> {
     /// The screening runs.
     runs: u64,
     /// The screening and confirming runs of the team as it is.
-    base: Vec<Sample>,
+    base: Vec<TrialRun>,
     samplers: Samplers,
 }
 
@@ -92,8 +92,8 @@ struct Study<'a> {
 struct Suspect<'a> {
     cause: &'a Cause,
     trial: Trial,
-    runs: Vec<Sample>,
-    effect: Effect,
+    runs: Vec<TrialRun>,
+    effect: PairedEffect,
     /// The time that it adds when all other causes are off, as a share of the team's time.
     alone: f64,
 }
@@ -105,9 +105,9 @@ impl Suspect<'_> {
     }
 }
 
-impl<'a> Study<'a> {
+impl<'a> CauseStudy<'a> {
     /// Returns none if the team is too large.
-    fn new(subject: Subject<'a>, mut team: Trial) -> Option<Study<'a>> {
+    fn new(subject: Subject<'a>, mut team: Trial) -> Option<CauseStudy<'a>> {
         let (samplers, scenario) = (Samplers::default(), &team.scenario);
         subject.affordable_runs((scenario.graph.len() + scenario.team.len()) as u64, FURTHER_VARIANTS)?;
         let (causes, mut base) = (Cause::active(&team), team.run(0..1, &samplers));
@@ -118,20 +118,20 @@ impl<'a> Study<'a> {
         )?;
         base.extend(team.run(1..CONFIRMING * runs, &samplers));
         team.limit_calls(&base);
-        Some(Study { subject, team, causes, roles, runs, base, samplers })
+        Some(CauseStudy { subject, team, causes, roles, runs, base, samplers })
     }
 
-    fn screen(&self, trial: &Trial) -> Vec<Sample> {
+    fn screen(&self, trial: &Trial) -> Vec<TrialRun> {
         trial.run(0..self.runs, &self.samplers)
     }
 
-    fn confirm(&self, trial: &Trial) -> Vec<Sample> {
+    fn confirm(&self, trial: &Trial) -> Vec<TrialRun> {
         trial.run(self.runs..CONFIRMING * self.runs, &self.samplers)
     }
 
     /// Returns the effect of a change on runs that did not choose it.
-    fn confirmed_effect(&self, trial: &Trial) -> Effect {
-        Effect::between(&self.base[self.runs as usize..], &self.confirm(trial))
+    fn confirmed_effect(&self, trial: &Trial) -> PairedEffect {
+        PairedEffect::between(&self.base[self.runs as usize..], &self.confirm(trial))
     }
 
     fn explain(&self, diagnosis: &mut Diagnosis) {
@@ -148,28 +148,31 @@ impl<'a> Study<'a> {
         };
         let is_listed = |it: &&Suspect<'_>| {
             is_joint(it.cause)
-                || [goal, Goal::Time, Goal::Cost, Goal::Quality].iter().any(|&on| it.effect.improves(on, MEASURABLE))
+                || [goal, RemedyGoal::Time, RemedyGoal::Cost, RemedyGoal::Quality]
+                    .iter()
+                    .any(|&on| it.effect.improves(on, MEASURABLE))
         };
-        let finding = |it: &Suspect<'_>| Finding { cause: it.cause.clone(), effect: it.effect, remedies: Vec::new() };
+        let finding =
+            |it: &Suspect<'_>| CauseFinding { cause: it.cause.clone(), effect: it.effect, remedies: Vec::new() };
         let findings = suspects.iter().filter(is_listed).map(finding).collect();
         diagnosis.findings = findings;
         self.find_remedies(diagnosis);
     }
 
-    fn ranked_roles(&self) -> Vec<(String, Effect)> {
+    fn ranked_roles(&self) -> Vec<(String, PairedEffect)> {
         let halved = |role: &String| {
             let (path, Subject { file, point, .. }) = (format!("roles.{role}.time_factor"), self.subject);
             let given = point.iter().find(|(axis, _)| *axis == path).map(|it| it.1).or_else(|| file.root().get(&path));
             let factor = Node::new(NodeKind::Float(given.and_then(Node::number).unwrap_or(1.0) / 2.0));
             let runs = self.subject.with(&[(&path, &factor)])?.run(0..CONFIRMING * self.runs, &self.samplers);
-            Some((role.clone(), Effect::between(&self.base, &runs)))
+            Some((role.clone(), PairedEffect::between(&self.base, &runs)))
         };
-        let mut roles: Vec<(String, Effect)> = self.roles.iter().filter_map(halved).collect();
+        let mut roles: Vec<(String, PairedEffect)> = self.roles.iter().filter_map(halved).collect();
         roles.sort_by(|a, b| b.1.time.estimate.total_cmp(&a.1.time.estimate));
         roles
     }
 
-    fn ranked_suspects(&self, goal: Goal) -> Vec<Suspect<'_>> {
+    fn ranked_suspects(&self, goal: RemedyGoal) -> Vec<Suspect<'_>> {
         let time = |trial: &Trial| mean_time(&self.screen(trial));
         let (whole, ideal) = (mean_time(&self.base[..self.runs as usize]), time(&without(&self.team, &self.causes)));
         let suspect = |index: usize| {
@@ -177,17 +180,23 @@ impl<'a> Study<'a> {
             let trial = without(&self.team, [cause]);
             let runs = self.screen(&trial);
             let alone = || Some((time(&without(&self.team, others))? - ideal?) / whole?);
-            Suspect { cause, trial, effect: Effect::between(&self.base, &runs), runs, alone: alone().unwrap_or(0.0) }
+            Suspect {
+                cause,
+                trial,
+                effect: PairedEffect::between(&self.base, &runs),
+                runs,
+                alone: alone().unwrap_or(0.0),
+            }
         };
         let mut suspects: Vec<Suspect<'_>> = (0..self.causes.len()).map(suspect).collect();
         let rank = |suspects: &mut Vec<Suspect<'_>>| {
             let finishing =
-                |it: &Suspect<'_>| if goal == Goal::Completion { it.effect.completion.estimate } else { 0.0 };
+                |it: &Suspect<'_>| if goal == RemedyGoal::Completion { it.effect.completion.estimate } else { 0.0 };
             suspects.sort_by(|a, b| finishing(b).total_cmp(&finishing(a)).then(b.weight().total_cmp(&a.weight())));
         };
         rank(&mut suspects);
         let mut measured_again = Vec::new();
-        for on in [goal, Goal::Cost, Goal::Quality] {
+        for on in [goal, RemedyGoal::Cost, RemedyGoal::Quality] {
             let gain = |index: &usize| suspects[*index].effect.on(on).estimate;
             let largest = (0..suspects.len()).max_by(|a, b| gain(a).total_cmp(&gain(b)));
             measured_again.extend(largest.filter(|index| gain(index) >= MEASURABLE));
@@ -195,7 +204,7 @@ impl<'a> Study<'a> {
         for (index, suspect) in suspects.iter_mut().enumerate() {
             if index < TOP_CAUSES && suspect.weight() >= MEASURABLE / 2.0 || measured_again.contains(&index) {
                 suspect.runs.extend(self.confirm(&suspect.trial));
-                suspect.effect = Effect::between(&self.base, &suspect.runs);
+                suspect.effect = PairedEffect::between(&self.base, &suspect.runs);
             }
         }
         rank(&mut suspects);
@@ -203,7 +212,7 @@ impl<'a> Study<'a> {
     }
 
     /// Returns the two largest causes if removing both gains much more than removing either.
-    fn joint_cause(&self, suspects: &[Suspect<'_>], goal: Goal) -> Option<JointCause> {
+    fn joint_cause(&self, suspects: &[Suspect<'_>], goal: RemedyGoal) -> Option<JointCause> {
         let [first, second, ..] = suspects else { return None };
         let gains = [first, second].map(|it| it.effect.on(goal).estimate.max(0.0));
         let is_hidden = |it: &Suspect<'_>| it.alone >= 2.0 * it.effect.time.estimate.max(NOTABLE);
@@ -222,13 +231,13 @@ impl<'a> Study<'a> {
         let for_goal = main.iter().find_map(|&index| Some((index, self.best(&candidates(index, goal), goal)?)));
         let resized = || Some((*main.first()?, self.best(&remedies::team_sizes(&self.team), goal)?));
         let mut found = Vec::from_iter(for_goal.or_else(resized));
-        for on in [Goal::Cost, Goal::Quality] {
-            let is_solved = found.iter().any(|(_, remedy)| remedy.effect.improves(on, 2.0 * NOTABLE));
+        for on in [RemedyGoal::Cost, RemedyGoal::Quality] {
+            let is_solved = found.iter().any(|(_, remedy)| remedy.effect.improves(on, NOTABLE));
             if let Some((index, _)) = diagnosis.largest(on).filter(|_| !is_solved) {
                 found.extend(self.best(&candidates(index, on), on).map(|remedy| (index, remedy)));
             }
         }
-        if goal == Goal::Time && main.iter().any(|&index| diagnosis.findings[index].cause.is_about_tasks()) {
+        if goal == RemedyGoal::Time && main.iter().any(|&index| diagnosis.findings[index].cause.is_about_tasks()) {
             diagnosis.split = self.best_split();
         }
         for (index, remedy) in found {
@@ -237,7 +246,7 @@ impl<'a> Study<'a> {
     }
 
     /// Returns the candidate that helps, if one does.
-    fn best(&self, candidates: &[String], goal: Goal) -> Option<Remedy> {
+    fn best(&self, candidates: &[String], goal: RemedyGoal) -> Option<Remedy> {
         let screen = |text: &String| {
             let variant = Variant::parse(text).ok()?;
             let is_compared = |path: &String| self.subject.compared.iter().any(|other| path.starts_with(other));
@@ -245,7 +254,7 @@ impl<'a> Study<'a> {
                 return None;
             }
             let trial = self.subject.with(&variant.point())?;
-            let effect = Effect::between(&self.base, &self.screen(&trial));
+            let effect = PairedEffect::between(&self.base, &self.screen(&trial));
             let set = variant.settings.iter().map(|(path, value)| format!("{path}={value}")).collect();
             (effect.on(goal).estimate > TOLERANCE && is_harmless(&effect, goal))
                 .then_some((Remedy { goal, set, effect }, trial))
@@ -259,7 +268,7 @@ impl<'a> Study<'a> {
     }
 
     /// Returns the listed task whose division into two halves helps most, if that helps.
-    fn best_split(&self) -> Option<(String, Effect)> {
+    fn best_split(&self) -> Option<(String, PairedEffect)> {
         let (graph, seconds) = (&self.team.scenario.graph, self.team.task_seconds(self.team.workers().start));
         // Among equally long tasks the choice would be arbitrary.
         if self.team.scenario.graphs.is_some() || seconds.iter().all(|other| other.total_cmp(&seconds[0]).is_eq()) {
@@ -271,20 +280,20 @@ impl<'a> Study<'a> {
         let screened = critical.into_iter().map(|task| {
             let mut trial = self.team.clone();
             work::split(&mut trial, Some(task), 2);
-            (task, Effect::between(&self.base, &self.screen(&trial)).time.estimate, trial)
+            (task, PairedEffect::between(&self.base, &self.screen(&trial)).time.estimate, trial)
         });
         let (task, _, trial) = screened.min_by(|a, b| b.1.total_cmp(&a.1))?;
         let effect = self.confirmed_effect(&trial);
-        helps(&effect, Goal::Time).then(|| (graph[task].id.clone(), effect))
+        helps(&effect, RemedyGoal::Time).then(|| (graph[task].id.clone(), effect))
     }
 }
 
-fn helps(effect: &Effect, goal: Goal) -> bool {
+fn helps(effect: &PairedEffect, goal: RemedyGoal) -> bool {
     effect.improves(goal, NOTABLE) && effect.on(goal).low() >= TOLERANCE && is_harmless(effect, goal)
 }
 
 /// A remedy may cost money, and one for quality or completion may also cost time.
-fn is_harmless(effect: &Effect, goal: Goal) -> bool {
+fn is_harmless(effect: &PairedEffect, goal: RemedyGoal) -> bool {
     let keeps = |on| effect.on(on).estimate >= -TOLERANCE;
-    keeps(Goal::Completion) && keeps(Goal::Quality) && (goal != Goal::Cost || keeps(Goal::Time))
+    keeps(RemedyGoal::Completion) && keeps(RemedyGoal::Quality) && (goal != RemedyGoal::Cost || keeps(RemedyGoal::Time))
 }

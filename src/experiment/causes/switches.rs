@@ -102,7 +102,7 @@ static KINDS: &[CauseKind] = &[
     kind("late_claims", "agents that pick the same task", "if claims were granted at once", late_claims),
     kind("assignment", "the fixed assignment of tasks", "if free agents claimed tasks", |trial| {
         let protocol = trial.scenario.architecture.spec();
-        if protocol.keeps_owners && !protocol.has_lead && trial.workers().len() > 1 {
+        if protocol.keeps_owners && !protocol.has_lead && protocol.handlers.is_none() && trial.workers().len() > 1 {
             claim_freely(trial);
         }
     }),
@@ -187,6 +187,11 @@ impl Cause {
     /// Returns true if the cause is the way in which the job is divided into tasks.
     pub(crate) fn is_about_tasks(&self) -> bool {
         ["dependencies", "too_few_tasks", "uneven_tasks", "arrivals"].contains(&self.kind.key)
+    }
+
+    /// Returns true for what every agent pays, even alone, and what is usually the largest part of its bill.
+    pub(crate) fn is_inherent(&self) -> bool {
+        ["context_growth", "reading"].contains(&self.kind.key)
     }
 
     fn of_resource(resource: &Resource) -> Cause {

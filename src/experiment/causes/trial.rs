@@ -24,7 +24,7 @@ pub(super) struct Trial {
 
 /// The outcome of one run.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Sample {
+pub(super) struct TrialRun {
     pub(super) is_complete: bool,
     pub(super) time: f64,
     /// Dollars, or tokens if they have no price.
@@ -111,7 +111,7 @@ impl Trial {
     }
 
     /// Free calls can make a variant spin. Cuts off runs that are far longer than the `usual` ones.
-    pub(super) fn limit_calls(&mut self, usual: &[Sample]) {
+    pub(super) fn limit_calls(&mut self, usual: &[TrialRun]) {
         if self.rules.agent_model.tool_loops().is_none() {
             let most = usual.iter().map(|run| run.events).max().unwrap_or(0);
             let limit = &mut self.scenario.limits.calls;
@@ -119,7 +119,7 @@ impl Trial {
         }
     }
 
-    pub(super) fn run(&self, replications: Range<u64>, samplers: &Samplers) -> Vec<Sample> {
+    pub(super) fn run(&self, replications: Range<u64>, samplers: &Samplers) -> Vec<TrialRun> {
         let spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
         let (mut stats, has_prices) = (Stats::new(spec.team_prices()), self.has_prices());
         let mut measure = |simulator: &mut Simulator<'_>, replication| {
@@ -139,10 +139,10 @@ impl Trial {
         replications.map(run).collect()
     }
 
-    fn sample(&self, run: &Metrics, has_prices: bool) -> Sample {
+    fn sample(&self, run: &Metrics, has_prices: bool) -> TrialRun {
         // The calls of a coding agent are computed in bulk.
         let steps = if self.rules.agent_model.tool_loops().is_some() { 3 * run.attempts } else { run.llm_calls };
-        Sample {
+        TrialRun {
             is_complete: run.ending == Ending::Completed,
             time: match (self.has_arrivals, &self.rules.requests) {
                 (_, Some(_)) => f64::from(run.incidents.added(AddedFigure::RequestP95Ms)) / 1e3,
@@ -187,7 +187,7 @@ impl<F: Fn(&TaskGraph) -> TaskGraph + Send + Sync> GraphSource for EditedWork<F>
 
 /// What a change is meant to improve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Goal {
+pub(crate) enum RemedyGoal {
     /// The share of runs that finish.
     Completion,
     Time,
@@ -197,7 +197,7 @@ pub(crate) enum Goal {
 
 /// What a change does to the same runs. Positive values are improvements.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Effect {
+pub(crate) struct PairedEffect {
     /// Shares of the mean time and cost that are saved, over the runs that finish both with and without the change.
     pub(crate) time: Interval,
     pub(crate) cost: Interval,
@@ -206,18 +206,18 @@ pub(crate) struct Effect {
     pub(crate) completion: Interval,
 }
 
-impl Effect {
-    pub(super) fn between(before: &[Sample], after: &[Sample]) -> Effect {
+impl PairedEffect {
+    pub(super) fn between(before: &[TrialRun], after: &[TrialRun]) -> PairedEffect {
         let pairs = || before.iter().zip(after);
         let complete = || pairs().filter(|(before, after)| before.is_complete && after.is_complete);
-        let saved = |of: fn(&Sample) -> f64| {
+        let saved = |of: fn(&TrialRun) -> f64| {
             let ratio = paired_ratio(complete().map(|(before, after)| (of(after), of(before))));
             known(ratio.map(|ratio| Interval { estimate: 1.0 - ratio.estimate, ..ratio }))
         };
         let quality = paired_difference(complete().map(|(before, after)| (after.quality, before.quality)));
-        let finished = |run: &Sample| f64::from(run.is_complete);
+        let finished = |run: &TrialRun| f64::from(run.is_complete);
         let completion = paired_difference(pairs().map(|(before, after)| (finished(after), finished(before))));
-        Effect {
+        PairedEffect {
             time: saved(|run| run.time),
             cost: saved(|run| run.cost),
             quality: known(quality),
@@ -225,17 +225,17 @@ impl Effect {
         }
     }
 
-    pub(crate) fn on(&self, goal: Goal) -> Interval {
+    pub(crate) fn on(&self, goal: RemedyGoal) -> Interval {
         match goal {
-            Goal::Completion => self.completion,
-            Goal::Time => self.time,
-            Goal::Cost => self.cost,
-            Goal::Quality => self.quality,
+            RemedyGoal::Completion => self.completion,
+            RemedyGoal::Time => self.time,
+            RemedyGoal::Cost => self.cost,
+            RemedyGoal::Quality => self.quality,
         }
     }
 
     /// Returns true if the gain is at least `least`, and is not chance.
-    pub(crate) fn improves(&self, goal: Goal, least: f64) -> bool {
+    pub(crate) fn improves(&self, goal: RemedyGoal, least: f64) -> bool {
         let gain = self.on(goal);
         gain.estimate >= least && gain.low() > 0.0
     }
@@ -247,7 +247,7 @@ fn known(interval: Option<Interval>) -> Interval {
 }
 
 /// Returns the mean time of the runs that finish.
-pub(super) fn mean_time(runs: &[Sample]) -> Option<f64> {
+pub(super) fn mean_time(runs: &[TrialRun]) -> Option<f64> {
     let complete = || runs.iter().filter(|run| run.is_complete);
     let mean = complete().map(|run| run.time).sum::<f64>() / complete().count() as f64;
     (mean > 0.0).then_some(mean)

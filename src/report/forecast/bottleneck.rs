@@ -1,6 +1,6 @@
 //! The diagnosis of a forecast, with what the plan and the other teams add to it.
 
-use crate::experiment::causes::{Cause, Finding, Goal};
+use crate::experiment::causes::Cause;
 use crate::prediction::forecast::Forecast;
 use crate::report::render::chart::svg::cut;
 use crate::report::wording::causes;
@@ -20,9 +20,7 @@ pub(super) fn lines(forecast: &Forecast) -> Vec<String> {
         }
         _ => causes::bottleneck(diagnosis, &which, &|cause| describe(forecast, cause)),
     };
-    // The context of every coding agent grows, so that is news only with a remedy.
-    let is_news = |(_, it): (_, &Finding)| it.cause.kind.key != "context_growth" || !it.remedies.is_empty();
-    [vec![first], causes::consequences(diagnosis, diagnosis.largest(Goal::Cost).is_some_and(is_news))].concat()
+    [vec![first], causes::consequences(diagnosis, false)].concat()
 }
 
 /// Names a cause, and for dependencies the longest chain.

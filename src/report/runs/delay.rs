@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::causes::{Cause, Diagnosis, Goal, Subject};
+use crate::experiment::causes::{Cause, Diagnosis, RemedyGoal, Subject};
 use crate::report::render::number;
 use crate::report::wording::causes;
 
@@ -21,7 +21,8 @@ impl DelayReport {
     pub(crate) fn new(slower: Subject<'_>, faster: Subject<'_>) -> Option<DelayReport> {
         let mut causes = slower.delay_against(faster)?;
         causes.retain(|(_, share)| *share >= NAMED);
-        Some(DelayReport { causes, slower: slower.diagnose() })
+        let compared: Vec<&str> = slower.point.iter().map(|(path, _)| *path).collect();
+        Some(DelayReport { causes, slower: Subject { compared: &compared, ..slower }.diagnose() })
     }
 
     /// Returns the causes, and a remedy for the slower team, whose name is `label`.
@@ -35,8 +36,10 @@ impl DelayReport {
         let next: Vec<String> =
             named.map(|(it, share)| format!("{} ({})", causes::name(it), number::percent(*share))).collect();
         let first = if next.is_empty() { first } else { format!("{first} Next: {}.", next.join(", ")) };
-        let remedy = self.slower.as_ref().and_then(|slower| causes::remedy(slower, Goal::Time));
-        std::iter::once(first).chain(remedy.map(|remedy| format!("For {label}: {remedy}"))).collect()
+        let remedy = self.slower.as_ref().and_then(|slower| causes::remedy(slower, RemedyGoal::Time));
+        std::iter::once(first)
+            .chain(remedy.map(|remedy| format!("For {label}, {}", remedy.replacen("Try", "try", 1))))
+            .collect()
     }
 
     pub(crate) fn to_json(&self) -> Value {

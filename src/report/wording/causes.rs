@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::experiment::causes::{Cause, Diagnosis, Effect, Finding, Goal, NOTABLE, Remedy};
+use crate::experiment::causes::{Cause, CauseFinding, Diagnosis, NOTABLE, PairedEffect, Remedy, RemedyGoal};
 use crate::problem::one_line;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
@@ -46,7 +46,7 @@ pub(crate) fn lines(diagnosis: &Diagnosis, team: &str) -> Vec<String> {
     // The work of a workflow is broken down by role.
     let is_named = diagnosis.roles.is_empty() || diagnosis.main_causes().next().is_some();
     let first = is_named.then(|| bottleneck(diagnosis, team, &name));
-    first.into_iter().chain(consequences(diagnosis, true)).chain(roles(diagnosis)).collect()
+    first.into_iter().chain(consequences(diagnosis, diagnosis.has_prices)).chain(roles(diagnosis)).collect()
 }
 
 /// Returns the sentence that ranks the roles of a workflow.
@@ -80,7 +80,7 @@ pub(crate) fn bottleneck(diagnosis: &Diagnosis, team: &str, describe: &dyn Fn(&C
     let (goal, mut causes) = (diagnosis.goal(), diagnosis.main_causes().map(|(_, finding)| finding));
     let finish = format!("{} of {} runs finish", diagnosis.completed, diagnosis.runs);
     let Some(first) = causes.next() else {
-        return if goal == Goal::Completion {
+        return if goal == RemedyGoal::Completion {
             format!("Bottleneck{team}: unknown. {finish}, and removing any one cause does not change that.")
         } else {
             format!("Bottleneck{team}: only the work itself. No overhead takes {} of the time.", percent(NOTABLE))
@@ -94,7 +94,7 @@ pub(crate) fn bottleneck(diagnosis: &Diagnosis, team: &str, describe: &dyn Fn(&C
         }
         None => (describe(&first.cause), &first.effect, first.cause.kind.off),
     };
-    let gain = if goal == Goal::Completion {
+    let gain = if goal == RemedyGoal::Completion {
         format!("{finish}; {} would", completed_after(diagnosis, effect))
     } else {
         let subject = match (diagnosis.has_arrivals, diagnosis.roles.is_empty()) {
@@ -102,43 +102,49 @@ pub(crate) fn bottleneck(diagnosis: &Diagnosis, team: &str, describe: &dyn Fn(&C
             (true, false) => "The slowest requests",
             (false, _) => "The job",
         };
-        let is_dearest = diagnosis.largest(Goal::Cost).is_some_and(|(_, dearest)| dearest.cause == first.cause);
-        let cost = if is_dearest { format!(" and {}", costs_less(diagnosis, effect)) } else { String::new() };
+        let cost = if effect.improves(RemedyGoal::Cost, 2.0 * NOTABLE) {
+            format!(" and {}", costs_less(diagnosis, effect))
+        } else {
+            String::new()
+        };
         format!("{subject} would take {} less time{cost}", percent(effect.time.estimate))
     };
-    let next = |finding: &Finding| format!("{} ({})", name(&finding.cause), percent(finding.effect.on(goal).estimate));
+    let next =
+        |finding: &CauseFinding| format!("{} ({})", name(&finding.cause), percent(finding.effect.on(goal).estimate));
     let next: Vec<String> = causes.take(RUNNERS_UP).map(next).collect();
     let next = if next.is_empty() { String::new() } else { format!(" Next: {}.", next.join(", ")) };
     format!("Bottleneck{team}: {what}. {gain} {off}.{next}")
 }
 
-/// Returns the lines that follow the bottleneck. The largest cause of cost is left out unless it `names_cost`.
-pub(crate) fn consequences(diagnosis: &Diagnosis, names_cost: bool) -> Vec<String> {
+/// Returns the lines that follow the bottleneck. An inherent cause of cost is named only with a remedy, or if
+/// the report `names_inherent` ones.
+pub(crate) fn consequences(diagnosis: &Diagnosis, names_inherent: bool) -> Vec<String> {
     let mut lines = Vec::from_iter(remedy(diagnosis, diagnosis.goal()));
     if let Some((task, effect)) = &diagnosis.split {
         lines.push(format!("Split \"{}\" into two parallel halves: {}.", one_line(task), gains(diagnosis, effect)));
     }
-    let first = diagnosis.main_causes().next().map(|(index, _)| index).filter(|_| diagnosis.goal() == Goal::Time);
-    if let Some((_, Finding { cause, effect, .. })) =
-        diagnosis.largest(Goal::Cost).filter(|it| names_cost && Some(it.0) != first)
-    {
+    let first = diagnosis.main_causes().next().map(|(index, _)| index).filter(|_| diagnosis.goal() == RemedyGoal::Time);
+    let is_news = |&(index, it): &(usize, &CauseFinding)| {
+        Some(index) != first && (names_inherent || !it.cause.is_inherent() || !it.remedies.is_empty())
+    };
+    if let Some((_, CauseFinding { cause, effect, .. })) = diagnosis.largest(RemedyGoal::Cost).filter(is_news) {
         let less = costs_less(diagnosis, effect);
-        lines.push(format!("Largest cost: {}. The job would {less} {}.", name(cause), cause.kind.off));
+        lines.push(format!("Cause of cost: {}. The job would {less} {}.", name(cause), cause.kind.off));
     }
-    lines.extend(remedy(diagnosis, Goal::Cost));
-    if let Some((_, Finding { cause, effect, .. })) = diagnosis.largest(Goal::Quality) {
+    lines.extend(remedy(diagnosis, RemedyGoal::Cost));
+    if let Some((_, CauseFinding { cause, effect, .. })) = diagnosis.largest(RemedyGoal::Quality) {
         let (cause, gain, off) = (name(cause), points(effect.quality.estimate), cause.kind.off);
-        lines.push(format!("Largest loss of quality: {cause}. It would be {gain} higher {off}."));
+        lines.push(format!("Cause of lost quality: {cause}. Quality would be {gain} higher {off}."));
     }
-    lines.extend(remedy(diagnosis, Goal::Quality));
+    lines.extend(remedy(diagnosis, RemedyGoal::Quality));
     lines
 }
 
 /// Returns the sentence on the remedy for a goal, if one helped.
-pub(crate) fn remedy(diagnosis: &Diagnosis, goal: Goal) -> Option<String> {
+pub(crate) fn remedy(diagnosis: &Diagnosis, goal: RemedyGoal) -> Option<String> {
     let remedy = diagnosis.findings.iter().flat_map(|finding| &finding.remedies).find(|remedy| remedy.goal == goal)?;
     let options: Vec<String> = remedy.set.iter().map(|setting| format!("--set {}", shell_word(setting))).collect();
-    let effect = if goal == Goal::Completion {
+    let effect = if goal == RemedyGoal::Completion {
         format!("{} of {} runs finish", completed_after(diagnosis, &remedy.effect), diagnosis.runs)
     } else {
         gains(diagnosis, &remedy.effect)
@@ -146,18 +152,18 @@ pub(crate) fn remedy(diagnosis: &Diagnosis, goal: Goal) -> Option<String> {
     Some(format!("Try {}: {effect}.", options.join(" ")))
 }
 
-fn completed_after(diagnosis: &Diagnosis, effect: &Effect) -> f64 {
+fn completed_after(diagnosis: &Diagnosis, effect: &PairedEffect) -> f64 {
     let runs = diagnosis.runs as f64;
     (diagnosis.completed as f64 + effect.completion.estimate * runs).round().min(runs)
 }
 
-fn costs_less(diagnosis: &Diagnosis, effect: &Effect) -> String {
+fn costs_less(diagnosis: &Diagnosis, effect: &PairedEffect) -> String {
     let share = percent(effect.cost.estimate);
     if diagnosis.has_prices { format!("cost {share} less") } else { format!("use {share} fewer tokens") }
 }
 
 /// Describes an effect on time, cost and, if it changes, quality.
-fn gains(diagnosis: &Diagnosis, effect: &Effect) -> String {
+fn gains(diagnosis: &Diagnosis, effect: &PairedEffect) -> String {
     let change = |saved: Interval, noun: &str, [less, more]: [&str; 2]| match saved.estimate {
         gain if gain.abs() < NEGLIGIBLE => format!("the same {noun}"),
         gain => format!("{} {} {noun}", percent(gain.abs()), if gain > 0.0 { less } else { more }),
@@ -183,7 +189,7 @@ fn points(share: f64) -> String {
 /// Returns the value of the key `causes`; null if the team was not studied.
 pub(crate) fn to_json(diagnosis: Option<&Diagnosis>) -> Value {
     let Some(diagnosis) = diagnosis.filter(|diagnosis| diagnosis.runs > 0) else { return Value::Null };
-    let entry = |finding: &Finding| {
+    let entry = |finding: &CauseFinding| {
         let mut entry = effect_json(json!({ "cause": finding.cause.kind.key }), &finding.effect);
         if let Some(resource) = &finding.cause.resource {
             entry["resource"] = resource.as_str().into();
@@ -191,9 +197,9 @@ pub(crate) fn to_json(diagnosis: Option<&Diagnosis>) -> Value {
         entry["remedy"] = Value::Null;
         for Remedy { goal, set, effect } in &finding.remedies {
             let key = match goal {
-                Goal::Completion | Goal::Time => "remedy",
-                Goal::Cost => "cost_remedy",
-                Goal::Quality => "quality_remedy",
+                RemedyGoal::Completion | RemedyGoal::Time => "remedy",
+                RemedyGoal::Cost => "cost_remedy",
+                RemedyGoal::Quality => "quality_remedy",
             };
             entry[key] = effect_json(json!({ "set": set }), effect);
         }
@@ -210,14 +216,14 @@ pub(crate) fn to_json(diagnosis: Option<&Diagnosis>) -> Value {
     for (role, effect) in &diagnosis.roles {
         let entry = effect_json(json!({ "cause": "role", "role": role, "time_factor": 0.5, "remedy": null }), effect);
         let is_smaller = |other: &Value| other["time_saved"].as_f64() < entry["time_saved"].as_f64();
-        let place = entries.iter().position(is_smaller).filter(|_| diagnosis.goal() == Goal::Time);
+        let place = entries.iter().position(is_smaller).filter(|_| diagnosis.goal() == RemedyGoal::Time);
         entries.insert(place.unwrap_or(entries.len()), entry);
     }
     entries.into()
 }
 
-fn effect_json(mut object: Value, effect: &Effect) -> Value {
-    let Effect { time, cost, quality, completion } = *effect;
+fn effect_json(mut object: Value, effect: &PairedEffect) -> Value {
+    let PairedEffect { time, cost, quality, completion } = *effect;
     let figures =
         [("time_saved", time), ("cost_saved", cost), ("quality_gained", quality), ("completion_gained", completion)];
     for (key, figure) in figures {
@@ -229,14 +235,14 @@ fn effect_json(mut object: Value, effect: &Effect) -> Value {
 
 /// Draws what removing each cause would save, for a page: the time, and the cost.
 pub(crate) fn picture(diagnosis: &Diagnosis) -> Option<String> {
-    let first = if diagnosis.goal() == Goal::Time { "Time saved" } else { "More runs that finish" };
+    let first = if diagnosis.goal() == RemedyGoal::Time { "Time saved" } else { "More runs that finish" };
     let cost = if diagnosis.has_prices { "Cost saved" } else { "Tokens saved" };
-    let picture = |(goal, what): (Goal, &str)| {
+    let picture = |(goal, what): (RemedyGoal, &str)| {
         let shown = diagnosis.findings.iter().filter(|finding| finding.effect.improves(goal, NEGLIGIBLE));
         bars(&format!("{what} without each cause"), shown.map(|it| (label(&it.cause), it.effect.on(goal))))
     };
     let roles = diagnosis.roles.iter().map(|(role, effect)| (one_line(role).into_owned(), effect.time));
-    let charts = [(diagnosis.goal(), first), (Goal::Cost, cost)].into_iter().filter_map(picture);
+    let charts = [(diagnosis.goal(), first), (RemedyGoal::Cost, cost)].into_iter().filter_map(picture);
     let charts: String = charts.chain(bars("Time saved by halving each role", roles)).collect();
     (!charts.is_empty()).then(|| format!("<div class=\"grid\">{charts}</div>"))
 }
