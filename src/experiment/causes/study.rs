@@ -68,11 +68,12 @@ impl<'a> Subject<'a> {
         Some(diagnosis)
     }
 
-    /// Returns the runs of each variant that the budget allows, given the events of one run.
+    /// Returns the runs of each variant that the budget allows, given the events of one run. Only the two that an
+    /// interval needs may use all of it.
     pub(super) fn affordable_runs(&self, events: u64, variants: u64) -> Option<u64> {
         let wanted = (FEWEST_EVENTS / events.max(1)).clamp(SCREENING_RUNS, 4 * SCREENING_RUNS);
         let allowed = (FREE_EVENTS / events.max(1)).max(self.runs / 32) / variants;
-        self.stated_runs().or(Some(allowed.min(wanted)).filter(|&runs| runs >= 2))
+        self.stated_runs().or((allowed >= 2).then(|| (allowed / 2).clamp(2, wanted)))
     }
 }
 

@@ -61,7 +61,8 @@ impl WhatIf {
         let is_too_slow = |it: Reproduction| it.agents > 1 && it.misses() && it.seconds.1 > it.seconds.0;
         if first.0.has_tool_loops() && first.1.is_some_and(is_too_slow) {
             // The recorded team shows that its agents needed no time to start beyond their recorded steps.
-            first.0.file = first.0.file.with(&[("teamwork.dispatch".to_owned(), "0s".to_owned())])?;
+            let free = [("teamwork.dispatch", "0s"), ("teamwork.join", "0")];
+            first.0.file = first.0.file.with(&free.map(|(path, value)| (path.to_owned(), value.to_owned())))?;
             first.1 = first.0.settle(trace, bill.total())?;
         }
         if !matches!(first.0.basis, Basis::LearnedPolicy(_)) || first.1.is_some_and(|it| it.is_close()) {
