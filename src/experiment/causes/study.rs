@@ -100,9 +100,13 @@ struct Suspect<'a> {
 }
 
 impl Suspect<'_> {
-    /// Two equal bottlenecks hide each other when only one is switched off, so the effect on its own also counts.
+    /// Two equal bottlenecks hide each other when only one is switched off.
+    fn is_hidden(&self) -> bool {
+        self.alone >= 2.0 * self.effect.time.estimate.max(NOTABLE)
+    }
+
     fn weight(&self) -> f64 {
-        self.effect.time.estimate.max(self.effect.time.estimate.midpoint(self.alone))
+        if self.is_hidden() { self.effect.time.estimate.midpoint(self.alone) } else { self.effect.time.estimate }
     }
 }
 
@@ -216,8 +220,7 @@ impl<'a> CauseStudy<'a> {
     fn joint_cause(&self, suspects: &[Suspect<'_>], goal: RemedyGoal) -> Option<JointCause> {
         let [first, second, ..] = suspects else { return None };
         let gains = [first, second].map(|it| it.effect.on(goal).estimate.max(0.0));
-        let is_hidden = |it: &Suspect<'_>| it.alone >= 2.0 * it.effect.time.estimate.max(NOTABLE);
-        if !(is_hidden(first) && is_hidden(second)) {
+        if !(first.is_hidden() && second.is_hidden()) {
             return None;
         }
         let effect = self.confirmed_effect(&without(&first.trial, [second.cause]));
