@@ -27,7 +27,7 @@ sweep:
     - preassigned
     - lead_dynamic
     - { debate: { rounds: 4 } }
-  team.profile.latency.task: [10s, 30s, 90s]
+  team.profile.latency.task: [5s, 20s, 60s]
   team.profile.error_rate: [0, 0.1, 0.3]
   team.profile.conflict_probability: [0, 0.02, 0.05, 0.1]
   agents: [1, 2, 3, 4, 6, 12, 24]
