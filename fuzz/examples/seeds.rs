@@ -112,9 +112,11 @@ fn main() -> std::io::Result<()> {
     import("table", "mapped", format!("a,b,c,d,e\n1,2,ann,m,3\n2,9,bo,m,\n{MARK}{columns}").as_bytes())?;
     import("llm-teams", "folder", [teams::LOG, teams::TASKS, teams::RESULTS].join(MARK).as_bytes())?;
     import("llm-teams", "tables", [teams::RUNS, teams::EVENTS, teams::TASKS].join(MARK).as_bytes())?;
-    for (target, folder, ending) in
-        [("scenario", "../scenarios", ".yaml"), ("profile", "../scenarios/profiles", ".yaml"), ("baseline", "../baselines", ".json")]
-    {
+    for (target, folder, ending) in [
+        ("scenario", "../scenarios", ".yaml"),
+        ("profile", "../scenarios/profiles", ".yaml"),
+        ("baseline", "../baselines", ".json"),
+    ] {
         for entry in fs::read_dir(root.join(folder))? {
             let path = entry?.path();
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();

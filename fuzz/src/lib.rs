@@ -4,7 +4,7 @@
 pub mod files;
 pub mod plans;
 
-use brooks::prediction::what_if::scenario_of_recording;
+use brooks::commands::open_recording;
 use brooks::table::{Head, ImportContext, SourceFile};
 use brooks::trace::import::{self, Importer};
 use brooks::trace::{Trace, check, export, native as own, replay, work_of};
@@ -119,6 +119,8 @@ fn hold(trace: &Trace) {
     let _ = export::otlp::write(trace);
     // Recordings of frameworks are also read as the graph of a workflow, and simulated.
     if matches!(trace.header.source.format.as_str(), "otlp" | "observations" | "adk") {
-        files::run(scenario_of_recording("t.steps.jsonl", text.clone().into_bytes()).map(|(file, _)| file));
+        files::run(
+            open_recording("t.steps.jsonl", text.clone().into_bytes(), brooks::no_files()).map(|(file, _)| file),
+        );
     }
 }

@@ -76,8 +76,9 @@ def load(
 ) -> Scenario:
     """Reads and checks a scenario once, for many calls of `simulate` and `sweep`.
 
-    `scenario` is the name of a built-in scenario (`brooks.SCENARIOS`), a path, the text of a scenario file (with a line
-    break or an opening brace), or its contents as a dict. `set` and `overrides` set keys by path, like `--set`:
+    `scenario` is the name of a built-in scenario (`brooks.SCENARIOS`), the path of a scenario, a plan or a recording,
+    the text of a scenario file (with a line break or an opening brace), or its contents as a dict. Notes on a recording
+    are warnings. `set` and `overrides` set keys by path, like `--set`:
     `agents=4`, `consistency="lock"`, `set={"team.profile.error_rate": 0.2}`. Text is parsed as on the command line
     (`"1..8"`, `"lognormal(mean=4s, cv=0.5)"`); numbers, lists and dicts are used directly. `protocols` are classes
     that the text of the scenario names as its `architecture`.
@@ -288,7 +289,10 @@ def _open(scenario: ScenarioLike, *settings: Any) -> Scenario:
         expected = "a built-in name, a path, the text of a scenario file, a dict, or a brooks.Scenario"
         raise TypeError(f"scenario: {type(scenario).__name__} given; expected {expected}")
     path = os.fspath(scenario)
-    return Scenario.open(path, os.path.dirname(path), {}, True, [], protocols)
+    opened = Scenario.open(path, os.path.dirname(path), {}, True, [], protocols)
+    for note in opened.notes:
+        warnings.warn(note, stacklevel=3)
+    return opened
 
 
 def _changed(scenario: Scenario, steps: list[Step]) -> Scenario:

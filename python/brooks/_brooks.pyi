@@ -36,6 +36,9 @@ class Scenario:
     def question(self) -> str:
         """Question that the scenario answers; empty if it has none."""
     @property
+    def notes(self) -> list[str]:
+        """Notes on the recording that the scenario was made from."""
+    @property
     def seed(self) -> int:
         """Random seed."""
     @property

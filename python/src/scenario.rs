@@ -3,14 +3,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use brooks::commands::Changes;
-use brooks::experiment::{Sweep, solo_baseline};
+use brooks::commands::{Changes, RunAnswer, open_recording};
+use brooks::experiment::Sweep;
 use brooks::problem::Problems;
-use brooks::record::{Ending, Facts, Log};
-use brooks::report::run::RunReport;
-use brooks::report::witness;
 use brooks::scenario::ScenarioFile;
-use brooks::simulation::{Simulator, simulate};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
 
@@ -32,6 +28,9 @@ pub(crate) struct Scenario {
     lines: bool,
     steps: Vec<Step>,
     protocols: Arc<Protocols>,
+    /// What the user should know about the recording that the scenario was made from.
+    #[pyo3(get)]
+    notes: Vec<String>,
 }
 
 impl Scenario {
@@ -53,9 +52,18 @@ impl Scenario {
     ) -> PyResult<Scenario> {
         let protocols = Protocols::new(classes);
         let registry = protocols.registry(py)?;
-        let file = py.detach(|| changed(ScenarioFile::open_with(&source, &shelf.files(), registry)?, &steps));
-        let file = file.map_err(|problems| raise(py, &problems, InputKind::Scenario { lines }))?;
-        Ok(Scenario { file, source, shelf, lines, steps, protocols })
+        let open = || -> Result<(ScenarioFile, Vec<String>), Problems> {
+            let (file, notes) = match shelf.recording()? {
+                Some((runs, import_notes)) => {
+                    let (file, notes) = open_recording(&source, runs, shelf.files())?;
+                    (file, [import_notes, notes].concat())
+                }
+                None => (ScenarioFile::open_with(&source, &shelf.files(), registry)?, Vec::new()),
+            };
+            Ok((changed(file, &steps)?, notes))
+        };
+        let (file, notes) = py.detach(open).map_err(|problems| raise(py, &problems, InputKind::Scenario { lines }))?;
+        Ok(Scenario { file, source, shelf, lines, steps, protocols, notes })
     }
 
     /// Returns the files named so far, with the SHA-256 of their contents.
@@ -111,6 +119,7 @@ impl Scenario {
             lines: self.lines,
             steps,
             protocols: self.protocols.clone(),
+            notes: self.notes.clone(),
         })
     }
 
@@ -160,19 +169,7 @@ impl Scenario {
     /// Simulates one run; returns the JSON document of `brooks run --format json`.
     fn run(&self, py: Python<'_>, replication: u64, command: String) -> PyResult<String> {
         let document = || -> Result<String, Problems> {
-            let scenario = self.file.scenario()?.of_replication(replication).into_owned();
-            let metrics = simulate(&scenario, replication);
-            let alone = solo_baseline::metrics(&self.file, &scenario, replication);
-            let mut report = RunReport::new(&self.file, &scenario, metrics, alone, command);
-            report.point = solo_baseline::point_of_run(&self.file, &report.run);
-            if report.run.ending != Ending::Completed {
-                // A second run records the log that explains the deadlock or limit.
-                let (facts, mut log) =
-                    (Facts::new(&scenario.team, &scenario.graph, &scenario.resources), Log::default());
-                Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut log);
-                report.witness = Some(witness::cause(&facts, &log, report.run.ending));
-            }
-            Ok(report.to_json().to_string())
+            Ok(RunAnswer::new(&self.file, replication, command)?.diagnosed().to_json().to_string())
         };
         let document = work::run(py, 1, None, |_| document());
         self.protocols.raise_failure(py)?;

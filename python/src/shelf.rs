@@ -7,10 +7,17 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use brooks::experiment::sweep::fingerprint::sha256;
+use brooks::problem::Problems;
 use brooks::scenario::library::Files;
 
 /// Maximum bytes of a file. Task files and observations may be larger than scenarios.
 const MAX_BYTES: u64 = 64 << 20;
+
+/// Name under which the runs of a recording are kept, in the native format and so without the text of messages.
+const RECORDING: &str = "<recording>";
+
+/// Runs in the native format, and the notes of their importers.
+type RecordedRuns = (Vec<u8>, Vec<String>);
 
 pub(crate) type Kept = BTreeMap<String, Vec<u8>>;
 
@@ -32,6 +39,17 @@ impl Shelf {
     pub(crate) fn files(self: &Arc<Shelf>) -> Files {
         let shelf = self.clone();
         Arc::new(move |name| shelf.read(name))
+    }
+
+    /// Returns the recorded runs that stand in for the scenario, or `None` if it is no recording.
+    pub(crate) fn recording(&self) -> Result<Option<RecordedRuns>, Problems> {
+        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        if self.folder.is_none() || !kept.is_empty() {
+            return Ok(kept.get(RECORDING).map(|runs| (runs.clone(), Vec::new())));
+        }
+        let recorded = brooks::cli::recorded_runs(&self.scenario)?;
+        kept.extend(recorded.as_ref().map(|(runs, _)| (RECORDING.to_owned(), runs.clone())));
+        Ok(recorded)
     }
 
     /// Returns all files read so far.

@@ -11,7 +11,7 @@ use crate::cli::args::{Color, Format, Global};
 use crate::cli::arguments;
 use crate::cli::atomic_file::{self, ReplacesInput, WriteError};
 use crate::cli::safe_output;
-use crate::problem::{Problems, is_obeyed, one_line};
+use crate::problem::{Problem, Problems, is_obeyed, one_line};
 use crate::report::document::{Detail, Document, Listing, Report, WithFooter};
 pub(super) use crate::report::render::shell::{shell_os_word, shell_word};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
@@ -35,6 +35,19 @@ pub(super) enum Failure {
     Io { path: PathBuf, error: Error },
     /// A reader of stdout that has seen enough (`| head`): exit code 0, without a message.
     ClosedPipe,
+}
+
+impl Failure {
+    /// Converts the error for a language binding. `subject` takes the place of the file if there is none.
+    pub(super) fn into_problems(self, subject: &str) -> Problems {
+        let (code, file, message) = match self {
+            Failure::Problems(problems) => return problems,
+            Failure::Io { path, error } => ("io", path.to_string_lossy().into_owned(), error.to_string()),
+            Failure::Usage(message) | Failure::Finding(message) => ("usage", subject.to_owned(), message),
+            other => ("usage", subject.to_owned(), format!("{other:?}")),
+        };
+        Problems::one(Problem { code, file, line: 0, path: String::new(), message, expected: String::new() })
+    }
 }
 
 impl From<Problems> for Failure {

@@ -16,7 +16,7 @@ use crate::cli::{git_history, prices};
 use crate::experiment::advice::AdviceGoal;
 use crate::plan::{self, FinishedTasks, Plan};
 use crate::prediction::forecast::Forecast;
-use crate::problem::{Problem, Problems, quantity};
+use crate::problem::{Problems, quantity};
 use crate::report::document::Report;
 use crate::report::forecast::ForecastReport;
 use crate::report::{self, forecast as render};
@@ -159,23 +159,10 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
         #[command(flatten)]
         args: ForecastArgs,
     }
-    let problem = |code, file: &str, message: String| {
-        Problems::one(Problem {
-            code,
-            file: file.to_owned(),
-            line: 0,
-            path: String::new(),
-            message,
-            expected: String::new(),
-        })
-    };
     let call = Call::try_parse_from(arguments).map_err(|error| {
         let message = error.to_string();
-        problem(
-            "usage",
-            "forecast",
-            message.lines().next().unwrap_or_default().trim_start_matches("error: ").to_owned(),
-        )
+        let first = message.lines().next().unwrap_or_default().trim_start_matches("error: ");
+        Failure::Usage(first.to_owned()).into_problems("forecast")
     })?;
     let console = Console::new(&Global { quiet: true, ..call.global });
     let words: Vec<String> = arguments.iter().map(|word| shell_os_word(word)).collect();
@@ -184,12 +171,7 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
         let forecast = compute(&console, &call.args, text.map(|bytes| ("<text>", bytes)))?;
         write_files(&console, &call.args, &forecast, &command).map(|()| forecast)
     })
-    .map_err(|failure| match failure {
-        Failure::Problems(problems) => problems,
-        Failure::Io { path, error } => problem("io", &path.to_string_lossy(), error.to_string()),
-        Failure::Usage(message) | Failure::Finding(message) => problem("usage", "forecast", message),
-        other => problem("usage", "forecast", format!("{other:?}")),
-    })?;
+    .map_err(|failure| failure.into_problems("forecast"))?;
     let mut document = ForecastReport { forecast: &forecast, command: &command }.json();
     document["text"] = render::to_text(&forecast, false, false).into();
     Ok(document)

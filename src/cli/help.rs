@@ -23,7 +23,7 @@ const WIDTH: usize = 100;
 pub(super) fn grouped(root: Command) -> Command {
     let (header, literal) = (*root.get_styles().get_header(), *root.get_styles().get_literal());
     let is_ungrouped = |command: &&Command| GROUPS.iter().all(|(_, names)| !names.contains(&command.get_name()));
-    let mut list = String::new();
+    let mut list = format!("{header}Start here:{header:#}\n{}\n", crate::cli::tour::WAYS_IN);
     for (heading, names) in GROUPS {
         let _ = writeln!(list, "{header}{heading}:{header:#}");
         let rest = root.get_subcommands().filter(is_ungrouped).filter(|_| names.is_empty());

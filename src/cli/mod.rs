@@ -6,6 +6,7 @@ pub mod args;
 mod arguments;
 mod atomic_file;
 mod baseline;
+mod bindings;
 mod calibrate;
 mod calibrate_summary;
 mod check;
@@ -14,6 +15,7 @@ mod compare;
 mod console;
 mod diagram;
 mod diff;
+mod examples;
 mod exit_code;
 mod explain;
 mod explore;
@@ -57,6 +59,7 @@ use clap::{ArgMatches, FromArgMatches};
 use crate::cli::command_line::{AnyCommand, CommandLine};
 use crate::cli::console::{CommandResult, Console};
 
+pub use bindings::recorded_runs;
 pub use forecast::forecast_with;
 
 #[doc(hidden)]

@@ -9,16 +9,16 @@ use crate::cli::idle_settings::{self, Question};
 use crate::cli::input::{Input, PlanFlags};
 use crate::cli::step;
 use crate::cli::trace_format::TraceFormat;
+use crate::commands::RunAnswer;
 use crate::corpus::anomalies::judge;
-use crate::experiment::{LoggedRun, solo_baseline};
-use crate::record::{Ending, Log, Stats};
+use crate::experiment::LoggedRun;
+use crate::record::{Ending, Log};
 use crate::report::anomalies::AnomalyReport;
 use crate::report::corrected_speedups;
-use crate::report::run::RunReport;
 use crate::report::witness;
 use crate::report::{DiagnosedRun, SpaceTime, narrate, timeline};
 use crate::scenario::extrapolation;
-use crate::simulation::{Scenario, Simulator};
+use crate::simulation::Scenario;
 use crate::trace::{RunFacts, Trace};
 
 /// Most entries of a run that is searched for anomalies without being asked.
@@ -41,24 +41,15 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, diagram }: &RunCom
     let format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
     let input = Input::open(&args.scenario.scenario, plan.options())?;
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
-    let scenario = file.scenario()?;
-    let scenario = scenario.of_replication(args.replication).into_owned();
     if args.step {
+        let scenario = file.scenario()?.of_replication(args.replication).into_owned();
         let LoggedRun { facts, log } = LoggedRun::inspect(&scenario, args.replication);
         diagram.write(console, Some(SpaceTime::new(&scenario, &facts, &log)))?;
         return step::step(console, &scenario, &facts, &log);
     }
-    let (mut stats, mut log) = (Stats::new(scenario.team_prices()), Log::default());
-    Simulator::new(&scenario).run(&*scenario.architecture, args.replication, &mut (&mut stats, &mut log));
-    let metrics = stats.metrics();
-    let LoggedRun { facts, log } = LoggedRun::new(&scenario, log);
+    let RunAnswer { scenario, logged: LoggedRun { facts, log }, mut report, .. } =
+        RunAnswer::new(&file, args.replication, repeat(file.seed()))?;
     diagram.write(console, Some(SpaceTime::new(&scenario, &facts, &log)))?;
-    let alone = solo_baseline::metrics(&file, &scenario, args.replication);
-    let mut report = RunReport::new(&file, &scenario, metrics, alone, repeat(scenario.seed));
-    report.point = solo_baseline::point_of_run(&file, &report.run);
-    if report.run.ending != Ending::Completed {
-        report.witness = Some(witness::cause(&facts, &log, report.run.ending));
-    }
     if console.is_prose() {
         report.anomalies = anomalies(&scenario, args, &log);
     }

@@ -2,20 +2,21 @@
 
 use crate::cli::console::{CommandResult, Console};
 
-const TOUR: &str = "\
-brooks simulates teams of LLM agents: which team size and which architecture,
-and at what cost in time and tokens. It calls no model and costs nothing.
-
-  brooks sweep hello               the scaling curve: makespan and cost by team size
-  brooks run hello --narrate       one run, step by step
-  brooks new mine.yaml             a commented scenario to edit; then: brooks sweep mine.yaml
-
-  brooks list scenarios            built-in scenarios and the questions they answer
-  brooks explain                   glossary: makespan, straggler, lost claim, ...
-  brooks --help                    all commands
+/// The four ways in, which the help also starts with. Each command runs in any folder.
+pub(super) const WAYS_IN: &str = "  \
+  brooks sweep teams                            Sweep teams: which is best under which conditions
+  brooks sweep traces/research.steps.jsonl      Predict from a trace: an example LangGraph workflow
+  brooks forecast scenarios/plans/web-shop.md   Forecast a plan: an example job for coding agents
+  brooks lesson stragglers                      Take a lesson: guess the answer, then see it run
 ";
 
 pub(super) fn tour(console: &Console) -> CommandResult {
-    console.print(TOUR);
+    console.print(&format!(
+        "brooks answers how many LLM agents should work on a job, how to organise them, and what it will cost.\n\
+         It simulates the teams and calls no model.\n\n\
+         Start here:\n{WAYS_IN}\n\
+         Replace an example with your own trace or plan, or describe a job with `brooks new mine.yaml`.\n\
+         `brooks --help` lists all commands, and `brooks explain WORD` defines a term.\n"
+    ));
     Ok(())
 }

@@ -2,8 +2,12 @@
 
 mod changes;
 mod pilot;
+mod recording;
+mod run;
 mod workflow;
 
 pub use changes::Changes;
 pub use pilot::sweep_pilot;
+pub use recording::{RecordingAnswer, open_recording};
+pub use run::RunAnswer;
 pub use workflow::workflow_answer;

@@ -83,7 +83,7 @@ impl FromStr for BatchMeans {
     fn from_str(text: &str) -> Result<BatchMeans, ()> {
         let figures: Vec<&str> = text.split_terminator('/').collect();
         let digits = figures.first().map_or(0, |time| time.len());
-        if figures.len() != FIGURES || !(1..=4 * BATCHES).contains(&digits) || digits % 4 != 0 {
+        if figures.len() != FIGURES || !(1..=4 * BATCHES).contains(&digits) || !digits.is_multiple_of(4) {
             return Err(());
         }
         let mut deviations = [[0; BATCHES]; FIGURES];

@@ -116,12 +116,11 @@ fn incidents(value: &Value, of: Option<AgentId>, header: &Header) -> Option<Vec<
         };
         let (agent, at) = (member(incident, "agent", header)?.or(of)?, Time::from_us(incident.get("at_us")?.as_u64()?));
         let optional = |key: &str| if incident.get(key).is_some() { number(incident, key) } else { Some(0) };
-        let read = match AddedIncident::named(name, optional("seconds")?) {
-            Some(added) => added.incident(agent, task, at),
-            None => {
-                let kind = INCIDENTS.iter().find(|row| row.name == name)?.kind;
-                Incident { task, number: optional("number")?, ..Incident::new(kind, agent, at) }
-            }
+        let read = if let Some(added) = AddedIncident::named(name, optional("seconds")?) {
+            added.incident(agent, task, at)
+        } else {
+            let kind = INCIDENTS.iter().find(|row| row.name == name)?.kind;
+            Incident { task, number: optional("number")?, ..Incident::new(kind, agent, at) }
         };
         Some(Incident { other: member(incident, "other", header)?, ..read })
     };

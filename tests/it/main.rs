@@ -20,6 +20,7 @@ mod check_power;
 mod cli;
 mod coding_agents;
 mod combinations;
+mod command_reference;
 mod consensus;
 mod consensus_orders;
 mod consistency;

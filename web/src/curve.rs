@@ -1,6 +1,7 @@
 //! Answer about all points of a scenario: advice, pictures, table.
 
 use brooks::architecture::ARCHITECTURES;
+use brooks::commands::workflow_answer;
 use brooks::experiment::{Sweep, sweep};
 use brooks::report::VERSION;
 use brooks::report::sweep_answer::SweepAnswer;
@@ -65,7 +66,8 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
     };
     let report = SweepReport { sweep: &result, origin };
     let answer = SweepAnswer::new(&result, &sweep.focus());
-    Ok(json!({
+    let workflow = workflow_answer(&file, &sweep, &result, &command)?;
+    let mut shown = json!({
         "name": file.name(),
         "question": file.question(),
         "about": file.about(),
@@ -85,7 +87,12 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "command": command,
         "controls": controls::values(&file, &scenario),
         "architectures": architectures(&original, &file),
-    }))
+    });
+    if let Some((page, _)) = workflow {
+        (shown["advice"], shown["notes"]) = (page.verdict.into(), page.method.into());
+        shown["table"] = page.tables.first().map(|(_, results)| table(results)).into();
+    }
+    Ok(shown)
 }
 
 /// Returns the sum of agents times tasks over all points.

@@ -1,22 +1,19 @@
 //! The Forecast view: `brooks forecast` for a plan, and `brooks replay --agents` for a log without a plan.
 
+use brooks::commands::RecordingAnswer;
 use brooks::experiment::PointResult;
-use brooks::experiment::advice::{AdviceGoal, Focus};
+use brooks::experiment::advice::AdviceGoal;
 use brooks::plan::{Plan, ReadOptions};
 use brooks::prediction::calibration::tool_loop::{LoggedSession, calibrate};
 use brooks::prediction::forecast::{Forecast, TaskSchedule, TeamForecast};
-use brooks::prediction::what_if::WhatIf;
 use brooks::problem::{plural, quantity};
 use brooks::report::forecast::{findings, headline, short_table};
 use brooks::report::render::shell::shell_word;
-use brooks::report::sweep_answer::SweepAnswer;
 use brooks::report::task_graph;
-use brooks::report::what_if::WhatIfReport;
 use brooks::scenario::{PlanSettings, PriceFile};
 use brooks::table::SourceFile;
 use brooks::table::encoding::unmarked_file;
 use brooks::trace::import::decompress::decompress;
-use brooks::trace::work_of;
 use serde_json::{Value, json};
 
 use crate::answer::{Failure, table};
@@ -25,8 +22,6 @@ use crate::question::ForecastQuestion;
 
 /// The largest file after decompression.
 const MAX_BYTES: usize = 256 << 20;
-/// The teams that are tried on the work of a log.
-const LOG_SIZES: &str = "1,2,3,4,6,8";
 
 /// Answers for the files in `bytes`, which follow each other in the order of the question.
 pub(crate) fn answer(question: &ForecastQuestion, mut bytes: &[u8]) -> Result<Value, Failure> {
@@ -41,7 +36,7 @@ pub(crate) fn answer(question: &ForecastQuestion, mut bytes: &[u8]) -> Result<Va
     let plan = logs.other_files.iter().rposition(|file| !file.path.contains('/'));
     let mut answer = match plan.map(|index| logs.other_files.remove(index)) {
         Some(plan) => of_plan(question, &plan, &mut logs)?,
-        None => of_log(&logs)?,
+        None => of_log(&mut logs)?,
     };
     answer["unused"] = logs.other_files.iter().map(|file| file.path.as_str()).collect();
     answer["warnings"] = logs.notes.into();
@@ -133,51 +128,35 @@ fn learn(logs: &mut Logs, settings: &mut PlanSettings) -> Result<String, String>
     learned.apply_to(settings)
 }
 
-fn of_log(logs: &Logs) -> Result<Value, Failure> {
-    let trace = match &logs.traces[..] {
-        [trace] if !work_of(trace).tasks.is_empty() => trace,
-        [] | [_] => {
-            let text =
-                "found no plan file and no recorded work; for a plan that is a folder, run: brooks forecast FOLDER";
-            return Err(text.to_owned().into());
-        }
-        several => {
-            let count = several.len();
-            return Err(format!(
-                "these logs hold {count} sessions: add a plan to forecast with them, or keep one session"
-            )
-            .into());
-        }
-    };
-    let mut what_if = WhatIf::from_trace(trace, None)?;
-    what_if.set_prices(trace, &PriceFile::built_in().bill(trace))?;
-    what_if.file = what_if.file.with_axis("agents", LOG_SIZES)?;
-    let answer = what_if.run(&|_| ())?;
-    let command = format!("brooks replay {} --agents {LOG_SIZES}", roots(logs));
-    let page = WhatIfReport { trace, what_if: &what_if, answer: &answer }.page(&command);
-    let advice = SweepAnswer::new(&answer.result, &Focus::default());
+fn of_log(logs: &mut Logs) -> Result<Value, Failure> {
+    if logs.traces.is_empty() {
+        let text = "found no plan file and no recorded work; for a plan that is a folder, run: brooks forecast FOLDER";
+        return Err(text.to_owned().into());
+    }
+    let answer = RecordingAnswer::new(&roots(logs), std::mem::take(&mut logs.traces))?;
+    let (page, (file, result)) = (answer.page(), answer.sweep());
+    logs.notes.extend_from_slice(answer.notes());
     let (headline, findings) = page.verdict.split_at(1);
-    // `replay` advises a team only for the logs of coding agents.
-    let advised = advice.advised().filter(|_| advice.headline().starts_with(headline));
-    let scenario = what_if.file.scenario()?;
+    let scenario = file.scenario()?;
     let point = |row: &PointResult| {
         Some(json!({
             "agents": row.agents, "setup": scenario.architecture_name,
-            "advised": advised.is_some_and(|advised| std::ptr::eq(advised, row)),
+            "advised": answer.advised_size() == Some(row.agents),
             "time": row.metric("makespan_s")?.mean,
             "cost": row.metric("cost").map(|cost| cost.mean).filter(|&cost| cost > 0.0),
         }))
     };
+    let sizes: Vec<String> = result.rows.iter().map(|row| row.agents.to_string()).collect();
     Ok(json!({
         "plan": null,
         "advice": headline,
         "findings": findings,
         "assumptions": page.method,
-        "teams": answer.result.rows.iter().filter_map(point).collect::<Value>(),
+        "teams": result.rows.iter().filter_map(point).collect::<Value>(),
         "table": page.tables.first().map(|(_, teams)| table(teams)),
         "graph": task_graph::to_svg(&TaskSchedule::new(&scenario, None)),
         "scenario": null,
-        "command": command,
+        "command": format!("brooks replay {} --agents {}", roots(logs), sizes.join(",")),
     }))
 }
 

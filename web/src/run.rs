@@ -1,11 +1,11 @@
 //! The Watch view: one run with the user's scripted faults.
 
-use brooks::experiment::{LoggedRun, solo_baseline};
-use brooks::record::{Ending, Entry, Log, Stats, TaskEventKind};
-use brooks::report::run::RunReport;
+use brooks::commands::RunAnswer;
+use brooks::experiment::LoggedRun;
+use brooks::record::{Ending, Entry, TaskEventKind};
 use brooks::report::{SpaceTime, timeline, witness};
 use brooks::scenario::{Node, ScenarioFile};
-use brooks::simulation::{Scenario, Simulator, simulate};
+use brooks::simulation::{Scenario, simulate};
 use serde_json::{Value, json};
 
 use crate::adversary;
@@ -42,18 +42,11 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     } else {
         question.replication
     };
-    let scenario = scenario.of_replication(replication).into_owned();
-    let (mut stats, mut log) = (Stats::new(scenario.team_prices()), Log::default());
-    Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut (&mut stats, &mut log));
-    let run = LoggedRun::new(&scenario, log);
-    let (facts, log) = (&run.facts, &run.log);
-    let alone = solo_baseline::metrics(&file, &scenario, replication);
     let command = command("run", &question.setup, &changes, &[("--replication", replication.to_string())]);
-    let mut report = RunReport::new(&file, &scenario, stats.metrics(), alone, command.clone());
+    let run = RunAnswer::new(&file, replication, command.clone())?;
+    let ((scenario, LoggedRun { facts, log }), report) = (run.logged(), run.report());
     let is_complete = report.run.ending == Ending::Completed;
-    report.witness = (!is_complete).then(|| witness::cause(facts, log, report.run.ending));
-    let advice: Vec<String> =
-        [Some(report.verdict()), Some(report.limits()), report.advice()].into_iter().flatten().collect();
+    let advice = [vec![report.verdict()], run.diagnosed().causes(), vec![report.limits()]].concat();
     let title = format!("{}: {}", scenario.name, scenario.architecture_name);
     let count = |is_counted: &dyn Fn(TaskEventKind) -> bool| {
         log.entries.iter().filter(|entry| matches!(entry, Entry::Task(event) if is_counted(event.kind))).count()
@@ -66,9 +59,9 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
         "fault": witness::broken_invariant(facts, log),
         "repeated": count(&|kind| kind == TaskEventKind::LostClaim),
         "overwritten": count(&|kind| matches!(kind, TaskEventKind::Overwritten { .. })),
-        "scene": is_small.then(|| scene(&scenario, &LoggedRun::inspect(&scenario, replication), None)),
+        "scene": is_small.then(|| scene(scenario, &LoggedRun::inspect(scenario, replication), None)),
         "timeline": timeline::to_svg(&title, facts, log),
-        "diagram": is_small.then(|| SpaceTime::new(&scenario, facts, log).with_clocks(question.clocks).to_svg()),
+        "diagram": is_small.then(|| SpaceTime::new(scenario, facts, log).with_clocks(question.clocks).to_svg()),
         "agents": scenario.team.len(),
         "architectures": architectures(&original, &original),
         "replication": replication,

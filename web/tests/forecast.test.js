@@ -20,6 +20,7 @@ before(async () => {
   writeFileSync(join(cwd, 'my plan.md'), PLAN);
   writeFileSync(join(cwd, 'cycle.csv'), 'id,depends_on\na,b\nb,a\n');
   cpSync(new URL('../../docs/book/session', import.meta.url), join(cwd, 'session'), { recursive: true });
+  cpSync(new URL('../../traces/research.steps.jsonl', import.meta.url), join(cwd, 'research.steps.jsonl'));
   [server, browser] = await Promise.all([serve(), launch()]);
 });
 
@@ -83,10 +84,29 @@ test('a dropped log is simulated with other teams, and then calibrates a plan', 
   const lines = [await text(page, 'advice'), ...(await page.locator('#notes li').allTextContents())];
   assert(lines.some((line) => line.startsWith('Recorded: 2 agents')));
   for (const line of lines) assert(printed.includes(line), `${line}\n${printed}`);
-  assert.equal(await page.locator('#teams .team').count(), 6);
+  assert.equal(await page.locator('#teams .team').count(), 8);
   await drop(page, 'my plan.md');
   assert.match(await text(page, 'command'), /--sessions session$/);
   await assertSameAsCli(page);
+  assert.deepEqual(faults, []);
+});
+
+test('review and a quota change the forecast as in the CLI', async () => {
+  const { page, faults } = await open(browser, server.address);
+  await drop(page, 'my plan.md');
+  await setOption(page, 'review', '30m');
+  await setOption(page, 'quota', '5h=10usd');
+  assert.match(await text(page, 'command'), /--quota \S*5h=10usd\S* --review 30m$/);
+  await assertSameAsCli(page);
+  assert.deepEqual(faults, []);
+});
+
+test('the trace of a workflow gets the advice of the CLI', async () => {
+  const { page, faults } = await open(browser, server.address);
+  await drop(page, 'research.steps.jsonl');
+  const advice = await text(page, 'advice');
+  assert.match(advice, /^Use a concurrency of/);
+  assert((await repeat(page, { cwd, format: 'table' })).replaceAll(/\s+/g, ' ').includes(advice));
   assert.deepEqual(faults, []);
 });
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::cli::console::Failure;
-use crate::cli::regular_file;
+use crate::cli::{examples, regular_file};
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::scenario::library::Files;
 
@@ -47,6 +47,9 @@ pub(in crate::cli) fn files(folder: PathBuf, scenario: &str) -> Files {
         let text = |error: std::io::Error| error.to_string();
         if name.ends_with('/') {
             return listing(&path).map_err(text);
+        }
+        if let Some(example) = examples::find(&path) {
+            return Ok(example.to_vec());
         }
         let file = regular_file::open(&path).map_err(text)?;
         if file.metadata().map_err(text)?.is_dir() {

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::regular_file;
 use crate::cli::traces::{self, Evidence};
+use crate::cli::{examples, regular_file};
 use crate::plan;
 use crate::scenario::library::find_scenario;
 
@@ -34,6 +34,7 @@ impl InputKind {
         match path.extension().and_then(|extension| extension.to_str()) {
             Some("yaml" | "yml") if is_scenario_file(argument) => InputKind::Scenario,
             Some("yaml" | "yml" | "md") => InputKind::Plan,
+            _ if examples::find(&path).is_some() => InputKind::Recording,
             _ if is_built_in => InputKind::Unknown,
             _ => match evidence(&path) {
                 Evidence::Certain => InputKind::Recording,

@@ -119,6 +119,14 @@ impl Input {
     }
 }
 
+/// Returns true if [`Input::open`] reads this argument as a recording.
+pub(super) fn is_recording(name: &str) -> bool {
+    match InputKind::of(name) {
+        InputKind::PlanOrRecording => read_scenario(name, ReadOptions::default(), &FileHashes::default()).is_err(),
+        kind => kind == InputKind::Recording,
+    }
+}
+
 fn read_scenario(name: &str, options: ReadOptions, hashes: &FileHashes) -> Result<ScenarioFile, Failure> {
     if name == "-" {
         let files = hashes.reader(PathBuf::new(), "");

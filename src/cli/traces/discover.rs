@@ -91,6 +91,10 @@ impl Search {
                            of a file; pass a file";
             return Err(Failure::Usage(message.to_owned()));
         }
+        if crate::cli::examples::find(path).is_some_and(|example| example.starts_with(b"{")) {
+            self.native.push(path.to_string_lossy().into_owned());
+            return Ok(());
+        }
         let is_folder = std::fs::metadata(path).map_err(|error| io(path, error))?.is_dir();
         let mut files = Vec::new();
         if is_folder {

@@ -22,6 +22,9 @@ pub(super) fn stream(
     open: fn(&Path) -> std::io::Result<std::fs::File>,
 ) -> Result<Box<dyn BufRead>, Failure> {
     let path = path.as_ref();
+    if let Some(example) = crate::cli::examples::find(path) {
+        return Ok(Box::new(example));
+    }
     let fail = |error| io(path, error);
     let mut file = BufReader::with_capacity(1 << 16, open(path).map_err(fail)?);
     let magic = file.fill_buf().map_err(fail)?;

@@ -242,7 +242,7 @@ impl Ranking<'_> {
     fn influence(&self, team: &TeamStanding, advised: &[ConditionAdvice], axis: usize) -> f64 {
         let mut counts = vec![(0.0, 0.0); self.store.axes[axis].values.len()];
         team.points.iter().for_each(|&point| counts[self.store.level(point, axis)].0 += 1.0);
-        advised.iter().for_each(|own| counts[self.store.level(own.point, axis)].1 += 1.0);
+        for own in advised { counts[self.store.level(own.point, axis)].1 += 1.0; }
         let shares = || counts.iter().filter(|(_, all)| *all > 0.0).map(|(wins, all)| wins / all);
         shares().fold(0.0, f64::max) - shares().fold(1.0, f64::min)
     }

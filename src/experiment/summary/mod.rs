@@ -26,6 +26,7 @@ const TABLE_ROWS: usize = 12;
 const BARS: usize = 30;
 
 /// What a sweep says about teams and laws.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct SweepSummary {
     pub(crate) points: usize,
     pub(crate) runs: u64,

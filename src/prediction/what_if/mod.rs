@@ -20,7 +20,6 @@ mod workflow;
 
 pub(crate) use as_workload::{Reproduction, SavedScenario};
 pub use recorded_scenario::scenario;
-pub use recording::scenario_of_recording;
 pub(crate) use recording::{RecordedSession, Recording, RunPicker};
 pub(crate) use uncertainty::TEAMWORK_LOG_SD;
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};

@@ -11,7 +11,7 @@ use crate::problem::{Problem, Problems, one_line, plural};
 use crate::scenario::library::Files;
 use crate::scenario::{Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE, role_key};
 use crate::trace::workflow::is_workflow;
-use crate::trace::{Trace, TraceStep, import, native, work_of};
+use crate::trace::{Trace, TraceStep, native, work_of};
 
 /// The name of a workflow's runs in its scenario.
 const FILE: &str = "recorded.steps.jsonl";
@@ -19,22 +19,6 @@ const FILE: &str = "recorded.steps.jsonl";
 const LARGEST_TEAM: u32 = 8;
 /// A sweep of a workflow doubles the concurrency up to here, or until more cannot help.
 const HIGHEST_CONCURRENCY: u32 = 128;
-
-/// Returns the scenario that `brooks sweep` makes of a recording, at list prices and with an axis of team sizes.
-///
-/// `bytes` are the contents of one file in any format that brooks imports, and `name` is its name. A workflow draws
-/// from all runs in the file. Of other recordings, the run with the most work is used. The second value holds notes for
-/// the user, such as which runs were left out.
-///
-/// # Errors
-///
-/// If the file is invalid, or contains no work.
-pub fn scenario_of_recording(name: &str, bytes: Vec<u8>) -> Result<(ScenarioFile, Vec<String>), Problems> {
-    let mut runs = RunPicker::default();
-    import::from_bytes(name, bytes)?.into_iter().for_each(|trace| runs.add(trace));
-    let recording = runs.recording(name, None)?;
-    Ok((recording.with_sizes()?, recording.notes))
-}
 
 /// The scenario of a recording, with the team as it was recorded.
 pub(crate) struct Recording {

@@ -88,6 +88,24 @@ impl SessionReport<'_> {
         first.into_iter().chain(curves.iter().map(|curve| capitalised(&self.teams.verdict(curve)))).collect()
     }
 
+    /// Returns the size that the headline advises.
+    pub(crate) fn advised_size(&self) -> Option<u32> {
+        let advised = || Some(SweepAnswer::new(&self.teams.answer.result, &self.focus).advised()?.agents);
+        self.one_agent().map(|_| 1).or_else(advised).filter(|_| self.missed().is_none())
+    }
+
+    pub(crate) fn page(&self) -> AnswerPage {
+        let (teams, result) = (&self.teams, &self.teams.answer.result);
+        AnswerPage {
+            title: teams.title(),
+            verdict: [self.headline(), teams.method().to_vec()].concat(),
+            pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
+            tables: self.tables(usize::MAX),
+            method: teams.assumptions(),
+            footer: footer(result.seed, self.command),
+        }
+    }
+
     /// Returns a table for each curve, or one of the best teams if there are more than `most`.
     fn tables(&self, most: usize) -> Vec<(String, Table)> {
         let result = &self.teams.answer.result;
@@ -162,15 +180,7 @@ impl WhatIfReport<'_> {
 
     /// Returns the page of the prediction.
     pub fn page(&self, command: &str) -> AnswerPage {
-        let (report, result) = (self.unchecked(command), &self.answer.result);
-        AnswerPage {
-            title: self.title(),
-            verdict: [report.headline(), self.method().to_vec()].concat(),
-            pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
-            tables: report.tables(usize::MAX),
-            method: self.assumptions(),
-            footer: footer(result.seed, command),
-        }
+        self.unchecked(command).page()
     }
 
     /// Returns JSON for programs.

@@ -64,7 +64,7 @@ impl WorkflowReport<'_> {
         let row = self.advised().nth(self.advised().count() / 2).filter(|_| !self.answer.is_unreliable())?;
         let result = &self.answer.result;
         let runs = result.rows.iter().map(|row| row.runs as u64).sum();
-        self.focus.source.study((&result.axes, &self.point(row).axes), runs, |team| team.diagnose())
+        self.focus.source.study((&result.axes, &self.point(row).axes), runs, crate::experiment::causes::Subject::diagnose)
     }
 
     /// Returns the values of a row on the axes other than the concurrency.

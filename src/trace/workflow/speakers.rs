@@ -34,7 +34,7 @@ impl Chat {
             if let (Some(first), Some(last)) = (turns.iter().position(recurs), turns.iter().rposition(recurs)) {
                 turns = turns[first..=last].to_vec();
             }
-            let end = (turns.last()?.0 + 1..).find(|&at| step(at).is_none_or(|step| step.tools == 0))?;
+            let end = (turns.last()?.0 + 1..usize::MAX).find(|&at| step(at).is_none_or(|step| step.tools == 0))?;
             let speakers = turns.iter().map(|(_, turn)| turn.role).collect::<BTreeSet<_>>().len();
             let tokens: Vec<Turn> = turns.iter().filter_map(|(_, turn)| Turn::of(turn)).collect();
             // The inputs of a short pipeline can grow by chance.

@@ -151,7 +151,7 @@ impl Cutter<'_> {
         match part {
             GraphPart::Step(step) if (self.is_idle)(&self.steps[*step]) && last.len() < 2 => {}
             GraphPart::Step(step) if *has_slot && (self.slot_use == SlotUse::Branch || !self.steps[*step].is_call) => {
-                self.tasks[last[0]].steps.push(*step)
+                self.tasks[last[0]].steps.push(*step);
             }
             GraphPart::Step(step) => {
                 let after = std::mem::replace(last, vec![self.tasks.len()]);

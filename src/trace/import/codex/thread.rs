@@ -26,6 +26,7 @@ const IRRELEVANT: &str = "world_state inter_agent_communication inter_agent_comm
 
 /// A thread: the lifetime of an agent, in one file.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Thread {
     pub(super) path: String,
     pub(super) id: String,

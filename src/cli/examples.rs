@@ -1,0 +1,13 @@
+//! Copies of two files of the repository, so that the commands in the help also run outside a clone.
+
+use std::path::Path;
+
+const EXAMPLES: [(&str, &[u8]); 2] = [
+    ("traces/research.steps.jsonl", include_bytes!("../../traces/research.steps.jsonl")),
+    ("scenarios/plans/web-shop.md", include_bytes!("../../scenarios/plans/web-shop.md")),
+];
+
+/// Returns the example of this path, unless there is such a file.
+pub(super) fn find(path: &Path) -> Option<&'static [u8]> {
+    EXAMPLES.iter().find(|(name, _)| Path::new(name) == path && !path.exists()).map(|(_, contents)| *contents)
+}
