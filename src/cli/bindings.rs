@@ -9,14 +9,14 @@ use crate::problem::Problems;
 use crate::trace::native;
 
 /// Runs in the native format, and the notes of their importers.
-type RecordedRuns = (Vec<u8>, Vec<String>);
+type ImportedRuns = (Vec<u8>, Vec<String>);
 
 /// Imports a file or folder if `brooks sweep` would take it as a recording, and otherwise returns `None`.
 ///
 /// # Errors
 ///
 /// If it is a recording that cannot be read.
-pub fn recorded_runs(name: &str) -> Result<Option<RecordedRuns>, Problems> {
+pub fn recorded_runs(name: &str) -> Result<Option<ImportedRuns>, Problems> {
     regular_file::scoped(|| {
         if !input::is_recording(name) {
             return Ok(None);

@@ -15,21 +15,21 @@ use crate::scenario::{ScenarioFile, given_by};
 /// ```
 #[derive(Clone, Debug, Default)]
 pub struct Changes {
-    settings: Vec<Change>,
-    axes: Vec<Change>,
+    settings: Vec<KeyChange>,
+    axes: Vec<KeyChange>,
 }
 
 #[derive(Clone, Debug)]
-struct Change {
+struct KeyChange {
     path: String,
     value: String,
     /// The option that errors name, unless it is `--set`.
     option: Option<String>,
 }
 
-impl Change {
-    fn new(path: &str, value: &str, option: Option<&str>) -> Change {
-        Change { path: path.trim().to_owned(), value: value.to_owned(), option: option.map(str::to_owned) }
+impl KeyChange {
+    fn new(path: &str, value: &str, option: Option<&str>) -> KeyChange {
+        KeyChange { path: path.trim().to_owned(), value: value.to_owned(), option: option.map(str::to_owned) }
     }
 }
 
@@ -45,7 +45,7 @@ fn own_option(path: &str) -> Option<&'static str> {
 impl Changes {
     /// Sets a key, as `--set PATH=VALUE` does. The value also replaces an axis over that key.
     pub fn set(mut self, path: &str, value: &str) -> Changes {
-        self.settings.push(Change::new(path, value, None));
+        self.settings.push(KeyChange::new(path, value, None));
         self
     }
 
@@ -64,12 +64,12 @@ impl Changes {
     }
 
     pub(crate) fn set_by(mut self, option: &str, path: &str, value: &str) -> Changes {
-        self.settings.push(Change::new(path, value, Some(option)));
+        self.settings.push(KeyChange::new(path, value, Some(option)));
         self
     }
 
     pub(crate) fn axis_by(mut self, option: &str, path: &str, values: &str) -> Changes {
-        self.axes.push(Change::new(path, values, Some(option)));
+        self.axes.push(KeyChange::new(path, values, Some(option)));
         self
     }
 
@@ -88,7 +88,7 @@ impl Changes {
             return Ok(file);
         }
         let settings: Vec<_> = self.settings.iter().map(|set| (set.path.clone(), setting_value(&file, set))).collect();
-        let blame = |wrong, set: &Change| match &set.option {
+        let blame = |wrong, set: &KeyChange| match &set.option {
             Some(option) => given_by(option, Some(&set.path), wrong),
             None => wrong,
         };
@@ -104,7 +104,7 @@ impl Changes {
                 file = file.with_axis(&set.path, &setting_value(&file, set))?;
             }
         }
-        for Change { path, value, option } in &self.axes {
+        for KeyChange { path, value, option } in &self.axes {
             let option = option.as_deref().unwrap_or("--axis");
             let values =
                 if option == "--architecture" { named_architecture::axis(&file, value) } else { value.clone() };
@@ -114,7 +114,7 @@ impl Changes {
     }
 }
 
-fn setting_value(file: &ScenarioFile, set: &Change) -> String {
+fn setting_value(file: &ScenarioFile, set: &KeyChange) -> String {
     let is_named = set.option.is_some() && set.path == "architecture";
     if is_named { named_architecture::value(file, &set.value) } else { set.value.clone() }
 }

@@ -1,7 +1,7 @@
 //! A recording in the place of a scenario, for callers that hold its runs in memory.
 
 use crate::experiment::{Sweep, SweepResult};
-use crate::prediction::what_if::{RecordedSession, Recording, RunPicker, WorkflowAnswer};
+use crate::prediction::what_if::{self, RecordedSession, RunPicker, WorkflowAnswer};
 use crate::problem::Problems;
 use crate::report::answer_page::AnswerPage;
 use crate::report::recordings::reproduction::reproduction_line;
@@ -11,9 +11,11 @@ use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::trace::{Trace, import};
 
-fn recording(name: &str, traces: Vec<Trace>) -> Result<Recording, Problems> {
+fn recording(name: &str, traces: Vec<Trace>) -> Result<what_if::Recording, Problems> {
     let mut runs = RunPicker::default();
-    for trace in traces { runs.add(trace); }
+    for trace in traces {
+        runs.add(trace);
+    }
     runs.recording(name, None)
 }
 

@@ -256,7 +256,9 @@ impl Resolver<'_> {
         let before = self.problems.list().len();
         let (efforts, pace) = (Arc::new(self.efforts(node)), self.pace(node));
         if key.name == "workflow" {
-            if let Some(scaled) = scaled { self.check_growth(scaled, None, &key.name); }
+            if let Some(scaled) = scaled {
+                self.check_growth(scaled, None, &key.name);
+            }
             let workflow = self.workflow(inner).filter(|_| self.problems.list().len() == before)?;
             return Some(Workload { efforts, pace, ..Workload::of_workflow(workflow, seed) });
         }

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use crate::binary::brooks;
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 3] = [("3cb26da", 1), ("bcbf2db", 2), ("39cf432", 3)];
+const RELEASES: [(&str, u32); 4] = [("3cb26da", 1), ("bcbf2db", 2), ("39cf432", 3), ("bcd8bce", 4)];
 
 fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
@@ -166,7 +166,7 @@ fn interrupted_old_sweep_stays_readable_and_is_not_resumed() {
 #[test]
 fn results_of_two_models_are_never_merged() {
     let second = "shards/shard-0002-of-0002";
-    let [old, new, _] = RELEASES.map(|(release, _)| fixtures(release));
+    let [old, new, ..] = RELEASES.map(|(release, _)| fixtures(release));
     copy(&new.path().join(second).join("parts"), &old.path().join(second).join("parts"));
     brooks("merge shards -o merged").within(&old).run().fails(2, "results of model 2 in a sweep of model 1");
     copy(&new.path().join(second), &old.path().join(second));

@@ -31,7 +31,7 @@ pub(crate) struct BestTeams {
     /// The kinds of the advised teams, the most frequent first.
     pub(crate) winners: Vec<WinningTeam>,
     /// The same with ties told apart, and without rare kinds.
-    pub(crate) standings: Vec<TeamStanding>,
+    pub(crate) standings: Vec<TeamRecord>,
     pub(crate) cost: Option<AdviceCost>,
     /// All teams under a typical condition of each of the first standings.
     pub(crate) trade_offs: Vec<TradeOff>,
@@ -44,7 +44,7 @@ pub(crate) struct BestTeams {
 }
 
 /// A kind of team that is the best under some conditions, or several that tie there.
-pub(crate) struct TeamStanding {
+pub(crate) struct TeamRecord {
     pub(crate) kinds: Vec<TeamKind>,
     /// Smallest and largest advised size.
     pub(crate) agents: (u32, u32),
@@ -143,7 +143,7 @@ impl BestTeams {
                 ranking.effects(&conditions, &advised.iter().map(|own| (own.point, own.value)).collect::<Vec<_>>());
         }
         let standings = ranking.standings(&advised, &conditions);
-        let trade_off = |team: &TeamStanding| {
+        let trade_off = |team: &TeamRecord| {
             let point = team.points[team.points.len() / 2];
             let group = groups.iter().find(|group| group.contains(&point))?;
             Some(TradeOff::new(&ranking, group, advised.iter().find(|own| own.point == point)?))
@@ -199,7 +199,7 @@ impl Ranking<'_> {
         Some(GridCell { team: self.priced(advice.point)?, value: advice.value, ties, is_settled: advice.is_settled })
     }
 
-    fn standings(&self, advised: &[ConditionAdvice], conditions: &[usize]) -> Vec<TeamStanding> {
+    fn standings(&self, advised: &[ConditionAdvice], conditions: &[usize]) -> Vec<TeamRecord> {
         let kinds_of = |own: &ConditionAdvice| -> BTreeSet<TeamKind> {
             own.ties.iter().chain([&own.point]).map(|&point| self.kind(point)).collect()
         };
@@ -226,9 +226,9 @@ impl Ranking<'_> {
             };
             let place = conditions.iter().filter_map(shared).max().filter(|_| !self.store.is_sampled);
             let mostly_at = place.map(|(_, point, axis)| self.store.settings(point, &[axis]).concat());
-            TeamStanding { kinds, agents: self.sizes(&points), wins: points.len(), mostly_at, points }
+            TeamRecord { kinds, agents: self.sizes(&points), wins: points.len(), mostly_at, points }
         };
-        let mut standings: Vec<TeamStanding> = points_of.into_iter().map(standing).collect();
+        let mut standings: Vec<TeamRecord> = points_of.into_iter().map(standing).collect();
         standings.sort_by_key(|team| Reverse(team.wins));
         standings
     }
@@ -239,10 +239,12 @@ impl Ranking<'_> {
     }
 
     /// Returns by how much a team's share of the wins differs between the values of a condition.
-    fn influence(&self, team: &TeamStanding, advised: &[ConditionAdvice], axis: usize) -> f64 {
+    fn influence(&self, team: &TeamRecord, advised: &[ConditionAdvice], axis: usize) -> f64 {
         let mut counts = vec![(0.0, 0.0); self.store.axes[axis].values.len()];
         team.points.iter().for_each(|&point| counts[self.store.level(point, axis)].0 += 1.0);
-        for own in advised { counts[self.store.level(own.point, axis)].1 += 1.0; }
+        for own in advised {
+            counts[self.store.level(own.point, axis)].1 += 1.0;
+        }
         let shares = || counts.iter().filter(|(_, all)| *all > 0.0).map(|(wins, all)| wins / all);
         shares().fold(0.0, f64::max) - shares().fold(1.0, f64::min)
     }
@@ -258,7 +260,7 @@ impl Ranking<'_> {
         kinds.iter().map(winner).collect()
     }
 
-    fn grid(&self, effects: &[ConditionEffect], advised: &[ConditionAdvice], first: Option<&TeamStanding>) -> TeamGrid {
+    fn grid(&self, effects: &[ConditionEffect], advised: &[ConditionAdvice], first: Option<&TeamRecord>) -> TeamGrid {
         let store = self.store;
         let influence = |axis| first.map(|team| self.influence(team, advised, axis)).filter(|by| *by >= DECISIVE);
         let mut ranked: Vec<(usize, f64)> =

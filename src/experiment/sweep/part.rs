@@ -64,7 +64,9 @@ impl PartLayout<'_> {
             row.metrics = metrics.iter().map(|&index| *row.metrics.get(index?)?).collect();
             let batches = row.incidents.get(self.incidents.len()..).and_then(BatchMeans::from_numbers);
             row.incidents = incidents.iter().map_while(|&index| row.incidents.get(index).copied()).collect();
-            if let Some(batches) = batches { row.set_batch_means(batches); }
+            if let Some(batches) = batches {
+                row.set_batch_means(batches);
+            }
             Finished { number, row, runs }
         });
         arranged.collect()

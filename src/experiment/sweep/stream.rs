@@ -57,7 +57,7 @@ impl Baselines {
 }
 
 /// What all blocks of a sweep use.
-struct SharedState<'c> {
+struct SharedRuns<'c> {
     /// The settings that turn a point into its baseline.
     settings: Vec<(&'static str, Node)>,
     baselines: Baselines,
@@ -96,7 +96,7 @@ impl Sweep<'_> {
         sink: &mut dyn FnMut(Vec<Finished>),
     ) -> Result<bool, Problems> {
         let focus = || if self.is_adaptive() { self.focus() } else { Focus::new(self.file, None) };
-        let mut state = SharedState {
+        let mut state = SharedRuns {
             settings: baseline_settings(&self.file.baseline()),
             baselines: Baselines::default(),
             samplers: Samplers::default(),
@@ -132,7 +132,7 @@ impl Sweep<'_> {
         ((budget.min(round()) / expected.max(1)) as usize).clamp(1, MAX_POINTS)
     }
 
-    fn run_block(&self, plan: &BlockPlan, state: &mut SharedState<'_>) -> Result<Option<Vec<Finished>>, Problems> {
+    fn run_block(&self, plan: &BlockPlan, state: &mut SharedRuns<'_>) -> Result<Option<Vec<Finished>>, Problems> {
         let points: Vec<PointValues<'_>> = plan.numbers.iter().map(|&number| self.point(number)).collect();
         let mut jobs = Vec::with_capacity(points.len());
         let mut problems = Problems::default();
@@ -183,7 +183,7 @@ impl Sweep<'_> {
         points: &[PointValues<'_>],
         jobs: &[PointJob],
         works: &[WorkBounds],
-        state: &mut SharedState<'_>,
+        state: &mut SharedRuns<'_>,
     ) -> Option<Vec<RaceScale>> {
         let has_corrections = state.focus.as_ref().is_some_and(Focus::has_corrections);
         let baselines = if has_corrections { self.run_baselines(points, jobs, works, state)? } else { Vec::new() };
@@ -243,12 +243,12 @@ impl Sweep<'_> {
         points: &[PointValues<'_>],
         jobs: &[PointJob],
         works: &[WorkBounds],
-        state: &mut SharedState<'_>,
+        state: &mut SharedRuns<'_>,
     ) -> Option<Vec<SharedBaseline>> {
         if !self.has_baselines {
             return Some(vec![None; jobs.len()]);
         }
-        let SharedState { settings, baselines, samplers, control, .. } = state;
+        let SharedRuns { settings, baselines, samplers, control, .. } = state;
         let bases: Vec<PointValues<'_>> = points.iter().map(|point| with(point, settings)).collect();
         let keys: Vec<String> = bases.iter().map(|base| key_of(base)).collect();
         let own: BTreeMap<String, usize> = points.iter().map(|point| key_of(point)).zip(0..).collect();

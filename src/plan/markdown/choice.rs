@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::plan::draft::Draft;
 use crate::plan::markdown::describe::describe;
-use crate::plan::markdown::doubt::Choice;
+use crate::plan::markdown::doubt::ListChoice;
 use crate::plan::markdown::evidence::{self, MIN_SCORE, TASK_COLUMN};
 use crate::plan::markdown::lists::{self, ListRole};
 use crate::plan::markdown::sets::{self, TaskSet};
@@ -47,7 +47,7 @@ pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'
     let mut tasks = refine(outline, &sets, outermost);
     drop_repeated(outline, &mut tasks);
     drop_recap(draft, file, outline, &mut tasks);
-    let stray = Choice { outline, sets: &sets, best, tasks: &tasks }.stray_checkboxes();
+    let stray = ListChoice { outline, sets: &sets, best, tasks: &tasks }.stray_checkboxes();
     let mut status = StatusReader::new(outline);
     let has_work = stray.iter().any(|&node| !status.is_finished(node));
     if has_work && outline.nodes[tasks[0]].is_heading() && tasks.iter().all(|&task| status.is_finished(task)) {
@@ -55,7 +55,7 @@ pub(in crate::plan) fn choose(draft: &mut Draft, file: &str, outline: &Outline<'
         tasks.extend(stray);
         tasks.sort_unstable();
     } else {
-        Choice { outline, sets: &sets, best, tasks: &tasks }.report(draft, file);
+        ListChoice { outline, sets: &sets, best, tasks: &tasks }.report(draft, file);
     }
     Some(tasks)
 }

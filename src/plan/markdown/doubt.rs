@@ -21,14 +21,14 @@ const FRAGMENT: usize = 3;
 const MAX_RIVALS: usize = 3;
 
 /// The tasks that were chosen, and the set with the most evidence that led to them.
-pub(super) struct Choice<'c, 'a> {
+pub(super) struct ListChoice<'c, 'a> {
     pub(super) outline: &'c Outline<'a>,
     pub(super) sets: &'c [TaskSet],
     pub(super) best: &'c TaskSet,
     pub(super) tasks: &'c [usize],
 }
 
-impl Choice<'_, '_> {
+impl ListChoice<'_, '_> {
     /// Records the rivals, and warns about the doubts that no other list would settle.
     pub(super) fn report(&self, draft: &mut Draft, file: &str) {
         let outline = self.outline;

@@ -20,7 +20,7 @@ use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::recordings::reproduction::{mark_unreliable, unreliable};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Table};
-use crate::report::sweeps::rows::{self, Values};
+use crate::report::sweeps::rows;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::{footer, sweeps::sweep, sweeps::sweep_page};
 use crate::trace::Trace;
@@ -365,7 +365,7 @@ impl WhatIfReport<'_> {
         let mut series = rows::series(&self.answer.result);
         for column in &mut series {
             let name = column.name.clone();
-            let Values::Real(values) = &mut column.values else { continue };
+            let rows::Values::Real(values) = &mut column.values else { continue };
             for (row, value) in values.iter_mut().enumerate() {
                 if let Some(end) = self.end(row, &name) {
                     *value = Some(end).filter(|end| end.is_finite());

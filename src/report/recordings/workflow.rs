@@ -64,7 +64,11 @@ impl WorkflowReport<'_> {
         let row = self.advised().nth(self.advised().count() / 2).filter(|_| !self.answer.is_unreliable())?;
         let result = &self.answer.result;
         let runs = result.rows.iter().map(|row| row.runs as u64).sum();
-        self.focus.source.study((&result.axes, &self.point(row).axes), runs, crate::experiment::causes::Subject::diagnose)
+        self.focus.source.study(
+            (&result.axes, &self.point(row).axes),
+            runs,
+            crate::experiment::causes::Subject::diagnose,
+        )
     }
 
     /// Returns the values of a row on the axes other than the concurrency.
@@ -369,7 +373,7 @@ impl WorkflowReport<'_> {
     fn more_columns(&self) -> Vec<Series> {
         let column = |name: String, of: &dyn Fn(&WorkflowRow) -> Option<f64>| Series {
             name,
-            values: Values::Real(self.answer.rows.iter().map(of).collect()),
+            values: rows::Values::Real(self.answer.rows.iter().map(of).collect()),
         };
         let mut all = vec![
             column("failed_share".to_owned(), &|row| Some(row.failed_share)),
@@ -444,7 +448,7 @@ impl Report for WorkflowReport<'_> {
         let mut series = rows::series(&self.answer.result);
         let flags = |name: &str, of: &dyn Fn(&WorkflowRow) -> bool| Series {
             name: name.to_owned(),
-            values: Values::Text(self.answer.rows.iter().map(|row| of(row).to_string()).collect()),
+            values: rows::Values::Text(self.answer.rows.iter().map(|row| of(row).to_string()).collect()),
         };
         series.extend(self.more_columns());
         series.extend([
@@ -462,7 +466,7 @@ impl Report for WorkflowReport<'_> {
             values["order_unknown"] = row.is_order_unknown.into();
         }
         for Series { name, values } in self.more_columns() {
-            let Values::Real(values) = values else { continue };
+            let rows::Values::Real(values) = values else { continue };
             for (row, value) in document["rows"].as_array_mut().into_iter().flatten().zip(values) {
                 row[&name] = value.into();
             }

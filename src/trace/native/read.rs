@@ -59,12 +59,12 @@ impl<R: BufRead> Iterator for Reader<R> {
         let first = self.line + 1;
         loop {
             match self.next_value(&mut problems) {
-                Line::End => {
+                NativeLine::End => {
                     self.is_over = true;
                     break;
                 }
-                Line::Bad => {}
-                Line::Value(value) if value.get("record").and_then(Value::as_str) == Some("header") => {
+                NativeLine::Bad => {}
+                NativeLine::Value(value) if value.get("record").and_then(Value::as_str) == Some("header") => {
                     let line = self.line;
                     if draft.is_none() && problems.is_empty() {
                         let mut position = ObjectPosition { file: &self.file, line, problems: &mut problems };
@@ -74,7 +74,7 @@ impl<R: BufRead> Iterator for Reader<R> {
                         break;
                     }
                 }
-                Line::Value(value) => {
+                NativeLine::Value(value) => {
                     let mut position = ObjectPosition { file: &self.file, line: self.line, problems: &mut problems };
                     if let Some(draft) = &mut draft {
                         draft.step(value, &mut position);
@@ -103,18 +103,18 @@ impl<R: BufRead> Iterator for Reader<R> {
 }
 
 /// The next line.
-enum Line {
+enum NativeLine {
     Value(Value),
     Bad,
     End,
 }
 
 impl<R: BufRead> Reader<R> {
-    fn next_value(&mut self, problems: &mut Problems) -> Line {
+    fn next_value(&mut self, problems: &mut Problems) -> NativeLine {
         let mut bytes = Vec::new();
         loop {
             if self.is_over {
-                return Line::End;
+                return NativeLine::End;
             }
             bytes.clear();
             let mut limited = (&mut self.source).take(MAX_LINE as u64 + 1);
@@ -125,18 +125,18 @@ impl<R: BufRead> Reader<R> {
                 Ok(0) => {
                     self.line -= 1;
                     self.is_over = true;
-                    return Line::End;
+                    return NativeLine::End;
                 }
                 Ok(_) if bytes.len() > MAX_LINE => {
                     position.bad("", "the line is too long", "lines of at most 64 MiB");
                     self.skip_line();
-                    return Line::Bad;
+                    return NativeLine::Bad;
                 }
                 Ok(_) => {}
                 Err(error) => {
                     position.bad("", format!("the file cannot be read further: {error}"), "an undamaged file");
                     self.is_over = true;
-                    return Line::Bad;
+                    return NativeLine::Bad;
                 }
             }
             let line = bytes.trim_ascii();
@@ -144,13 +144,13 @@ impl<R: BufRead> Reader<R> {
                 continue;
             }
             return match serde_json::from_slice(line) {
-                Ok(value) => Line::Value(value),
+                Ok(value) => NativeLine::Value(value),
                 Err(error) => {
                     let text = error.to_string();
                     let text = text.rsplit_once(" at line ").map_or(text.as_str(), |(text, _)| text);
                     let message = format!("not JSON: {text}, column {}", error.column());
                     position.bad("", message, "one JSON object per line");
-                    Line::Bad
+                    NativeLine::Bad
                 }
             };
         }
@@ -178,12 +178,12 @@ impl<R: BufRead> Reader<R> {
         let mut ignored = Problems::default();
         loop {
             match self.next_value(&mut ignored) {
-                Line::End => return,
-                Line::Value(value) if value.get("record").and_then(Value::as_str) == Some("header") => {
+                NativeLine::End => return,
+                NativeLine::Value(value) if value.get("record").and_then(Value::as_str) == Some("header") => {
                     self.header = Some((self.line, value));
                     return;
                 }
-                Line::Value(_) | Line::Bad => {}
+                NativeLine::Value(_) | NativeLine::Bad => {}
             }
         }
     }

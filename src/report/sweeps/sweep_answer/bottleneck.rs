@@ -25,7 +25,14 @@ impl Bottleneck {
         let diagnose = || {
             let (sweep, row) = (view.sweep, studied_row(view)?);
             let runs = sweep.rows.iter().map(|row| row.runs as u64).sum();
-            Some((row, self.source.study((&sweep.axes, &sweep.rows[row].axes), runs, crate::experiment::causes::Subject::diagnose)?))
+            Some((
+                row,
+                self.source.study(
+                    (&sweep.axes, &sweep.rows[row].axes),
+                    runs,
+                    crate::experiment::causes::Subject::diagnose,
+                )?,
+            ))
         };
         self.found.get_or_init(diagnose).as_ref()
     }

@@ -1,6 +1,6 @@
 //! The headline of a large sweep: which team is best where, what it costs, and what the runs leave open.
 
-use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamStanding};
+use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamRecord};
 use crate::experiment::summary::costs::CheaperTeam;
 use crate::experiment::summary::ranking::{MUCH_CHEAPER, TeamKind};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
@@ -62,9 +62,9 @@ pub(super) fn kind_names(kinds: &[TeamKind]) -> String {
 }
 
 /// Accounts for the conditions under which the first team is not the best.
-fn rest(best: &BestTeams, others: &[TeamStanding]) -> String {
+fn rest(best: &BestTeams, others: &[TeamRecord]) -> String {
     let named = &others[..others.len().min(NAMED)];
-    let clause = |team: &TeamStanding| {
+    let clause = |team: &TeamRecord| {
         let place = team.mostly_at.as_ref().map_or(String::new(), |setting| format!(", mostly at {setting}"));
         let verb = if team.kinds.len() > 1 { "tie" } else { "is best" };
         format!("{} {verb} under {}{place}", kind_names(&team.kinds), count(team.wins))

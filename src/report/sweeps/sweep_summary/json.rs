@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use crate::experiment::causes::Cause;
-use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, TeamStanding, WinningTeam};
+use crate::experiment::summary::best_teams::{ConditionEffect, GridCell, GridSide, TeamRecord, WinningTeam};
 use crate::experiment::summary::costs::{AdviceCost, CheaperTeam};
 use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeFigures, ValueRange};
 use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
@@ -103,7 +103,7 @@ fn priced(PricedTeam { agents, kind, time, cost }: &PricedTeam) -> Value {
     json!({ "agents": agents, "architecture": kind.architecture, "settings": kind.settings, "time_s": time, "cost": cost })
 }
 
-fn standing(team: &TeamStanding) -> Value {
+fn standing(team: &TeamRecord) -> Value {
     json!({
         "teams": kinds(&team.kinds), "tie": team.kinds.len() > 1, "agents_least": team.agents.0,
         "agents_most": team.agents.1, "conditions": team.wins, "mostly_at": team.mostly_at,
