@@ -18,7 +18,7 @@ use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::{Chart, ChartMark, ChartSeries, Frame};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::rows::{self, Series, Values};
+use crate::report::sweeps::rows::{self, Series};
 use crate::report::wording::causes;
 
 /// The most rows of the table on a screen.
@@ -60,15 +60,12 @@ impl WorkflowReport<'_> {
     }
 
     /// Studies the advised concurrency under the median conditions.
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
     fn diagnosis(&self) -> Option<Diagnosis> {
         let row = self.advised().nth(self.advised().count() / 2).filter(|_| !self.answer.is_unreliable())?;
         let result = &self.answer.result;
         let runs = result.rows.iter().map(|row| row.runs as u64).sum();
-        self.focus.source.study(
-            (&result.axes, &self.point(row).axes),
-            runs,
-            crate::experiment::causes::Subject::diagnose,
-        )
+        self.focus.source.study((&result.axes, &self.point(row).axes), runs, |team| team.diagnose())
     }
 
     /// Returns the values of a row on the axes other than the concurrency.

@@ -396,8 +396,9 @@ fn times_json(times: &Times) -> Value {
 
 impl ReplayedRun {
     /// Ranks the roles of a workflow, if its simulation takes about as long as the recording.
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
     fn ranked_roles(&self) -> Option<String> {
-        let diagnosis = self.source.study((&[], &[]), 1, crate::experiment::causes::Subject::diagnose)?;
+        let diagnosis = self.source.study((&[], &[]), 1, |team| team.diagnose())?;
         let mut recorded = self.replay.recorded.into_iter().chain([self.replay.replayed]);
         causes::roles(&diagnosis)
             .filter(|_| recorded.any(|time| (diagnosis.seconds / time.as_secs() - 1.0).abs() <= 0.1))

@@ -21,18 +21,12 @@ impl Bottleneck {
         Bottleneck { source: focus.source.clone(), found: OnceLock::new() }
     }
 
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
     fn get(&self, view: &SweepView<'_>) -> Option<&(usize, Diagnosis)> {
         let diagnose = || {
             let (sweep, row) = (view.sweep, studied_row(view)?);
             let runs = sweep.rows.iter().map(|row| row.runs as u64).sum();
-            Some((
-                row,
-                self.source.study(
-                    (&sweep.axes, &sweep.rows[row].axes),
-                    runs,
-                    crate::experiment::causes::Subject::diagnose,
-                )?,
-            ))
+            Some((row, self.source.study((&sweep.axes, &sweep.rows[row].axes), runs, |team| team.diagnose())?))
         };
         self.found.get_or_init(diagnose).as_ref()
     }
