@@ -151,7 +151,7 @@ fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayCommand) -> Com
     for (place, Question { number, name, runs, .. }) in questions.into_iter().enumerate() {
         let recording = Recording::of(&name, runs, &args.prices, input::files(PathBuf::new(), ""))?;
         let file = changed(console, recording.scenario.file.clone(), args, options)?;
-        let (sweep, command) = (Sweep::new(&file, file.replications()), repeat(file.seed()));
+        let (sweep, command) = (Sweep::new(&file, file.replications()).with_ties(), repeat(file.seed()));
         let result = on_threads(None, || sweep.run(&|_| ()))??;
         recording.print_notes(console);
         if has_several && console.is_prose() {

@@ -50,7 +50,7 @@ impl RecordingAnswer {
     pub fn new(name: &str, traces: Vec<Trace>) -> Result<RecordingAnswer, Problems> {
         let recording = recording(name, traces)?;
         let file = recording.with_sizes()?;
-        let sweep = Sweep::new(&file, file.replications());
+        let sweep = Sweep::new(&file, file.replications()).with_ties();
         let (result, focus) = (sweep.run(&|_| ())?, sweep.focus());
         let (page, advised_size) = match (&recording.session, WorkflowAnswer::new(&file, &sweep, &result)?) {
             (Some(RecordedSession { trace, what_if, reproduction }), _) => {

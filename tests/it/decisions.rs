@@ -212,3 +212,14 @@ fn renaming_a_task_passes_the_check_and_doubling_it_does_not() {
     let failed = brooks("check --despite-changes").within(&folder).run();
     assert!(failed.stdout.starts_with("fail"), "{}", failed.stdout);
 }
+
+#[test]
+fn library_rows_hold_only_incidents_unless_ties_are_asked_for() {
+    let file = brooks::ScenarioFile::open("hello", &brooks::no_files()).unwrap().with_axis("agents", "2,4").unwrap();
+    let longest = |sweep: brooks::Sweep<'_>| {
+        sweep.run(&|_| ()).unwrap().rows.iter().map(|row| row.incidents.len()).max().unwrap()
+    };
+    let kinds = brooks::record::INCIDENTS.len();
+    assert!(longest(brooks::Sweep::new(&file, 5)) <= kinds);
+    assert!(longest(brooks::Sweep::new(&file, 5).with_ties()) > kinds);
+}

@@ -32,7 +32,7 @@ fn words(command: &str) -> Vec<String> {
 
 #[test]
 fn the_readme_shows_real_output() {
-    assert_eq!(check(Path::new("README.md")), 1, "the README shows one forecast");
+    assert_eq!(check(Path::new("README.md")), 2, "the README shows a workflow and a forecast");
 }
 
 #[test]

@@ -55,7 +55,7 @@ impl Job {
 pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Failure> {
     let Job { original, changes, file, replications, wanted } = Job::new(question)?;
     let command = command("sweep", &question.setup, &changes, &[("-r", replications.to_string())]);
-    let sweep = Sweep::new(&file, replications);
+    let sweep = Sweep::new(&file, replications).with_ties();
     let result = points::complete(&sweep, parts)?;
     let scenario = file.scenario()?;
     let origin = Provenance {

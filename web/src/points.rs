@@ -15,7 +15,7 @@ type Rows = Vec<(usize, PointResult)>;
 pub(crate) fn answer(question: &CurveQuestion, (part, parts): (usize, usize)) -> Vec<u8> {
     let bytes = || {
         let Job { file, replications, .. } = Job::new(question).ok()?;
-        let sweep = Sweep::new(&file, replications);
+        let sweep = Sweep::new(&file, replications).with_ties();
         let rows = run(&sweep, &mut (part..sweep.points()).step_by(parts.max(1))).ok()?;
         postcard::to_allocvec(&rows).ok()
     };

@@ -38,7 +38,7 @@ pub(super) fn sweep<'a>(file: &'a ScenarioFile, args: &SweepArgs) -> Result<Swee
     let sweep = if file.is_adaptive() && !is_stated {
         Sweep::new(file, file.first_replications()).adaptive(args.max_reps)
     } else {
-        Sweep::new(file, 1).with_replications(replications(args, file)?)
+        Sweep::new(file, 1).with_ties().with_replications(replications(args, file)?)
     };
     Ok(if args.independent { sweep.independent() } else { sweep })
 }

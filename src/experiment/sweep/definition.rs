@@ -40,13 +40,22 @@ pub struct Sweep<'a> {
     pub(super) chosen: Option<Vec<Vec<Node>>>,
     /// With adaptive runs, the most replications of a point.
     pub(super) adaptive: Option<u64>,
+    pub(super) has_ties: bool,
 }
 
 impl<'a> Sweep<'a> {
     /// Creates the sweep of a scenario; without an axis it has one point, the scenario itself.
     pub fn new(file: &'a ScenarioFile, replications: u64) -> Sweep<'a> {
         let replications = ReplicationCount::Fixed(replications);
-        Sweep { file, replications, is_independent: false, has_baselines: true, chosen: None, adaptive: None }
+        Sweep {
+            file,
+            replications,
+            is_independent: false,
+            has_baselines: true,
+            chosen: None,
+            adaptive: None,
+            has_ties: false,
+        }
     }
 
     /// Sets the rule for the number of replications.
@@ -57,7 +66,13 @@ impl<'a> Sweep<'a> {
     /// Makes the runs adaptive. After the replications of every point, the teams that may still be advised under their
     /// conditions get more, up to `most`, until the advice is settled.
     pub fn adaptive(self, most: u64) -> Sweep<'a> {
-        Sweep { adaptive: Some(most), ..self }
+        Sweep { adaptive: Some(most), ..self.with_ties() }
+    }
+
+    /// Lets reports tell ties from wins, as those of `brooks sweep` do. Adaptive runs imply this. The rows then carry the
+    /// data for paired comparisons after their `incidents`, so read those with `PointResult::incident`.
+    pub fn with_ties(self) -> Sweep<'a> {
+        Sweep { has_ties: true, ..self }
     }
 
     /// Returns true if the runs are adaptive.

@@ -100,7 +100,7 @@ impl Sweep<'_> {
             settings: baseline_settings(&self.file.baseline()),
             baselines: Baselines::default(),
             samplers: Samplers::default(),
-            focus: has_choice(self.axes()).then(focus),
+            focus: (self.has_ties && has_choice(self.axes())).then(focus),
             control,
         };
         let rivals = || RivalIndex::new(self.axes(), self.chosen.as_deref());
