@@ -19,7 +19,7 @@ team:
     error_rate: 0.05
     conflict_probability: 0.02
 prices: { input: 3.00, output: 15.00 }
-architecture: self_claim
+architecture: { self_claim: { claims: at_commit, pick: random, announce: everybody } }
 sweep:
   scaling: [fixed, scaled]
   architecture:

@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 
+use crate::cli::regular_file;
+
 /// Exit code after a signal.
 pub(super) const EXIT_CODE: u8 = 130;
 
@@ -40,7 +42,16 @@ pub(super) fn is_requested() -> bool {
 /// Returns the files that a signal removes. Hold the lock while creating one.
 pub(super) fn unfinished_files() -> MutexGuard<'static, BTreeSet<PathBuf>> {
     static INSTALL: Once = Once::new();
-    // Signals that the caller ignores or handles itself, as `nohup` and Python do, are left alone.
-    INSTALL.call_once(|| drop(ctrlc::try_set_handler(handle)));
+    // The handler takes SIGHUP too, so `nohup` must do without it. A Python process handles its own signals.
+    if !regular_file::is_scoped() {
+        INSTALL.call_once(|| drop((!ignores_hangup()).then(|| ctrlc::set_handler(handle))));
+    }
     UNFINISHED.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Returns true if Linux reports that the process ignores SIGHUP, the lowest bit of the mask.
+fn ignores_hangup() -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let mask = status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    mask.is_some_and(|mask| mask & 1 == 1)
 }

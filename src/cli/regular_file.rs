@@ -31,6 +31,11 @@ pub(super) fn scoped<T>(command: impl FnOnce() -> T) -> T {
     result
 }
 
+/// Returns true during a call of [`scoped`].
+pub(super) fn is_scoped() -> bool {
+    inputs().scopes > 0
+}
+
 /// Returns true if the command has opened this file, however its path is spelt.
 pub(super) fn is_input(path: &Path) -> bool {
     path.canonicalize().is_ok_and(|path| inputs().paths.contains(&path))

@@ -143,6 +143,8 @@ fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayCommand) -> Com
     }
     let (questions, count) = questions(console, args)?;
     let has_several = questions.len() > 1;
+    // The JSON of several runs is a list, even if they share one answer.
+    let is_list = has_several || questions.iter().any(|question| question.runs.picked().len() > 1);
     if args.page.html.is_some() && has_several {
         let message = "--html shows the prediction for one run; the files contain several";
         return Err(Failure::Usage(message.to_owned()));
@@ -164,7 +166,7 @@ fn what_if(console: &Console, args: &ReplayArgs, options: &ReplayCommand) -> Com
             WhatIfSweep { file: &file, sweep: &sweep, session: recording.scenario.session.as_ref(), command: &command };
         question.report(&result, |report| {
             match console.format {
-                Format::Json if has_several => documents.push(report.json()),
+                Format::Json if is_list => documents.push(report.json()),
                 Format::Csv if has_several => tables.push((name.clone(), report.csv())),
                 _ => console.emit(report, args.page.html.as_deref())?,
             }

@@ -303,7 +303,7 @@ fn work_that_the_end_cuts_off_is_a_duplicate() {
     assert_eq!(judged_scenario(&scenario("at_decision"), "duplicate work").0, 0);
     let run = brooks("run -").stdin(scenario("at_commit").as_bytes()).run().done();
     assert!(run.contains("where the time went: duplicated work 50 %\n"), "{run}");
-    assert!(run.contains("Bottleneck: agents that pick the same task."), "{run}");
+    assert!(run.contains("Bottleneck: agents that pick the same task"), "{run}");
 }
 
 #[test]

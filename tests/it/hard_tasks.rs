@@ -99,7 +99,8 @@ fn every_format_counts_escalated_tasks() {
     assert!(text.contains("3 tasks escalated, 3 done by a person") && text.contains("escalates"), "{text}");
     assert_eq!(run("run s.yaml --format json").json()["metrics"]["escalated_tasks"].as_f64(), Some(3.0));
     let csv = run("run s.yaml --format csv").done();
-    assert!(csv.contains(",escalated_tasks\n") && csv.ends_with(",3\n"), "{csv}");
+    let (header, row) = csv.split_once('\n').unwrap();
+    assert!(header.split(',').zip(row.trim().split(',')).any(|cell| cell == ("escalated_tasks", "3")), "{csv}");
     assert!(run("sweep s.yaml -n 1,2 -r 2 --wide").done().contains("escalated"));
     let sweep = run("sweep s.yaml -n 1,2 -r 2 -o out").done();
     assert!(sweep.contains("Tasks escalated per run: 3") && sweep.contains("escalation.people"), "{sweep}");

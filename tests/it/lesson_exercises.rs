@@ -63,7 +63,7 @@ fn check_scaling(lesson: Lesson) -> Option<bool> {
                 && eight > eighteen
                 && is_close(more, eighteen, 0.001)
         }
-        "work-and-span" => commands::<1>(lesson).iter().all(|it| output(it).contains("this team: waiting for a lock")),
+        "work-and-span" => commands::<1>(lesson).iter().all(|it| output(it).contains("Bottleneck: locks")),
         // 19 = 45 (1 - p + p / 3)
         "amdahl" => commands::<1>(lesson).iter().all(|it| output(it).starts_with("p = 0.867")),
         "talk" => {

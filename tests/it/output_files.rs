@@ -30,7 +30,7 @@ fn no_command_replaces_an_input() {
     let folder = project();
     for (line, input) in [
         ("forecast team.yaml -r 10 --schedule plan.md", "plan.md"),
-        ("forecast team.yaml -r 10 --save ./team.yaml", "team.yaml"),
+        ("forecast team.yaml -r 10 --schedule ./team.yaml", "team.yaml"),
         ("baseline record team.yaml --replace -o team.yaml", "team.yaml"),
         ("replay run.steps.jsonl --trace-out run.steps.jsonl", "run.steps.jsonl"),
         ("fit times.html --html times.html", "times.html"),
@@ -58,7 +58,6 @@ mod unix {
     use std::process::Command;
 
     use super::*;
-    use crate::binary::Ran;
 
     #[test]
     fn writes_through_links_and_keeps_permissions() {
@@ -96,19 +95,23 @@ mod unix {
     }
 
     #[test]
+    #[cfg(target_os = "linux")]
     fn slow_interrupted_write_leaves_no_temporary_file() {
         let folder = project();
         let trace = fs::read(folder.path().join("run.steps.jsonl")).unwrap();
         fs::write(folder.path().join("many.steps.jsonl"), trace.repeat(2000)).unwrap();
         let line = "import auto many.steps.jsonl -o out/all.steps.jsonl.zst -q";
-        let mut child = brooks(line).within(&folder).spawn();
+        // The tests may run under `nohup`.
+        let mut command = Command::new("env");
+        command.args(["--default-signal", env!("CARGO_BIN_EXE_brooks")]).args(line.split(' ')).current_dir(&folder);
+        let mut child = command.stdout(std::process::Stdio::null()).spawn().unwrap();
         let out = folder.path().join("out");
         while !out.is_dir() || names(&out).is_empty() {
             assert!(child.try_wait().unwrap().is_none(), "it ended before it wrote anything");
             std::thread::yield_now();
         }
         assert!(Command::new("kill").arg(child.id().to_string()).status().unwrap().success());
-        Ran::of(line.to_owned(), child).exits(130);
+        assert_eq!(child.wait().unwrap().code(), Some(130));
         assert_eq!(names(&out), [""; 0]);
     }
 }

@@ -71,7 +71,7 @@ fn mistakes_are_told_with_their_exit_codes() {
 
 #[test]
 fn slow_json_has_the_promised_keys() {
-    let import = json(&["import", "auto", "traces"]);
+    let import = json(&["import", "auto", PREASSIGNED, SELF_CLAIM]);
     let keys = [
         "trace",
         "format",
@@ -97,7 +97,7 @@ fn slow_json_has_the_promised_keys() {
     for key in ["runs", "median_ape_percent", "p95_ape_percent", "max_ape_percent", "counts_equal"] {
         assert!(!replay["summary"][key].is_null(), "{key}");
     }
-    let analyze = json(&["analyze", "traces", "--by", "architecture"]);
+    let analyze = json(&["analyze", PREASSIGNED, SELF_CLAIM, "--by", "architecture"]);
     for group in analyze["groups"].as_array().expect("a list") {
         assert!(["architecture", "runs", "completed", "wall_clock_s", "llm_calls"].iter().all(|k| !group[k].is_null()));
     }
@@ -131,13 +131,13 @@ fn commands_agree_on_the_figures() {
 
 #[test]
 fn csv_has_a_row_a_run() {
-    let csv = said(&["import", "auto", "traces", "--format", "csv"]);
+    let csv = said(&["import", "auto", PREASSIGNED, SELF_CLAIM, "--format", "csv"]);
     assert!(csv.starts_with("trace,format,llm_calls,agents,"), "{csv}");
     assert_eq!(csv.lines().count(), 3);
-    let csv = said(&["replay", "traces", "--format", "csv"]);
+    let csv = said(&["replay", PREASSIGNED, SELF_CLAIM, "--format", "csv"]);
     assert_eq!(csv.lines().next(), Some("trace,recorded_s,replayed_s,ape_percent,counts_equal"));
     assert_eq!(csv.lines().count(), 3);
-    let csv = said(&["analyze", "traces", "--by", "architecture", "--format", "csv"]);
+    let csv = said(&["analyze", PREASSIGNED, SELF_CLAIM, "--by", "architecture", "--format", "csv"]);
     assert!(csv.starts_with("architecture,runs,completed,wall_clock_s.mean,"), "{csv}");
     assert_eq!(csv.lines().count(), 3);
 }
@@ -276,7 +276,7 @@ fn columns_say_what_a_table_means() {
 
 #[test]
 fn few_runs_are_not_tested() {
-    let text = said(&["analyze", "traces"]);
+    let text = said(&["analyze", PREASSIGNED, SELF_CLAIM]);
     assert!(text.contains("no tests: there are too few runs") && !text.contains("Mann-Whitney"), "{text}");
     assert!(text.starts_with("no speedups: ") && text.contains("\n2 recorded runs, 2 completed\n"), "{text}");
     assert!(said(&["analyze", SELF_CLAIM]).contains("\none recorded run, completed\n"));

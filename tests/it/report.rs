@@ -47,11 +47,12 @@ fn the_same_page_whatever_the_threads_and_the_shards() {
         assert!(page == read(at.join(other)), "{what}: another page");
     }
     assert_eq!(done(at, "report one -o -"), page);
-    // Every point by its digest, and the command by which it is made again.
+    // The digest of all points, and the command by which it is made again.
     let csv = read(at.join("one/sweep.csv"));
-    let digests: Vec<&str> = csv.lines().skip(1).filter_map(|line| line.rsplit(',').next()).collect();
-    assert_eq!(digests.len(), 12);
-    assert!(digests.iter().all(|digest| page.contains(digest)));
+    assert_eq!(csv.lines().count(), 1 + 12);
+    let digest =
+        serde_json::from_str::<serde_json::Value>(&done(at, "report one --format json")).unwrap()["digest"].clone();
+    assert!(page.contains(digest.as_str().unwrap()));
     let typed = page.split("<dt>the sweep</dt><dd><code>brooks ").nth(1).and_then(|rest| rest.split('<').next());
     let typed = typed.expect("a command").replace("-o DIR", "-o again");
     assert_eq!(typed, "sweep hello -n 1..4 --reps 6 --seed 42 -o again");

@@ -173,6 +173,15 @@ impl Maker {
             // A vote goes with neither batches nor a learned policy; tests/it/agreement.rs has its keys.
             document["agreement"] = json!({ "of": 1 });
         }
+        // The keys of workflows exclude many others; see tests/it/workflow_sweeps.rs.
+        remove(&mut document, "roles");
+        for key in ["items", "speakers", "requests", "reading"] {
+            remove(&mut document["workload"], key);
+        }
+        if document["workload"].get("workflow").is_some() {
+            document["workload"] = json!({ "trace": "run.steps.jsonl" });
+            document["scaling"] = "fixed".into();
+        }
         // Some keys need another one.
         if document["workload"].get("trace").is_some() {
             document.pointer_mut("/workload").into_iter().for_each(|workload| remove(workload, "discovery"));

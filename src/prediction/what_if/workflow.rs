@@ -4,7 +4,7 @@ use crate::engine::Samplers;
 use crate::experiment::advice::AdviceGoal;
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::with;
-use crate::experiment::{PointResult, Replications, Sweep, SweepResult};
+use crate::experiment::{PointResult, Replications, Sweep, SweepResult, WorkBounds};
 use crate::prediction::what_if::Reproduction;
 use crate::prediction::what_if::as_workload::MISS;
 use crate::prediction::what_if::recorded_scenario::mean;
@@ -60,6 +60,9 @@ pub(crate) struct RecordedWorkflow {
     pub(crate) without_calls: usize,
     /// Means over the runs.
     pub(crate) calls: f64,
+    /// Branches of an average run.
+    pub(crate) tasks: u64,
+    pub(crate) work: WorkBounds,
     pub(crate) is_sequential: bool,
     pub(crate) reproduction: Reproduction,
 }
@@ -225,7 +228,8 @@ impl RecordedWorkflow {
     fn new(runs: &RecordedRuns, file: &ScenarioFile) -> Result<RecordedWorkflow, Problems> {
         let count = runs.likely().len();
         let over_runs = |of: fn(&Workflow) -> f64| runs.likely().map(of).sum::<f64>() / count as f64;
-        let simulated = Replications::run(&file.scenario()?, 0..count as u64, &Samplers::default());
+        let scenario = file.scenario()?;
+        let simulated = Replications::run(&scenario, 0..count as u64, &Samplers::default());
         let cost = mean(&simulated, "cost").filter(|cost| *cost > 0.0);
         let seconds = (over_runs(|run| run.recorded.as_secs()), mean(&simulated, "makespan_s").unwrap_or(0.0));
         Ok(RecordedWorkflow {
@@ -234,6 +238,8 @@ impl RecordedWorkflow {
             has_only_failed: runs.likely().all(|run| run.failed),
             without_calls: runs.without_calls,
             calls: over_runs(|run| run.calls().count() as f64),
+            tasks: over_runs(|run| run.tasks.len() as f64).round() as u64,
+            work: WorkBounds::new(&scenario),
             is_sequential: runs.likely().all(Workflow::is_sequential),
             reproduction: Reproduction { agents: runs.width(), seconds, cost: cost.zip(cost) },
         })

@@ -489,8 +489,19 @@ impl Report for WorkflowReport<'_> {
             json!({
                 "agents": own.agents, "duration_s": own.seconds.0, "simulated_s": own.seconds.1, "calls": it.calls,
                 "runs": it.runs, "failed_runs": it.failed, "runs_without_calls": it.without_calls,
+                "trace": answer.result.scenario, "work_s": it.work.work, "tasks": it.tasks,
+                "parallel_fraction": it.work.parallel_fraction,
             })
         });
+        // The what-if of a session has these keys too. Nothing is learned here, and no uncertainty is added.
+        document["learned"] = answer.recorded.as_ref().map_or(Value::Null, |it| {
+            json!({
+                "from": "calls", "why_not_habits": "a workflow repeats its recorded calls", "runs": it.runs,
+                "agents": it.reproduction.agents, "calls": it.calls.round() as u64, "steps": null, "tasks": it.tasks,
+                "portions": 0, "sessions_drawn_again": 0, "sigma_between_runs": 0.0, "sigma_off": [0.0, 0.0],
+            })
+        });
+        document["assumptions"] = self.notes().into();
         document["causes"] = causes::to_json(self.diagnosis().as_ref());
         document["answer"]["causes_of_row"] = self.advised().nth(self.advised().count() / 2).into();
         document["roles"] = answer.roles.clone().into();

@@ -140,10 +140,10 @@ fn sweep_fits_one_screen_and_labels_its_figures() {
 }
 
 #[test]
-fn help_starts_with_forecast() {
+fn help_starts_with_a_command_to_run() {
     let help = brooks("--help").run().done();
     assert!(
-        help.lines().find(|line| line.starts_with("  ")).is_some_and(|line| line.starts_with("  forecast")),
+        help.lines().find(|line| line.starts_with("  ")).is_some_and(|line| line.starts_with("  brooks sweep teams")),
         "{help}"
     );
 }

@@ -114,7 +114,7 @@ fn stall_names_a_network_that_cannot_deliver() {
 fn false_suspicions_get_their_own_advice() {
     let team = "team: { agents: 3, profile: { latency: 100s } }";
     let settings = [team, "network: { delay: 45s }", "failure: { detector: {}, reassign: true }"];
-    assert_says("run -", &settings, "raise failure.detector.timeout");
+    assert_says("run -", &settings, "Try --set failure.detector.timeout=");
 }
 
 #[test]

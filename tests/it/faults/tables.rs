@@ -285,7 +285,8 @@ fn what_ifs_go_on_after_a_run_without_work() {
     let text = row(1, "a", "llm", 0, 9) + &row(2, "b", "tool", 5, 5) + &row(3, "c", "llm", 0, 9);
     let ran = run(&[("s.jsonl", text.as_bytes())], "replay s.jsonl --agents 1..2 --format json");
     assert!(ran.stderr.contains("t2: no recorded work"), "{}", ran.stderr);
-    assert_eq!(ran.json().as_array().map(Vec::len), Some(2));
+    // The two runs with calls are requests of one workflow.
+    assert_eq!(ran.json()[0]["recorded"]["runs"], 2);
     let alone = row(2, "b", "tool", 5, 5);
     assert_eq!(run(&[("s.jsonl", alone.as_bytes())], "replay s.jsonl --agents 1..2").code, 2);
 }

@@ -2,7 +2,7 @@
 
 use crate::report::render::chart::axis::{AxisScale, AxisUnit, ChartAxis};
 use crate::report::render::chart::style::{Look, STYLE};
-use crate::report::render::chart::svg::{CHARACTER, Svg, width};
+use crate::report::render::chart::svg::{CHARACTER, Svg, cut, width};
 use crate::report::render::chart::{ChartLine, ChartSeries, HEADROOM};
 use crate::report::render::number;
 use crate::report::render::table::broken;
@@ -46,7 +46,10 @@ impl PanelChart {
         // A single panel has the room of two.
         let pitch = if columns == 1 && most > 1 { 2.0 * WIDTH } else { WIDTH };
         let whole = 2.0 * MARGIN + pitch * columns as f64;
-        let wrapped = |text: &str, room: f64| broken(text, (room / CHARACTER) as usize);
+        let wrapped = |text: &str, room: f64| -> Vec<String> {
+            let columns = (room / CHARACTER) as usize;
+            broken(text, columns).iter().map(|line| cut(line, columns)).collect()
+        };
         let (mut texts, mut places, mut y) = (Vec::new(), Vec::new(), 4.0);
         let mut write = |class: &'static str, x: f64, y: &mut f64, lines: Vec<String>| {
             for line in lines {
@@ -56,7 +59,7 @@ impl PanelChart {
         };
         for group in &self.groups {
             y += 10.0;
-            write("title", MARGIN, &mut y, wrapped(&group.heading, 0.75 * whole));
+            write("title", MARGIN, &mut y, wrapped(&group.heading, 0.68 * whole));
             for row in group.panels.chunks(columns) {
                 let top = y + 8.0;
                 for (column, panel) in row.iter().enumerate() {
