@@ -31,7 +31,8 @@ type Options = (Option<u64>, Option<String>, u64, String, bool);
 
 impl Sweep {
     fn sweep(&self) -> experiment::Sweep<'_> {
-        let sweep = experiment::Sweep::new(self.scenario.get().file(), 1).with_ties().with_replications(self.replications);
+        let sweep =
+            experiment::Sweep::new(self.scenario.get().file(), 1).with_ties().with_replications(self.replications);
         let (reps, precision, most, ..) = &self.options;
         let file = self.scenario.get().file();
         let is_adaptive = file.is_adaptive() && reps.is_none() && precision.is_none();

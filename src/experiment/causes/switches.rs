@@ -124,7 +124,7 @@ static KINDS: &[CauseKind] = &[
             let heartbeat = detector.heartbeat.min(Time::from_secs(detector.timeout.as_secs() / 3.0));
             (detector.run_by, detector.heartbeat) = (RunBy::Harness, heartbeat);
             // A slow network delays heartbeats too.
-            detector.timeout = detector.timeout + Time::from_secs(3.0 * trial.rules.network.delay.mean());
+            detector.timeout += Time::from_secs(3.0 * trial.rules.network.delay.mean());
         }
     }),
     kind("slow_member", "slow team members", "at the team's usual speed", slow_members),

@@ -53,8 +53,8 @@ pub fn to_text(forecast: &Forecast, all_teams: bool, color: bool) -> String {
     document(forecast, Detail::terminal(TERMINAL_WIDTH).verbose(all_teams)).to_text(color, TERMINAL_WIDTH)
 }
 
-/// To fit the screen, short assumptions share a line and the findings move up to the table. Then the table loses the
-/// other setups, and then the last assumptions are only counted.
+/// To fit the screen, short assumptions share a line, and then the findings move closer together. Then the table loses
+/// the other setups, and then the last assumptions are only counted.
 fn document(forecast: &Forecast, detail: Detail) -> Document {
     let (mut headline, findings) = (headline(forecast), findings(forecast));
     if !detail.is_terminal() {
@@ -65,26 +65,32 @@ fn document(forecast: &Forecast, detail: Detail) -> Document {
     if detail.is_page() {
         return page(forecast, start, &findings);
     }
-    let with = |table: &Table, has_gap: bool, assumptions: &[String]| {
+    let with = |table: &Table, is_tight: bool, assumptions: &[String]| {
         let mut document = start.clone();
         if detail.is_verbose || !forecast.is_plain_chain() {
             document.table(table.clone(), TableFit::Whole);
-            if has_gap {
+            if !is_tight {
                 document.gap();
             }
         }
+        let findings = match &findings[..] {
+            [bottleneck, remedy, rest @ ..] if is_tight && !remedy.contains("--") => {
+                [&[format!("{bottleneck} {remedy}")], rest].concat()
+            }
+            all => all.to_vec(),
+        };
         document.list("", &findings).list(ASSUMED, assumptions);
         document
     };
     let fits = |document: &Document| document.to_text(false, TERMINAL_WIDTH).lines().count() <= SCREEN_LINES;
     let (table, assumptions) = (short_table(forecast, detail.is_verbose), forecast.assumptions());
-    let whole = with(&table, true, assumptions);
+    let whole = with(&table, false, assumptions);
     if !detail.is_screen() || fits(&whole) {
         return whole;
     }
-    let mut shorter = with(&table, true, &packed(assumptions));
+    let mut shorter = with(&table, false, &packed(assumptions));
     if !fits(&shorter) {
-        shorter = with(&table, false, &packed(assumptions));
+        shorter = with(&table, true, &packed(assumptions));
     }
     let table = shortest_table(forecast);
     for kept in (assumptions.len().min(MAIN_ASSUMPTIONS)..=assumptions.len()).rev() {
@@ -93,7 +99,7 @@ fn document(forecast: &Forecast, detail: Detail) -> Document {
         }
         let mut shown = assumptions[..kept].to_vec();
         shown.extend((kept < assumptions.len()).then(|| format!("{} more with -v", assumptions.len() - kept)));
-        shorter = with(&table, true, &packed(&shown));
+        shorter = with(&table, false, &packed(&shown));
     }
     shorter
 }

@@ -141,7 +141,7 @@ fn independent(children: &[SpanNode]) -> GraphStage<'_> {
                 stage.push(nodes.to_vec());
             }
             RowStretch::Loop(nodes) | RowStretch::Unrelated(nodes) => {
-                stage.extend(nodes.iter().map(|node| vec![*node]))
+                stage.extend(nodes.iter().map(|node| vec![*node]));
             }
             RowStretch::Items(items) => stage.extend(items.into_iter().flatten().map(|node| vec![*node])),
         }

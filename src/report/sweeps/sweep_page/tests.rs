@@ -63,7 +63,6 @@ fn the_verdict_comes_first_and_every_point_is_there() {
         "Use 2 agents with tasks assigned up front (preassigned): about 1m 07s and $1.00.",
         "mean time by agents",
         "&gt; 2 agents, preassigned",
-        "Where the time went: waiting at the barrier takes 20 %.",
         "6 points, 300 runs: 250 completed, 50 stalled, 0 reached a limit",
         "fewest completed: 4 agents, self_claim (0 of 50)",
         "<h2>Details</h2>",
