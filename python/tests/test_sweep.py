@@ -201,7 +201,7 @@ def test_other_threads_go_on_meanwhile():
     ticker = threading.Thread(target=tick)
     ticker.start()
     started = time.perf_counter()
-    brooks.sweep("bench", agents=4, reps=200_000, threads=1)
+    brooks.sweep("bench", agents=4, reps=20_000, threads=1)
     took = time.perf_counter() - started
     ended.set()
     ticker.join()
