@@ -67,7 +67,7 @@ test('a log without token counts gets times and no cost', () => {
   const bytes = new TextEncoder().encode('agent,task,start_s,end_s\na,x,0,60\na,y,60,120\n');
   const { teams, errors } = answer({ ask: 'forecast', files: [['steps.csv', bytes.length]] }, [bytes]);
   assert.equal(errors, undefined);
-  assert(teams.length === 6 && teams.every(({ time, cost }) => time > 30 && cost === null));
+  assert(teams.length === 8 && teams.every(({ time, cost }) => time > 30 && cost === null));
 });
 
 test('empty and binary files are errors', () => {

@@ -37,7 +37,12 @@ async function assertReproduced(page, fault, count) {
   const native = await repeat(page);
   assert(native.verdict.startsWith(`${await text(page, 'advice')} (after ${count} event`), native.verdict);
   assert.equal(`${native.story.join('\n')}\n`, await text(page, 'story'));
-  await page.waitForURL((url) => new URLSearchParams(url.hash).get('events')?.split(',').filter(Boolean).length === count);
+  // The link follows the page with a delay, and may still hold as many events from before an undo.
+  const command = await text(page, 'command');
+  await page.waitForURL((url) => {
+    const events = new URLSearchParams(url.hash).get('events')?.split(',').filter(Boolean) ?? [];
+    return events.length === count && command.includes(events.join(','));
+  });
   const again = await open(browser, page.url());
   for (const id of ['advice', 'story', 'states', 'command', 'reply']) assert.equal(await text(again.page, id), await text(page, id), id);
   await again.page.close();
