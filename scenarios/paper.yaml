@@ -11,7 +11,7 @@ workload:
 team:
   agents: 4
   profile: sonnet-like
-architecture: { self_claim: { claims: at_commit, announce: everybody } } # as the paper's harness does: claims are granted when replies land
+architecture: { self_claim: { claims: at_commit, announce: everybody } } # as the paper's harness does: claims are granted when replies arrive
 pacing: rounds
 resources:
   tests: { capacity: 1, service: "lognormal(mean=0.5s, cv=0.9)", blocks: everyone }

@@ -36,9 +36,14 @@ fn the_readme_shows_real_output() {
 }
 
 #[test]
-fn slow_readme_picture_is_current() {
+fn slow_readme_sweep_and_its_picture_are_current() {
     let folder = tempfile::TempDir::new().expect("a folder");
-    brooks("sweep teams -o out").within(&folder).run().done();
+    let answer = brooks("sweep teams -o out").within(&folder).run().done();
+    let two_sentences: String = answer.split_inclusive(".\n").take(2).collect();
+    let readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
+    let (before, rest) = readme.split_once("```text\n").expect("a quotation of the answer");
+    let (_, after) = rest.split_once("```").expect("its end");
+    crate::golden::check("../../README.md", &format!("{before}```text\n{two_sentences}```{after}"));
     let drawn = std::fs::read_to_string(folder.path().join("out/curve.svg")).expect("the picture");
     crate::golden::check("../../docs/pictures/teams.svg", &drawn);
 }
