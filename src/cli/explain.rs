@@ -1,16 +1,14 @@
 //! `brooks explain`: terms, metrics, incidents, scenario keys, architectures, laws and error codes.
 
-use std::fmt::Write;
-
 use serde_json::json;
 
 use crate::architecture::{ARCHITECTURES, ORGANISATIONS};
-use crate::cli::args::Format;
 use crate::cli::console::{CommandResult, Console, Failure};
 use crate::corpus::anomalies::ANOMALIES;
 use crate::problem::ERRORS;
 use crate::problem::suggest::suggestion;
 use crate::record::{INCIDENTS, METRICS};
+use crate::report::document::Document;
 use crate::report::glossary::{self, words};
 use crate::report::incidents::{plural_name, singular_name};
 use crate::report::render::table::{Cell, Column, Table};
@@ -59,7 +57,7 @@ pub(super) fn explain(console: &Console, wanted: &str) -> CommandResult {
         let hint = if near.is_empty() { "; brooks explain lists all terms" } else { &near };
         return Err(Failure::Usage(format!("\"{wanted}\" is not a known term{hint}")));
     }
-    if console.format != Format::Table {
+    if !console.is_prose() {
         let columns = ["kind", "name", "text"].map(|name| Column::text(name, name));
         let mut table = Table::new(columns.to_vec());
         for meaning in matches {
@@ -68,14 +66,15 @@ pub(super) fn explain(console: &Console, wanted: &str) -> CommandResult {
         console.print_table("meanings", &table, json!({}));
         return Ok(());
     }
-    let mut text = String::new();
+    let mut document = Document::default();
     for meaning in matches {
-        let _ = writeln!(text, "{} ({})\n  {}", meaning.name, meaning.kind, meaning.text.replace('\n', "\n  "));
+        let text = meaning.text.replace('\n', "\n  ");
+        document.headline([format!("{} ({})\n  {text}", meaning.name, meaning.kind)]);
         if let Some(word) = glossary::find(wanted).filter(|word| meaning.kind == "word" && !word.see.is_empty()) {
-            let _ = writeln!(text, "  see also: {}", word.see.join(", "));
+            document.line(format!("  see also: {}", word.see.join(", ")));
         }
     }
-    console.print(&text);
+    console.show(&document);
     Ok(())
 }
 

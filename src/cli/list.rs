@@ -59,8 +59,8 @@ fn architectures() -> Table {
 /// Prints the compatibility of protocols, knowledge and consistency. Files have a row for each combination.
 fn mechanisms(console: &Console) -> CommandResult {
     let combinations = compatibility::combinations()?;
-    if console.format == Format::Table {
-        console.print(&report::compatibility::to_text(&combinations, console.color));
+    if console.is_prose() {
+        console.show(&report::compatibility::document(&combinations));
         console.status("\nusage: --set knowledge=NAME --set consistency=NAME --architecture NAME");
     } else {
         console.print_table("mechanisms", &report::compatibility::table(&combinations), json!({}));

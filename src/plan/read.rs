@@ -138,7 +138,8 @@ fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<
     };
     if !applies && draft.errors.is_empty() {
         let (reading, format) = (options.reading.name(), draft.format.name());
-        draft.error(path, 0, format!("--reading {reading} does not apply: this {format} plan has no {reading}"), "");
+        let lacks = if options.reading == Reading::Lanes { "tasks that run in file order" } else { reading };
+        draft.error(path, 0, format!("--reading {reading} does not apply: this {format} plan has no {lacks}"), "");
     }
     if options.tag.is_some() && draft.format != PlanFormat::TaskMaster {
         draft.error(path, 0, "--tag applies only to Task Master plans".to_owned(), "");

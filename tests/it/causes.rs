@@ -122,7 +122,7 @@ fn slow_commands_agree_and_the_remedy_does_what_it_says() {
 fn expiring_cache_is_the_cause_of_cost() {
     let cache = "team.profile.tokens={system: 100000, cached_share: 0, cache_lifetime: 5s}";
     let text = command(&["run"], &[cache, "team.profile.input_tokens_per_second=1e9"]).run().done();
-    assert!(text.contains("Cause of cost: the expiring prompt cache."), "{text}");
+    assert!(text.contains("Largest extra cost: the expiring prompt cache."), "{text}");
     assert!(text.contains("Try --set team.profile.tokens.cache_lifetime=5m: the same time, "), "{text}");
 }
 
@@ -174,7 +174,7 @@ fn roles_are_ranked_by_halving_their_time() {
     for name in ["run", "sweep"] {
         let text = brooks(&[name, "-"][..]).stdin(scenario.as_bytes()).run().done();
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        let ranking = "Halving the time of writer saves 45 %; halving search saves 5 %; halving log saves nothing.";
+        let ranking = "Halving the time of writer saves 45 % (search 5 %, log 0 %).";
         assert!(text.contains(ranking), "{text}");
     }
 }

@@ -146,15 +146,19 @@ replications: 2";
 }
 
 #[test]
-fn one_sentence_names_all_three_laws() {
+fn the_conclusion_names_all_three_laws() {
     let scenario = "workload: {amdahl: {tasks: 24, parallel_fraction: 1}}
 team: {profile: {latency: {task: 10s, idle: 0s}}}
 sweep: {agents: [1, 2, 3, 4, 8], team.profile.latency.task: [10s, 20s, 30s, 40s], team.profile.conflict_probability: [0, 0.5]}
 replications: 2";
     let screen = text(scenario, "").replace('\n', " ");
-    let start = "Amdahl's bound is reached within 10 % only without conflicts; Gustafson's law is not tested (add --axis \
-                 scaling=fixed,scaled); Gunther's law, fitted to 4 agents, predicts 8 within 10 %";
+    let start = "The speedup is within 10 % of Amdahl's bound only without conflicts; Gunther's law, fitted to teams \
+                 of up to 4, predicts teams of 8 within 10 %";
     assert!(screen.contains(start), "{screen}");
+    assert!(screen.contains(". Not tested: Gustafson's law (add --axis scaling=fixed,scaled)."), "{screen}");
+    let both = text(scenario, "--axis scaling=fixed,scaled -n 1,2,4").replace('\n', " ");
+    assert!(both.matches("The speedup ").count() == 1 && both.contains("Gustafson's bound"), "{both}");
+    assert!(both.contains("Not tested: Gunther's law ("), "{both}");
     assert!(text(scenario, "--design lhs:60").contains("Sampled points form no curves"));
 }
 

@@ -170,7 +170,7 @@ fn a_hot_file_in_the_history_makes_teams_more_expensive() {
     };
     let (hot, cold) = (pair_calls(|_| "hot file.rs".to_owned()), pair_calls(|n| format!("{n}.rs")));
     assert!(hot.0 > 1.1 * cold.0, "{hot:?} {cold:?}");
-    assert!(hot.1.contains("hot file.rs (100 % of commits)") && !cold.1.contains("collide"));
+    assert!(hot.1.contains("hot file.rs (100 % of commits)") && !cold.1.contains("Likely merge conflicts"));
 }
 
 #[test]

@@ -92,9 +92,9 @@ fn review_and_tests_match_the_closed_form_of_a_pipeline() {
     // n tasks of length t, each served for s by one server: n t + s if the agent is slower, and t + n s otherwise.
     for (options, alone, team, bottleneck) in [
         ("--review 5m", 85.0, 40.0, "Bottleneck: review"),
-        ("--review 40m", 180.0, 180.0, "Bottleneck of 4 agents: review"),
+        ("--review 40m", 180.0, 180.0, "Bottleneck with more agents (4): review"),
         ("--review 40m --reviewers 2", 120.0, 100.0, "resources.review.capacity=4"),
-        ("--review 5m --ci 30m", 145.0, 145.0, "Bottleneck of 4 agents: tests"),
+        ("--review 5m --ci 30m", 145.0, 145.0, "Bottleneck with more agents (4): tests"),
     ] {
         let found = run(options);
         assert_near(minutes_in_worktrees(&found, 1), alone, 0.02);

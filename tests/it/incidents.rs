@@ -97,6 +97,10 @@ fn the_mechanisms_of_every_architecture_are_listed() {
     let row = |name: &str| text.lines().find(|line| line.trim_start().starts_with(name)).expect("a row").to_owned();
     assert!(!row("lead_dynamic").contains("no") && row("preassigned ").contains("no (1)"), "{text}");
     assert!(text.contains("\n1: under this protocol no message reports finished tasks"), "{text}");
+    let markdown = brooks("list mechanisms --format markdown").run().done();
+    assert!(markdown.starts_with("**Which architectures") && markdown.contains("\n- 1: under this"), "{markdown}");
+    let markdown = brooks("explain speedup --format markdown").run().done();
+    assert!(markdown.starts_with("**speedup (word)**\n\nMakespan of the baseline"), "{markdown}");
     let json = brooks("list mechanisms --format json").run().json();
     let rows = json["mechanisms"].as_array().expect("rows");
     let refused = rows.iter().filter(|row| row["accepted"] == "no");

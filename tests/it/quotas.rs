@@ -84,6 +84,7 @@ fn commands_show_the_wait_and_refuse_invalid_quotas() {
     let run = |line: &str| brooks(line).within(&folder).run();
     let text = run("run s.yaml --narrate").done();
     assert!(text.contains("9h 52m without quota") && text.contains("it resets in 4h 56m"), "{text}");
+    assert!(text.contains("for the quota to reset") && !text.contains("for a rate limit"), "{text}");
     assert!(text.contains("quotas[0].cost=20': 50 % less time"), "{text}");
     let sweep = run("sweep s.yaml --axis quotas[0].cost=10,40 -r 2 --format json").json();
     assert_eq!([0, 1].map(|row| sweep["rows"][row]["quota_wait_s.mean"].as_f64()), [Some(35_520.0), Some(0.0)]);

@@ -18,7 +18,8 @@ pub(in crate::cli) struct PlanFlags {
     /// In a Markdown plan, read the tasks from the list at this line number
     #[arg(long, value_name = "LINE")]
     tasks_at: Option<u32>,
-    /// How to order a plan's tasks where it states no dependencies
+    /// How to order a plan's tasks where it states no dependencies; with lanes, neighbouring tasks that name different
+    /// files may overlap
     #[arg(long, value_name = "RULE", value_parser = readings())]
     reading: Option<Reading>,
     /// Whether the plan's time estimates are for a person (ignored) or an agent (used) [default: person]

@@ -8,6 +8,7 @@ use crate::experiment::result::curve_of;
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, markdown};
+use crate::report::wording::advice::law_name;
 
 /// Most curves of one scenario; those that moved most are shown.
 const MOST_CURVES: usize = 6;
@@ -31,7 +32,7 @@ pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &
         let title = if curve.is_empty() { scenario.to_owned() } else { format!("{scenario}: {curve}") };
         let _ = writeln!(text, "\n#### {}\n", markdown(&title));
         if let Some(rule) = law(curve) {
-            let (before, now) = (law_name(&rule.recorded), law_name(&rule.now));
+            let (before, now) = (markdown(law_name(&rule.recorded)), markdown(law_name(&rule.now)));
             let _ = if rule.verdict.is_change() {
                 writeln!(text, "**The law changed:** the curve followed {before}, and now follows {now}.\n")
             } else if rule.recorded == rule.now {
@@ -48,16 +49,6 @@ pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &
         let _ = writeln!(text, "\nNot shown: {more}. `--format csv` lists every point.");
     }
     text
-}
-
-fn law_name(name: &str) -> String {
-    match name {
-        "amdahl" => "Amdahl's law".to_owned(),
-        "gustafson" => "Gustafson's law".to_owned(),
-        "usl" => "Gunther's USL".to_owned(),
-        "no scaling regime" => "no law".to_owned(),
-        other => markdown(other),
-    }
 }
 
 fn time(point: &PointOutcome) -> Option<&MetricOutcome> {

@@ -9,8 +9,11 @@ use crate::report::wording::causes;
 pub(super) fn lines(forecast: &Forecast) -> Vec<String> {
     let Some(diagnosis) = forecast.diagnosis() else { return Vec::new() };
     let (team, measure) = (forecast.diagnosed_team(), &forecast.schedule().measure);
-    let which =
-        if team.agents == forecast.advice().agents { String::new() } else { format!(" of {} agents", team.agents) };
+    let which = if team.agents == forecast.advice().agents {
+        String::new()
+    } else {
+        format!(" with more agents ({})", team.agents)
+    };
     let is_plain = diagnosis.runs > 0 && diagnosis.main_causes().next().is_none();
     let first = match (measure.tasks, measure.width.value()) {
         (1, _) if is_plain => "Bottleneck: there is only one task.".to_owned(),

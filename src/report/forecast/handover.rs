@@ -24,7 +24,7 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
     let (mut rows, mut writers) = (Vec::new(), BTreeMap::<&str, Vec<&str>>::new());
     let limit = if forecast.stalls.is_some() { "the quota resets" } else { "the rate limit allows more" };
     for &(start, end) in &stalls {
-        let (title, none) = (format!("*stall: no work until {limit}*"), String::new);
+        let (title, none) = (format!("*pause until {limit}*"), String::new);
         rows.push((start, [none(), none(), title, none(), rough_time(start), rough_time(end - start), none(), none()]));
     }
     for task in &forecast.handover.tasks {

@@ -74,7 +74,7 @@ pub(super) fn advice(forecast: &Forecast) -> Vec<String> {
     ]
 }
 
-/// Returns what limits the job, where to start, which files may collide, and what another reading would change.
+/// Returns what limits the job, where to start, which files may conflict, and what another reading would change.
 pub fn findings(forecast: &Forecast) -> Vec<String> {
     let mut lines: Vec<String> = other_tasks(forecast).into_iter().chain(bottleneck::lines(forecast)).collect();
     lines.push(format!("Start with: {}.", start(forecast)));
@@ -87,7 +87,7 @@ pub fn findings(forecast: &Forecast) -> Vec<String> {
     );
     let files = collisions(forecast);
     if !files.is_empty() {
-        lines.push(format!("Likely to collide: {}.", files.join(", ")));
+        lines.push(format!("Likely merge conflicts: {}.", files.join(", ")));
     }
     if let Some((reading, team)) = forecast.alternative() {
         let (rule, name) = (reading.rule(), reading.name());
@@ -125,17 +125,17 @@ fn side_by_side(forecast: &Forecast) -> Option<String> {
     Some(format!(" Tasks {}{more} would start together.", group[..group.len().min(4)].join(", ")))
 }
 
-/// Says whether the job fits into the quotas, and when it stalls.
+/// Says whether the job fits into the quotas, and when it uses one up.
 fn quota(forecast: &Forecast) -> Option<String> {
     let stalls = forecast.stalls?;
     let Some((first, waiting)) = stalls.first_s.zip(stalls.waiting_s) else {
-        return Some("Quota: the job fits without a stall.".to_owned());
+        return Some("Quota: the job fits.".to_owned());
     };
     let fits = if stalls.share < 0.5 { "usually fits" } else { "does not fit" };
     let share = (stalls.share * 100.0).round().max(1.0);
     let (first, waiting) = (rough_time(first), rough_time(waiting));
     Some(format!(
-        "Quota: the job {fits}. {share} % of jobs stall, first after about {first}, and wait {waiting} in all."
+        "Quota: the job {fits}. {share} % of jobs use it up, first after about {first}, and wait {waiting} in total."
     ))
 }
 

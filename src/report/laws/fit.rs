@@ -126,7 +126,7 @@ impl FitReport {
             if (measured / speedup - 1.0).abs() < 0.02 {
                 return own;
             }
-            format!("{own} over the fitted value at 1 ({} over the measured one)", number::significant(measured))
+            format!("{own} over the fitted value at 1 ({} over the value in the data)", number::significant(measured))
         };
         let most = limit.map_or(number::NONE.to_owned(), speedup);
         match fit.law.name {
@@ -147,7 +147,7 @@ impl FitReport {
                         let caveat = match peak_evidence(study, peak.n) {
                             "measured" => "",
                             "extrapolated" => " by extrapolation beyond the data",
-                            _ => " on the fitted curve only, as no significant decline was measured",
+                            _ => " on the fitted curve only, as the data show no significant decline",
                         };
                         format!(
                             "follows the USL: fastest at {size}{interval}{caveat}, with a speedup of {times}; {parts}"
@@ -162,7 +162,7 @@ impl FitReport {
                 range(fitted, "p"),
             ),
             "amdahl" if limit.is_none() => {
-                "scales linearly as far as it was measured (Amdahl's law with p = 1)".to_owned()
+                "scales linearly within the range of the data (Amdahl's law with p = 1)".to_owned()
             }
             "amdahl" => format!(
                 "follows Amdahl's law: the parallel fraction is p = {}; the speedup is at most {most}, and half of that is reached at {}",
@@ -177,7 +177,7 @@ impl FitReport {
                 number::percent(1.0 - share("s")),
             ),
             "linear" => {
-                "scales linearly as far as it was measured: doubling the size doubles the throughput".to_owned()
+                "scales linearly within the range of the data: doubling the size doubles the throughput".to_owned()
             }
             other => format!("follows {other}"),
         }

@@ -34,7 +34,7 @@ pub fn to_svg(report: &FitReport, title: &str) -> Option<String> {
             lines.push(ChartLine { name, look, points });
         }
         let mark = |point: &crate::scaling::Point| ChartMark { x: point.n, y: point.x * scale, ..ChartMark::default() };
-        let name = if is_single { "measured" } else { "" };
+        let name = if is_single { "data" } else { "" };
         let marks = study.sample.points.iter().map(mark).collect();
         series.push(ChartSeries { name: name.to_owned(), style, marks, ..ChartSeries::default() });
     }

@@ -93,7 +93,7 @@ pub(in crate::report) fn methods(study: &Study) -> String {
     let mut text = format!("{} measurements at {} sizes", number::count(sample.runs() as u64), sample.points.len());
     text.push_str(&weights(sample.weighting));
     if sample.one().is_none() {
-        text.push_str("; n = 1 was not measured, so speedups are relative to the fitted value at 1");
+        text.push_str("; the data have no n = 1, so speedups are relative to the fitted value at 1");
     }
     text.push_str("; intervals are 95 %");
     if study.laws.iter().any(|law| law.intervals.iter().flatten().any(|i| i.method == IntervalMethod::Profile)) {

@@ -3,7 +3,9 @@
 use std::fmt::Write as _;
 
 use crate::engine::Time;
-use crate::record::{Entry, Facts, Log, Snapshot, Start, StepKind, TaskEventKind, TaskStage, Wait, WaitCause};
+use crate::record::{
+    Entry, Facts, Log, QuotaStalls, Snapshot, Start, StepKind, TaskEventKind, TaskStage, Wait, WaitCause,
+};
 use crate::report::narrative::narrate::excerpt;
 use crate::report::narrative::phrases::{activity, cause_of_wait};
 use crate::team::AgentId;
@@ -20,7 +22,7 @@ pub(in crate::report) fn activity_at(
     agent: AgentId,
 ) -> (String, Option<Time>) {
     if let Some((_, wait)) = log.wait_at(agent, state.at) {
-        return (waits(facts, wait.cause), Some(wait.start));
+        return (waits(facts, log, wait), Some(wait.start));
     }
     let step = state.agents.get(agent.index()).and_then(|agent| agent.step);
     step.map_or(("is free".to_owned(), None), |start| (works(facts, &start), Some(start.at)))
@@ -33,11 +35,11 @@ fn works(facts: &Facts, start: &Start) -> String {
     }
 }
 
-fn waits(facts: &Facts, cause: WaitCause) -> String {
-    match cause {
+fn waits(facts: &Facts, log: &Log, wait: &Wait) -> String {
+    match wait.cause {
         WaitCause::Down => "is offline after a crash".to_owned(),
         WaitCause::Nothing => "has nothing to do".to_owned(),
-        cause => format!("waits {}", cause_of_wait(facts, cause)),
+        _ => format!("waits {}", cause_of_wait(facts, wait, &QuotaStalls::of(&log.entries))),
     }
 }
 
@@ -50,7 +52,7 @@ pub(in crate::report) fn explain_wait(facts: &Facts, log: &Log, state: &Snapshot
         return format!("{name} does not wait at {}: it {does}{since}\n", state.at);
     };
     let time = wait.end - wait.start;
-    let mut text = format!("{name} {} from {} to {}, for {time}\n", waits(facts, wait.cause), wait.start, wait.end);
+    let mut text = format!("{name} {} from {} to {}, for {time}\n", waits(facts, log, wait), wait.start, wait.end);
     for cause in causes(facts, state, wait, next_task(log, index, agent)) {
         let _ = writeln!(text, "  {cause}");
     }

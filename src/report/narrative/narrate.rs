@@ -12,8 +12,8 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::engine::Time;
 use crate::record::{
-    Ending, Entry, Facts, Incident, IncidentKind, Log, Message, Round, Service, Start, Step, StepKind, TaskEvent,
-    TaskEventKind, Wait, WaitCause, Write,
+    Ending, Entry, Facts, Incident, IncidentKind, Log, Message, QuotaStalls, Round, Service, Start, Step, StepKind,
+    TaskEvent, TaskEventKind, Wait, WaitCause, Write,
 };
 use crate::report::narrative::message_lines::{MessageLine, message_lines};
 use crate::report::narrative::phrases::{activity, cause_of_wait};
@@ -84,6 +84,7 @@ fn narrate_entries(facts: &Facts, log: &Log, is_excerpt: bool) -> Vec<Line> {
         last: Time::ZERO,
         is_excerpt,
         sides: SplitView::new(log),
+        stalls: QuotaStalls::of(&log.entries),
         action: None,
         lines: Vec::new(),
     };
@@ -133,6 +134,7 @@ struct Narrator<'a> {
     /// True if the entries are a choice, of which each has a line.
     is_excerpt: bool,
     sides: SplitView<'a>,
+    stalls: QuotaStalls,
     /// Subject and predicate of the text so far.
     action: Option<(AgentId, String)>,
     lines: Vec<Line>,
@@ -409,7 +411,7 @@ impl Narrator<'_> {
             WaitCause::Queue(resource) if self.served(index, wait, resource) => return,
             WaitCause::Down => format!("has been offline for {time} after a crash"),
             WaitCause::Nothing => format!("has had nothing to do for {time}"),
-            cause => format!("has waited {time} {}", cause_of_wait(self.facts, cause)),
+            _ => format!("has waited {time} {}", cause_of_wait(self.facts, wait, &self.stalls)),
         };
         self.add(wait.end, wait.agent, &what);
     }

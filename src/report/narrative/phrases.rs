@@ -1,6 +1,6 @@
 //! Words for what an agent does or waits for, after its name.
 
-use crate::record::{Facts, Start, StepKind, WaitCause};
+use crate::record::{Facts, QuotaStalls, Start, StepKind, Wait, WaitCause};
 use crate::report::wording::time_uses::queue_name;
 
 /// Returns the activity that begins with a step, after the name of its agent.
@@ -24,8 +24,8 @@ pub(in crate::report) fn activity(facts: &Facts, start: &Start) -> String {
 }
 
 /// Returns the cause of a wait, after the verb.
-pub(in crate::report) fn cause_of_wait(facts: &Facts, cause: WaitCause) -> String {
-    match cause {
+pub(in crate::report) fn cause_of_wait(facts: &Facts, wait: &Wait, stalls: &QuotaStalls) -> String {
+    match wait.cause {
         WaitCause::Dependencies => "for dependencies".to_owned(),
         WaitCause::Lead => "for the lead".to_owned(),
         WaitCause::Lock => "for a lock".to_owned(),
@@ -34,6 +34,7 @@ pub(in crate::report) fn cause_of_wait(facts: &Facts, cause: WaitCause) -> Strin
         }
         WaitCause::Barrier => "for the end of the round".to_owned(),
         WaitCause::Messages => "for a message".to_owned(),
+        WaitCause::Backoff if stalls.hold_up(wait) => "for the quota to reset".to_owned(),
         WaitCause::Backoff => "for a rate limit or a retry".to_owned(),
         WaitCause::Down => "after a crash".to_owned(),
         WaitCause::Nothing => "with nothing to do".to_owned(),

@@ -41,7 +41,13 @@ pub(super) fn curve(sweep: &PilotSweep<'_>, rows: &[&VoteRow]) -> Table {
         let gain = if is_single(row) { Cell::none() } else { points(row.gain_over(&sweep.single)) };
         (Cell::text(format!("{mark}{}", row.votes)), row, gain)
     };
-    compared(sweep, Column::number("answers", "answers"), "points gained", rows.iter().map(row).collect())
+    let is_vote = rows.first().is_some_and(|row| row.rule != VoteRule::FirstRight);
+    compared(
+        sweep,
+        Column::number("answers", if is_vote { "votes" } else { "answers" }),
+        "points gained",
+        rows.iter().map(row).collect(),
+    )
 }
 
 /// Returns the number of votes at which teams are compared, and the other teams with it, most accurate first.
@@ -61,7 +67,7 @@ pub(super) fn teams(sweep: &PilotSweep<'_>, rows: &[&VoteRow]) -> Table {
     let rows = rows
         .iter()
         .map(|&row| (Cell::text(short_name(sweep, &row.team)), row, points(row.gain_over(sweep.advised(row.rule)))));
-    compared(sweep, Column::text("team", "team"), "against the advice", rows.collect())
+    compared(sweep, Column::text("team", "team"), "points versus the advice", rows.collect())
 }
 
 /// Returns the parameters of each team. Assumed ones are empty.

@@ -31,7 +31,7 @@ pub(super) fn team_name(sweep: &PilotSweep<'_>, team: &[usize]) -> String {
 /// Like [`team_name`], but for people, so a default mix does not list its models.
 pub(super) fn short_name(sweep: &PilotSweep<'_>, team: &[usize]) -> String {
     if sweep.question.is_open && team.len() > 1 {
-        return format!("mix of the best {}", team.len());
+        return format!("mix of the {} best models", team.len());
     }
     one_line(&team_name(sweep, team)).into_owned()
 }
@@ -66,7 +66,7 @@ fn advice_on_votes(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
     let Some(top) = curve.iter().max_by(|a, b| a.accuracy.estimate.total_cmp(&b.accuracy.estimate)) else {
         return Vec::new();
     };
-    let interval = format!("The 90 % interval is {}", between(row.accuracy));
+    let interval = format!("With 90 % confidence, the accuracy is {}", between(row.accuracy));
     if row.votes == 1 {
         let mut lines = vec![format!("Use one answer of {}: {} right.", name(row), accuracy(row.accuracy.estimate))];
         let last = curve[curve.len() - 1];
@@ -75,9 +75,9 @@ fn advice_on_votes(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
         lines.push(if last.votes == 1 {
             format!("{interval}.")
         } else if last.accuracy.estimate < row.accuracy.estimate - POINT {
-            format!("{interval}. Votes do harm: {more} would be {} right.", accuracy(last.accuracy.estimate))
+            format!("{interval}. Voting hurts: {more} would be {} right.", accuracy(last.accuracy.estimate))
         } else {
-            format!("{interval}. Even {more} would add under a point.")
+            format!("{interval}. Even {more} would add less than a point.")
         });
         return lines;
     }
@@ -93,16 +93,16 @@ fn advice_on_votes(sweep: &PilotSweep<'_>, rule: VoteRule) -> Vec<String> {
     let enough = curve.iter().find(|it| it.accuracy.estimate > top.accuracy.estimate - POINT).unwrap_or(top);
     let most = curve[curve.len() - 1];
     let beyond = if enough.votes < most.votes {
-        format!("More than {} add under a point.", enough.votes)
+        format!("More than {} would add less than a point.", enough.votes)
     } else if top.votes > row.votes {
-        format!("With {} it would be {}.", top.votes, accuracy(top.accuracy.estimate))
+        format!("Using {} would give {}.", top.votes, accuracy(top.accuracy.estimate))
     } else {
         "More were not tried.".to_owned()
     };
     let gain = row.gain_over(single);
-    let doubt = if gain.low > 0.0 { "" } else { ", so the pilot is too small to be sure of any" };
+    let doubt = if gain.low > 0.0 { "" } else { ", so the pilot is too small to prove a gain" };
     let (low, high) = (points(gain.low), points(gain.high));
-    vec![format!("{first} {beyond}"), format!("{interval}, and the gain is {low} to {high} points{doubt}.")]
+    vec![format!("{first} {beyond}"), format!("{interval} and the gain {low} to {high} points{doubt}.")]
 }
 
 /// Compares the cost of a row with that of one answer.

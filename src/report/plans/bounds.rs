@@ -220,7 +220,7 @@ fn measures(scenario: &Scenario, work: &WorkAtHand) -> String {
             writeln!(text, "  tasks running in each eighth of the job, with unlimited agents{drawn}: {}", busy(work));
     }
     if scenario.graphs.is_some() {
-        let _ = writeln!(text, "  the work is random: work and critical path are means over {PLANNED} replications");
+        let _ = writeln!(text, "  the work is random: work and critical path are means over {PLANNED} runs");
     }
     text
 }
@@ -238,14 +238,14 @@ fn of_graph(scenario: &Scenario, work: &WorkAtHand, drawn: &str) -> String {
     let most = number::significant(work.bounds.work / work.bounds.span);
     let names: Vec<&str> = work.measure.critical_path.iter().map(|&id| scenario.graph[id].id.as_str()).collect();
     let path = if names.len() > MAX_NAMED {
-        format!("{} -> .. -> {}", names[..MAX_NAMED - 2].join(" -> "), names[names.len() - 1])
+        format!("{} -> ... -> {}", names[..MAX_NAMED - 2].join(" -> "), names[names.len() - 1])
     } else {
         names.join(" -> ")
     };
-    format!(
-        "{advice}, and no team is more than {most} times as fast as one agent.\n\
-         Bottleneck: the critical path, {path}{drawn}\n\n"
-    )
+    let is_chain = matches!(work.measure.width, Count::Exact(1)) && most == "1.00";
+    let limit =
+        if is_chain { String::new() } else { format!(", and no team is more than {most} times as fast as one agent") };
+    format!("{advice}{limit}.\nBottleneck: the critical path, {path}{drawn}\n\n")
 }
 
 /// Advises on the size of a team whose tasks arrive during the run: it keeps up if it has as many agents as the work takes

@@ -1,13 +1,15 @@
 //! Report of `brooks list mechanisms`: protocols under each knowledge and consistency.
 
-use crate::report::render::table::{Cell, Column, Table, Tint};
+use crate::report::document::{Document, TableFit};
+use crate::report::render::table::{Cell, Column, TERMINAL_WIDTH, Table, Tint};
 use crate::scenario::compatibility::Combination;
-
-/// Width of the lines of reasons.
-const MAX_WIDTH: usize = 110;
 
 /// Returns a table of protocols and knowledge, with the refused policies in its cells and the reasons below.
 pub fn to_text(combinations: &[Combination], color: bool) -> String {
+    document(combinations).to_text(color, TERMINAL_WIDTH)
+}
+
+pub(crate) fn document(combinations: &[Combination]) -> Document {
     let of = |read: fn(&Combination) -> &'static str| {
         let mut names: Vec<&str> = Vec::new();
         for name in combinations.iter().map(read) {
@@ -30,30 +32,12 @@ pub fn to_text(combinations: &[Combination], color: bool) -> String {
         table.push(cells);
     }
     let policies = of(|own| own.consistency).join(", ");
-    let mut text = "which architectures (with default parameters) support each `knowledge` setting:\n\n".to_owned();
-    text.push_str(&table.to_text(color));
-    text.push('\n');
-    text.push_str(&folded(&format!("yes: with every consistency ({policies})")));
-    for (number, reason) in (1..).zip(&reasons) {
-        text.push_str(&folded(&format!("{number}: {reason}")));
-    }
-    text
-}
-
-/// Breaks a text between words into lines of limited width.
-fn folded(text: &str) -> String {
-    let mut lines = vec![String::new()];
-    for word in text.split(' ') {
-        match lines.last_mut() {
-            Some(line) if line.is_empty() => line.push_str(word),
-            Some(line) if line.chars().count() + word.chars().count() < MAX_WIDTH => {
-                line.push(' ');
-                line.push_str(word);
-            }
-            _ => lines.push(format!("   {word}")),
-        }
-    }
-    lines.join("\n") + "\n"
+    let reasons = (1..).zip(&reasons).map(|(number, reason)| format!("{number}: {reason}"));
+    let key: Vec<String> = [format!("yes: with every consistency ({policies})")].into_iter().chain(reasons).collect();
+    let mut document = Document::default();
+    document.headline(["Which architectures (with default parameters) support each knowledge setting:"]).gap();
+    document.table(table, TableFit::Whole).gap().list("", &key);
+    document
 }
 
 /// Returns the cell of a protocol under one knowledge: `yes`, `no`, or the refused policies, with the numbers of the reasons.

@@ -76,7 +76,7 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
     ),
     (
         "karp-flatt",
-        "e = (1/S - 1/n)/(1 - 1/n): the serial fraction from a measured speedup. If it grows with n, overhead grows.",
+        "e = (1/S - 1/n)/(1 - 1/n): the serial fraction that a given speedup implies. If it grows with n, overhead grows.",
         &["serial fraction"],
     ),
     (

@@ -62,6 +62,11 @@ pub fn percent_of(share: f64) -> String {
     format!("{} %", without_zeros(&shown))
 }
 
+/// Formats a share in whole percent. It is never rounded up to 100 %.
+pub(crate) fn whole_percent(share: f64) -> String {
+    if (0.995..1.0).contains(&share) { "over 99 %".to_owned() } else { format!("{:.0} %", 100.0 * share) }
+}
+
 /// Formats a p-value with three digits, tiny ones in scientific notation: `0.0312`, `1.2e-9`.
 pub fn p_value(p: f64) -> String {
     if !p.is_finite() {

@@ -69,7 +69,7 @@ pub(crate) fn fitted(points: &[(f64, f64)], curve: impl Fn(f64) -> f64, words: [
     }
     let [title, unit, law] = words;
     let mark = painted(MARKS[0], Some(0), color);
-    format!("{}  {mark} measured  · {law}\n", canvas.to_text(title, unit, color))
+    format!("{}  {mark} data  · {law}\n", canvas.to_text(title, unit, color))
 }
 
 fn legend(curves: &[Curve<'_>], color: bool) -> String {

@@ -8,7 +8,6 @@ use crate::report::wording::causes;
 
 /// The least share of the difference that a named cause explains.
 const NAMED: f64 = 0.2;
-const MOST_NAMED: usize = 3;
 
 pub(crate) struct DelayReport {
     /// The share of the difference that vanishes if both teams are rid of each cause.
@@ -27,15 +26,13 @@ impl DelayReport {
 
     /// Returns the causes, and a remedy for the slower team, whose name is `label`.
     pub(crate) fn lines(&self, label: &str) -> Vec<String> {
-        let mut named = self.causes.iter().take(MOST_NAMED);
+        let mut named = self.causes.iter().map(|(cause, share)| (cause, *share));
         let first = named.next().map_or("No single cause explains the difference.".to_owned(), |(cause, share)| {
             let rest =
-                if *share > 0.97 { "vanish".to_owned() } else { format!("be {} smaller", number::percent(*share)) };
+                if share > 0.97 { "vanish".to_owned() } else { format!("be {} smaller", number::percent(share)) };
             format!("Cause: {}. The difference would {rest} {}.", causes::name(cause), cause.kind.off)
         });
-        let next: Vec<String> =
-            named.map(|(it, share)| format!("{} ({})", causes::name(it), number::percent(*share))).collect();
-        let first = if next.is_empty() { first } else { format!("{first} Next: {}.", next.join(", ")) };
+        let first = first + &causes::runners_up(named);
         let remedy = self.slower.as_ref().and_then(|slower| causes::remedy(slower, RemedyGoal::Time));
         std::iter::once(first)
             .chain(remedy.map(|remedy| format!("For {label}, {}", remedy.replacen("Try", "try", 1))))

@@ -428,7 +428,7 @@ mod tests {
         let expected = format!(
             "\
 done in 1m 52s with 4 agents, self_claim (claims: at_commit): in this run, speedup 1.35 of at most 4.00
-speedup over solo: one agent alone, which needs 2m 31s in this run; Amdahl's law (p = 0.9) gives 3.08
+baseline: one agent alone takes 2m 31s in this run; Amdahl's law (p = 0.9) predicts a speedup of 3.08
 
 where the time went: waiting at the barrier 25 %, duplicated work 21 %, waiting in the queue tests 9 %
   agent-time 7m 28s    work 31 %   service 4 %   coordination 6 %   waiting 33 %   lost 21 %   rework 4 %

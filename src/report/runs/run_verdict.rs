@@ -41,10 +41,15 @@ impl RunReport {
     pub(in crate::report) fn comparison(&self) -> Option<String> {
         let (speedup, alone) = (self.speedup().filter(|_| self.run.agents > 1)?, self.alone.as_ref()?);
         let (law, p) = (self.laws().amdahl, trimmed(self.work.parallel_fraction));
-        let law = if alone.agents == 1 { format!("; Amdahl's law (p = {p}) gives {law:.2}") } else { String::new() };
+        let law = if alone.agents == 1 {
+            format!("; Amdahl's law (p = {p}) predicts a speedup of {law:.2}")
+        } else {
+            String::new()
+        };
         let excess = above_amdahl(speedup, &self.laws()).filter(|_| alone.agents == 1);
         let excess = excess.map_or(String::new(), |why| format!("\n{why}"));
-        Some(format!("speedup over {}, which needs {} in this run{law}{excess}", self.over, alone.makespan))
+        let baseline = self.over.strip_prefix(&format!("{}: ", self.baseline)).unwrap_or(&self.over);
+        Some(format!("baseline: {baseline} takes {} in this run{law}{excess}", alone.makespan))
     }
 
     /// Returns one line on all replications of this team, as `brooks sweep` has them; none for a single one.
@@ -52,7 +57,7 @@ impl RunReport {
         let point = self.point.as_ref().filter(|point| point.completed > 1)?;
         let team = TeamOutcome::from_point(point, &Focus::default())?;
         let speedup = point.speedup.map(|speedup| speedup.estimate).filter(|speedup| speedup.is_finite());
-        let speedup = speedup.map_or(String::new(), |speedup| format!(", speedup {speedup:.2}"));
+        let speedup = speedup.map_or(String::new(), |speedup| format!(" (speedup {speedup:.2})"));
         let (runs, mean) = (number::count(point.completed as u64), number::seconds(team.time.mean));
         Some(format!("mean of {runs} completed runs: {mean}{speedup}. {}", outcome::range(&team)))
     }

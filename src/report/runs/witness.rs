@@ -231,7 +231,7 @@ impl Witness {
             if self.deadlock.len() > MAX_IN_CIRCLE {
                 let _ = write!(text, "; and {} more in the circle", self.deadlock.len() - MAX_IN_CIRCLE);
             }
-            text.push_str("; locks in a common order exclude this (acquire: ordered)");
+            text.push_str("; taking locks in a fixed order prevents this (acquire: ordered)");
             return text;
         }
         let named: Vec<String> = self.culprits.iter().take(MAX_NAMED).map(|culprit| name(facts, *culprit)).collect();

@@ -68,8 +68,8 @@ impl CompareReport<'_> {
         notes.extend(self.left_out());
         if with_method {
             notes.push(format!(
-                "{}, the same random numbers for all; differences are paired; speedup over {}",
-                plural(self.replications, "replication"),
+                "{} of each, on the same random numbers; differences are paired; speedup over {}",
+                plural(self.replications, "run"),
                 self.baseline()
             ));
             notes.extend(compare::noise(self.comparisons));

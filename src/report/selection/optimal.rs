@@ -45,7 +45,7 @@ pub fn method(answer: &OptimalResult) -> Vec<String> {
             let longest = answer.teams.iter().map(|team| team.runs.len()).max().unwrap_or(0);
             let longest = number::count(longest as u64);
             let promise = if selection.end == End::RanOut {
-                "the replications ran out before the choice was certain (raise --max-reps)".to_owned()
+                "the limit on runs was reached before the choice was certain (raise --max-reps)".to_owned()
             } else {
                 format!("the best or one within {indifference_zone} of it with a probability of {sure}")
             };
@@ -108,7 +108,7 @@ fn headline(answer: &OptimalResult) -> Option<Vec<String>> {
     lines.extend(outcome::correction_note(all.iter()));
     let is_open = decision.is_some_and(|decision| !decision.is_settled);
     if is_open || answer.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut) {
-        lines.push("The replications ran out before the best team was certain (--max-reps).".to_owned());
+        lines.push("The limit on runs was reached before the best team was certain (raise --max-reps).".to_owned());
     }
     Some(lines)
 }

@@ -5,6 +5,7 @@ use serde_json::{Map, Value, json};
 use crate::experiment::sweep::law_fits::{CurveShape, CurveVerdict};
 use crate::problem::plural;
 use crate::report::render::number;
+use crate::report::wording::advice::law_name;
 use crate::scaling::trend::{DECLINE, Trend};
 use crate::scaling::{Estimate, Fit, Verdict};
 
@@ -25,24 +26,24 @@ fn parameters(fit: &Fit, with_intervals: bool) -> String {
     all.map(|(estimate, interval)| shown(estimate, interval.filter(|_| with_intervals))).collect::<Vec<_>>().join(", ")
 }
 
-/// Says what a curve was measured to do, and which law describes it.
+/// Says what a curve does, and which law describes it.
 pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bool) -> String {
     let Some(trend) = verdict.judgement.trend else { return verdict.fits.verdict.to_string() };
     let largest = verdict.fits.largest;
     let law = match (&verdict.judgement.law, verdict.judgement.shape) {
         (Some(fit), _) => followed_law(verdict, fit, with_intervals),
-        (None, CurveShape::TooFewSizes) => "too few sizes for a law".to_owned(),
-        (None, CurveShape::Steps) => "follows no law, as it rises in steps".to_owned(),
-        (None, CurveShape::Bends) => "follows no law, as it flattens sooner than the best fit".to_owned(),
-        (None, CurveShape::OtherPeak) => "follows no law, as the USL misses the shape of its peak".to_owned(),
-        (None, _) => "follows no law, as the best fit misses some sizes by more than their noise".to_owned(),
+        (None, CurveShape::TooFewSizes) => "too few team sizes to fit a law".to_owned(),
+        (None, CurveShape::Steps) => "fits no law, as it rises in steps".to_owned(),
+        (None, CurveShape::Bends) => "fits no law, as it flattens sooner than the best fit".to_owned(),
+        (None, CurveShape::OtherPeak) => "fits no law, as Gunther's law misses the shape of its peak".to_owned(),
+        (None, _) => "fits no law, as the best fit misses some sizes by more than their noise".to_owned(),
     };
     let warning = if verdict.overhead_grows { "; overhead grows, so it may fall later" } else { "" };
     match trend {
         Trend::Rising { to } if to < f64::from(largest) => {
             format!("speedup rises up to {to} agents; try more than {largest} to tell a plateau from a peak{warning}")
         }
-        Trend::Rising { .. } => format!("speedup rises up to {largest} agents, the most tried; {law}{warning}"),
+        Trend::Rising { .. } => format!("speedup still rises at {largest} agents; {law}{warning}"),
         Trend::Peak { at, slower } => {
             format!("peak at {}; {largest} take {} longer; {law}", plural(at, "agent"), number::percent(slower))
         }
@@ -60,18 +61,18 @@ pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bo
 
 /// Names a fitted law with everything that its figures depend on.
 fn followed_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) -> String {
-    let workers = if verdict.has_lead { " by workers" } else { "" };
+    let workers = if verdict.has_lead { ", lead not counted" } else { "" };
     let is_unit = (fit.lambda() - 1.0).abs() < 0.005;
     let factor = if is_unit { String::new() } else { format!(" times {:.2}", fit.lambda()) };
     let limit = match verdict.amdahl_limit() {
-        Some(limit) => format!(", at most {limit:.1}"),
+        Some(limit) => format!(", limit {limit:.1}"),
         None if fit.law.name == "amdahl" && !verdict.has_lead => ", no limit in sight".to_owned(),
         None => String::new(),
     };
-    format!("follows {} ({}){factor}{workers}{limit}", fit.law.name, parameters(fit, with_intervals))
+    format!("fits {} ({}){factor}{workers}{limit}", law_name(fit.law.name), parameters(fit, with_intervals))
 }
 
-/// Returns [`to_json`] with the measured shape of the curve.
+/// Returns [`to_json`] with the shape of the curve.
 pub(in crate::report) fn verdict_json(verdict: &CurveVerdict) -> Value {
     let mut document = to_json(&verdict.fits);
     let law = verdict.judgement.law.as_ref().map(|fit| fit.law.name);

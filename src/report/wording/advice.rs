@@ -92,6 +92,18 @@ pub(in crate::report) fn against(speedup: f64, half_width: f64, laws: &Laws) -> 
     }
 }
 
+/// Names a scaling law, or a verdict without one, in a sentence.
+pub(in crate::report) fn law_name(key: &str) -> &str {
+    match key {
+        "amdahl" => "Amdahl's law",
+        "gustafson" => "Gustafson's law",
+        "usl" => "Gunther's law",
+        "linear" => "a straight line",
+        "no scaling regime" => "no law",
+        other => other,
+    }
+}
+
 pub(in crate::report) fn agents(n: u32) -> String {
     plural(n, "agent")
 }

@@ -6,7 +6,7 @@ use crate::experiment::causes::{Cause, CauseFinding, Diagnosis, NOTABLE, PairedE
 use crate::problem::one_line;
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::bars::{BarChart, ValueBar};
-use crate::report::render::number;
+use crate::report::render::number::{self, whole_percent as percent};
 use crate::report::render::shell::shell_word;
 use crate::scaling::Interval;
 
@@ -21,7 +21,7 @@ const MOST_BARS: usize = 8;
 /// A smaller change is reported as none.
 const NEGLIGIBLE: f64 = 0.015;
 
-/// Names a cause in a sentence.
+/// Names a cause, with the same words in sentences, tables and charts.
 pub(crate) fn name(cause: &Cause) -> String {
     match &cause.resource {
         Some(resource) if cause.kind.key == "resource" => format!("the resource \"{}\"", one_line(resource)),
@@ -29,14 +29,6 @@ pub(crate) fn name(cause: &Cause) -> String {
             format!("{} ({})", cause.kind.name, one_line(resource))
         }
         _ => cause.kind.name.to_owned(),
-    }
-}
-
-/// Names a cause in a table or a chart.
-pub(crate) fn label(cause: &Cause) -> String {
-    match &cause.resource {
-        Some(resource) => one_line(resource).into_owned(),
-        None => cause.kind.key.replace('_', " "),
     }
 }
 
@@ -51,25 +43,15 @@ pub(crate) fn lines(diagnosis: &Diagnosis, team: &str) -> Vec<String> {
 
 /// Returns the sentence that ranks the roles of a workflow.
 pub(crate) fn roles(diagnosis: &Diagnosis) -> Option<String> {
-    let (useful, useless): (Vec<_>, Vec<_>) = diagnosis.roles.iter().partition(|(_, it)| it.time.estimate >= 0.005);
-    let mut clauses = Vec::new();
-    for (index, (role, effect)) in useful.iter().take(MOST_ROLES).enumerate() {
-        let (role, saved) = (one_line(role), percent(effect.time.estimate.max(0.01)));
-        clauses.push(if index == 0 {
-            format!("the time of {role} saves {saved}")
-        } else {
-            format!("{role} saves {saved}")
-        });
+    let saved = |effect: &PairedEffect| percent(effect.time.estimate.max(0.0));
+    let ((first, effect), others) = diagnosis.roles.split_first()?;
+    if saved(effect) == percent(0.0) {
+        return Some("Halving the time of any one role saves nothing.".to_owned());
     }
-    if useful.len() > MOST_ROLES {
-        clauses.push("any other role saves less".to_owned());
-    } else if useless.len() > MOST_ROLES {
-        clauses.push(format!("any {}role saves nothing", if useful.is_empty() { "" } else { "other " }));
-    } else if !useless.is_empty() {
-        let names: Vec<_> = useless.iter().map(|(role, _)| one_line(role)).collect();
-        clauses.push(format!("{} saves nothing", names.join(" or ")));
-    }
-    (!clauses.is_empty()).then(|| format!("Halving {}.", clauses.join("; halving ")))
+    let named = others.iter().take(MOST_ROLES - 1).map(|(role, it)| format!("{} {}", one_line(role), saved(it)));
+    let named: Vec<_> = named.chain((others.len() >= MOST_ROLES).then(|| "others less".to_owned())).collect();
+    let others = if named.is_empty() { String::new() } else { format!(" ({})", named.join(", ")) };
+    Some(format!("Halving the time of {} saves {}{others}.", one_line(first), saved(effect)))
 }
 
 /// Returns the sentences on the largest cause, which `describe` names.
@@ -109,11 +91,15 @@ pub(crate) fn bottleneck(diagnosis: &Diagnosis, team: &str, describe: &dyn Fn(&C
         };
         format!("{subject} would take {} less time{cost}", percent(effect.time.estimate))
     };
-    let next =
-        |finding: &CauseFinding| format!("{} ({})", name(&finding.cause), percent(finding.effect.on(goal).estimate));
-    let next: Vec<String> = causes.take(RUNNERS_UP).map(next).collect();
-    let next = if next.is_empty() { String::new() } else { format!(" Next: {}.", next.join(", ")) };
-    format!("Bottleneck{team}: {what}. {gain} {off}.{next}")
+    let others = runners_up(causes.map(|it| (&it.cause, it.effect.on(goal).estimate)));
+    format!("Bottleneck{team}: {what}. {gain} {off}.{others}")
+}
+
+/// Returns the sentence on the causes that follow the first, after a space; empty without any.
+pub(crate) fn runners_up<'a>(causes: impl Iterator<Item = (&'a Cause, f64)>) -> String {
+    let named: Vec<_> =
+        causes.take(RUNNERS_UP).map(|(it, share)| format!("{} ({})", name(it), percent(share))).collect();
+    if named.is_empty() { String::new() } else { format!(" Also: {}.", named.join(", ")) }
 }
 
 /// Returns the lines that follow the bottleneck. An inherent cause of cost is named only with a remedy, or if
@@ -129,12 +115,12 @@ pub(crate) fn consequences(diagnosis: &Diagnosis, names_inherent: bool) -> Vec<S
     };
     if let Some((_, CauseFinding { cause, effect, .. })) = diagnosis.largest(RemedyGoal::Cost).filter(is_news) {
         let less = costs_less(diagnosis, effect);
-        lines.push(format!("Cause of cost: {}. The job would {less} {}.", name(cause), cause.kind.off));
+        lines.push(format!("Largest extra cost: {}. The job would {less} {}.", name(cause), cause.kind.off));
     }
     lines.extend(remedy(diagnosis, RemedyGoal::Cost));
     if let Some((_, CauseFinding { cause, effect, .. })) = diagnosis.largest(RemedyGoal::Quality) {
         let (cause, gain, off) = (name(cause), points(effect.quality.estimate), cause.kind.off);
-        lines.push(format!("Cause of lost quality: {cause}. Quality would be {gain} higher {off}."));
+        lines.push(format!("Largest loss of quality: {cause}. Quality would be {gain} higher {off}."));
     }
     lines.extend(remedy(diagnosis, RemedyGoal::Quality));
     lines
@@ -164,22 +150,19 @@ fn costs_less(diagnosis: &Diagnosis, effect: &PairedEffect) -> String {
 
 /// Describes an effect on time, cost and, if it changes, quality.
 fn gains(diagnosis: &Diagnosis, effect: &PairedEffect) -> String {
-    let change = |saved: Interval, noun: &str, [less, more]: [&str; 2]| match saved.estimate {
-        gain if gain.abs() < NEGLIGIBLE => format!("the same {noun}"),
-        gain => format!("{} {} {noun}", percent(gain.abs()), if gain > 0.0 { less } else { more }),
+    let change = |saved: Interval, [same, less, more]: [&str; 3]| match saved.estimate {
+        gain if gain.abs() < NEGLIGIBLE => format!("the same {same}"),
+        gain => format!("{} {}", percent(gain.abs()), if gain > 0.0 { less } else { more }),
     };
-    let time = change(effect.time, "time", ["less", "more"]);
-    let cost = change(effect.cost, if diagnosis.has_prices { "cost" } else { "token use" }, ["lower", "higher"]);
+    let time = change(effect.time, ["time", "less time", "more time"]);
+    let (money, tokens) = (["cost", "lower cost", "higher cost"], ["number of tokens", "fewer tokens", "more tokens"]);
+    let cost = change(effect.cost, if diagnosis.has_prices { money } else { tokens });
     match effect.quality.estimate {
         gain if gain.abs() < NEGLIGIBLE => format!("{time}, {cost}"),
         gain => {
             format!("{time}, {cost}, quality {} {}", points(gain.abs()), if gain > 0.0 { "higher" } else { "lower" })
         }
     }
-}
-
-fn percent(share: f64) -> String {
-    format!("{:.0} %", 100.0 * share)
 }
 
 fn points(share: f64) -> String {
@@ -239,7 +222,7 @@ pub(crate) fn picture(diagnosis: &Diagnosis) -> Option<String> {
     let cost = if diagnosis.has_prices { "Cost saved" } else { "Tokens saved" };
     let picture = |(goal, what): (RemedyGoal, &str)| {
         let shown = diagnosis.findings.iter().filter(|finding| finding.effect.improves(goal, NEGLIGIBLE));
-        bars(&format!("{what} without each cause"), shown.map(|it| (label(&it.cause), it.effect.on(goal))))
+        bars(&format!("{what} without each cause"), shown.map(|it| (name(&it.cause), it.effect.on(goal))))
     };
     let roles = diagnosis.roles.iter().map(|(role, effect)| (one_line(role).into_owned(), effect.time));
     let charts = [(diagnosis.goal(), first), (RemedyGoal::Cost, cost)].into_iter().filter_map(picture);
@@ -254,5 +237,5 @@ pub(crate) fn bars(title: &str, effects: impl Iterator<Item = (String, Interval)
     bars.sort_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
     bars.truncate(MOST_BARS);
     let subtitle = "Each is a separate experiment, so the bars do not add up.".to_owned();
-    BarChart { title: title.to_owned(), subtitle, axis: ChartAxis::new("", number::percent), bars }.to_svg(false)
+    BarChart { title: title.to_owned(), subtitle, axis: ChartAxis::new("", number::percent), bars }.to_narrow_html()
 }

@@ -45,7 +45,7 @@ pub(in crate::report) fn between(low: f64, high: f64, show: fn(f64) -> String) -
 /// Says that the runs do not settle some `choices`, and which option does.
 pub(in crate::report) fn unsettled(choices: &str, is_adaptive: bool) -> String {
     let option = if is_adaptive { "--adaptive with a higher --max-reps" } else { "brooks sweep --adaptive" };
-    format!("The runs are too few to settle {choices}; {option} adds runs where they are needed.")
+    format!("Too few runs to settle {choices}; {option} adds runs where they are needed.")
 }
 
 /// Says that recorded teams correct the times, if they do.

@@ -12,6 +12,8 @@ const TOP: f64 = 50.0;
 const PITCH: f64 = 26.0;
 /// Columns of the longest name.
 const LONGEST: usize = 64;
+/// Width of a chart that fits a phone, and the room for a name above each of its bars.
+const NARROW: (f64, f64) = (380.0, 16.0);
 
 pub(crate) struct BarChart {
     pub(crate) title: String,
@@ -38,16 +40,30 @@ impl ValueBar {
 impl BarChart {
     /// Draws the chart, with its own style sheet if it is a file; none without bars.
     pub(crate) fn to_svg(&self, is_file: bool) -> Option<String> {
-        let left = 20.0 + self.bars.iter().map(|bar| width(&cut(&bar.name, LONGEST))).reduce(f64::max)?;
+        self.layout(is_file, false)
+    }
+
+    /// Draws the chart for a page with each name above its bar, so that a phone need not shrink it.
+    pub(crate) fn to_narrow_html(&self) -> Option<String> {
+        self.layout(false, true)
+    }
+
+    fn layout(&self, is_file: bool, is_narrow: bool) -> Option<String> {
+        let names = self.bars.iter().map(|bar| width(&cut(&bar.name, LONGEST))).reduce(f64::max)?;
+        let (left, plot, right, pitch) = if is_narrow {
+            (12.0, NARROW.0 - 62.0, 50.0, PITCH + NARROW.1)
+        } else {
+            (20.0 + names, PLOT_WIDTH, VALUE_WIDTH, PITCH)
+        };
         let low = self.bars.iter().map(|bar| bar.ends().0).fold(0.0, f64::min);
         let high = self.bars.iter().map(|bar| bar.ends().1).fold(0.0, f64::max);
         let range = AxisRange { low, high: if high > low { high } else { 1.0 }, is_log: false };
-        let x = AxisScale { range, from: left, to: left + PLOT_WIDTH };
-        let bottom = TOP + PITCH * self.bars.len() as f64;
+        let x = AxisScale { range, from: left, to: left + plot };
+        let bottom = TOP + pitch * self.bars.len() as f64;
         let described: Vec<String> =
             self.bars.iter().map(|bar| format!("{}: {}", bar.name, self.signed(bar.value.estimate))).collect();
         let mut svg =
-            Svg::new(x.to + VALUE_WIDTH, bottom + 28.0, &self.title, &described.join("; "), is_file.then_some(STYLE));
+            Svg::new(x.to + right, bottom + 28.0, &self.title, &described.join("; "), is_file.then_some(STYLE));
         svg.text("small", left, 20.0, &self.title);
         svg.text("faint", left, 38.0, &self.subtitle);
         for tick in self.axis.steps(range.low, range.high, MOST_STEPS) {
@@ -55,7 +71,13 @@ impl BarChart {
             svg.text("mid faint", x.at(tick), bottom + 16.0, &self.signed(tick));
         }
         for (index, bar) in self.bars.iter().enumerate() {
-            self.draw(&mut svg, bar, &x, TOP + PITCH * (index as f64 + 0.5));
+            let y = TOP + pitch * (index + 1) as f64 - PITCH / 2.0;
+            if is_narrow {
+                svg.text("", left + 4.0, y - 13.0, &cut(&bar.name, 54));
+            } else {
+                svg.text("end", left - 8.0, y + 4.0, &cut(&bar.name, LONGEST));
+            }
+            self.draw(&mut svg, bar, &x, y);
         }
         Some(svg.finish())
     }
@@ -63,7 +85,6 @@ impl BarChart {
     fn draw(&self, svg: &mut Svg, bar: &ValueBar, x: &AxisScale, y: f64) {
         let (zero, end) = (x.at(0.0), x.at(bar.value.estimate));
         let (low, high) = (x.at(bar.ends().0), x.at(bar.ends().1));
-        svg.text("end", x.from - 8.0, y + 4.0, &cut(&bar.name, LONGEST));
         let class = format!("bar {}{}", Look::Style(bar.style).group(), if bar.is_pale { " pale" } else { "" });
         svg.path(&class, &format!("M{zero:.1} {:.1}H{end:.1}v16H{zero:.1}z", y - 8.0));
         if high - low >= 1.0 {

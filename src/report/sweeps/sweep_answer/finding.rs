@@ -1,4 +1,4 @@
-//! What a sweep has measured, without advice: the headline and the chart of a lesson.
+//! What a sweep has found, without advice: the headline and the chart of a lesson.
 
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
@@ -16,7 +16,7 @@ pub(super) struct CurveAndLaw<'a> {
     /// The names of the figure and of the law.
     figure: &'static str,
     law: &'static str,
-    /// The speedup that the longest path allows the largest team, if that is less than its size.
+    /// The speedup that the critical path allows the largest team, if that is less than its size.
     bound: Option<f64>,
 }
 
@@ -34,7 +34,7 @@ impl<'a> CurveAndLaw<'a> {
         let CurveAndLaw { sizes, figure, law, bound } = *self;
         let speedup = |size: &SizeFigures| size.measured.median;
         let (largest, best) = (sizes.last()?, sizes.iter().max_by(|a, b| speedup(a).total_cmp(&speedup(b)))?);
-        let bound = bound.map_or(String::new(), |bound| format!(", and the longest path allows {bound:.2}"));
+        let bound = bound.map_or(String::new(), |bound| format!(", and the critical path allows {bound:.2}"));
         let has_peak = speedup(best) > 1.05 * speedup(largest);
         let peak =
             if has_peak { format!(", down from {:.2} with {}", speedup(best), best.agents) } else { String::new() };

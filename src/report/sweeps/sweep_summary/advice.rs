@@ -2,13 +2,14 @@
 
 use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamRecord};
 use crate::experiment::summary::costs::CheaperTeam;
-use crate::experiment::summary::ranking::{MUCH_CHEAPER, TeamKind};
+use crate::experiment::summary::ranking::TeamKind;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number;
-use crate::report::sweeps::sweep_summary::sentences::{cost_format, count, kind_name, span, yardstick};
-use crate::report::wording::{outcome, team_names};
+use crate::report::sweeps::sweep_summary::sentences::{cost_format, count, kind_name, yardstick};
+use crate::report::wording::outcome::{self, between};
+use crate::report::wording::team_names;
 
 /// Smallest relative effect of a condition that is reported as one.
 const NOTABLE_EFFECT: f64 = 0.02;
@@ -82,14 +83,16 @@ fn cost(part: &WorkSummary) -> Option<String> {
     let cost = best.cost.as_ref()?;
     let times = |value: f64| if value < 9.95 { format!("{value:.1}") } else { format!("{value:.0}") };
     let against = cost.times_one_agent.filter(|_| !part.is_scaled);
-    let against =
-        against.map_or(String::new(), |(low, high)| format!(", {} times as much as one agent", span(low, high, times)));
+    let against = against.map_or(String::new(), |(low, high)| match between(low, high, times).as_str() {
+        "1.0" => ", about the same as one agent".to_owned(),
+        times => format!(", {times} times as much as one agent"),
+    });
     let subject = if best.has_choice { "The advised team" } else { "The team" };
     let (verb, unit) = if best.has_prices { ("costs", "") } else { ("uses", " tokens") };
-    let own = format!("{subject} {verb} {}{unit} per run{against}.", span(cost.range.0, cost.range.1, show));
+    let own = format!("{subject} {verb} {}{unit} per run{against}.", between(cost.range.0, cost.range.1, show));
     let Some((cases, CheaperTeam { advised, team })) = cost.cheaper.as_ref().filter(|_| !part.is_scaled) else {
         let is_known = best.has_choice && !part.is_scaled && cost.times_one_agent.is_some();
-        return Some(if is_known { format!("{own} No team saves {}.", number::percent(MUCH_CHEAPER)) } else { own });
+        return Some(if is_known { own + " No team is much cheaper." } else { own });
     };
     let name = if team.agents > 1 {
         format!("{} with {}", plural(team.agents, "agent"), kind_name(&team.kind))
@@ -122,17 +125,17 @@ fn effects(part: &WorkSummary, is_sampled: bool) -> Option<String> {
         return Some(format!("{} {verb} {figure} by less than {}.", listed(&names), number::percent(NOTABLE_EFFECT)));
     }
     let ConditionEffect { from, to, .. } = first;
-    let average = if others.is_empty() && !is_sampled { "" } else { "on average " };
+    let average = if others.is_empty() && !is_sampled { "" } else { " on average" };
     let matters = if others.is_empty() { "matters" } else { "matters most" };
-    let change = format!("{} at {} and {} at {}", show(from.1), from.0, show(to.1), to.0);
+    let change = format!("going from {} to {} takes {figure} from {} to {}", from.0, to.0, show(from.1), show(to.1));
     let lesser = |effect: &ConditionEffect| match (show(effect.from.1), show(effect.to.1)) {
         (from, to) if from == to => format!("{} (no change)", effect.name),
         (from, to) => format!("{} ({from} to {to})", effect.name),
     };
     let mut lesser: Vec<String> = others.iter().take(NAMED).map(lesser).collect();
     lesser.extend((others.len() > NAMED).then(|| format!("{} more", others.len() - NAMED)));
-    let next = if lesser.is_empty() { String::new() } else { format!(" Next: {}.", listed(&lesser)) };
-    Some(format!("{} {matters}: {average}{figure} is {change}.{next}", first.name))
+    let next = if lesser.is_empty() { String::new() } else { format!(" Also: {}.", listed(&lesser)) };
+    Some(format!("{} {matters}: {change}{average}.{next}", first.name))
 }
 
 /// Counts the choices that the runs do not settle, and names the option that does.
@@ -142,11 +145,14 @@ fn unsettled(summary: &SweepSummary) -> Option<String> {
     let all: usize = parts().map(|best| best.conditions).sum();
     (open > 0).then(|| {
         if summary.is_sampled {
-            return "Samples compare teams under different conditions, so they settle no choice (?); --design grid does."
+            return "Sampled teams ran under different conditions, so no choice is settled (?); use --design grid."
                 .to_owned();
         }
-        let share =
-            if all == 1 { "this choice".to_owned() } else { format!("{} of {} choices (?)", count(open), count(all)) };
+        let share = if all == 1 {
+            "this choice".to_owned()
+        } else {
+            format!("{} of {} choices (marked ?)", count(open), count(all))
+        };
         outcome::unsettled(&share, summary.is_adaptive)
     })
 }
@@ -160,7 +166,7 @@ fn parameters(summary: &SweepSummary) -> Option<String> {
         let is_late = name == "self_claim" && parameters.contains("claims: at_commit");
         let meaning =
             if is_late { "; a claim counts only when the reply arrives, so agents can duplicate work" } else { "" };
-        Some(format!("Here {name} has {parameters}{meaning}."))
+        Some(format!("Here {name} runs with {parameters}{meaning}."))
     };
     Some(summary.architectures.iter().filter_map(describe).collect::<Vec<_>>().join(" "))
         .filter(|line| !line.is_empty())

@@ -1,8 +1,9 @@
-//! The one sentence that concludes on the three laws as predictions.
+//! The conclusion on the three laws as predictions.
 
 use crate::experiment::summary::laws::{HOLDS_WITHIN, LawRow, PredictionTest};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::one_line;
+use crate::report::listed;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_summary::sentences::{count, serial_law};
 
@@ -42,7 +43,7 @@ impl Tally {
     }
 }
 
-/// Returns the sentence, which also says how to test a law that this sweep cannot; none without curves.
+/// Returns one sentence on the tested laws, then how to test the others; none without curves.
 pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
     if summary.law_rows().next().is_none() {
         return Vec::new();
@@ -53,43 +54,55 @@ pub(in crate::report) fn law_lines(summary: &SweepSummary) -> Vec<String> {
         return vec![why.to_owned()];
     }
     let tally = |part: &WorkSummary| Tally::new(part.laws.iter().filter_map(|row| row.serial_share), part.noise);
-    let serial = |is_scaled: bool| {
+    let (mut bounds, mut untested) = (Vec::new(), Vec::new());
+    for is_scaled in [false, true] {
         let part = summary.parts.iter().find(|part| part.is_scaled == is_scaled);
-        part.and_then(|part| Some(bound(part, &tally(part)?))).unwrap_or_else(|| {
-            let how = match (part, is_scaled) {
-                (Some(_), _) => "it needs curves that start from one agent",
-                (None, true) if !summary.can_scale => "it needs work that can grow with the team",
-                (None, _) => "add --axis scaling=fixed,scaled",
-            };
-            format!("{}'s law is not tested ({how})", serial_law(is_scaled))
-        })
-    };
+        let how = match part {
+            Some(_) => "needs curves that start from one agent",
+            None if is_scaled && !summary.can_scale => "needs work that can grow with the team",
+            None => "add --axis scaling=fixed,scaled",
+        };
+        match part.and_then(|part| Some(bound(part, &tally(part)?))) {
+            Some(clause) => bounds.push(clause),
+            None => untested.push(format!("{}'s law ({how})", serial_law(is_scaled))),
+        }
+    }
     let noise = summary.parts.iter().map(|part| part.noise).fold(0.0, f64::max);
     let fitted = Tally::new(summary.law_rows().filter_map(|row| row.gunther), noise);
-    let varies =
-        summary.parts.iter().filter_map(tally).any(|own| own.varies) || fitted.as_ref().is_some_and(|own| own.varies);
+    if fitted.is_none() {
+        untested.push("Gunther's law (needs more team sizes, such as -n 1..12)".to_owned());
+    }
+    let speedup = match &bounds[..] {
+        [fixed, scaled] if fixed.replace("Amdahl", "Gustafson") == *scaled => {
+            Some(fixed.replace("Amdahl's bound", "Amdahl's and Gustafson's bounds"))
+        }
+        [fixed, scaled] if fixed.starts_with("is ") => {
+            Some(format!("{fixed} and {}", scaled.trim_start_matches("is ")))
+        }
+        _ => (!bounds.is_empty()).then(|| bounds.join(" and ")),
+    };
+    let speedup = speedup.map(|clauses| format!("The speedup {clauses}"));
+    let tested: Vec<String> = speedup.into_iter().chain(fitted.as_ref().map(|own| gunther(summary, own))).collect();
+    let varies = summary.parts.iter().filter_map(tally).chain(fitted).any(|own| own.varies);
     let seed = if varies { " (varies with the seed)" } else { "" };
-    let sentence = format!("{}; {}; {}{seed}.", serial(false), serial(true), gunther(summary, fitted.as_ref()));
-    vec![one_line(&sentence).into_owned()]
+    let tested = (!tested.is_empty()).then(|| format!("{}{seed}.", tested.join("; ")));
+    let untested = (!untested.is_empty()).then(|| format!("Not tested: {}.", listed(&untested)));
+    vec![one_line(&tested.into_iter().chain(untested).collect::<Vec<_>>().join(" ")).into_owned()]
 }
 
-/// Says where Amdahl's or Gustafson's prediction holds.
+/// Says how close the speedup is to Amdahl's or Gustafson's bound, after "The speedup".
 fn bound(part: &WorkSummary, tally: &Tally) -> String {
     let (law, within) = (serial_law(part.is_scaled), number::percent(HOLDS_WITHIN));
     if tally.holds > 0 {
         let scope = only_where(&part.laws, tally).unwrap_or_else(|| tally.scope());
-        return format!("{law}'s bound is reached within {within}{scope}");
+        return format!("is within {within} of {law}'s bound{scope}");
     }
     let share = |row: &LawRow| Some(row.largest().measured.high / row.largest().predicted?.median);
     match part.laws.iter().filter_map(share).reduce(f64::max) {
         Some(best) if best < 1.0 - HOLDS_WITHIN => {
-            format!("{law}'s bound is not reached (at best {:.0} % of it)", 100.0 * best)
+            format!("is at best {} of {law}'s bound", number::whole_percent(best))
         }
-        Some(..=1.0) => format!("{law}'s bound is not reached within {within} on any curve"),
-        _ => format!(
-            "{law}'s law misses {} by over {within}",
-            if tally.curves == 1 { "the curve" } else { "every curve" }
-        ),
+        _ => format!("misses {law}'s bound by over {within}{}", if tally.curves > 1 { " on every curve" } else { "" }),
     }
 }
 
@@ -110,15 +123,12 @@ fn only_where(rows: &[LawRow], tally: &Tally) -> Option<String> {
     })
 }
 
-fn gunther(summary: &SweepSummary, tally: Option<&Tally>) -> String {
-    let Some(tally) = tally else {
-        return "Gunther's law is not tested (it needs four sizes up to half the largest, as in -n 1..12)".to_owned();
-    };
+fn gunther(summary: &SweepSummary, tally: &Tally) -> String {
     let up_to = summary.law_rows().map(|row| row.gunther_up_to).max().unwrap_or(0);
     let largest = summary.law_rows().map(|row| row.largest().agents).max().unwrap_or(0);
-    let (law, within) = (format!("Gunther's law, fitted to {up_to} agents,"), number::percent(HOLDS_WITHIN));
+    let (law, within) = (format!("Gunther's law, fitted to teams of up to {up_to},"), number::percent(HOLDS_WITHIN));
     if tally.holds == 0 {
         return format!("{law} misses larger teams by over {within}");
     }
-    format!("{law} predicts {largest} within {within}{}", tally.scope())
+    format!("{law} predicts teams of {largest} within {within}{}", tally.scope())
 }

@@ -236,8 +236,8 @@ fn losses(part: &WorkSummary) -> String {
     let chart = |row: &LawRow| {
         let (size, law) = (row.largest(), serial_law(part.is_scaled));
         let share = |lost: f64| Interval { estimate: lost / size.gap.predicted, half_width: f64::INFINITY };
-        let lost = size.gap.causes()?.iter().map(|(cause, lost)| (causes::label(cause), share(*lost)));
-        let title = format!("Share of the speedup by {law}'s law that {} lose", plural(size.agents, "agent"));
+        let lost = size.gap.causes()?.iter().map(|(cause, lost)| (causes::name(cause), share(*lost)));
+        let title = format!("Share of {law}'s bound that {} lose", plural(size.agents, "agent"));
         Some(figure(&row.name, &causes::bars(&title, lost)?))
     };
     let charts: String = drawn(part).filter_map(chart).collect();

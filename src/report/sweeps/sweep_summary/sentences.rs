@@ -7,7 +7,7 @@ use crate::experiment::sweep::law_fits::CurveShape;
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::report::sweeps::sweep_table::unfinished;
-use crate::report::wording::causes;
+use crate::report::wording::{causes, outcome::between};
 
 /// Names a kind of team: `self_claim, consistency lock`.
 pub(super) fn kind_name(kind: &TeamKind) -> String {
@@ -34,14 +34,8 @@ pub(super) fn speedup(value: f64) -> String {
     format!("{value:.1}")
 }
 
-/// Formats the ends of a range, or one value if they read the same.
-pub(super) fn span(low: f64, high: f64, show: fn(f64) -> String) -> String {
-    let (low, high) = (show(low), show(high));
-    if low == high { low } else { format!("{low} to {high}") }
-}
-
 pub(super) fn speedups(range: ValueRange) -> String {
-    span(range.low, range.high, speedup)
+    between(range.low, range.high, speedup)
 }
 
 pub(super) fn count(number: usize) -> String {
@@ -78,23 +72,20 @@ pub(super) fn shapes(row: &LawRow) -> String {
     row.shapes.iter().map(counted).collect::<Vec<_>>().join(", ")
 }
 
-/// Formats the error of a prediction in whole percent.
-pub(super) fn error(share: f64) -> String {
-    format!("{:.0} %", 100.0 * share)
-}
-
 /// Returns a sentence for each row on the laws, for places without room for their tables.
 pub(in crate::report) fn law_rows_in_words(summary: &SweepSummary) -> Vec<String> {
     let sentence = |part: &WorkSummary, row: &LawRow| {
         let size = row.largest();
         let work = if part.is_scaled { ", scaled work" } else { "" };
         let mut clauses = vec![format!("speedup {} with {}", speedups(size.measured), plural(size.agents, "agent"))];
-        clauses.extend(size.predicted.map(|law| format!("{} predicts {}", serial_law(part.is_scaled), speedups(law))));
         clauses.extend(
-            size.gap.largest_cause().map(|cause| format!("largest cause of the gap: {}", causes::label(cause))),
+            size.predicted.map(|law| format!("{}'s law predicts {}", serial_law(part.is_scaled), speedups(law))),
         );
+        clauses
+            .extend(size.gap.largest_cause().map(|cause| format!("largest cause of the gap: {}", causes::name(cause))));
         clauses.extend(row.gunther.map(|test| {
-            format!("Gunther, fitted up to {} agents, is off by {}", row.gunther_up_to, error(test.error.median))
+            let error = number::whole_percent(test.error.median);
+            format!("Gunther's law, fitted to teams of up to {}, is off by {error}", row.gunther_up_to)
         }));
         clauses.extend((row.curves > 1).then(|| format!("curves: {}", shapes(row))));
         one_line(&format!("{}{work}: {}.", row.name, clauses.join("; "))).into_owned()

@@ -8,10 +8,11 @@ use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::listed;
+use crate::report::render::number::whole_percent;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::sweep_summary::advice::kind_names;
 use crate::report::sweeps::sweep_summary::sentences::{
-    cost_format, count, error, kind_name, serial_law, shapes, speedups, yardstick,
+    cost_format, count, kind_name, serial_law, shapes, speedups, yardstick,
 };
 use crate::report::wording::causes;
 
@@ -157,7 +158,6 @@ pub(in crate::report) fn law_tables(summary: &SweepSummary, most: usize) -> Vec<
 fn law_table(summary: &SweepSummary, part: &WorkSummary, most: usize) -> CaptionedTable {
     let rows = &part.laws[..part.laws.len().min(most)];
     let agents = rows.iter().map(|row| row.largest().agents).max().unwrap_or(0);
-    let up_to = rows.iter().map(|row| row.gunther_up_to).max().unwrap_or(0);
     let law = serial_law(part.is_scaled);
     let mut table = Table::new(vec![
         Column::text("name", ""),
@@ -184,20 +184,19 @@ fn law_table(summary: &SweepSummary, part: &WorkSummary, most: usize) -> Caption
     } else {
         "the largest team".to_owned()
     };
-    let mut clauses = vec![format!("{work} of {team}")];
-    if rows.iter().any(|row| row.largest().predicted.is_some()) {
-        let source = if rows.iter().any(|row| row.has_lead) { "tasks and workers" } else { "the task graph" };
-        clauses.push(format!("{law} predicts from {source}"));
-    }
-    clauses.extend((up_to > 0).then(|| format!("Gunther from up to {up_to} agents")));
+    let lead = if rows.iter().any(|row| row.has_lead) { ", lead not counted" } else { "" };
+    let has_bound = rows.iter().any(|row| row.largest().predicted.is_some());
+    let mut laws = Vec::from_iter(has_bound.then(|| format!("{law}'s bound (from the task graph{lead})")));
+    laws.extend(rows.iter().any(|row| row.gunther.is_some()).then(|| "Gunther's law".to_owned()));
+    let laws = if laws.is_empty() { String::new() } else { format!(" versus {}", listed(&laws)) };
     let left_out = part.laws.len() - rows.len();
-    clauses.extend((left_out > 0).then(|| format!("--format markdown has {left_out} more")));
-    CaptionedTable { caption: clauses.join("; ") + ":", table }
+    let more = if left_out > 0 { format!("; --format markdown has {left_out} more") } else { String::new() };
+    CaptionedTable { caption: format!("{work} of {team}{laws}{more}:"), table }
 }
 
 fn law_cells(row: &LawRow) -> Vec<Cell> {
     let size = row.largest();
-    let off = |test: PredictionTest| match (error(test.error.median), error(test.error.high)) {
+    let off = |test: PredictionTest| match (whole_percent(test.error.median), whole_percent(test.error.high)) {
         (median, most) if median == most => Cell::text(median),
         (median, most) => Cell::text(format!("{median} (max {most})")),
     };
@@ -206,7 +205,7 @@ fn law_cells(row: &LawRow) -> Vec<Cell> {
         Cell::count(u64::from(size.agents)),
         Cell::text(speedups(size.measured)),
         Cell::optional(size.predicted, |range| Cell::text(speedups(range))),
-        Cell::optional(size.gap.largest_cause(), |cause| Cell::text(causes::label(cause))),
+        Cell::optional(size.gap.largest_cause(), |cause| Cell::text(causes::name(cause))),
         Cell::optional(row.gunther, off),
         Cell::text(shapes(row)),
     ]
