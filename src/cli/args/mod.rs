@@ -1,6 +1,7 @@
 //! The command line.
 
 mod check;
+mod commands;
 mod common;
 mod diff;
 mod explore;
@@ -16,8 +17,10 @@ pub use traces::*;
 
 use std::path::PathBuf;
 
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Args, Parser, ValueEnum};
 
+use crate::cli::args;
+pub(super) use commands::with_released_commands;
 pub(super) use common::file_of;
 use common::{DecimalChoice, TypedCount, threads};
 
@@ -35,83 +38,9 @@ pub struct Cli {
 }
 
 // Frozen, and kept for programs that use it. The commands of the binary are in `command_line`.
-#[derive(Debug, Subcommand)]
-pub enum Command {
-    /// Simulate one run and show its metrics, where the time went, and the bottleneck
-    Run(RunArgs),
-    /// Simulate each team size and architecture many times to get the scaling curve
-    Sweep(SweepArgs),
-    /// Merge the shards of a sweep into one result
-    Merge(MergeArgs),
-    /// Write the results of a sweep as an HTML page with a summary, charts and all points
-    Report(ReportArgs),
-    /// Compare architectures or settings, using the same random numbers for each
-    Compare(CompareArgs),
-    /// Explain why one team is slower than another by comparing where their time goes
-    Diff(DiffArgs),
-    /// Find the best team for time, cost or quality, and show what each extra agent adds
-    Optimal(OptimalArgs),
-    /// Analyze the task graph without simulating: work, span, width and maximum speedup
-    Plan(PlanArgs),
-    /// Try every order of events in a small scenario to find deadlocks and lost updates
-    Explore(ExploreArgs),
-    /// Convert recorded runs (Claude Code, OpenTelemetry, Langfuse, tables) to the brooks trace format
-    Import(ImportArgs),
-    /// Replay a recorded run exactly, or predict how another team would do the same work
-    Replay(ReplayArgs),
-    /// Analyze recorded runs: metrics by group, with significance tests
-    Analyze(AnalyzeArgs),
-    /// Find lost updates, stale reads, deadlocks and more in recorded or simulated runs
-    Anomalies(AnomaliesArgs),
-    /// Compare simulated with recorded teams: prediction error, noise floor, scaling laws
-    Validate(ValidateArgs),
-    /// Learn a profile from recorded runs, to predict other teams
-    Calibrate(CalibrateArgs),
-    /// Fit scaling laws (Amdahl, Gustafson, USL) to measurements: parameters, intervals, tests
-    Fit(FitArgs),
-    /// Compute the serial fraction from two times (Karp-Flatt)
-    InferP(InferPArgs),
-    /// Check results against saved baselines and the scenario's assertions, for CI
-    Check(CheckArgs),
-    /// Record, review or accept the baselines of `check`
-    Baseline {
-        #[command(subcommand)]
-        command: BaselineCommand,
-    },
-    /// List architectures, scenarios, profiles, metrics, importers, laws or anomalies
-    List {
-        /// Table to print
-        #[arg(value_enum)]
-        table: Listed,
-    },
-    /// Take a short lesson on agent teams: guess the answer, then see it simulated
-    Lesson(LessonArgs),
-    /// Explain a term, a metric, a scenario key or an error code
-    Explain {
-        /// Term to explain [default: list all terms]
-        word: Vec<String>,
-    },
-    /// Print the JSON Schema of scenario files, for editors
-    Schema,
-    /// Write a commented scenario to start from
-    New {
-        /// Scenario file to write; `-` for stdout
-        path: PathBuf,
-        /// Built-in scenario to copy, or `tasks` for a task list for coding agents
-        #[arg(long, default_value = "tasks")]
-        from: String,
-    },
-    /// Print shell completions
-    Completions {
-        /// Shell
-        shell: clap_complete::Shell,
-    },
-    /// Write man pages, one per command
-    Man {
-        /// Folder to write to
-        #[arg(short, long, default_value = "man")]
-        output: PathBuf,
-    },
+with_released_commands! {
+    pub enum Command {}
+    RunArgs, SweepArgs, CompareArgs, DiffArgs, OptimalArgs, PlanArgs, ExploreArgs, ReplayArgs, LessonArgs
 }
 
 #[derive(Debug, Args)]
