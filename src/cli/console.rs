@@ -157,7 +157,10 @@ impl Console {
     fn print_report(&self, report: &dyn Report) {
         match self.format {
             Format::Json => self.print_json(&report.json()),
-            Format::Csv => Some(report.csv()).iter().filter(|csv| !csv.is_empty()).for_each(|csv| self.print(csv)),
+            Format::Csv => match report.csv().as_str() {
+                "" => {}
+                csv => self.print(csv),
+            },
             _ => self.show(&report.document(self.detail())),
         }
     }

@@ -142,15 +142,8 @@ fn refuse(console: &Console, file: &ScenarioFile, args: &ExploreArgs, refusals: 
     let mut problems = Problems::default();
     for UncoveredKey { path, value, expected, .. } in refusals {
         let line = file.root().get(path).map_or(0, |node| node.line);
-        let (path, message) = (path.to_owned(), format!("{value} can't be explored"));
-        problems.push(Problem {
-            code: "exploration",
-            file: args.scenario.scenario.clone(),
-            line,
-            path,
-            message,
-            expected,
-        });
+        let message = format!("{value} can't be explored");
+        problems.push(Problem::new("exploration", &args.scenario.scenario, line, path, message, &expected));
     }
     Failure::Problems(problems)
 }

@@ -99,11 +99,8 @@ fn changed(
     let file = input::with_settings(file, &options.set, &[], console.seed)?;
     let mut file = input::with_axes(file, &options.set, args.agents.as_deref(), args.architecture.as_deref())?;
     for axis in &options.axis {
-        let Some((path, values)) = axis.split_once('=') else {
-            let message = format!("--axis {axis}: expected PATH=VALUES, such as team.profile.error_rate=0,0.1,0.2");
-            return Err(Failure::Usage(message));
-        };
-        file = input::with_axis(&file, "--axis", path.trim(), values)?;
+        let (path, values) = input::split_axis(axis)?;
+        file = input::with_axis(&file, "--axis", path, values)?;
     }
     Ok(file)
 }

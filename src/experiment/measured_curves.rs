@@ -129,8 +129,7 @@ fn enough(sizes: &[f64], x: &str) -> Result<(), (String, String)> {
 pub(super) fn table_problems(file: &str, problems: Vec<(String, String, String)>) -> Problems {
     let mut all = Problems::default();
     for (label, message, expected) in problems {
-        let problem = Problem { code: "table", file: file.to_owned(), line: 0, path: label, message, expected };
-        all.push(problem);
+        all.push(Problem::new("table", file, 0, &label, message, &expected));
     }
     all
 }

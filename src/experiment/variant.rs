@@ -31,9 +31,8 @@ impl Variant {
         let (mut settings, mut problems) = (Vec::new(), Problems::default());
         for part in parts(text, '+', |rest| rest.split_once('=').is_some_and(|(path, _)| is_path(path))) {
             let Some((path, value)) = part.split_once('=') else {
-                let (file, path, message) = ("--between".to_owned(), String::new(), format!("{part:?} is no setting"));
-                let expected = "PATH=VALUE, such as consistency=lock".to_owned();
-                problems.push(Problem { code: "path", file, line: 0, path, message, expected });
+                let (message, expected) = (format!("{part:?} is no setting"), "PATH=VALUE, such as consistency=lock");
+                problems.push(Problem::new("path", "--between", 0, "", message, expected));
                 continue;
             };
             match ScenarioFile::setting(path.trim(), value) {

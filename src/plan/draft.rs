@@ -196,12 +196,5 @@ impl Draft {
 }
 
 pub(super) fn problem(file: &str, line: u32, message: String, expected: &str) -> Problem {
-    Problem {
-        code: "plan-file",
-        file: file.to_owned(),
-        line,
-        path: String::new(),
-        message,
-        expected: expected.to_owned(),
-    }
+    Problem::new("plan-file", file, line, "", message, expected)
 }

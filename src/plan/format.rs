@@ -238,6 +238,9 @@ pub struct ReadOptions {
     pub tag: Option<PlanTag>,
 }
 
+/// The error for options of reading on an input that is no plan.
+pub(crate) const ONLY_FOR_PLANS: &str = "--all, --tasks-at, --reading, --estimates and --tag apply only to plans";
+
 impl ReadOptions {
     /// Returns the options of `--all` and `--reading`.
     pub fn new(all: bool, reading: Reading) -> ReadOptions {

@@ -214,7 +214,7 @@ fn task_files(folder: &str, read: ReadFile<'_>) -> Vec<String> {
 }
 
 pub(super) fn bytes_of(path: &str, read: ReadFile<'_>) -> Result<Vec<u8>, Problems> {
-    let missing = |why| Problem { code: "missing-file", ..problem(path, 0, format!("can't be read: {why}"), "") };
+    let missing = |why| Problem::new("missing-file", path, 0, "", format!("can't be read: {why}"), "");
     read(path).map_err(|why| Problems::one(missing(why)))
 }
 

@@ -54,6 +54,7 @@ mod tree;
 
 pub use discover::discover;
 pub use finished::FinishedTasks;
+pub(crate) use format::ONLY_FOR_PLANS;
 pub use format::{PlanEstimates, PlanFormat, PlanTag, ReadOptions, Reading};
 pub use history::RepoHistory;
 pub use listing::ReadFile;

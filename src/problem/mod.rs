@@ -114,6 +114,21 @@ pub struct Problem {
     pub expected: String,
 }
 
+impl Problem {
+    /// Takes the parts in the order in which they are printed.
+    pub(crate) fn new(
+        code: &'static str,
+        file: &str,
+        line: u32,
+        path: &str,
+        message: impl Into<String>,
+        expected: &str,
+    ) -> Problem {
+        let (file, path, expected) = (file.to_owned(), path.to_owned(), expected.to_owned());
+        Problem { code, file, line, path, message: message.into(), expected }
+    }
+}
+
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&one_line(&self.file))?;

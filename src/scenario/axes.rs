@@ -6,6 +6,7 @@ use crate::scenario::axis_values::values;
 use crate::scenario::keys::SCENARIO;
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::path::{TEAM_SIZE, base_of_point, canonical, put};
+use crate::scenario::resolver::file_at;
 use crate::scenario::{check, typed_numbers};
 
 /// Most points of a sweep.
@@ -32,15 +33,14 @@ pub(super) fn axes(file: &str, root: &Node, registry: &Registry) -> Result<Vec<A
     let mut axes: Vec<Axis> = Vec::new();
     let given = root.key("sweep").map_or(&[][..], Node::entries);
     if let Some((key, _)) = given.get(MAX_AXES) {
-        let (file, path, message) = (file.to_owned(), "sweep".to_owned(), format!("{} axes", given.len()));
+        let message = format!("{} axes", given.len());
         let expected = format!("at most {MAX_AXES}; a value that does not vary belongs at its own place");
-        return Err(Problems::one(Problem { code: "sweep", file, line: key.line, path, message, expected }));
+        return Err(Problems::one(Problem::new("sweep", file, key.line, "sweep", message, &expected)));
     }
     for (key, node) in given {
         let mut report = |line: u32, code, message: String, expected: &str| {
-            let file = if line == 0 { "--set" } else { file }.to_owned();
-            let (path, expected) = (format!("sweep.{}", key.name), expected.to_owned());
-            problems.push(Problem { code, file, line, path, message, expected });
+            let path = format!("sweep.{}", key.name);
+            problems.push(Problem::new(code, file_at(file, line), line, &path, message, expected));
         };
         let (path, mut values) = (canonical(&key.name), values(node).unwrap_or_default());
         for value in values.iter_mut().filter(|value| value.number().is_none()) {
@@ -78,9 +78,8 @@ pub(super) fn axes(file: &str, root: &Node, registry: &Registry) -> Result<Vec<A
     let points = axes.iter().fold(1usize, |points, axis| points.saturating_mul(axis.values.len()));
     if points > MAX_POINTS {
         let line = root.key("sweep").map_or(0, |sweep| sweep.line);
-        let (file, path) = (file.to_owned(), "sweep".to_owned());
         let (message, expected) = (format!("{points} points"), format!("at most {MAX_POINTS}"));
-        problems.push(Problem { code: "sweep", file, line, path, message, expected });
+        problems.push(Problem::new("sweep", file, line, "sweep", message, &expected));
     }
     problems.or(axes)
 }

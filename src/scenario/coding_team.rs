@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use crate::architecture::{Solo, Waves, protocol};
 use crate::engine::Dist;
-use crate::problem::{Problem, Problems};
+use crate::problem::Problems;
 use crate::scenario::node::{Node, quoted};
-use crate::scenario::resolver::{ScenarioDocument, file_at};
+use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::tool_loop::{self, EFFORT_KEYS};
 use crate::scenario::workload::Workload;
 use crate::simulation::Scenario;
@@ -152,7 +152,5 @@ fn set_expected_times(scenario: &mut Scenario, settings: &LoopSettings) {
 }
 
 fn problem(source: ScenarioDocument<'_>, path: &str, message: String, expected: &str) -> Problems {
-    let line = source.root.get(path).map_or(0, |node| node.line);
-    let (file, path, expected) = (file_at(source.file, line), path.to_owned(), expected.to_owned());
-    Problems::one(Problem { code: "combination", file, line, path, message, expected })
+    Problems::one(source.problem("combination", path, message, expected))
 }

@@ -258,15 +258,8 @@ pub(super) fn check(
     let path = "consistency.lease.renew";
     let line = source.root.get(path).or_else(|| source.root.get("consistency.lease")).map_or(0, |node| node.line);
     let needed = Time::from_secs(seconds);
-    Err(Problems::one(Problem {
-        code: "combination",
-        file: file_at(source.file, line),
-        line,
-        path: path.to_owned(),
-        message: format!(
-            "\"{}\" takes {needed} on average, but its lease expires after {length}: it is never done",
-            task.id
-        ),
-        expected: format!("renew: true, or a length above {needed}"),
-    }))
+    let message =
+        format!("\"{}\" takes {needed} on average, but its lease expires after {length}: it is never done", task.id);
+    let expected = format!("renew: true, or a length above {needed}");
+    Err(Problems::one(Problem::new("combination", file_at(source.file, line), line, path, message, &expected)))
 }

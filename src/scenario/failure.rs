@@ -1,10 +1,10 @@
 //! The section `failure`: its keys and its reader.
 
 use crate::engine::Time;
-use crate::problem::{Problem, Problems};
+use crate::problem::Problems;
 use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::node::{Node, NodeKind};
-use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at, value_or_default};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, value_or_default};
 use crate::spec::{Checkpointing, FailureSpec, ScriptedCrash};
 use crate::team::RunBy;
 use crate::team::failure::{CircuitBreaker, FailureDetector};
@@ -82,10 +82,8 @@ pub(super) fn check_crashes(
     let mut problems = Problems::default();
     for (index, crash) in crashes.iter().enumerate().filter(|(_, crash)| agents > 1 && crash.agent as usize >= agents) {
         let path = format!("failure.crashes[{index}].agent");
-        let line = source.root.get(&path).map_or(0, |node| node.line);
         let message = format!("there is no agent {} in a team of {agents}", crash.agent);
-        let expected = "agents counted from 0".to_owned();
-        problems.push(Problem { code: "combination", file: file_at(source.file, line), line, path, message, expected });
+        problems.push(source.problem("combination", &path, message, "agents counted from 0"));
     }
     problems.or(())
 }

@@ -113,16 +113,8 @@ impl ScenarioFile {
         let bytes = bytes.map_err(|why| {
             let near = suggestion(name, SCENARIOS.iter().chain(PUBLISHED).map(|built_in| built_in.name));
             let message = format!("can't be read: {why}{near}");
-            let expected = "the path of a file, or the name of a built-in scenario".to_owned();
-            let expected = if near.is_empty() { expected } else { String::new() };
-            Problems::one(Problem {
-                code: "missing-file",
-                file: name.to_owned(),
-                line: 0,
-                path: String::new(),
-                message,
-                expected,
-            })
+            let expected = if near.is_empty() { "the path of a file, or the name of a built-in scenario" } else { "" };
+            Problems::one(Problem::new("missing-file", name, 0, "", message, expected))
         })?;
         ScenarioFile::parse_as(name, &bytes, files, registry, options)
     }
@@ -152,10 +144,7 @@ impl ScenarioFile {
         }
         let scenario = ScenarioFile::from_tree(file, read::read(file, bytes)?, files, registry, options, None, None)?;
         if scenario.plan.is_none() && options != ReadOptions::default() {
-            let (file, message) =
-                (file.to_owned(), "--all, --reading, --estimates and --tag apply only to plans".to_owned());
-            let (path, expected) = (String::new(), String::new());
-            return Err(Problems::one(Problem { code: "combination", file, line: 0, path, message, expected }));
+            return Err(Problems::one(Problem::new("combination", file, 0, "", plan::ONLY_FOR_PLANS, "")));
         }
         Ok(scenario)
     }
@@ -232,9 +221,8 @@ impl ScenarioFile {
                 }
             };
             if let Err((at, why)) = put(&mut root, &place, value) {
-                let (file, message) = ("--set".to_owned(), format!("\"{at}\" {why}"));
-                let expected = "the path of a value, such as team.agents".to_owned();
-                problems.push(Problem { code: "path", file, line: 0, path: path.clone(), message, expected });
+                let expected = "the path of a value, such as team.agents";
+                problems.push(Problem::new("path", "--set", 0, path, format!("\"{at}\" {why}"), expected));
             }
         }
         problems.or(())?;
@@ -247,12 +235,7 @@ impl ScenarioFile {
     ///
     /// Reports a value that is no YAML.
     pub fn setting(path: &str, text: &str) -> Result<(String, Node), Problems> {
-        let mut value = read::read("--set", text.as_bytes()).map_err(|mut wrong| {
-            wrong.relocate(path);
-            wrong
-        })?;
-        value.clear_position();
-        Ok((canonical(path), value))
+        Ok((canonical(path), read_argument(path, text)?))
     }
 
     /// Returns a copy whose sweep has these values on the axis `path`: a range such as `1..8`, or a list such as
@@ -262,14 +245,10 @@ impl ScenarioFile {
     ///
     /// As for [`ScenarioFile::with`].
     pub fn with_axis(&self, path: &str, values: &str) -> Result<ScenarioFile, Problems> {
-        let is_range = axis_values::is_range(values);
-        let axis = if is_range {
+        let axis = if axis_values::is_range(values) {
             Node::from(values)
         } else {
-            read::read("--set", format!("[{values}]").as_bytes()).map_err(|mut wrong| {
-                wrong.relocate(path);
-                wrong
-            })?
+            read_argument(path, &format!("[{values}]"))?
         };
         let mut root = self.root.clone();
         let NodeKind::Map(entries) = &mut root.kind else { return Ok(self.clone()) };
@@ -279,8 +258,7 @@ impl ScenarioFile {
         }
         for (_, sweep) in entries.iter_mut().filter(|(key, _)| key.name == "sweep") {
             let NodeKind::Map(axes) = &mut sweep.kind else { continue };
-            let mut axis = axis.clone();
-            axis.clear_position();
+            let axis = axis.clone();
             match axes.iter_mut().find(|(key, _)| canonical(&key.name) == canonical(path)) {
                 Some((_, known)) => *known = axis,
                 None => axes.push((NodeKey { name: path.to_owned(), line: 0, column: 0 }, axis)),
@@ -545,9 +523,8 @@ impl ScenarioFile {
         let mut given = base_of_point(&self.root, !same_graph);
         for (path, value) in settings {
             if let Err((at, why)) = put(&mut given, path, (*value).clone()) {
-                let (file, message) = (self.file.clone(), format!("\"{at}\" {why}"));
-                let (line, path, expected) = (value.line, path.clone(), String::new());
-                return Err(Problems::one(Problem { code: "path", file, line, path, message, expected }));
+                let message = format!("\"{at}\" {why}");
+                return Err(Problems::one(Problem::new("path", &self.file, value.line, path, message, "")));
             }
         }
         let completed = completed_by(self.pilot(), &given)?;
@@ -573,6 +550,16 @@ impl ScenarioFile {
     fn source<'a>(&'a self, root: &'a Node) -> ScenarioDocument<'a> {
         ScenarioDocument { file: &self.file, root, files: &self.files }
     }
+}
+
+/// Parses the value that the command line gives for `path`. It has no position in a file.
+fn read_argument(path: &str, text: &str) -> Result<Node, Problems> {
+    let mut value = read::read("--set", text.as_bytes()).map_err(|mut wrong| {
+        wrong.relocate(path);
+        wrong
+    })?;
+    value.clear_position();
+    Ok(value)
 }
 
 /// Returns the document with the profiles and fitted values of its pilot, if it has one.

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use crate::problem::Problems;
 use crate::problem::quantity::Unit;
-use crate::problem::{Problem, Problems};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
 use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::node::Node;
-use crate::scenario::resolver::{Resolver, ScenarioDocument, file_at, value_or_default};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, value_or_default};
 use crate::spec::{HardTaskSpec, Rules, Spec};
 use crate::team::{Agent, Batching, CorrelatedBy, Latency, Profile};
 
@@ -59,10 +59,7 @@ pub(super) fn check(rules: &Rules, team: &[Agent], source: ScenarioDocument<'_>)
     let (hard, mut problems) = (&rules.hard_tasks, Problems::default());
     let mut refuse = |is_wrong: bool, path: &str, message: &str, expected: &str| {
         if is_wrong {
-            let line = source.root.get(path).map_or(0, |node| node.line);
-            let (file, path) = (file_at(source.file, line), path.to_owned());
-            let (message, expected) = (message.to_owned(), expected.to_owned());
-            problems.push(Problem { code: "combination", file, line, path, message, expected });
+            problems.push(source.problem("combination", path, message, expected));
         }
     };
     let (has_votes, escalates) = (rules.agreement.of > 1, hard.after > 0);

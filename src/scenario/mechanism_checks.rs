@@ -2,8 +2,8 @@
 
 use crate::architecture::Architecture;
 use crate::architecture::agreement::participant::MOST_MEMBERS;
-use crate::problem::{Problem, Problems};
-use crate::scenario::resolver::{ScenarioDocument, file_at};
+use crate::problem::Problems;
+use crate::scenario::resolver::ScenarioDocument;
 use crate::scenario::{agreement, quality};
 use crate::spec::{BoardPlacement, NetworkSpec, Pacing, Rules};
 use crate::team::quality::{VerifiedAt, Verifier};
@@ -34,12 +34,10 @@ pub(super) fn announcements(
     if tasks as u64 * agents as u64 <= MAX_ANNOUNCED {
         return Ok(());
     }
-    let line = source.root.get(path).map_or(0, |node| node.line);
     let message = format!("under {name} messages tell each of {agents} agents of each of {tasks} tasks");
     let expected =
         format!("at most {MAX_ANNOUNCED} tasks times agents: fewer of them, or lead_dynamic with shared knowledge");
-    let (file, path) = (file_at(source.file, line), path.to_owned());
-    Err(Problems::one(Problem { code: "workload-limit", file, line, path, message, expected }))
+    Err(Problems::one(source.problem("workload-limit", path, message, &expected)))
 }
 
 /// Checks that link cuts and the board name agents of the team. A single agent needs no network.
@@ -57,8 +55,7 @@ pub(super) fn network_members(
         } else {
             return;
         };
-        let line = source.root.get(&path).map_or(0, |node| node.line);
-        problems.push(Problem { code: "combination", file: file_at(source.file, line), line, path, message, expected });
+        problems.push(source.problem("combination", &path, message, &expected));
     };
     for (index, (_, [one, other])) in network.cuts().enumerate() {
         check(format!("network.cuts[{index}].between"), one.max(other));
@@ -79,9 +76,7 @@ pub(super) fn check(
 ) -> Result<(), Problems> {
     let mut problems = Problems::default();
     let mut report = |path: &str, message: String, expected: &str| {
-        let line = source.root.get(path).map_or(0, |node| node.line);
-        let (path, expected) = (path.to_owned(), expected.to_owned());
-        problems.push(Problem { code: "combination", file: file_at(source.file, line), line, path, message, expected });
+        problems.push(source.problem("combination", path, message, expected));
     };
     let network = &rules.network;
     // One agent alone, such as the baseline of a speedup, needs no network.

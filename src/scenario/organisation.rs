@@ -35,14 +35,9 @@ pub(super) fn organised<'a>(file: &str, root: &'a Node) -> Result<Cow<'a, Node>,
             let _ = with_settings.set(path, completed(given, &value));
             continue;
         }
-        problems.push(Problem {
-            code: "combination",
-            file: file_at(file, given.line),
-            line: given.line,
-            path: (*path).to_owned(),
-            message: format!("{given} contradicts \"architecture\": {} has {text}", organisation.name),
-            expected: format!("architecture: {}, or no {path}", organisation.protocol),
-        });
+        let message = format!("{given} contradicts \"architecture\": {} has {text}", organisation.name);
+        let expected = format!("architecture: {}, or no {path}", organisation.protocol);
+        problems.push(Problem::new("combination", file_at(file, given.line), given.line, path, message, &expected));
     }
     problems.or(Cow::Owned(with_settings))
 }

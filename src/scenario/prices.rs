@@ -1,10 +1,10 @@
 //! Key `prices` of a scenario or a profile.
 
+use crate::problem::Problems;
 use crate::problem::suggest::suggestion;
-use crate::problem::{Problem, Problems};
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::price_file::{PriceFile, model_prices};
-use crate::scenario::resolver::{Resolver, ScenarioDocument, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::team::prices::{ModelPrices, Prices, TeamPrices};
 
 /// Most model names in a message.
@@ -110,11 +110,9 @@ pub(super) fn check_limit(prices: &TeamPrices, source: ScenarioDocument<'_>) -> 
     if *prices != TeamPrices::default() {
         return Ok(());
     }
-    let line = source.root.get("limits.cost").map_or(0, |node| node.line);
-    let (file, path) = (file_at(source.file, line), "limits.cost".to_owned());
-    let message = "tokens have no price, so no run costs anything".to_owned();
-    let expected = "prices, such as prices: { input: 3, output: 15 }".to_owned();
-    Err(Problems::one(Problem { code: "combination", file, line, path, message, expected }))
+    let message = "tokens have no price, so no run costs anything";
+    let expected = "prices, such as prices: { input: 3, output: 15 }";
+    Err(Problems::one(source.problem("combination", "limits.cost", message, expected)))
 }
 
 #[cfg(test)]

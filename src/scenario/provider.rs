@@ -1,12 +1,12 @@
 //! Provider of the models: `rate_limits`, `api_errors` and `retry`.
 
 use crate::engine::{Dist, Time};
+use crate::problem::Problems;
 use crate::problem::quantity::{self, Unit};
-use crate::problem::{Problem, Problems};
 use crate::scenario::backoff;
 use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::node::{Node, NodeKind};
-use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::spec::ProviderSpec;
 use crate::team::provider::{CountedTokens, TokenCounting};
 use crate::team::{
@@ -287,8 +287,7 @@ pub(super) fn check(
 ) -> Result<(), Problems> {
     let mut problems = Problems::default();
     let mut report = |code, path: String, message: String, expected: String| {
-        let line = source.root.get(&path).map_or(0, |node| node.line);
-        problems.push(Problem { code, file: file_at(source.file, line), line, path, message, expected });
+        problems.push(source.problem(code, &path, message, &expected));
     };
     for (index, limit) in provider.limits.iter().enumerate() {
         let is_counted = |agent: &&Agent| limit.model.as_ref().is_none_or(|model| *model == agent.profile.name);

@@ -1,10 +1,10 @@
 //! The key `quotas`, the usage windows of a subscription, and its reader.
 
 use crate::engine::Time;
-use crate::problem::{Problem, Problems};
+use crate::problem::Problems;
 use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::node::Node;
-use crate::scenario::resolver::{Resolver, ScenarioDocument, duration, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::spec::QuotaSpec;
 use crate::team::TeamPrices;
 
@@ -47,9 +47,6 @@ pub(super) fn check(quotas: &[QuotaSpec], prices: &TeamPrices, source: ScenarioD
     if quotas.is_empty() || *prices != TeamPrices::default() {
         return Ok(());
     }
-    let line = source.root.key("quotas").map_or(0, |node| node.line);
-    let (file, path) = (file_at(source.file, line), "quotas".to_owned());
-    let message = "a quota needs prices".to_owned();
-    let expected = "a model with known prices, such as prices: { model: sonnet }".to_owned();
-    Err(Problems::one(Problem { code: "combination", file, line, path, message, expected }))
+    let expected = "a model with known prices, such as prices: { model: sonnet }";
+    Err(Problems::one(source.problem("combination", "quotas", "a quota needs prices", expected)))
 }

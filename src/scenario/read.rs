@@ -42,8 +42,7 @@ pub(super) fn read_generated(file: &str, text: &str) -> Result<Node, Problems> {
 }
 
 fn problems(file: &str, (code, line, message): Refusal) -> Problems {
-    let (file, path, expected) = (file.to_owned(), String::new(), String::new());
-    Problems::one(Problem { code, file, line, path, message, expected })
+    Problems::one(Problem::new(code, file, line, "", message, ""))
 }
 
 /// Removes the code fences and no-break spaces of text that was copied from a chat or a web page; `None` if it has none.

@@ -289,8 +289,7 @@ impl Parts {
         let line = source.root.key("scaling").map_or(0, |node| node.line);
         let problem = |message: String, expected: String| {
             let message = format!("for {size} agents the workload has {message}");
-            let (file, path) = (source.file.to_owned(), "scaling".to_owned());
-            Problems::one(Problem { code: "workload-limit", file, line, path, message, expected })
+            Problems::one(Problem::new("workload-limit", source.file, line, "scaling", message, &expected))
         };
         if let Err(errors) = generator.check() {
             let (_, message, expected) = workload::limit(errors[0]);

@@ -21,6 +21,14 @@ pub(super) struct ScenarioDocument<'a> {
     pub(super) files: &'a Files,
 }
 
+impl ScenarioDocument<'_> {
+    /// Returns a problem of the value at `path`, located where that value was given.
+    pub(super) fn problem(self, code: &'static str, path: &str, message: impl Into<String>, expected: &str) -> Problem {
+        let line = self.root.get(path).map_or(0, |node| node.line);
+        Problem::new(code, file_at(self.file, line), line, path, message, expected)
+    }
+}
+
 /// Resolver of a document; collects problems.
 pub(super) struct Resolver<'a> {
     /// Current file: that of the scenario or of a profile.
@@ -76,15 +84,13 @@ impl<'a> Resolver<'a> {
     }
 
     pub(super) fn report(&mut self, code: &'static str, line: u32, path: &str, message: String, expected: &str) {
-        let file = file_at(&self.file, line);
-        let (path, expected) = (path.to_owned(), expected.to_owned());
-        self.problems.push(Problem { code, file, line, path, message, expected });
+        self.problems.push(Problem::new(code, file_at(&self.file, line), line, path, message, expected));
     }
 }
 
 /// Returns the origin of a value: its file, or the command line if it has no line.
-pub(super) fn file_at(file: &str, line: u32) -> String {
-    if line == 0 { "--set" } else { file }.to_owned()
+pub(super) fn file_at(file: &str, line: u32) -> &str {
+    if line == 0 { "--set" } else { file }
 }
 
 /// Returns the name of a file without folder and extension.

@@ -42,8 +42,7 @@ pub(super) fn skills(
                 team.len()
             ),
         };
-        let (file, expected) = (source.file.to_owned(), String::new());
-        problems.push(Problem { code: "skill", file, line, path, message, expected });
+        problems.push(Problem::new("skill", source.file, line, &path, message, ""));
     }
     problems.or(())
 }
@@ -54,11 +53,10 @@ pub(super) fn recorded(graph: &TaskGraph, team: &[Agent], source: ScenarioDocume
     if !wants_recorded || graph.tasks().iter().all(|task| task.recorded.is_some()) {
         return Ok(());
     }
-    let path = "team.profile.latency".to_owned();
-    let line = source.root.get(&path).map_or(0, |node| node.line);
-    let message = "\"recorded\" requires the workload of a recording".to_owned();
-    let (file, expected) = (source.file.to_owned(), "workload: { trace: FILE }, or another latency".to_owned());
-    Err(Problems::one(Problem { code: "profile", file, line, path, message, expected }))
+    let (path, message) = ("team.profile.latency", "\"recorded\" requires the workload of a recording");
+    let line = source.root.get(path).map_or(0, |node| node.line);
+    let expected = "workload: { trace: FILE }, or another latency";
+    Err(Problems::one(Problem::new("profile", source.file, line, path, message, expected)))
 }
 
 /// Checks that agents with a learned policy have no keys that only a lead uses.
@@ -74,8 +72,8 @@ pub(super) fn learned(
         let why = if has_lead { "the lead has another profile".to_owned() } else { format!("{name} has no lead") };
         let message = format!("\"{key}\" describes a lead only if \"behaviour\" is given, and {why}");
         let expected = format!("no {key}, a profile without behaviour, or an architecture with a lead of this profile");
-        let (file, line, path) = (file_at(&given.file, given.line), given.line, given.path.clone());
-        problems.push(Problem { code: "combination", file, line, path, message, expected });
+        let file = file_at(&given.file, given.line);
+        problems.push(Problem::new("combination", file, given.line, &given.path, message, &expected));
     }
     problems.or(())
 }

@@ -1,7 +1,7 @@
 //! Converts `10%`, `200k`, `1_000` and `$5`, which are text to YAML, to numbers where a key expects a number.
 
 use crate::problem::quantity;
-use crate::scenario::keys::{Expects, Section};
+use crate::scenario::keys::{Expects, Section, below};
 use crate::scenario::node::{Node, NodeKind, PathStep, steps};
 
 /// Returns a document with its numbers converted. Anything invalid is left for the checker.
@@ -27,7 +27,7 @@ fn convert(node: &mut Node, expects: &Expects, path: &[PathStep<'_>]) {
         return;
     }
     let descend = |node: &mut Node, step: PathStep<'_>, rest: &[PathStep<'_>]| {
-        if let Some(inner) = inside(expects, step) {
+        if let Some(inner) = below(expects, step) {
             convert(node, inner, rest);
         }
     };
@@ -48,14 +48,6 @@ fn convert(node: &mut Node, expects: &Expects, path: &[PathStep<'_>]) {
             _ => {}
         },
         _ => {}
-    }
-}
-
-fn inside(expects: &Expects, step: PathStep<'_>) -> Option<&'static Expects> {
-    match (expects, step) {
-        (Expects::Section(section), PathStep::Key(name)) => section.find(name).map(|key| &key.expects),
-        (Expects::MapOf(_, inner), PathStep::Key(_)) | (Expects::ListOf(inner), PathStep::Index(_)) => Some(inner),
-        _ => None,
     }
 }
 

@@ -463,8 +463,7 @@ impl Resolver<'_> {
                         PaperFileError::Unexpected { path, found, expected } => (0, path, found, expected),
                         PaperFileError::Graph { path, error } => (0, path, error.to_string(), String::new()),
                     };
-                    let (code, file) = ("task-file", name.to_owned());
-                    self.problems.push(Problem { code, file, line, path, message, expected });
+                    self.problems.push(Problem::new("task-file", name, line, &path, message, &expected));
                 }
                 None
             }

@@ -180,7 +180,7 @@ pub fn without_nan(text: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Returns the message of the parser without its line, which the problem contains.
-pub(super) fn message_of(error: &serde_json::Error) -> String {
+pub(crate) fn message_of(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let text = text.rsplit_once(" at line ").map_or(text.as_str(), |(text, _)| text);
     format!("not JSON: {text}, column {}", error.column())

@@ -5,6 +5,7 @@ use parquet::basic::{Encoding, Type as Physical};
 use parquet::column::page::Page;
 
 use super::cells::CellValue;
+use super::thrift::{varint, zigzag};
 use crate::engine::Time;
 
 /// Julian day of 1970-01-01, as used by INT96.
@@ -167,23 +168,6 @@ fn sized(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
 
 fn text_of(bytes: &[u8]) -> CellValue {
     std::str::from_utf8(bytes).map_or(CellValue::Nothing, CellValue::from_text)
-}
-
-fn varint(bytes: &mut &[u8]) -> Option<u64> {
-    let mut value = 0_u64;
-    for shift in (0..64).step_by(7) {
-        let (&byte, rest) = bytes.split_first()?;
-        *bytes = rest;
-        value |= u64::from(byte & 0x7f) << shift;
-        if byte & 0x80 == 0 {
-            return Some(value);
-        }
-    }
-    None
-}
-
-fn zigzag(value: u64) -> i64 {
-    (value >> 1) as i64 ^ -((value & 1) as i64)
 }
 
 /// Plain values, one after another.

@@ -43,14 +43,7 @@ pub struct ImportContext {
 impl ImportContext {
     /// Reports a problem of a file at a line (from 1; 0 for none) and a path inside the file.
     pub fn bad(&mut self, file: &str, line: usize, path: &str, message: impl Into<String>, expected: &str) {
-        self.problems.push(Problem {
-            code: "trace",
-            file: file.to_owned(),
-            line: line as u32,
-            path: path.to_owned(),
-            message: message.into(),
-            expected: expected.to_owned(),
-        });
+        self.problems.push(Problem::new("trace", file, line as u32, path, message, expected));
     }
 
     /// Notes that a file of the right format contains no model call.

@@ -20,6 +20,24 @@ pub(super) mod kind {
     pub(in super::super) const STRUCT: u8 = 12;
 }
 
+/// Reads a number of seven bits per byte. The pages of Parquet use this encoding too.
+pub(super) fn varint(bytes: &mut &[u8]) -> Option<u64> {
+    let mut value = 0_u64;
+    for shift in (0..64).step_by(7) {
+        let (&byte, rest) = bytes.split_first()?;
+        *bytes = rest;
+        value |= u64::from(byte & 0x7f) << shift;
+        if byte & 0x80 == 0 {
+            return Some(value);
+        }
+    }
+    None
+}
+
+pub(super) fn zigzag(value: u64) -> i64 {
+    (value >> 1) as i64 ^ -((value & 1) as i64)
+}
+
 /// Cursor over bytes. Every method returns none if the bytes do not have the expected form.
 pub(super) struct Thrift<'a> {
     bytes: &'a [u8],
@@ -48,27 +66,14 @@ impl<'a> Thrift<'a> {
         Some(taken)
     }
 
-    fn varint(&mut self) -> Option<u64> {
-        let mut value = 0_u64;
-        for shift in (0..70).step_by(7) {
-            let byte = self.byte()?;
-            value |= u64::from(byte & 0x7f).checked_shl(shift)?;
-            if byte & 0x80 == 0 {
-                return Some(value);
-            }
-        }
-        None
-    }
-
     /// Reads a whole number of 16, 32 or 64 bits.
     pub(super) fn int(&mut self) -> Option<i64> {
-        let value = self.varint()?;
-        Some((value >> 1) as i64 ^ -((value & 1) as i64))
+        varint(&mut self.bytes).map(zigzag)
     }
 
     /// Reads text or bytes.
     pub(super) fn binary(&mut self) -> Option<&'a [u8]> {
-        let length = usize::try_from(self.varint()?).ok()?;
+        let length = usize::try_from(varint(&mut self.bytes)?).ok()?;
         self.take(length)
     }
 
@@ -76,7 +81,7 @@ impl<'a> Thrift<'a> {
     pub(super) fn list(&mut self) -> Option<(u8, usize)> {
         let first = self.byte()?;
         let short = usize::from(first >> 4);
-        let size = if short == 15 { usize::try_from(self.varint()?).ok()? } else { short };
+        let size = if short == 15 { usize::try_from(varint(&mut self.bytes)?).ok()? } else { short };
         // Every element takes at least one byte.
         (size <= self.left()).then_some((first & 0x0f, size))
     }
@@ -112,7 +117,7 @@ impl<'a> Thrift<'a> {
     fn skip_element(&mut self, kind: u8) -> Option<()> {
         match kind {
             kind::TRUE | kind::FALSE | kind::I8 => self.byte().map(|_| ()),
-            kind::I16 | kind::I32 | kind::I64 => self.varint().map(|_| ()),
+            kind::I16 | kind::I32 | kind::I64 => varint(&mut self.bytes).map(|_| ()),
             kind::DOUBLE => self.take(8).map(|_| ()),
             kind::BINARY => self.binary().map(|_| ()),
             kind::LIST | kind::SET => {
@@ -120,7 +125,7 @@ impl<'a> Thrift<'a> {
                 self.nested(|thrift| (0..size).try_for_each(|_| thrift.skip_element(of)))
             }
             kind::MAP => {
-                let size = usize::try_from(self.varint()?).ok()?;
+                let size = usize::try_from(varint(&mut self.bytes)?).ok()?;
                 let kinds = if size > 0 { self.byte()? } else { 0 };
                 let one = |thrift: &mut Self| {
                     thrift.skip_element(kinds >> 4)?;

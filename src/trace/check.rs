@@ -17,15 +17,7 @@ pub struct Fault {
 /// Reports all violations.
 pub fn check(trace: &Trace, mut report: impl FnMut(Fault)) {
     let mut fault = |step: Option<usize>, path: &str, message: String, expected: &str| {
-        let problem = Problem {
-            code: "trace",
-            file: String::new(),
-            line: 0,
-            path: path.to_owned(),
-            message,
-            expected: expected.to_owned(),
-        };
-        report(Fault { step, problem });
+        report(Fault { step, problem: Problem::new("trace", "", 0, path, message, expected) });
     };
     let index = StepIndex::new(trace);
     for duplicate in index.duplicates() {

@@ -322,6 +322,11 @@ impl TraceStep {
         order.map_or(0, |order| u32::try_from(order).unwrap_or(u32::MAX))
     }
 
+    /// Returns the end of the processing of a reply: the end of its last test.
+    pub(crate) fn processed_at(&self) -> Time {
+        self.more().tests.last().map_or(self.end, |test| test.end.max(self.end))
+    }
+
     /// Returns true for model calls. A call that the end of a simulated run has cut off is none.
     pub fn is_call(&self) -> bool {
         matches!(self.operation, Operation::Chat | Operation::Plan) && !self.is_cut()

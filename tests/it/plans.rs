@@ -235,6 +235,8 @@ fn a_plan_works_wherever_a_scenario_does() {
         run(line).fails(0, "p.csv:5: unknown dependency \"x\"");
     }
     run("plan hello --all").fails(2, "only to plans");
+    run("plan hello --tasks-at 3").fails(2, "--tasks-at, --reading");
+    run("plan traces/research.steps.jsonl --tag a").fails(2, "--tag apply only to plans");
 }
 
 #[test]

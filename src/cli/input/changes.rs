@@ -35,6 +35,12 @@ fn settings(set: &[String]) -> Result<Changes, Failure> {
     })
 }
 
+/// Splits a value of `--axis` into its path and its values.
+pub(in crate::cli) fn split_axis(axis: &str) -> Result<(&str, &str), Failure> {
+    let usage = || format!("--axis {axis}: expected PATH=VALUES, such as team.profile.error_rate=0,0.1,0.2");
+    axis.split_once('=').map(|(path, values)| (path.trim(), values)).ok_or_else(|| Failure::Usage(usage()))
+}
+
 /// Returns the variants that a question compares: those of `--between`, or architectures.
 pub(in crate::cli) fn variants(
     file: &ScenarioFile,

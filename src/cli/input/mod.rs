@@ -13,11 +13,11 @@ use crate::cli::args::{PriceArgs, ScenarioArgs, TraceArgs};
 use crate::cli::console::{Console, Failure};
 use crate::cli::recording::Recording;
 use crate::cli::traces;
-use crate::plan::ReadOptions;
+use crate::plan::{ONLY_FOR_PLANS, ReadOptions};
 use crate::prediction::what_if::SavedScenario;
 use crate::scenario::ScenarioFile;
 
-pub(super) use changes::{fixed_axes, variants, with_axes, with_axis, with_settings};
+pub(super) use changes::{fixed_axes, split_axis, variants, with_axes, with_axis, with_settings};
 use files::FileHashes;
 pub(super) use files::{files, stdin};
 pub(super) use kind::InputKind;
@@ -157,7 +157,7 @@ fn refuse_plan_options(name: &str, options: ReadOptions) -> Result<(), Failure> 
     if options == ReadOptions::default() {
         return Ok(());
     }
-    Err(Failure::Usage(format!("{name} is a recorded run; --all and --reading apply only to plans")))
+    Err(Failure::Usage(format!("{name} is a recorded run; {ONLY_FOR_PLANS}")))
 }
 
 fn has_runs(path: &Path) -> bool {

@@ -20,14 +20,11 @@ pub(super) fn with_axes(file: ScenarioFile, args: &SweepArgs) -> Result<Scenario
         input::with_axes(file, &args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref())?;
     let is_between = args.design != "grid" || args.questions.sensitivity.is_some();
     for axis in &args.questions.axis {
-        let Some((path, values)) = axis.split_once('=') else {
-            let message = format!("--axis {axis}: expected PATH=VALUES, such as team.profile.error_rate=0,0.1,0.2");
-            return Err(Failure::Usage(message));
-        };
+        let (path, values) = input::split_axis(axis)?;
         let ends = quantity::range_ends(values)
             .filter(|(_, high)| is_between && !values.contains(',') && !high.contains(" by "));
         let values = ends.map_or_else(|| values.to_owned(), |(low, high)| format!("{low},{high}"));
-        file = input::with_axis(&file, "--axis", path.trim(), &values)?;
+        file = input::with_axis(&file, "--axis", path, &values)?;
     }
     Ok(file)
 }

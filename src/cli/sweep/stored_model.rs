@@ -38,10 +38,10 @@ pub(in crate::cli) fn to_json(sweep: &SweepResult, focus: &Focus, command: &str,
 }
 
 fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
-    let is_newer = model < 4 && is_appended(column) || model == 1 && model1::lacks(column);
-    // Rows of earlier models have no batch means and no requests.
-    let is_newer = is_newer
-        || model < crate::engine::MODEL_VERSION.min(5) && (PAIRING_COLUMNS.contains(&column) || is_of_requests(column));
+    // Rows of models before 5 have no batch means and no requests.
+    let is_newer = model < 5 && (PAIRING_COLUMNS.contains(&column) || is_of_requests(column))
+        || model < 4 && is_appended(column)
+        || model == 1 && model1::lacks(column);
     !is_newer || head.axes.iter().any(|axis| axis == column)
 }
 

@@ -1,13 +1,11 @@
 //! Contents of trace files: decompressed streams, and whole files for importers.
 
-use std::fmt::Write as _;
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 
-use sha2::{Digest, Sha256};
-
 use crate::cli::console::Failure;
 use crate::cli::regular_file;
+use crate::experiment::sweep::fingerprint::sha256;
 use crate::table::encoding::{ByteOrder, Utf16Source, unmarked_file};
 use crate::table::{ImportContext, SourceFile};
 use crate::trace::Trace;
@@ -66,7 +64,7 @@ pub(super) fn import(
             context.bad(path, 0, "", "too large", "at most 1 GiB for all files of a run");
             return Ok(Vec::new());
         }
-        sums.extend(with_checksums.then(|| (path.clone(), hex(&Sha256::digest(&bytes)))));
+        sums.extend(with_checksums.then(|| (path.clone(), sha256(&bytes))));
         match decompress::decompress(path, bytes, room) {
             Ok(bytes) => {
                 room -= bytes.len().min(room);
@@ -80,13 +78,6 @@ pub(super) fn import(
         trace.header.source.files.clone_from(&sums);
     }
     Ok(traces)
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
 }
 
 /// Returns an error of a file.

@@ -126,8 +126,7 @@ pub fn claims(file: &ScenarioFile, name: &str, grid: &Grid) -> (Vec<Claim>, Prob
     for (index, (kind, node)) in file.asserts().enumerate() {
         let Some(claim) = claim(index, kind, node) else { continue };
         let report = |message: String, expected: String| {
-            let (path, code) = (format!("assert[{index}].{kind}"), "assert");
-            Problem { code, file: name.to_owned(), line: node.line, path, message, expected }
+            Problem::new("assert", name, node.line, &format!("assert[{index}].{kind}"), message, &expected)
         };
         let about: Vec<&GridPoint> = grid.points.iter().filter(|point| claim.is_about(point)).collect();
         let sizes = || grid.points.iter().map(|point| point.agents).collect::<std::collections::BTreeSet<_>>();

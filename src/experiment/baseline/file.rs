@@ -114,8 +114,7 @@ fn of_curve(curve: &RecordedCurve) -> Value {
 /// Reports damage, and a format or model that this version does not know.
 pub fn read(file: &str, bytes: &[u8], command: &str) -> Result<RecordedBaseline, Problems> {
     let fail = |code: &'static str, message: String, expected: String| {
-        let (file, path) = (file.to_owned(), String::new());
-        Problems::one(Problem { code, file, line: 0, path, message, expected })
+        Problems::one(Problem::new(code, file, 0, "", message, &expected))
     };
     let damaged =
         |what: &str| fail("baseline", format!("is damaged: {what}"), format!("a baseline; record it again: {command}"));

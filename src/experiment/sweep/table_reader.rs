@@ -46,7 +46,7 @@ pub fn read(head: &SweepResult, file: &str, from: impl Read, most: usize) -> Res
             Ok(false) => break,
             Ok(true) if rows.len() >= most => {
                 let message = format!("more than {most} rows");
-                problems.push(problem(file, 0, "", "too-large", message, &format!("up to {most}")));
+                problems.push(Problem::new("too-large", file, 0, "", message, &format!("up to {most}")));
                 break;
             }
             Ok(true) => {
@@ -68,10 +68,6 @@ pub fn read(head: &SweepResult, file: &str, from: impl Read, most: usize) -> Res
     problems.or(rows)
 }
 
-fn problem(file: &str, line: u32, path: &str, code: &'static str, message: String, expected: &str) -> Problem {
-    Problem { code, file: file.to_owned(), line, path: path.to_owned(), message, expected: expected.to_owned() }
-}
-
 fn unreadable(file: &str, error: &csv::Error) -> Problem {
     let line = error.position().map_or(0, |position| position.line() as u32);
     let (code, what) = match error.kind() {
@@ -81,7 +77,7 @@ fn unreadable(file: &str, error: &csv::Error) -> Problem {
         }
         _ => ("table", error.to_string()),
     };
-    problem(file, line, "", code, what, "the rows of a sweep as brooks writes them")
+    Problem::new(code, file, line, "", what, "the rows of a sweep as brooks writes them")
 }
 
 /// Column indices.
@@ -122,7 +118,7 @@ impl ColumnIndex {
                     return ABSENT;
                 }
                 let expected = format!("the columns of a sweep as brooks {VERSION} writes them");
-                missing.push(problem(file, 1, name, "table", "there is no such column".to_owned(), &expected));
+                missing.push(Problem::new("table", file, 1, name, "there is no such column", &expected));
                 0
             })
         };
@@ -171,7 +167,7 @@ impl ColumnIndex {
             let message =
                 format!("{runs}, of which {completed} completed, {stalled} stalled and {timed_out} timed out");
             let expected = "the sum of the three";
-            return Err(problem(file, line, "runs", "out-of-range", message, expected));
+            return Err(Problem::new("out-of-range", file, line, "runs", message, expected));
         }
         let agents = cells.whole(self.agents)? as u32;
         let axes = self
@@ -273,7 +269,7 @@ impl Cells<'_> {
     fn wrong(&self, index: usize, expected: &str) -> Problem {
         let path = self.names.get(index).unwrap_or_default();
         let shown: String = self.text(index).chars().take(40).collect();
-        problem(self.file, self.line, path, "wrong-type", format!("{shown:?}"), expected)
+        Problem::new("wrong-type", self.file, self.line, path, format!("{shown:?}"), expected)
     }
 
     fn whole(&self, index: usize) -> Result<usize, Problem> {

@@ -195,8 +195,7 @@ fn calls_in_order(trace: &Trace) -> Result<Vec<&TraceStep>, UnusableRun> {
     if steps.iter().all(|step| step.events.is_empty()) {
         return Err(UnusableRun::NoOutcomes);
     }
-    let tested = |step: &TraceStep| step.more().tests.last().map_or(step.end, |test| test.end.max(step.end));
-    steps.sort_by_key(|step| (step.round, step.end, tested(step)));
+    steps.sort_by_key(|step| (step.round, step.end, step.processed_at()));
     Ok(steps)
 }
 

@@ -100,9 +100,8 @@ pub fn calibrate_demonstrations<'l>(
     if by_model.is_empty() {
         let mut message = "no recorded run can be learned from".to_owned();
         message.extend(unused.iter().map(|(reason, runs)| format!("; {runs} {reason}")));
-        let expected = "runs of one agent with their tasks and the outcome of each, or --agents 1..8".to_owned();
-        let (code, file) = ("calibration", "calibration".to_owned());
-        return Err(Problems::one(Problem { code, file, line: 0, path: String::new(), message, expected }));
+        let expected = "runs of one agent with their tasks and the outcome of each, or --agents 1..8";
+        return Err(Problems::one(Problem::new("calibration", "calibration", 0, "", message, expected)));
     }
     let mut seen: Vec<u64> =
         by_model.values().flatten().map(|demonstration| fingerprint(&demonstration.trace)).collect();

@@ -366,7 +366,6 @@ fn given_limits(settings: &PlanSettings) -> Vec<String> {
 }
 
 fn refusal(file: &ScenarioFile, message: &str, expected: &str) -> Problems {
-    let file = file.plan().map_or(file.name(), Plan::path).to_owned();
-    let (message, expected) = (message.to_owned(), expected.to_owned());
-    Problems::one(Problem { code: "combination", file, line: 0, path: String::new(), message, expected })
+    let file = file.plan().map_or(file.name(), Plan::path);
+    Problems::one(Problem::new("combination", file, 0, "", message, expected))
 }

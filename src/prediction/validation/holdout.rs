@@ -167,7 +167,6 @@ fn label_folds(cases: &mut [Case], by: &[String]) {
 }
 
 fn no_training_runs() -> Problems {
-    let (file, path, message) = ("holdout".to_owned(), String::new(), "no run is left to calibrate on".to_owned());
-    let expected = "recorded runs outside of the predicted fold".to_owned();
-    Problems::one(Problem { code: "profile", file, line: 0, path, message, expected })
+    let expected = "recorded runs outside of the predicted fold";
+    Problems::one(Problem::new("profile", "holdout", 0, "", "no run is left to calibrate on", expected))
 }

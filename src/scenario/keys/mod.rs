@@ -283,7 +283,8 @@ pub fn expected_at(path: &str) -> Option<&'static Expects> {
     steps(path)?.into_iter().try_fold(&WHOLE, below)
 }
 
-fn below(expects: &'static Expects, step: PathStep<'_>) -> Option<&'static Expects> {
+/// Returns what is expected one step into a value.
+pub(super) fn below(expects: &Expects, step: PathStep<'_>) -> Option<&'static Expects> {
     match (expects, step) {
         (Expects::Section(section), PathStep::Key(name)) => section.find(name).map(|key| &key.expects),
         (Expects::MapOf(_, value), PathStep::Key(_)) => Some(value),

@@ -22,14 +22,9 @@ impl LearnedProfile {
     pub fn parse(file: &str, bytes: &[u8]) -> Result<LearnedProfile, Problems> {
         let root = profile_tree(file, bytes)?;
         let Some(node) = root.key("behaviour") else {
-            return Err(Problems::one(Problem {
-                code: "missing-key",
-                file: file.to_owned(),
-                line: 1,
-                path: "behaviour".to_owned(),
-                message: "missing: the profile is not a learned one".to_owned(),
-                expected: "a file written by brooks calibrate".to_owned(),
-            }));
+            let (message, expected) =
+                ("missing: the profile is not a learned one", "a file written by brooks calibrate");
+            return Err(Problems::one(Problem::new("missing-key", file, 1, "behaviour", message, expected)));
         };
         calibration(file, node)
     }
@@ -58,27 +53,14 @@ pub(crate) fn calibration(file: &str, node: &Node) -> Result<LearnedProfile, Pro
     let items = node.key("models").map_or(&[][..], Node::items);
     let models = items.iter().enumerate().map(|(index, node)| {
         let mut report = |line: u32, path: &str, message: String, expected: &str| {
-            problems.push(Problem {
-                code: "calibration",
-                file: file.to_owned(),
-                line,
-                path: format!("behaviour.models[{index}].{path}"),
-                message,
-                expected: expected.to_owned(),
-            });
+            let path = format!("behaviour.models[{index}].{path}");
+            problems.push(Problem::new("calibration", file, line, &path, message, expected));
         };
         read_part(node, (method, shared, common), &mut report)
     });
     let models: Vec<ModelPart> = models.collect();
     if models.is_empty() {
-        problems.push(Problem {
-            code: "calibration",
-            file: file.to_owned(),
-            line: node.line,
-            path: "behaviour.models".to_owned(),
-            message: "missing".to_owned(),
-            expected: CUT_OFF.to_owned(),
-        });
+        problems.push(Problem::new("calibration", file, node.line, "behaviour.models", "missing", CUT_OFF));
     }
     let unused = node.key("unused").map_or(&[][..], Node::entries);
     let unused = unused.iter().map(|(key, node)| (key.name.clone(), node.whole().unwrap_or(0) as u32)).collect();

@@ -34,14 +34,10 @@ pub(super) fn read(file: &str, behaviour: &Node, problems: &mut Problems) -> Vec
             if let [recorded, simulated] = numbers[..] {
                 speedups.push((recorded, simulated));
             } else {
-                problems.push(Problem {
-                    code: "calibration",
-                    file: file.to_owned(),
-                    line: row.line,
-                    path: format!("behaviour.teams[{group}].speedups[{index}]"),
-                    message: format!("{} numbers", numbers.len()),
-                    expected: "2 numbers: the recorded and the simulated speedup".to_owned(),
-                });
+                let path = format!("behaviour.teams[{group}].speedups[{index}]");
+                let (message, expected) =
+                    (format!("{} numbers", numbers.len()), "2 numbers: the recorded and the simulated speedup");
+                problems.push(Problem::new("calibration", file, row.line, &path, message, expected));
             }
         }
         let text = |key: &str| node.key(key).and_then(Node::text).unwrap_or_default().to_owned();

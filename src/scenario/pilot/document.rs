@@ -118,14 +118,9 @@ impl Pilot {
         self.find(name).ok_or_else(|| {
             let names = || self.models.iter().map(|model| model.name.as_str());
             let more = if self.models.len() > MAX_LISTED { ", .." } else { "" };
-            Problems::one(Problem {
-                code: "unknown-name",
-                file: self.path.clone(),
-                line: 0,
-                path: path.to_owned(),
-                message: format!("the pilot has no model {}{}", quoted(name), suggestion(name, names())),
-                expected: format!("one of {}{more}", names().take(MAX_LISTED).collect::<Vec<_>>().join(", ")),
-            })
+            let message = format!("the pilot has no model {}{}", quoted(name), suggestion(name, names()));
+            let expected = format!("one of {}{more}", names().take(MAX_LISTED).collect::<Vec<_>>().join(", "));
+            Problems::one(Problem::new("unknown-name", &self.path, 0, path, message, &expected))
         })
     }
 }

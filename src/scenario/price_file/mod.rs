@@ -61,8 +61,7 @@ impl PriceFile {
     /// All errors of the file, each with its line.
     pub fn parse(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
         let fail = |code, line, message: String, expected: &str| {
-            let (file, path, expected) = (file.to_owned(), String::new(), expected.to_owned());
-            Err(Problems::one(Problem { code, file, line, path, message, expected }))
+            Err(Problems::one(Problem::new(code, file, line, "", message, expected)))
         };
         if bytes.len() > PriceFile::MAX_BYTES {
             return fail("too-large", 0, format!("more than {} bytes", PriceFile::MAX_BYTES), "");

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use crate::engine::{Dist, Sampler};
 use crate::problem::quantity::Unit;
 use crate::problem::suggest::suggestion;
-use crate::problem::{Problem, Problems, one_line};
+use crate::problem::{Problems, one_line};
 use crate::scenario::library::Files;
 use crate::scenario::node::{Node, quoted};
 use crate::scenario::price_file::PriceFile;
 use crate::scenario::read::read_generated;
-use crate::scenario::resolver::{Resolver, ScenarioDocument, file_at};
+use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::workflow::runs::RecordedRuns;
 use crate::scenario::workflow::source::{Load, RoleChange, Runs, WorkflowSource, role_key};
 use crate::scenario::workflow::steps::{ListedStep, Per};
@@ -135,10 +135,7 @@ impl ResolvedWorkflow {
         source: ScenarioDocument<'_>,
     ) -> Result<Option<RequestPool>, Problems> {
         let refuse = |path: &str, message: &str, expected: &str| {
-            let line = source.root.get(path).map_or(0, |node| node.line);
-            let (file, path) = (file_at(source.file, line), path.to_owned());
-            let (message, expected) = (message.to_owned(), expected.to_owned());
-            Err(Problems::one(Problem { code: "combination", file, line, path, message, expected }))
+            Err(Problems::one(source.problem("combination", path, message, expected)))
         };
         let profiles = || scenario.team.iter().map(|agent| &agent.profile);
         if profiles().any(|it| it.latency != Latency::Recorded || it.batching != Batching::default())

@@ -16,8 +16,7 @@ const HEADS: [usize; 2] = [64 << 10, 4 << 20];
 /// Reads a native trace, or a file that one of the `importers` recognises. It may be compressed.
 pub(super) fn read(importers: &[&Importer], path: &str, bytes: Vec<u8>) -> Result<Vec<Trace>, Problems> {
     let problem = |message: String| {
-        let (file, expected) = (path.to_owned(), "a recording that `brooks import` reads".to_owned());
-        Problems::one(Problem { code: "trace", file, line: 0, path: String::new(), message, expected })
+        Problems::one(Problem::new("trace", path, 0, "", message, "a recording that `brooks import` reads"))
     };
     let bytes = unmarked_file(decompress(path, bytes, MAX_BYTES).map_err(problem)?);
     let first_line = bytes.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default();

@@ -15,14 +15,7 @@ pub(super) struct ObjectPosition<'a> {
 
 impl ObjectPosition<'_> {
     pub(super) fn bad(&mut self, path: &str, message: impl Into<String>, expected: &str) {
-        self.problems.push(Problem {
-            code: "trace",
-            file: self.file.to_owned(),
-            line: self.line as u32,
-            path: path.to_owned(),
-            message: message.into(),
-            expected: expected.to_owned(),
-        });
+        self.problems.push(Problem::new("trace", self.file, self.line as u32, path, message, expected));
     }
 }
 

@@ -10,6 +10,7 @@ use super::fields::{Fields, ObjectPosition};
 use crate::engine::{Id, Time};
 use crate::problem::{Problem, Problems};
 use crate::table::json::MAX_LINE;
+use crate::table::json::message_of;
 use crate::team::AgentId;
 use crate::trace::check;
 use crate::trace::model::{
@@ -146,10 +147,7 @@ impl<R: BufRead> Reader<R> {
             return match serde_json::from_slice(line) {
                 Ok(value) => NativeLine::Value(value),
                 Err(error) => {
-                    let text = error.to_string();
-                    let text = text.rsplit_once(" at line ").map_or(text.as_str(), |(text, _)| text);
-                    let message = format!("not JSON: {text}, column {}", error.column());
-                    position.bad("", message, "one JSON object per line");
+                    position.bad("", message_of(&error), "one JSON object per line");
                     NativeLine::Bad
                 }
             };

@@ -29,7 +29,7 @@ pub(super) fn replay<O: Observer>(
         let recorded_start = steps.iter().map(|(step, _)| step.start).min().unwrap_or(recorded_end);
         let start = now + (recorded_start - recorded_end);
         now = round(trace, &steps, (start, recorded_start), &mut queue, pending, observer, replay);
-        recorded_end = steps.iter().map(|(step, _)| processed(step)).max().unwrap_or(recorded_start);
+        recorded_end = steps.iter().map(|(step, _)| step.processed_at()).max().unwrap_or(recorded_start);
     }
     now
 }
@@ -40,7 +40,7 @@ fn by_round<'t>(trace: &'t Trace, own: &[Time]) -> Vec<Vec<(&'t TraceStep, Time)
     let mut steps: Vec<(&TraceStep, Time)> = trace.steps.iter().zip(own.iter().copied()).collect();
     // By arrival within a round. Of equal arrivals a reply with tests comes last, because its tests would block the others.
     // The sort is stable, so other ties keep the recorded order.
-    steps.sort_by_key(|(step, _)| (step.round, step.end, step.landing_order(), processed(step)));
+    steps.sort_by_key(|(step, _)| (step.round, step.end, step.landing_order(), step.processed_at()));
     for (step, own) in steps {
         match rounds.last_mut() {
             Some(round) if round.first().is_some_and(|(first, _)| first.round == step.round) => round.push((step, own)),
@@ -48,11 +48,6 @@ fn by_round<'t>(trace: &'t Trace, own: &[Time]) -> Vec<Vec<(&'t TraceStep, Time)
         }
     }
     rounds
-}
-
-/// Returns the end of the processing of a reply: the end of its last test.
-fn processed(step: &TraceStep) -> Time {
-    step.more().tests.last().map_or(step.end, |test| test.end.max(step.end))
 }
 
 /// Replays a round from `start` on; returns its end.
@@ -80,7 +75,7 @@ fn round<O: Observer>(
         }
         pending.emit_before(event.time(), observer);
         let taken_up = free_at.max(event.time());
-        let tests = processed(step) - step.end;
+        let tests = step.processed_at() - step.end;
         let end = taken_up + tests;
         let began = start + (step.start - recorded_start);
         if tests > Time::ZERO {
