@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::corpus::RecordedRun;
+use crate::engine::OrderBy;
 use crate::record::METRICS;
 use crate::scaling::stats::Summary;
 
@@ -107,7 +108,7 @@ impl Grouping {
                 kept.push(name);
             }
         }
-        kept.sort_by_key(|name| SIZES.contains(&name.as_str()));
+        kept.order_by_key(|name| SIZES.contains(&name.as_str()));
         kept
     }
 }

@@ -9,7 +9,7 @@ pub use findings::{Finding, SIGNIFICANT, findings};
 pub(crate) use group::{COORDINATION, LabelKey, SIZES};
 pub use group::{CorpusBaseline, GroupFigures, Grouping, RunGroup, Scope, groups};
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::record::{Ending, Metrics, Stats};
 use crate::team::Prices;
 use crate::trace::replay::{RoundTime, replay};
@@ -131,7 +131,7 @@ fn gaps(trace: &Trace) -> Vec<f64> {
         .map(|step| (step.round, step.latency_s()))
         .filter(|(_, latency)| *latency > 0.0 && *latency < LONGEST_LATENCY_S)
         .collect();
-    calls.sort_by_key(|(round, _)| *round);
+    calls.order_by_key(|(round, _)| *round);
     for (round, latency) in calls {
         match rounds.last_mut() {
             Some((number, latencies)) if *number == round => latencies.push(latency),

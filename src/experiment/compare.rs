@@ -1,5 +1,6 @@
 //! Comparison of architectures, or of other variants, on the same work and common random numbers.
 
+use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::advice::is_reliable;
 use crate::experiment::named_architecture;
@@ -125,7 +126,7 @@ fn side_by_side(
     let mean = |row: &PointResult| row.metric("makespan_s").map_or(f64::INFINITY, |makespan| makespan.mean);
     let mut order: Vec<&(PointResult, Replications)> = points.iter().collect();
     // Figures of teams that complete too rarely lack their longest runs.
-    order.sort_by(|(a, _), (b, _)| (is_reliable(b).cmp(&is_reliable(a))).then(mean(a).total_cmp(&mean(b))));
+    order.order_by(|(a, _), (b, _)| (is_reliable(b).cmp(&is_reliable(a))).then(mean(a).total_cmp(&mean(b))));
     let fastest = order.first().map(|(_, sample)| sample);
     let price = if has_prices { "cost" } else { "output_tokens" };
     let entries = order.iter().enumerate().map(|(index, (row, sample))| {

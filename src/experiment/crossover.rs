@@ -4,6 +4,7 @@
 //! difference is known or their limit is reached ([`stochastic_root`](crate::scaling::stochastic_root)). A scan comes
 //! first; each interval with a change of sign is then bisected.
 
+use crate::engine::OrderBy;
 use crate::experiment::replication::runner;
 use crate::experiment::sweep::design::widened;
 use crate::experiment::variant::Variant;
@@ -141,7 +142,7 @@ pub fn crossover(
         Search { file, question: &question, is_whole, done, stop, probes: Vec::new(), noise: Variances::default() };
     search.evaluate(&range.scan(question.scan))?;
     let mut scanned: Vec<(f64, Sign)> = search.probes.iter().map(|probe| (probe.at, sign(probe.standing))).collect();
-    scanned.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+    scanned.order_by(|(a, _), (b, _)| a.total_cmp(b));
     let found = changes(&range, &scanned, |at| {
         search.evaluate(&[at])?;
         Ok::<Sign, Problems>(search.probes.last().map_or(Sign::Unknown, |probe| sign(probe.standing)))
@@ -150,7 +151,7 @@ pub fn crossover(
         return Ok(None);
     }
     let (mut probes, noise) = (search.probes, search.noise);
-    probes.sort_by(|a, b| a.at.total_cmp(&b.at));
+    probes.order_by(|a, b| a.at.total_cmp(&b.at));
     let label = if question.path == "team.agents" { "agents".to_owned() } else { question.path.clone() };
     Ok(Some(Crossovers { question, label, is_whole, probes, changes: found, noise }))
 }

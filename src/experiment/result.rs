@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::engine::Digest;
+use crate::engine::{Digest, OrderBy};
 use crate::experiment::Replications;
 use crate::experiment::batches::BatchMeans;
 use crate::experiment::spend::Spend;
@@ -228,7 +228,7 @@ impl SweepResult {
             curves[index].rows.push(row);
         }
         for curve in &mut curves {
-            curve.rows.sort_by_key(|row| row.agents);
+            curve.rows.order_by_key(|row| row.agents);
         }
         curves
     }

@@ -1,5 +1,6 @@
 //! Reads how long finished tasks took, from the records of planning tools or from a table.
 
+use crate::engine::OrderBy;
 use crate::plan::draft::{PlanSource, problem};
 use crate::plan::fields;
 use crate::plan::finished::{FinishedTasks, Worked};
@@ -63,7 +64,7 @@ impl FinishedTasks {
         if tasks.is_empty() {
             return Err(no_times());
         }
-        tasks.sort_by(|a, b| a.0.total_cmp(&b.0));
+        tasks.order_by(|a, b| a.0.total_cmp(&b.0));
         let records: Vec<Worked> = tasks.into_iter().map(|(_, seconds)| Worked::reported(seconds)).collect();
         let mut finished = FinishedTasks::new(&records, 1, "--history");
         finished.ids = ids;
@@ -112,7 +113,7 @@ fn has_unit(time: &str) -> bool {
 /// Returns the durations of tasks, oldest first, given the end of each and its start if that is known. Tasks without a
 /// start share the time since the previous batch.
 fn durations(mut marks: Vec<(f64, Option<f64>)>) -> Vec<Worked> {
-    marks.sort_by(|a, b| a.0.total_cmp(&b.0));
+    marks.order_by(|a, b| a.0.total_cmp(&b.0));
     let (mut records, mut previous) = (Vec::new(), None);
     for batch in marks.chunk_by(|a, b| b.0 - a.0 < BATCH_SECONDS) {
         let timed = batch.iter().filter_map(|&(end, start)| Some(end - start?).filter(|own| *own >= BATCH_SECONDS));

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::OrderBy;
 use crate::team::tool_loop::{Contact, Teamwork};
 
 /// A commit with more files is an import or a reformatting, not a task.
@@ -57,7 +58,7 @@ impl RepoHistory {
             *counts.entry(file).or_default() += 1;
         }
         let mut files: Vec<(&str, usize)> = counts.into_iter().filter(|&(_, count)| count > 1).collect();
-        files.sort_by_key(|&(_, count)| std::cmp::Reverse(count));
+        files.order_by_key(|&(_, count)| std::cmp::Reverse(count));
         files.into_iter().map(|(file, count)| (file, count as f64 / self.commits.len() as f64)).collect()
     }
 }

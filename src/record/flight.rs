@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::record::facts::Facts;
 use crate::record::log::Log;
 use crate::record::transmission::{MessageStage, Transmission};
@@ -51,7 +51,7 @@ impl Flight {
                 }
             }
         }
-        flights.sort_by_key(|flight| flight.stages.0);
+        flights.order_by_key(|flight| flight.stages.0);
         flights
     }
 }

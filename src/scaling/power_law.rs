@@ -1,5 +1,6 @@
 //! Growth as a power of the team size: the least-squares line of ln(value) on ln(n).
 
+use crate::engine::OrderBy;
 use crate::engine::math::{exp, ln, pow};
 use crate::scaling::resample::Ranged;
 use crate::scaling::tails::{f_upper, t_quantile};
@@ -30,7 +31,7 @@ impl PowerLaw {
     /// Fits positive (team size, value) pairs. Returns `None` for fewer than three team sizes.
     pub(crate) fn fit(pairs: &[(f64, f64)]) -> Option<PowerLaw> {
         let mut sorted = pairs.to_vec();
-        sorted.sort_by(|a, b| a.0.total_cmp(&b.0));
+        sorted.order_by(|a, b| a.0.total_cmp(&b.0));
         let groups: Vec<&[(f64, f64)]> = sorted.chunk_by(|a, b| a.0.total_cmp(&b.0).is_eq()).collect();
         if groups.len() < 3 {
             return None;

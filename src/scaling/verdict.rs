@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::engine::OrderBy;
 use crate::scaling::fit::{FTest, PureError};
 use crate::scaling::tails::t_quantile;
 use crate::scaling::{Fit, Interval, Point, fit, law};
@@ -105,7 +106,7 @@ pub(super) fn intervals(points: &[Point], pure: PureError) -> Vec<(f64, Interval
 fn known(points: &[Point], half_widths: impl Iterator<Item = f64>) -> Vec<(f64, Interval)> {
     let interval = |(point, half_width): (&Point, f64)| (point.n, Interval { estimate: point.x, half_width });
     let mut known: Vec<(f64, Interval)> = points.iter().zip(half_widths).map(interval).collect();
-    known.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+    known.order_by(|(a, _), (b, _)| a.total_cmp(b));
     known
 }
 
@@ -245,7 +246,7 @@ fn rank(fit: &Fit) -> (f64, usize) {
 /// Weighted means by ascending team size.
 fn means_by_size(points: &[Point]) -> Vec<(f64, f64)> {
     let mut sorted = points.to_vec();
-    sorted.sort_by(|a, b| a.n.total_cmp(&b.n));
+    sorted.order_by(|a, b| a.n.total_cmp(&b.n));
     let same_size = sorted.chunk_by(|a, b| a.n.total_cmp(&b.n).is_eq());
     let mean = |group: &[Point]| {
         let weight: f64 = group.iter().map(|point| point.weight).sum();

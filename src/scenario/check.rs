@@ -1,6 +1,7 @@
 //! Validation of a document against the table of keys; reports all errors.
 
 use crate::architecture::{self, Registry};
+use crate::engine::OrderBy;
 use crate::problem::quantity;
 use crate::problem::suggest::{nearest, suggestion};
 use crate::problem::{Problem, Problems};
@@ -128,7 +129,7 @@ impl<'a> Checker<'a> {
     fn repeated(&mut self, entries: &'a [(NodeKey, Node)]) {
         let mut order: Vec<&NodeKey> = entries.iter().map(|(key, _)| key).collect();
         // The sort is stable: of equal names the first in the file comes first.
-        order.sort_by_key(|key| &key.name);
+        order.order_by_key(|key| &key.name);
         for pair in order.windows(2).filter(|pair| pair[0].name == pair[1].name) {
             self.path.push(PathStep::Key(&pair[1].name));
             let message = format!("duplicate key; first given in line {}", pair[0].line);

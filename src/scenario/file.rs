@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use crate::architecture::Registry;
+use crate::engine::OrderBy;
 use crate::plan::{self, Plan, ReadOptions};
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
@@ -500,7 +501,7 @@ impl ScenarioFile {
         let size = agents.zip(declared).map(|(agents, declared)| Node::from(agents.max(declared)));
         others.splice(..0, size.iter().map(|size| (TEAM_SIZE.to_owned(), size)));
         // What is switched off stays off, whatever else the point sets in it.
-        others.sort_by_key(|(_, value)| is_none(value));
+        others.order_by_key(|(_, value)| is_none(value));
         let key = settings_key(others.iter());
         let resolved = if let Some(known) = self.resolved.get(&key) {
             known

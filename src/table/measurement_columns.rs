@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use crate::engine::OrderBy;
 use crate::scaling::MeasurementKind;
 use crate::table::cells::CellValue;
 use crate::table::commas::DecimalMark;
@@ -125,7 +126,7 @@ fn all_named<'a>(names: &'a [String], known: &[&str]) -> Vec<&'a String> {
             let same = names.iter().zip(&forms).filter(|(_, form)| form == known).map(|(name, _)| name);
             let mut same: Vec<&String> =
                 same.filter(|name| !found.contains(name) && !is_extreme(name, names)).collect();
-            same.sort_by_key(|name| typical_rank(name));
+            same.order_by_key(|name| typical_rank(name));
             found.extend(same);
         }
     }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::OrderBy;
 use crate::problem::one_line;
 use crate::table::format;
 use crate::table::source::{ImportContext, SourceFile};
@@ -32,7 +33,7 @@ fn seconds(unit: &str) -> Option<f64> {
 pub(super) fn scales(file: &SourceFile, others: &[String], y: &str, is_time: bool, notes: &mut Vec<String>) -> Scales {
     let mut others: Vec<String> = others.iter().take(MAX_COLUMNS).cloned().collect();
     // Of `cpu_unit` and `time_unit`, the one that names the measurement comes first.
-    others.sort_by_key(|name| !name.contains(y));
+    others.order_by_key(|name| !name.contains(y));
     let table = format::read(file, &others, &mut ImportContext::default());
     for (column, name) in others.iter().enumerate() {
         let unit = |(row, position): (usize, &u32)| {

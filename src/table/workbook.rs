@@ -4,6 +4,7 @@ use std::io::Cursor;
 
 use calamine::{DataRef, ExcelDateTime, Reader, SheetType, SheetVisible, Xlsx, XlsxError};
 
+use crate::engine::OrderBy;
 use crate::table::cells::{MAX_CELLS, MAX_TEXT};
 
 /// Text of a cell with its row and column, from 0.
@@ -76,7 +77,7 @@ fn time_text(time: &ExcelDateTime) -> String {
 
 /// Writes a line for every row, so that messages have the sheet's row numbers. Empty columns are dropped.
 fn to_csv(mut cells: Vec<PlacedText>) -> Result<Vec<u8>, String> {
-    cells.sort_by_key(|(position, _)| *position);
+    cells.order_by_key(|(position, _)| *position);
     cells.dedup_by_key(|(position, _)| *position);
     let mut columns: Vec<u32> = cells.iter().map(|((_, column), _)| *column).collect();
     columns.sort_unstable();

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::problem::Problem;
 use crate::trace::model::{Trace, TraceStep};
 
@@ -69,7 +69,7 @@ impl StepIndex<'_> {
         let steps = &trace.steps;
         let mut by_id: Vec<u32> = (0..steps.len() as u32).collect();
         // A stable sort: of equal ids the first step comes first.
-        by_id.sort_by(|&a, &b| steps[a as usize].id.cmp(&steps[b as usize].id));
+        by_id.order_by(|&a, &b| steps[a as usize].id.cmp(&steps[b as usize].id));
         StepIndex { steps, by_id }
     }
 

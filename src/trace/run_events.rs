@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::record::{AddedIncident, Entry, Facts, INCIDENTS, Incident, Message, Observer};
 use crate::team::AgentId;
 use crate::trace::model::{Extra, Header, Trace};
@@ -163,7 +163,7 @@ impl PendingEvents {
             let happened = extra.get(HAPPENED).and_then(|value| incidents(value, of, header));
             events.extend(happened.into_iter().flatten().map(|incident| (incident.at, Entry::Incident(incident))));
         }
-        events.sort_by_key(|(at, _)| *at);
+        events.order_by_key(|(at, _)| *at);
         PendingEvents(events.into_iter().peekable())
     }
 

@@ -1,5 +1,6 @@
 //! Shape of the work over time, and the artifacts that parallel tasks write.
 
+use crate::engine::OrderBy;
 use crate::workload::measure::MAX_EXACT_TASKS;
 use crate::workload::{ArtifactId, Task, TaskGraph, TaskId};
 
@@ -49,7 +50,7 @@ pub fn contested(graph: &TaskGraph) -> Vec<ContestedArtifact> {
     let several = writers.iter().enumerate().filter(|(_, writers)| writers.len() > 1);
     let mut found: Vec<ContestedArtifact> =
         several.filter_map(|(index, writers)| contention(graph, ArtifactId::at(index), writers)).collect();
-    found.sort_by(|a, b| b.tokens.total_cmp(&a.tokens).then(a.artifact.cmp(&b.artifact)));
+    found.order_by(|a, b| b.tokens.total_cmp(&a.tokens).then(a.artifact.cmp(&b.artifact)));
     found
 }
 

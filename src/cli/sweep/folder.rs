@@ -12,6 +12,7 @@ use crate::cli::console::Failure;
 use crate::cli::sweep::folder_lock::FolderLock;
 use crate::cli::sweep::part;
 use crate::cli::sweep::plan::PlanFile;
+use crate::engine::OrderBy;
 use crate::experiment::sweep::Finished;
 use crate::experiment::sweep::part::encode;
 
@@ -201,7 +202,7 @@ pub(super) fn parts(folder: &Path) -> Result<Vec<(RangeInclusive<usize>, PathBuf
             parts.push((part::range(&path)?, path));
         }
     }
-    parts.sort_by_key(|(range, _)| *range.start());
+    parts.order_by_key(|(range, _)| *range.start());
     Ok(parts)
 }
 

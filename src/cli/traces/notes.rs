@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::cli::console::Console;
+use crate::engine::OrderBy;
 use crate::problem::{one_line, plural};
 use crate::trace::import::drift::WARNING;
 
@@ -13,7 +14,7 @@ const MAX_LINES: usize = 8;
 pub(in crate::cli) fn print(console: &Console, notes: &[String]) {
     let mut seen = BTreeSet::new();
     let mut notes: Vec<&str> = notes.iter().map(String::as_str).filter(|note| seen.insert(*note)).collect();
-    notes.sort_by_key(|note| !note.starts_with(WARNING));
+    notes.order_by_key(|note| !note.starts_with(WARNING));
     let shows_all = console.verbose || notes.len() <= MAX_LINES;
     let mut lines: Vec<(&str, usize)> = Vec::new();
     let mut line_of = BTreeMap::new();

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::record::{Ending, Entry, Observer, Start, StepKind, TaskEvent, TaskEventKind, Wait, Write};
 use crate::team::AgentId;
 use crate::trace::replay::{event_kind, replay};
@@ -72,7 +72,7 @@ impl<'t> History<'t> {
     pub(super) fn new(trace: &'t Trace) -> History<'t> {
         let mut steps: Vec<HistoryStep<'t>> =
             trace.steps.iter().map(|step| HistoryStep { step, at: committed_at(step) }).collect();
-        steps.sort_by_key(|own| (own.step.round, own.at, own.step.landing_order()));
+        steps.order_by_key(|own| (own.step.round, own.at, own.step.landing_order()));
         let mut events: Vec<HistoryEvent> = Vec::new();
         for (position, HistoryStep { step, at }) in steps.iter().enumerate() {
             events.extend(step.events.iter().map(|note| HistoryEvent {
@@ -83,7 +83,7 @@ impl<'t> History<'t> {
                 kind: event_kind(note),
             }));
         }
-        events.sort_by_key(|event| (event.at, event.position));
+        events.order_by_key(|event| (event.at, event.position));
         let mut kept = WritesAndWaits::default();
         replay(trace, &mut kept);
         History {
@@ -156,7 +156,7 @@ impl HistoryEvent {
 /// Returns entries in order of their times.
 pub(super) fn in_order(entries: impl IntoIterator<Item = Entry>) -> Vec<Entry> {
     let mut entries: Vec<Entry> = entries.into_iter().collect();
-    entries.sort_by_key(|entry| match entry {
+    entries.order_by_key(|entry| match entry {
         Entry::Start(start) => start.at,
         Entry::Task(event) => event.at,
         Entry::Write(write) => write.at,

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::corpus::anomalies::history::{History, Place};
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::record::TaskEventKind;
 use crate::team::AgentId;
 use crate::trace::FileUse;
@@ -105,7 +105,7 @@ fn sessions(history: &History<'_>, completed: &Completions) -> Vec<Transaction> 
         }
     }
     all.extend(open.into_values().filter(|rest| !rest.writes.is_empty()));
-    all.sort_by_key(|done| done.commit);
+    all.order_by_key(|done| done.commit);
     all
 }
 

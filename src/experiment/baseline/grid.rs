@@ -1,5 +1,6 @@
 //! Points of a scenario and their runs, in an order that does not depend on the layout of its file.
 
+use crate::engine::OrderBy;
 use crate::experiment::Replications;
 use crate::experiment::baseline::identity::{Identifier, Identity};
 use crate::experiment::replication::runner;
@@ -47,7 +48,7 @@ impl Grid {
     pub fn new(file: &ScenarioFile) -> Result<Grid, Problems> {
         let axes = file.axes();
         let mut order: Vec<usize> = (0..axes.len()).collect();
-        order.sort_by_key(|&index| (is_agents(&axes[index].label), &axes[index].label));
+        order.order_by_key(|&index| (is_agents(&axes[index].label), &axes[index].label));
         let settings = baseline_settings(&file.baseline());
         let (mut points, mut problems, mut identifier) = (Vec::new(), Problems::default(), Identifier::default());
         let total: usize = axes.iter().map(|axis| axis.values.len()).product();
@@ -74,7 +75,7 @@ impl Grid {
                 Err(wrong) => problems.append(wrong),
             }
         }
-        points.sort_by(|a, b| {
+        points.order_by(|a, b| {
             let others = |point: &GridPoint| {
                 let kept = order.iter().zip(&point.axes).filter(|(index, _)| !is_agents(&axes[**index].label));
                 kept.map(|(_, value)| value.clone()).collect::<Vec<_>>()

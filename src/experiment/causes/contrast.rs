@@ -1,6 +1,6 @@
 //! Why one team differs from another, or from a scaling law: both sides get the same switch.
 
-use crate::engine::Samplers;
+use crate::engine::{OrderBy, Samplers};
 use crate::experiment::causes::study::Subject;
 use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::{Trial, mean_time};
@@ -79,6 +79,6 @@ impl Subject<'_> {
 
 fn largest_first(effects: impl Iterator<Item = (Cause, f64)>) -> Vec<(Cause, f64)> {
     let mut effects: Vec<(Cause, f64)> = effects.filter(|(_, effect)| *effect > 1e-9).collect();
-    effects.sort_by(|a, b| b.1.total_cmp(&a.1));
+    effects.order_by(|a, b| b.1.total_cmp(&a.1));
     effects
 }

@@ -1,6 +1,6 @@
 //! The experiment: switch each cause off, repeat the same runs, and try remedies against the largest.
 
-use crate::engine::Samplers;
+use crate::engine::{OrderBy, Samplers};
 use crate::experiment::Variant;
 use crate::experiment::causes::diagnosis::{CauseFinding, Diagnosis, JointCause, NOTABLE, Remedy};
 use crate::experiment::causes::switches::{Cause, without};
@@ -173,7 +173,7 @@ impl<'a> CauseStudy<'a> {
             Some((role.clone(), PairedEffect::between(&self.base, &runs)))
         };
         let mut roles: Vec<(String, PairedEffect)> = self.roles.iter().filter_map(halved).collect();
-        roles.sort_by(|a, b| b.1.time.estimate.total_cmp(&a.1.time.estimate));
+        roles.order_by(|a, b| b.1.time.estimate.total_cmp(&a.1.time.estimate));
         roles
     }
 
@@ -197,7 +197,7 @@ impl<'a> CauseStudy<'a> {
         let rank = |suspects: &mut Vec<Suspect<'_>>| {
             let finishing =
                 |it: &Suspect<'_>| if goal == RemedyGoal::Completion { it.effect.completion.estimate } else { 0.0 };
-            suspects.sort_by(|a, b| finishing(b).total_cmp(&finishing(a)).then(b.weight().total_cmp(&a.weight())));
+            suspects.order_by(|a, b| finishing(b).total_cmp(&finishing(a)).then(b.weight().total_cmp(&a.weight())));
         };
         rank(&mut suspects);
         let mut measured_again = Vec::new();
@@ -279,7 +279,7 @@ impl<'a> CauseStudy<'a> {
             return None;
         }
         let mut critical = Measure::by_size(&graph.with_sizes(|task, _| seconds[task.index()])).critical_path;
-        critical.sort_by(|a, b| seconds[b.index()].total_cmp(&seconds[a.index()]));
+        critical.order_by(|a, b| seconds[b.index()].total_cmp(&seconds[a.index()]));
         critical.truncate(SPLIT_CANDIDATES);
         let screened = critical.into_iter().map(|task| {
             let mut trial = self.team.clone();

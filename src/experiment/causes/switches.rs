@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use crate::architecture::{Architecture, LeadDynamic, Pick, ProtocolSpec, SelfClaim};
-use crate::engine::{Dist, Stream, Time};
+use crate::engine::{Dist, OrderBy, Stream, Time};
 use crate::experiment::causes::trial::Trial;
 use crate::experiment::causes::work;
 use crate::spec::Pacing;
@@ -376,7 +376,7 @@ fn slow_members(trial: &mut Trial) {
     let (graph, team) = (&trial.scenario.graph, trial.scenario.team.clone());
     let seconds = |agent: usize| team[agent].profile.expected_seconds(&graph.tasks()[0], graph.reference_size());
     let mut workers: Vec<usize> = trial.workers().collect();
-    workers.sort_by(|&a, &b| seconds(a).total_cmp(&seconds(b)));
+    workers.order_by(|&a, &b| seconds(a).total_cmp(&seconds(b)));
     let usual = workers[(workers.len() - 1) / 2];
     workers.retain(|&agent| seconds(agent) > 1.05 * seconds(usual));
     let Profile { latency, tool, reading, .. } = &*team[usual].profile;

@@ -12,6 +12,7 @@ mod steps;
 
 use std::ops::Range;
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::{
     AdviceGoal, Contender, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TeamRace, TriedTeam, advise,
 };
@@ -409,7 +410,7 @@ impl OptimalResult {
             |team: &&CandidateTeam| team.architecture == best.architecture && team.runs.completing() >= COMPLETING;
         let mut line: Vec<(u32, &Runs)> =
             self.teams.iter().filter(of_best).map(|team| (team.agents, &team.runs)).collect();
-        line.sort_by_key(|(agents, _)| *agents);
+        line.order_by_key(|(agents, _)| *agents);
         let found = steps::steps(&line, self.question.pays);
         self.later = stops(&found).and_then(|stop| steps::later(&line, stop, self.question.pays));
         self.steps = found;

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::Criterion;
 use crate::experiment::summary::costs::{AdviceCost, TradeOff};
 use crate::experiment::summary::points::{AxisRole, PointStore};
@@ -190,7 +191,7 @@ impl Ranking<'_> {
             Some(ConditionEffect { name: own.name.clone(), from, to, axis })
         };
         let mut effects: Vec<ConditionEffect> = conditions.iter().filter_map(effect).collect();
-        effects.sort_by(|a, b| b.size().total_cmp(&a.size()));
+        effects.order_by(|a, b| b.size().total_cmp(&a.size()));
         effects
     }
 
@@ -229,7 +230,7 @@ impl Ranking<'_> {
             TeamRecord { kinds, agents: self.sizes(&points), wins: points.len(), mostly_at, points }
         };
         let mut standings: Vec<TeamRecord> = points_of.into_iter().map(standing).collect();
-        standings.sort_by_key(|team| Reverse(team.wins));
+        standings.order_by_key(|team| Reverse(team.wins));
         standings
     }
 
@@ -254,7 +255,7 @@ impl Ranking<'_> {
             advised.iter().map(|own| own.point).partition(|&point| self.store.points[point].agents == 1);
         let mut kinds = self.store.groups(&teams, &self.store.varying(&[AxisRole::Architecture, AxisRole::Choice]));
         kinds.extend(self.store.groups(&alone, &self.store.varying(&[AxisRole::Choice])));
-        kinds.sort_by_key(|points| Reverse(points.len()));
+        kinds.order_by_key(|points| Reverse(points.len()));
         let winner =
             |own: &Vec<usize>| WinningTeam { kind: self.kind(own[0]), agents: self.sizes(own), wins: own.len() };
         kinds.iter().map(winner).collect()
@@ -265,7 +266,7 @@ impl Ranking<'_> {
         let influence = |axis| first.map(|team| self.influence(team, advised, axis)).filter(|by| *by >= DECISIVE);
         let mut ranked: Vec<(usize, f64)> =
             effects.iter().map(|own| (own.axis, influence(own.axis).unwrap_or(0.0))).collect();
-        ranked.sort_by(|a, b| b.1.total_cmp(&a.1));
+        ranked.order_by(|a, b| b.1.total_cmp(&a.1));
         let axis = |rank: usize| ranked.get(rank).map(|(axis, _)| *axis);
         let levels = |rank: usize| evenly(axis(rank).map_or(1, |axis| store.axes[axis].values.len()), GRID_VALUES);
         let side = |rank: usize| {

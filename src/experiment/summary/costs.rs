@@ -1,5 +1,6 @@
 //! What the advised teams of a sweep cost, and what saving money would cost in time.
 
+use crate::engine::OrderBy;
 use crate::experiment::summary::points::AxisRole;
 use crate::experiment::summary::ranking::{ConditionAdvice, PricedTeam, Ranking};
 
@@ -38,7 +39,7 @@ impl AdviceCost {
             (|point| Some(ranking.time_and_cost(point)?.0), |point| Some(ranking.time_and_cost(point)?.1));
         let slowdown = |own: &ConditionAdvice| Some((time(own.cheaper?)? / time(own.point)?, own.point, own.cheaper?));
         let mut slowdowns: Vec<(f64, usize, usize)> = advice.iter().filter_map(slowdown).collect();
-        slowdowns.sort_by(|a, b| a.0.total_cmp(&b.0));
+        slowdowns.order_by(|a, b| a.0.total_cmp(&b.0));
         let typical = slowdowns.get(slowdowns.len() / 2).and_then(|&(_, advised, cheaper)| {
             Some(CheaperTeam { advised: ranking.priced(advised)?, team: ranking.priced(cheaper)? })
         });

@@ -3,6 +3,7 @@
 //! Amdahl's and Gustafson's laws predict from the serial share of the task graph, before any run. Gunther's law is
 //! fitted to the teams up to half the largest size, and predicts the larger ones.
 
+use crate::engine::OrderBy;
 use crate::experiment::replication::runner;
 use crate::experiment::summary::best_teams::evenly;
 use crate::experiment::summary::gap::LawGap;
@@ -163,7 +164,7 @@ pub(super) fn rows(store: &PointStore, points: &[usize]) -> Vec<LawRow> {
 /// Groups points by team size, ascending.
 fn by_size(store: &PointStore, points: &[usize]) -> Vec<Vec<usize>> {
     let mut sorted = points.to_vec();
-    sorted.sort_by_key(|&point| store.points[point].agents);
+    sorted.order_by_key(|&point| store.points[point].agents);
     sorted.chunk_by(|&a, &b| store.points[a].agents == store.points[b].agents).map(<[usize]>::to_vec).collect()
 }
 
@@ -251,7 +252,7 @@ fn count_shapes<'a>(curves: impl Iterator<Item = &'a CurveFindings>) -> Vec<(Cur
     let mut shapes: Vec<CurveShape> = curves.map(|curve| curve.shape).collect();
     shapes.sort_unstable();
     let mut counts: Vec<_> = shapes.chunk_by(|a, b| a == b).map(|same| (same[0], same.len())).collect();
-    counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+    counts.order_by_key(|(_, count)| std::cmp::Reverse(*count));
     counts
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, RuleFigures, TeamOutcome, is_choice};
 use crate::experiment::causes::SweepSource;
 use crate::experiment::result::{PointResult, SweepResult, axis_name, axis_number, is_agents, is_scaled_at};
@@ -113,7 +114,7 @@ impl PointStore {
             let mut values: Vec<_> = known.map(|(text, level)| (axis_number(&text), level, text)).collect();
             let is_numeric = values.iter().all(|(number, ..)| number.is_some());
             let position = |number: Option<f64>| number.filter(|_| is_numeric).unwrap_or(0.0);
-            values.sort_by(|a, b| position(a.0).total_cmp(&position(b.0)).then(a.1.cmp(&b.1)));
+            values.order_by(|a, b| position(a.0).total_cmp(&position(b.0)).then(a.1.cmp(&b.1)));
             let is_merged =
                 self.is_sampled && is_numeric && axis.role == AxisRole::Condition && values.len() > 2 * RANGES;
             let mut renumbered = vec![0; values.len()];
@@ -166,7 +167,7 @@ impl PointStore {
     pub(super) fn groups(&self, points: &[usize], axes: &[usize]) -> Vec<Vec<usize>> {
         let key = |point: usize| axes.iter().map(move |&axis| self.level(point, axis));
         let mut sorted = points.to_vec();
-        sorted.sort_by(|&a, &b| key(a).cmp(key(b)));
+        sorted.order_by(|&a, &b| key(a).cmp(key(b)));
         sorted.chunk_by(|&a, &b| key(a).eq(key(b))).map(<[usize]>::to_vec).collect()
     }
 }

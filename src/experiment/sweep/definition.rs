@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::replication::runner;
 use crate::experiment::result::SweepResult;
@@ -261,7 +262,7 @@ impl<'a> Sweep<'a> {
             ["name", "about", "question", "metric", "assert", "sweep", "replications", "adaptive", "diagnosis"];
         let mut settings: Vec<_> =
             self.file.root().entries().iter().filter(|(key, _)| !describes.contains(&key.name.as_str())).collect();
-        settings.sort_by(|(a, _), (b, _)| a.name.cmp(&b.name));
+        settings.order_by(|(a, _), (b, _)| a.name.cmp(&b.name));
         for (key, value) in settings {
             let _ = writeln!(text, "{}: {value}", key.name);
         }

@@ -1,5 +1,6 @@
 //! Finds the other lists that a person might take for the tasks of a plan.
 
+use crate::engine::OrderBy;
 use crate::plan::draft::{Draft, RivalList};
 use crate::plan::markdown::describe::describe;
 use crate::plan::markdown::evidence::{self, MIN_SCORE, TASK_COLUMN};
@@ -52,7 +53,7 @@ impl ListChoice<'_, '_> {
         }
         let allowance = if is_foreign { UNREAD_TITLE } else { 0.0 };
         let mut others: Vec<&TaskSet> = self.sets.iter().filter(|set| set.score > 0.0 && self.is_apart(set)).collect();
-        others.sort_by(|a, b| b.score.total_cmp(&a.score));
+        others.order_by(|a, b| b.score.total_cmp(&a.score));
         for (set, is_close) in
             others.iter().filter_map(|set| Some((set, self.closeness(set, allowance)?))).take(MAX_RIVALS)
         {

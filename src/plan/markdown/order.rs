@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::OrderBy;
 use crate::plan::draft::{Draft, Link, MAX_DEPENDENCIES};
 use crate::plan::format::{PlanFormat, Reading};
 use crate::plan::limits;
@@ -101,7 +102,7 @@ impl Sequencer<'_, '_> {
     /// Turns the statements of tasks into links. Those of phases follow if `with_phases`, or if they point forward.
     fn link(&mut self, draft: &mut Draft, with_phases: bool) {
         let mut statements = self.stated.list.clone();
-        statements.sort_by_key(|stated| stated.later);
+        statements.order_by_key(|stated| stated.later);
         // The latest task that waits for all earlier ones stands for them.
         let mut barrier = 0;
         for OrderStatement { later, earlier, line } in statements {

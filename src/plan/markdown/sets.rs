@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::OrderBy;
 use crate::plan::markdown::evidence::{is_work_checkbox, score};
 use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, lists, words};
 use crate::plan::task_table;
@@ -26,7 +27,7 @@ pub(super) fn list(outline: &Outline<'_>) -> Vec<TaskSet> {
     sets.extend(unnumbered(outline));
     sets.extend(tables(outline));
     sets.retain(|nodes| !nodes.is_empty());
-    sets.sort_by_key(|nodes| nodes[0]);
+    sets.order_by_key(|nodes| nodes[0]);
     let mut is_work = vec![false; outline.nodes.len()];
     for (index, node) in outline.nodes.iter().enumerate() {
         let can_name_work =

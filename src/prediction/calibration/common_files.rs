@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::OrderBy;
 use crate::prediction::calibration::Demonstration;
 
 /// Largest number of common files of one kind of work: one bit of a call each.
@@ -25,7 +26,7 @@ impl CommonFiles {
         let mut indices = BTreeMap::new();
         for (work, files) in runs {
             let mut files: Vec<(u64, u32)> = files.into_iter().collect();
-            files.sort_by_key(|&(file, runs)| (std::cmp::Reverse(runs), file));
+            files.order_by_key(|&(file, runs)| (std::cmp::Reverse(runs), file));
             indices.extend((0..).zip(files.iter().take(MAX_FILES)).map(|(index, &(file, _))| ((work, file), index)));
         }
         CommonFiles(indices)

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use thiserror::Error;
 
 use crate::architecture;
-use crate::engine::key_of;
+use crate::engine::{OrderBy, key_of};
 use crate::prediction::calibration::RunMetadata;
 use crate::prediction::calibration::harness_limits::HarnessLimits;
 use crate::prediction::calibration::task_files::{declares_files, files_of, key_of_files, name_of};
@@ -195,7 +195,7 @@ fn calls_in_order(trace: &Trace) -> Result<Vec<&TraceStep>, UnusableRun> {
     if steps.iter().all(|step| step.events.is_empty()) {
         return Err(UnusableRun::NoOutcomes);
     }
-    steps.sort_by_key(|step| (step.round, step.end, step.processed_at()));
+    steps.order_by_key(|step| (step.round, step.end, step.processed_at()));
     Ok(steps)
 }
 
@@ -403,7 +403,7 @@ impl<'t> BoardReconstruction<'t> {
             .filter(|&task| self.state[task] == State::Open && self.is_ready(task) && !named.contains(&task))
             .filter(|&task| !self.is_dealt || self.dealt_to[task].is_none_or(|assignee| assignee == step.agent))
             .collect();
-        open.sort_by_key(|task| (!written.contains(task), !begun[*task], *task));
+        open.order_by_key(|task| (!written.contains(task), !begun[*task], *task));
         named.iter().copied().chain(open.into_iter().take(unnamed)).collect()
     }
 
@@ -414,7 +414,7 @@ impl<'t> BoardReconstruction<'t> {
         let mut waiting: Vec<usize> =
             (0..self.graph.len()).filter(|task| waits(task) && !named.contains(task)).collect();
         let begun = |task: usize| classes[task] == Some(TaskClass::WaitingBegun);
-        waiting.sort_by_key(|&task| (!written.contains(&task), !begun(task), task));
+        waiting.order_by_key(|&task| (!written.contains(&task), !begun(task), task));
         for task in named.into_iter().filter(waits).chain(waiting.into_iter().take(unnamed)) {
             count(&mut call.claims, classes[task]);
             self.agents[step.agent.index()].asked[task] = true;
@@ -432,7 +432,7 @@ impl<'t> BoardReconstruction<'t> {
         };
         let mut open: Vec<usize> = (0..self.graph.len()).filter(|task| own(task) && !named.contains(task)).collect();
         let is_open = |task: usize| self.state[task] == State::Open;
-        open.sort_by_key(|&task| (!written.contains(&task), !begun[task], is_open(task), task));
+        open.order_by_key(|&task| (!written.contains(&task), !begun[task], is_open(task), task));
         let named = named.iter().copied().filter(|&task| self.state[task] != State::Done);
         named.chain(open.into_iter().take(unnamed)).collect()
     }

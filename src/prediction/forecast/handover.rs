@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::experiment::LoggedRun;
 use crate::prediction::forecast::teams::TeamForecast;
 use crate::problem::Problems;
@@ -60,7 +60,7 @@ impl Handover {
                 id,
             });
         }
-        tasks.sort_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.agent.cmp(&b.agent)));
+        tasks.order_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.agent.cmp(&b.agent)));
         Ok(Handover { tasks, run })
     }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use crate::engine::OrderBy;
 use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome};
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
@@ -26,7 +27,7 @@ pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &
     curves.retain(|(_, points)| points.iter().any(|point| point.verdict != CheckVerdict::Identical));
     let law = |curve: &str| checked.rules.iter().find(|rule| rule.curve == curve && rule.rule == "law");
     let has_new_law = |curve: &str| law(curve).is_some_and(|rule| rule.verdict.is_change());
-    curves.sort_by(|a, b| has_new_law(&b.0).cmp(&has_new_law(&a.0)).then(movement(&b.1).total_cmp(&movement(&a.1))));
+    curves.order_by(|a, b| has_new_law(&b.0).cmp(&has_new_law(&a.0)).then(movement(&b.1).total_cmp(&movement(&a.1))));
     let mut text = String::new();
     for (curve, points) in curves.iter().take(MOST_CURVES) {
         let title = if curve.is_empty() { scenario.to_owned() } else { format!("{scenario}: {curve}") };

@@ -1,5 +1,6 @@
 //! Annotations of a check for a GitHub workflow, one a finding.
 
+use crate::engine::OrderBy;
 use crate::experiment::baseline::Overall;
 use crate::experiment::sweep::fingerprint::sha256;
 use crate::problem::one_line;
@@ -70,7 +71,7 @@ pub fn failures(problems: &[(String, u32, String)]) -> String {
 
 /// Joins the first annotations, errors first, as GitHub stops after ten.
 fn limited(mut lines: Vec<String>) -> String {
-    lines.sort_by_key(|line| !line.starts_with("::error"));
+    lines.order_by_key(|line| !line.starts_with("::error"));
     let more = lines.len().saturating_sub(MOST);
     lines.truncate(MOST);
     if more > 0 {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
+use crate::engine::OrderBy;
 use crate::prediction::forecast::TaskSchedule;
 use crate::problem::plural;
 use crate::report::render::chart::style::STYLE;
@@ -93,7 +94,7 @@ fn shown_tasks(schedule: &TaskSchedule) -> Vec<TaskId> {
         before[task.index()] = ends.fold(0.0, f64::max);
     }
     let mut by_slack = graph.topological().to_vec();
-    by_slack.sort_by(|a, b| (before[b.index()] + rest[b.index()]).total_cmp(&(before[a.index()] + rest[a.index()])));
+    by_slack.order_by(|a, b| (before[b.index()] + rest[b.index()]).total_cmp(&(before[a.index()] + rest[a.index()])));
     let mut shown = BTreeSet::new();
     for task in schedule.measure.critical_path.iter().chain(&by_slack) {
         if shown.len() < MAX_TASKS {
@@ -165,7 +166,7 @@ impl GraphLayout {
                     let sum: f64 = neighbours[vertex].iter().map(|&other| self.vertices[other].position).sum();
                     self.vertices[vertex].position = sum / neighbours[vertex].len() as f64;
                 }
-                layer.sort_by(|&a, &b| self.vertices[a].position.total_cmp(&self.vertices[b].position));
+                layer.order_by(|&a, &b| self.vertices[a].position.total_cmp(&self.vertices[b].position));
                 let mut edge = (breadth - breadth_of(layer)) / 2.0;
                 for &vertex in &*layer {
                     self.vertices[vertex].position = edge + rooms[vertex] / 2.0;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::problem::plural;
 use crate::record::{Ending, Entry, Facts, Log, QuotaStalls, Service, Step, StepKind, Wait, WaitCause};
 use crate::report::diagrams::timeline_marks::{self, Rows};
@@ -394,7 +394,7 @@ fn held(log: &Log, agent: AgentId) -> Vec<HeldTime> {
     let own = waits(log).filter(|wait| wait.agent == agent);
     let mut held: Vec<HeldTime> = own.map(|wait| HeldTime::of_wait(wait, &stalls)).collect();
     held.extend(services(log, agent).filter(|service| service.is_held).map(|service| HeldTime::of_service(&service)));
-    held.sort_by_key(|held| (held.from, held.to));
+    held.order_by_key(|held| (held.from, held.to));
     held
 }
 

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 use crate::corpus::anomalies::{ANOMALIES, Anomaly, Judged, Judgement, Occurrence};
+use crate::engine::OrderBy;
 use crate::problem::{one_line, plural};
 use crate::record::{Ending, Facts};
 use crate::report::document::{Detail, Document, Report, TableFit};
@@ -137,9 +138,9 @@ impl AnomalyReport {
         });
         let mut all: Vec<_> = all.collect();
         if self.kept == MAX_STORIES {
-            all.sort_by_key(|(order, ..)| *order);
+            all.order_by_key(|(order, ..)| *order);
             all.truncate(MAX_STORIES);
-            all.sort_by_key(|((ordinal, severity), ..)| (*severity, *ordinal));
+            all.order_by_key(|((ordinal, severity), ..)| (*severity, *ordinal));
         }
         all.into_iter().map(|(_, anomaly, story)| (anomaly, story)).collect()
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use crate::engine::OrderBy;
 use crate::plan::{Plan, PlanTask, Reading};
 use crate::prediction::forecast::{Forecast, ScheduledTask};
 use crate::problem::one_line;
@@ -48,7 +49,7 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
         ];
         rows.push((task.start_s, cells));
     }
-    rows.sort_by(|a, b| a.0.total_cmp(&b.0));
+    rows.order_by(|a, b| a.0.total_cmp(&b.0));
 
     let mut text = format!(
         "# Schedule: {}\n\n{}\n\n{}Start the tasks in this order. A task is ready once the tasks under \"after\" are \
@@ -101,7 +102,7 @@ fn stalls(forecast: &Forecast) -> Vec<(f64, f64)> {
         _ => None,
     });
     let mut waits: Vec<(f64, f64)> = waits.filter(|(start, end)| end - start >= MIN_STALL).collect();
-    waits.sort_by(|a, b| a.0.total_cmp(&b.0));
+    waits.order_by(|a, b| a.0.total_cmp(&b.0));
     waits.dedup_by(|next, stall| {
         let overlaps = next.0 <= stall.1;
         if overlaps {

@@ -1,6 +1,6 @@
 //! The lines of a narrative about messages and timers.
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::record::{Facts, Log, MessageStage, Transmission, message_label};
 use crate::team::{AgentId, RandomDraw};
 
@@ -54,7 +54,7 @@ pub(in crate::report) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageL
         is_fault: true,
     });
     let mut lines: Vec<MessageLine> = lines.chain(faults).collect();
-    lines.sort_by_key(|line| (line.entries, line.transmissions));
+    lines.order_by_key(|line| (line.entries, line.transmissions));
     lines
 }
 

@@ -1,5 +1,6 @@
 //! Accuracy against cost, with a curve for each team.
 
+use crate::engine::OrderBy;
 use crate::experiment::pilot::{PilotSweep, VoteRow};
 use crate::report::pilot::words::{short_name, votes};
 use crate::report::render::chart::axis::{AxisRange, ChartAxis};
@@ -67,7 +68,7 @@ fn shown_curves<'a>(sweep: &'a PilotSweep<'_>) -> (Vec<Vec<&'a VoteRow>>, usize)
     let top = |curve: &[&VoteRow]| extent(curve.iter().map(|row| row.accuracy.estimate)).1;
     let price = |row: &VoteRow| Some(row.usage.cost.or(row.usage.tokens())? / f64::from(row.votes));
     let cheapest = extent(sweep.rows.iter().filter_map(price)).0;
-    curves.sort_by(|a, b| top(b).total_cmp(&top(a)));
+    curves.order_by(|a, b| top(b).total_cmp(&top(a)));
     curves.sort_by_cached_key(|curve| {
         let is_cheapest = curve.iter().any(|row| price(row).is_some_and(|price| price <= cheapest));
         (curve[0].team != sweep.advised_team(curve[0].rule), !is_cheapest)

@@ -1,5 +1,6 @@
 //! The tables of a pilot's answer.
 
+use crate::engine::OrderBy;
 use crate::experiment::pilot::{PilotSweep, VoteRow};
 use crate::report::pilot::words::{rule_key, short_name, team_name};
 use crate::report::render::number;
@@ -58,7 +59,7 @@ pub(super) fn others_at_advised_votes<'a>(sweep: &'a PilotSweep<'_>, rule: VoteR
     let votes = if advised > 1 { advised } else { sweep.question.votes.last().copied().unwrap_or(1) };
     let mut rows: Vec<&VoteRow> =
         sweep.rows.iter().filter(|row| row.rule == rule && row.votes == votes && row.team != team).collect();
-    rows.sort_by(|a, b| b.accuracy.estimate.total_cmp(&a.accuracy.estimate));
+    rows.order_by(|a, b| b.accuracy.estimate.total_cmp(&a.accuracy.estimate));
     (votes, rows)
 }
 

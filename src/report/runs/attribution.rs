@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::engine::OrderBy;
 use crate::experiment::attribution::{Contribution, TIME_USES, TimeAttribution};
 use crate::problem::plural;
 use crate::report::render::number;
@@ -47,7 +48,7 @@ fn causes(answer: &TimeAttribution) -> Vec<(usize, f64)> {
     let whole = answer.makespan.difference.estimate;
     let parts = answer.uses.iter().enumerate().map(|(index, of)| (index, of.difference.estimate * whole.signum()));
     let mut parts: Vec<(usize, f64)> = parts.filter(|(_, by)| *by >= NAMED * whole.abs()).collect();
-    parts.sort_by(|a, b| b.1.total_cmp(&a.1));
+    parts.order_by(|a, b| b.1.total_cmp(&a.1));
     parts
 }
 

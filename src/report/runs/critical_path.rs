@@ -1,6 +1,6 @@
 //! The critical path of a run: the chain of steps that determined when it ended.
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::record::{Entry, Facts, Log, Step, StepKind, Wait, WaitCause};
 use crate::report::wording::time_uses::{COORDINATION, COUNT, LOST, REWORK, SERVICE, USES, of_cause};
 
@@ -9,7 +9,7 @@ use crate::report::wording::time_uses::{COORDINATION, COUNT, LOST, REWORK, SERVI
 pub(in crate::report) fn steps<'a>(facts: &Facts, log: &'a Log) -> Vec<&'a Step> {
     let is_on_task = |step: &&Step| step.task.is_some() && step.kind != StepKind::Wait && step.end > step.start;
     let mut steps: Vec<&Step> = log.steps().filter(is_on_task).collect();
-    steps.sort_by_key(|step| step.end);
+    steps.order_by_key(|step| step.end);
     let mut path = Vec::new();
     while let Some(current) = steps.pop() {
         path.push(current);
@@ -71,6 +71,6 @@ pub(in crate::report) fn overheads(facts: &Facts, log: &Log) -> Vec<(String, f64
     let whole = before.map_or(0.0, |last| last.end.as_secs()).max(1e-9);
     let mut shares: Vec<_> =
         USES.iter().zip(times).map(|(of, time)| (of.name.to_owned(), time.as_secs() / whole)).collect();
-    shares.sort_by(|a, b| b.1.total_cmp(&a.1));
+    shares.order_by(|a, b| b.1.total_cmp(&a.1));
     shares
 }

@@ -1,5 +1,6 @@
 //! Chart of the Pareto front of time and cost: a mark a team, a style an architecture, a line along the front.
 
+use crate::engine::OrderBy;
 use crate::experiment::optimal::{CandidateTeam, OptimalResult, TeamStanding};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::style::{Look, for_architectures};
@@ -29,7 +30,7 @@ pub fn to_svg(scenario: &str, answer: &OptimalResult) -> Option<String> {
     series.iter_mut().zip(styles).for_each(|(series, style)| series.style = style);
     let front = series.iter().flat_map(|series| &series.marks).filter(|mark| !mark.is_pale);
     let mut front: Vec<(f64, f64)> = front.map(|mark| (mark.x, mark.y)).collect();
-    front.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
+    front.order_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
     let ends = front.iter().map(|(cost, time)| format!("{} in {}", shown(*cost), number::seconds(*time)));
     let chart = Chart {
         title: format!("{scenario}: time and cost of a team"),

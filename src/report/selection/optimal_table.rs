@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use crate::engine::OrderBy;
 use crate::experiment::optimal::{
     CandidateTeam, OBJECTIVES, Objective, OptimalResult, Pays, SizeStep, TeamStanding, stops,
 };
@@ -119,7 +120,7 @@ fn ordered(answer: &OptimalResult) -> Vec<&CandidateTeam> {
     };
     let mut teams: Vec<(&CandidateTeam, u32, f64)> =
         answer.teams.iter().map(|team| (team, rank(team), value(team))).collect();
-    teams.sort_by(|a, b| a.1.cmp(&b.1).then(a.2.total_cmp(&b.2)));
+    teams.order_by(|a, b| a.1.cmp(&b.1).then(a.2.total_cmp(&b.2)));
     teams.into_iter().map(|(team, ..)| team).collect()
 }
 

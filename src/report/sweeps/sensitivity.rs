@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::engine::OrderBy;
 use crate::experiment::sensitivity::{Sensitivity, SensitivityMethod, SensitivityResult, VariedAxis};
 use crate::problem::plural;
 use crate::report::render::number;
@@ -115,7 +116,7 @@ fn sizes(found: &SensitivityResult) -> Vec<Ranged> {
 fn order(found: &SensitivityResult) -> Vec<usize> {
     let sizes = sizes(found);
     let mut order: Vec<usize> = (0..sizes.len()).collect();
-    order.sort_by(|&a, &b| sizes[b].estimate.total_cmp(&sizes[a].estimate));
+    order.order_by(|&a, &b| sizes[b].estimate.total_cmp(&sizes[a].estimate));
     order
 }
 
@@ -218,7 +219,7 @@ pub fn table(answer: &Sensitivity) -> Table {
     }
     if let SensitivityResult::Indices(indices) = found {
         let mut pairs: Vec<_> = indices.pairs.iter().collect();
-        pairs.sort_by(|a, b| b.2.estimate.total_cmp(&a.2.estimate));
+        pairs.order_by(|a, b| b.2.estimate.total_cmp(&a.2.estimate));
         for (i, j, range) in pairs {
             let name = [i, j].map(|&axis| answer.axes.get(axis).map_or("", |axis| axis.label.as_str())).join(" x ");
             let none = Cell { shown: String::new(), ..Cell::none() };

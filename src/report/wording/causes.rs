@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::engine::OrderBy;
 use crate::experiment::causes::{Cause, CauseFinding, Diagnosis, NOTABLE, PairedEffect, Remedy, RemedyGoal};
 use crate::problem::one_line;
 use crate::report::render::chart::axis::ChartAxis;
@@ -234,7 +235,7 @@ pub(crate) fn picture(diagnosis: &Diagnosis) -> Option<String> {
 pub(crate) fn bars(title: &str, effects: impl Iterator<Item = (String, Interval)>) -> Option<String> {
     let bar = |(name, value)| ValueBar { name, style: 0, value, is_advised: false, is_pale: false };
     let mut bars: Vec<ValueBar> = effects.map(bar).collect();
-    bars.sort_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
+    bars.order_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
     bars.truncate(MOST_BARS);
     let subtitle = "Each is a separate experiment, so the bars do not add up.".to_owned();
     BarChart { title: title.to_owned(), subtitle, axis: ChartAxis::new("", number::percent), bars }.to_narrow_html()

@@ -2,6 +2,7 @@
 
 use serde_json::{Map, Value};
 
+use crate::engine::OrderBy;
 use crate::experiment::PointResult;
 use crate::problem::plural;
 use crate::record::{AddedFigure, AddedIncident, Facts, INCIDENTS, Incident, IncidentCounts, IncidentRow};
@@ -74,7 +75,7 @@ pub(in crate::report) fn frequent<'p>(points: impl Iterator<Item = &'p PointResu
         sums.iter_mut().zip(&point.incidents).for_each(|(sum, mean)| *sum += mean);
     }
     let mut kinds: Vec<usize> = (0..sums.len()).filter(|&kind| sums[kind] > 0.0).collect();
-    kinds.sort_by(|&a, &b| sums[b].total_cmp(&sums[a]));
+    kinds.order_by(|&a, &b| sums[b].total_cmp(&sums[a]));
     kinds.truncate(MOST_COLUMNS);
     kinds.sort_unstable();
     kinds

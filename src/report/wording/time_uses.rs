@@ -1,7 +1,7 @@
 //! Uses of a team's time in words: the parts of its time budget, with the waiting by cause. They say where the time
 //! went; `experiment::causes` says why.
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::experiment::TimeShares;
 use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, WaitCause};
 use crate::report::render::number;
@@ -154,7 +154,7 @@ pub(in crate::report) fn limits(shares: &TimeShares) -> Vec<Limit> {
         }
     }
     // The sort is stable: equal shares keep this order.
-    limits.sort_by(|a, b| b.share.total_cmp(&a.share));
+    limits.order_by(|a, b| b.share.total_cmp(&a.share));
     limits
 }
 

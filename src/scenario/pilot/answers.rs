@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::Digest;
+use crate::engine::{Digest, OrderBy};
 use crate::problem::{Problems, plural};
 use crate::scenario::price_file::PriceFile;
 use crate::table::answers::{self, AnswerUsage, GradedAnswer};
@@ -67,7 +67,7 @@ impl Pilot {
         }
         let mut models: Vec<PilotModel> = by_model.iter().map(|(name, own)| PilotModel::new(name, own)).collect();
         let tokens = |model: &PilotModel| model.usage.tokens().unwrap_or(f64::INFINITY);
-        models.sort_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
+        models.order_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
         let mut tasks: BTreeMap<&str, Vec<CodedAnswer>> = BTreeMap::new();
         let mut texts: BTreeMap<&str, usize> = BTreeMap::new();
         for (model, own) in models.iter().enumerate() {

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use crate::engine::OrderBy;
 use crate::problem::shifted;
 use crate::scenario::price_file::model_name;
 use crate::team::prices::{ListedPrices, ModelPrices};
@@ -41,7 +42,7 @@ pub(super) fn read(document: &Value) -> Vec<(String, ModelPrices)> {
     }
     // Catalogues write 0 for subscriptions and for prices that they do not know.
     offers.retain(|(_, _, prices)| !prices.is_free());
-    offers.sort_by_key(|(rank, name, _)| (*rank, name.len()));
+    offers.order_by_key(|(rank, name, _)| (*rank, name.len()));
     offers.into_iter().map(|(_, name, prices)| (name, prices)).collect()
 }
 

@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::table::json::{at, number, text, tokens};
 use crate::table::timestamp;
 use crate::table::{Head, ImportContext, SourceFile};
@@ -155,7 +155,7 @@ fn trace(family: &[&TrajectoryFile<'_>], reading: &mut ImportContext) -> Option<
     run.trajectory(document, "", None);
     let (mut continuations, subagents): (Vec<&TrajectoryFile<'_>>, Vec<_>) =
         others.iter().partition(|part| part.is_continuation);
-    continuations.sort_by_key(|part| begin(&part.document));
+    continuations.order_by_key(|part| begin(&part.document));
     for part in continuations {
         run.file = part.path;
         run.trajectory(&part.document, "", None);

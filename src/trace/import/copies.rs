@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use compact_str::CompactString;
 
-use crate::engine::{Digest, Time};
+use crate::engine::{Digest, OrderBy, Time};
 use crate::problem::plural;
 use crate::table::{ImportContext, timestamp};
 use crate::trace::model::{Trace, TraceStep};
@@ -59,7 +59,7 @@ pub(super) fn counted_once(run: &str, count: usize, noun: &str) -> String {
 /// Applies the rule to related runs, each with the time at which it was forked. Originals keep shared calls, and of several
 /// copies the most complete one.
 pub(super) fn count_once(mut runs: Vec<(Trace, Option<Time>)>, reading: &mut ImportContext) -> Vec<Trace> {
-    runs.sort_by_key(|(trace, forked_at)| (*forked_at, Reverse(trace.steps.len())));
+    runs.order_by_key(|(trace, forked_at)| (*forked_at, Reverse(trace.steps.len())));
     let mut history = SeenCalls::default();
     let admit =
         |(trace, forked_at): (Trace, Option<Time>)| history.admit(trace, forked_at.is_some(), &mut reading.notes);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::team::AgentId;
 use crate::trace::model::TraceStep;
 
@@ -22,7 +22,7 @@ struct AgentProgress {
 /// All other steps follow the latest call of the agent that has ended. Containers stay unchanged.
 pub(crate) fn link(steps: &mut [TraceStep]) {
     let mut order: Vec<usize> = (0..steps.len()).collect();
-    order.sort_by_key(|&index| steps.get(index).map(|step| (step.start, step.end, index)));
+    order.order_by_key(|&index| steps.get(index).map(|step| (step.start, step.end, index)));
     let mut agents: BTreeMap<AgentId, AgentProgress> = BTreeMap::new();
     for index in order {
         let Some(step) = steps.get(index).filter(|step| !step.operation.is_container()) else { continue };

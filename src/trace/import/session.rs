@@ -3,7 +3,7 @@
 use compact_str::CompactString;
 use std::collections::BTreeMap;
 
-use crate::engine::{Digest, Time};
+use crate::engine::{Digest, OrderBy, Time};
 use crate::team::AgentId;
 use crate::trace::activity::COMPACTION;
 use crate::trace::builder::Builder;
@@ -226,7 +226,7 @@ pub(super) fn close(builder: &mut Builder, mut members: Vec<Member>) {
     let has_class = members.iter().flat_map(|member| &member.steps).any(|step| step.class.is_some());
     builder.quality("class", if has_class { Quality::Inferred } else { Quality::Absent });
     // Only an agent that begins earlier can start another one, so that no agent contains itself.
-    members.sort_by_key(|member| (member.begin(), member.number));
+    members.order_by_key(|member| (member.begin(), member.number));
     let mut positions: BTreeMap<CompactString, (usize, usize)> = BTreeMap::new();
     for (owner, member) in members.iter().enumerate() {
         positions.extend(member.steps.iter().enumerate().map(|(index, step)| (step.id.clone(), (owner, index))));

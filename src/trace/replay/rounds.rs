@@ -2,7 +2,7 @@
 //! at a time in order of arrival, and tests of a reply block all agents. The round ends with the last reply or test, and
 //! the next one starts after the recorded gap.
 
-use crate::engine::{EventQueue, Time};
+use crate::engine::{EventQueue, OrderBy, Time};
 use crate::record::{Observer, Round, Wait, WaitCause};
 use crate::team::AgentId;
 use crate::trace::model::{Operation, Trace, TraceStep};
@@ -40,7 +40,7 @@ fn by_round<'t>(trace: &'t Trace, own: &[Time]) -> Vec<Vec<(&'t TraceStep, Time)
     let mut steps: Vec<(&TraceStep, Time)> = trace.steps.iter().zip(own.iter().copied()).collect();
     // By arrival within a round. Of equal arrivals a reply with tests comes last, because its tests would block the others.
     // The sort is stable, so other ties keep the recorded order.
-    steps.sort_by_key(|(step, _)| (step.round, step.end, step.landing_order(), step.processed_at()));
+    steps.order_by_key(|(step, _)| (step.round, step.end, step.landing_order(), step.processed_at()));
     for (step, own) in steps {
         match rounds.last_mut() {
             Some(round) if round.first().is_some_and(|(first, _)| first.round == step.round) => round.push((step, own)),
@@ -127,7 +127,7 @@ fn wait_at_barrier<O: Observer>(ends: &[(AgentId, Time)], end: Time, observer: &
 fn schedule(steps: &[(&TraceStep, Time)], (start, recorded_start): (Time, Time), queue: &mut EventQueue) {
     queue.clear();
     let mut starts: Vec<usize> = (0..steps.len()).collect();
-    starts.sort_by_key(|&index| (steps[index].0.start, steps[index].0.agent));
+    starts.order_by_key(|&index| (steps[index].0.start, steps[index].0.agent));
     for index in starts {
         queue.push(start + (steps[index].0.start - recorded_start), START, index as u32);
     }

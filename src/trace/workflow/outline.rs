@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::step::{GraphPart, WorkflowStep, role_stem};
+use crate::engine::OrderBy;
 
 /// Most parts in a turn that is shown as repeated.
 const MAX_PERIOD: usize = 8;
@@ -39,7 +40,7 @@ impl GraphOutline {
                     *kinds.entry(branch).or_default() += 1;
                 }
                 let mut kinds: Vec<_> = kinds.into_iter().map(|(branch, count)| (count, branch)).collect();
-                kinds.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
+                kinds.order_by_key(|(count, _)| std::cmp::Reverse(*count));
                 (!kinds.is_empty()).then_some(GraphOutline::FanOut(kinds))
             }
         }

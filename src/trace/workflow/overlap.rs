@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::conversation::Turn;
 use super::tree::{CallShape, NO_CALLS, SpanNode};
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 
 /// Spans start "together" if a slot was idle for less than this share of their median time.
 const TOGETHER: f64 = 0.15;
@@ -70,7 +70,7 @@ pub(super) fn branches(block: &[SpanNode]) -> Vec<Vec<&SpanNode>> {
         }
     }
     let mut pairs: Vec<_> = counts.into_iter().collect();
-    pairs.sort_by_key(|&((_, before), count)| (count, std::cmp::Reverse(before)));
+    pairs.order_by_key(|&((_, before), count)| (count, std::cmp::Reverse(before)));
     chain(block, &heads, &pairs.into_iter().map(|(pair, _)| pair).collect())
 }
 

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::step::{GraphPart, WorkflowStep, firm_end};
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 
 /// Steps in sequence that hold one slot. A task without steps joins two fan-outs.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -124,7 +124,7 @@ fn cut(
         starts.push(task.after.iter().map(|&before| starts[before]).fold(steps[task.steps[0]].start, Time::max));
     }
     let mut order: Vec<usize> = (0..tasks.len()).collect();
-    order.sort_by_key(|&index| starts[index]);
+    order.order_by_key(|&index| starts[index]);
     let mut place = vec![0; tasks.len()];
     for (new, &old) in order.iter().enumerate() {
         place[old] = new;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::conversation::Turn;
 use super::step::{WorkflowStep, firm_end, role_stem};
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::trace::model::{Operation, Trace, TraceStep};
 use crate::trace::span_tree::StoredSpan;
 
@@ -74,7 +74,7 @@ impl SpanRun {
         let mut own: Vec<Option<SpanNode>> = spans.iter().map(|_| None).collect();
         let mut by_start: Vec<(usize, &TraceStep)> =
             recorded.iter().enumerate().filter_map(|(index, step)| Some((index, (*step)?))).collect();
-        by_start.sort_by_key(|(_, step)| step.start);
+        by_start.order_by_key(|(_, step)| step.start);
         for (index, step) in by_start.into_iter().filter(|(_, step)| !step.operation.is_container()) {
             own[index] = Some(builder.leaf(step, spans[index].role.as_deref()));
         }
@@ -238,7 +238,7 @@ impl TreeBuilder<'_> {
         if children.len() < 2 {
             return children.pop();
         }
-        children.sort_by_key(|child| (child.opened, child.start, child.end, child.step));
+        children.order_by_key(|child| (child.opened, child.start, child.end, child.step));
         let shapes: BTreeSet<CallShape> = children.iter().map(|child| child.shape).collect();
         let sets = shapes.iter().filter_map(|shape| self.names.shapes.list.get(shape.checked_sub(1)?));
         let stems: BTreeSet<usize> = sets.flatten().copied().collect();

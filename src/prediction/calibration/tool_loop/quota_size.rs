@@ -8,6 +8,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::engine::OrderBy;
 use crate::prediction::calibration::tool_loop::session::{LoggedSession, MeteredCall};
 use crate::scaling::median;
 use crate::scaling::outliers::BreakRule;
@@ -101,7 +102,7 @@ impl QuotaSize {
     /// Returns one estimate for each length of window, shortest first.
     pub(super) fn all(sessions: &[LoggedSession], table: &PriceFile) -> Vec<QuotaSize> {
         let mut calls: Vec<&MeteredCall> = sessions.iter().flat_map(|session| &session.metered).collect();
-        calls.sort_by(|a, b| a.at.total_cmp(&b.at));
+        calls.order_by(|a, b| a.at.total_cmp(&b.at));
         let lengths: BTreeSet<u64> = calls.iter().flat_map(|call| &call.readings).map(hours_of).collect();
         // Other models have limits of their own.
         let models: BTreeSet<&str> =

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::experiment::causes::SweepSource;
 use crate::problem::plural;
 use crate::record::Log;
@@ -165,7 +165,7 @@ impl ReplayReport {
     fn log_table(&self, most: usize) -> Table {
         let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
         let cost = |run: &ReplayedRun| run.bill.as_ref().map_or(0.0, Bill::cost);
-        runs.sort_by(|a, b| cost(b).total_cmp(&cost(a)).then(b.replay.replayed.cmp(&a.replay.replayed)));
+        runs.order_by(|a, b| cost(b).total_cmp(&cost(a)).then(b.replay.replayed.cmp(&a.replay.replayed)));
         let mut columns = vec![Column::text("trace", "run")];
         columns.extend(["agents", "calls", "time", "cost"].map(|title| Column::number(title, title)));
         let mut table = Table::new(columns);
@@ -270,7 +270,7 @@ impl ReplayReport {
         ]);
         let mut runs: Vec<&ReplayedRun> = self.runs.iter().collect();
         if runs.len() > most {
-            runs.sort_by(|a, b| error(b).total_cmp(&error(a)));
+            runs.order_by(|a, b| error(b).total_cmp(&error(a)));
             runs.truncate(most);
         }
         for run in runs {
@@ -472,7 +472,7 @@ impl ReplayedRun {
             ("rework", budget.rework),
             ("coordination", budget.coordination),
         ];
-        causes.sort_by_key(|(_, time)| std::cmp::Reverse(*time));
+        causes.order_by_key(|(_, time)| std::cmp::Reverse(*time));
         let whole = budget.total().as_secs().max(1e-9);
         causes.into_iter().map(|(cause, time)| (cause.to_owned(), time.as_secs() / whole)).collect()
     }

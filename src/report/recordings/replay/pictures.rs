@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::fmt::Write as _;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::report::recordings::replay::spending::{ACTIVITIES, Times, is_log, working_time};
 use crate::report::render::chart::axis::ChartAxis;
 use crate::report::render::chart::style::STYLE;
@@ -39,7 +39,7 @@ pub(super) fn breakdown(times: &Times, bill: Option<&Bill>) -> String {
 fn bars(title: &str, mut parts: Vec<(&str, &str, f64)>, format: fn(f64) -> String) -> String {
     const LEFT: f64 = 136.0;
     parts.retain(|part| part.2 > 0.0);
-    parts.sort_by(|a, b| b.2.total_cmp(&a.2));
+    parts.order_by(|a, b| b.2.total_cmp(&a.2));
     let Some(&(_, _, largest)) = parts.first() else { return String::new() };
     let whole: f64 = parts.iter().map(|part| part.2).sum();
     let mut svg = Svg::new(500.0, 30.0 + 22.0 * parts.len() as f64, title, "A bar for each category", None);
@@ -154,7 +154,7 @@ impl PausedScale {
         let idle = working.spans.iter().filter(|span| span.2 == AgentActivity::Other).map(|span| (span.0, span.1));
         let mut pauses: Vec<_> =
             idle.filter(|&(start, end)| work > 0.0 && (end - start).as_secs() > work / 2.0).collect();
-        pauses.sort_by_key(|&(start, end)| Reverse(end - start));
+        pauses.order_by_key(|&(start, end)| Reverse(end - start));
         pauses.truncate(MAX_PAUSES);
         pauses.sort_unstable();
         let rest = working.end - pauses.iter().map(|&(start, end)| end - start).sum::<Time>();

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::PriceFile;
@@ -136,7 +136,7 @@ pub(super) fn time_line(times: &Times) -> String {
         return "time unknown; no durations are recorded".to_owned();
     }
     let mut parts: Vec<(Time, &str)> = times.iter().copied().zip(ACTIVITIES.map(|activity| activity.2)).collect();
-    parts.sort_by_key(|(time, _)| Reverse(*time));
+    parts.order_by_key(|(time, _)| Reverse(*time));
     let shares = parts.into_iter().map(|(time, label)| (time.as_secs() / whole.as_secs(), label));
     let shares =
         shares.filter(|(share, _)| *share >= 0.005).map(|(share, label)| format!("{label} {}", number::percent(share)));

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::problem::{one_line, plural};
 use crate::report::json_seconds;
 use crate::report::render::chart::svg::cut;
@@ -167,7 +167,7 @@ pub(super) fn describe(runs: &[&WorkflowRun], steps: Option<Time>) -> String {
 pub(super) fn role_table(runs: &[&WorkflowRun], most: usize) -> Table {
     let mut roles = sum_by_name(runs.iter().flat_map(|run| &run.roles).cloned());
     if roles.len() > most {
-        roles.sort_by_key(|role| Reverse(role.call_time));
+        roles.order_by_key(|role| Reverse(role.call_time));
         let name = format!("{} more", roles.len() + 1 - most);
         let rest = roles.split_off(most - 1).into_iter().map(|role| RoleTotals { name: name.clone(), ..role });
         roles.extend(sum_by_name(rest));

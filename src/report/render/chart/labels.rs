@@ -1,6 +1,7 @@
 //! Labels of marks. Each stands where it hides nothing: beside its mark, or above or below it; one without room is left out.
 
 use super::svg::{Svg, width};
+use crate::engine::OrderBy;
 
 /// Half of the side of a mark, with a margin.
 const MARK: f64 = 5.5;
@@ -39,7 +40,7 @@ pub(super) fn draw(svg: &mut Svg, mut labels: Vec<MarkLabel<'_>>, (from, to): (f
     let mark = |&MarkLabel { place: (x, y), .. }: &MarkLabel<'_>| Taken(x - MARK, x + MARK, y - MARK, y + MARK);
     let mut taken: Vec<Taken> = labels.iter().map(mark).collect();
     labels.retain(|label| !label.text.is_empty());
-    labels.sort_by_key(|label| (label.is_pale, std::cmp::Reverse(label.text.len())));
+    labels.order_by_key(|label| (label.is_pale, std::cmp::Reverse(label.text.len())));
     for MarkLabel { place: (x, y), text, is_pale } in labels {
         let wide = width(text);
         let places = [

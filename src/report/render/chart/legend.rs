@@ -1,5 +1,6 @@
 //! Legend at the right of a chart: every entry near the end of its line, without overlaps.
 
+use crate::engine::OrderBy;
 use crate::report::render::chart::style::{self, Look};
 use crate::report::render::chart::svg::{self, Svg, cut};
 
@@ -34,7 +35,7 @@ pub(super) fn draw(svg: &mut Svg, entries: Vec<LegendEntry>, anchors: &[Option<f
     let anchors = anchors.iter().map(|anchor| anchor.unwrap_or(top));
     let mut placed: Vec<(f64, LegendEntry)> =
         anchors.zip(entries).filter(|(_, entry)| !entry.name.is_empty()).collect();
-    placed.sort_by(|a, b| a.0.total_cmp(&b.0));
+    placed.order_by(|a, b| a.0.total_cmp(&b.0));
     let mut free = top + 6.0;
     for (y, _) in &mut placed {
         *y = y.max(free);

@@ -1,5 +1,6 @@
 //! Small charts side by side on a common scale, whose lines are labelled at their ends.
 
+use crate::engine::OrderBy;
 use crate::report::render::chart::axis::{AxisScale, AxisUnit, ChartAxis};
 use crate::report::render::chart::style::{Look, STYLE};
 use crate::report::render::chart::svg::{CHARACTER, Svg, cut, width};
@@ -128,7 +129,7 @@ impl ChartPanel {
         for line in &self.lines {
             labels.push((line.draw(svg, &xs, &ys).unwrap_or(top), &line.name, line.look));
         }
-        labels.sort_by(|a, b| a.0.total_cmp(&b.0));
+        labels.order_by(|a, b| a.0.total_cmp(&b.0));
         let mut free = top - 4.0;
         for (at, ..) in &mut labels {
             *at = at.max(free);

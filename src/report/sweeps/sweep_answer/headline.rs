@@ -1,5 +1,6 @@
 //! The first lines of the answer to a sweep.
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::{AdviceGoal, TeamChoice};
 use crate::problem::plural;
 use crate::report::render::number;
@@ -112,7 +113,7 @@ fn unreliable(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
 fn effect(view: &SweepView<'_>) -> Vec<String> {
     let rows: Vec<usize> = (0..view.sweep.rows.len()).collect();
     let mut known: Vec<(usize, f64)> = rows.iter().filter_map(|&row| Some((row, view.value(row)?.estimate))).collect();
-    known.sort_by(|a, b| a.1.total_cmp(&b.1));
+    known.order_by(|a, b| a.1.total_cmp(&b.1));
     let Some((&(low, least), &(high, most))) = known.first().zip(known.last()) else {
         return if view.advice.outcomes.iter().any(Option::is_some) {
             vec![format!("The {} is not known for any point.", view.title)]

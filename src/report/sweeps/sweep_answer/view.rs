@@ -1,5 +1,6 @@
 //! A sweep with its advice: the names of its points, and their values of the metric in question.
 
+use crate::engine::OrderBy;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, SweepAdvice, TeamChoice, group_rows};
 use crate::experiment::result::{axis_name, axis_number, is_agents};
@@ -45,7 +46,7 @@ impl<'a> SweepView<'a> {
         let mut curves = group_rows(sweep, &across);
         let position = |row: &usize| along.and_then(|axis| x(sweep, *row, axis)).unwrap_or(0.0);
         for curve in &mut curves {
-            curve.sort_by(|a, b| position(a).total_cmp(&position(b)));
+            curve.order_by(|a, b| position(a).total_cmp(&position(b)));
         }
         let (title, show) = presentation(&advice.metric);
         SweepView {

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::engine::OrderBy;
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::chart::style::for_architectures;
@@ -77,7 +78,7 @@ impl<'a> Layout<'a> {
             own[line].rows.push((x, row));
         }
         for line in layout.facets.iter_mut().flat_map(|facet| &mut facet.lines) {
-            line.rows.sort_by(|a, b| a.0.total_cmp(&b.0));
+            line.rows.order_by(|a, b| a.0.total_cmp(&b.0));
         }
         layout.styles = for_architectures(&layout.architectures);
         layout

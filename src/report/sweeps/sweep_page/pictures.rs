@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use crate::engine::Digest;
+use crate::engine::{Digest, OrderBy};
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::shares::{self, Bar};
@@ -262,7 +262,7 @@ fn front(sweep: &SweepResult, lines: &ByStyle<'_>, all: &[&PointResult]) -> Stri
     if known.len() < 2 {
         return String::new();
     }
-    known.sort_by(|(a, _), (b, _)| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
+    known.order_by(|(a, _), (b, _)| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
     let mut front: Vec<((f64, f64), &PointResult)> = Vec::new();
     for (point, row) in known {
         if front.last().is_none_or(|(last, _)| point.1 < last.1) {
@@ -330,7 +330,7 @@ pub(super) fn cloud(sweep: &SweepResult, layout: &Layout<'_>) -> String {
             None => facet.lines.push(facets::FacetLine { style: line.style, rows }),
         }
     }
-    facet.lines.sort_by_key(|line| line.style);
+    facet.lines.order_by_key(|line| line.style);
     let drawn = facet.rows().count();
     let mut page = String::new();
     if drawn < sweep.rows.len() {

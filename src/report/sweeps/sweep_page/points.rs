@@ -1,5 +1,6 @@
 //! Tables of a page: a row a facet, and a row a point.
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
 use crate::experiment::result::{axis_name, is_agents, short};
 use crate::experiment::{Curve, PointResult, SweepResult};
@@ -76,7 +77,7 @@ fn shown(sweep: &SweepResult) -> (Vec<&PointResult>, bool) {
     let is_all = rows.len() <= MOST_ROWS;
     if !is_all {
         let mean = |row: &PointResult| row.metric("makespan_s").map_or(f64::INFINITY, |makespan| makespan.mean);
-        rows.sort_by(|a, b| mean(a).total_cmp(&mean(b)));
+        rows.order_by(|a, b| mean(a).total_cmp(&mean(b)));
         rows.truncate(FASTEST);
     }
     (rows, is_all)

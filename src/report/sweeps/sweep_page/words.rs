@@ -1,5 +1,6 @@
 //! A sweep in words: the best team and its limits, missing points, assumptions.
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::{AdviceGoal, Candidate, Focus, TeamOutcome, choose, is_reliable};
 use crate::experiment::result::{is_agents, short};
 use crate::experiment::{PointResult, Spend, SweepResult};
@@ -108,7 +109,7 @@ pub(super) fn endings(sweep: &SweepResult, layout: &Layout<'_>) -> String {
     }
     let share = |row: &PointResult| row.completed as f64 / row.runs.max(1) as f64;
     let mut short: Vec<&PointResult> = sweep.rows.iter().filter(|row| row.completed < row.runs).collect();
-    short.sort_by(|a, b| share(a).total_cmp(&share(b)));
+    short.order_by(|a, b| share(a).total_cmp(&share(b)));
     let named: Vec<String> = short
         .iter()
         .take(NAMED)

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::problem::plural;
 use crate::table::json::{text, value_of};
 use crate::table::timestamp;
@@ -267,9 +267,9 @@ impl Session {
         let agents: BTreeSet<String> = self.agents.keys().cloned().collect();
         let mut logs: Vec<(String, AgentLog)> = std::mem::take(&mut self.agents).into_iter().collect();
         for (_, log) in &mut logs {
-            log.events.sort_by_key(|event| event.at);
+            log.events.order_by_key(|event| event.at);
         }
-        logs.sort_by_key(|(name, log)| (name != MAIN, log.events.first().map(|event| event.at)));
+        logs.order_by_key(|(name, log)| (name != MAIN, log.events.first().map(|event| event.at)));
         for (name, mut log) in logs {
             let events = std::mem::take(&mut log.events);
             if events.iter().any(|event| matches!(event.kind, EventKind::Reply(_) | EventKind::Failure { .. })) {

@@ -11,6 +11,7 @@ mod log;
 
 use std::collections::BTreeMap;
 
+use crate::engine::OrderBy;
 use crate::table::json::{parse_lines, text_of};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::claude_code::lazy_json::Index;
@@ -135,7 +136,7 @@ fn units(paths: &[String]) -> Vec<ImportUnit> {
         }
     }
     for unit in &mut units {
-        unit.paths.sort_by_key(|path| kind(path) != FileKind::Main);
+        unit.paths.order_by_key(|path| kind(path) != FileKind::Main);
     }
     units
 }
@@ -147,7 +148,7 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
     let mut by_id: BTreeMap<String, usize> = BTreeMap::new();
     let (about, mut sorted): (Vec<&SourceFile>, Vec<&SourceFile>) =
         files.iter().partition(|file| is_about_agent(&file.path));
-    sorted.sort_by_key(|file| kind(&file.path) != FileKind::Main);
+    sorted.order_by_key(|file| kind(&file.path) != FileKind::Main);
     if sorted.is_empty() {
         for file in &about {
             reading.nothing_in(&file.path);
@@ -190,7 +191,7 @@ fn together(groups: Vec<(String, Vec<&SourceFile>)>) -> Vec<(String, Vec<&Source
     }
     let mut joined: Vec<(String, Vec<&SourceFile>)> = joined.into_values().collect();
     for (_, files) in &mut joined {
-        files.sort_by_key(|file| kind(&file.path) != FileKind::Main);
+        files.order_by_key(|file| kind(&file.path) != FileKind::Main);
     }
     joined
 }

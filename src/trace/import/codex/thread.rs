@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::table::json::{at, lines, text};
 use crate::table::timestamp;
 use crate::table::{ImportContext, SourceFile};
@@ -79,7 +79,7 @@ impl Thread {
         };
         let counted: BTreeSet<_> = thread.records.iter().map(usage).collect();
         thread.records.extend(thread.ledger.drain(..).filter(|record| !counted.contains(&usage(record))));
-        thread.records.sort_by_key(|record| record.at);
+        thread.records.order_by_key(|record| record.at);
         thread
     }
 

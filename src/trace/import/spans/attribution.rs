@@ -7,7 +7,7 @@ use super::facts::{SpanField, as_name};
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::trace::model::Quality;
 
 /// Agents of spans.
@@ -88,7 +88,7 @@ fn number_concurrent(
     let taken: BTreeSet<&str> = names.iter().map(String::as_str).collect();
     let mut renamed = BTreeMap::new();
     for (name, mut begun) in begun {
-        begun.sort_by_key(|&at| (spans[at].start.at, ends[at], &spans[at].id));
+        begun.order_by_key(|&at| (spans[at].start.at, ends[at], &spans[at].id));
         let mut busy: BTreeSet<(Time, usize)> = BTreeSet::new();
         let mut free: BTreeSet<usize> = BTreeSet::new();
         let mut slots = vec![name.to_owned()];

@@ -7,6 +7,7 @@ use super::facts::SpanField;
 use super::kind::SpanKind;
 use super::span::Span;
 use super::tree::Tree;
+use crate::engine::OrderBy;
 
 /// Shorter response ids can be the constant of a mock model.
 const SHORTEST_RANDOM_ID: usize = 20;
@@ -55,7 +56,7 @@ pub(super) fn keep_innermost(spans: &mut [Span], tree: &Tree) -> usize {
 fn merge_same_response(spans: &mut [Span]) -> usize {
     let mut calls: Vec<usize> =
         (0..spans.len()).filter(|&at| spans[at].kind.is_call() && !spans[at].is_own()).collect();
-    calls.sort_by_key(|&at| spans[at].start.at);
+    calls.order_by_key(|&at| spans[at].start.at);
     let mut latest: BTreeMap<String, usize> = BTreeMap::new();
     let mut left_out = 0;
     for at in calls {

@@ -10,7 +10,7 @@ use super::moment::Moment;
 use super::span::{Span, SpanCounts};
 use super::tree::Tree;
 use super::{agents, calls, claude_code, dependencies, event_spans, nesting, usage};
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::trace::Builder;
@@ -156,7 +156,7 @@ fn close_open_ends(spans: &[Span], tree: &Tree, attribution: &Attribution, ends:
     let around = tree.nearest(|at| spans[at].end.is_some());
     let mut order: Vec<usize> =
         (0..spans.len()).filter(|&at| spans[at].kind.is_call() || spans[at].kind == SpanKind::Tool).collect();
-    order.sort_by_key(|&at| std::cmp::Reverse((spans[at].start.at, at)));
+    order.order_by_key(|&at| std::cmp::Reverse((spans[at].start.at, at)));
     let mut goes_on: BTreeMap<&str, Time> = BTreeMap::new();
     for at in order {
         let agent = attribution.agents[at].as_str();
@@ -317,7 +317,7 @@ impl Converter<'_> {
         let mut links: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         let by_span: BTreeMap<&str, &Span> = spans.iter().map(|span| (span.id.as_str(), span)).collect();
         let mut order: Vec<usize> = (0..spans.len()).filter(|&at| spans[at].kind != SpanKind::Other).collect();
-        order.sort_by(|&a, &b| key(&spans[a], ends[a]).cmp(&key(&spans[b], ends[b])));
+        order.order_by(|&a, &b| key(&spans[a], ends[a]).cmp(&key(&spans[b], ends[b])));
         for &at in &order {
             let span = &spans[at];
             if !ids.insert(span.step_id()) {

@@ -1,6 +1,7 @@
 //! Unit of durations in a column without one, inferred from the overlap of calls.
 
 use super::map::TimeUnit;
+use crate::engine::OrderBy;
 
 /// Calls whose times are compared; more are not needed.
 pub(super) const MAX_COMPARED: usize = 10_000;
@@ -14,7 +15,7 @@ pub(super) type CallGaps = Vec<(f64, f64)>;
 
 /// Returns a smaller unit than a second if the calls of an agent overlap mostly in seconds and hardly in that unit.
 pub(super) fn unit(mut gaps: CallGaps) -> Option<TimeUnit> {
-    gaps.sort_by(|one, other| one.1.total_cmp(&other.1));
+    gaps.order_by(|one, other| one.1.total_cmp(&other.1));
     let (_, median) = *gaps.get(gaps.len() / 2)?;
     let overlapping = |seconds: f64| gaps.iter().filter(|(gap, took)| took * seconds > *gap).count();
     if overlapping(1.0) * 2 <= gaps.len() {

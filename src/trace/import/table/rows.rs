@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::durations::{self, CallGaps, MAX_COMPARED};
 use super::map::{Map, StepField, TablePreset, TimeUnit};
-use crate::engine::Time;
+use crate::engine::{OrderBy, Time};
 use crate::problem::quantity;
 use crate::table::ImportContext;
 use crate::table::json::as_tokens;
@@ -136,7 +136,7 @@ impl MappedTable<'_> {
         }
         let mut gaps = CallGaps::new();
         for calls in calls.values_mut() {
-            calls.sort_by_key(|(start, _)| *start);
+            calls.order_by_key(|(start, _)| *start);
             let pairs = calls.iter().zip(calls.iter().skip(1));
             gaps.extend(pairs.map(|((start, took), (next, _))| ((*next - *start).as_secs(), *took)));
         }
