@@ -7,7 +7,7 @@ use crate::plan::markdown::Outline;
 use crate::plan::tree::{self, JsonError, Tree};
 use crate::problem::{Problem, Problems};
 use crate::table::encoding::unmarked;
-use crate::table::{self, ImportContext, SourceFile};
+use crate::table::{self, ImportContext, SourceFile, extension};
 
 /// Keys under which a JSON object may hold its tasks.
 const LISTS: &[&str] = &["tasks", "issues", "items", "stories", "todos", "steps", "features", "nodes", "plan", "data"];
@@ -247,10 +247,6 @@ fn unfenced(text: &str) -> Option<&str> {
     let inner = text.strip_prefix("```")?.trim_end().strip_suffix("```")?.trim_matches('`');
     let (language, content) = inner.split_at(inner.find('\n')?);
     (matches!(language, "markdown" | "md") || !content.contains("\n```")).then_some(content)
-}
-
-pub(super) fn extension(path: &str) -> String {
-    path.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
 }
 
 pub(super) fn is_json(file: &PlanSource) -> bool {

@@ -2,7 +2,7 @@
 
 use crate::plan::draft::{Draft, problem};
 use crate::plan::format::{PlanFormat, ReadOptions, Reading};
-use crate::plan::input::{self, PlanContent, PlanInput, bytes_of, decode, extension, is_json};
+use crate::plan::input::{self, PlanContent, PlanInput, bytes_of, decode, is_json};
 use crate::plan::limits::{MAX_LINES, MAX_PLAN_BYTES};
 use crate::plan::listing::{ReadFile, as_folder, list};
 use crate::plan::markdown::Outline;
@@ -12,6 +12,7 @@ use crate::plan::resolve::resolve;
 use crate::plan::tree::{self, JsonError, Tree, TreeField};
 use crate::plan::{cursor, discover, fields, other_tasks, task_master, task_table};
 use crate::problem::{Problem, Problems, plural};
+use crate::table::extension;
 use crate::workload::paper_file;
 
 /// The most columns of a first line that are searched for an id.

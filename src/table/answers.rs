@@ -7,7 +7,7 @@ use crate::problem::quantity::duration;
 use crate::table::cells::{CellValue, DataTable};
 use crate::table::commas::Commas;
 use crate::table::measurement_columns::{listed, plain};
-use crate::table::source::{Head, ImportContext, SourceFile};
+use crate::table::source::{Head, ImportContext, SourceFile, extension};
 use crate::table::{format, totals};
 
 /// One graded answer.
@@ -120,8 +120,8 @@ fn find(names: &[String], column: AnswerColumn) -> Option<&String> {
 
 /// Returns true if a file is meant as a table of answers, although it may lack a column.
 pub(crate) fn is_answer_table(head: &Head<'_>) -> bool {
-    let extension = head.path.rsplit_once('.').map(|(_, extension)| extension.to_lowercase());
-    if extension.as_ref().is_some_and(|extension| !TABLE_EXTENSIONS.contains(&extension.as_str())) {
+    let extension = extension(head.path);
+    if !extension.is_empty() && !TABLE_EXTENSIONS.contains(&extension.as_str()) {
         return false;
     }
     let names = format::names_of(head);
@@ -134,7 +134,7 @@ pub(crate) fn is_answer_table(head: &Head<'_>) -> bool {
     if foreign > usize::from(is_distinct || text.is_some()) && !(is_distinct && text.is_some()) {
         return false;
     }
-    if is_distinct && (found > 1 || extension.is_some()) {
+    if is_distinct && (found > 1 || !extension.is_empty()) {
         return true;
     }
     // A plan lists each task once.

@@ -59,3 +59,9 @@ impl ImportContext {
         }
     }
 }
+
+/// Returns the extension of a file's name in lower case; empty if it has none.
+pub(crate) fn extension(path: &str) -> String {
+    let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
+    name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
+}

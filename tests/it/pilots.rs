@@ -141,6 +141,14 @@ fn library_and_command_give_the_same_answer() {
 }
 
 #[test]
+fn a_dot_in_the_folder_is_no_extension() {
+    for path in ["./answers", "pilots.v2/answers"] {
+        let file = ScenarioFile::parse(path, pilot("aa ab bb ac").as_bytes(), &no_files()).expect(path);
+        assert!(sweep_pilot(&file, "").expect("valid").is_some(), "{path}");
+    }
+}
+
+#[test]
 fn a_pilot_without_errors_does_not_promise_perfection() {
     let sweep = sweep(&pilot(&"aaa ".repeat(20)), &["-n", "1"]);
     assert!((0.8..0.97).contains(&column(&sweep, "quality.ci90_low")[0]), "{sweep}");
