@@ -59,7 +59,7 @@ static KINDS: &[CauseKind] = &[
         remove_limits(trial, true);
         trial.rules.provider.quotas.clear();
     }),
-    kind("cache_expiry", "the expiring prompt cache", "if it never expired", |trial| {
+    kind("cache_expiry", "the expiring prompt cache", "if the cache never expired", |trial| {
         trial.edit_profiles(|it| it.tokens.cache_lifetime = it.tokens.cache_lifetime.and(Some(Time::LONGEST)));
         trial.edit_loops(|agent| agent.cache_lifetime = Time::LONGEST.as_secs());
     }),
@@ -72,7 +72,7 @@ static KINDS: &[CauseKind] = &[
             (tokens.briefing, tokens.per_artifact, tokens.reads_dependencies) = (0, 0, false);
         });
     }),
-    kind("verification", "verification", "if it took no time", |trial| {
+    kind("verification", "verification", "if verification took no time", |trial| {
         if let Some(verification) = &mut trial.rules.quality.verification {
             // One reviewer finds as much as any other, and the author need not wait for itself.
             let is_panel = matches!(verification.by, Verifier::Panel(_));
@@ -94,7 +94,7 @@ static KINDS: &[CauseKind] = &[
         trial.edit_profiles(|profile| profile.fallibility.omission = 0.0);
     }),
     kind("liars", "lying agents", "without them", |it| it.edit_profiles(|it| it.fallibility.equivocation = 0.0)),
-    kind("lead", "the lead", "if its calls took no time", lead),
+    kind("lead", "the lead", "if the lead's calls took no time", lead),
     kind("messages", "messages", "if they took no time", messages),
     kind("stale_board", "stale copies of the board", "with a current board", |trial| {
         trial.rules.knowledge = Knowledge::Shared;
@@ -142,9 +142,9 @@ static KINDS: &[CauseKind] = &[
 static RESOURCES: [CauseKind; 5] = [
     kind("concurrency_cap", "the limit on concurrent calls", "without it", |_| ()),
     kind("merge_queue", "the merge queue", "if merges took no time", |_| ()),
-    kind("review", "review", "if it took no time", |_| ()),
+    kind("review", "review", "if reviews took no time", |_| ()),
     kind("tests", "tests", "if they took no time", |_| ()),
-    kind("resource", "the resource", "if it took no time", |_| ()),
+    kind("resource", "the resource", "if using it took no time", |_| ()),
 ];
 
 /// Something that may hold a team back.
