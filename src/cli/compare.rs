@@ -5,7 +5,7 @@ use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::idle_settings::{self, Question};
 use crate::cli::input::{self, Input, PlanFlags};
 use crate::cli::progress::Progress;
-use crate::cli::threads;
+use crate::cli::{threads, what_if};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::result::is_agents;
 use crate::report::selection::compare_report::CompareReport;
@@ -54,7 +54,9 @@ pub(super) fn compare(console: &Console, CompareCommand { args, plan }: &Compare
             console.note(&line);
         }
     }
-    console.emit(&report, args.page.html.as_deref())?;
+    let is_plain = args.architectures.is_empty() && args.between.is_none();
+    let workflow = what_if::workflow_at(console, &file, &sizes, replications, is_plain)?;
+    what_if::emit(console, workflow.as_ref(), &report, args.page.html.as_deref())?;
     let ask = |given: &ScenarioArgs| {
         let file = input.scenario(console, given)?;
         let variants = input::variants(&file, &args.architectures, args.between.as_deref())?;
@@ -75,7 +77,8 @@ fn sizes_of(file: &ScenarioFile, args: &CompareArgs) -> Result<Vec<Node>, Failur
     // With one agent all architectures are the same, so that size is compared only on request.
     let is_set = args.scenario.set.iter().any(|set| set.split('=').next().is_some_and(|path| is_agents(path.trim())));
     let swept = swept_sizes(file);
-    Ok(if own > 1 || is_set || swept.is_empty() { vec![Node::from(own)] } else { swept.to_vec() })
+    let is_team = own > 1 && (file.workflow().is_none() || args.between.is_some());
+    Ok(if is_team || is_set || swept.is_empty() { vec![Node::from(own)] } else { swept.to_vec() })
 }
 
 fn swept_sizes(file: &ScenarioFile) -> &[Node] {

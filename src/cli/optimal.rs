@@ -7,7 +7,7 @@ use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::idle_settings::{self, Question};
 use crate::cli::input::{self, Input, PlanFlags};
 use crate::cli::progress::Progress;
-use crate::cli::threads;
+use crate::cli::{threads, what_if};
 use crate::experiment::mixed_teams;
 use crate::experiment::optimal::{
     FIRST, LEAST_PILOT, MOST_TEAMS, Objective, OptimalProgress, OptimalQuestion, OptimalResult, Pays, optimal as find,
@@ -17,6 +17,7 @@ use crate::problem::plural;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
 use crate::report;
 use crate::report::document::{TableReport, WithFooter};
+use crate::report::recordings::workflow::WorkflowReport;
 use crate::scaling::kim_nelson::End;
 use crate::scenario::{Node, ScenarioFile};
 
@@ -44,7 +45,11 @@ pub(super) fn optimal(console: &Console, OptimalCommand { args, plan }: &Optimal
     let took = progress.finish().as_secs_f64();
     console.verbose(&format!("{} runs in {took:.2} s", answer.runs()));
     let picture = report::front_picture::to_svg(file.name(), &answer);
-    print(console, &file, &answer, args.page.html.as_deref(), picture.as_deref())?;
+    let more = [&args.between, &args.mix, &args.deadline, &args.budget, &args.value_of_time];
+    let is_plain = args.objective == Goal::Time && args.architectures.is_empty() && more.iter().all(|it| it.is_none());
+    let replications = args.reps.unwrap_or_else(|| file.replications());
+    let workflow = what_if::workflow_at(console, &file, &answer.question.sizes, replications, is_plain)?;
+    print(console, &file, &answer, workflow.as_ref(), args.page.html.as_deref(), picture.as_deref())?;
     tell_idle_settings(console, &input, args);
     if let Some(path) = &args.svg {
         match &picture {
@@ -81,6 +86,7 @@ fn print(
     console: &Console,
     file: &ScenarioFile,
     answer: &OptimalResult,
+    workflow: Option<&WorkflowReport>,
     page: Option<&Path>,
     picture: Option<&str>,
 ) -> CommandResult {
@@ -95,9 +101,12 @@ fn print(
         full: report::optimal_table::full(answer),
         json: report::optimal_table::to_json(answer),
     };
+    let (seed, command) = (Some(file.seed()), repeat(file.seed()));
+    if workflow.is_some() {
+        return what_if::emit(console, workflow, &WithFooter { report: &output, seed, command }, page);
+    }
     if let Some(path) = page {
-        console
-            .write_page(path, &WithFooter { report: &output, seed: Some(file.seed()), command: repeat(file.seed()) })?;
+        console.write_page(path, &WithFooter { report: &output, seed, command })?;
     }
     if console.is_prose() && !console.verbose && console.width < usize::MAX {
         let hint =
@@ -111,7 +120,7 @@ fn print(
             console.note(&line);
         }
     }
-    console.emit_with_footer(&output, Some(file.seed()), None)
+    console.emit_with_footer(&output, seed, None)
 }
 
 /// Switches to the long verdict and the table of the selection procedure.

@@ -7,9 +7,13 @@ use serde_json::Value;
 use crate::cli::args::ReportArgs;
 use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, command};
-use crate::cli::sweep;
+use crate::cli::input::Input;
+use crate::cli::{sweep, what_if};
+use crate::commands::workflow_report;
+use crate::experiment::Sweep;
 use crate::experiment::advice::Focus;
-use crate::report::document::{TableReport, WithFooter};
+use crate::plan::ReadOptions;
+use crate::report::document::{Detail, Report, TableReport, WithFooter};
 use crate::report::footer;
 use crate::report::sweep_answer::SweepAnswer;
 use crate::report::sweep_page::{Provenance, SweepReport};
@@ -27,6 +31,14 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     if let Some(note) = plan.model_note() {
         console.note(&note);
     }
+    // The answer for a workflow takes a few more runs, so it needs this model.
+    let stored = what_if::stored_workflow(&args.folder, &plan.plan);
+    let workflow = if stored.is_file() && gathered.missing == 0 && plan.model_note().is_none() {
+        let file = Input::open(&stored.to_string_lossy(), ReadOptions::default())?.file;
+        workflow_report(&file, &Sweep::new(&file, plan.replications), &gathered.result, &command())?
+    } else {
+        None
+    };
     let how_to_finish = plan.how_to_finish();
     let origin = Provenance {
         plan: plan.plan,
@@ -37,13 +49,17 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
         missing_shards,
     };
     let report = SweepReport { sweep: &gathered.result, origin };
-    let page = report.html_with(&plan.focus);
+    let page =
+        workflow.as_ref().map_or_else(|| report.html_with(&plan.focus), |it| it.document(Detail::PAGE).to_html());
     if is_stdout {
         console.print(&page);
     } else {
         atomic_file::write(output.clone(), page.as_bytes())?;
         console.status(&format!("wrote {}", output.display()));
-        print(console, &report, &plan.focus, &output, plan.model_version)?;
+        match workflow.filter(|_| console.is_prose()) {
+            Some(workflow) => console.emit(&workflow, None)?,
+            None => print(console, &report, &plan.focus, &output, plan.model_version)?,
+        }
     }
     if gathered.missing > 0 {
         let (missing, all) = (gathered.missing, plan.points);

@@ -7,13 +7,14 @@ use crate::cli::console::{CommandResult, Console, Failure, command_without, repe
 use crate::cli::diagram::DiagramOptions;
 use crate::cli::idle_settings::{self, Question};
 use crate::cli::input::{Input, PlanFlags};
-use crate::cli::step;
 use crate::cli::trace_format::TraceFormat;
+use crate::cli::{step, what_if};
 use crate::commands::RunAnswer;
 use crate::corpus::anomalies::judge;
 use crate::experiment::LoggedRun;
 use crate::record::{Ending, Log};
 use crate::report::anomalies::AnomalyReport;
+use crate::report::answer_page::AnswerPage;
 use crate::report::corrected_speedups;
 use crate::report::witness;
 use crate::report::{DiagnosedRun, SpaceTime, narrate, timeline};
@@ -58,7 +59,12 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, diagram }: &RunCom
         if console.format == Format::Table { console.print(&story) } else { console.status(story.trim_end()) }
     }
     let diagnosed = DiagnosedRun::new(&report, &file);
-    console.emit(&diagnosed, None)?;
+    let workflow = what_if::workflow_at(console, &file, &[scenario.team.len()], file.replications(), true)?;
+    what_if::emit(console, workflow.as_ref(), &diagnosed, None)?;
+    if workflow.is_some() && console.is_prose() && file.replications() > 1 {
+        let (runs, ending, time) = (file.replications(), report.run.ending.name(), report.run.makespan);
+        console.note(&format!("these are means of {runs} runs; the run of --timeline and JSON: {ending} after {time}"));
+    }
     if let Some(note) = witness::disagreement(&facts, &log) {
         console.note(&note);
     }
@@ -79,7 +85,11 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, diagram }: &RunCom
         console.write(path, picture().as_bytes())?;
     }
     if let Some(path) = &args.page.html {
-        console.write(path, diagnosed.page(picture()).to_html().as_bytes())?;
+        let page = workflow.map_or_else(
+            || diagnosed.page(picture()),
+            |workflow| AnswerPage { pictures: vec![("Timeline".to_owned(), picture())], ..workflow.page() },
+        );
+        console.write(path, page.to_html().as_bytes())?;
     }
     if let (Some(path), Some(format)) = (&args.trace_out, format) {
         let trace = RunFacts::of(&scenario, args.replication, &log);

@@ -1,13 +1,17 @@
-//! The answer to a sweep of a recording or a workflow. `sweep` and `replay` both print it.
+//! The answer to a sweep of a recording or a workflow, which the other commands print too.
 
-use crate::cli::console::CommandResult;
+use std::path::{Path, PathBuf};
+
+use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::threads::on_threads;
+use crate::commands::workflow_report;
 use crate::experiment::{Sweep, SweepResult};
-use crate::prediction::what_if::{RecordedSession, WorkflowAnswer};
+use crate::prediction::what_if::RecordedSession;
 use crate::report::document::Report;
 use crate::report::recordings::what_if::{SessionReport, WhatIfReport};
 use crate::report::recordings::workflow::WorkflowReport;
-use crate::scenario::ScenarioFile;
+use crate::scenario::{Node, ScenarioFile, to_yaml};
+use crate::trace::{import, native};
 
 /// A sweep, and the session that its scenario was made from, if any.
 #[derive(Clone, Copy)]
@@ -31,13 +35,66 @@ impl WhatIfSweep<'_> {
         show: impl FnOnce(&dyn Report) -> CommandResult,
     ) -> CommandResult {
         let WhatIfSweep { file, sweep, session, command } = *self;
-        let focus = sweep.focus();
-        if let Some(answer) = on_threads(None, || WorkflowAnswer::new(file, sweep, result))?? {
-            return show(&WorkflowReport { answer: &answer, focus: &focus, command });
+        if let Some(report) = on_threads(None, || workflow_report(file, sweep, result, command))?? {
+            return show(&report);
         }
         let Some(RecordedSession { trace, what_if, reproduction }) = session else { return Ok(()) };
         let answer = what_if.answer(file, sweep, result.clone())?;
         let teams = WhatIfReport { trace, what_if, answer: &answer };
-        show(&SessionReport { teams, reproduction: *reproduction, focus, command })
+        show(&SessionReport { teams, reproduction: *reproduction, focus: sweep.focus(), command })
     }
+}
+
+/// Returns the answer of `sweep` for these concurrencies, if `file` is a workflow. A question that `is_plain` asks nothing
+/// else; any other keeps its own answer, with a note.
+pub(super) fn workflow_at(
+    console: &Console,
+    file: &ScenarioFile,
+    sizes: &[impl ToString],
+    replications: u64,
+    is_plain: bool,
+) -> Result<Option<WorkflowReport>, Failure> {
+    if file.workflow().is_some() && !(is_plain && console.is_prose()) {
+        console.note(
+            "in a workflow, agents stands for the concurrency; brooks sweep also says what a recording cannot tell",
+        );
+    }
+    if file.workflow().is_none() || !is_plain {
+        return Ok(None);
+    }
+    let sizes: Vec<String> = sizes.iter().map(ToString::to_string).collect();
+    let file = file.with(&[("sweep".to_owned(), format!("{{ agents: [{}] }}", sizes.join(", ")))])?;
+    let sweep = Sweep::new(&file, replications);
+    Ok(on_threads(None, || workflow_report(&file, &sweep, &sweep.run(&|_| ())?, &repeat(file.seed())))??)
+}
+
+/// Shows people the answer for a workflow, if there is one. Programs always get the command's `own` report.
+pub(super) fn emit(
+    console: &Console,
+    workflow: Option<&WorkflowReport>,
+    own: &dyn Report,
+    page: Option<&Path>,
+) -> CommandResult {
+    let for_people = workflow.map_or(own, |report| report);
+    console.emit(if console.is_prose() { for_people } else { own }, None)?;
+    page.map_or(Ok(()), |path| console.write_page(path, for_people))
+}
+
+/// Returns the file that holds the workflow of the sweep with this fingerprint.
+pub(super) fn stored_workflow(folder: &Path, plan: &str) -> PathBuf {
+    folder.join(format!("workflow-{plan}.yaml"))
+}
+
+/// Stores a workflow beside the rows of its sweep, so that `brooks report` can give the same answer.
+pub(super) fn store_workflow(console: &Console, file: &ScenarioFile, path: &Path) -> CommandResult {
+    const KEY: &str = "workload.workflow";
+    let mut root = file.root().clone();
+    if let Some(source) = file.root().get(KEY).and_then(Node::text) {
+        // Spans can contain prompts, which the native format drops.
+        let runs = import::from_bytes(source, (file.files())(source).map_err(Failure::Usage)?)?;
+        let copy = path.with_extension("steps.jsonl");
+        console.write(&copy, runs.iter().map(native::write).collect::<String>().as_bytes())?;
+        root.set(KEY, Node::from(&*copy.file_name().unwrap_or_default().to_string_lossy())).expect("the key exists");
+    }
+    console.write(path, to_yaml(&root).as_bytes())
 }

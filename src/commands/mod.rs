@@ -11,3 +11,4 @@ pub use pilot::sweep_pilot;
 pub use recording::{RecordingAnswer, open_recording};
 pub use run::RunAnswer;
 pub use workflow::workflow_answer;
+pub(crate) use workflow::workflow_report;

@@ -1,12 +1,12 @@
 //! A recording in the place of a scenario, for callers that hold its runs in memory.
 
+use crate::commands::workflow::workflow_report;
 use crate::experiment::{Sweep, SweepResult};
-use crate::prediction::what_if::{self, RecordedSession, RunPicker, WorkflowAnswer};
+use crate::prediction::what_if::{self, RecordedSession, RunPicker};
 use crate::problem::Problems;
 use crate::report::answer_page::AnswerPage;
 use crate::report::recordings::reproduction::reproduction_line;
 use crate::report::recordings::what_if::{SessionReport, WhatIfReport};
-use crate::report::recordings::workflow::WorkflowReport;
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::trace::{Trace, import};
@@ -51,20 +51,16 @@ impl RecordingAnswer {
         let recording = recording(name, traces)?;
         let file = recording.with_sizes()?;
         let sweep = Sweep::new(&file, file.replications()).with_ties();
-        let (result, focus) = (sweep.run(&|_| ())?, sweep.focus());
-        let (page, advised_size) = match (&recording.session, WorkflowAnswer::new(&file, &sweep, &result)?) {
-            (Some(RecordedSession { trace, what_if, reproduction }), _) => {
-                let answer = what_if.answer(&file, &sweep, result.clone())?;
-                let teams = WhatIfReport { trace, what_if, answer: &answer };
-                let report = SessionReport { teams, reproduction: *reproduction, focus, command: "" };
-                (report.page(), report.advised_size())
-            }
-            (None, answer) => {
-                let answer = answer.expect("a recording without a session is a workflow");
-                let advised = answer.curves.first().and_then(|(_, row)| *row).filter(|_| !answer.is_unreliable());
-                let page = WorkflowReport { answer: &answer, focus: &focus, command: "" }.page();
-                (page, advised.map(|row| result.rows[row].agents))
-            }
+        let result = sweep.run(&|_| ())?;
+        let (page, advised_size) = if let Some(RecordedSession { trace, what_if, reproduction }) = &recording.session {
+            let answer = what_if.answer(&file, &sweep, result.clone())?;
+            let teams = WhatIfReport { trace, what_if, answer: &answer };
+            let report = SessionReport { teams, reproduction: *reproduction, focus: sweep.focus(), command: "" };
+            (report.page(), report.advised_size())
+        } else {
+            let report = workflow_report(&file, &sweep, &result, "")?.expect("any other recording is a workflow");
+            let advised = report.answer.advised().next().filter(|_| !report.answer.is_unreliable());
+            (report.page(), advised.map(|row| result.rows[row].agents))
         };
         Ok(RecordingAnswer { file: file.clone(), result, page, advised_size, notes: recording.notes })
     }

@@ -23,8 +23,15 @@ pub fn workflow_answer(
     result: &SweepResult,
     command: &str,
 ) -> Result<Option<(AnswerPage, Value)>, Problems> {
-    Ok(WorkflowAnswer::new(file, sweep, result)?.map(|answer| {
-        let report = WorkflowReport { answer: &answer, focus: &sweep.focus(), command };
-        (report.page(), report.json())
-    }))
+    Ok(workflow_report(file, sweep, result, command)?.map(|report| (report.page(), report.json())))
+}
+
+pub(crate) fn workflow_report(
+    file: &ScenarioFile,
+    sweep: &Sweep<'_>,
+    result: &SweepResult,
+    command: &str,
+) -> Result<Option<WorkflowReport>, Problems> {
+    let answer = WorkflowAnswer::new(file, sweep, result)?;
+    Ok(answer.map(|answer| WorkflowReport { answer, focus: sweep.focus(), command: command.to_owned() }))
 }

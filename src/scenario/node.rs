@@ -159,7 +159,7 @@ impl Node {
     /// # Errors
     ///
     /// The path of the value that can't be entered and the reason, or an invalid path.
-    pub(super) fn set(&mut self, path: &str, value: Node) -> Result<(), (String, String)> {
+    pub(crate) fn set(&mut self, path: &str, value: Node) -> Result<(), (String, String)> {
         let steps = steps(path).ok_or_else(|| (path.to_owned(), "is not a path".to_owned()))?;
         let mut node = self;
         for (depth, &step) in steps.iter().enumerate() {

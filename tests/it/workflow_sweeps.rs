@@ -89,7 +89,8 @@ fn role_changes_apply_only_to_its_calls() {
     let sweep = run(&folder, "sweep t.jsonl -n 4 --axis roles.worker.time_factor=0,2 --format json").json();
     assert_means(&sweep, "makespan_s", &[2.1, 7.9]);
     let sweep = run(&folder, "sweep t.jsonl -n 4 --axis roles.worker.prices.input=0,1 --format json").json();
-    assert_means(&sweep, "cost", &[0.009, 0.013]);
+    // The price of the worker's output stays.
+    assert_means(&sweep, "cost", &[0.015, 0.019]);
     run(&folder, "sweep t.jsonl --set roles.wroker.time_factor=2").fails(2, "one of planner, worker, writer");
     run(&folder, "sweep t.jsonl --set workload.speakers=3").fails(2, "no group chat");
     run(&folder, "sweep hello --set roles.worker.time_factor=2").fails(2, "only to a workflow");
@@ -106,6 +107,55 @@ fn sequential_recording_gets_a_range() {
         [2.0, 4.0, 6.0].map(Some)
     );
     assert!(run(&folder, "sweep t.jsonl").done().contains("two slots"));
+}
+
+#[test]
+fn added_items_get_a_range_if_the_program_may_not_keep_up() {
+    let folder = recording(&request(1, &MAP_REDUCE, false));
+    let rows = &run(&folder, "sweep t.jsonl -n 2,40 --set workload.items=40 -r 4 --format json").json()["rows"];
+    assert_eq!([&rows[0]["order_unknown"], &rows[1]["order_unknown"]], [false, true]);
+    let [mean, high] = ["mean", "as_recorded"].map(|part| rows[1][format!("makespan_s.{part}")].as_f64().expect(part));
+    // The gap of 0.1 s before a call counts twice for each of 36 added calls, at 20 times the recorded concurrency.
+    assert!((high - mean - 2.0 * 0.1 * 36.0 * 0.95).abs() < 1e-3, "{mean} {high}");
+    let text = run(&folder, "sweep t.jsonl -n 40 --set workload.items=40 -r 4").done();
+    assert!(text.contains("whether the program keeps up"), "{text}");
+    // The same program with calls of minutes leaves no doubt.
+    let slow = "sweep t.jsonl -n 40 --set workload.items=40 --set roles.worker.time_factor=60 -r 4 --format json";
+    assert_eq!(run(&folder, slow).json()["rows"][0]["order_unknown"], false);
+}
+
+#[test]
+fn advice_is_no_slower_than_the_recording_and_explains_a_faster_row() {
+    let calls = [("worker", 0.0, 1.0), ("worker", 0.0, 1.0), ("writer", 1.0, 20.0)];
+    let text = run(&recording(&request(1, &calls, false)), "sweep t.jsonl").done();
+    assert!(text.starts_with("Use a concurrency of 2, the recorded one: 20.0 s"), "{text}");
+    let scenario =
+        b"workload: { workflow: [{ role: a, per: item, time: 1s, output: 1 }, { role: b, time: 18s }], items: 2 }";
+    let text = brooks("sweep - -n 1,2").stdin(scenario).run().done();
+    assert!(text.starts_with("Use a concurrency of 1") && text.contains("2 would save only another 5 %"), "{text}");
+}
+
+#[test]
+fn mostly_failing_requests_are_reported_before_the_advice() {
+    let folder = recording(&request(1, &MAP_REDUCE, false));
+    let text = run(&folder, "sweep t.jsonl --set api_errors.rate=0.3 --set retry.attempts=1 -r 50").done();
+    assert!(text.lines().next().is_some_and(|line| line.contains("of the requests fail")), "{text}");
+}
+
+#[test]
+fn other_commands_give_the_answer_of_sweep() {
+    let folder = recording(&request(1, &MAP_REDUCE, false));
+    let answer = |line: &str| run(&folder, line).done().split("seed 1").next().expect("an answer").to_owned();
+    let sweep = answer("sweep t.jsonl -o swept");
+    for line in ["compare t.jsonl", "optimal t.jsonl", "report swept"] {
+        assert_eq!(answer(line), sweep, "{line}");
+    }
+    std::fs::write(folder.path().join("named.yaml"), "workload: { workflow: t.jsonl }").expect("writable");
+    assert_eq!(answer("sweep named.yaml -n 1,4 -o named"), answer("report named"));
+    assert_eq!(answer("run t.jsonl -n 4"), answer("sweep t.jsonl -n 4"));
+    assert_eq!(run(&folder, "run t.jsonl --format json").json()["metrics"]["llm_calls"], 6);
+    let limited = run(&folder, "optimal t.jsonl --deadline 8s --objective cost -r 100").exits(0);
+    assert!(limited.stderr.contains("stands for the concurrency"), "{}", limited.stderr);
 }
 
 #[test]

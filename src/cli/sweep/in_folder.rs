@@ -10,13 +10,15 @@ use crate::cli::sweep::folder::{self, Folder};
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::shard::{self, Shard};
 use crate::cli::sweep::stream::SweepJob;
-use crate::cli::sweep::totals::SweepTotals;
+use crate::cli::sweep::totals::{SHOWN, SweepTotals};
+use crate::cli::what_if::{store_workflow, stored_workflow};
 use crate::problem::quantity::duration;
 use crate::report::render::number;
+use crate::scenario::ScenarioFile;
 
 /// Runs a sweep, or one shard of it, in `output`. Returns no totals for a shard, and for a sweep that was finished
 /// before.
-pub(super) fn run(job: SweepJob<'_>, output: &Path) -> Result<Option<SweepTotals>, Failure> {
+pub(super) fn run(job: SweepJob<'_>, file: &ScenarioFile, output: &Path) -> Result<Option<SweepTotals>, Failure> {
     let SweepJob { console, args, sweep, .. } = job;
     let shard = args.shard.as_deref().map_or(Ok(Shard::WHOLE), shard::parse)?;
     let interval = duration(&args.save_every).map_err(|why| Failure::Usage(format!("--save-every: {why}")))?;
@@ -34,6 +36,9 @@ pub(super) fn run(job: SweepJob<'_>, output: &Path) -> Result<Option<SweepTotals
         return Ok(None);
     }
     let mut folder = Folder::open(path, plan, args.resume, Duration::from_secs_f64(interval))?;
+    if file.workflow().is_some() && args.design == "grid" && sweep.points() <= SHOWN {
+        store_workflow(console, file, &stored_workflow(output, &folder.plan().plan))?;
+    }
     let points = run_missing(job, shard, &mut folder)?;
     if args.shard.is_some() {
         folder.save_plan(true)?;

@@ -100,7 +100,7 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
     let what_if = Some(what_if).filter(|it| it.applies() && !is_streamed);
     let job = SweepJob { console, args, input: &input, sweep: &sweep, command: &command, what_if };
     let totals = match &args.output {
-        Some(output) => in_folder::run(job, output)?,
+        Some(output) => in_folder::run(job, &file, output)?,
         None => Some(in_memory::run(job)?),
     };
     // A shard has no totals yet: `brooks merge` computes them.

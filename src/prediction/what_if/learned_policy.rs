@@ -5,11 +5,13 @@ use serde_json::json;
 use crate::engine::Samplers;
 use crate::experiment::Replications;
 use crate::prediction::calibration::{Demonstration, Options, calibrate_demonstrations, graph_of};
-use crate::prediction::what_if::recorded_scenario::{PROFILE, with_file};
+use crate::prediction::what_if::recorded_scenario::{PROFILE, mean, with_file};
+use crate::prediction::what_if::work_segments::MIN_RESIDUALS;
 use crate::problem::Problems;
 use crate::record::{Ending, TimeBudget};
 use crate::scenario::ScenarioFile;
 use crate::scenario::learned_profile::SamplingMethod;
+use crate::team::RecordedCall;
 use crate::trace::replay::replay;
 use crate::trace::{Trace, TraceSummary};
 use crate::workload::{TaskGraph, TaskSpec};
@@ -47,6 +49,14 @@ pub(super) fn learn(trace: &Trace, seed: Option<u64>) -> Result<(Demonstration, 
     let file = scenario(trace, &demonstration, &graph, seed).map_err(|problems| problems.to_string())?;
     self_replication_check(trace, &file)?;
     Ok((demonstration, file))
+}
+
+/// Returns the number of sequences of calls that finish a task, or 0 if they are too few to show their variation.
+pub(super) fn portions(demonstration: &Demonstration) -> usize {
+    let finishes = |call: &RecordedCall| call.completes.iter().any(|&count| count > 0);
+    let all = demonstration.trajectories.iter().flat_map(|calls| calls.split_inclusive(finishes));
+    let timed = all.filter(|calls| calls.last().is_some_and(finishes) && calls.iter().any(|call| call.latency_s > 0.0));
+    Some(timed.count()).filter(|&count| count >= MIN_RESIDUALS).unwrap_or(0)
 }
 
 /// Options for learning from one demonstration: resampled calls, its team size.
@@ -100,9 +110,7 @@ fn self_replication_check(trace: &Trace, file: &ScenarioFile) -> Result<(), Stri
             "self-check failed: the simulated team wastes {simulated} % of its time, the recorded one {recorded} %"
         ));
     }
-    let recorded = recording.replayed.as_secs();
-    let times = runs.completed("makespan_s");
-    let mean = times.iter().sum::<f64>() / times.len().max(1) as f64;
+    let (recorded, mean) = (recording.replayed.as_secs(), mean(&runs, "makespan_s").unwrap_or(0.0));
     if recorded > 0.0 && (mean / recorded - 1.0).abs() > MAX_ERROR {
         return Err(format!(
             "self-check failed: simulated runs of the recorded team take {mean:.0} s on average, the recording {recorded:.0} s"

@@ -13,7 +13,6 @@ mod coding_session;
 mod learned_policy;
 mod recorded_scenario;
 mod recording;
-mod residuals;
 mod uncertainty;
 mod work_segments;
 mod workflow;
@@ -23,7 +22,7 @@ pub use recorded_scenario::scenario;
 pub(crate) use recording::{RecordedSession, Recording, RunPicker};
 pub(crate) use uncertainty::TEAMWORK_LOG_SD;
 pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
-pub(crate) use workflow::{RANGED, WorkflowAnswer, WorkflowRow};
+pub(crate) use workflow::{Doubt, RANGED, WorkflowAnswer, WorkflowRow, is_same};
 
 use crate::prediction::calibration::Demonstration;
 use crate::problem::Problems;
@@ -86,7 +85,7 @@ impl WhatIf {
             Ok((demonstration, file)) => (Basis::LearnedPolicy(Box::new(demonstration)), file),
             Err(why) => {
                 let segments = work_segments::WorkSegments::new(trace, &work);
-                let spread = segments.attempt_log_sd();
+                let spread = segments.log_sd;
                 let file = match coding_session::CodingSession::of(trace) {
                     Some(session) => session.scenario(&work, spread, seed)?,
                     None => recorded_scenario::of_segments(trace, spread, seed)?,
@@ -96,9 +95,9 @@ impl WhatIf {
         };
         let (portions, tasks) = match &basis {
             Basis::LearnedPolicy(demonstration) => {
-                (residuals::residuals(demonstration).observed(), demonstration.metadata.tasks as usize)
+                (learned_policy::portions(demonstration), demonstration.metadata.tasks as usize)
             }
-            Basis::WorkSegments(segments, _) => (segments.observed(), work.tasks.len()),
+            Basis::WorkSegments(segments, _) => (segments.observed, work.tasks.len()),
         };
         let calls = TraceSummary::of(trace).llm_calls;
         let data = SampleSizes { agents: trace.header.agents.len(), calls, steps: trace.steps.len(), tasks, portions };

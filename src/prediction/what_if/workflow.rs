@@ -20,6 +20,11 @@ use crate::trace::workflow::{OrderReading, Workflow};
 pub(crate) const RANGED: [&str; 3] = ["makespan_s", "request_p50_s", "request_p95_s"];
 /// A difference in the share of failed requests that counts as a tie.
 const SAME_FAILURES: f64 = 0.02;
+/// Relative differences below this read as "the same".
+const SAME: f64 = 0.005;
+/// A framework's work per call over its time between calls. About as much again is inside the spans of the calls, where
+/// the client builds the request and parses the reply.
+const WORK_PER_GAP: f64 = 2.0;
 /// The replications over which the calls and tokens of a request are averaged.
 const USAGE_DRAWS: u64 = 8;
 
@@ -42,14 +47,23 @@ pub(crate) struct WorkflowRow {
     pub(crate) seconds: Option<f64>,
     pub(crate) requests: usize,
     pub(crate) failed_share: f64,
-    /// For each of [`RANGED`]: the value if unordered steps are independent, and if they stay in their recorded order.
+    /// For each of [`RANGED`]: the value if all unordered work overlaps, and if none does that the recording does not show.
     pub(crate) ranges: [Option<(f64, f64)>; 3],
-    /// True if these readings differ too much.
-    pub(crate) is_order_unknown: bool,
+    /// Set if the ends of the range differ too much.
+    pub(crate) doubt: Option<Doubt>,
     /// The requests that arrive per minute, under load.
     pub(crate) rate: Option<f64>,
     /// The most requests per minute that the rate limits allow.
     pub(crate) sustained: Option<f64>,
+}
+
+/// The work of which a recording cannot show whether it overlaps.
+#[derive(Clone, Copy)]
+pub(crate) enum Doubt {
+    /// Calls that ran in sequence.
+    Calls,
+    /// The program's own work on added items, which may wait for a processor.
+    Program,
 }
 
 /// The runs that were recorded, beside their simulation.
@@ -108,11 +122,12 @@ impl WorkflowAnswer {
         let (question, runs) = (Question { file, sweep }, workflow.recording());
         let numbers: Vec<usize> = (0..result.rows.len()).collect();
         let row = |&number: &usize| WorkflowRow::new(question, number, &result.rows[number], runs.map(|it| &**it));
+        let width = runs.map_or(1, |runs| runs.width());
         let rows = runner::map(&numbers, row).into_iter().collect::<Result<Vec<_>, _>>()?;
         let index_of = |row: &PointResult| result.rows.iter().position(|other| std::ptr::eq(other, row));
         let curves = result.curves().into_iter().map(|curve| {
             let indices: Vec<usize> = curve.rows.into_iter().filter_map(index_of).collect();
-            let advised = advise(&indices, &rows);
+            let advised = advise(&indices, &rows, |row| result.rows[row].agents >= width);
             (indices, advised)
         });
         let curves = curves.collect();
@@ -133,20 +148,39 @@ impl WorkflowAnswer {
         }))
     }
 
+    /// Returns the advised row of each curve that has one.
+    pub(crate) fn advised(&self) -> impl Iterator<Item = usize> + Clone {
+        self.curves.iter().filter_map(|(_, advised)| *advised)
+    }
+
     /// Returns true if the simulation misses the recorded time at the recorded concurrency.
     pub(crate) fn is_unreliable(&self) -> bool {
         self.recorded.as_ref().is_some_and(|recorded| recorded.reproduction.misses())
     }
 }
 
-/// Returns the lowest concurrency that fails no more often than the others, and is nearly as fast as the fastest.
-fn advise(curve: &[usize], rows: &[WorkflowRow]) -> Option<usize> {
+pub(crate) fn is_same(one: f64, other: f64) -> bool {
+    (one - other).abs() <= SAME * one.max(other)
+}
+
+/// Returns the lowest concurrency that fails no more often than the others, is nearly as fast as the fastest, and is no
+/// slower than the recorded one. That is the first row that `reaches_recorded`, or else the last.
+fn advise(curve: &[usize], rows: &[WorkflowRow], reaches_recorded: impl Fn(usize) -> bool) -> Option<usize> {
     let timed = || curve.iter().filter_map(|&row| Some((row, rows[row].seconds?, rows[row].failed_share)));
     let fewest = timed().map(|(.., failed)| failed).reduce(f64::min)?;
     let eligible = || timed().filter(|(.., failed)| *failed <= fewest + SAME_FAILURES);
     let fastest = eligible().map(|(_, seconds, _)| seconds).reduce(f64::min)?;
-    let enough = fastest * (1.0 + AdviceGoal::default().time_tolerance);
+    let (_, today, _) = eligible().find(|(row, ..)| reaches_recorded(*row)).or_else(|| eligible().next_back())?;
+    let enough = (fastest * (1.0 + AdviceGoal::default().time_tolerance)).min(today * (1.0 + SAME));
     eligible().find(|(_, seconds, _)| *seconds <= enough).map(|(row, ..)| row)
+}
+
+/// Returns the seconds that a request with this many calls and slots loses if the program's work on the added calls
+/// waits for one processor. At the recorded concurrency, that wait is part of the recorded times.
+fn processor_wait(runs: &RecordedRuns, calls: f64, slots: f64) -> f64 {
+    let recorded = runs.mean(|run| run.calls().count() as f64);
+    let work = WORK_PER_GAP * runs.mean(Workflow::program_seconds) / recorded;
+    work * (calls - recorded).max(0.0) * (1.0 - f64::from(runs.width()) / slots).max(0.0)
 }
 
 impl WorkflowRow {
@@ -169,22 +203,28 @@ impl WorkflowRow {
         };
         let others =
             [read_as(OrderReading::Independent, "independent"), read_as(OrderReading::AsRecorded, "as_recorded")];
-        let ranges = RANGED.map(|metric| {
-            let likely = own(metric).filter(|_| runs.is_some())?;
-            let [low, high] = others.each_ref().map(|runs| runs.as_ref().and_then(|runs| mean(runs, metric)));
-            Some((low.unwrap_or(likely).min(likely), high.unwrap_or(likely).max(likely)))
-        });
         let spec = Spec::of(&scenario);
         let load = spec.rules.requests.as_ref();
         let requests = spec.graph.script().map_or(1, |script| script.requests.len());
+        let items = value(file, &point, "workload.items").and_then(Node::whole);
+        let wait = runs.zip(items).zip(own("llm_calls")).map_or(0.0, |((runs, items), calls)| {
+            let slots = (row.agents as usize).min(runs.widest().max(items as usize));
+            processor_wait(runs, calls / requests as f64, slots as f64)
+        });
+        let ranges = RANGED.map(|metric| {
+            let likely = own(metric).filter(|_| runs.is_some())?;
+            let [low, high] = others.each_ref().map(|runs| runs.as_ref().and_then(|runs| mean(runs, metric)));
+            Some((low.unwrap_or(likely).min(likely), high.unwrap_or(likely).max(likely + wait)))
+        });
         let main = if load.is_some() { 2 } else { 0 };
+        let wide = ranges[main].filter(|(low, high)| *high > low * (1.0 + MISS));
         let completed = row.completed as f64 / row.runs.max(1) as f64;
         Ok(WorkflowRow {
             seconds: own(RANGED[main]),
             requests,
             failed_share: 1.0 - completed * (1.0 - own("failed_requests").unwrap_or(0.0) / requests as f64),
             ranges,
-            is_order_unknown: ranges[main].is_some_and(|(low, high)| high > low * (1.0 + MISS)),
+            doubt: wide.map(|(low, high)| if wait > (high - low) / 2.0 { Doubt::Program } else { Doubt::Calls }),
             rate: load.map(|load| 60.0 / load.interarrival),
             sustained: sustained_rate(&scenario),
         })
@@ -227,18 +267,17 @@ impl RecordedWorkflow {
     /// `file` is the scenario of the runs without any change.
     fn new(runs: &RecordedRuns, file: &ScenarioFile) -> Result<RecordedWorkflow, Problems> {
         let count = runs.likely().len();
-        let over_runs = |of: fn(&Workflow) -> f64| runs.likely().map(of).sum::<f64>() / count as f64;
         let scenario = file.scenario()?;
         let simulated = Replications::run(&scenario, 0..count as u64, &Samplers::default());
         let cost = mean(&simulated, "cost").filter(|cost| *cost > 0.0);
-        let seconds = (over_runs(|run| run.recorded.as_secs()), mean(&simulated, "makespan_s").unwrap_or(0.0));
+        let seconds = (runs.mean(|run| run.recorded.as_secs()), mean(&simulated, "makespan_s").unwrap_or(0.0));
         Ok(RecordedWorkflow {
             runs: count,
             failed: runs.failed,
             has_only_failed: runs.likely().all(|run| run.failed),
             without_calls: runs.without_calls,
-            calls: over_runs(|run| run.calls().count() as f64),
-            tasks: over_runs(|run| run.tasks.len() as f64).round() as u64,
+            calls: runs.mean(|run| run.calls().count() as f64),
+            tasks: runs.mean(|run| run.tasks.len() as f64).round() as u64,
             work: WorkBounds::new(&scenario),
             is_sequential: runs.likely().all(Workflow::is_sequential),
             reproduction: Reproduction { agents: runs.width(), seconds, cost: cost.zip(cost) },

@@ -85,7 +85,7 @@ impl SessionReport<'_> {
         let advice = || SweepAnswer::new(result, &self.focus).headline().into_iter().next();
         let first = self.missed().map(|it| unreliable(it, "a team of")).or_else(|| self.one_agent()).or_else(advice);
         let curves = Some(result.curves()).filter(|curves| curves.len() <= MOST_CURVES).unwrap_or_default();
-        first.into_iter().chain(curves.iter().map(|curve| capitalised(&self.teams.verdict(curve)))).collect()
+        first.into_iter().chain(curves.iter().map(|curve| self.teams.verdict(curve))).collect()
     }
 
     /// Returns the size that the headline advises.
@@ -156,10 +156,6 @@ impl Report for SessionReport<'_> {
         mark_unreliable(&mut document, self.missed().is_some());
         document
     }
-}
-
-fn capitalised(text: &str) -> String {
-    text.strip_prefix("fastest").map_or_else(|| text.to_owned(), |rest| format!("Fastest{rest}"))
 }
 
 impl WhatIfReport<'_> {
@@ -287,7 +283,8 @@ impl WhatIfReport<'_> {
             return format!("{label}no run completed");
         };
         let is_slower = row.agents > 1 && row.speedup.is_some_and(|speedup| speedup.estimate < 1.0);
-        let rank = if is_slower { "slower than one agent" } else { "fastest" };
+        let fastest = if label.is_empty() { "Fastest" } else { "fastest" };
+        let rank = if is_slower { "slower than one agent" } else { fastest };
         let mut text = format!("{label}{rank} with {}: {}", plural(row.agents, "agent"), seconds(mean, range));
         if let Some(cost) = row.metric("cost").filter(|cost| cost.mean > 0.0) {
             let _ = write!(text, " for {}", number::money(cost.mean));

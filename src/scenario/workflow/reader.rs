@@ -279,15 +279,17 @@ impl Resolver<'_> {
                     names.splice(MOST_NAMES.., ["..".to_owned()]);
                 }
                 let message = format!("no call has the role {}{near}", quoted(&key.name));
-                self.report(
-                    "unknown-name",
-                    key.line,
-                    &path,
-                    message,
-                    &format!("one of {}", one_line(&names.join(", "))),
-                );
+                let expected = format!("one of {}", one_line(&names.join(", ")));
+                self.report("unknown-name", key.line, &path, message, &expected);
             }
-            let prices = node.key("prices").map(|prices| self.prices(prices, &format!("{path}.prices")));
+            let prices = node.key("prices").map(|node| {
+                let it = self.prices(node, &format!("{path}.prices"));
+                let is_given = |keys: &[&str]| keys.iter().chain(&["model", "file"]).any(|key| node.key(key).is_some());
+                // The prices of the cache follow a new price of input.
+                let inputs = [("input", it.input), ("cache_write", it.cache_write), ("cached_input", it.cached_input)];
+                let [input, write, read] = inputs.map(|(key, price)| is_given(&[key, "input"]).then_some(price));
+                [input, write, read, is_given(&["output"]).then_some(it.output)]
+            });
             changes.insert(name, RoleChange { time_factor: node.key("time_factor").and_then(Node::number), prices });
         }
         changes

@@ -52,6 +52,10 @@ impl RecordedRuns {
         self.runs.iter().map(|[likely, ..]| &**likely)
     }
 
+    pub(crate) fn mean(&self, of: fn(&Workflow) -> f64) -> f64 {
+        self.likely().map(of).sum::<f64>() / self.runs.len() as f64
+    }
+
     /// Returns a fingerprint of the steps of all runs.
     pub(super) fn digest(&self) -> u64 {
         let mut digest = Digest::default();

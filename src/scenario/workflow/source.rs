@@ -29,7 +29,8 @@ pub(super) struct Load {
 #[derive(Clone, Copy)]
 pub(super) struct RoleChange {
     pub(super) time_factor: Option<f64>,
-    pub(super) prices: Option<Prices>,
+    /// The prices of input, cache writes, cached input and output. Those that are not given stay as they are.
+    pub(super) prices: Option<[Option<f64>; 4]>,
 }
 
 /// A workflow with the changes that a scenario makes to it.
@@ -91,7 +92,15 @@ impl WorkflowSource {
 
     fn prices_of(&self, run: &Workflow, step: &WorkflowStep, change: RoleChange) -> Option<Prices> {
         let listed = || Some(self.model_prices.get(&run.models[step.model?])?.at(step.usage.input?.into(), 0.0));
-        change.prices.or(self.prices).or_else(listed)
+        let usual = self.prices.or_else(listed);
+        let Some([input, cache_write, cached_input, output]) = change.prices else { return usual };
+        let usual = usual.unwrap_or_default();
+        Some(Prices {
+            input: input.unwrap_or(usual.input),
+            cache_write: cache_write.unwrap_or(usual.cache_write),
+            cached_input: cached_input.unwrap_or(usual.cached_input),
+            output: output.unwrap_or(usual.output),
+        })
     }
 
     /// Returns the prices of the first call that has any.

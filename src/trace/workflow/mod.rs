@@ -37,6 +37,8 @@ use crate::trace::model::Trace;
 
 /// Most steps of a workflow with added items or speakers.
 const MAX_STEPS: usize = 1_000_000;
+/// A longer gap is a wait for something that was not traced, rather than work of the processor.
+const LONGEST_WORK: Time = Time::from_us(1_000_000);
 
 /// Returns the role of each step of a trace.
 pub(crate) fn step_roles(trace: &Trace) -> Vec<String> {
@@ -96,6 +98,12 @@ impl Workflow {
     /// Returns the model calls.
     pub(crate) fn calls(&self) -> impl Iterator<Item = &WorkflowStep> {
         self.tasks.iter().flat_map(|task| &task.steps).filter(|step| step.is_call)
+    }
+
+    /// Returns the seconds that the program works outside its calls and tools.
+    pub(crate) fn program_seconds(&self) -> f64 {
+        let gaps = self.steps.iter().map(|step| step.gap).chain([self.tail]);
+        gaps.filter(|gap| *gap < LONGEST_WORK).sum::<Time>().as_secs()
     }
 
     /// Returns true if no two calls overlapped, so that the recording leaves the order of unlike steps open.

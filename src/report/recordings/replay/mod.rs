@@ -20,6 +20,7 @@ use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::runs::budget::{budget_lines, waiting_json};
 use crate::report::runs::critical_path;
+use crate::report::runs::run::title;
 use crate::report::wording::causes;
 use crate::report::wording::time_uses::{largest_shares, limits_of_run, where_time_went};
 use crate::report::{footer_without_seed, json_seconds};
@@ -433,7 +434,7 @@ impl ReplayedRun {
         if unequal.is_empty() {
             let _ = match replay.counted.as_slice() {
                 [] => Ok(()),
-                [one] => write!(text, "; the count of {} matches", one.what),
+                [one] => write!(text, "; the number of {} matches", title(one.what)),
                 counted => write!(text, "; all {} counts match", counted.len()),
             };
         } else {

@@ -1,0 +1,90 @@
+//! The answer for programs: the CSV and JSON of any sweep, with the figures of a workflow.
+
+use serde_json::{Value, json};
+
+use crate::experiment::result::curve_of;
+use crate::prediction::what_if::{RANGED, WorkflowAnswer, WorkflowRow};
+use crate::report::recordings::reproduction::mark_unreliable;
+use crate::report::recordings::workflow::headline::WorkflowWording;
+use crate::report::sweeps::rows::{self, Series};
+
+/// Returns the figures that the rows of other sweeps do not have.
+fn more_columns(answer: &WorkflowAnswer) -> Vec<Series> {
+    let column = |name: String, of: &dyn Fn(&WorkflowRow) -> Option<f64>| Series {
+        name,
+        values: rows::Values::Real(answer.rows.iter().map(of).collect()),
+    };
+    let mut all = vec![
+        column("failed_share".to_owned(), &|row| Some(row.failed_share)),
+        column("sustained_requests_per_minute".to_owned(), &|row| row.sustained),
+    ];
+    for (index, metric) in RANGED.iter().enumerate() {
+        all.push(column(format!("{metric}.independent"), &|row| Some(row.ranges[index]?.0)));
+        all.push(column(format!("{metric}.as_recorded"), &|row| Some(row.ranges[index]?.1)));
+    }
+    all
+}
+
+/// Returns the columns of any sweep, and then those of a workflow.
+pub(super) fn csv(answer: &WorkflowAnswer) -> String {
+    let mut series = rows::series(&answer.result);
+    let flags = |name: &str, of: &dyn Fn(&WorkflowRow) -> bool| Series {
+        name: name.to_owned(),
+        values: rows::Values::Text(answer.rows.iter().map(|row| of(row).to_string()).collect()),
+    };
+    series.extend(more_columns(answer));
+    series
+        .extend([flags("order_unknown", &|row| row.doubt.is_some()), flags("unreliable", &|_| answer.is_unreliable())]);
+    rows::csv_head(&series) + &rows::csv_rows(&series)
+}
+
+/// Adds the advice and the figures of a workflow to the JSON of a sweep.
+pub(super) fn extend_json(document: &mut Value, answer: &WorkflowAnswer) {
+    let wording = WorkflowWording { answer };
+    for (values, row) in document["rows"].as_array_mut().into_iter().flatten().zip(&answer.rows) {
+        values["order_unknown"] = row.doubt.is_some().into();
+    }
+    for Series { name, values } in more_columns(answer) {
+        let rows::Values::Real(values) = values else { continue };
+        for (row, value) in document["rows"].as_array_mut().into_iter().flatten().zip(values) {
+            row[&name] = value.into();
+        }
+    }
+    let advice = |(curve, advised): &(Vec<usize>, Option<usize>)| {
+        let (first, agents) = (&answer.result.rows[curve[0]], advised.map(|row| answer.result.rows[row].agents));
+        json!({
+            "for": curve_of(&answer.result.axes, &first.axes), "agents": agents, "agents_least": agents,
+            "architecture": first.architecture, "text": wording.advice(curve, *advised),
+        })
+    };
+    let advised = |row: usize| {
+        let point = &answer.result.rows[row];
+        let axes: Value = answer.result.axes.iter().cloned().zip(point.axes.iter().cloned()).collect();
+        let time = point.metric("makespan_s").map(|it| json!({ "mean": it.mean, "p10": it.p10, "p90": it.p90 }));
+        json!({ "row": row, "agents": point.agents, "architecture": point.architecture, "axes": axes, "time_s": time })
+    };
+    document["advice"] = answer.curves.iter().map(advice).collect();
+    document["answer"]["headline"] = wording.headline().into();
+    document["answer"]["advised"] = answer.advised().map(advised).collect();
+    document["recorded"] = answer.recorded.as_ref().map_or(Value::Null, |it| {
+        let own = it.reproduction;
+        json!({
+            "agents": own.agents, "duration_s": own.seconds.0, "simulated_s": own.seconds.1, "calls": it.calls,
+            "runs": it.runs, "failed_runs": it.failed, "runs_without_calls": it.without_calls,
+            "trace": answer.result.scenario, "work_s": it.work.work, "tasks": it.tasks,
+            "parallel_fraction": it.work.parallel_fraction,
+        })
+    });
+    // The what-if of a session has these keys too. Nothing is learned here, and no uncertainty is added.
+    document["learned"] = answer.recorded.as_ref().map_or(Value::Null, |it| {
+        json!({
+            "from": "calls", "why_not_habits": "a workflow repeats its recorded calls", "runs": it.runs,
+            "agents": it.reproduction.agents, "calls": it.calls.round() as u64, "steps": null, "tasks": it.tasks,
+            "portions": 0, "sessions_drawn_again": 0, "sigma_between_runs": 0.0, "sigma_off": [0.0, 0.0],
+        })
+    });
+    document["roles"] = answer.roles.clone().into();
+    document["gustafson"] =
+        answer.gustafson.as_ref().map(|it| json!({ "items": it.items, "time_s": it.seconds })).into();
+    mark_unreliable(document, answer.is_unreliable());
+}
