@@ -28,7 +28,7 @@ pub(super) fn precise(
     progress.finish();
     if replications >= most {
         console.status(&format!(
-            "{replications} replications, the limit of --max-reps: the precision of {} may not be reached",
+            "{replications} runs, the limit of --max-reps: the precision of {} may not be reached",
             number::percent_of(relative)
         ));
     }

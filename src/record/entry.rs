@@ -61,7 +61,7 @@ pub struct Start {
     pub at: Time,
 }
 
-/// A step has ended: decided, thought, landed.
+/// A step has ended: decided, thought, committed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Step {
     /// The agent.

@@ -91,7 +91,7 @@ impl Default for Artifact {
     }
 }
 
-/// A write that has landed.
+/// A write that has been committed.
 #[derive(Clone, Copy, Debug)]
 struct Landing {
     at: Time,

@@ -13,7 +13,7 @@ pub enum Action {
     Work(TaskId),
     /// Takes a task over from its owner, who has not begun it, and works on it.
     Take(TaskId),
-    /// Hand out tasks; who gets what is settled now and lands when the call returns.
+    /// Hand out tasks; who gets what is settled now and takes effect when the call returns.
     Assign(AssignmentRule),
     /// Look at the board and read the mail, and change nothing.
     Monitor,
@@ -28,7 +28,7 @@ pub enum WaitFor {
     Ready,
     /// A message came in.
     Message,
-    /// Anything landed.
+    /// Anything was committed.
     Change,
 }
 

@@ -138,7 +138,7 @@ impl Trace {
         }
     }
 
-    /// Sorts the steps by (start, end, landing order, id), the order of native files.
+    /// Sorts the steps by (start, end, commit order, id), the order of native files.
     pub fn sort(&mut self) {
         let key = |step: &TraceStep| (step.start, step.end, step.landing_order(), step.id.clone());
         if !self.steps.is_sorted_by_key(key) {

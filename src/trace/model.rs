@@ -17,7 +17,7 @@ pub use crate::compat::paths::trace_model::*;
 pub struct Trace {
     /// Facts about the whole run.
     pub header: Header,
-    /// Steps, sorted by (start, end, landing order, id).
+    /// Steps, sorted by (start, end, commit order, id).
     pub steps: Vec<TraceStep>,
     /// Paths, models, tools and other names.
     pub names: Names,

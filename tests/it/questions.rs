@@ -87,7 +87,7 @@ fn slow_questions_that_have_no_answer() {
         assert!(error.contains(expected), "brooks {line}\n{error}");
     }
     let (text, _) = ends("sweep hello -a solo,self_claim --sensitivity morris:4 --reps 3 --dry-run", 0);
-    assert!(text.starts_with("12 evaluations of ") && text.contains("3 replications each: "), "{text}");
+    assert!(text.starts_with("12 evaluations of ") && text.contains("3 runs each: "), "{text}");
 }
 
 #[test]

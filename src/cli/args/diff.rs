@@ -22,7 +22,7 @@ pub struct DiffArgs {
     pub set: Vec<String>,
     #[command(flatten)]
     pub page: PageArgs,
-    /// Replications of a scenario [default: the number in the scenario]
+    /// Runs of a scenario [default: the number in the scenario]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64).range(1..=1_000_000)))]
     pub reps: Option<u64>,
 }

@@ -50,7 +50,7 @@ pub struct RunArgs {
     /// Architecture [default: the one in the scenario]
     #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
-    /// Which replication to run; each one uses different random numbers
+    /// Number of the run, counting from 0; each one uses different random numbers
     #[arg(long, default_value_t = 0)]
     pub replication: u64,
     /// Print the events of the run in order, one per line
@@ -86,13 +86,13 @@ pub struct SweepArgs {
     pub output: Option<PathBuf>,
     #[command(flatten)]
     pub page: PageArgs,
-    /// Replications per point [default: the number in the scenario]
+    /// Runs per point [default: the number in the scenario]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
-    /// Add replications until every mean makespan is this precise (95% confidence), such as 2%
+    /// Add runs until every mean makespan is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with_all = ["reps", "dry_run"], group = "until", value_parser = share)]
     pub precision: Option<f64>,
-    /// Maximum replications with --precision or --adaptive
+    /// Maximum runs with --precision or --adaptive
     #[arg(long, default_value_t = 100_000, requires = "until", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
     /// Points to run: grid (every combination), lhs:K (a Latin hypercube of K points) or sobol:K (a scrambled Sobol
@@ -222,13 +222,13 @@ pub struct CompareArgs {
     pub between: Option<String>,
     #[command(flatten)]
     pub page: PageArgs,
-    /// Replications [default: the number in the scenario]
+    /// Runs of each team [default: the number in the scenario]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
-    /// Add replications until every mean makespan is this precise (95% confidence), such as 2%
+    /// Add runs until every mean makespan is this precise (95% confidence), such as 2%
     #[arg(long, value_name = "FRACTION", conflicts_with = "reps", value_parser = share)]
     pub precision: Option<f64>,
-    /// Maximum replications with --precision
+    /// Maximum runs with --precision
     #[arg(long, default_value_t = 100_000, requires = "precision", value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
     /// Number of threads [default: all cores]
@@ -275,11 +275,11 @@ pub struct OptimalArgs {
     /// Treat teams within this fraction of the best as equally good
     #[arg(long, value_name = "FRACTION", default_value = "2%", value_parser = share)]
     pub indifference: f64,
-    /// Initial replications per team [default: the number in the scenario, at least 100, or 1,000 with a
+    /// Initial runs per team [default: the number in the scenario, at least 100, or 1,000 with a
     /// deadline]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub reps: Option<u64>,
-    /// Maximum replications of a team
+    /// Maximum runs of a team
     #[arg(long, default_value_t = 100_000, value_parser = TypedCount(clap::value_parser!(u64)))]
     pub max_reps: u64,
     /// Number of threads [default: all cores]

@@ -18,7 +18,7 @@ pub(super) fn dry_run(console: &Console, sweep: &Sweep<'_>) -> CommandResult {
     if console.is_prose() {
         let runs = number::count(runs);
         let more = if sweep.is_adaptive() { ", and more where the advice is close" } else { "" };
-        let line = format!("{points} points, {replications} replications each, with baselines {runs} runs{more}");
+        let line = format!("{points} points, {replications} runs each: {runs} runs including the baselines{more}");
         console.show(Document::default().line(line));
     }
     console.print_table("axes", &table, json!({ "points": points, "replications": replications, "runs": runs }));

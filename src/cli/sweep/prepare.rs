@@ -64,7 +64,7 @@ pub(super) fn with_design<'a>(sweep: Sweep<'a>, file: &ScenarioFile, args: &Swee
 pub(super) fn check(console: &Console, args: &SweepArgs, sweep: &Sweep<'_>) -> CommandResult {
     if args.per_run.is_some() && sweep.replications() > MAX_KEPT_RUNS {
         return Err(Failure::Usage(format!(
-            "--per-run: {} replications per point; expected at most {MAX_KEPT_RUNS}",
+            "--per-run: {} runs per point; expected at most {MAX_KEPT_RUNS}",
             sweep.replications()
         )));
     }

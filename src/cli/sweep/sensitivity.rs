@@ -78,7 +78,7 @@ fn dry_run(console: &Console, file: &ScenarioFile, samples: &Evaluations, replic
     }
     let [evaluations, points, runs] = [evaluations as u64, points as u64, runs].map(report::render::number::count);
     console.print(&format!(
-        "{evaluations} evaluations of {points} different points, {replications} replications each: {runs} runs\n"
+        "{evaluations} evaluations of {points} different points, {replications} runs each: {runs} in total\n"
     ));
 }
 

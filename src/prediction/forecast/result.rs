@@ -355,7 +355,7 @@ fn given_limits(settings: &PlanSettings) -> Vec<String> {
         ""
     };
     let lines = [
-        (!queues.is_empty()).then(|| format!("{queues}; agents work on meanwhile")),
+        (!queues.is_empty()).then(|| format!("{queues}; agents keep working meanwhile")),
         settings
             .error_rate
             .map(|rate| format!("{} % of attempts are wrong and redone", (rate * 1000.0).round() / 10.0)),

@@ -84,7 +84,7 @@ impl LearnedProfile {
 /// Parameters of the recorded teams that differ from the defaults.
 const AS_RECORDED: [(&str, &str); 1] = [("claims", "at_commit")];
 
-/// Returns the architecture of this name as the recorded teams had it: a claim is granted when the reply lands. Other
+/// Returns the architecture of this name as the recorded teams had it: a claim is granted when the reply arrives. Other
 /// parameters have their default values.
 fn architecture_of(name: &str) -> Result<(Arc<dyn Architecture>, &'static str), Problems> {
     let row = architecture::find(name).ok_or_else(|| {

@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | tasks are handed out | the lead | planning, spawning |
 //! | a task starts | its agent | dispatch, joining, orientation, reporting |
-//! | it lands | its agent, or the lead | conflicts with the tasks accepted meanwhile |
+//! | it commits | its agent, or the lead | conflicts with the tasks accepted meanwhile |
 //! | it is accepted | those who worked beside it, or the lead | talk, integration, synthesis |
 //!
 //! A [`Branch`] and a [`Payment`] belong to an attempt, so an attempt that fails merges nothing and settles nothing.
