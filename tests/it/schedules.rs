@@ -25,7 +25,7 @@ fn a_stall_has_its_own_row() {
     let text =
         schedule(&[("p.csv", "id,time,after\na,30m,\nb,30m,a\n")], "p.csv --quota 7d=100usd,used=99%,resets=100h");
     let (stalls, tasks): (Vec<&str>, Vec<&str>) =
-        text.lines().filter(|line| line.starts_with('|')).partition(|line| line.contains("stall"));
+        text.lines().filter(|line| line.starts_with('|')).partition(|line| line.contains("pause until"));
     assert!(stalls.len() == 1 && stalls[0].contains("100 h"), "{text}");
     let takes = |row: &str| row.split(" | ").nth(5).is_some_and(|cell| cell.ends_with(" min"));
     assert!(tasks.len() == 4 && tasks[2..].iter().all(|row| takes(row)), "{text}");
