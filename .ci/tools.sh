@@ -58,6 +58,12 @@ need_semver_checks() {
         --config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false
 }
 
+# steps run|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
+steps() {
+    need_debian make
+    make --no-builtin-rules --jobs 2 --keep-going --output-sync --file .ci/steps.mk "$1"
+}
+
 # linted COMMAND.. runs clippy on a side crate as part of its build, which saves a second pass over brooks.
 linted() { RUSTC_WORKSPACE_WRAPPER="$(rustup which clippy-driver)" "$@"; }
 
