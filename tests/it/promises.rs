@@ -115,6 +115,8 @@ fn lost_claims_have_a_reason(scenario: &Scenario, log: &Log, world: &str) {
     }
     let tasks = scenario.graph.len();
     let mut taken: Vec<Option<AgentId>> = vec![None; tasks];
+    // An assignment outlasts a failed attempt.
+    let mut owner = taken.clone();
     let mut is_forgotten = vec![false; tasks];
     let mut changed = vec![0; tasks];
     let mut lost: Vec<(usize, TaskId, AgentId)> = Vec::new();
@@ -130,14 +132,15 @@ fn lost_claims_have_a_reason(scenario: &Scenario, log: &Log, world: &str) {
                     {
                         lost.push((changed[task], event.task, event.agent));
                     }
-                    TaskEventKind::Claimed | TaskEventKind::Assigned => taken[task] = Some(event.agent),
+                    TaskEventKind::Claimed => taken[task] = Some(event.agent),
+                    TaskEventKind::Assigned => (taken[task], owner[task]) = (Some(event.agent), Some(event.agent)),
                     TaskEventKind::Orphaned => is_forgotten[task] = true,
                     TaskEventKind::Completed { .. } | TaskEventKind::Reopened { .. } | TaskEventKind::Reclaimed => {
-                        (taken[task], is_forgotten[task]) = (None, false);
+                        (taken[task], owner[task], is_forgotten[task]) = (None, None, false);
                         changed[task] = index;
                     }
                     TaskEventKind::Rejected | TaskEventKind::Conflicted | TaskEventKind::BlockedClaim => {
-                        taken[task] = None;
+                        taken[task] = owner[task];
                     }
                     _ => {}
                 }
