@@ -133,6 +133,9 @@ fn main() -> std::io::Result<()> {
     for (index, text) in brooks_fuzz::plans::SEEDS.iter().enumerate() {
         put("plan", &format!("format-{index}"), text.as_bytes())?;
     }
+    for (index, text) in ["1h 30m", "2.5k tokens", "15%", "$3.50", "90usd/h", "1..8"].iter().enumerate() {
+        put("values", &format!("value-{index}"), text.as_bytes())?;
+    }
     put("part", "empty", &[0, 0, 0, 0])?;
     for (target, folder) in [("spans", "../tests/fixtures/spans"), ("native", "../traces")] {
         for entry in fs::read_dir(root.join(folder))? {

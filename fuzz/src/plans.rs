@@ -5,8 +5,9 @@ use brooks::problem::Problems;
 use brooks::scenario::{ScenarioFile, library};
 use brooks::workload::{TaskGraph, TaskSpec};
 
-/// The file names of a GSD, a Backlog.md and a Claude Code folder.
-const FOLDERS: [[&str; 2]; 3] = [["01-01-PLAN.md", "01-02-PLAN.md"], ["task-1.md", "task-2.md"], ["1.json", "2.json"]];
+/// The file names of a GSD, a Backlog.md, a Claude Code and a CCPM folder.
+const FOLDERS: [[&str; 2]; 4] =
+    [["01-01-PLAN.md", "01-02-PLAN.md"], ["task-1.md", "task-2.md"], ["1.json", "2.json"], ["001.md", "002.md"]];
 
 /// A small plan of each format, to start from.
 pub const SEEDS: &[&str] = &[
@@ -19,12 +20,20 @@ pub const SEEDS: &[&str] = &[
     r#"{"userStories":[{"id":"a","priority":2,"passes":false},{"id":"b","priority":1}]}"#,
     "---\nid: task-1\nstatus: To Do\n---\0---\nid: task-2\ndepends_on: [01]\nfiles_modified:\n- a\n---",
     "{\"id\":\"1\",\"blocks\":[\"2\"]}\0{\"id\":\"2\",\"subject\":\"b\",\"blockedBy\":[\"1\"]}",
+    "Summary,Issue key,Issue id,Status,Parent,Inward issue link (Blocks),Description\na,E-1,1,To Do,,,\nb,E-2,2,To Do,,E-1,Blocked by E-1\n",
+    r#"{"total":2,"issues":[{"key":"E-1","fields":{"summary":"a","status":{"name":"To Do"}}},{"key":"E-2","fields":{"summary":"b","description":{"type":"doc","content":[{"type":"text","text":"Blocked by E-1"}]}}}]}"#,
+    "ID,Title,Status,Parent issue,Blocked by,Archived\nE-1,a,Todo,,,\nE-2,b,Todo,,E-1,\n",
+    r#"[{"number":1,"title":"a","state":"OPEN","url":"https://github.com/o/r/issues/1"},{"number":2,"title":"b","state":"OPEN","body":"Blocked by #1"}]"#,
+    "---\ntodos:\n- {id: a, content: a, status: pending}\n- {id: b, content: b, dependencies: [a]}\n---\n",
+    "development_status:\n  epic-1: backlog\n  1-1-a: done\n  1-2-b: backlog\n",
+    "#### Task Group 1: a\n**Dependencies:** None\n- [ ] 1.1 b\n#### Task Group 2: c\n**Dependencies:** Task Group 1\n- [ ] 2.1 d\n",
+    "---\nname: a\nparallel: true\n---\0---\nname: b\ndepends_on: [001]\n---",
 ];
 
 /// Reads the bytes as a file of each kind, and as a folder whose two files are separated by a zero byte.
 pub fn plan(bytes: &[u8]) {
     let varied = ReadOptions::new(true, Reading::ALL[bytes.len() % Reading::ALL.len()]);
-    for name in ["p.md", "p.csv", "p.jsonl"] {
+    for name in ["p.md", "p.csv", "p.jsonl", "p.yaml"] {
         check(Plan::parse(name, bytes, varied));
         match ScenarioFile::parse(name, bytes, &library::no_files()) {
             Ok(file) => {
