@@ -1,6 +1,6 @@
 //! Names, files and surroundings that nobody means well with: outputs stay sound, and every refusal names its limit.
 
-use std::io::Read;
+use std::io::{Read, Write};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -266,9 +266,11 @@ fn parts_are_known_by_their_contents() {
     run("merge out -o merged").done();
     // Neither zeros nor zeros that are packed are a part. Two gigabytes take no time, as nobody unpacks them.
     let bytes = std::fs::read(&renamed).expect("a part");
-    let mut packed = bytes[..8].to_vec();
-    packed.extend(zstd::encode_all(std::io::repeat(0).take(2 << 30), 1).expect("packed"));
-    for wrong in [vec![0; 1 << 20], packed, Vec::new()] {
+    let zeros = vec![0; 1 << 20];
+    let mut packer = zstd::Encoder::new(bytes[..8].to_vec(), 1).expect("an encoder");
+    (0..2048).for_each(|_| packer.write_all(&zeros).expect("packed"));
+    let packed = packer.finish().expect("packed");
+    for wrong in [zeros, packed, Vec::new()] {
         std::fs::write(&renamed, wrong).expect("it is written");
         for line in ["merge out -o merged", "report out"] {
             run(line).fails(5, "remove it and run the sweep again with --resume");

@@ -195,7 +195,8 @@ fn old_traces_and_profiles_open() {
         let folder = fixtures(release);
         let replay = brooks("replay run.steps.jsonl --format json").within(&folder).run().json();
         assert_eq!(replay["runs"][0]["ape_percent"].as_f64(), Some(0.0));
-        let run = brooks("run mine.yaml --set team.profile=profile.yaml --format json").within(&folder).run().json();
+        let line = "run mine.yaml --set team.profile=profile.yaml --set diagnosis.runs=0 --format json";
+        let run = brooks(line).within(&folder).run().json();
         assert!(run["metrics"]["llm_calls"].as_f64().unwrap() > 0.0);
     }
 }
