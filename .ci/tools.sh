@@ -64,6 +64,12 @@ steps() {
     make --no-builtin-rules --jobs 2 --keep-going --output-sync --file .ci/steps.mk "$1"
 }
 
+# run_tests ARGUMENT.. is cargo test with the same random cases each time.
+run_tests() {
+    RUSTC_WORKSPACE_WRAPPER="$PWD/.ci/test-rustc" PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}" \
+        cargo test --locked --no-fail-fast "$@"
+}
+
 # linted COMMAND.. runs clippy on a side crate as part of its build, which saves a second pass over brooks.
 linted() { RUSTC_WORKSPACE_WRAPPER="$(rustup which clippy-driver)" "$@"; }
 
