@@ -40,7 +40,7 @@ impl RunReport {
     /// Returns one line: the baseline, its time in this run, and Amdahl's law.
     pub(in crate::report) fn comparison(&self) -> Option<String> {
         let (speedup, alone) = (self.speedup().filter(|_| self.run.agents > 1)?, self.alone.as_ref()?);
-        let (law, p) = (self.laws().amdahl, trimmed(self.work.parallel_fraction));
+        let (law, p) = (self.laws().amdahl, number::plain(self.work.parallel_fraction));
         let law = if alone.agents == 1 {
             format!("; Amdahl's law (p = {p}) predicts a speedup of {law:.2}")
         } else {
@@ -61,10 +61,4 @@ impl RunReport {
         let (runs, mean) = (number::count(point.completed as u64), number::seconds(team.time.mean));
         Some(format!("mean of {runs} completed runs: {mean}{speedup}. {}", outcome::range(&team)))
     }
-}
-
-/// Formats a number with up to three decimals, without trailing zeros.
-fn trimmed(value: f64) -> String {
-    let text = format!("{value:.3}");
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

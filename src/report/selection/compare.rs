@@ -128,6 +128,7 @@ pub fn differences(comparison: &Comparison, advised: Option<&PointResult>) -> Op
         subtitle: "whiskers: 95 % interval of the mean paired difference".to_owned(),
         axis: ChartAxis::time(""),
         bars: comparison.entries.iter().enumerate().filter_map(bar).collect(),
+        is_narrow: false,
     };
     chart.to_svg(false).filter(|_| chart.bars.len() > 1)
 }

@@ -2,7 +2,6 @@
 
 use crate::experiment::advice::{AdviceGoal, TeamChoice, is_reliable};
 use crate::experiment::{Laws, PointResult};
-use crate::problem::plural;
 use crate::report::render::number;
 
 /// Difference in quality that is mentioned.
@@ -102,10 +101,6 @@ pub(in crate::report) fn law_name(key: &str) -> &str {
         "no scaling regime" => "no law",
         other => other,
     }
-}
-
-pub(in crate::report) fn agents(n: u32) -> String {
-    plural(n, "agent")
 }
 
 /// Explains a speedup above Amdahl's law; none if it is not above.

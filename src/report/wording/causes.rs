@@ -238,5 +238,6 @@ pub(crate) fn bars(title: &str, effects: impl Iterator<Item = (String, Interval)
     bars.order_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
     bars.truncate(MOST_BARS);
     let subtitle = "Each is a separate experiment, so the bars do not add up.".to_owned();
-    BarChart { title: title.to_owned(), subtitle, axis: ChartAxis::new("", number::percent), bars }.to_narrow_html()
+    let axis = ChartAxis::new("", number::percent);
+    BarChart { title: title.to_owned(), subtitle, axis, bars, is_narrow: true }.to_svg(false)
 }

@@ -11,11 +11,8 @@ const RUNS_FOR_RANGE: usize = 10;
 pub(in crate::report) fn figures(team: &TeamOutcome) -> String {
     let quality = number::percent(team.quality.mean);
     let quality = if quality == number::percent(1.0) { String::new() } else { format!(", quality {quality}") };
-    format!("{} and {}{quality}", number::seconds(team.time.mean), cost(team))
-}
-
-fn cost(team: &TeamOutcome) -> String {
-    team.cost.map_or_else(|| format!("{} tokens", number::tokens(team.tokens)), |cost| number::money(cost.mean))
+    let cost = team.cost.map_or(format!("{} tokens", number::tokens(team.tokens)), |cost| number::money(cost.mean));
+    format!("{} and {cost}{quality}", number::seconds(team.time.mean))
 }
 
 /// Returns a sentence on how far single runs vary.

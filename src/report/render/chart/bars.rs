@@ -12,14 +12,16 @@ const TOP: f64 = 50.0;
 const PITCH: f64 = 26.0;
 /// Columns of the longest name.
 const LONGEST: usize = 64;
-/// Width of a chart that fits a phone, and the room for a name above each of its bars.
-const NARROW: (f64, f64) = (380.0, 16.0);
+/// Left margin, plot width, right margin and pitch of a narrow chart.
+const NARROW: (f64, f64, f64, f64) = (12.0, 318.0, 50.0, 42.0);
 
 pub(crate) struct BarChart {
     pub(crate) title: String,
     pub(crate) subtitle: String,
     pub(crate) axis: ChartAxis,
     pub(crate) bars: Vec<ValueBar>,
+    /// True to put each name above its bar, so that the chart fits a phone.
+    pub(crate) is_narrow: bool,
 }
 
 pub(crate) struct ValueBar {
@@ -40,21 +42,9 @@ impl ValueBar {
 impl BarChart {
     /// Draws the chart, with its own style sheet if it is a file; none without bars.
     pub(crate) fn to_svg(&self, is_file: bool) -> Option<String> {
-        self.layout(is_file, false)
-    }
-
-    /// Draws the chart for a page with each name above its bar, so that a phone need not shrink it.
-    pub(crate) fn to_narrow_html(&self) -> Option<String> {
-        self.layout(false, true)
-    }
-
-    fn layout(&self, is_file: bool, is_narrow: bool) -> Option<String> {
         let names = self.bars.iter().map(|bar| width(&cut(&bar.name, LONGEST))).reduce(f64::max)?;
-        let (left, plot, right, pitch) = if is_narrow {
-            (12.0, NARROW.0 - 62.0, 50.0, PITCH + NARROW.1)
-        } else {
-            (20.0 + names, PLOT_WIDTH, VALUE_WIDTH, PITCH)
-        };
+        let (left, plot, right, pitch) =
+            if self.is_narrow { NARROW } else { (20.0 + names, PLOT_WIDTH, VALUE_WIDTH, PITCH) };
         let low = self.bars.iter().map(|bar| bar.ends().0).fold(0.0, f64::min);
         let high = self.bars.iter().map(|bar| bar.ends().1).fold(0.0, f64::max);
         let range = AxisRange { low, high: if high > low { high } else { 1.0 }, is_log: false };
@@ -72,7 +62,7 @@ impl BarChart {
         }
         for (index, bar) in self.bars.iter().enumerate() {
             let y = TOP + pitch * (index + 1) as f64 - PITCH / 2.0;
-            if is_narrow {
+            if self.is_narrow {
                 svg.text("", left + 4.0, y - 13.0, &cut(&bar.name, 54));
             } else {
                 svg.text("end", left - 8.0, y + 4.0, &cut(&bar.name, LONGEST));

@@ -128,5 +128,6 @@ fn bars(view: &SweepView<'_>) -> BarChart {
         subtitle: subtitle(view).join("; "),
         axis: metric_axis(view),
         bars: (0..sweep.rows.len()).filter_map(bar).collect(),
+        is_narrow: false,
     }
 }

@@ -9,7 +9,7 @@ use crate::report::render::number;
 use crate::report::sweeps::sweep_page::facets::{Along, Facet, Layout};
 use crate::report::sweeps::sweep_page::provenance::Provenance;
 use crate::report::sweeps::sweep_table::unfinished;
-use crate::report::wording::advice::{above_amdahl, agents};
+use crate::report::wording::advice::above_amdahl;
 
 /// Most teams or points named one by one.
 const NAMED: usize = 5;
@@ -28,7 +28,7 @@ pub(super) fn chosen<'a>(sweep: &SweepResult, focus: &Focus, facet: &Facet<'a>) 
 
 /// Name of a team.
 pub(super) fn team(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) -> String {
-    let team = format!("{}, {}", agents(row.agents), sweep.architecture(row));
+    let team = format!("{}, {}", plural(row.agents, "agent"), sweep.architecture(row));
     match layout.along {
         Along::Agents => team,
         Along::Axis(index) => {
@@ -62,7 +62,7 @@ pub(super) fn point_name(sweep: &SweepResult, row: &PointResult) -> String {
     let axes = sweep.axes.iter().zip(&row.axes);
     let others = axes.filter(|(path, _)| !is_agents(path) && *path != "architecture");
     let others: Vec<String> = others.map(|(path, value)| format!(", {} {value}", short(path))).collect();
-    format!("{}, {}{}", agents(row.agents), sweep.architecture(row), others.concat())
+    format!("{}, {}{}", plural(row.agents, "agent"), sweep.architecture(row), others.concat())
 }
 
 /// Runs by their ending.
