@@ -63,7 +63,7 @@ pub(super) fn optimal(console: &Console, OptimalCommand { args, plan }: &Optimal
         return Err(if is_open { Failure::Inconclusive(why) } else { Failure::Finding(why) });
     }
     if answer.selection.as_ref().is_some_and(|selection| selection.end == End::RanOut) {
-        let message = format!("--max-reps {}: too few replications for the confidence of the choice", args.max_reps);
+        let message = format!("--max-reps {}: too few runs for the confidence of the choice", args.max_reps);
         return Err(Failure::Inconclusive(message));
     }
     Ok(())

@@ -240,7 +240,7 @@ fn what_is_wrong_is_said() {
     let Ran { code, stdout: out, stderr: err, .. } =
         brooks("optimal hello --agents 7,8 --max-reps 152 --indifference 0.01% -v").run();
     assert_eq!(code, 4, "{err}");
-    assert!(out.contains("before the choice was certain") && err.contains("too few replications"), "{out}{err}");
+    assert!(out.contains("before the choice was certain") && err.contains("too few runs"), "{out}{err}");
 }
 
 #[test]
