@@ -215,6 +215,15 @@ fn runs_with_a_person_or_a_reviewer_replay_exactly() {
 }
 
 #[test]
+fn a_person_s_time_is_on_the_critical_path_of_a_replay() {
+    let folder = tempfile::tempdir().expect("a folder");
+    traced(folder.path(), &["team.profile.error_rate=0.4", "escalation={after: 1, person: 10h}"]);
+    let replay = brooks("replay run.steps.jsonl").within(folder.path()).run().done();
+    let share = replay.split_once("on the critical path: service at shared resources ").expect(&replay).1;
+    assert!(share.starts_with(['9', '>']) || share.starts_with("100 %"), "{replay}");
+}
+
+#[test]
 #[ignore = "needs BROOKS_DATA"]
 fn every_agent_of_a_recorded_team_does_its_own_task() {
     let folder = Path::new(&std::env::var_os("BROOKS_DATA").expect("the data")).join("faults/claude_agent_team");

@@ -1,7 +1,7 @@
 //! The critical path of a run: the chain of steps that determined when it ended.
 
 use crate::engine::{OrderBy, Time};
-use crate::record::{Entry, Facts, Log, Step, StepKind, Wait, WaitCause};
+use crate::record::{Entry, Facts, Log, Service, Step, StepKind, Wait, WaitCause};
 use crate::report::wording::time_uses::{COORDINATION, COUNT, LOST, REWORK, SERVICE, USES, of_cause};
 
 /// Walks back from the last step on a task. The predecessor of a step is whichever ended last before it: a step on the
@@ -37,13 +37,18 @@ pub(in crate::report) fn steps<'a>(facts: &Facts, log: &'a Log) -> Vec<&'a Step>
 /// another path may be the longest.
 pub(in crate::report) fn overheads(facts: &Facts, log: &Log) -> Vec<(String, f64)> {
     let mut waits: Vec<Vec<Wait>> = vec![Vec::new(); log.agents() + 1];
+    // Services that hold no agent, such as a person's work, are part of no step.
+    let mut services = Vec::new();
     for entry in &log.entries {
-        if let Entry::Wait(wait) = entry
-            && !matches!(wait.cause, WaitCause::Dependencies | WaitCause::Nothing)
-        {
-            waits[wait.agent.index().min(log.agents())].push(*wait);
+        match entry {
+            Entry::Wait(wait) if !matches!(wait.cause, WaitCause::Dependencies | WaitCause::Nothing) => {
+                waits[wait.agent.index().min(log.agents())].push(*wait);
+            }
+            Entry::Service(service) if !service.is_held => services.push(*service),
+            _ => {}
         }
     }
+    services.order_by_key(|service| service.start);
     let (mut times, mut before): (_, Option<&Step>) = ([Time::ZERO; COUNT], None);
     for step in steps(facts, log) {
         let (spent, from) = (step.spent, before.map_or(Time::ZERO, |before| before.end));
@@ -61,16 +66,29 @@ pub(in crate::report) fn overheads(facts: &Facts, log: &Log) -> Vec<(String, f64
         };
         add_waits(step, step.start, step.end);
         // An agent that was only idle has waited for whatever held up the agent before it.
-        if !add_waits(step, from, step.start)
-            && let Some(before) = before
-        {
-            add_waits(before, from, step.start);
+        if !add_waits(step, from, step.start) && !before.is_some_and(|before| add_waits(before, from, step.start)) {
+            times[SERVICE] += served(&services, from, step.start);
         }
         before = Some(step);
     }
-    let whole = before.map_or(0.0, |last| last.end.as_secs()).max(1e-9);
+    let last = before.map_or(Time::ZERO, |last| last.end);
+    let end = services.iter().map(|service| service.end).fold(last, Time::max);
+    times[SERVICE] += served(&services, last, end);
+    let whole = end.as_secs().max(1e-9);
     let mut shares: Vec<_> =
         USES.iter().zip(times).map(|(of, time)| (of.name.to_owned(), time.as_secs() / whole)).collect();
     shares.order_by(|a, b| b.1.total_cmp(&a.1));
     shares
+}
+
+/// Returns how much of an interval is covered by services, which are in the order of their starts.
+fn served(services: &[Service], mut from: Time, to: Time) -> Time {
+    let mut sum = Time::ZERO;
+    for service in services {
+        let (start, end) = (service.start.max(from), service.end.min(to));
+        if start < end {
+            (sum, from) = (sum + (end - start), end);
+        }
+    }
+    sum
 }
