@@ -73,6 +73,10 @@ fn slow_every_command_speaks_every_format() {
                     let rows = reader.records().collect::<Result<Vec<_>, _>>();
                     assert!(!rows.unwrap_or_else(|e| panic!("brooks {line}: {e}")).is_empty(), "brooks {line}");
                 }
+                // One word is explained in prose.
+                "markdown" if line.starts_with("explain ") && !line.starts_with("explain --") => {
+                    assert!(out.starts_with("**"), "brooks {line}\n{out}");
+                }
                 "markdown" => assert!(out.contains("| -") || out.contains("|-"), "brooks {line}\n{out}"),
                 _ => assert!(!out.trim().is_empty(), "brooks {line}"),
             }

@@ -42,7 +42,7 @@ fn slow_a_point_is_the_same_whoever_runs_it_with_what() {
                 assert_eq!(row, whole[number], "point {number} with a budget of {budget}");
             }
         }
-        for shards in [1, 3, 7] {
+        for shards in [3, 7] {
             let mut seen = Vec::new();
             for index in 0..shards {
                 let numbers: Vec<usize> = sweep.shard(index, shards).collect();

@@ -167,7 +167,7 @@ fn scattered_points_are_pooled() {
         row.axes[2] = format!("0.{place:02}");
     }
     let page = page(&report(&sweep));
-    assert!(page.contains("they settle no choice") && !page.contains("The advice by"));
+    assert!(page.contains("no choice is settled") && !page.contains("The advice by"));
     assert_eq!(rows(&page), 18);
 }
 
