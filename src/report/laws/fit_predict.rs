@@ -91,7 +91,7 @@ pub(in crate::report) fn table(study: &Study, sizes: &[f64], y: &str) -> Table {
             share(one.parts.work),
             share(one.parts.contention),
             share(one.parts.coherency),
-            Cell::text(if one.is_beyond { "beyond what was measured" } else { "" }),
+            Cell::text(if one.is_beyond { "beyond the data" } else { "" }),
         ]);
     }
     let has_pairs = study.best().is_some_and(|fitted| fitted.fit.estimate("kappa").is_some());
