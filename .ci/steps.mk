@@ -1,7 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-# Long steps come first, so that the short ones fill the end.
-run := readme install-tools test playground lint python book web semver acceptance instructions langgraph baselines
-release := small-module samples fuzz-briefly library install
+run := readme install-tools test lint python playground book web acceptance instructions langgraph baselines semver
+release := small-module samples library install fuzz-briefly
 
 .PHONY: run release $(run) $(release)
 run: $(run)
@@ -12,11 +11,17 @@ python web acceptance instructions langgraph baselines: readme
 web: playground book
 baselines: test
 
-# These would only wait for the lock of the same build folder.
+# Only for speed. The longest chain shares one build folder and must start early; the other steps run beside it.
 lint: test
 python: lint
+playground book: readme
+acceptance: web
+instructions: acceptance
+langgraph: instructions
+semver: langgraph
 library: samples
 install: library
+fuzz-briefly: small-module
 
 SHELL := bash
 # Without MAKEFLAGS, cargo uses every core that the other step leaves idle.

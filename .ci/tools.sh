@@ -53,9 +53,11 @@ need_web() {
 
 need_semver_checks() {
     [ "$(cargo semver-checks --version 2>/dev/null)" = 'cargo-semver-checks 0.51.0' ] && return
-    # Optimising the tool takes longer than running it unoptimised.
+    # Optimising the tool takes longer than running it unoptimised. Its debug checks and unwinding only add to the build.
     cargo install --quiet --locked --debug --root "$tools" cargo-semver-checks@0.51.0 \
-        --config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false
+        --config 'profile.dev.package."*".opt-level=0' --config 'profile.dev.package."*".debug-assertions=false' \
+        --config 'profile.dev.package."*".overflow-checks=false' --config profile.dev.debug-assertions=false \
+        --config profile.dev.debug=false --config 'profile.dev.panic="abort"'
 }
 
 # steps run|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
