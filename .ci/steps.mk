@@ -1,5 +1,5 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools test lint python playground book web acceptance instructions langgraph baselines semver
+run := readme install-tools test python lint playground book web acceptance instructions langgraph baselines semver
 release := small-module samples library install fuzz-briefly
 
 .PHONY: run release $(run) $(release)
@@ -12,8 +12,8 @@ web: playground book
 baselines: test
 
 # Only for speed. The longest chain shares one build folder and must start early; the other steps run beside it.
-lint: test
-python: lint
+python: test
+lint: python
 playground book: readme
 acceptance: web
 instructions: acceptance
