@@ -288,10 +288,7 @@ fn predictions_are_the_curve_with_its_interval() {
     assert_eq!(format!("{share:.4}"), "0.0262");
     assert_eq!((&rows[1]["measured_range"], &rows[2]["measured_range"]), (&true.into(), &false.into()));
     let (_, text, _) = run("specsdm91.csv", &csv("load,throughput", SPECSDM91), "--predict 300");
-    assert!(
-        text.contains("  beyond the data") && text.contains("at load = 216: 8 % of the time is work"),
-        "{text}"
-    );
+    assert!(text.contains("  beyond the data") && text.contains("at load = 216: 8 % of the time is work"), "{text}");
     assert_eq!(run("t.csv", "n,time\n1,2\n2,1\n3,1\n", "--predict 0").0, 2);
 }
 
