@@ -55,7 +55,7 @@ pub(super) fn compare(console: &Console, CompareCommand { args, plan }: &Compare
         }
     }
     let is_plain = args.architectures.is_empty() && args.between.is_none();
-    let workflow = what_if::workflow_at(console, &file, &sizes, replications, is_plain)?;
+    let workflow = what_if::workflow_at(console, &file, &sizes, replications, &|_| is_plain)?;
     what_if::emit(console, workflow.as_ref(), &report, args.page.html.as_deref())?;
     let ask = |given: &ScenarioArgs| {
         let file = input.scenario(console, given)?;

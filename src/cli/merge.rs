@@ -6,6 +6,9 @@ use crate::cli::args::{Format, MergeArgs};
 use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::sweep::{self, FolderLock, PlanFile, Shard};
+use crate::cli::what_if::{self, WhatIfSweep};
+use crate::experiment::Sweep;
+use crate::scenario::ScenarioFile;
 
 pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     let mut shards: Vec<(PathBuf, PlanFile)> = Vec::new();
@@ -54,7 +57,12 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
         console.status(&format!("{} duplicate points had identical results", assembled.duplicates));
     }
     save_plan(plan.clone(), &args.output)?;
-    if console.format == Format::Json && !assembled.result.rows.is_empty() {
+    let workflow = carry_over_workflow(console, args, &plan)?.filter(|_| console.format != Format::Csv);
+    if let Some(file) = &workflow {
+        let (sweep, command) = (&Sweep::new(file, plan.replications), &repeat(plan.seed));
+        let what_if = WhatIfSweep { file, sweep, session: None, command };
+        what_if.report(&assembled.result, |report| console.emit(report, None))?;
+    } else if console.format == Format::Json && !assembled.result.rows.is_empty() {
         console.print_json(&sweep::stored_model::to_json(
             &assembled.result,
             &plan.focus,
@@ -65,6 +73,21 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
         sweep::show(console, &assembled.result, &plan.focus, &assembled.total, Some(&args.output), &repeat(plan.seed))?;
     }
     assembled.total.check_complete(args.require_complete)
+}
+
+/// Returns the workflow that the shards are of, if any, and stores it with their result.
+fn carry_over_workflow(console: &Console, args: &MergeArgs, plan: &PlanFile) -> Result<Option<ScenarioFile>, Failure> {
+    if let Some(file) = what_if::open_stored(&args.output, plan)? {
+        return Ok(Some(file));
+    }
+    // It lies beside the folders of the shards.
+    for folder in args.folders.iter().flat_map(|folder| [folder.clone(), folder.join("..")]) {
+        if let Some(file) = what_if::open_stored(&folder, plan)? {
+            what_if::store_workflow(console, &file, &what_if::stored_workflow(&args.output, &plan.plan))?;
+            return Ok(Some(file));
+        }
+    }
+    Ok(None)
 }
 
 /// Writes the plan of the whole sweep beside its result.

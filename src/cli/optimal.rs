@@ -13,6 +13,7 @@ use crate::experiment::optimal::{
     FIRST, LEAST_PILOT, MOST_TEAMS, Objective, OptimalProgress, OptimalQuestion, OptimalResult, Pays, optimal as find,
 };
 use crate::experiment::variant::Variant;
+use crate::prediction::what_if::WorkflowAnswer;
 use crate::problem::plural;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
 use crate::report;
@@ -45,10 +46,9 @@ pub(super) fn optimal(console: &Console, OptimalCommand { args, plan }: &Optimal
     let took = progress.finish().as_secs_f64();
     console.verbose(&format!("{} runs in {took:.2} s", answer.runs()));
     let picture = report::front_picture::to_svg(file.name(), &answer);
-    let more = [&args.between, &args.mix, &args.deadline, &args.budget, &args.value_of_time];
-    let is_plain = args.objective == Goal::Time && args.architectures.is_empty() && more.iter().all(|it| it.is_none());
     let replications = args.reps.unwrap_or_else(|| file.replications());
-    let workflow = what_if::workflow_at(console, &file, &answer.question.sizes, replications, is_plain)?;
+    let fit = |workflow: &mut WorkflowAnswer| fit_workflow(workflow, args, &answer);
+    let workflow = what_if::workflow_at(console, &file, &answer.question.sizes, replications, &fit)?;
     print(console, &file, &answer, workflow.as_ref(), args.page.html.as_deref(), picture.as_deref())?;
     tell_idle_settings(console, &input, args);
     if let Some(path) = &args.svg {
@@ -67,6 +67,19 @@ pub(super) fn optimal(console: &Console, OptimalCommand { args, plan }: &Optimal
         return Err(Failure::Inconclusive(message));
     }
     Ok(())
+}
+
+/// Makes the answer for a workflow advise what the user's goal and limits choose. Returns false if it cannot.
+fn fit_workflow(workflow: &mut WorkflowAnswer, args: &OptimalArgs, answer: &OptimalResult) -> bool {
+    if !args.architectures.is_empty() || args.between.is_some() || args.mix.is_some() {
+        return false;
+    }
+    let limits = [&args.deadline, &args.budget, &args.value_of_time];
+    if args.objective == Goal::Time && limits.iter().all(|limit| limit.is_none()) {
+        return true;
+    }
+    let reason = report::optimal::reason_for_concurrency(answer);
+    answer.advised().is_some_and(|(_, team)| workflow.choose(team.agents, reason))
 }
 
 /// Tells which settings make no difference to the smallest and the largest team of every variant.

@@ -7,12 +7,10 @@ use serde_json::Value;
 use crate::cli::args::ReportArgs;
 use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, command};
-use crate::cli::input::Input;
 use crate::cli::{sweep, what_if};
 use crate::commands::workflow_report;
 use crate::experiment::Sweep;
 use crate::experiment::advice::Focus;
-use crate::plan::ReadOptions;
 use crate::report::document::{Detail, Report, TableReport, WithFooter};
 use crate::report::footer;
 use crate::report::sweep_answer::SweepAnswer;
@@ -31,13 +29,9 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     if let Some(note) = plan.model_note() {
         console.note(&note);
     }
-    // The answer for a workflow takes a few more runs, so it needs this model.
-    let stored = what_if::stored_workflow(&args.folder, &plan.plan);
-    let workflow = if stored.is_file() && gathered.missing == 0 && plan.model_note().is_none() {
-        let file = Input::open(&stored.to_string_lossy(), ReadOptions::default())?.file;
-        workflow_report(&file, &Sweep::new(&file, plan.replications), &gathered.result, &command())?
-    } else {
-        None
+    let workflow = match what_if::open_stored(&args.folder, &plan)?.filter(|_| gathered.missing == 0) {
+        Some(file) => workflow_report(&file, &Sweep::new(&file, plan.replications), &gathered.result, &command())?,
+        None => None,
     };
     let how_to_finish = plan.how_to_finish();
     let origin = Provenance {

@@ -59,7 +59,7 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, diagram }: &RunCom
         if console.format == Format::Table { console.print(&story) } else { console.status(story.trim_end()) }
     }
     let diagnosed = DiagnosedRun::new(&report, &file);
-    let workflow = what_if::workflow_at(console, &file, &[scenario.team.len()], file.replications(), true)?;
+    let workflow = what_if::workflow_at(console, &file, &[scenario.team.len()], file.replications(), &|_| true)?;
     what_if::emit(console, workflow.as_ref(), &diagnosed, None)?;
     if workflow.is_some() && console.is_prose() && file.replications() > 1 {
         let (runs, ending, time) = (file.replications(), report.run.ending.name(), report.run.makespan);

@@ -3,10 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
+use crate::cli::input::Input;
+use crate::cli::sweep::PlanFile;
 use crate::cli::threads::on_threads;
 use crate::commands::workflow_report;
 use crate::experiment::{Sweep, SweepResult};
-use crate::prediction::what_if::RecordedSession;
+use crate::plan::ReadOptions;
+use crate::prediction::what_if::{RecordedSession, WorkflowAnswer};
 use crate::report::document::Report;
 use crate::report::recordings::what_if::{SessionReport, WhatIfReport};
 use crate::report::recordings::workflow::WorkflowReport;
@@ -45,27 +48,31 @@ impl WhatIfSweep<'_> {
     }
 }
 
-/// Returns the answer of `sweep` for these concurrencies, if `file` is a workflow. A question that `is_plain` asks nothing
-/// else; any other keeps its own answer, with a note.
+/// Returns the answer of `sweep` for these concurrencies, if `file` is a workflow and `fit` can make it answer the
+/// command's question. Wherever the command prints its own report, notes say what the recording cannot tell.
 pub(super) fn workflow_at(
     console: &Console,
     file: &ScenarioFile,
     sizes: &[impl ToString],
     replications: u64,
-    is_plain: bool,
+    fit: &dyn Fn(&mut WorkflowAnswer) -> bool,
 ) -> Result<Option<WorkflowReport>, Failure> {
-    if file.workflow().is_some() && !(is_plain && console.is_prose()) {
-        console.note(
-            "in a workflow, agents stands for the concurrency; brooks sweep also says what a recording cannot tell",
-        );
-    }
-    if file.workflow().is_none() || !is_plain {
+    if file.workflow().is_none() {
         return Ok(None);
     }
     let sizes: Vec<String> = sizes.iter().map(ToString::to_string).collect();
     let file = file.with(&[("sweep".to_owned(), format!("{{ agents: [{}] }}", sizes.join(", ")))])?;
     let sweep = Sweep::new(&file, replications);
-    Ok(on_threads(None, || workflow_report(&file, &sweep, &sweep.run(&|_| ())?, &repeat(file.seed())))??)
+    let report = on_threads(None, || workflow_report(&file, &sweep, &sweep.run(&|_| ())?, &repeat(file.seed())))??;
+    let Some(mut report) = report else { return Ok(None) };
+    let is_answer = fit(&mut report.answer);
+    if !(is_answer && console.is_prose()) {
+        console.note("in a workflow, agents stands for the concurrency");
+        for doubt in report.doubts() {
+            console.note(&doubt);
+        }
+    }
+    Ok(is_answer.then_some(report))
 }
 
 /// Shows people the answer for a workflow, if there is one. Programs always get the command's `own` report.
@@ -85,7 +92,16 @@ pub(super) fn stored_workflow(folder: &Path, plan: &str) -> PathBuf {
     folder.join(format!("workflow-{plan}.yaml"))
 }
 
-/// Stores a workflow beside the rows of its sweep, so that `brooks report` can give the same answer.
+/// Opens the workflow that a sweep has stored in `folder`. Its answer takes a few more runs, so it needs this model.
+pub(super) fn open_stored(folder: &Path, plan: &PlanFile) -> Result<Option<ScenarioFile>, Failure> {
+    let path = stored_workflow(folder, &plan.plan);
+    if !path.is_file() || plan.model_note().is_some() {
+        return Ok(None);
+    }
+    Ok(Some(Input::open(&path.to_string_lossy(), ReadOptions::default())?.file))
+}
+
+/// Stores a workflow beside the rows of its sweep, so that `report` and `merge` can give the same answer.
 pub(super) fn store_workflow(console: &Console, file: &ScenarioFile, path: &Path) -> CommandResult {
     const KEY: &str = "workload.workflow";
     let mut root = file.root().clone();

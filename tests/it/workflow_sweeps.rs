@@ -154,8 +154,48 @@ fn other_commands_give_the_answer_of_sweep() {
     assert_eq!(answer("sweep named.yaml -n 1,4 -o named"), answer("report named"));
     assert_eq!(answer("run t.jsonl -n 4"), answer("sweep t.jsonl -n 4"));
     assert_eq!(run(&folder, "run t.jsonl --format json").json()["metrics"]["llm_calls"], 6);
-    let limited = run(&folder, "optimal t.jsonl --deadline 8s --objective cost -r 100").exits(0);
-    assert!(limited.stderr.contains("stands for the concurrency"), "{}", limited.stderr);
+}
+
+#[test]
+fn merged_shards_give_the_answer_of_one_sweep() {
+    let folder = recording(&request(1, &MAP_REDUCE, false));
+    let answer = |line: &str| run(&folder, line).done().split("seed 1").next().expect("an answer").to_owned();
+    let sweep = answer("sweep t.jsonl");
+    for line in ["sweep t.jsonl --shard 1/2 -o a", "sweep t.jsonl --shard 2/2 -o b"] {
+        run(&folder, line).done();
+    }
+    let by_shard = "merge a/shard-0001-of-0002 b/shard-0002-of-0002 -o other";
+    for line in ["merge a b -o merged", "report merged", by_shard, "merge a b -o a"] {
+        assert_eq!(answer(line), sweep, "{line}");
+    }
+    let json = |line: &str| run(&folder, &format!("{line} --format json")).json();
+    assert_eq!(json("merge a b -o merged")["rows"], json("sweep t.jsonl")["rows"]);
+}
+
+#[test]
+fn optimal_chooses_a_concurrency_within_limits() {
+    let folder = recording(&request(1, &MAP_REDUCE, false));
+    // One slot takes 11 s, two take 7 s, and four take 5 s.
+    let text = run(&folder, "optimal t.jsonl --deadline 8s --objective cost -r 100").done();
+    assert!(text.starts_with("Use a concurrency of 2, the recorded one: 7.0"), "{text}");
+    assert!(text.contains("within a deadline of 8.0") && !text.contains("agents"), "{text}");
+    let text = run(&folder, "optimal t.jsonl --budget 1usd").done();
+    assert!(text.starts_with("Use a concurrency of 4") && text.contains("within a budget of $1.00 per run"), "{text}");
+}
+
+#[test]
+fn optimal_says_what_the_recording_cannot_tell() {
+    let calls = [("worker", 0.0, 2.0), ("worker", 2.0, 4.0), ("worker", 4.0, 6.0), ("worker", 6.0, 8.0)];
+    let folder = recording(&request(1, &calls, false));
+    let doubt = "cannot show which of them may overlap";
+    let said = |options: &str, code| {
+        let ended = run(&folder, &format!("optimal t.jsonl -n 1,4 {options}")).exits(code);
+        let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+        (words(&ended.stdout).contains(doubt), words(&ended.stderr).contains(doubt))
+    };
+    assert_eq!(said("--budget 1usd", 0), (true, false));
+    assert_eq!(said("--budget 1usd --format json", 0), (false, true));
+    assert_eq!(said("--deadline 1s", 1), (false, true));
 }
 
 #[test]

@@ -40,6 +40,8 @@ pub(crate) struct WorkflowAnswer {
     /// The most steps that can run at once at any point.
     pub(crate) widest: usize,
     pub(crate) gustafson: Option<GustafsonCheck>,
+    /// Why the advised row was chosen, if that was for the user's own goal.
+    pub(crate) reason: Option<String>,
 }
 
 pub(crate) struct WorkflowRow {
@@ -145,7 +147,17 @@ impl WorkflowAnswer {
             roles: workflow.roles(),
             widest,
             gustafson: GustafsonCheck::new(question, runs.and_then(|runs| runs.likely().find_map(Workflow::items))),
+            reason: None,
         }))
+    }
+
+    /// Advises this concurrency instead. Returns false under load, where a row's time is not that of the whole run.
+    pub(crate) fn choose(&mut self, concurrency: u32, reason: String) -> bool {
+        let [(curve, advised)] = &mut self.curves[..] else { return false };
+        let row = curve.iter().copied().find(|&row| self.result.rows[row].agents == concurrency);
+        let Some(row) = row.filter(|&row| self.rows[row].rate.is_none()) else { return false };
+        (*advised, self.reason) = (Some(row), Some(reason));
+        true
     }
 
     /// Returns the advised row of each curve that has one.

@@ -133,6 +133,25 @@ fn reason(answer: &OptimalResult) -> String {
     if has_limits { reason + " Only teams within the limits count." } else { reason }
 }
 
+/// Says by which goal and limits the concurrency of a workflow was chosen.
+pub(crate) fn reason_for_concurrency(answer: &OptimalResult) -> String {
+    let question = &answer.question;
+    let goal = match question.objective {
+        Objective::Time if question.deadline.is_none() => "the shortest time".to_owned(),
+        Objective::Time | Objective::Cost => "the lowest cost".to_owned(),
+        Objective::Quality => "the highest quality".to_owned(),
+        Objective::CostWithTime => {
+            format!("the lowest cost with time valued at {} an hour", cost(3600.0 * question.pays.second(), true))
+        }
+    };
+    let on_time = number::percent_of(question.on_time);
+    let deadline = question.deadline.map(|it| format!("a deadline of {} in {on_time} of runs", number::seconds(it)));
+    let budget = question.budget.map(|it| format!("a budget of {} per run", cost(it, answer.has_prices)));
+    let limits: Vec<String> = deadline.into_iter().chain(budget).collect();
+    let within = if limits.is_empty() { String::new() } else { format!(" within {}", listed(&limits)) };
+    format!("It was chosen for {goal}{within}. Of equally good ones, it is the lowest concurrency.")
+}
+
 /// Returns true for one agent that does not work as one alone does, as it reviews its own work.
 fn is_special(answer: &OptimalResult, advised: usize) -> bool {
     let same = |index: usize| match answer.teams[index].standing {

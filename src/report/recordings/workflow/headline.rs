@@ -46,7 +46,7 @@ impl WorkflowWording<'_> {
                 vec![unreliable(&recorded.reproduction, "a concurrency of")]
             }
             (_, [(curve, advised)]) => {
-                let why = advised.and_then(|row| self.why_not_faster(curve, row));
+                let why = answer.reason.clone().or_else(|| self.why_not_faster(curve, (*advised)?));
                 [self.advice(curve, *advised)].into_iter().chain(why).collect()
             }
             _ => vec![self.overview()],
@@ -64,6 +64,12 @@ impl WorkflowWording<'_> {
             add(capacity, self.steady_rate() > answer.rows[0].sustained);
         }
         lines
+    }
+
+    /// Returns what the recording cannot tell.
+    pub(super) fn doubts(&self) -> impl Iterator<Item = String> + use<> {
+        let missed = self.answer.recorded.as_ref().filter(|_| self.answer.is_unreliable());
+        missed.map(|recorded| unreliable(&recorded.reproduction, "a concurrency of")).into_iter().chain(self.doubt())
     }
 
     /// Returns the advised rows with the lowest and the highest value.

@@ -42,6 +42,11 @@ impl WorkflowReport {
         WorkflowWording { answer: &self.answer }
     }
 
+    /// Returns what the recording cannot tell.
+    pub(crate) fn doubts(&self) -> impl Iterator<Item = String> + use<> {
+        self.wording().doubts()
+    }
+
     /// Returns the advised row under the median conditions.
     fn studied(&self) -> Option<usize> {
         self.answer.advised().nth(self.answer.advised().count() / 2)
