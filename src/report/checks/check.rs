@@ -133,7 +133,11 @@ pub fn overall_of(status: ClaimStatus) -> Overall {
 
 fn verdict_of_points(checked: &Checked) -> String {
     let all = checked.points.len();
-    let points = if all == 1 { "its point".to_owned() } else { format!("all {all} points") };
+    let points = match all {
+        1 => "its point".to_owned(),
+        2 => "both points".to_owned(),
+        _ => format!("all {all} points"),
+    };
     let (worse, better) = (checked.count(CheckVerdict::Worse), checked.count(CheckVerdict::Better));
     let (open, identical) = (checked.count(CheckVerdict::Inconclusive), checked.count(CheckVerdict::Identical));
     let of = |count: usize| format!("{count} of {all} points");
@@ -161,6 +165,7 @@ fn verdict_of_claims(claims: &[AssertOutcome]) -> String {
     let listed = |status: ClaimStatus| with(status).map(claim_name).collect::<Vec<_>>().join("; ");
     match (with(ClaimStatus::Violated).count(), with(ClaimStatus::Inconclusive).count(), claims.len()) {
         (0, 0, 1) => "its claim holds".to_owned(),
+        (0, 0, 2) => "both claims hold".to_owned(),
         (0, 0, all) => format!("all {all} claims hold"),
         (0, open, _) => format!("{} inconclusive: {}", plural(open, "claim"), listed(ClaimStatus::Inconclusive)),
         (violated, ..) => format!("{} violated: {}", plural(violated, "claim"), listed(ClaimStatus::Violated)),
