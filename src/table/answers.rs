@@ -158,6 +158,11 @@ pub(crate) fn read(file: &SourceFile, reading: &mut ImportContext) -> Vec<Graded
     let wanted: Vec<String> = chosen.iter().flatten().map(|name| (*name).clone()).collect();
     let mut rows = AnswerRows { path: &file.path, table: format::read(file, &wanted, reading), chosen };
     rows.settle_numbers(reading);
+    let is_named = |row: usize| rows.text(row, AnswerColumn::Model).is_some();
+    let has_models = (0..rows.table.rows()).any(is_named);
+    if let Some(name) = chosen[AnswerColumn::Model as usize].filter(|_| !has_models) {
+        reading.note(format!("the column {name} is empty, so all answers count as those of one model"));
+    }
     let totals = totals::single(&rows.table.totals);
     if !totals.is_empty() {
         reading.note(totals::left_out(&totals));
@@ -165,7 +170,7 @@ pub(crate) fn read(file: &SourceFile, reading: &mut ImportContext) -> Vec<Graded
     let (mut answers, mut ungraded) = (Vec::new(), 0);
     for row in (0..rows.table.rows()).filter(|&row| !totals.contains(&rows.table.positions[row])) {
         match rows.text(row, AnswerColumn::Right) {
-            Some(verdict) => answers.extend(rows.answer(row, &verdict, reading)),
+            Some(verdict) => answers.extend(rows.answer(row, &verdict, has_models, reading)),
             None => ungraded += 1,
         }
     }
@@ -257,12 +262,12 @@ impl AnswerRows<'_> {
         amount
     }
 
-    fn answer(&self, row: usize, verdict: &str, reading: &mut ImportContext) -> Option<GradedAnswer> {
+    fn answer(&self, row: usize, verdict: &str, has_models: bool, reading: &mut ImportContext) -> Option<GradedAnswer> {
         let (task, model) = (self.text(row, AnswerColumn::Task), self.text(row, AnswerColumn::Model));
         let is_right = grade(verdict);
         for (is_missing, column, expected) in [
             (task.is_none(), AnswerColumn::Task, "the name of a task, of at most 512 bytes"),
-            (model.is_none() && self.place(AnswerColumn::Model).is_some(), AnswerColumn::Model, "the name of a model"),
+            (model.is_none() && has_models, AnswerColumn::Model, "the name of a model"),
             (is_right.is_none(), AnswerColumn::Right, "right or wrong: 1 or 0, true or false, C or I"),
         ] {
             if is_missing {

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use brooks::commands::sweep_pilot;
+use brooks::commands::{open_inspect_pilot, sweep_pilot};
 use brooks::scaling::voting::majority_beta;
 use brooks::{ScenarioFile, no_files};
 use serde_json::{Value, json};
@@ -211,6 +211,21 @@ fn an_inspect_log_with_epochs_is_a_pilot() {
     let of_log = run("sweep", ("log.json", &log), &[&options[..], &["--format", "json"]].concat()).json();
     assert_eq!(column(&of_log, "quality.mean"), column(&sweep(&pilot(tasks), &options), "quality.mean"));
     assert_eq!(column(&of_log, "tokens_per_task"), [100.0, 500.0]);
+    let open = |text: &str| open_inspect_pilot("log.json", text.into(), &no_files()).expect("valid");
+    let answer = sweep_pilot(&open(&log).expect("a pilot"), "").expect("valid").expect("a pilot");
+    assert_eq!(answer["fits"][0]["error_rate"], 0.5);
+    assert!(open(&log.replace(r#""epoch":2"#, r#""epoch":1"#)).is_none());
+}
+
+#[test]
+fn an_empty_model_column_is_one_model_but_a_gap_in_it_is_an_error() {
+    let named = pilot("aa ab bb ac");
+    let ran = run("sweep", ("a.csv", &named.replace(",m,", ",,")), &["--format", "json"]).exits(0);
+    let answer: Value = serde_json::from_str(&ran.stdout).expect("JSON");
+    assert_eq!(column(&answer, "quality.mean"), column(&sweep(&named, &[]), "quality.mean"));
+    assert!(ran.stderr.contains("the column model is empty"), "{}", ran.stderr);
+    let ran = run("sweep", ("a.csv", &named.replacen(",m,", ",,", 1)), &[]).exits(2);
+    assert!(ran.stderr.contains("a.csv:2: model: no value"), "{}", ran.stderr);
 }
 
 #[test]

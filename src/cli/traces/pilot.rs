@@ -4,16 +4,13 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::architecture::Registry;
 use crate::cli::console::Failure;
 use crate::cli::fit;
 use crate::cli::traces::file_ends::FileEnds;
+use crate::commands::InspectAnswers;
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
-use crate::scenario::pilot::Pilot;
-use crate::table::ImportContext;
 use crate::trace::import::find;
-use crate::trace::import::inspect::answers::graded_answers;
 
 /// Returns true if one of these `PATH=VALUE` arguments is about votes.
 pub(in crate::cli) fn asks_for_votes<'a>(mut changes: impl Iterator<Item = &'a String>) -> bool {
@@ -27,17 +24,11 @@ pub(in crate::cli) fn of_inspect_logs(name: &str, files: &Files) -> Result<Optio
     logs.push(path.to_owned());
     logs.retain(|log| log.is_file() && is_inspect_log(log));
     logs.sort();
-    let (mut reading, mut answers, mut has_epochs) = (ImportContext::default(), Vec::new(), false);
+    let mut answers = InspectAnswers::default();
     for log in &logs {
-        let (own, is_repeated) = graded_answers(&fit::table(log)?, &mut reading);
-        answers.extend(own);
-        has_epochs |= is_repeated;
+        answers.add(&fit::table(log)?);
     }
-    if !has_epochs {
-        return Ok(None);
-    }
-    let pilot = Pilot::new(name.trim_end_matches('/'), &answers, reading)?;
-    Ok(Some(ScenarioFile::of_pilot(pilot, files, Registry::default())?))
+    Ok(answers.into_pilot(name.trim_end_matches('/'), files)?)
 }
 
 fn is_inspect_log(path: &Path) -> bool {

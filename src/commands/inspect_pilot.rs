@@ -1,0 +1,47 @@
+//! Inspect logs with several epochs, read as a pilot.
+
+use crate::architecture::Registry;
+use crate::problem::Problems;
+use crate::scenario::ScenarioFile;
+use crate::scenario::library::Files;
+use crate::scenario::pilot::Pilot;
+use crate::table::answers::GradedAnswer;
+use crate::table::{ImportContext, SourceFile};
+use crate::trace::import::inspect::answers::graded_answers;
+
+/// The graded answers of the Inspect logs that have been read so far.
+#[derive(Default)]
+pub(crate) struct InspectAnswers {
+    reading: ImportContext,
+    answers: Vec<GradedAnswer>,
+    has_epochs: bool,
+}
+
+impl InspectAnswers {
+    pub(crate) fn add(&mut self, log: &SourceFile) {
+        let (answers, has_epochs) = graded_answers(log, &mut self.reading);
+        self.answers.extend(answers);
+        self.has_epochs |= has_epochs;
+    }
+
+    /// Returns `None` unless some log has several epochs.
+    pub(crate) fn into_pilot(self, name: &str, files: &Files) -> Result<Option<ScenarioFile>, Problems> {
+        if !self.has_epochs {
+            return Ok(None);
+        }
+        let pilot = Pilot::new(name, &self.answers, self.reading)?;
+        ScenarioFile::of_pilot(pilot, files, Registry::default()).map(Some)
+    }
+}
+
+/// Opens an Inspect log with several epochs as a pilot for [`sweep_pilot`](super::sweep_pilot), and returns `None` for any other file.
+/// `files` reads the files that later settings name.
+///
+/// # Errors
+///
+/// If the log is damaged, or has graded answers to fewer than two samples.
+pub fn open_inspect_pilot(name: &str, bytes: Vec<u8>, files: &Files) -> Result<Option<ScenarioFile>, Problems> {
+    let mut answers = InspectAnswers::default();
+    answers.add(&SourceFile { path: name.to_owned(), bytes });
+    answers.into_pilot(name, files)
+}
