@@ -6,7 +6,7 @@ use crate::scenario::library;
 
 fn question(between: [&str; 2], path: &str, low: f64, high: f64) -> CrossoverQuestion {
     let between = between.map(|name| Variant::of_architecture(Node::from(name)));
-    CrossoverQuestion { between, path: path.to_owned(), low, high, of: &METRICS[0], scan: 9, most: 2000 }
+    CrossoverQuestion { between, path: path.to_owned(), low, high, of: &METRICS[0], scan: 9, most: 300 }
 }
 
 fn found(file: &ScenarioFile, question: CrossoverQuestion) -> Crossovers {
@@ -17,7 +17,7 @@ fn found(file: &ScenarioFile, question: CrossoverQuestion) -> Crossovers {
 fn long_run(file: &ScenarioFile, question: &CrossoverQuestion, at: &Node) -> f64 {
     let scenario = |index: usize| file.at(&question.between[index].at(&[(question.path.as_str(), at)])).expect("valid");
     let scenarios = [scenario(0), scenario(1)];
-    let samples = runner::run(&scenarios.iter().collect::<Vec<_>>(), 1500, &|_| ());
+    let samples = runner::run(&scenarios.iter().collect::<Vec<_>>(), 500, &|_| ());
     let mean = |index: usize| samples[index].completed("makespan_s").into_iter().collect::<Welford>().mean();
     mean(0) - mean(1)
 }

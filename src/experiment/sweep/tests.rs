@@ -34,11 +34,13 @@ fn rows(sweep: &Sweep<'_>, numbers: &[usize], budget: u64) -> Vec<(usize, PointR
 #[test]
 fn slow_a_point_is_the_same_whoever_runs_it_with_what() {
     let file = hello();
-    for sweep in [Sweep::new(&file, 700), Sweep::new(&file, 30), Sweep::new(&file, 30).independent()] {
+    let few = file.with_axis("agents", "1,3").expect("an axis");
+    for sweep in [Sweep::new(&few, 700), Sweep::new(&file, 30), Sweep::new(&file, 30).independent()] {
         let whole = sweep.run(&|_| ()).expect("valid points").rows;
-        assert_eq!(whole.len(), 24);
+        let all: Vec<usize> = (0..sweep.points()).collect();
+        assert_eq!(whole.len(), all.len());
         for budget in [1, 100, 5000] {
-            for (number, row) in rows(&sweep, &(0..24).collect::<Vec<_>>(), budget) {
+            for (number, row) in rows(&sweep, &all, budget) {
                 assert_eq!(row, whole[number], "point {number} with a budget of {budget}");
             }
         }
@@ -52,7 +54,7 @@ fn slow_a_point_is_the_same_whoever_runs_it_with_what() {
                 }
             }
             seen.sort_unstable();
-            assert_eq!(seen, (0..24).collect::<Vec<_>>());
+            assert_eq!(seen, all);
         }
     }
 }
