@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::Path;
 
+use brooks::commands::open_inspect_pilot;
+use brooks::scenario::PriceFile;
 use brooks::trace::import::IMPORTERS;
 use brooks_fuzz::MARK;
 
@@ -66,6 +68,20 @@ const CHATS: [(&str, &str); 7] = [
     ),
 ];
 
+/// A price file in brooks's own format, and in those of `LiteLLM` and models.dev.
+const PRICES: [&str; 3] = [
+    "date: 2026-01-01\nmodels:\n  m: { input: 3, output: 15, cached_input: 0.3 }\n",
+    r#"{"m":{"litellm_provider":"p","input_cost_per_token":3e-6,"output_cost_per_token":1.5e-5,
+"input_cost_per_token_above_200k_tokens":6e-6,"tiered_pricing":[{"range":[0,9]},{"range":[9,99],"input_cost_per_token":1e-6}]}}"#,
+    r#"{"p":{"models":{"m":{"cost":{"input":3,"output":15,"cache_read":0.3,"tiers":[{"tier":{"size":9},"input":6}]}}}}}"#,
+];
+
+/// Two epochs of two samples.
+const INSPECT_PILOT: &str = r#"{"eval":{"task":"t","model":"m"},"results":{"scores":[{"scorer":"s"}]},"samples":[
+{"id":1,"epoch":1,"scores":{"s":{"value":"C","answer":"a"}},"model_usage":{"m":{"input_tokens":3,"output_tokens":7}}},
+{"id":1,"epoch":2,"scores":{"s":{"value":"I","answer":"b"}},"working_time":2},
+{"id":2,"epoch":1,"scores":{"s":{"value":1,"answer":"a"}}},{"id":2,"epoch":2,"scores":{"s":{"value":0.5}}}]}"#;
+
 /// Stands in for the fuzzer: the library is instrumented, and this program counts nothing.
 #[unsafe(no_mangle)]
 extern "C" fn __sanitizer_cov_8bit_counters_init(_start: *const u8, _end: *const u8) {}
@@ -127,6 +143,13 @@ fn main() -> std::io::Result<()> {
     }
     let answers = "1,a,x,1,90\n1,a,y,0,80\n1,b,x,1,9\n1,b,x,1,8\n2,a,x,0,70\n2,a,x,0,60\n2,b,y,1,7\n2,b,z,0,9\n";
     put("scenario", "pilot.csv", format!("task,model,answer,right,output_tokens\n{answers}").as_bytes())?;
+    let pilot = open_inspect_pilot("f", INSPECT_PILOT.into(), &brooks::no_files());
+    assert!(matches!(pilot, Ok(Some(_))), "the seed is no pilot");
+    put("scenario", "inspect.json", INSPECT_PILOT.as_bytes())?;
+    for (index, text) in PRICES.iter().enumerate() {
+        assert!(PriceFile::parse("p", text.as_bytes()).is_ok_and(|file| file.of("m").is_some()), "no price in {text}");
+        put("prices", &format!("format-{index}"), text.as_bytes())?;
+    }
     put("measurements", "times.csv", b"agents,makespan_s\n1,100\n2,55\n4,31\n8,24\n")?;
     put("measurements", "times.json", br#"[{"agents":1,"time":9},{"agents":2,"time":5},{"agents":4,"time":3}]"#)?;
     put("plan", "web-shop.md", &fs::read(root.join("../scenarios/plans/web-shop.md"))?)?;

@@ -1,22 +1,38 @@
 //! Files that are no recordings: scenarios, tables of measurements, baselines, parts of sweeps, learned profiles. Whatever
 //! the bytes are, they are read, or refused with a message; and what is read and written again is the same.
 
+use brooks::commands::open_inspect_pilot;
 use brooks::experiment::baseline::file as baseline_file;
 use brooks::experiment::measured_curves;
 use brooks::experiment::sweep::part as sweep_part;
 use brooks::problem::Problems;
 use brooks::scaling::study::StudyOptions;
 use brooks::scenario::learned_profile::LearnedProfile;
-use brooks::scenario::{ScenarioFile, library};
+use brooks::scenario::{PriceFile, ScenarioFile, library};
 use brooks::simulation;
 use brooks::table::measurements::Columns;
 
 /// Largest team and workload that is simulated.
 const MOST: usize = 64;
 
-/// Reads a scenario, or a pilot's table of graded answers.
+/// Reads a scenario, or a pilot as a table of graded answers or an Inspect log.
 pub fn scenario(bytes: &[u8]) {
     run(ScenarioFile::parse("f", bytes, &library::no_files()));
+    if let Some(pilot) = open_inspect_pilot("f", bytes.to_vec(), &library::no_files()).transpose() {
+        run(pilot);
+    }
+}
+
+/// Reads a price file. Every price that it gives is a number, and none is negative.
+pub fn prices(bytes: &[u8]) {
+    match PriceFile::parse("p", bytes) {
+        Ok(file) => {
+            for prices in ["m", "p/m", "m-20260101"].into_iter().filter_map(|model| file.of(model)) {
+                assert!([prices.input, prices.output].iter().all(|price| price.is_finite() && *price >= 0.0));
+            }
+        }
+        Err(problems) => told(&problems),
+    }
 }
 
 /// Runs a scenario if it is small, with few calls.

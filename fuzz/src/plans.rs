@@ -1,6 +1,6 @@
 //! Plans: any bytes are rejected with a message, or give a valid task graph that survives the way through a scenario.
 
-use brooks::plan::{Plan, PlanTask, ReadOptions, Reading};
+use brooks::plan::{FinishedTasks, Plan, PlanTask, ReadOptions, Reading};
 use brooks::problem::Problems;
 use brooks::scenario::{ScenarioFile, library};
 use brooks::workload::{TaskGraph, TaskSpec};
@@ -28,9 +28,11 @@ pub const SEEDS: &[&str] = &[
     "development_status:\n  epic-1: backlog\n  1-1-a: done\n  1-2-b: backlog\n",
     "#### Task Group 1: a\n**Dependencies:** None\n- [ ] 1.1 b\n#### Task Group 2: c\n**Dependencies:** Task Group 1\n- [ ] 2.1 d\n",
     "---\nname: a\nparallel: true\n---\0---\nname: b\ndepends_on: [001]\n---",
+    "id,time,finished\na,20 min,2026-03-01T10:00:00Z\nb,1h 5m,2026-03-01T12:00:00Z\nc,,\n",
 ];
 
-/// Reads the bytes as a file of each kind, and as a folder whose two files are separated by a zero byte.
+/// Reads the bytes as a plan of each kind, as a folder whose two files are separated by a zero byte, and as a table of
+/// finished tasks.
 pub fn plan(bytes: &[u8]) {
     let varied = ReadOptions::new(true, Reading::ALL[bytes.len() % Reading::ALL.len()]);
     for name in ["p.md", "p.csv", "p.jsonl", "p.yaml"] {
@@ -50,6 +52,9 @@ pub fn plan(bytes: &[u8]) {
             None => Err("not found".to_owned()),
         };
         check(Plan::open("p", &read, ReadOptions::default()));
+    }
+    if let Err(problems) = FinishedTasks::parse("h.csv", bytes) {
+        assert!(!problems.is_empty());
     }
 }
 
