@@ -1,27 +1,23 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
-run := readme install-tools test python lint playground book web acceptance instructions langgraph baselines semver
-release := small-module samples library install fuzz-briefly
+run := readme install-tools semver test python playground book web lint acceptance langgraph baselines
+release := optimised samples small-module fuzz-briefly install instructions library
 
 .PHONY: run release $(run) $(release)
 run: $(run)
 release: $(release)
 
-test playground lint python book web acceptance instructions: install-tools
-python web acceptance instructions langgraph baselines: readme
+test playground lint python book web acceptance: install-tools
+python web acceptance langgraph baselines: readme
 web: playground book
-baselines: test
+small-module install instructions: optimised
 
-# Only for speed. The longest chain shares one build folder and must start early; the other steps run beside it.
+# Only for speed: two chains of long steps, and then the short ones wherever a core is free.
+test: readme
 python: test
-lint: python
-playground book: readme
-acceptance: web
-instructions: acceptance
-langgraph: instructions
-semver: langgraph
-library: samples
-install: library
-fuzz-briefly: small-module
+playground book: semver
+lint acceptance langgraph baselines: web
+fuzz-briefly: samples
+install instructions library: small-module
 
 SHELL := bash
 # Without MAKEFLAGS, cargo uses every core that the other step leaves idle.

@@ -5,7 +5,7 @@
 export RELEASE=bcd8bce
 export CARGO_TERM_COLOR=never CARGO_INCREMENTAL="${CARGO_INCREMENTAL:-0}"
 export BROOKS_ROOT="$PWD"
-export BROOKS_BIN="${BROOKS_BIN:-$PWD/target/release/brooks}"
+export BROOKS_BIN="${BROOKS_BIN:-$PWD/target/debug/brooks}"
 tools="${BROOKS_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/brooks-ci}"
 export PATH="$tools/python/bin:$tools/bin:$PATH"
 mkdir -p "$tools/bin" target
@@ -53,8 +53,10 @@ need_web() {
 
 need_semver_checks() {
     [ "$(cargo semver-checks --version 2>/dev/null)" = 'cargo-semver-checks 0.51.0' ] && return
-    # Optimising the tool takes longer than running it unoptimised. Its debug checks and unwinding only add to the build.
-    cargo install --quiet --locked --debug --root "$tools" cargo-semver-checks@0.51.0 \
+    # Optimising the tool takes longer than running it unoptimised. Its debug checks and unwinding only add to the build,
+    # and with the hint, the unused parts of its dependencies get no machine code.
+    RUSTC_BOOTSTRAP=1 RUSTFLAGS='-Zhint-mostly-unused -Zub-checks=no' \
+        cargo install --quiet --locked --debug --root "$tools" cargo-semver-checks@0.51.0 \
         --config 'profile.dev.package."*".opt-level=0' --config 'profile.dev.package."*".debug-assertions=false' \
         --config 'profile.dev.package."*".overflow-checks=false' --config profile.dev.debug-assertions=false \
         --config profile.dev.debug=false --config 'profile.dev.panic="abort"'
@@ -66,17 +68,20 @@ steps() {
     make --no-builtin-rules --jobs 2 --keep-going --output-sync --file .ci/steps.mk "$1"
 }
 
+# thrifty COMMAND.. builds with the savings of .ci/test-rustc.
+thrifty() { RUSTC_WORKSPACE_WRAPPER="$PWD/.ci/test-rustc" "$@"; }
+
 # run_tests ARGUMENT.. is cargo test with the same random cases each time.
-run_tests() {
-    RUSTC_WORKSPACE_WRAPPER="$PWD/.ci/test-rustc" PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}" \
-        cargo test --locked --no-fail-fast "$@"
-}
+run_tests() { PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}" thrifty cargo test --locked --no-fail-fast "$@"; }
+
+# checking COMMAND.. is for builds without machine code. They share their dependencies, and do not wait for the other builds.
+checking() { CARGO_TARGET_DIR="$BROOKS_ROOT/target/check" CARGO_PROFILE_DEV_OPT_LEVEL=0 "$@"; }
 
 # linted COMMAND.. runs clippy on a side crate as part of its build, which saves a second pass over brooks.
 linted() { RUSTC_WORKSPACE_WRAPPER="$(rustup which clippy-driver)" "$@"; }
 
 need_binary() {
-    [ -x "$BROOKS_BIN" ] || fail "$BROOKS_BIN is missing: run cargo build --release, or set BROOKS_BIN"
+    [ -x "$BROOKS_BIN" ] || fail "$BROOKS_BIN is missing: run .ci/readme, or set BROOKS_BIN"
 }
 
 need_data() {

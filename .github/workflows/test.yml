@@ -20,7 +20,7 @@ jobs:
       - name: List what this workflow omits
         run: |
           {
-            echo 'Only .ci/run runs the acceptance cases, the instruction counts, the Ray partition test,'
+            echo 'Only .ci/run runs the acceptance cases, the Ray partition test,'
             echo 'and these tests, which need recorded data or Python:'
             cargo test --locked --quiet -- --ignored --list | sed -n 's/^\(.*\): test$/- \1/p'
           } >>"$GITHUB_STEP_SUMMARY"
@@ -41,7 +41,7 @@ jobs:
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - uses: Swatinem/rust-cache@v2
       - uses: mamba-org/setup-micromamba@v3
-      - run: cargo build --release --locked
+      - run: .ci/readme
       - run: .ci/lint
       - run: .ci/semver
       - run: .ci/python --ignore tests/test_ray_cut_off.py
