@@ -23,6 +23,14 @@ struct RelationPhrase {
     reaches_far: bool,
 }
 
+/// A relation that a text states.
+struct Statement {
+    /// The issue that it is about, if that is not the text's own.
+    subject: Option<String>,
+    relation: IssueRelation,
+    object: String,
+}
+
 /// Words that may stand in a list of references.
 const FILLERS: &[&str] = &["", "and", "on", "by", "for", "issue", "issues", "task", "tasks", "ticket", "x"];
 /// Words after which references mean something else.
@@ -38,9 +46,15 @@ pub(super) fn add_links(
     localize: &mut dyn FnMut(usize, String) -> String,
 ) {
     let mut parents = BTreeMap::new();
-    for (index, (entry, body)) in entries.iter_mut().zip(bodies).enumerate() {
-        for (relation, id) in relations(body, &entry.id, ids) {
-            let link = Link { id: localize(index, id), line: entry.line };
+    let positions: BTreeMap<String, usize> = entries.iter().map(|entry| entry.id.clone()).zip(0..).collect();
+    for (index, body) in bodies.iter().enumerate() {
+        for Statement { subject, relation, object } in relations(body, &entries[index].id, ids) {
+            let link = Link { id: localize(index, object), line: entries[index].line };
+            // An issue that is not in the plan has no place in its order.
+            let Some(at) = subject.map_or(Some(index), |id| positions.get(&localize(index, id)).copied()) else {
+                continue;
+            };
+            let entry = &mut entries[at];
             match relation {
                 _ if link.id == entry.id => {}
                 IssueRelation::WaitsFor => entry.depends_on.push(link),
@@ -57,14 +71,19 @@ pub(super) fn add_links(
 
 /// Returns the references to the issues that a text says `own` waits for.
 pub(super) fn blockers(text: &str, own: &str, ids: &BTreeSet<String>) -> impl Iterator<Item = String> + use<> {
-    relations(text, own, ids).into_iter().filter(|(relation, _)| *relation == IssueRelation::WaitsFor).map(|(_, id)| id)
+    let is_blocker = |it: &Statement| it.subject.is_none() && it.relation == IssueRelation::WaitsFor;
+    relations(text, own, ids).into_iter().filter(is_blocker).map(|it| it.object)
 }
 
-fn relations(body: &str, own: &str, ids: &BTreeSet<String>) -> Vec<(IssueRelation, String)> {
+fn relations(body: &str, own: &str, ids: &BTreeSet<String>) -> Vec<Statement> {
     let (mut found, mut section, mut header) = (Vec::new(), None, Vec::new());
+    let mut of_others = Vec::new();
     for line in visible_lines(body) {
         if let Some(cells) = table_cells(&line) {
-            found.extend(table_row(&cells, &mut header, own, ids));
+            match table_row(&cells, &mut header, own, ids) {
+                (None, row) => found.extend(row),
+                (subject, row) => of_others.extend(row.into_iter().map(|it| (subject.clone(), it))),
+            }
             section = None;
             continue;
         }
@@ -90,7 +109,8 @@ fn relations(body: &str, own: &str, ids: &BTreeSet<String>) -> Vec<(IssueRelatio
     // One checkbox with a reference is more likely a step than the list of a tracking issue.
     let is_tracking = found.iter().filter(|(relation, _)| *relation == IssueRelation::Contains).count() > 1;
     found.retain(|(relation, _)| is_tracking || *relation != IssueRelation::Contains);
-    found
+    let all = found.into_iter().map(|it| (None, it)).chain(of_others);
+    all.map(|(subject, (relation, object))| Statement { subject, relation, object }).collect()
 }
 
 fn words_of(line: &str) -> Vec<&str> {
@@ -98,12 +118,13 @@ fn words_of(line: &str) -> Vec<&str> {
 }
 
 /// Reads a row of a table. A cell is labelled by the phrase alone to its left, or else by that in the `header`.
+/// Returns the other issue that the row is about, if any, and the relations.
 fn table_row(
     cells: &[&str],
     header: &mut Vec<Option<RelationPhrase>>,
     own: &str,
     ids: &BTreeSet<String>,
-) -> Vec<(IssueRelation, String)> {
+) -> (Option<String>, Vec<(IssueRelation, String)>) {
     let references = |cell: &str| -> Vec<String> {
         words_of(&cell.replace("<br>", " ")).iter().filter_map(|word| reference(word, "", own, ids)).collect()
     };
@@ -121,16 +142,14 @@ fn table_row(
         && (header.is_empty() || labels.iter().flatten().count() > 1)
     {
         *header = labels;
-        return Vec::new();
+        return (None, Vec::new());
     }
     header.resize(header.len().max(cells.len()), None);
     // A row that starts with another issue states the dependencies of that one.
     let subject = references(cells[0]).into_iter().next().filter(|_| header[0].is_none());
     let mut found = Vec::new();
     scan(&words_of(cells[0]), None, own, ids, &mut found);
-    if found.is_empty() && subject.is_some_and(|id| own.rsplit('#').next() != Some(&id)) {
-        return Vec::new();
-    }
+    let subject = subject.filter(|id| found.is_empty() && own.rsplit('#').next() != Some(id));
     found.clear();
     for (column, cell) in cells.iter().enumerate() {
         let mut start = column.checked_sub(1).and_then(|left| labels[left]).or(header[column]);
@@ -139,7 +158,7 @@ fn table_row(
             start = label(&line).or(start);
         }
     }
-    found
+    (subject, found)
 }
 
 /// Reads the references of one line. Returns the phrase that is in force at its end.

@@ -50,7 +50,7 @@ fn a_table_in_a_description_keeps_the_direction_of_its_labels() {
         assert_eq!(read, ("A-1 A-2<A-3 A-3<A-1".to_owned(), String::new()), "{description}");
     }
     let of_others = table(&[&["Issue", "Depends on"], &["A-2", "A-1"]]);
-    assert_eq!(read("a.json", &jira("description", of_others)).0, "A-1 A-2 A-3");
+    assert_eq!(read("a.json", &jira("description", of_others)).0, "A-1 A-2<A-1 A-3");
 }
 
 #[test]

@@ -133,3 +133,15 @@ fn linear_leaves_out_archived_issues_and_follows_addresses() {
         ("E-1 E-4<E-1", "linear.csv:4: left out as archived: 1 unfinished issue")
     );
 }
+
+#[test]
+fn table_row_about_another_issue_orders_that_issue() {
+    for (body, shape) in [
+        ("| Issue | Depends on |\n|---|---|\n| #2 | #1 |\n| #1 | none |", "1 2<1 3"),
+        ("| Issue | Blocks |\n|---|---|\n| #2 | #1 |\n| #3 | #2 |", "1<2 2<3 3"),
+        ("| #2 | blocked by #1 |", "1 2<1 3"),
+        ("| Issue | Depends on |\n|---|---|\n| #9 | #1 |", "1 2 3"),
+    ] {
+        assert_eq!(github("body", body.into()), clean(shape), "{body}");
+    }
+}
