@@ -9,6 +9,8 @@ use crate::scenario::library::find_scenario;
 
 /// Files of a folder that are examined to see whether it holds recordings.
 const MAX_EXAMINED: usize = 20;
+/// Levels of folders that are searched for those files. Codex keeps its logs by year, month and day.
+const MAX_DEPTH: usize = 4;
 
 /// What an argument names.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,7 +22,7 @@ pub(in crate::cli) enum InputKind {
     Recording,
     /// A folder or a table with times.
     PlanOrRecording,
-    /// Only reading it tells: most plan formats, nested folders of logs, and names of nothing.
+    /// Only reading it tells: most plan formats, folders with logs below other files, and names of nothing.
     Unknown,
 }
 
@@ -52,11 +54,25 @@ fn is_scenario_file(name: &str) -> bool {
 
 fn evidence(path: &Path) -> Evidence {
     if path.is_dir() {
-        let entries = std::fs::read_dir(path).into_iter().flatten().flatten();
-        let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).filter(|path| path.is_file()).collect();
-        files.sort();
-        let has_run = files.iter().take(MAX_EXAMINED).any(|file| traces::evidence_in(file) == Evidence::Certain);
+        let has_run = first_files(path).iter().any(|file| traces::evidence_in(file) == Evidence::Certain);
         return if has_run { Evidence::Ambiguous } else { Evidence::None };
     }
     if path.is_file() { traces::evidence_in(path) } else { Evidence::None }
+}
+
+/// Returns the first files of a folder or, if it holds only folders, of the nearest level that has files.
+fn first_files(folder: &Path) -> Vec<PathBuf> {
+    let mut folders = vec![folder.to_owned()];
+    for _ in 0..MAX_DEPTH {
+        let entries = folders.iter().take(MAX_EXAMINED).filter_map(|folder| std::fs::read_dir(folder).ok());
+        let entries = entries.flatten().flatten().filter(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
+        let mut paths: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+        paths.sort();
+        let files: Vec<PathBuf> = paths.iter().filter(|path| path.is_file()).take(MAX_EXAMINED).cloned().collect();
+        if !files.is_empty() {
+            return files;
+        }
+        folders = paths;
+    }
+    Vec::new()
 }

@@ -104,7 +104,7 @@ fn slow_json_has_the_promised_keys() {
     let what_if = json(&["replay", SELF_CLAIM, "--agents", "1,2"]);
     assert_eq!(what_if["rows"].as_array().map(Vec::len), Some(2));
     let assumptions = what_if["assumptions"].as_array().expect("a list");
-    let text = said(&["replay", SELF_CLAIM, "--agents", "1,2"]);
+    let text = said(&["replay", SELF_CLAIM, "--agents", "1,2", "-v"]);
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(assumptions.iter().all(|line| words.contains(line.as_str().expect("a text"))), "{text}");
     for document in [&import, &replay, &analyze, &what_if] {
@@ -295,4 +295,16 @@ fn recorded_runs_of_others_agree_between_commands() {
     let tests = groups["tests"].as_array().expect("a list");
     assert!(tests.iter().any(|test| test["over"] == "mode" && test["test"] == "Mann-Whitney"));
     assert_eq!(groups["groups"].as_array().map(Vec::len), Some(10));
+}
+
+#[test]
+fn sweep_finds_a_recording_in_nested_folders() {
+    let folder = TempDir::new().unwrap();
+    let day = folder.path().join("2026/12/01");
+    std::fs::create_dir_all(&day).unwrap();
+    std::fs::write(folder.path().join(".DS_Store"), "").unwrap();
+    std::fs::copy(Path::new(env!("CARGO_MANIFEST_DIR")).join("traces/research.steps.jsonl"), day.join("a.steps.jsonl"))
+        .unwrap();
+    let text = run(&["sweep", &folder.path().display().to_string()]).stdout;
+    assert!(text.starts_with("Use a concurrency of 8: 11.5 s"), "{text}");
 }
