@@ -240,6 +240,11 @@ impl Job {
         focus
     }
 
+    /// Returns what people call an axis of this job.
+    pub(crate) fn axis_name<'a>(&self, label: &'a str) -> &'a str {
+        if self.subject.is_workflow() && crate::experiment::result::is_agents(label) { "concurrency" } else { label }
+    }
+
     /// Returns true if the scenario has to be stored too.
     pub(crate) fn needs_scenario(&self) -> bool {
         self.subject.is_workflow()

@@ -3,22 +3,26 @@
 use serde_json::json;
 
 use crate::cli::console::{CommandResult, Console};
+use crate::commands::Job;
 use crate::experiment::Sweep;
+use crate::problem::plural;
 use crate::report::document::Document;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 
-pub(super) fn dry_run(console: &Console, sweep: &Sweep<'_>) -> CommandResult {
+pub(super) fn dry_run(console: &Console, job: &Job, sweep: &Sweep<'_>) -> CommandResult {
     let (points, replications, runs) = (sweep.points(), sweep.replications(), sweep.runs()?);
     let mut table = Table::new(vec![Column::text("axis", "axis"), Column::text("values", "values")]);
     for axis in sweep.axes() {
         let values: Vec<String> = axis.values.iter().map(ToString::to_string).collect();
-        table.push(vec![Cell::text(axis.label.as_str()), Cell::text(values.join(", "))]);
+        let name = if console.is_prose() { job.axis_name(&axis.label) } else { &axis.label };
+        table.push(vec![Cell::text(name), Cell::text(values.join(", "))]);
     }
     if console.is_prose() {
-        let runs = number::count(runs);
+        let (points, each) = (plural(points, "point"), plural(replications, "run"));
+        let runs = plural(number::count(runs), "run");
         let more = if sweep.is_adaptive() { ", and more where the advice is close" } else { "" };
-        let line = format!("{points} points, {replications} runs each: {runs} runs including the baselines{more}");
+        let line = format!("{points}, {each} each: {runs} including the baselines{more}");
         console.show(Document::default().line(line));
     }
     console.print_table("axes", &table, json!({ "points": points, "replications": replications, "runs": runs }));

@@ -91,7 +91,7 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
         return job_script::print(console, args, &sweep, engine, file.name());
     }
     if args.dry_run {
-        return dry_run::dry_run(console, &sweep);
+        return dry_run::dry_run(console, &job, &sweep);
     }
     prepare::check(console, args, &sweep)?;
     answer::check_page(args.page.html.as_deref(), &sweep)?;
