@@ -1,6 +1,6 @@
 """Opens the results of a sweep, FOLDER with sweep.* and runs.parquet, in pandas, Polars and DuckDB, and compares what they see.
 
-Run by tests/it/sweeps.rs where BROOKS_PYTHON names a Python that has the three (and pyarrow)."""
+Run by tests/it/experiment/sweeps.rs where BROOKS_PYTHON names a Python that has the three (and pyarrow)."""
 
 import sys
 

@@ -3,6 +3,7 @@
 mod check_recordings;
 mod check_undecided;
 mod conventions;
+mod fit;
 mod manual;
 mod recorded;
 mod releases;

@@ -2,3 +2,4 @@
 
 mod applications;
 mod shared_servers;
+mod workflow_sweeps;

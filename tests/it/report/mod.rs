@@ -1,5 +1,6 @@
 //! Tests of `src/report`.
 
+mod answers;
 mod application;
 mod lesson_exercises;
 mod screen;

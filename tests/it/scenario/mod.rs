@@ -1,3 +1,6 @@
 //! Tests of `src/scenario`.
 
+mod every_key;
+mod files;
 mod keys;
+mod workload;

@@ -1,5 +1,6 @@
 //! Tests of `src/trace`.
 
+mod faults;
 mod inspect_answers;
 mod spans;
 mod workflow;

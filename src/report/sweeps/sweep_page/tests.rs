@@ -80,7 +80,7 @@ fn the_verdict_comes_first_and_every_point_is_there() {
 
 #[test]
 fn every_built_in_scenario_has_a_page() {
-    // `teams` has more points than a page lists; tests/it/answers/summary.rs covers large sweeps.
+    // `teams` has more points than a page lists; tests/it/report/answers/summary.rs covers large sweeps.
     for scenario in SCENARIOS.iter().filter(|scenario| scenario.name != "teams") {
         let file = ScenarioFile::open(scenario.name, &library::no_files()).expect("built in");
         let sweep = Sweep::new(&file, 3).run(&|_| ()).expect("valid");

@@ -3,6 +3,7 @@
 mod containers;
 mod copies;
 mod counting;
+mod importers;
 mod prices;
 
 use brooks::table::{Head, ImportContext, SourceFile};

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 use crate::binary::brooks;
 
-const CASES: &str = include_str!("../key_cases.txt");
+const CASES: &str = include_str!("../../key_cases.txt");
 
 /// Four agents on eight tasks, of which some share files and some depend on others.
 const BASE: [&str; 4] = [
@@ -43,8 +43,8 @@ const FILES: [(&str, &str); 7] = [
     ("longer-plan.md", "- [ ] one\n- [ ] two\n- [ ] three\n"),
     ("prices.yaml", "models: { m: { input: 5, output: 20 } }"),
     ("other-prices.yaml", "models: { m: { input: 6, output: 20 } }"),
-    ("preassigned.steps.jsonl", include_str!("../../traces/preassigned.steps.jsonl")),
-    ("self-claim.steps.jsonl", include_str!("../../traces/self-claim.steps.jsonl")),
+    ("preassigned.steps.jsonl", include_str!("../../../traces/preassigned.steps.jsonl")),
+    ("self-claim.steps.jsonl", include_str!("../../../traces/self-claim.steps.jsonl")),
 ];
 
 /// Settings to try one at a time, and the settings under which they can act.

@@ -12,7 +12,7 @@ use crate::binary::{Ran, brooks};
 /// A sweep of `hello` with an error rate as a third axis, as a file in this folder.
 fn scenario(folder: &TempDir, rates: &str) -> String {
     let path = folder.path().join("scenario.yaml");
-    let text = include_str!("../../scenarios/hello.yaml");
+    let text = include_str!("../../../scenarios/hello.yaml");
     let axis = format!("  agents: 1..8\n  team.profile.error_rate: {rates}\n");
     std::fs::write(&path, text.replace("  agents: 1..8\n", &axis)).expect("a scenario");
     path.display().to_string()
@@ -81,7 +81,7 @@ fn slow_threads_and_shards_change_no_byte() {
 fn threads_and_shards_change_no_byte_of_work_that_is_drawn_for_each_replication() {
     let folder = TempDir::new().expect("a folder");
     let (file, scenario) = place(&folder, "scenario.yaml");
-    let text = include_str!("../../scenarios/hello.yaml").replace("size: 400 tokens", "size: exponential(mean=400)");
+    let text = include_str!("../../../scenarios/hello.yaml").replace("size: 400 tokens", "size: exponential(mean=400)");
     assert!(text.contains("exponential"));
     std::fs::write(file, text).expect("a scenario");
     let sweep = format!("sweep {scenario} -n 1..4 --reps 40 --per-run --no-progress");

@@ -76,7 +76,7 @@ fn commands_share_one_headline() {
 
 #[test]
 fn corrections_change_the_advice_of_every_command() {
-    let text = include_bytes!("../../../scenarios/profiles/gpt-5.2.yaml");
+    let text = include_bytes!("../../../../scenarios/profiles/gpt-5.2.yaml");
     let mut profile = LearnedProfile::parse("p.yaml", text).unwrap_or_else(|problems| panic!("{problems}"));
     for (recorded, expected) in [(0.5, "Use 1 agent"), (3.0, "Use 3 agents")] {
         let group = |name: &str| TeamGroup {

@@ -207,8 +207,8 @@ fn assert_comes_back(trace: &Trace) -> String {
 #[test]
 #[ignore = "needs BROOKS_DATA"]
 fn a_trace_comes_back_from_otlp() {
-    let hand_made = include_str!("../fixtures/spans/team.steps.jsonl");
-    for text in [hand_made, include_str!("../../traces/self-claim.steps.jsonl")] {
+    let hand_made = include_str!("../../../fixtures/spans/team.steps.jsonl");
+    for text in [hand_made, include_str!("../../../../traces/self-claim.steps.jsonl")] {
         let trace = native::read("fixture", text.as_bytes()).next().expect("a trace").expect("a sound one");
         let written = assert_comes_back(&trace);
         for word in ["invoke_agent ", "\"chat", "gen_ai.usage.input_tokens"] {
@@ -223,14 +223,14 @@ fn a_trace_comes_back_from_otlp() {
 
 /// Documents made for the tests, each with the importer that reads it.
 const MADE: [(&str, &str, &str); 8] = [
-    ("otlp", "dialects.otlp.jsonl", include_str!("../fixtures/spans/dialects.otlp.jsonl")),
-    ("otlp", "jaeger.json", include_str!("../fixtures/spans/jaeger.json")),
-    ("otlp", "mlflow.json", include_str!("../fixtures/spans/mlflow.json")),
-    ("observations", "langfuse.json", include_str!("../fixtures/spans/langfuse.json")),
-    ("observations", "phoenix.jsonl", include_str!("../fixtures/spans/phoenix.jsonl")),
-    ("observations", "langsmith.jsonl", include_str!("../fixtures/spans/langsmith.jsonl")),
-    ("observations", "weave.jsonl", include_str!("../fixtures/spans/weave.jsonl")),
-    ("observations", "search_traces.jsonl", include_str!("../fixtures/spans/search_traces.jsonl")),
+    ("otlp", "dialects.otlp.jsonl", include_str!("../../../fixtures/spans/dialects.otlp.jsonl")),
+    ("otlp", "jaeger.json", include_str!("../../../fixtures/spans/jaeger.json")),
+    ("otlp", "mlflow.json", include_str!("../../../fixtures/spans/mlflow.json")),
+    ("observations", "langfuse.json", include_str!("../../../fixtures/spans/langfuse.json")),
+    ("observations", "phoenix.jsonl", include_str!("../../../fixtures/spans/phoenix.jsonl")),
+    ("observations", "langsmith.jsonl", include_str!("../../../fixtures/spans/langsmith.jsonl")),
+    ("observations", "weave.jsonl", include_str!("../../../fixtures/spans/weave.jsonl")),
+    ("observations", "search_traces.jsonl", include_str!("../../../fixtures/spans/search_traces.jsonl")),
 ];
 
 /// The steps of a trace, one a line, as short as can be.
@@ -355,7 +355,7 @@ fn slow_many_spans_are_no_trouble() {
 
 /// What brooks itself writes.
 static WRITTEN: LazyLock<String> = LazyLock::new(|| {
-    let text = include_str!("../fixtures/spans/team.steps.jsonl");
+    let text = include_str!("../../../fixtures/spans/team.steps.jsonl");
     let trace = native::read("fixture", text.as_bytes()).next().expect("a trace").expect("a sound one");
     export::otlp::write(&trace)
 });

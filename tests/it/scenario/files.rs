@@ -25,7 +25,7 @@ fn files() -> Files {
         "tasks.json" => {
             Ok(br#"{"tasks": [{"id": "a"}, {"id": "b", "dependencies": ["a"], "files": ["b.py"]}]}"#.to_vec())
         }
-        "run.steps.jsonl" => Ok(include_bytes!("../../traces/self-claim.steps.jsonl").to_vec()),
+        "run.steps.jsonl" => Ok(include_bytes!("../../../traces/self-claim.steps.jsonl").to_vec()),
         "latencies.txt" => Ok(b"1\n2\n4\n".to_vec()),
         _ => Err("no such file".to_owned()),
     })
