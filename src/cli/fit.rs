@@ -20,7 +20,7 @@ use crate::scaling::study::StudyOptions;
 use crate::scaling::{Law, MeasurementKind};
 use crate::table::load_test::is_load_test;
 use crate::table::measurements::Columns;
-use crate::table::{SourceFile, extension};
+use crate::table::{SourceFile, inner_extension};
 
 /// Default seed of the bootstrap.
 const SEED: u64 = 42;
@@ -125,7 +125,7 @@ fn load_tests_in(console: &Console, folder: &Path) -> Result<Vec<SourceFile>, Fa
         for entry in std::fs::read_dir(&folder).map_err(|error| Failure::Io { path: folder.clone(), error })?.flatten()
         {
             let name = entry.file_name().to_string_lossy().to_lowercase();
-            let kind = extension(name.trim_end_matches(".gz"));
+            let kind = inner_extension(&name);
             if name.starts_with('.') || name.ends_with(".pytorch.json") {
                 // vLLM repeats a result in the format of PyTorch's dashboard.
             } else if entry.file_type().is_ok_and(|it| it.is_dir()) {

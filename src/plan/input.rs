@@ -7,7 +7,7 @@ use crate::plan::markdown::Outline;
 use crate::plan::tree::{self, JsonError, Tree};
 use crate::problem::{Problem, Problems};
 use crate::table::encoding::unmarked;
-use crate::table::{self, ImportContext, SourceFile, extension};
+use crate::table::{self, ImportContext, SourceFile, extension, inner_extension};
 
 /// Keys under which a JSON object may hold its tasks.
 const LISTS: &[&str] = &["tasks", "issues", "items", "stories", "todos", "steps", "features", "nodes", "plan", "data"];
@@ -115,7 +115,7 @@ pub(super) fn records_of(documents: &[Tree]) -> &[Tree] {
 }
 
 fn parse(file: PlanSource, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<PlanContent, Problems> {
-    let extension = extension(&file.path);
+    let extension = inner_extension(&file.path);
     let bytes = if bytes.starts_with(b"```") { file.text.as_bytes() } else { bytes };
     let is_markdown = matches!(extension.as_str(), "md" | "markdown");
     if file.text.trim().is_empty() {
@@ -189,7 +189,7 @@ pub(super) fn json(file: &PlanSource) -> Result<Vec<Tree>, Problems> {
 /// Parses a YAML file that holds only a list of tasks, or BMAD's stories. With other keys it is more likely a scenario
 /// with a mistake.
 pub(super) fn yaml_plan(file: &PlanSource) -> Option<Tree> {
-    let extension = extension(&file.path);
+    let extension = inner_extension(&file.path);
     let is_markdown = matches!(extension.as_str(), "md" | "markdown");
     if !is_markdown && file.text.lines().any(|line| line.starts_with("development_status:")) {
         return Some(tree::lenient_yaml(&file.text));

@@ -12,7 +12,7 @@ use crate::plan::resolve::resolve;
 use crate::plan::tree::{self, JsonError, Tree, TreeField};
 use crate::plan::{cursor, discover, fields, other_tasks, task_master, task_table};
 use crate::problem::{Problem, Problems, plural};
-use crate::table::extension;
+use crate::table::{extension, inner_extension};
 use crate::workload::paper_file;
 
 /// The most columns of a first line that are searched for an id.
@@ -62,7 +62,7 @@ pub(crate) fn is_plan(path: &str, bytes: &[u8]) -> bool {
     }
     let file = decode(path, bytes);
     let header = file.text.trim_start().lines().next().unwrap_or_default();
-    match extension(path).as_str() {
+    match inner_extension(path).as_str() {
         _ if file.text.lines().any(|line| line.starts_with("workload:")) => false,
         "yaml" | "yml" => input::yaml_plan(&file).is_some(),
         "md" | "markdown" | "csv" | "tsv" | "xlsx" | "jsonl" | "ndjson" => true,

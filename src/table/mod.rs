@@ -36,8 +36,8 @@ mod workbook;
 pub use cells::{CellValue, DataTable, MAX_CELL_TEXT, MAX_CELLS, MAX_COLUMNS, MAX_TEXT};
 pub use format::{TableFormat, names, names_of, read};
 pub(crate) use format::{is_large_workbook, text_rows};
-pub(crate) use source::extension;
 pub use source::{ColumnMap, Head, ImportContext, SourceFile};
+pub(crate) use source::{extension, inner_extension};
 
 #[cfg(all(test, feature = "parquet"))]
 mod tests;

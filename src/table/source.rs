@@ -60,6 +60,11 @@ impl ImportContext {
     }
 }
 
+/// Returns the [extension] that says what a file holds, also if it is compressed: `csv` for `a.csv.gz`.
+pub(crate) fn inner_extension(path: &str) -> String {
+    extension([".gz", ".zst"].iter().find_map(|ending| path.strip_suffix(ending)).unwrap_or(path))
+}
+
 /// Returns the extension of a file's name in lower case; empty if it has none.
 pub(crate) fn extension(path: &str) -> String {
     let name = path.rsplit(['/', '\\']).next().unwrap_or(path);

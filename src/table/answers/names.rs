@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::table::cells::CellValue;
 use crate::table::format;
 use crate::table::measurement_columns::plain;
-use crate::table::source::{Head, ImportContext, SourceFile, extension};
+use crate::table::source::{Head, ImportContext, SourceFile, inner_extension};
 
 /// Names that are separated by `|`.
 pub(super) type KnownNames = &'static str;
@@ -86,7 +86,7 @@ pub(crate) fn is_grade_name(name: &str) -> bool {
 
 /// Returns true if a file is meant as a table of answers, although it may lack a column.
 pub(crate) fn is_answer_table(head: &Head<'_>) -> bool {
-    let extension = extension(head.path);
+    let extension = inner_extension(head.path);
     if !extension.is_empty() && !TABLE_EXTENSIONS.contains(&extension.as_str()) {
         return false;
     }

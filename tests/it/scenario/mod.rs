@@ -1,5 +1,6 @@
 //! Tests of `src/scenario`.
 
+mod compressed;
 mod every_key;
 mod files;
 mod keys;
