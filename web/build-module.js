@@ -21,13 +21,16 @@ if (process.argv.includes('--quick')) {
 }
 
 const smallLibrary = ['-Zbuild-std=std,panic_abort', '-Zbuild-std-features=optimize_for_size'];
-const smallCode = '-Zlocation-detail=none -Zunstable-options -Cpanic=immediate-abort -Cllvm-args=-inline-threshold=5';
+const inlining = '-Cllvm-args=-inline-threshold=5 -Cllvm-args=-inlinehint-threshold=60';
+const smallCode = `-Zlocation-detail=none -Zunstable-options -Cpanic=immediate-abort ${inlining}`;
 
 // Only the options need the bootstrap variable; the compiler is the stable one.
 run('cargo', [...cargo, '--release', ...smallLibrary], { RUSTC_BOOTSTRAP: '1', RUSTFLAGS: smallCode });
 // What Rust uses by default, and every browser has had for years.
 const features = ['bulk-memory', 'multivalue', 'mutable-globals', 'nontrapping-float-to-int', 'reference-types', 'sign-ext'];
-run('node_modules/.bin/wasm-opt', ['-Os', ...features.map((feature) => `--enable-${feature}`), built('release'), '-o', module]);
+// Sorting puts the instances of a generic function side by side, where gzip finds what they share.
+const passes = ['-Oz', '--one-caller-inline-max-function-size=0', '--reorder-functions-by-name', '--strip-debug', '--strip-producers'];
+run('node_modules/.bin/wasm-opt', [...passes, ...features.map((feature) => `--enable-${feature}`), built('release'), '-o', module]);
 const size = gzipSync(readFileSync(module), { level: 9 }).length;
 console.log(`${module}: ${size} bytes after gzip, at most ${most}`);
 if (size > most) process.exit(1);
