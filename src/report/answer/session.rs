@@ -6,7 +6,8 @@ use crate::prediction::what_if::{RecordedSession, WhatIfAnswer};
 use crate::report::answer::{Advice, TeamsAdvice};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
-use crate::report::recordings::what_if::{SessionReport, WhatIfReport};
+use crate::report::recordings::session::SessionReport;
+use crate::report::recordings::what_if::WhatIfReport;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 
 pub(crate) struct SessionAdvice<'a> {

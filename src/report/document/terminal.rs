@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::report::document::blocks::{Block, Document, ListStyle, TableFit};
-use crate::report::render::table::{Table, broken};
+use crate::report::render::table::{TERMINAL_WIDTH, Table, broken};
 
 /// Most lines and words of a default screen.
 const SCREEN: (usize, usize) = (24, 220);
@@ -17,6 +17,12 @@ impl Document {
         let words = |text: &str| text.split_whitespace().count();
         let body = words(&text) - self.footer.as_deref().map_or(0, words);
         text.lines().count() <= SCREEN.0 && body + FOOTER_WORDS <= SCREEN.1
+    }
+
+    /// Returns the first layout whose document fits a screen of the usual width, or else the last one.
+    pub(crate) fn fullest<L: Copy>(layouts: &[L], build: impl Fn(L) -> Document) -> L {
+        let fitting = layouts.iter().find(|layout| build(**layout).fits_screen(TERMINAL_WIDTH));
+        *fitting.unwrap_or(&layouts[layouts.len() - 1])
     }
 
     /// Returns text whose paragraphs and tables are at most `width` wide where possible.

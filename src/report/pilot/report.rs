@@ -7,10 +7,27 @@ use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::pilot::{chart, tables, words};
 use crate::report::render::chart::Frame;
+use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::{footer, with_header};
 
-/// The most other teams on one screen.
-const MAX_OTHERS: usize = 5;
+/// What a screen shows, in the order in which it is tried.
+const ON_SCREEN: [Room; 7] = [
+    Room { votes: usize::MAX, others: 5, has_hint: true },
+    Room { votes: usize::MAX, others: 3, has_hint: true },
+    Room { votes: 4, others: 3, has_hint: true },
+    Room { votes: 4, others: 2, has_hint: false },
+    Room { votes: 4, others: 0, has_hint: false },
+    Room { votes: 3, others: 0, has_hint: false },
+    Room { votes: 0, others: 0, has_hint: false },
+];
+
+/// The most rows of the two tables of each rule, and whether the other rule is pointed out.
+#[derive(Clone, Copy)]
+struct Room {
+    votes: usize,
+    others: usize,
+    has_hint: bool,
+}
 
 pub(crate) struct PilotReport<'a> {
     pub(crate) sweep: &'a PilotSweep<'a>,
@@ -28,14 +45,14 @@ impl PilotReport<'_> {
     pub(crate) fn page(&self) -> AnswerPage {
         let sweep = self.sweep;
         let curve = |advice: &VoteAdvice| {
-            (words::curve_caption(sweep, &advice.team, advice.rule), tables::curve(sweep, advice))
+            (words::curve_caption(sweep, &advice.team, advice.rule), tables::curve(sweep, advice, usize::MAX))
         };
         AnswerPage {
             title: "How many votes?".to_owned(),
             verdict: [self.headline(), words::assumptions(sweep), words::warnings(sweep)].concat(),
             pictures: vec![("Accuracy against cost".to_owned(), self.to_svg())],
             tables: sweep.advice.iter().map(curve).collect(),
-            method: words::method(sweep, true),
+            method: words::method(sweep, true).into_iter().chain(words::hint(sweep)).collect(),
             footer: footer(self.seed, self.command),
         }
     }
@@ -44,10 +61,8 @@ impl PilotReport<'_> {
     pub(crate) fn to_svg(&self) -> String {
         chart::accuracy_by_cost(self.sweep).to_svg(Frame::FILE).unwrap_or_default()
     }
-}
 
-impl Report for PilotReport<'_> {
-    fn document(&self, detail: Detail) -> Document {
+    fn layout(&self, detail: Detail, room: Room) -> Document {
         let sweep = self.sweep;
         let mut document = Document::titled(format!("{}: how many votes?", self.name));
         for advice in &sweep.advice {
@@ -65,21 +80,40 @@ impl Report for PilotReport<'_> {
         }
         let is_complete = detail.is_verbose || detail.is_page();
         for advice in &sweep.advice {
-            let caption = words::curve_caption(sweep, &advice.team, advice.rule);
-            document.gap().captioned_table(&caption, tables::curve(sweep, advice), TableFit::Whole);
-            let hidden = if is_complete { 0 } else { advice.others.len().saturating_sub(MAX_OTHERS) };
+            if room.votes > 0 {
+                let caption = words::curve_caption(sweep, &advice.team, advice.rule);
+                document.gap().captioned_table(&caption, tables::curve(sweep, advice, room.votes), TableFit::Whole);
+            }
+            let hidden = advice.others.len().saturating_sub(room.others);
             let others = &advice.others[..advice.others.len() - hidden];
             if !others.is_empty() {
                 let more = if hidden > 0 { format!(" (-v shows {hidden} more)") } else { String::new() };
                 let caption = format!("Other teams, at no higher cost where possible{more}:");
                 document.gap().captioned_table(&caption, tables::teams(sweep, others, &advice.row), TableFit::Wrap);
+            } else if let Some(sentence) = words::best_other(sweep, advice).filter(|_| room.votes > 0) {
+                document.gap().paragraphs([sentence]);
             }
         }
         if is_complete {
             document.gap().captioned_table("Fitted to the pilot:", tables::fits(sweep), TableFit::Wrap);
         }
-        document.gap().paragraphs(words::method(sweep, is_complete)).footer(&footer(self.seed, self.command));
+        document.gap().paragraphs(words::method(sweep, is_complete));
+        document.paragraphs(words::hint(sweep).filter(|_| room.has_hint));
+        document.lines((room.votes < usize::MAX).then_some("Details: -v.")).footer(&footer(self.seed, self.command));
         document
+    }
+}
+
+impl Report for PilotReport<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        let room = if detail.is_verbose || detail.is_page() {
+            Room { others: usize::MAX, ..ON_SCREEN[0] }
+        } else if detail.is_screen() {
+            Document::fullest(&ON_SCREEN, |room| self.layout(Detail::terminal(TERMINAL_WIDTH), room))
+        } else {
+            ON_SCREEN[0]
+        };
+        self.layout(detail, room)
     }
 
     fn json(&self) -> Value {

@@ -43,15 +43,19 @@ fn count_column(rule: VoteRule) -> Column {
     Column::number("answers", if rule == VoteRule::FirstRight { "answers" } else { "votes" })
 }
 
-/// Returns the rows of the advised team, with the advised one marked.
-pub(super) fn curve(sweep: &PilotSweep<'_>, advice: &VoteAdvice) -> Table {
-    let rows = sweep.curve(&advice.team, advice.rule).into_iter().map(|row| {
-        let is_advised = advice.row.votes == row.votes && advice.row.team[0] == row.team[0];
+/// Returns at most so many rows of the advised team, with the advised one marked.
+pub(super) fn curve(sweep: &PilotSweep<'_>, advice: &VoteAdvice, most: usize) -> Table {
+    let curve = sweep.curve(&advice.team, advice.rule);
+    let is_advised = |row: &VoteRow| advice.row.votes == row.votes && advice.row.team[0] == row.team[0];
+    let wanted: Vec<usize> = (0..curve.len()).filter(|&at| at == 0 || is_advised(curve[at])).collect();
+    let rows = curve.into_iter().map(|row| {
         let is_alone = row.votes == 1 && row.team.iter().all(|&model| model >= row.team[0]);
         let gain = if is_alone { Cell::none() } else { points(row.own_gain) };
-        (vec![Cell::text(format!("{}{}", if is_advised { "> " } else { "" }, row.votes))], row, gain)
+        (vec![Cell::text(format!("{}{}", if is_advised(row) { "> " } else { "" }, row.votes))], row, gain)
     });
-    compared(vec![count_column(advice.rule)], "points gained", rows.collect())
+    let mut table = compared(vec![count_column(advice.rule)], "points gained", rows.collect());
+    table.thin_out(most, &wanted);
+    table
 }
 
 /// Returns other teams beside the advised row, the most accurate first.

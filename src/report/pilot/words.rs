@@ -234,8 +234,23 @@ pub(super) fn method(sweep: &PilotSweep<'_>, is_complete: bool) -> Vec<String> {
             plural(RESAMPLES, "resample")
         ));
     }
-    if !sweep.question.rules.contains(&VoteRule::FirstRight) {
-        lines.push("If a test can recognise a right answer, add --set agreement.vote=first_right.".to_owned());
-    }
     lines
+}
+
+/// Points out the rule that takes the first right answer, unless it was asked for.
+pub(super) fn hint(sweep: &PilotSweep<'_>) -> Option<String> {
+    (!sweep.question.rules.contains(&VoteRule::FirstRight))
+        .then(|| "If a test can recognise a right answer, add --set agreement.vote=first_right.".to_owned())
+}
+
+/// Summarises the table of other teams.
+pub(super) fn best_other(sweep: &PilotSweep<'_>, advice: &VoteAdvice) -> Option<String> {
+    let best = advice.others.iter().min_by(|a, b| b.accuracy.estimate.total_cmp(&a.accuracy.estimate))?;
+    Some(format!(
+        "Best of {}: {}, {:.1} % right with {}.",
+        plural(advice.others.len(), "other team"),
+        short_name(sweep, &best.team),
+        100.0 * best.accuracy.estimate,
+        plural(best.votes, "answer")
+    ))
 }

@@ -7,6 +7,7 @@ pub mod import;
 pub mod paper;
 pub mod replay;
 pub(crate) mod reproduction;
+pub(crate) mod session;
 pub mod validate;
 pub mod validate_page;
 pub mod what_if;

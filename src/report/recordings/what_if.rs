@@ -1,35 +1,22 @@
-//! The work of a recorded session under other teams: the advice, prediction intervals, and all assumptions.
+//! The work of a recorded session under other teams: prediction intervals, the method and all assumptions.
 
 use std::fmt::Write as _;
-use std::sync::Arc;
 
 use serde_json::{Value, json};
 
 use crate::architecture;
 use crate::engine::Time;
-use crate::experiment::advice::Subject;
-use crate::experiment::sweep::Sweep;
 use crate::experiment::{Curve, PointResult};
-use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{
-    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, Reproduction, TEAMWORK_LOG_SD, WhatIf,
-    WhatIfAnswer,
+    BETWEEN_RUNS, Basis, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, TEAMWORK_LOG_SD, WhatIf, WhatIfAnswer,
 };
 use crate::problem::{one_line, plural};
 use crate::record::METRICS;
-use crate::report::answer::data;
-use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document, Report, TableFit};
-use crate::report::recordings::reproduction::mark_unreliable;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Table};
-use crate::report::sweeps::rows;
-use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::{footer, sweeps::sweep, sweeps::sweep_page};
+use crate::report::sweeps::{rows, sweep};
 use crate::trace::Trace;
 
-/// The most curves that get a table each.
-const MOST_CURVES: usize = 3;
 /// Assumptions of work segments.
 const PIECES: [&str; 2] = [
     "each task is one call that takes its recorded time, with random variation; assigning tasks takes no time",
@@ -46,7 +33,7 @@ const HABITS: [&str; 2] = [
     "agents forget claims no more often than in the recording",
 ];
 /// Assumption of teams that lose claims.
-const HERD: &str = "all free agents claim the first ready task and only one gets it; for a board that prevents this, use \
+pub(super) const HERD: &str = "all free agents claim the first ready task and only one gets it; for a board that prevents this, use \
     --architecture \"self_claim: { claims: at_decision }\"";
 
 /// A recorded run, and its work under other teams.
@@ -59,115 +46,17 @@ pub struct WhatIfReport<'a> {
     pub answer: &'a WhatIfAnswer,
 }
 
-/// The same report with the check of its simulation, as `sweep` and `replay` print it.
-pub(crate) struct SessionReport<'a> {
-    pub(crate) teams: WhatIfReport<'a>,
-    pub(crate) reproduction: Option<Reproduction>,
-    pub(crate) findings: Arc<Findings>,
-    pub(crate) command: &'a str,
-}
-
-impl SessionReport<'_> {
-    fn answer(&self) -> SweepAnswer<'_> {
-        SweepAnswer::of(&self.teams.answer.result, &self.findings)
-    }
-
-    /// Returns the advice, or why there is none, and the ranges of the fastest teams.
-    pub(crate) fn headline(&self) -> Vec<String> {
-        let curves = Some(self.teams.answer.result.curves()).filter(|curves| curves.len() <= MOST_CURVES);
-        let fastest = curves.iter().flatten().map(|curve| self.teams.verdict(curve));
-        self.answer().headline().into_iter().take(1).chain(fastest).collect()
-    }
-
-    pub(crate) fn page(&self) -> AnswerPage {
-        let (teams, result) = (&self.teams, &self.teams.answer.result);
-        AnswerPage {
-            title: teams.title(),
-            verdict: [self.headline(), teams.method().to_vec()].concat(),
-            pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
-            tables: self.tables(usize::MAX),
-            method: teams.assumptions(),
-            footer: footer(result.seed, self.command),
-        }
-    }
-
-    /// Returns a table for each curve, or one of the best teams if there are more than `most`.
-    fn tables(&self, most: usize) -> Vec<(String, Table)> {
-        let result = &self.teams.answer.result;
-        let curves = result.curves();
-        if curves.len() > most {
-            return vec![("The best teams; -v shows all".to_owned(), self.answer().table())];
-        }
-        curves.iter().map(|curve| (curve.name().to_owned(), self.teams.table(curve))).collect()
-    }
-}
-
-impl Report for SessionReport<'_> {
-    fn document(&self, detail: Detail) -> Document {
-        let (teams, result) = (&self.teams, &self.teams.answer.result);
-        let mut document = Document::titled(teams.title());
-        document.wrapped_headline(self.headline()).gap();
-        if detail.is_page() {
-            document.figure("Pictures", &sweep_page::pictures(result));
-        }
-        let tables = self.tables(if detail.is_verbose { usize::MAX } else { MOST_CURVES });
-        let has_captions = result.curves().len() > 1;
-        for (caption, table) in tables {
-            let fit = TableFit::Drop(vec!["agents", "makespan_s", "speedup", "cost", "completed"]);
-            document.captioned_table(if has_captions { &caption } else { "" }, table, fit).gap();
-        }
-        document.paragraphs(teams.method()).list("Assumed:", &teams.assumptions());
-        document.footer(&footer(result.seed, self.command));
-        document
-    }
-
-    fn csv(&self) -> String {
-        self.teams.to_csv()
-    }
-
-    fn json(&self) -> Value {
-        let answer = self.answer().with_headline(self.headline());
-        let mut document = self.teams.with_intervals(data::teams(&answer, self.command));
-        document["recorded"]["active_s"] = self.reproduction.map(|it| it.seconds.0).into();
-        document["recorded"]["simulated_s"] = self.reproduction.map(|it| it.seconds.1).into();
-        mark_unreliable(&mut document, self.reproduction.is_some_and(|it| it.misses()));
-        document
-    }
-}
-
 impl WhatIfReport<'_> {
-    pub(crate) fn unchecked<'a>(&'a self, command: &'a str) -> SessionReport<'a> {
-        let mut focus = Sweep::new(&self.what_if.file, 1).focus();
-        focus.subject = Subject::Session { is_coding: self.what_if.has_tool_loops(), mismatch: None };
-        let findings = Findings::of_teams(&self.answer.result, &focus);
-        SessionReport { teams: WhatIfReport { ..*self }, reproduction: None, findings, command }
-    }
-
-    /// Returns text for a terminal.
-    pub fn to_text(&self, command: &str, color: bool) -> String {
-        self.unchecked(command).document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
-    }
-
-    /// Returns Markdown for a page of documentation or a comment.
-    pub fn to_markdown(&self, command: &str) -> String {
-        self.unchecked(command).document(Detail::MARKDOWN).to_markdown()
-    }
-
-    /// Returns the page of the prediction.
-    pub fn page(&self, command: &str) -> AnswerPage {
-        self.unchecked(command).page()
-    }
-
-    fn title(&self) -> String {
+    pub(super) fn title(&self) -> String {
         format!("{}: other teams", one_line(&self.trace.header.trace))
     }
 
-    fn method(&self) -> [String; 4] {
+    pub(super) fn method(&self) -> [String; 4] {
         [self.recorded(), self.learned(), self.teams(), self.runs()]
     }
 
     /// Says how many runs completed, and what the brackets mean.
-    fn runs(&self) -> String {
+    pub(super) fn runs(&self) -> String {
         let result = &self.answer.result;
         let sum = |of: fn(&PointResult) -> usize| number::count(result.rows.iter().map(of).sum::<usize>() as u64);
         let (of, runs) = (sum(|row| row.completed), sum(|row| row.runs));
@@ -176,7 +65,7 @@ impl WhatIfReport<'_> {
     }
 
     /// Describes the recording and its work.
-    fn recorded(&self) -> String {
+    pub(super) fn recorded(&self) -> String {
         let agents = self.trace.header.agents.len();
         let team = plural(agents, "agent");
         let took =
@@ -220,9 +109,13 @@ impl WhatIfReport<'_> {
     }
 
     /// Describes the coordination of the simulated teams.
-    fn teams(&self) -> String {
-        let mut names: Vec<&str> = self.answer.result.rows.iter().map(|row| row.architecture.as_str()).collect();
-        names.dedup();
+    pub(super) fn teams(&self) -> String {
+        let mut names: Vec<&str> = Vec::new();
+        for row in &self.answer.result.rows {
+            if !names.contains(&row.architecture.as_str()) {
+                names.push(&row.architecture);
+            }
+        }
         let pace = if self.trace.header.barrier { " in rounds" } else { "" };
         let recorded = self.trace.header.architecture.as_deref();
         let known = recorded.is_some_and(|name| architecture::find(name).is_some());
@@ -245,13 +138,13 @@ impl WhatIfReport<'_> {
         Some((row.metric("makespan_s")?.mean, range))
     }
 
-    fn fastest<'r>(&self, curve: &Curve<'r>) -> Option<&'r PointResult> {
+    pub(super) fn fastest<'r>(&self, curve: &Curve<'r>) -> Option<&'r PointResult> {
         let rows = curve.rows.iter().filter_map(|row| Some((*row, self.makespan(row)?.0)));
         rows.reduce(|best, other| if other.1 < best.1 { other } else { best }).map(|(row, _)| row)
     }
 
     /// Returns one line: the fastest team, and the chance that it beats one agent.
-    fn verdict(&self, curve: &Curve<'_>) -> String {
+    pub(super) fn verdict(&self, curve: &Curve<'_>) -> String {
         let label = if curve.label.is_empty() { String::new() } else { format!("{}: ", curve.label) };
         let Some((row, (mean, range))) = self.fastest(curve).and_then(|row| Some((row, self.makespan(row)?))) else {
             return format!("{label}no run completed");
@@ -277,7 +170,7 @@ impl WhatIfReport<'_> {
     }
 
     /// Builds the table of the curve with prediction intervals.
-    fn table(&self, curve: &Curve<'_>) -> Table {
+    pub(super) fn table(&self, curve: &Curve<'_>) -> Table {
         let plain = sweep::table(curve, false);
         let mut table = Table::new(plain.columns().to_vec());
         for (row, cells) in curve.rows.iter().zip(plain.rows()) {
@@ -303,7 +196,7 @@ impl WhatIfReport<'_> {
     }
 
     /// Returns all assumptions: fields missing in the recording, and effects left out.
-    fn assumptions(&self) -> Vec<String> {
+    pub(super) fn assumptions(&self) -> Vec<String> {
         let mut all = Vec::new();
         if let Basis::WorkSegments(..) = self.what_if.basis {
             all.extend(self.what_if.work.assumptions.clone());
@@ -363,7 +256,7 @@ impl WhatIfReport<'_> {
     }
 
     /// Adds the prediction intervals, the recording and the assumptions to the JSON of a sweep.
-    fn with_intervals(&self, mut document: Value) -> Value {
+    pub(super) fn with_intervals(&self, mut document: Value) -> Value {
         for (row, values) in document["rows"].as_array_mut().into_iter().flatten().enumerate() {
             for (name, value) in values.as_object_mut().into_iter().flatten() {
                 if let Some(end) = self.end(row, name) {

@@ -154,6 +154,19 @@ impl Table {
         &self.rows
     }
 
+    /// Keeps at most so many rows, in their order: the `wanted` ones, the last one, and then others from the top.
+    pub(crate) fn thin_out(&mut self, most: usize, wanted: &[usize]) {
+        let (count, mut left) = (self.rows.len(), most);
+        let mut is_kept = vec![false; count];
+        for row in wanted.iter().copied().chain(count.checked_sub(1)).chain(0..count) {
+            if left > 0 && !std::mem::replace(&mut is_kept[row], true) {
+                left -= 1;
+            }
+        }
+        let mut flags = is_kept.into_iter();
+        self.rows.retain(|_| flags.next() == Some(true));
+    }
+
     /// Keeps the first rows.
     pub(crate) fn truncate(&mut self, rows: usize) {
         self.rows.truncate(rows);

@@ -138,6 +138,7 @@ fn calls_in_sequence_give_a_range_and_no_advice() {
     assert_rows(&found, "makespan_s.range_high", &[0.0, WORK]);
     let text = words(&sequential, &[]);
     assert!(text.contains("cannot show whether calls slow each other down") && !text.contains("Use a"), "{text}");
+    assert_eq!(text.matches("anything from").count(), 1, "{text}");
     assert!(!words(&sequential, &["--set", "servers=[]"]).contains("slow each other"));
 }
 

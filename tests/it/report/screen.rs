@@ -4,6 +4,8 @@ use brooks::scenario::library::{PUBLISHED, SCENARIOS};
 
 use crate::binary::brooks;
 
+const WORKFLOWS: [&str; 3] = ["map-reduce", "pipeline", "group-chat"];
+
 #[track_caller]
 fn assert_fits(line: &str) -> String {
     let text = brooks(line).run().stdout;
@@ -14,8 +16,7 @@ fn assert_fits(line: &str) -> String {
 
 #[test]
 fn slow_every_built_in_sweep_fits_a_screen_and_names_the_laws() {
-    let workflows = ["map-reduce", "pipeline", "group-chat"];
-    for scenario in SCENARIOS.iter().chain(PUBLISHED).filter(|it| it.name != "teams" && !workflows.contains(&it.name)) {
+    for scenario in SCENARIOS.iter().chain(PUBLISHED).filter(|it| it.name != "teams" && !WORKFLOWS.contains(&it.name)) {
         let text = assert_fits(&format!("sweep {} -r 3", scenario.name));
         assert!(["Amdahl", "Gustafson", "Gunther"].iter().all(|law| text.contains(law)), "{text}");
     }
@@ -54,4 +55,58 @@ fn a_workflow_at_one_concurrency_is_drawn_over_its_other_axis() {
     brooks("sweep group-chat -r 2 -o out").within(&folder).run().done();
     let chart = std::fs::read_to_string(folder.path().join("out/curve.svg")).unwrap();
     assert!(chart.contains(">speakers<") && !chart.contains("agents"), "{chart}");
+}
+
+#[test]
+fn slow_workflows_and_recordings_fit_a_screen() {
+    for name in WORKFLOWS {
+        assert_fits(&format!("sweep {name} -r 3"));
+    }
+    let application = assert_fits("sweep traces/support.steps.jsonl.zst");
+    assert!(application.contains("Use a concurrency of 4") && application.contains("critic: 1 round"), "{application}");
+    assert!(assert_fits("sweep traces/research.steps.jsonl -n 1..80").contains("advised"));
+    for teams in
+        ["", "-n 1..40", "-a self_claim,preassigned,lead_dynamic", "-a self_claim,preassigned,hybrid,merge_queue,peers"]
+    {
+        let text = assert_fits(&format!("sweep traces/preassigned.steps.jsonl -r 3 {teams}"));
+        assert!(text.contains("Recorded: ") && text.contains("more assumptions: -v."), "{text}");
+        let simulated = text.split_once("Simulated: ").and_then(|(_, rest)| rest.split_once('.')).unwrap().0;
+        assert_eq!(simulated.matches("preassigned").count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn a_screen_counts_the_assumptions_that_it_leaves_out() {
+    let line = "sweep traces/preassigned.steps.jsonl -r 3 -n 1,3";
+    let all = brooks(&format!("{line} --format json")).run().json()["assumptions"].clone();
+    let squeezed = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let (screen, verbose) = (squeezed(&assert_fits(line)), squeezed(&brooks(&format!("{line} -v")).run().stdout));
+    let all: Vec<&str> = all.as_array().unwrap().iter().map(|it| it.as_str().unwrap()).collect();
+    let hidden = all.iter().filter(|it| !screen.contains(**it)).count();
+    assert!(hidden < all.len() && screen.contains(&format!("Details and {hidden} more assumptions")), "{screen}");
+    assert!(all.iter().all(|it| verbose.contains(it)), "{verbose}");
+}
+
+#[test]
+fn slow_pilot_of_many_models_fits_a_screen() {
+    let folder = tempfile::TempDir::new().unwrap();
+    let answers = (0..8 * 30 * 3_usize).map(|at| {
+        let (model, task) = (at / 90, at / 3 % 30);
+        let is_right = (task * 7 + at % 3 * 11 + model * 5) % 30 > 4 + model;
+        format!("t{task},model-{model},{},{is_right},{}\n", if is_right { 9 } else { at % 4 }, 300 + 50 * model)
+    });
+    let table: String = ["task,model,answer,right,output_tokens\n".to_owned()].into_iter().chain(answers).collect();
+    let path = folder.path().join("answers.csv");
+    std::fs::write(&path, table).unwrap();
+    let text = assert_fits(&format!("sweep {}", path.display()));
+    assert!(text.contains(" > ") && text.contains("ther teams"), "{text}");
+    assert_fits(&format!("sweep {} --axis agreement.vote=plurality,first_right", path.display()));
+}
+
+#[test]
+fn dry_run_of_a_workflow_names_the_concurrency() {
+    let line = "sweep traces/research.steps.jsonl --dry-run";
+    let text = brooks(line).run().done();
+    assert!(text.contains("1 run each") && text.contains("concurrency") && !text.contains("agents"), "{text}");
+    assert_eq!(brooks(&format!("{line} --format json")).run().json()["axes"][0]["axis"], "agents");
 }

@@ -39,6 +39,10 @@ pub(super) fn sentence(answer: &WorkflowAnswer) -> Option<String> {
     };
     let (concurrency, range) = (answer.result.rows[row].agents, range(&answer.rows[row])?);
     let time = if answer.rows[row].has_percentiles { "p95" } else { "the time" };
+    if answer.servers.open.as_ref().is_some_and(|(_, open)| *open == row) && !answer.is_unreliable() {
+        // The sentence on the server has given this range.
+        return Some(format!("{unknown}; the range allows for that too. Record it again with {remedy}."));
+    }
     Some(format!(
         "{unknown}: with a concurrency of {concurrency}, {time} could be anything from {range}. Record it again with {remedy}."
     ))

@@ -33,27 +33,20 @@ use crate::report::render::number;
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::wording::causes;
 
-/// The most lines of a screen.
-const SCREEN: usize = 24;
-/// What a screen shows, in the order in which it is tried.
-const ON_SCREEN: [Room; 6] = [
-    Room { points: 12, changes: 8 },
-    Room { points: 6, changes: 6 },
-    Room { points: 4, changes: 6 },
-    Room { points: 2, changes: 5 },
-    Room { points: 2, changes: 4 },
-    Room { points: 2, changes: 3 },
-];
+/// The most points and changes on a screen, in the order in which they are tried.
+const WITH_POINTS: [Room; 11] =
+    [(12, 8), (6, 6), (4, 6), (4, 5), (0, 6), (0, 5), (4, 4), (0, 4), (4, 3), (0, 3), (0, 1)];
+/// The same for a screen whose main table is that of the steps.
+const WITH_STEPS: [Room; 9] = [(8, 8), (6, 6), (6, 3), (5, 2), (5, 1), (4, 1), (5, 0), (4, 0), (3, 0)];
+/// The fewest rows of a table of points.
+const FEWEST_POINTS: usize = 2;
 const CHART: &str = "Time of a request";
 /// The most curves in the chart.
 const MOST_LINES: usize = 8;
 
-/// The most rows of the two tables.
-#[derive(Clone, Copy)]
-struct Room {
-    points: usize,
-    changes: usize,
-}
+/// The most rows of the main table and of the list of changes. With no room for points, their table is left out if the
+/// headline summarises it.
+type Room = (usize, usize);
 
 pub(crate) struct WorkflowReport {
     pub(crate) answer: WorkflowAnswer,
@@ -152,21 +145,20 @@ impl WorkflowReport {
         }
     }
 
-    fn layout(&self, detail: Detail, room: Room) -> Document {
+    fn layout(&self, detail: Detail, (rows, changes): Room) -> Document {
         let (answer, result) = (&self.answer, &self.answer.result);
         let mut document = Document::titled(&result.scenario);
         document.wrapped_headline(self.headline()).gap();
         let (has_steps_first, has_points) = (steps::are_on_screen(answer), !steps::replace_points(answer));
         let add_steps = |document: &mut Document| {
-            let most = if room.points == usize::MAX { usize::MAX } else { room.changes };
-            if let Some((caption, table)) = steps::table(answer, most) {
+            if let Some((caption, table)) = steps::table(answer, rows) {
                 document.captioned_table(&format!("{caption}:"), table, TableFit::Wrap).gap();
             }
         };
         if has_steps_first {
             add_steps(&mut document);
         }
-        let list = suggestions::table(answer, room.changes);
+        let list = suggestions::table(answer, changes);
         if let Some((caption, table)) = list.clone() {
             document
                 .captioned_table(&format!("{caption}:"), table, TableFit::DropQuietly(vec!["setting", "time"]))
@@ -178,8 +170,9 @@ impl WorkflowReport {
         if detail.is_page() && has_points {
             document.figure(CHART, &self.chart(Frame::MAIN).unwrap_or_default());
         }
-        let shown = table::shown(answer, room.points);
-        let is_summarised = application::summarised_row(answer).is_some() && (shown.len() == 1 || answer.widest == 1);
+        let shown = table::shown(answer, rows.max(FEWEST_POINTS));
+        let can_go = shown.len() == 1 || answer.widest == 1 || rows == 0 && answer.curves.len() == 1;
+        let is_summarised = can_go && application::summarised_row(answer).is_some();
         if (has_points || detail.is_verbose) && !(is_summarised && detail.is_screen()) {
             document.table(table::of(answer, &shown), TableFit::Wrap).gap();
             if shown.len() < result.rows.len() {
@@ -201,20 +194,18 @@ impl WorkflowReport {
         document.paragraphs(notes::lines(answer));
         let roles = notes::roles(answer).filter(|_| list.is_none() || !detail.is_screen());
         document.paragraphs(if has_steps_first { Some(steps::HINT.to_owned()) } else { roles });
-        document.footer(&footer(result.seed, &self.command));
+        let is_list_hidden = changes == 0 && suggestions::table(answer, 1).is_some();
+        document.lines(is_list_hidden.then_some("What to try: -v.")).footer(&footer(result.seed, &self.command));
         document
     }
 
     pub(crate) fn document(&self, detail: Detail) -> Document {
         if detail.is_verbose || detail.is_page() {
-            return self.layout(detail, Room { points: usize::MAX, changes: usize::MAX });
+            return self.layout(detail, (usize::MAX, usize::MAX));
         }
-        // The choice does not depend on the terminal or on the command's length.
-        let fits = |room: &Room| {
-            let mut screen = self.layout(Detail::terminal(TERMINAL_WIDTH), *room);
-            screen.footer("seed").to_text(false, TERMINAL_WIDTH).lines().count() <= SCREEN
-        };
-        self.layout(detail, ON_SCREEN.into_iter().find(fits).unwrap_or(ON_SCREEN[ON_SCREEN.len() - 1]))
+        let rooms: &[Room] = if steps::are_on_screen(&self.answer) { &WITH_STEPS } else { &WITH_POINTS };
+        let room = Document::fullest(rooms, |room| self.layout(Detail::terminal(TERMINAL_WIDTH), room));
+        self.layout(detail, room)
     }
 
     pub(crate) fn csv(&self) -> String {

@@ -119,7 +119,12 @@ impl<'a> SweepAnswer<'a> {
     /// Builds a table of the advised teams and their main alternatives, or for a large sweep of the best team by
     /// conditions.
     pub fn table(&self) -> Table {
-        self.grid().map_or_else(|| table::table(&self.view, table::MOST_ROWS), |grid| grid.table)
+        self.table_within(usize::MAX)
+    }
+
+    /// Builds the [table](Self::table) with about `most` teams at most.
+    pub(crate) fn table_within(&self, most: usize) -> Table {
+        self.grid().map_or_else(|| table::table(&self.view, most.min(table::MOST_ROWS)), |grid| grid.table)
     }
 
     fn grid(&self) -> Option<sweep_summary::CaptionedTable> {

@@ -1,0 +1,169 @@
+//! The answer on a recorded session: its headline, its screen and its page.
+
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use crate::experiment::Curve;
+use crate::experiment::advice::Subject;
+use crate::experiment::sweep::Sweep;
+use crate::prediction::answer::Findings;
+use crate::prediction::what_if::Reproduction;
+use crate::problem::plural;
+use crate::report::answer::data;
+use crate::report::answer_page::AnswerPage;
+use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::footer;
+use crate::report::recordings::reproduction::mark_unreliable;
+use crate::report::recordings::what_if::{HERD, WhatIfReport};
+use crate::report::render::table::Table;
+use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_page;
+
+/// The most curves that get a table each.
+const MOST_CURVES: usize = 3;
+/// The columns that a screen keeps.
+const MAIN_COLUMNS: [&str; 5] = ["agents", "makespan_s", "speedup", "cost", "completed"];
+/// The most rows of a table and the most assumptions on a screen, in the order in which they are tried.
+const ON_SCREEN: [(usize, usize); 9] = [(8, 3), (6, 3), (5, 2), (4, 2), (4, 1), (3, 1), (2, 1), (0, 1), (0, 0)];
+
+/// The report on other teams with the check of its simulation, as `sweep` and `replay` print it.
+pub(crate) struct SessionReport<'a> {
+    pub(crate) teams: WhatIfReport<'a>,
+    pub(crate) reproduction: Option<Reproduction>,
+    pub(crate) findings: Arc<Findings>,
+    pub(crate) command: &'a str,
+}
+
+impl SessionReport<'_> {
+    fn answer(&self) -> SweepAnswer<'_> {
+        SweepAnswer::of(&self.teams.answer.result, &self.findings)
+    }
+
+    /// Returns the advice, or why there is none, and the ranges of the fastest teams.
+    pub(crate) fn headline(&self) -> Vec<String> {
+        let curves = Some(self.teams.answer.result.curves()).filter(|curves| curves.len() <= MOST_CURVES);
+        let fastest = curves.iter().flatten().map(|curve| self.teams.verdict(curve));
+        self.answer().headline().into_iter().take(1).chain(fastest).collect()
+    }
+
+    pub(crate) fn page(&self) -> AnswerPage {
+        let (teams, result) = (&self.teams, &self.teams.answer.result);
+        AnswerPage {
+            title: teams.title(),
+            verdict: [self.headline(), teams.method().to_vec()].concat(),
+            pictures: vec![("Pictures".to_owned(), sweep_page::pictures(result))],
+            tables: self.tables(usize::MAX),
+            method: teams.assumptions(),
+            footer: footer(result.seed, self.command),
+        }
+    }
+
+    /// Returns a table for each curve, or one of the best teams if there are more than `most`.
+    fn tables(&self, most: usize) -> Vec<(String, Table)> {
+        let result = &self.teams.answer.result;
+        let curves = result.curves();
+        if curves.len() > most {
+            return vec![("The best teams; -v shows all".to_owned(), self.answer().table())];
+        }
+        curves.iter().map(|curve| (curve.name().to_owned(), self.teams.table(curve))).collect()
+    }
+
+    /// Returns the rows of a curve that a screen shows first: the advised team, one agent, the fastest team and the recorded one.
+    fn main_rows(&self, curve: &Curve<'_>) -> Vec<usize> {
+        let decision = &self.findings.decision;
+        let advised = decision.size(&self.teams.answer.result, decision.only);
+        let fastest = self.teams.fastest(curve).map(|row| row.agents);
+        let sizes = [advised, Some(1), fastest, self.reproduction.map(|it| it.agents)].into_iter().flatten();
+        sizes.filter_map(|size| curve.rows.iter().position(|row| row.agents == size)).collect()
+    }
+
+    /// Returns the default screen, with at most so many rows in each table and so many assumptions.
+    fn screen(&self, (rows, assumptions): (usize, usize)) -> Document {
+        let (teams, result) = (&self.teams, &self.teams.answer.result);
+        let curves = result.curves();
+        let mut document = Document::default();
+        document.wrapped_headline(self.headline()).gap();
+        let tables = if rows == 0 { Vec::new() } else { self.tables(MOST_CURVES) };
+        for ((caption, mut table), curve) in tables.into_iter().zip(&curves) {
+            if curves.len() > MOST_CURVES {
+                table = self.answer().table_within(rows);
+            } else {
+                let has_cost = table.columns().iter().any(|column| column.key == "cost");
+                table.retain(|column, _| MAIN_COLUMNS.contains(&&*column.key) || column.key == "tokens" && !has_cost);
+                table.thin_out(rows, &self.main_rows(curve));
+            }
+            document.captioned_table(if curves.len() > 1 { &caption } else { "" }, table, TableFit::Wrap).gap();
+        }
+        let mut assumed = teams.assumptions();
+        // It explains a slow team and has a remedy, so it comes first.
+        if assumed.last().is_some_and(|last| last == HERD) {
+            assumed.rotate_right(1);
+        }
+        let hidden = assumed.split_off(assumptions.min(assumed.len())).len();
+        document.paragraphs([teams.recorded(), teams.teams(), teams.runs()]).list("Assumed:", &assumed);
+        document.line(format!("Details and {}: -v.", plural(hidden, "more assumption")));
+        document.footer(&footer(result.seed, self.command));
+        document
+    }
+}
+
+impl Report for SessionReport<'_> {
+    fn document(&self, detail: Detail) -> Document {
+        if detail.is_screen() && detail.width < usize::MAX {
+            return self.screen(Document::fullest(&ON_SCREEN, |room| self.screen(room)));
+        }
+        let (teams, result) = (&self.teams, &self.teams.answer.result);
+        let mut document = Document::titled(teams.title());
+        document.wrapped_headline(self.headline()).gap();
+        if detail.is_page() {
+            document.figure("Pictures", &sweep_page::pictures(result));
+        }
+        let tables = self.tables(if detail.is_verbose { usize::MAX } else { MOST_CURVES });
+        let has_captions = result.curves().len() > 1;
+        for (caption, table) in tables {
+            let fit = TableFit::Drop(MAIN_COLUMNS.to_vec());
+            document.captioned_table(if has_captions { &caption } else { "" }, table, fit).gap();
+        }
+        document.paragraphs(teams.method()).list("Assumed:", &teams.assumptions());
+        document.footer(&footer(result.seed, self.command));
+        document
+    }
+
+    fn csv(&self) -> String {
+        self.teams.to_csv()
+    }
+
+    fn json(&self) -> Value {
+        let answer = self.answer().with_headline(self.headline());
+        let mut document = self.teams.with_intervals(data::teams(&answer, self.command));
+        document["recorded"]["active_s"] = self.reproduction.map(|it| it.seconds.0).into();
+        document["recorded"]["simulated_s"] = self.reproduction.map(|it| it.seconds.1).into();
+        mark_unreliable(&mut document, self.reproduction.is_some_and(|it| it.misses()));
+        document
+    }
+}
+
+impl WhatIfReport<'_> {
+    pub(crate) fn unchecked<'a>(&'a self, command: &'a str) -> SessionReport<'a> {
+        let mut focus = Sweep::new(&self.what_if.file, 1).focus();
+        focus.subject = Subject::Session { is_coding: self.what_if.has_tool_loops(), mismatch: None };
+        let findings = Findings::of_teams(&self.answer.result, &focus);
+        SessionReport { teams: WhatIfReport { ..*self }, reproduction: None, findings, command }
+    }
+
+    /// Returns text for a terminal.
+    pub fn to_text(&self, command: &str, color: bool) -> String {
+        self.unchecked(command).document(Detail::terminal(usize::MAX)).to_text(color, usize::MAX)
+    }
+
+    /// Returns Markdown for a page of documentation or a comment.
+    pub fn to_markdown(&self, command: &str) -> String {
+        self.unchecked(command).document(Detail::MARKDOWN).to_markdown()
+    }
+
+    /// Returns the page of the prediction.
+    pub fn page(&self, command: &str) -> AnswerPage {
+        self.unchecked(command).page()
+    }
+}
