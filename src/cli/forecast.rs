@@ -22,6 +22,7 @@ use crate::report::document::Report;
 use crate::report::forecast::ForecastReport;
 use crate::report::{self, forecast as render};
 use crate::scenario::{MAX_BYTES, MinuteLimits, PlanSettings, PriceFile, Quota, ScenarioFile, SharedFiles};
+use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
 
 #[derive(Debug, Args)]
 pub(super) struct ForecastArgs {
@@ -204,7 +205,7 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
             return Err(Failure::Usage(format!("{path} is a recording, not a plan; brooks sweep advises on it")));
         }
         (None, Some(path)) => {
-            let plan = Plan::open(path, &*files, options);
+            let plan = Plan::open(path, &|name| unpacked(files(name)?, MAX_UNPACKED_BYTES), options);
             // A table can be a pilot, and a folder can hold recordings.
             let is_table = Path::new(path).extension().is_some_and(|extension| extension != "md");
             if let Some(Ok(input)) = (is_table || plan.is_err()).then(|| Input::open(path, options)) {

@@ -28,10 +28,7 @@ use crate::simulation::Scenario;
 use crate::spec::Spec;
 use crate::table::SourceFile;
 use crate::table::encoding::unmarked_file;
-use crate::trace::import::decompress::decompress;
-
-/// The most bytes that a compressed scenario, plan or pilot may hold.
-const MAX_UNPACKED_BYTES: usize = 256 << 20;
+use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
 
 /// Reference of the speedup.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,10 +118,9 @@ impl ScenarioFile {
             let expected = if near.is_empty() { "the path of a file, or the name of a built-in scenario" } else { "" };
             Problems::one(Problem::new("missing-file", name, 0, "", message, expected))
         })?;
-        let bytes = decompress(name, bytes, MAX_UNPACKED_BYTES).map_err(|why| {
-            let message = format!("can't be read: {}", why.strip_prefix(&format!("{name}: ")).unwrap_or(&why));
-            Problems::one(Problem::new("missing-file", name, 0, "", message, ""))
-        })?;
+        let damaged =
+            |why| Problems::one(Problem::new("missing-file", name, 0, "", format!("can't be read: {why}"), ""));
+        let bytes = unpacked(bytes, MAX_UNPACKED_BYTES).map_err(damaged)?;
         ScenarioFile::parse_as(name, &bytes, files, registry, options)
     }
 

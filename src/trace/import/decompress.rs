@@ -13,6 +13,8 @@ const ZSTD_SKIPPABLE: &[u8] = &[0x50, 0x2a, 0x4d, 0x18];
 const ZSTD_WINDOW: u32 = 27;
 /// Bytes that are decompressed at a time.
 const CHUNK: usize = 64 << 10;
+/// The most bytes that a compressed scenario, plan or pilot may hold.
+pub(crate) const MAX_UNPACKED_BYTES: usize = 256 << 20;
 
 /// Decompresses the content of a file; returns data that is not compressed as it is.
 ///
@@ -28,14 +30,18 @@ const CHUNK: usize = 64 << 10;
 /// assert!(decompress("run.jsonl.gz", vec![0x1f, 0x8b, 8, 0], 100).unwrap_err().contains("gzip"));
 /// ```
 pub fn decompress(path: &str, bytes: Vec<u8>, limit: usize) -> Result<Vec<u8>, String> {
+    unpacked(bytes, limit).map_err(|message| format!("{path}: {message}"))
+}
+
+/// Like [`decompress`], for a caller that names the file itself.
+pub(crate) fn unpacked(bytes: Vec<u8>, limit: usize) -> Result<Vec<u8>, String> {
     if bytes.starts_with(GZIP) {
         read("gzip", &mut flate2::bufread::MultiGzDecoder::new(&bytes[..]), limit)
     } else if is_zstd(&bytes) {
         read_zstd(&bytes, limit)
     } else {
-        return Ok(bytes);
+        Ok(bytes)
     }
-    .map_err(|message| format!("{path}: {message}"))
 }
 
 #[cfg(feature = "recordings")]

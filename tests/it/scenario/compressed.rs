@@ -13,29 +13,30 @@ fn gzip(text: &str) -> Vec<u8> {
     encoder.finish().unwrap()
 }
 
-fn sweep(name: &str, bytes: &[u8], options: &str) -> Ran {
+fn run(command: &str, name: &str, bytes: &[u8]) -> Ran {
     let folder = tempfile::TempDir::new().unwrap();
     std::fs::write(folder.path().join(name), bytes).unwrap();
-    brooks(&format!("sweep {name} --format csv {options}")).within(&folder).run()
+    brooks(&format!("{command} {name} --format csv")).within(&folder).run()
 }
 
 #[test]
 fn compressed_file_gives_the_same_rows() {
     let answers = (0..60).map(|at| format!("t{},{},{}\n", at / 3, at % 7 / 5, at % 7 < 5));
     let pilot: String = ["task,answer,right\n".to_owned()].into_iter().chain(answers).collect();
-    for (name, text, options) in [
-        ("team.yaml", include_str!("../../../scenarios/hello.yaml"), "-r 2 -n 1,2"),
-        ("plan.json", r#"[{"id": "a"}, {"id": "b", "depends_on": ["a"]}]"#, "-r 2 -n 1,2"),
-        ("answers.csv", &pilot, ""),
+    for (name, text, command) in [
+        ("team.yaml", include_str!("../../../scenarios/hello.yaml"), "sweep -r 2 -n 1,2"),
+        ("plan.json", r#"[{"id": "a"}, {"id": "b", "depends_on": ["a"]}]"#, "sweep -r 2 -n 1,2"),
+        ("plan.md", "- [ ] a: schema\n- [ ] b: pages\n", "forecast -r 10"),
+        ("answers.csv", &pilot, "sweep"),
     ] {
-        let plain = sweep(name, text.as_bytes(), options).done();
-        assert_eq!(sweep(&format!("{name}.gz"), &gzip(text), options).done(), plain, "{name}");
+        let plain = run(command, name, text.as_bytes()).done();
+        assert_eq!(run(command, &format!("{name}.gz"), &gzip(text)).done(), plain, "{name}");
     }
 }
 
 #[test]
 fn compressed_file_is_refused_for_its_contents() {
     let packed = gzip(r#"[{"question": "q", "verdict": "good"}]"#);
-    sweep("results.json.gz", &packed, "").fails(2, "the file has the keys question, verdict");
-    sweep("results.json.gz", &packed[..packed.len() - 12], "").fails(2, "gzip");
+    run("sweep", "results.json.gz", &packed).fails(2, "the file has the keys question, verdict");
+    run("sweep", "results.json.gz", &packed[..packed.len() - 12]).fails(2, "gzip");
 }
