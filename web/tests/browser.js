@@ -50,10 +50,10 @@ export async function open(browser, address, options = {}) {
 export const text = (page, id) => page.locator(`#${id}`).textContent();
 
 /** Runs the command that the page shows with the native binary, and returns what it prints. */
-export async function repeat(page, { cwd, format = 'json' } = {}) {
+export async function repeat(page, { cwd, format = 'json', verbose = false } = {}) {
   const command = (await text(page, 'command')).replace(/^brooks/, '"$0"');
   const options = { cwd, maxBuffer: 1 << 28, encoding: 'utf8' };
-  const { stdout, stderr } = spawnSync('sh', ['-c', `${command} --format ${format}`, binary], options);
+  const { stdout, stderr } = spawnSync('sh', ['-c', `${command} --format ${format}${verbose ? ' -v' : ''}`, binary], options);
   if (!stdout) throw new Error(`${command}: ${stderr}`);
   return format === 'json' ? JSON.parse(stdout) : stdout;
 }

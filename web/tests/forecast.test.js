@@ -80,7 +80,7 @@ test('a dropped plan gets the forecast of the CLI, and stays in the browser', as
 test('a dropped log is simulated with other teams, and then calibrates a plan', async () => {
   const { page, faults } = await open(browser, server.address);
   await drop(page, 'session');
-  const printed = (await repeat(page, { cwd, format: 'table' })).replaceAll(/\s+/g, ' ');
+  const printed = (await repeat(page, { cwd, format: 'table', verbose: true })).replaceAll(/\s+/g, ' ');
   const lines = [await text(page, 'advice'), ...(await page.locator('#notes li').allTextContents())];
   assert(lines.some((line) => line.startsWith('Recorded: 2 agents')));
   for (const line of lines) assert(printed.includes(line), `${line}\n${printed}`);
