@@ -12,6 +12,8 @@ const FEWEST_LEFT: usize = 5;
 const LEAST_FACTOR: f64 = 1.5;
 /// Least distance from that curve, in standard deviations of the others from it.
 const LEAST_DEVIATIONS: f64 = 6.0;
+/// A law that passes within this factor of all measurements explains them.
+const NEAR: f64 = 1.1;
 /// Least standard deviation of the logarithms, against curves that fit by chance.
 const LEAST_LOG_SD: f64 = 0.01;
 /// A duration of more than this many times the typical one includes a break.
@@ -66,12 +68,28 @@ pub fn outliers(kind: MeasurementKind, rows: &[(f64, f64)]) -> Vec<Outlier> {
         let Some((index, worst)) = candidates.max_by(|(_, a), (_, b)| a.deviations.total_cmp(&b.deviations)) else {
             break;
         };
-        if worst.deviations < LEAST_DEVIATIONS {
+        if worst.deviations < LEAST_DEVIATIONS || is_one_curve(kind, rows, &left) {
             break;
         }
         found.push(Outlier { index, expected: worst.expected });
     }
     found
+}
+
+/// Returns the throughput at each size by the USL or, failing that, by Amdahl's law.
+fn curve_through(kind: MeasurementKind, rows: &[(f64, f64)]) -> Option<impl Fn(f64) -> f64 + use<>> {
+    let sample = Sample::from_rows_with_power(kind, rows, Some(1.0));
+    let fit =
+        ["usl", "amdahl"].into_iter().find_map(|name| fit::fit_means(law(name)?, &sample.points, sample.pure).ok())?;
+    Some(move |n: f64| fit.lambda() * fit.speedup(n))
+}
+
+/// Returns true if one law passes near all these rows. The others may say little about the size at either end.
+fn is_one_curve(kind: MeasurementKind, rows: &[(f64, f64)], left: &[usize]) -> bool {
+    let left: Vec<(f64, f64)> = left.iter().filter_map(|&index| rows.get(index).copied()).collect();
+    curve_through(kind, &left).is_some_and(|throughput| {
+        left.iter().all(|&(n, value)| (1.0 / NEAR..NEAR).contains(&(kind.convert(n, value) / throughput(n))))
+    })
 }
 
 /// Distance of a measurement from the curve through the others.
@@ -84,10 +102,7 @@ struct Distance {
 fn distance(kind: MeasurementKind, rows: &[(f64, f64)], left: &[usize], index: usize) -> Option<Distance> {
     let others: Vec<(f64, f64)> =
         left.iter().filter(|&&other| other != index).filter_map(|&other| rows.get(other).copied()).collect();
-    let sample = Sample::from_rows_with_power(kind, &others, Some(1.0));
-    let fit =
-        ["usl", "amdahl"].into_iter().find_map(|name| fit::fit_means(law(name)?, &sample.points, sample.pure).ok())?;
-    let throughput = |n: f64| fit.lambda() * fit.speedup(n);
+    let throughput = curve_through(kind, &others)?;
     let log_ratio = |(n, value): (f64, f64)| math::ln(kind.convert(n, value) / throughput(n));
     let &(n, value) = rows.get(index)?;
     let own = log_ratio((n, value)).abs();

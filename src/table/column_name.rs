@@ -168,7 +168,13 @@ impl ColumnName {
     }
 
     fn is_per_time(&self) -> bool {
-        let is_timed = self.has(TIMES) || self.has(LATENCIES) || self.has("per first");
+        // `per_output_token_s` is a time, but `per_user_tok_s` and `tok_s_per_user` are rates.
+        let is_count_per_second = |(at, pair): (usize, &[String])| {
+            let before = self.words[..at].iter().rev();
+            let mut phrase = before.take_while(|word| !is_in(word, MEMBERS));
+            is_in(&pair[0], COUNTED) && is_in(&pair[1], "s sec") && !phrase.any(|word| is_in(word, "per first"))
+        };
+        let is_timed = self.has(TIMES) || self.has(LATENCIES);
         // As in `cycles/wall_second`.
         let has_clock = |words: &[String]| {
             words[0] == "per" && is_in(&words[1], "wall wallclock real elapsed") && is_in(&words[2], TIME_UNITS)
@@ -176,7 +182,7 @@ impl ColumnName {
         self.words.windows(3).any(has_clock)
             || self.has_pair("per", TIME_UNITS)
             || self.has("persec persecond")
-            || !is_timed && self.has_pair(COUNTED, "s sec")
+            || !is_timed && self.words.windows(2).enumerate().any(is_count_per_second)
     }
 
     /// Returns true for a name such as `cycles/cpu_second`.
@@ -290,6 +296,14 @@ impl ColumnName {
         let is_counted = self.has("n num count rate error err") || self.has(SHARES);
         let is_setting = self.has("max") || self.words.iter().any(|word| word == "timeout") && !is_counted;
         self.has(FAILURES) && self.is_outcome(FAILURES) && !is_setting
+    }
+
+    /// Returns true also for failures of an unknown kind, such as `serialization_failures` or `failed_builds`.
+    pub(super) fn may_be_failures(&self) -> bool {
+        let is_kind = matches!(&self.words[..], [first, last]
+            if first == "failed" || is_in(last, "failures errors timeouts failed"));
+        let is_other = [TIMES, TIME_UNITS, LATENCIES, SPREADS, "max allowed standard"].iter().any(|it| self.has(it));
+        self.is_failures() || is_kind && !is_other
     }
 
     pub(super) fn is_successes(&self) -> bool {

@@ -12,6 +12,8 @@ const SHARE: &str = "percent pct percentage rate ratio fraction share";
 const FALLEN: f64 = 0.7;
 /// Least factor that counts as growth, or as a difference between rows of the same size.
 const CLEAR: f64 = 1.5;
+/// A time that changes by less than this factor under load may have been set, not measured.
+const TIMED: f64 = 1.02;
 
 /// Whether a time is that of one job, or of work that each member adds.
 pub(super) enum Work {
@@ -20,6 +22,8 @@ pub(super) enum Work {
     Scaled(String),
     /// The work grows, for this reason, but by an unknown factor.
     Uneven(String),
+    /// The time is the same under any load, like the length of a timed test.
+    Timed,
     /// The time never falls, and nothing says why.
     Unknown,
 }
@@ -72,6 +76,7 @@ impl Curves<'_> {
             _ if !falls && is_weak => Work::Scaled("the table is one of weak scaling".to_owned()),
             Some(why) => Work::Uneven(why),
             None if falls || is_constant && columns[y].name.has("total wall duration elapsed") => Work::Fixed,
+            None if columns[self.x].name.is_load() && self.span(y) < TIMED => Work::Timed,
             None if rises_with_load => rises(),
             None if is_constant || times.iter().any(|it| it.1 < 0.95 * first.1) => Work::Fixed,
             None => Work::Unknown,
@@ -90,7 +95,7 @@ impl Curves<'_> {
         })?;
         match self.work(rows, time, context) {
             Work::Scaled(why) | Work::Uneven(why) => Some((column.title.as_str(), why)),
-            Work::Fixed | Work::Unknown => None,
+            Work::Fixed | Work::Timed | Work::Unknown => None,
         }
     }
 
@@ -148,7 +153,7 @@ impl Curves<'_> {
         // A test is assumed to last at least ten seconds.
         let sent = self.means(rows, y).last().filter(|_| is_rate).map_or(0.0, |it| 10.0 * it.1);
         // A column named "error" may hold error bars.
-        let counts = self.counts(ColumnName::is_failures).filter(|it| columns[*it].name.stem() != ["error"]);
+        let counts = self.counts(ColumnName::may_be_failures).filter(|it| columns[*it].name.stem() != ["error"]);
         let mut all = counts.flat_map(|column| self.means(rows, column).into_iter().map(move |it| (column, it)));
         let (column, (n, count)) = all.find(|(_, it)| it.1 > MANY_FAILED * sent)?;
         let (title, x) = (&columns[column].title, &columns[self.x].title);
@@ -165,7 +170,7 @@ impl Curves<'_> {
                 && is_it(&column.name)
                 && !column.name.has(SHARE)
                 && !column.name.has("per")
-                && (!column.name.is_failures() || column.sizes().is_some())
+                && (!column.name.may_be_failures() || column.sizes().is_some())
         })
     }
 

@@ -24,6 +24,8 @@ pub(super) struct Condition {
     pub(super) column: usize,
     pub(super) values: Classes,
     look: Look,
+    /// True for a second count of members, such as ranks beside threads, which is never a result.
+    is_team: bool,
 }
 
 impl Condition {
@@ -36,7 +38,9 @@ impl Condition {
             () if name.is_figure() => Look::Figure,
             () => Look::Number,
         };
-        Some(Condition { column, values, look })
+        let is_team =
+            matches!(name.size_rank(), Some(0 | 2 | 4)) && !name.is_one_member() && !name.has("active used max");
+        Some(Condition { column, values, look, is_team })
     }
 }
 
@@ -64,7 +68,11 @@ pub(super) fn group(sizes: &Classes, curves: Classes, conditions: &[Condition], 
                 (Coverage::of(&grouping.curves, &points, least), Coverage::of(&curves, &finer, least));
             let is_setting = match look {
                 Look::Label => true,
-                Look::Number => after.curves > before.curves || finer.count == rows,
+                Look::Number => {
+                    // A setting that is varied at one size adds no curve, but explains most rows of equal size.
+                    let is_explained = 2 * (rows - finer.count) <= finer.count - points.count && share > 0.5;
+                    condition.is_team || after.curves > before.curves || finer.count == rows || is_explained
+                }
                 Look::Figure => after.curves > before.curves && divided_share(&points, &finer) >= 0.9,
             };
             if is_setting && after.curves > 0 && after.rows as f64 >= share * before.rows as f64 {

@@ -203,6 +203,11 @@ impl Curves<'_> {
         exp(logs.iter().sum::<f64>() / logs.len().max(1) as f64)
     }
 
+    /// Returns true if a column grows with the team, which the rate of one member does not.
+    pub(super) fn keeps_pace(&self, column: usize) -> bool {
+        self.growth(column) > self.growth(self.x).sqrt().max(2.0)
+    }
+
     /// Returns the largest factor by which a column changes within a curve; infinite if no curve has two values.
     pub(super) fn span(&self, column: usize) -> f64 {
         let span = |rows: &Vec<usize>| {
@@ -221,6 +226,10 @@ impl Curves<'_> {
         let free = || (0..columns.len()).filter(has_values);
         let named = free().filter_map(|index| Some((index, measure_of(self.survey, index)?)));
         let mut all: Vec<(usize, Measure)> = named.filter(|(index, _)| is_free(index)).collect();
+        if all.iter().all(|it| it.1 != Measure::Rate) {
+            let shared = all.iter_mut().filter(|it| it.1 == Measure::MemberRate && self.keeps_pace(it.0));
+            shared.for_each(|it| it.1 = Measure::Rate);
+        }
         let is_share = |index: usize| columns[index].numbers.iter().flatten().all(|it| *it <= 1.0);
         all.retain(|&(index, measure)| {
             measure != Measure::MemberRate && !(measure == Measure::Score && is_share(index))

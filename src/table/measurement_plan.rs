@@ -225,10 +225,7 @@ impl<'a> Planner<'a, '_> {
         let is_unread = |it: &usize| !survey.columns[*it].is_numeric && name(*it).measure() == Some(Measure::Rate);
         let only = only.or_else(|| free().find(is_unread).filter(|_| varying.is_empty()));
         let kind_of = |y: usize| match measure_of(survey, y)? {
-            // The rate of one member does not keep pace with the team.
-            Measure::MemberRate if curves.growth(y) > curves.growth(curves.x).sqrt().max(2.0) => {
-                Some(MeasurementKind::Throughput)
-            }
+            Measure::MemberRate if curves.keeps_pace(y) => Some(MeasurementKind::Throughput),
             measure => measure.kind(),
         };
         if let Some(found) = only.and_then(|y| Some((y, wanted.kind.or_else(|| kind_of(y))?, Vec::new()))) {

@@ -432,6 +432,11 @@ impl<'a> CurveReader<'a> {
                     "{why}, so {y} is not the time of one job; fit a column of work per second with --y, or use --kind time if the job is the same"
                 ));
             }
+            Work::Timed => {
+                context.void = Some(format!(
+                    "{y} hardly changes, so it may be the set length of the test; fit a column of work per second with --y, or use {SCALED}"
+                ));
+            }
             Work::Unknown => {
                 let place = if curves.rows.len() > 1 { " in some curves" } else { "" };
                 reading.note(format!("{y} does not fall{place} and is taken as the time of fixed work; use {SCALED}"));
@@ -485,8 +490,7 @@ impl<'a> CurveReader<'a> {
             Scales::new()
         };
         let is_zero = |cell: &CellValue| cell.number() == Some(0.0);
-        let is_gap =
-            |cell: &CellValue| is_zero(cell) || cell.text().is_none_or(|it| !it.contains(|c: char| c.is_ascii_digit()));
+        let is_gap = |cell: &CellValue| is_zero(cell) || cell.text().is_none_or(|it| !it.contains(char::is_numeric));
         let has_gap = |row: usize| is_gap(&self.cells[0][row]) || is_gap(&self.cells[1][row]);
         let has_enough = (0..survey.table.rows()).filter(|row| !has_gap(*row)).count() >= ENOUGH_ROWS;
         let may_be_zero = survey.columns[self.plan.y].name.is_amount();

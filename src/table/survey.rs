@@ -210,7 +210,8 @@ fn common_affixes(cells: &[CellValue]) -> Option<(String, String)> {
     let (mut common, mut is_needed) = (None, false);
     for cell in cells {
         let CellValue::Text(text) = cell else { continue };
-        if text.contains(|c: char| c.is_ascii_digit()) {
+        // Zero needs no unit.
+        if text.contains(|c: char| c.is_ascii_digit()) && &**text != "0" {
             let [before, number, after] =
                 if text.parse::<f64>().is_ok() { ["", &**text, ""] } else { around_number(text)? };
             // `1 thread` and `2 threads` have the same unit.

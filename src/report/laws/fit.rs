@@ -23,6 +23,8 @@ use crate::table::measurements::CurveContext;
 const FAR: f64 = 10.0;
 /// Least efficiency at the largest size that counts as doubling.
 const DOUBLES: f64 = 0.95;
+/// Least efficiency of the largest team that counts as almost linear.
+const ALMOST: f64 = 0.75;
 /// Lines of a screen that the verdict and the rows of its tables share.
 const SCREEN_ROWS: usize = 15;
 /// Fewest measurements, and most curves, on a screen.
@@ -172,6 +174,9 @@ impl FitReport {
                 range(fitted, "s"),
                 number::percent(1.0 - share("s")),
             ),
+            "linear" if efficiency(study) < ALMOST => {
+                "rises less than linearly, but the measurements are too few or too noisy to single out a law".to_owned()
+            }
             "linear" if efficiency(study) < DOUBLES => "scales almost linearly within the range of the data".to_owned(),
             "linear" => {
                 "scales linearly within the range of the data: doubling the size doubles the throughput".to_owned()

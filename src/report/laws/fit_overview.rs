@@ -31,7 +31,7 @@ impl CurveView<'_> {
         if context.failures.iter().any(|(n, share)| *share > 0.5 && is_fitted(n)) {
             Some("no verdict: the measurements are mostly of failed requests; repeat them, or remove those sizes")
         } else {
-            context.void.as_ref().map(|_| "no verdict: the sizes did different amounts of work")
+            context.void.as_ref().map(|_| "no verdict: the sizes may have done different amounts of work")
         }
     }
 

@@ -228,6 +228,10 @@ fn recognises_failures_but_not_their_limits() {
         ("success", "30/30", "3/30", Some("4 (90 %)")),
         ("status", "ok", "timeout", Some("4 (100 %)")),
         ("requests,errors,non_2xx", "50,0,0", "50,0,20", Some("4 (40 %)")),
+        ("errors", "0", "60%", Some("4 (60 %)")),
+        ("lock_failures", "0", "900", Some("4 (lock_failures = 900)")),
+        ("failed_builds", "0", "900", Some("4 (failed_builds = 900)")),
+        ("allowed_failures", "900", "900", None),
         ("errors", "0", "900", Some("4 (errors = 900)")),
         ("successful,request_timeout", "10,30", "10,30", None),
         ("requests,errors,error_rate", "1000,0,0", "1000,6,0.6", None),
@@ -256,4 +260,52 @@ fn picture_names_no_law_that_the_text_denies() {
     brooks("fit - --svg fit.svg").within(&folder).stdin(table.as_bytes()).run().exits(0);
     let svg = std::fs::read_to_string(folder.path().join("fit.svg")).expect("a picture");
     assert!(svg.contains("a: falling") && svg.contains("b: flat"), "{svg}");
+}
+
+#[test]
+fn rate_of_each_member_is_never_a_time() {
+    for title in ["tok_s_per_user", "per_stream_tok_s", "per_request_tokens_s_mean"] {
+        fit(&format!("users,{title} / 1,60 / 2,55 / 4,45 / 8,30"), "").fails(2, "the rate of one member");
+    }
+    assert_readings(&[
+        ("gpus,per_output_token_s / 1,8 / 2,5 / 4,4", "", "gpus; per_output_token_s; time; 2.0"),
+        ("ranks,time,cells/cpu_second / 1,9,10 / 2,9.5,19 / 4,10,36", "", "ranks; cells/cpu_second; throughput; 3.6"),
+    ]);
+}
+
+#[test]
+fn length_of_a_timed_test_gets_no_verdict() {
+    let table = "users,duration_s / 1,30.01 / 2,30.02 / 4,30.02 / 8,30.2";
+    let text = fit(table, "").done();
+    assert!(text.starts_with("no verdict") && text.contains("the set length of the test"), "{text}");
+    assert!(!fit(table, "--kind response").done().contains("no verdict"));
+}
+
+#[test]
+fn setting_that_is_varied_at_one_size_is_not_pooled() {
+    let curve = "1,1,100 / 2,1,190 / 4,1,350 / 8,1,600 / 16,1,900 / 1,2,200 / 1,4,400";
+    for (title, table) in [("buffers", format!("{curve} / 1,1,100")), ("ranks", [curve; 3].join(" / "))] {
+        let table = format!("threads,{title},tps / {table}");
+        assert_eq!(reading(&table, ""), "threads; tps; throughput; 9.0", "{title}");
+    }
+    let retries = "threads,retries,tps / 1,0,10 / 1,0,10 / 2,0,19 / 2,0,19 / 4,0,28 / 4,3,32";
+    assert_eq!(reading(retries, ""), "threads; tps; throughput; 3.0");
+}
+
+#[test]
+fn first_row_is_no_outlier_if_one_law_passes_through_all() {
+    let falling = "users,tps / 1,1000 / 10,955 / 50,840 / 100,720 / 200,520 / 400,346 / 800,208";
+    assert!(!fit(falling, "").exits(0).stderr.contains("--robust"));
+    assert!(fit(&falling.replace("1,1000", "1,9000"), "").exits(0).stderr.contains("--robust"));
+}
+
+#[test]
+fn number_in_other_digits_is_an_error_and_no_gap() {
+    fit("n,time / 1,１２０ / 2,63 / 4,35 / 8,21 / 16,15", "").fails(2, "stdin:2");
+}
+
+#[test]
+fn noisy_curve_at_half_efficiency_is_not_almost_linear() {
+    let text = fit("threads,tps / 1,100 / 2,190 / 4,350 / 8,600 / 8,610 / 8,900 / 8,1200 / 16,900", "").done();
+    assert!(text.starts_with("rises less than linearly"), "{text}");
 }
