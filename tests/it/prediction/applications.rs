@@ -248,7 +248,8 @@ fn capacity_names_the_binding_limit_and_counts_failed_requests() {
     let answer = run(&desk(), &format!("{line} --format json"), &settings).json();
     assert_eq!(answer["capacity"]["limit"], "token limit of gpt-4.1");
     let rate = answer["capacity"]["requests_per_minute"].as_f64().expect("a rate");
-    let verdict = format!("Up to {rate} requests a minute with p95 under 130 s. The token limit of gpt-4.1 binds.");
+    let verdict =
+        format!("Up to {rate} requests a minute with p95 under 130 s. The token limit of gpt-4.1 is the constraint.");
     assert_eq!(answer["verdict"][0], verdict);
     // The small model answers both calls of 16 requests, and one of the other 9.
     assert_near(&answer["limits"][2]["per_request"], 41.0 / 25.0, 0.04);

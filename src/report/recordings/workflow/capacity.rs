@@ -34,10 +34,10 @@ impl CapacityReport {
                 let (most, limit) = (per_minute(passed.rate), self.limit());
                 match capacity.if_shared {
                     Some((_, least)) => format!(
-                        "The capacity{within} could be anything from {} to {most}, where the {limit} binds.",
+                        "The capacity{within} could be anything from {} to {most}, at which the {limit} is the constraint.",
                         rate_number(least)
                     ),
-                    None => format!("Up to {most}{within}. The {limit} binds."),
+                    None => format!("Up to {most}{within}. The {limit} is the constraint."),
                 }
             }
             (None, Some(light)) => {

@@ -274,7 +274,7 @@ fn gunther(summary: &SweepSummary, tally: &Tally<'_>) -> String {
     match (curves(CurveShape::Gunther), curves(CurveShape::OtherPeak)) {
         (fitted, missed) if fitted + missed > 1 => {
             let and = if tally.counts()[0] == 0 && fitted > 0 { "but" } else { "and" };
-            format!("fits {} of {} peaks, {and} {predicts}", count(fitted), count(fitted + missed))
+            format!("fits {} of {} curves that peak, {and} {predicts}", count(fitted), count(fitted + missed))
         }
         _ => predicts,
     }

@@ -212,7 +212,10 @@ fn slow_every_figure_on_a_law_follows_from_the_rows() {
         };
         forms.extend([(law, check(own.expect("two laws"), &serial)), ("gunther", check_gunther(gunther, &fitted))]);
         let peaks = records.iter().filter(|record| record["shape"] == "peak").count();
-        assert!(fitted.is_empty() || peaks < 2 || gunther.contains(&format!(" of {peaks} peaks")), "{gunther}");
+        assert!(
+            fitted.is_empty() || peaks < 2 || gunther.contains(&format!(" of {peaks} curves that peak")),
+            "{gunther}"
+        );
     }
     assert!(["all", "none", "only", "count"].iter().all(|form| forms.contains(&("amdahl", *form))), "{forms:?}");
     for law in ["gustafson", "gunther"] {
