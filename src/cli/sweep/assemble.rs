@@ -11,6 +11,7 @@ use crate::cli::sweep::plan::PlanFile;
 use crate::cli::sweep::row_file::{RowFile, RunFile};
 use crate::cli::sweep::stored_model;
 use crate::cli::sweep::totals::{SHOWN, Total};
+use crate::experiment::advice::Focus;
 use crate::experiment::sweep::Finished;
 use crate::experiment::{PointResult, SweepResult};
 use crate::report::parquet::GROUP;
@@ -61,6 +62,8 @@ struct Assembly<'a> {
     points: RowFile,
     /// The columns of `points`, which the first row group decides.
     layout: Option<PointTable>,
+    /// None if the points are too many to check which of them keep up with a stream.
+    focus: Option<Focus>,
     runs: Option<RunFile>,
     total: Total,
     group: Vec<PointResult>,
@@ -95,6 +98,7 @@ impl<'a> Assembly<'a> {
             parquet,
             points,
             layout,
+            focus: (plan.points <= SHOWN).then(|| plan.focus.clone()),
             runs,
             total,
             group,
@@ -117,16 +121,17 @@ impl<'a> Assembly<'a> {
     fn flush(&mut self) -> Result<(), Failure> {
         let is_first = self.total.points == self.group.len();
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
-        let series = stored_model::series(&chunk, self.model);
+        let mut series = stored_model::series(&chunk, self.model);
         self.csv.write(&series)?;
         self.parquet.write(&series)?;
-        let layout = self.layout.get_or_insert_with(|| PointTable::new(&chunk.axes, &series));
-        self.points.write(&layout.select(&series))?;
         chunk.rows.iter().for_each(&mut *self.each);
         if self.console.format == Format::Csv {
             let head = if is_first { rows::csv_head(&series) } else { String::new() };
             self.console.print(&(head + &rows::csv_rows(&series)));
         }
+        series.extend(self.focus.as_ref().and_then(|focus| PointTable::overloads(&chunk, focus)));
+        let layout = self.layout.get_or_insert_with(|| PointTable::new(&chunk.axes, &series));
+        self.points.write(&layout.select(&series))?;
         if self.total.points <= SHOWN {
             self.kept.extend(chunk.rows);
         }

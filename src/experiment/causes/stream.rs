@@ -35,6 +35,8 @@ const STEADY_FACTOR: usize = 16;
 const SMALLER_SIZES: usize = 5;
 /// The least share of the steady response time that a short stream must hide.
 const NOTABLE_BIAS: f64 = 0.04;
+/// A stream with this many tasks for each worker has settled if its tasks hardly wait.
+const SETTLED_TASKS: usize = 40;
 
 impl Subject<'_> {
     /// Returns the load of a team that cannot keep up with a generated stream: 1.25 if tasks arrive 25 % too fast.
@@ -132,7 +134,9 @@ impl Subject<'_> {
         let runs_of = |longer: usize| (self.spare_runs(2 * longer as u64) / 4).min(4 * RUNS);
         let lengths = [STEADY_FACTOR * tasks, STEADY_FACTOR / 4 * tasks].map(|longer| longer.max(SHORTEST.0));
         let longer = lengths.into_iter().find(|&longer| runs_of(longer) >= RUNS)?;
-        let long = self.lengthened(team, longer).filter(|_| seconds > task_time(team, team.workers().start))?;
+        let least_wait = if tasks >= SETTLED_TASKS * team.workers().len() { NOTABLE_BIAS } else { 0.0 };
+        let has_queue = seconds > (1.0 + least_wait) * task_time(team, team.workers().start);
+        let long = has_queue.then(|| self.lengthened(team, longer))??;
         let steady = long.run(0..runs_of(longer), &samplers);
         let mut pieces = long;
         work::pause_arrivals(&mut pieces, tasks, Time::from_secs(20.0 * mean_time(&steady)?));

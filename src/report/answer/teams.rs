@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::experiment::SweepResult;
+use crate::experiment::advice::TimeMetric;
 use crate::experiment::doubts::FigureDoubt;
 use crate::prediction::answer::Findings;
 use crate::report::answer::{Advice, data};
@@ -73,7 +74,9 @@ impl Advice for TeamsAdvice {
         let (answer, result) = (self.answer(), &self.result);
         // One team size gives no speedup curve, so the chart follows the axis that was swept.
         let has_one_size = result.rows.windows(2).all(|pair| pair[0].agents == pair[1].agents);
-        let main = (has_one_size || answer.overview().is_some()).then(|| answer.chart()).flatten();
+        // The speedup of a stream only shows the rate of its arrivals.
+        let is_stream = self.findings.focus.time() == TimeMetric::Response;
+        let main = (has_one_size || is_stream || answer.overview().is_some()).then(|| answer.chart()).flatten();
         main.or_else(|| (result.curves().len() <= MAX_CURVES).then(|| curve::to_svg(result)).flatten())
     }
 

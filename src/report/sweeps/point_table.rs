@@ -1,5 +1,7 @@
 //! The short table of a sweep, `points.csv`: a row for each point, with its axes as numbers and the main figures.
 
+use crate::experiment::SweepResult;
+use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::quantity::Unit;
 use crate::report::sweeps::rows::{Series, Values};
@@ -10,8 +12,11 @@ const MAX_COLUMNS: usize = 25;
 const MAX_AXES: usize = 16;
 const OTHER_AXES: &str = "other_axes";
 
+/// The load of a team that cannot keep up with its stream. The full table does not have this column.
+const OVERLOAD: &str = "overload";
+
 /// Columns after the axes, by their names here and in the full table. With many axes, the last ones are left out.
-const FIGURES: [(&str, &str); 19] = [
+const FIGURES: [(&str, &str); 20] = [
     ("architecture", "architecture"),
     ("agents", "agents"),
     ("runs", "runs"),
@@ -20,6 +25,8 @@ const FIGURES: [(&str, &str); 19] = [
     ("speedup", "speedup.mean"),
     ("cost", "cost.mean"),
     ("quality", "quality.mean"),
+    (OVERLOAD, OVERLOAD),
+    ("response_s", "response_s.mean"),
     ("speedup_low", "speedup.ci95_low"),
     ("speedup_high", "speedup.ci95_high"),
     ("time_low_s", "makespan_s.ci95_low"),
@@ -30,7 +37,6 @@ const FIGURES: [(&str, &str); 19] = [
     ("output_tokens", "output_tokens.mean"),
     ("calls", "llm_calls.mean"),
     ("conflicts", "conflicts.mean"),
-    ("response_s", "response_s.mean"),
 ];
 
 /// The layout of the short table of a sweep.
@@ -72,18 +78,28 @@ impl PointTable {
             let cells = (0..texts(full, &first.path).len()).map(cell).collect();
             columns.push(Series { name: OTHER_AXES.to_owned(), values: Values::Text(cells) });
         }
-        for (name, source) in FIGURES.iter().take(MAX_COLUMNS - columns.len()) {
-            let series = full.iter().find(|series| series.name == *source);
+        for (name, source) in FIGURES {
+            let series = full.iter().find(|series| series.name == source);
             let values = series.map(|series| match &series.values {
                 // The full table has a cost of 0 where there are no prices.
-                Values::Real(costs) if *name == "cost" => {
+                Values::Real(costs) if name == "cost" => {
                     Values::Real(costs.iter().map(|cost| cost.filter(|cost| *cost > 0.0)).collect())
                 }
                 values => values.clone(),
             });
-            columns.extend(values.map(|values| Series { name: (*name).to_owned(), values }));
+            columns.extend(values.map(|values| Series { name: name.to_owned(), values }));
         }
+        columns.truncate(MAX_COLUMNS);
         columns
+    }
+
+    /// Returns a column to add to the full table of a stream: empty for teams that are not known to fall behind.
+    pub(crate) fn overloads(sweep: &SweepResult, focus: &Focus) -> Option<Series> {
+        (focus.time() == TimeMetric::Response).then(|| {
+            let focus = focus.with_overloads(sweep);
+            let load = |row| focus.overload(row).map(|load| (100.0 * load).round() / 100.0);
+            Series { name: OVERLOAD.to_owned(), values: Values::Real(sweep.rows.iter().map(load).collect()) }
+        })
     }
 }
 

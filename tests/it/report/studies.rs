@@ -110,3 +110,25 @@ fn axis_with_one_value_is_held_fixed_in_a_ranking() {
     let flags = "-r 2 --axis latency=1s..9s --axis error_rate=0..0.5 --sensitivity morris:4 --format csv";
     assert_eq!(sweep(&format!("-n 4 {flags}")).done(), sweep(&format!("--set agents=4 {flags}")).done());
 }
+
+#[test]
+fn files_of_a_stream_mark_the_teams_that_fall_behind() {
+    let stream = "workload: { stream: { tasks: 100, interarrival: 10s } }\nteam: { profile: { latency: 25s } }\n";
+    let folder = tempfile::tempdir().unwrap();
+    brooks("sweep - -t 1 -r 2 -n 2..4 -o out").stdin(stream.as_bytes()).within(&folder).run().done();
+    let read = |name: &str| fs::read_to_string(folder.path().join("out").join(name)).unwrap();
+    let (table, picture) = (read("points.csv"), read("curve.svg"));
+    let cells: Vec<&str> = table.lines().map(|line| line.split(',').nth(8).unwrap()).collect();
+    assert_eq!(cells, ["overload", "1.25", "", ""]);
+    assert!(picture.contains("pale: cannot keep up") && !picture.contains("Amdahl"), "{picture}");
+    let grid = "sweep - -t 1 -r 2 -n 2..8 --axis latency=15s,25s --axis error_rate=0,0.1,0.2 -o grid";
+    brooks(grid).stdin(stream.as_bytes()).within(&folder).run().done();
+    assert!(!read("../grid/curve.svg").contains("Amdahl"));
+    assert!(!points("-n 1")[0].contains(&"overload".to_owned()));
+}
+
+#[test]
+fn two_conditions_are_called_both() {
+    let screen = sweep("-r 2 -n 1,2,3,6 --axis latency=10s,20s --axis scaling=fixed,scaled").done();
+    assert!(screen.replace('\n', " ").contains("best in both conditions"), "{screen}");
+}

@@ -118,6 +118,7 @@ fn advice(part: &WorkSummary) -> Option<String> {
     let scope = match best.conditions {
         1 if first.kinds.len() == 1 => return Some(format!("{lead} {from}{team}.")),
         1 => String::new(),
+        2 if first.wins == 2 => " in both conditions".to_owned(),
         all if all == first.wins => format!(" in all {} conditions", count(all)),
         all => format!(" in {} of {} conditions; {}", count(first.wins), count(all), wins(part, others)),
     };

@@ -33,8 +33,9 @@ const MOST_PANELS: usize = 24;
 
 /// Draws the speedups by architecture, or else the figure of the grid, with up to `columns` panels in a row.
 pub(crate) fn main_picture(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
-    let panels = condition_panels(summary, columns, is_file).or_else(|| law_panels(summary, columns, is_file));
-    panels.or_else(|| Some(value_map(summary.parts.first()?)?.to_svg(is_file)))
+    let panels = || condition_panels(summary, columns, is_file).or_else(|| law_panels(summary, columns, is_file));
+    // The laws do not predict the response times of a stream.
+    (!summary.is_stream).then(panels).flatten().or_else(|| Some(value_map(summary.parts.first()?)?.to_svg(is_file)))
 }
 
 /// Draws a curve for each value of the condition that matters most, beside Amdahl's or Gustafson's law.
