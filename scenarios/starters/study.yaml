@@ -17,3 +17,4 @@ sweep:                        # every combination is simulated; any key can be a
   error_rate: [0, 0.1, 0.3]                # chance that an attempt is wrong
   conflict_probability: [0, 0.05, 0.2]     # chance that two concurrent tasks collide
 replications: 20              # runs of each combination
+adaptive: true                # more runs where two teams are close

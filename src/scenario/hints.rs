@@ -44,7 +44,7 @@ const FORMS: [(&str, &str); 5] = [
     ("workload.time", "a duration such as \"4s\"; team.profile.latency.cv gives task times a spread"),
 ];
 
-/// Returns `; did you mean "x"?` for an unknown key beside `siblings`, or an empty text.
+/// Returns what follows "no such key" for an unknown key beside `siblings`, such as `; did you mean "x"?`.
 pub(super) fn key(name: &str, siblings: &[&'static str], is_top_level: bool) -> String {
     let rows = SYNONYMS.iter().filter(|(guesses, _)| guesses.split(' ').any(|guess| guess == name));
     let meant: Vec<&str> = rows.flat_map(|(_, keys)| keys.split(' ')).collect();
@@ -72,7 +72,10 @@ pub(super) fn key(name: &str, siblings: &[&'static str], is_top_level: bool) -> 
         return format!("; did you mean rate_limits: [{{ {limit}: .. }}]?");
     }
     let placed = std::iter::once(name).chain(meant.iter().copied()).find_map(place);
-    placed.or_else(anywhere).map_or_else(String::new, |path| ask(&path))
+    match placed.or_else(anywhere) {
+        Some(path) if path == name => " here, only at the top level".to_owned(),
+        path => path.map_or_else(String::new, |path| ask(&path)),
+    }
 }
 
 /// Describes what is expected at `path`, with the correct form of the invalid `node` where that is clear.

@@ -95,7 +95,9 @@ fn rests_on(study: &RestsOn) -> Option<String> {
         }
         None if *is_settled => format!("{opening} advised team stays within {limit} of the fastest if {change}."),
         None => {
-            format!("{opening} advised team may be {limit} slower than the fastest if {change}; the runs cannot tell.")
+            format!(
+                "{opening} runs cannot tell whether the advised team stays within {limit} of the fastest if {change}."
+            )
         }
     };
     Some(sentence + untested)

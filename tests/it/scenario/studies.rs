@@ -237,6 +237,8 @@ fn guessed_keys_and_forms_get_their_fix() {
         ("prices: gpt-4.1", "{ model: gpt-4.1 }"),
         ("team: { size: 4, agents: 2 }", "did you mean \"agents\"?"),
         ("prices: { model: gpt-4.1 }\nrate_limits: [{ model: gpt-4.1, requests_per_minute: 6 }]", "leave this key out"),
+        ("servers: [{ name: gpu }]", "no such key here, only at the top level; expected one of model, slots"),
+        ("team: { seed: 3 }", "team.seed: no such key here, only at the top level"),
         ("rpm: 60", "rate_limits: [{ requests_per_minute: .. }]"),
         ("rate_limits: { requests_per_minute: 60 }", "[{ requests_per_minute: 60 }]"),
         ("sweep:\n  agents: 1, 2, 4", "write [1, 2, 4]"),
