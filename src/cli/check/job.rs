@@ -284,6 +284,13 @@ fn compare_recordings(settings: &Settings, job: &mut CheckJob) {
         {
             job.notes.push(format!("{name}: the tolerance of {metric} has no effect, because the steps decide"));
         }
+        let prices = details.changed_prices(&job.now.details);
+        if !prices.is_empty() && !steps.is_repeat && !job.has_other_settings() {
+            job.notes.push(format!(
+                "{name}: both recordings are billed at the present prices, so these changes are not counted: {}",
+                first_few(&prices)
+            ));
+        }
         job.steps = Some(steps);
     }
 }
@@ -340,12 +347,12 @@ fn match_points(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failur
     }
     let now = job.grid.identity();
     if now != recorded.identity {
+        let mut edits = details.changed_settings(&job.now.details);
         let what = match &job.steps {
             Some(_) if !job.has_other_settings() => "the recording".to_owned(),
             Some(_) => "the recording and the scenario".to_owned(),
-            None => changed(&recorded.identity, &now, recorded.points.len(), job.grid.points.len()),
+            None => changed([&recorded.identity, &now], [recorded.points.len(), job.grid.points.len()], &edits),
         };
-        let mut edits = details.changed_settings(&job.now.details);
         edits.retain(|_| job.steps.is_none() || job.has_other_settings());
         let edits = if edits.is_empty() { String::new() } else { format!(": {}", first_few(&edits)) };
         // A new recording of a workflow is the very change that its baseline is there to judge.
@@ -407,14 +414,20 @@ fn match_points(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failur
 }
 
 /// Describes the changed parts of a scenario.
-fn changed(then: &Identity, now: &Identity, points_then: usize, points_now: usize) -> String {
+fn changed([then, now]: [&Identity; 2], [points_then, points_now]: [usize; 2], edits: &[String]) -> String {
     if points_then != points_now {
         return format!("the sweep ({points_then} points then, {points_now} now)");
     }
+    // The fingerprint of the rules includes the settings of a random workload.
+    let is_of_workload = !edits.is_empty() && edits.iter().all(|edit| edit.starts_with("workload."));
+    let has_other_rules = then.rules != now.rules;
     let parts = [
-        (then.work != now.work, "the workload"),
+        (then.work != now.work || has_other_rules && is_of_workload, "the workload"),
         (then.team != now.team, "the team"),
-        (then.rules != now.rules, "the rules (architecture, pacing, consistency, resources, limits or prices)"),
+        (
+            has_other_rules && !is_of_workload,
+            "the rules (architecture, pacing, consistency, resources, limits or prices)",
+        ),
     ];
     parts.iter().filter(|(differs, _)| *differs).map(|(_, part)| *part).collect::<Vec<_>>().join(" and ")
 }

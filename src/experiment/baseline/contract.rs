@@ -180,6 +180,11 @@ pub(crate) fn assertions(file: &ScenarioFile, name: &str, grid: &Grid) -> (Vec<A
                 let message = "bounds requests, but the workload is no workflow".to_owned();
                 problems.push(report(message, "response, for the tasks of a stream".to_owned()));
             }
+            // The tasks of a workflow are its steps, whose mean response is shorter than a request.
+            _ if metric == Some(WAITING_TIMES[0]) && file.workflow().is_some() => {
+                let message = "bounds the tasks of a stream, but the workload is a workflow".to_owned();
+                problems.push(report(message, "request_p95, for its requests".to_owned()));
+            }
             _ => claims.push(Assertion { claim, metric }),
         }
     }

@@ -30,6 +30,7 @@ const WITHOUT_EFFECT: [&str; 7] = ["name", "about", "question", "assert", "check
 /// A longer value is stored as a fingerprint, which starts with [`HASHED`].
 const LONGEST_VALUE: usize = 60;
 const HASHED: char = '#';
+const NOT_SET: &str = "(not set)";
 /// A longer list or map counts as one value.
 const MOST_ITEMS: usize = 50;
 
@@ -70,11 +71,18 @@ impl BaselineDetails {
         let change = |path: &String| {
             let [old, new] = [self, now].map(|details| details.values.get(path));
             let is_hashed = old.into_iter().chain(new).any(|value| value.starts_with(HASHED));
-            let [from, to] = [old, new].map(|value| value.map_or("(not set)", String::as_str));
+            let [from, to] = [old, new].map(|value| value.map_or(NOT_SET, String::as_str));
             (old != new).then(|| if is_hashed { path.clone() } else { format!("{path} {from} -> {to}") })
         };
         let changes = paths.into_iter().filter(|_| !self.values.is_empty()).filter_map(change);
         changes.map(|change| one_line(&change).into_owned()).collect()
+    }
+
+    /// Returns the changes among [`changed_settings`](Self::changed_settings) to a price that both have.
+    pub(crate) fn changed_prices(&self, now: &BaselineDetails) -> Vec<String> {
+        let mut changes = self.changed_settings(now);
+        changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
+        changes
     }
 }
 

@@ -294,6 +294,44 @@ fn calls_without_a_price_are_compared_by_their_tokens() {
 }
 
 #[test]
+fn new_recording_names_the_changes_of_price_that_it_does_not_count() {
+    let folder = recorded(BASE);
+    let write_prices = |input: u32| {
+        let prices = [MINI, LARGE].map(|model| format!("{model}: {{input: {input}, output: 5}}")).join(", ");
+        std::fs::write(folder.path().join("prices.yaml"), format!("models: {{{prices}}}")).unwrap();
+    };
+    write_prices(1);
+    run(&folder, "baseline record app.jsonl --prices prices.yaml").done();
+    assert!(!check(&folder, AGAIN, "").done().contains("present prices"));
+    write_prices(3);
+    let text = run(&folder, "check").done();
+    assert!(text.contains("billed at the present prices") && text.contains("1 -> 3"), "{text}");
+}
+
+#[test]
+fn errors_are_named_before_the_waits_of_their_retries() {
+    let write = |folder: &TempDir, app: App, has_error: bool| {
+        let request = |request: u64| {
+            let mut spans = Spans { app, request, list: Vec::new() };
+            if has_error {
+                let search = json!({ "gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search" });
+                spans.add([100, 1], [0.0, 0.1], true, &search);
+            }
+            let end = spans.agent("researcher", MINI, if has_error { 30.0 } else { 0.0 }, [500.0, 100.0], 0.0);
+            spans.add([1, 0], [0.0, end], false, &json!({ "input.value": format!("question {request}") }));
+            json!({ "resourceSpans": [{ "scopeSpans": [{ "spans": spans.list }] }] }).to_string() + "\n"
+        };
+        std::fs::write(folder.path().join("app.jsonl"), (1..=40).map(request).collect::<String>()).unwrap();
+    };
+    let folder = TempDir::new().unwrap();
+    write(&folder, BASE, false);
+    run(&folder, "baseline record app.jsonl").done();
+    write(&folder, AGAIN, true);
+    assert_verdict(&folder, 1, "search has errors in 100 %");
+    assert!(run(&folder, "check").exits(1).stdout.contains("(between steps)"));
+}
+
+#[test]
 fn job_summary_has_the_steps_and_the_curve() {
     let folder = recorded(BASE);
     App { added_role: Some("<b>|new"), ..AGAIN }.write(&folder, "app.jsonl");

@@ -96,6 +96,32 @@ fn assertions_bound_response_times_and_requests() {
     }
 }
 
+const TWO_STEPS: &str = "name: api
+replications: 10
+workload:
+  workflow: [{role: a, time: 'lognormal(mean=3s, cv=0.5)'}, {role: b, time: 2s}]
+  requests: {count: 40, interarrival: 'exponential(mean=4s)'}
+team: {agents: 2}
+";
+
+#[test]
+fn response_of_steps_cannot_stand_for_that_of_requests() {
+    let folder = TempDir::new().unwrap();
+    let text = format!("{TWO_STEPS}assert: [{{response: {{at_most: 4.8s}}}}]");
+    std::fs::write(folder.path().join("api.yaml"), text).unwrap();
+    run(&folder, "check api.yaml").fails(2, "the workload is a workflow; expected request_p95");
+}
+
+#[test]
+fn edit_of_a_workflow_is_no_change_of_the_rules() {
+    let folder = TempDir::new().unwrap();
+    std::fs::write(folder.path().join("api.yaml"), TWO_STEPS).unwrap();
+    run(&folder, "baseline record api.yaml").done();
+    replace(&folder, "api.yaml", "mean=3s", "mean=6s");
+    let text = run(&folder, "check").exits(1).stdout;
+    assert!(text.contains("api: the workload changed since"), "{text}");
+}
+
 #[test]
 fn old_baseline_of_a_stream_says_what_it_lacks_and_keeps_its_exit_codes() {
     let folder = released(&["stream.yaml", "streams/stream.json"]);

@@ -108,9 +108,14 @@ impl RequestComparison {
             };
             findings.push(StepFinding { certainty, ..finding });
         }
+        // Retries wait between their attempts, so the errors are the likelier cause of longer gaps.
+        let has_errors = findings
+            .iter()
+            .any(|it| it.figure == StepFigure::Errors && it.certainty == Certainty::Clear && it.is_worse());
         findings.order_by(|a, b| {
             let rank = |finding: &StepFinding| {
-                (finding.certainty, finding.step.is_some() || finding.figure == StepFigure::Gaps)
+                let is_gaps = finding.figure == StepFigure::Gaps;
+                (finding.certainty, finding.step.is_some() || is_gaps && !has_errors, is_gaps && has_errors)
             };
             rank(b).cmp(&rank(a)).then(b.share.abs().total_cmp(&a.share.abs()))
         });
