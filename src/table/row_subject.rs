@@ -72,7 +72,8 @@ impl RowSubject {
             RowSubject::Calls(column) => format!(
                 "the rows look like model calls (column {column:?}), but no columns with their start and their end or \
                  duration were recognized\n  name them with --columns start=NAME,end=NAME or --columns \
-                 start=NAME,duration=NAME; for costs alone, --columns start=NAME is enough"
+                 start=NAME,duration=NAME\n  costs alone need no times, but a column with the model: --columns \
+                 model=NAME,input_tokens=NAME,output_tokens=NAME"
             ),
             RowSubject::Traces(column) => format!(
                 "the rows look like traces or requests (column {column:?}), without the model calls inside them\n  export \

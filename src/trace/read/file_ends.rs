@@ -106,6 +106,15 @@ impl FileEnds {
     pub(super) fn nearest(&self) -> Option<String> {
         let line = self.start.split(|&byte| byte == b'\n').next().unwrap_or_default();
         if !self.is_json() && line.iter().any(|byte| b",;\t".contains(byte)) {
+            let text = String::from_utf8_lossy(line);
+            let is_number = |cell: &&str| cell.trim().parse::<f64>().is_ok_and(f64::is_finite);
+            if text.split([',', ';', '\t']).filter(is_number).count() > 1 {
+                let advice =
+                    "add a line that names the columns, such as start,model,input_tokens,output_tokens,duration_ms";
+                return Some(format!(
+                    "it looks like a table, but its first line has values instead of names; {advice}"
+                ));
+            }
             let needed = "its time columns were not recognized";
             return Some(format!("it looks like a table, but {needed} (use --columns start=NAME,end=NAME)"));
         }

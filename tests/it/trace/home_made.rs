@@ -119,3 +119,91 @@ fn a_model_with_its_date_is_no_other_model() {
     };
     assert!(suggests_model(["gpt-5", "gpt-5-nano"]) && !suggests_model(["gpt-5", "gpt-5-2025-08-07"]));
 }
+
+/// Returns two requests of two calls, each of 3 s and $0.006 on gpt-4.1, with more keys.
+fn calls_with(more: &Value) -> Vec<Value> {
+    let call = |(request, at): (u32, &str)| {
+        let mut row = json!({ "request_id": format!("r{request}"), "start": format!("2026-03-02T09:{at}Z"), "latency_ms": 3000,
+            "input_tokens": 1000, "output_tokens": 500 });
+        row.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        row
+    };
+    [(1, "00:00"), (1, "00:03"), (2, "02:00"), (2, "02:03")].map(call).into()
+}
+
+#[test]
+fn a_row_is_billed_by_the_public_name_of_the_model_that_answered() {
+    for models in [
+        json!({ "request_model": "gpt-4.1-mini", "response_model": "gpt-4.1" }),
+        json!({ "requested_model": "gpt-4.1-mini", "served_model": "gpt-4.1" }),
+        json!({ "model": "gpt-4.1-mini", "response": { "model": "gpt-4.1" } }),
+        json!({ "model": "smart", "model_id": "gpt-4.1" }),
+        json!({ "model": "gpt-4.1", "model_id": "cm7abc123", "response_model": "Invoice" }),
+        json!({ "model": "gpt-4.1", "judge": { "model": "gpt-4.1-mini" } }),
+    ] {
+        assert_near(&json_of("replay", "calls.jsonl", &lines(&calls_with(&models)))["summary"]["cost"], 0.024);
+    }
+    let mut rows = calls_with(&json!({ "model": "gpt-4.1-mini", "response_model": "gpt-4.1" }));
+    rows[3]["response_model"] = Value::Null;
+    assert_near(&json_of("replay", "calls.jsonl", &lines(&rows))["summary"]["cost"], 0.0192);
+}
+
+#[test]
+fn tokens_that_are_only_in_the_total_get_a_warning() {
+    let mut rows = calls_with(&json!({ "model": "gpt-4.1", "total_tokens": 1500 }));
+    let stderr = |rows: &[Value]| {
+        let folder = project(&[("calls.jsonl", lines(rows).as_str())]);
+        brooks("replay calls.jsonl").within(&folder).run().exits(0).stderr
+    };
+    assert!(!stderr(&rows).contains("warning"));
+    (rows[0]["input_tokens"], rows[0]["output_tokens"]) = (json!(0), json!(0));
+    assert!(stderr(&rows).contains("warning: calls.jsonl: total_tokens counts tokens for 1 call with none in"));
+}
+
+#[test]
+fn calls_are_read_after_the_prefix_of_a_logger() {
+    for (open, close) in [("", ",250 - llm - INFO -"), ("[", ".250] INFO")] {
+        let mut text = vec![format!("{open}2026-03-02 08:59:00{close} listening")];
+        for mut row in calls_with(&json!({ "model": "gpt-4.1" })) {
+            let start = row.as_object_mut().unwrap().remove("start").unwrap();
+            text.push(format!("{open}{}{close} {row}", start.as_str().unwrap().replace('T', " ").replace('Z', "")));
+        }
+        let text = text.join("\n");
+        assert_near(&json_of("replay", "app.log", &text)["summary"]["cost"], 0.024);
+        assert_near(&json_of("sweep -n 1", "app.log", &text)["rows"][0]["makespan_s.mean"], 6.0);
+        let folder =
+            project(&[("app.log", format!("{text}\n{open}2026-03-02 09:03:00{close} {{\"input_tokens").as_str())]);
+        let stderr = brooks("replay app.log").within(&folder).run().exits(0).stderr;
+        assert!(stderr.contains("warning: app.log: left out 1 line with tokens"), "{stderr}");
+    }
+}
+
+#[test]
+fn spans_inside_events_keep_their_traces() {
+    let mut rows = Vec::new();
+    for (trace, start, end) in
+        [(1, "00:00", "00:03"), (1, "00:03", "00:06"), (2, "02:00", "02:03"), (2, "02:03", "02:06")]
+    {
+        let [start, end] = [start, end].map(|at| format!("2026-03-02T09:{at}Z"));
+        let mut span = json!({ "id": format!("span_{}", rows.len()), "trace_id": format!("trace_{trace}"), "parent_id": null,
+            "started_at": start, "ended_at": null, "span_data": { "type": "generation", "model": "gpt-4.1" } });
+        rows.push(json!({ "event": "span_start", "timestamp": start, "span": span }));
+        span["ended_at"] = json!(end);
+        span["span_data"]["usage"] = json!({ "input_tokens": 1000, "output_tokens": 500 });
+        rows.push(json!({ "event": "span_end", "timestamp": end, "span": span }));
+    }
+    assert_near(&json_of("replay", "events.jsonl", &lines(&rows))["summary"]["cost"], 0.024);
+    assert_near(&json_of("sweep -n 1", "events.jsonl", &lines(&rows))["rows"][0]["makespan_s.mean"], 6.0);
+}
+
+#[test]
+fn a_refusal_names_the_missing_header_or_model() {
+    let folder = project(&[
+        ("bare.csv", "2026-03-02T09:00:00,gpt-4.1,1000,500,3000\n2026-03-02T09:00:03,gpt-4.1,1000,500,3000\n"),
+        ("tokens.csv", "input tokens,output tokens,modell\n1000,500,gpt-4.1\n"),
+    ]);
+    let run = |line: &str| brooks(line).within(&folder).run();
+    run("replay bare.csv").fails(2, "its first line has values instead of names");
+    run("replay tokens.csv").fails(2, "--columns model=NAME");
+    assert_near(&run("replay tokens.csv --columns model=modell --format json").json()["summary"]["cost"], 0.006);
+}

@@ -143,7 +143,7 @@ impl<'a> ObservationRows<'a> {
         };
         let has_list = row.iter().any(|(key, inner)| is_list(key, inner));
         let is_span = !has_list || row.keys().any(|key| folded(key) == "spanid");
-        if is_span && self.record(row, context, position) {
+        if is_span && !is_envelope(row) && self.record(row, context, position) {
             return;
         }
         let text = |paths: &[&str]| paths.iter().find_map(|path| json::text(value, path));
@@ -290,6 +290,14 @@ impl<'a> ObservationRows<'a> {
         }
         self.spans
     }
+}
+
+/// Returns true for an event around a whole span, which is the record to read.
+fn is_envelope(row: &JsonRow) -> bool {
+    row.get("span").and_then(Value::as_object).is_some_and(|span| {
+        let has = |field| span.keys().any(|key| COLUMN_TABLE.field(key) == Some(field));
+        has(SpanField::Id) && has(SpanField::Trace) && has(SpanField::Start)
+    })
 }
 
 /// Takes `run_id` or `request_id` for the trace, if all spans have one instead of a trace and share it with their parents.

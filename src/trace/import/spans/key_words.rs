@@ -75,7 +75,7 @@ pub(in crate::trace::import) fn token_field(key: &str) -> Option<SpanField> {
 /// Returns true for a key whose last part names a model, such as `acme.llm_model`.
 pub(in crate::trace::import) fn names_model(key: &str) -> bool {
     let last = words(key.rsplit('.').next().unwrap_or(key));
-    let is_filler =
-        |word: &String| has_any(std::slice::from_ref(word), "model name id llm ai gen used request response");
+    let fillers = "model name id llm ai gen used request requested response served actual resolved returned";
+    let is_filler = |word: &String| has_any(std::slice::from_ref(word), fillers);
     has_any(&last, "model") && last.iter().all(is_filler)
 }

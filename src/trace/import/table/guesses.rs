@@ -5,6 +5,7 @@ use super::events::EventName;
 use super::map::{self, FIELDS, Map, MappedColumn, StepField, TimeUnit};
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::{CellValue, DataTable};
+use crate::team::model_name;
 use crate::trace::import::spans::dialects::SpanField;
 use crate::trace::import::spans::key_words::{has_any, names_model, token_field, words};
 
@@ -141,6 +142,9 @@ impl Guesses {
                 StepField::Run => request_ids(&common.collect::<Vec<_>>()),
                 StepField::Agent => roles(&common.collect::<Vec<_>>()),
                 StepField::Kind => columns.iter().find(|column| names_events(cells(column))),
+                StepField::Model if let Some(column) = billed_model(&common.clone().collect::<Vec<_>>()) => {
+                    Some(column)
+                }
                 StepField::Start | StepField::End | StepField::Duration | StepField::Model
                     if map.contains_key(&field) =>
                 {
@@ -296,6 +300,27 @@ fn request_ids<'a>(columns: &[Candidate<'a>]) -> Option<&'a MappedColumn> {
     // Of a session and an unknown id, the finer one is closer to a request.
     let others = || unknown.chain(known.clone()).filter(groups).max_by_key(|(_, texts)| distinct(texts));
     finest.or_else(others).or_else(|| known.clone().next()).map(|(column, _)| *column)
+}
+
+/// Returns true for a column with the model that answered, which may differ from the one that was asked for.
+pub(super) fn is_of_answer(column: &MappedColumn) -> bool {
+    has_any(&words(&column.name), "response served actual resolved returned used")
+}
+
+/// Of several columns of models, returns one with their public names instead of a program's aliases, by preference that of
+/// the answers.
+fn billed_model<'a>(columns: &[Candidate<'a>]) -> Option<&'a MappedColumn> {
+    const FAMILIES: &str = "gpt o1 o3 o4 claude gemini gemma grok mistral mixtral deepseek kimi llama qwen glm";
+    let is_public = |text: &&String| {
+        let name = model_name::normalised(text);
+        FAMILIES.split(' ').any(|family| name.starts_with(family))
+    };
+    // A nested model is as often that of a judge or a fallback.
+    let is_own = |column: &MappedColumn| !column.name.contains('.') || is_of_answer(column);
+    let (first, _) = columns.first().filter(|_| columns.len() > 1)?;
+    let own = columns.iter().filter(|(column, _)| column.name == first.name || is_own(column));
+    let public = own.filter(|(_, texts)| 2 * texts.iter().filter(is_public).count() > texts.len());
+    public.map(|(column, _)| *column).min_by_key(|column| !is_of_answer(column))
 }
 
 /// Returns the column of agents, or else the first with a few names, by preference more than one.

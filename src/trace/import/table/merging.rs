@@ -1,7 +1,7 @@
 //! Fields that a log spreads over several columns.
 
 use super::cells::is_blank;
-use super::guesses::{Guesses, is_reusable, is_session};
+use super::guesses::{Guesses, is_of_answer, is_reusable, is_session};
 use super::map::{Map, MappedColumn, StepField, TimeUnit};
 use crate::engine::SortedSet;
 use crate::table::{CellValue, DataTable};
@@ -19,7 +19,11 @@ pub(super) fn fill_gaps(guesses: &Guesses, map: &Map, names: &[String], table: &
         let Some(main) = map.get(&field) else { continue };
         for other in guesses.of(field).iter().filter(|other| map.values().all(|used| used.name != other.name)) {
             let Some((to, from)) = index(main).zip(index(other)) else { continue };
-            let rows: Vec<usize> = (0..table.rows()).filter(|row| !is_blank(table.cell(*row, from))).collect();
+            let mut rows: Vec<usize> = (0..table.rows()).filter(|row| !is_blank(table.cell(*row, from))).collect();
+            // A call without an answer has only the model that it asked for.
+            if field == StepField::Model && is_of_answer(main) {
+                rows.retain(|row| is_blank(table.cell(*row, to)));
+            }
             let fits = |row: &usize| {
                 is_blank(table.cell(*row, to)) && table.cell(*row, from).number().is_some() == field.is_number()
             };

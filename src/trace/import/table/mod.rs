@@ -4,7 +4,7 @@
 //! | to find | look in |
 //! |---|---|
 //! | the column of a field | `map`; in home-made logs, `guesses` and `merging` |
-//! | calls in lists or cells; tables of spans | `nested`; `span_rows` |
+//! | calls in lists or cells; in text logs; tables of spans | `nested`; `log_lines`; `span_rows` |
 //! | application or team | `subject` |
 //! | values of cells | `cells`, `dates`, `durations` |
 //! | rows that are calls; their times and requests; their steps | `events`; `requests`; `rows` |
@@ -15,6 +15,7 @@ mod durations;
 mod events;
 mod guesses;
 mod kv_cache;
+mod log_lines;
 mod map;
 mod merging;
 mod nested;
@@ -71,6 +72,11 @@ fn sniff(head: &Head<'_>) -> Option<&'static str> {
     }
     if table::is_large_workbook(head) {
         return Some(ANY_TABLE[0]);
+    }
+    let ignored = &mut ImportContext::default();
+    let logged = log_lines::objects("", head.start, ignored).and_then(|file| table::names(&file, ignored));
+    if logged.is_some_and(|names| nested::is_timed_call(&names) || nested::is_priced_call(&names)) {
+        return Some("lines of a log that end in the model or tokens of calls");
     }
     let names = table::names_of(head);
     if let Some(preset) = TablePreset::find(&names) {
@@ -160,6 +166,8 @@ const AS_TEAM: (&str, &str) = ("as", "team");
 fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
     let mut traces = Vec::new();
     for file in files {
+        let logged = log_lines::objects(&file.path, &file.bytes, reading);
+        let file = logged.as_ref().unwrap_or(file);
         let is_mapped = reading.columns.iter().any(|(field, _)| field != AS_TEAM.0);
         if kv_cache::is_session(&file.bytes) && !is_mapped {
             traces.extend(kv_cache::read(file, reading));

@@ -45,6 +45,7 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
     if source.is_application {
         let rows = rows - source.drop_cached(&mut groups, reading);
         source.check_repeats(reading);
+        source.check_totals(&groups, reading);
         source.settle_times(&mut groups, reading);
         let used: usize = groups.iter().flatten().map(|row| 1 + usize::from(row.event.opening.is_some())).sum();
         if used < rows && reading.problems.is_empty() {
@@ -145,6 +146,28 @@ impl MappedTable<'_> {
             reading.note(format!(
                 "{WARNING}{}: every row occurs twice; if the logger repeats them, calls and costs are doubled",
                 self.file
+            ));
+        }
+    }
+
+    /// Warns of calls whose tokens are only in the column of totals.
+    fn check_totals(&self, groups: &[Vec<TimedRow>], reading: &mut ImportContext) {
+        let fields = [StepField::TotalTokens, StepField::InputTokens, StepField::OutputTokens];
+        if !fields.iter().all(|field| self.has(*field)) {
+            return;
+        }
+        let has_only_total = |row: &&TimedRow| {
+            let is_counted = |field| count(self.cell(row.event.row, field)).is_some_and(|tokens| tokens > 0);
+            row.event.kind == RowKind::Call && fields.map(is_counted) == [true, false, false]
+        };
+        let calls = groups.iter().flatten().filter(has_only_total).count();
+        if calls > 0 {
+            let [total, input, output] = fields.map(|field| self.column(field));
+            reading.note(format!(
+                "{WARNING}{}: {total} counts tokens for {} with none in {input} and {output}, so tokens and costs are \
+                 too low",
+                self.file,
+                plural(calls, "call")
             ));
         }
     }

@@ -1,0 +1,51 @@
+//! Calls in a text log: JSON objects after the time stamp and the level that a logger writes. They become JSON lines.
+
+use serde_json::Value;
+
+use super::nested;
+use crate::problem::plural;
+use crate::table::{ImportContext, SourceFile, timestamp};
+use crate::trace::import::drift::WARNING;
+
+/// Length of a time stamp in whole seconds.
+const STAMP: usize = "2026-01-31 09:00:00".len();
+
+/// Returns the objects at the ends of the lines; none unless the log starts with a time stamp and has such a line.
+pub(super) fn objects(path: &str, bytes: &[u8], reading: &mut ImportContext) -> Option<SourceFile> {
+    stamp(&String::from_utf8_lossy(bytes.get(..=STAMP)?))?;
+    let (mut rows, mut broken, mut others) = (Vec::new(), 0, 0);
+    for (number, line) in (1..).zip(String::from_utf8_lossy(bytes).lines()).filter(|(_, it)| !it.trim().is_empty()) {
+        let object = line.find('{').and_then(|at| nested::literal(line[at..].trim_end()));
+        if let Some(Value::Object(mut row)) = object {
+            if let Some(stamp) = stamp(line) {
+                row.entry("logged_at").or_insert(stamp.into());
+            }
+            rows.push((number, row));
+        } else if line.contains("tokens") {
+            broken += 1;
+        } else {
+            others += 1;
+        }
+    }
+    if rows.is_empty() {
+        return None;
+    }
+    if broken > 0 {
+        let lines = plural(broken, "line");
+        reading.note(format!(
+            "{WARNING}{path}: left out {lines} with tokens but no whole JSON object, so calls may be missing"
+        ));
+    }
+    if others > 0 {
+        reading.note(format!("{path}: left out {} without a JSON object", plural(others, "line")));
+    }
+    Some(nested::as_lines(&SourceFile { path: path.to_owned(), bytes: Vec::new() }, rows.into_iter()))
+}
+
+/// Returns the time stamp at the start of a line, which may be in brackets and have a decimal comma.
+fn stamp(line: &str) -> Option<String> {
+    let (seconds, rest) = line.strip_prefix('[').unwrap_or(line).split_at_checked(STAMP)?;
+    let rest = rest.split(|letter: char| !letter.is_ascii_digit() && !".,:+-Z".contains(letter)).next()?;
+    let text = format!("{seconds}{}", rest.trim_end_matches(['.', ',', ':', '+', '-']).replace(',', "."));
+    timestamp::parse(&text).map(|_| text)
+}
