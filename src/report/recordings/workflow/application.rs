@@ -58,8 +58,7 @@ fn figures(answer: &WorkflowAnswer) -> Option<String> {
 fn slow_sentence(slow: &SlowRequests) -> String {
     let part = |SlowStep { step, extra_seconds, calls: [own, others] }: &SlowStep| {
         // Otherwise the calls are longer, not more.
-        let calls =
-            if *own > 1.25 * others { format!("; {own:.1} calls instead of {others:.1}") } else { String::new() };
+        let calls = if *own > 1.25 * others { format!("; {own:.1} calls versus {others:.1}") } else { String::new() };
         format!("{} (+{}{calls})", one_line(&step.to_string()), number::seconds(*extra_seconds))
     };
     let parts: Vec<String> = slow.steps.iter().take(MOST_STEPS).map(part).collect();
