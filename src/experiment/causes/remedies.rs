@@ -20,8 +20,8 @@ pub(super) fn against(cause: &Cause, team: &Trial, goal: RemedyGoal) -> Vec<Stri
     let leaderless = if has_loops { "architecture=worktrees" } else { "architecture=self_claim" };
     let checkpoint = format!("failure.checkpoint={}", round_time(task / 5.0));
     let (heartbeat, timeout) = (round_time(task / 15.0), round_time(task / 4.0));
-    let reassign =
-        format!("failure.detector.heartbeat={heartbeat}+failure.detector.timeout={timeout}+failure.reassign=true");
+    let enable = if team.rules.failure.reassign { "" } else { "+failure.reassign=true" };
+    let reassign = format!("failure.detector.heartbeat={heartbeat}+failure.detector.timeout={timeout}{enable}");
     let lease = format!("team.profile.lease={}", round_time(2.0 * task));
     let cache = format!("team.profile.{}.cache_lifetime", if has_loops { "tool_loop" } else { "tokens" });
     let listed = |all: &[&str]| all.iter().map(|&settings| settings.to_owned()).collect();

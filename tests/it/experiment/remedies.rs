@@ -39,6 +39,17 @@ fn a_long_timeout_is_shortened_but_not_below_a_slow_call() {
 }
 
 #[test]
+fn reassignment_is_suggested_only_if_it_is_off() {
+    let remedy = |reassign: bool| {
+        let team = TEAM.replace("profile: {", "profile: { crash_rate: 0.2, recovery: 30m,");
+        line(&format!("{team}failure: {{ detector: {{ timeout: 10m }}, reassign: {reassign} }}"), "Try ")
+    };
+    let (on, off) = (remedy(true), remedy(false));
+    assert!(on.contains("failure.detector.timeout=") && !on.contains("reassign"), "{on}");
+    assert!(off.contains("failure.reassign=true"), "{off}");
+}
+
+#[test]
 fn causes_that_hide_each_other_get_one_remedy() {
     let queues = "resources: { review: { capacity: 1, service: 20s } }
 rate_limits: [{ requests_per_minute: 3, burst: 1, when_limited: wait }]";
