@@ -147,6 +147,9 @@ impl Search<'_> {
     /// Adds a file. Returns false if its format is unknown.
     fn add_file(&mut self, name: &str, ends: &FileEnds, is_explicit: bool) -> Result<bool, ReadError> {
         if ends.is_native(name) {
+            if is_explicit {
+                self.note_unused_columns(name, "a brooks trace");
+            }
             self.found.native.push(name.to_owned());
             return Ok(true);
         }
@@ -185,16 +188,18 @@ impl Search<'_> {
         if why == WITHOUT_DURATIONS && !is_explicit && !has_columns {
             self.found.untimed.insert(name.to_owned());
         }
-        if ![TABLE, "observations"].contains(&format)
-            && is_explicit
-            && self.options.columns.iter().any(|(field, _)| field != "as")
-        {
-            self.found
-                .notes
-                .push(format!("{name}: --columns applies to the format {TABLE}, and this is read as {format}"));
+        if is_explicit && ![TABLE, "observations"].contains(&format) {
+            self.note_unused_columns(name, format);
         }
         self.found.formats.push(format!("{name} is read as {format}: {why}"));
         Some(index)
+    }
+
+    fn note_unused_columns(&mut self, name: &str, format: &str) {
+        if self.options.columns.iter().any(|(field, _)| field != "as") {
+            let note = format!("{name}: --columns applies to the format {TABLE}, and this is read as {format}");
+            self.found.notes.push(note);
+        }
     }
 
     fn add_foreign(&mut self, importer: usize, name: &str, ends: &FileEnds) {

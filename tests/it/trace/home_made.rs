@@ -207,3 +207,14 @@ fn a_refusal_names_the_missing_header_or_model() {
     run("replay tokens.csv").fails(2, "--columns model=NAME");
     assert_near(&run("replay tokens.csv --columns model=modell --format json").json()["summary"]["cost"], 0.006);
 }
+
+#[test]
+fn columns_for_a_native_trace_get_a_note() {
+    let folder =
+        project(&[("calls.csv", "start,model,input_tokens,output_tokens,duration_ms\n0,gpt-4.1,1000,500,3000\n")]);
+    let run = |line: &str| brooks(line).within(&folder).run();
+    run("import calls.csv -o calls.steps.jsonl").done();
+    let has_note = |line: &str| run(line).exits(0).stderr.contains("--columns applies to the format");
+    assert!(has_note("replay calls.steps.jsonl --columns start=x"));
+    assert!(!has_note("replay calls.steps.jsonl"));
+}
