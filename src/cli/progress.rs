@@ -53,9 +53,9 @@ impl Progress {
         let bar = if console.progress && on_terminal { ProgressBar::no_length() } else { ProgressBar::hidden() };
         let template = if let Some(all) = all {
             bar.set_length(all);
-            format!("{{bar:30}} {{human_pos}} of {{human_len}} {unit}, {{per_sec}}, {{eta}} left{{msg}}")
+            format!("{{bar:30}} {{human_pos}} of {{human_len}} {unit}, {{per_sec:0}}, {{eta}} left{{msg}}")
         } else {
-            format!("{{spinner}} {{human_pos}} {unit}, {{per_sec}}{{msg}}")
+            format!("{{spinner}} {{human_pos}} {unit}, {{per_sec:0}}{{msg}}")
         };
         if let Ok(style) = ProgressStyle::with_template(&template) {
             bar.set_style(style);
