@@ -124,8 +124,8 @@ impl Table {
         })
     }
 
-    /// Returns the summary of the rows as JSON text.
-    fn summary_text(&self) -> Result<String, String> {
+    /// Reads the columns back into results.
+    fn result(&self) -> Result<SweepResult, String> {
         let mut sweep = SweepResult {
             scenario: self.plan.scenario.clone(),
             question: None,
@@ -141,6 +141,21 @@ impl Table {
             let rows = table_reader::read(&sweep, "table", csv.as_bytes(), GROUP);
             sweep.rows.extend(rows.map_err(|problems| problems.to_string())?);
         }
+        Ok(sweep)
+    }
+
+    /// Returns the columns of `points.csv`.
+    fn short_table(&self) -> Result<Vec<Series>, String> {
+        let focus = match self.source.as_ref().map(Py::get) {
+            Some(source) => source.sweep().focus(),
+            None => Focus::from_text(&self.plan.focus).unwrap_or_default(),
+        };
+        PointTable::of(&self.plan.axes, &self.columns, &focus, || self.result())
+    }
+
+    /// Returns the summary of the rows as JSON text.
+    fn summary_text(&self) -> Result<String, String> {
+        let sweep = self.result()?;
         let Some(source) = self.source.as_ref().map(Py::get).filter(|_| self.numbers.len() == self.plan.points) else {
             let focus = Focus::from_text(&self.plan.focus).unwrap_or_default();
             return Ok(SweepAnswer::new(&sweep, &focus).summary_json().to_string());
@@ -323,7 +338,8 @@ impl Table {
     /// The short table, `points.csv` of `brooks sweep`, as a `pandas.DataFrame`. Numeric axes are numbers.
     fn to_points<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let columns = pyo3::types::PyDict::new(py);
-        for Series { name, values } in PointTable::new(&self.plan.axes, &self.columns).select(&self.columns) {
+        let table = work::run(py, 0, None, |_| self.short_table())?.map_err(PyValueError::new_err)?;
+        for Series { name, values } in table {
             match values {
                 Values::Text(values) => columns.set_item(name, values)?,
                 Values::Whole(values) => columns.set_item(name, values)?,

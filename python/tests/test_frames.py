@@ -42,6 +42,15 @@ def test_short_table_equals_the_file(command: Callable[..., object], tmp_path: P
     pandas.testing.assert_frame_equal(points, pandas.read_csv(tmp_path / "points.csv"), check_dtype=False)
 
 
+def test_short_table_of_a_stream_equals_the_file(command: Callable[..., object], tmp_path: Path) -> None:
+    path = tmp_path / "stream.yaml"
+    path.write_text("workload: { stream: { tasks: 100, interarrival: 10s } }\nteam: { profile: { latency: 25s } }\n")
+    command("sweep", path, "-r", 2, "-n", "2..4", "-o", tmp_path / "out")
+    points = brooks.sweep(path, reps=2, agents="2..4").to_points()
+    assert points["overload"].fillna(0).tolist() == [1.25, 0, 0]
+    pandas.testing.assert_frame_equal(points, pandas.read_csv(tmp_path / "out" / "points.csv"), check_dtype=False)
+
+
 def test_range_that_stops_short_warns() -> None:
     with pytest.warns(UserWarning, match="0..0.3 by 0.1"):
         brooks.prepare("hello", axes={"error_rate": "0..0.3"})

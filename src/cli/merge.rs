@@ -50,7 +50,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     let _lock = FolderLock::take(&args.output)?;
     // An unfinished copy of a finished shard is not needed.
     let folders: Vec<PathBuf> = shards.into_iter().filter(|(_, plan)| plan.complete).map(|(path, _)| path).collect();
-    let assembled = sweep::assemble(console, &plan, &folders, &args.output, &mut |_| ())?;
+    let assembled = sweep::assemble(console, &plan, &folders, &args.output, &mut |_, _| ())?;
     if assembled.duplicates > 0 {
         console.status(&format!("{} duplicate points had identical results", assembled.duplicates));
     }

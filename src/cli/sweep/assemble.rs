@@ -36,7 +36,7 @@ pub(in crate::cli) fn assemble(
     plan: &PlanFile,
     folders: &[PathBuf],
     output: &Path,
-    each: &mut dyn FnMut(&PointResult),
+    each: &mut dyn FnMut(&PointResult, &Focus),
 ) -> Result<Assembled, Failure> {
     let mut points = MergedPoints::new(folders, plan)?;
     let mut assembly = Assembly::new(console, plan, output, each)?;
@@ -62,13 +62,12 @@ struct Assembly<'a> {
     points: RowFile,
     /// The columns of `points`, which the first row group decides.
     layout: Option<PointTable>,
-    /// None if the points are too many to check which of them keep up with a stream.
-    focus: Option<Focus>,
+    focus: Focus,
     runs: Option<RunFile>,
     total: Total,
     group: Vec<PointResult>,
     kept: Vec<PointResult>,
-    each: &'a mut dyn FnMut(&PointResult),
+    each: &'a mut dyn FnMut(&PointResult, &Focus),
 }
 
 impl<'a> Assembly<'a> {
@@ -76,7 +75,7 @@ impl<'a> Assembly<'a> {
         console: &'a Console,
         plan: &PlanFile,
         output: &Path,
-        each: &'a mut dyn FnMut(&PointResult),
+        each: &'a mut dyn FnMut(&PointResult, &Focus),
     ) -> Result<Assembly<'a>, Failure> {
         let head = plan.head();
         let about = stored_model::about(plan);
@@ -98,7 +97,7 @@ impl<'a> Assembly<'a> {
             parquet,
             points,
             layout,
-            focus: (plan.points <= SHOWN).then(|| plan.focus.clone()),
+            focus: plan.focus.clone(),
             runs,
             total,
             group,
@@ -109,7 +108,6 @@ impl<'a> Assembly<'a> {
 
     fn add(&mut self, point: Finished) -> Result<(), Failure> {
         let Finished { row, runs, .. } = point;
-        self.total.add(&row);
         if let Some(file) = &mut self.runs {
             file.add(&self.head, row.clone(), runs)?;
         }
@@ -119,17 +117,21 @@ impl<'a> Assembly<'a> {
 
     /// Writes the current row group.
     fn flush(&mut self) -> Result<(), Failure> {
-        let is_first = self.total.points == self.group.len();
+        let is_first = self.total.points == 0;
         let chunk = SweepResult { rows: std::mem::take(&mut self.group), ..self.head.clone() };
         let mut series = stored_model::series(&chunk, self.model);
         self.csv.write(&series)?;
         self.parquet.write(&series)?;
-        chunk.rows.iter().for_each(&mut *self.each);
+        let checked = self.focus.with_overloads(&chunk);
+        for row in &chunk.rows {
+            self.total.add(row, &checked);
+            (self.each)(row, &checked);
+        }
         if self.console.format == Format::Csv {
             let head = if is_first { rows::csv_head(&series) } else { String::new() };
             self.console.print(&(head + &rows::csv_rows(&series)));
         }
-        series.extend(self.focus.as_ref().and_then(|focus| PointTable::overloads(&chunk, focus)));
+        series.extend(PointTable::overloads(&chunk, &checked));
         let layout = self.layout.get_or_insert_with(|| PointTable::new(&chunk.axes, &series));
         self.points.write(&layout.select(&series))?;
         if self.total.points <= SHOWN {

@@ -12,6 +12,7 @@ use crate::cli::sweep::shard::{self, Shard};
 use crate::cli::sweep::stored_scenario;
 use crate::cli::sweep::stream::SweepJob;
 use crate::cli::sweep::totals::{SHOWN, SweepTotals};
+use crate::cli::threads::on_threads;
 use crate::problem::quantity::duration;
 use crate::report::render::number;
 
@@ -53,8 +54,10 @@ pub(super) fn run(job: SweepJob<'_>, output: &Path) -> Result<Option<SweepTotals
         return Ok(None);
     }
     let mut totals = SweepTotals::default();
-    let assembled =
-        assemble(console, folder.plan(), &[PathBuf::from(output)], output, &mut |row| totals.add(row, args))?;
+    let (plan, folders) = (folder.plan(), [PathBuf::from(output)]);
+    let assembled = on_threads(args.threads, || {
+        assemble(console, plan, &folders, output, &mut |row, checked| totals.add(row, checked, args))
+    })??;
     folder.save_plan(true)?;
     answer(job, assembled.result, &assembled.total, Some(output))?;
     Ok(Some(totals))

@@ -5,7 +5,7 @@ use crate::cli::sweep::answer::answer;
 use crate::cli::sweep::stream::SweepJob;
 use crate::cli::sweep::totals::{SHOWN, SUMMARISED, SweepTotals, Total};
 use crate::cli::threads::on_threads;
-use crate::experiment::{PointResult, SweepResult};
+use crate::experiment::SweepResult;
 use crate::report::render::number;
 use crate::report::rows;
 
@@ -21,17 +21,19 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
         )));
     }
     let (mut kept, mut totals) = (Vec::new(), SweepTotals::default());
-    if has_answer && points > SHOWN {
-        totals.total = Total::new(&sweep.head(), &job.question.focus(sweep), points);
+    // The answer to a smaller sweep checks the kept rows for overloads itself.
+    let focus = (has_answer && points > SHOWN).then(|| job.question.focus(sweep));
+    if let Some(focus) = &focus {
+        totals.total = Total::new(&sweep.head(), focus, points);
     }
     let is_complete = job.stream(args.threads, &mut (0..points), points, &mut |finished| {
-        let mut rows: Vec<PointResult> = finished.into_iter().map(|point| point.row).collect();
+        let chunk = SweepResult { rows: finished.into_iter().map(|point| point.row).collect(), ..sweep.head() };
+        let checked = focus.as_ref().map(|focus| focus.with_overloads(&chunk)).unwrap_or_default();
         let is_first = totals.total.points == 0;
-        for row in &rows {
-            totals.add(row, args);
+        for row in &chunk.rows {
+            totals.add(row, &checked, args);
         }
         if prints_csv {
-            let chunk = SweepResult { rows, ..sweep.head() };
             let series = rows::series(&chunk);
             let head = if is_first { rows::csv_head(&series) } else { String::new() };
             console.print(&(head + &rows::csv_rows(&series)));
@@ -39,10 +41,9 @@ pub(super) fn run(job: SweepJob<'_>) -> Result<SweepTotals, Failure> {
                 // No file is left to write, so an error of stdout ends the sweep.
                 return console.check_stdout();
             }
-            rows = chunk.rows;
         }
         if points <= SHOWN {
-            kept.extend(rows);
+            kept.extend(chunk.rows);
         }
         Ok(())
     })?;

@@ -20,7 +20,7 @@ pub(in crate::cli) struct Total {
     pub(in crate::cli) points: usize,
     pub(in crate::cli) runs: u64,
     pub(in crate::cli) completed: u64,
-    /// Reliable points with the least mean makespan and the least mean cost.
+    /// Of the reliable points that keep up, those with the least mean makespan and the least mean cost.
     pub(super) fastest: Option<PointResult>,
     pub(super) cheapest: Option<PointResult>,
     /// The summary of a sweep whose rows are not kept, after [`Total::finish`].
@@ -40,14 +40,15 @@ impl Total {
         self.summary = self.builder.take().map(SummaryBuilder::finish);
     }
 
-    pub(super) fn add(&mut self, row: &PointResult) {
+    /// Adds a row. `checked` knows whether its team keeps up with a stream.
+    pub(super) fn add(&mut self, row: &PointResult, checked: &Focus) {
         if let Some(builder) = &mut self.builder {
-            builder.add(row);
+            builder.add(row, checked);
         }
         self.points += 1;
         self.runs += row.runs as u64;
         self.completed += row.completed as u64;
-        if !is_reliable(row) {
+        if !is_reliable(row) || checked.overload(row).is_some() {
             return;
         }
         let mean = |row: &PointResult, metric: &str| row.metric(metric).map_or(f64::INFINITY, |summary| summary.mean);
@@ -80,8 +81,8 @@ pub(super) struct SweepTotals {
 }
 
 impl SweepTotals {
-    pub(super) fn add(&mut self, row: &PointResult, args: &SweepArgs) {
-        self.total.add(row);
+    pub(super) fn add(&mut self, row: &PointResult, checked: &Focus, args: &SweepArgs) {
+        self.total.add(row, checked);
         if args.verify {
             self.digests.push(row.digest);
         }

@@ -85,7 +85,7 @@ impl SweepSummary {
     /// Summarises the rows of a sweep. Without a `ruling`, the rule for teams names the best ones.
     pub(crate) fn new(sweep: &SweepResult, focus: &Focus, ruling: Option<&Ruling>) -> SweepSummary {
         let mut builder = SummaryBuilder::new(sweep, focus, sweep.rows.len());
-        sweep.rows.iter().for_each(|row| builder.add(row));
+        sweep.rows.iter().for_each(|row| builder.add(row, focus));
         builder.finish_with(ruling)
     }
 
@@ -122,6 +122,7 @@ impl SweepSummary {
 pub(crate) struct SummaryBuilder {
     store: PointStore,
     focus: Focus,
+    has_overloads: bool,
     runs: u64,
     completed: u64,
     unfinished: Spend,
@@ -131,14 +132,17 @@ impl SummaryBuilder {
     /// Prepares for `points` rows. The rows of `head` are ignored.
     pub(crate) fn new(head: &SweepResult, focus: &Focus, points: usize) -> SummaryBuilder {
         let store = PointStore::new(head, focus, points);
-        SummaryBuilder { store, focus: focus.clone(), runs: 0, completed: 0, unfinished: Spend::default() }
+        let (focus, unfinished) = (focus.clone(), Spend::default());
+        SummaryBuilder { store, focus, has_overloads: false, runs: 0, completed: 0, unfinished }
     }
 
-    pub(crate) fn add(&mut self, row: &PointResult) {
+    /// Adds a row. `checked` is the focus with the overloads of a group of rows that includes it.
+    pub(crate) fn add(&mut self, row: &PointResult, checked: &Focus) {
+        self.has_overloads |= checked.has_overloads();
         self.runs += row.runs as u64;
         self.completed += row.completed as u64;
         self.unfinished += row.unfinished;
-        self.store.add(row, &self.focus);
+        self.store.add(row, checked);
     }
 
     pub(crate) fn finish(self) -> SweepSummary {
@@ -146,7 +150,7 @@ impl SummaryBuilder {
     }
 
     fn finish_with(self, ruling: Option<&Ruling>) -> SweepSummary {
-        let SummaryBuilder { mut store, focus, runs, completed, unfinished } = self;
+        let SummaryBuilder { mut store, focus, has_overloads, runs, completed, unfinished } = self;
         store.arrange();
         let figures = store.points.iter().filter_map(|point| point.figures.as_ref());
         let criterion = Criterion::new(&figures, &focus, store.points.iter().all(|point| point.is_scaled));
@@ -157,7 +161,7 @@ impl SummaryBuilder {
             let speedups = own.iter().filter_map(|&point| store.points[point].speedup);
             (!own.is_empty()).then(|| WorkSummary {
                 is_scaled,
-                has_overloads: focus.has_overloads(),
+                has_overloads,
                 best: BestTeams::new(&store, &own, &criterion, ruling),
                 noise: mean_of(speedups.map(|speedup| speedup.half_width / speedup.estimate)).unwrap_or(0.0),
                 laws: laws::rows(&store, &own),

@@ -1,5 +1,7 @@
 //! The short table of a sweep, `points.csv`: a row for each point, with its axes as numbers and the main figures.
 
+use std::borrow::Cow;
+
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::result::{axis_name, is_agents};
@@ -93,11 +95,30 @@ impl PointTable {
         columns
     }
 
-    /// Returns a column to add to the full table of a stream: empty for teams that are not known to fall behind.
-    pub(crate) fn overloads(sweep: &SweepResult, focus: &Focus) -> Option<Series> {
-        (focus.time() == TimeMetric::Response).then(|| {
-            let focus = focus.with_overloads(sweep);
-            let load = |row| focus.overload(row).map(|load| (100.0 * load).round() / 100.0);
+    /// Returns the short table from the `full` one. Only for a stream, it calls `rows` for the same rows as results, and
+    /// simulates which teams keep up.
+    ///
+    /// # Errors
+    ///
+    /// That of `rows`.
+    pub fn of<E>(
+        axes: &[String],
+        full: &[Series],
+        focus: &Focus,
+        rows: impl FnOnce() -> Result<SweepResult, E>,
+    ) -> Result<Vec<Series>, E> {
+        let mut full = Cow::Borrowed(full);
+        if focus.time() == TimeMetric::Response {
+            let sweep = rows()?;
+            full.to_mut().extend(PointTable::overloads(&sweep, &focus.with_overloads(&sweep)));
+        }
+        Ok(PointTable::new(axes, &full).select(&full))
+    }
+
+    /// Returns a column to add to the full table of a stream: empty for teams that `checked` does not know to fall behind.
+    pub(crate) fn overloads(sweep: &SweepResult, checked: &Focus) -> Option<Series> {
+        (checked.time() == TimeMetric::Response).then(|| {
+            let load = |row| checked.overload(row).map(|load| (100.0 * load).round() / 100.0);
             Series { name: OVERLOAD.to_owned(), values: Values::Real(sweep.rows.iter().map(load).collect()) }
         })
     }

@@ -104,3 +104,24 @@ fn no_law_is_tested_on_a_stream() {
     assert_eq!(json["laws"][0]["amdahl"], "not tested");
     assert_eq!(json["summary"]["fixed"]["laws"][0]["prediction"]["curves"], 1, "released keys stay");
 }
+
+#[test]
+fn slow_a_sweep_whose_rows_are_not_kept_is_checked_too() {
+    // Of 10,002 points only the last two finish in time, so only they take further runs. They need 2.5 agents.
+    let latencies: Vec<String> = (1_000..6_000).chain([25]).map(|seconds| format!("{seconds}s")).collect();
+    let scenario = format!(
+        "workload: {{ stream: {{ tasks: 4, interarrival: 10s }} }}\nlimits: {{ time: 5m }}\ndiagnosis: {{ runs: 0 }}\n\
+         replications: 1\nsweep: {{ agents: [1, 2], team.profile.latency: [{}] }}\n",
+        latencies.join(", ")
+    );
+    let folder = tempfile::tempdir().expect("a folder");
+    for command in ["sweep -", "sweep - -o out"] {
+        let screen = brooks(command).stdin(scenario.as_bytes()).within(&folder).run().done().replace('\n', " ");
+        assert!(screen.starts_with("No team keeps up with the arrivals"), "{screen}");
+    }
+    let table = std::fs::read_to_string(folder.path().join("out/points.csv")).expect("the table");
+    let column = table.split(',').position(|name| name == "overload").expect("the column");
+    let loads = table.lines().skip(1).filter_map(|line| line.split(',').nth(column)).filter(|cell| !cell.is_empty());
+    let loads: Vec<f64> = loads.map(|cell| cell.parse().expect("a load")).collect();
+    assert!(matches!(loads[..], [one, two] if (one - 2.5).abs() < 0.03 && (two - 1.25).abs() < 0.03), "{loads:?}");
+}

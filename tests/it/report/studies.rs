@@ -128,6 +128,24 @@ fn files_of_a_stream_mark_the_teams_that_fall_behind() {
 }
 
 #[test]
+fn short_table_of_the_library_equals_the_file_of_a_stream() {
+    use brooks::report::{PointTable, rows};
+
+    let stream = "workload: { stream: { tasks: 100, interarrival: 10s } }\nteam: { profile: { latency: 25s } }\n\
+        sweep: { agents: [2, 3] }\nreplications: 2\n";
+    let folder = tempfile::tempdir().unwrap();
+    brooks("sweep - -t 1 -o out").stdin(stream.as_bytes()).within(&folder).run().done();
+    let file = brooks::ScenarioFile::parse("stream.yaml", stream.as_bytes(), &brooks::no_files()).unwrap();
+    let sweep = brooks::experiment::Sweep::new(&file, 2);
+    let result = sweep.run(&|_| ()).unwrap();
+    let table = PointTable::of(&result.axes, &rows::series(&result), &sweep.focus(), || Ok::<_, ()>(result.clone()));
+    let table = table.unwrap();
+    let text = rows::csv_head(&table) + &rows::csv_rows(&table);
+    assert!(text.contains(",overload,") && text.contains(",1.25,"), "{text}");
+    assert_eq!(text, fs::read_to_string(folder.path().join("out/points.csv")).unwrap());
+}
+
+#[test]
 fn two_conditions_are_called_both() {
     let screen = sweep("-r 2 -n 1,2,3,6 --axis latency=10s,20s --axis scaling=fixed,scaled").done();
     assert!(screen.replace('\n', " ").contains("best in both conditions"), "{screen}");
