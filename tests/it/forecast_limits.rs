@@ -241,7 +241,7 @@ fn a_named_model_bills_the_cache_lifetime_of_the_profile() {
 #[test]
 fn the_reason_shows_the_means_that_decided() {
     let run = |option: &str| forecast(&[("p.csv", APART)], &format!("p.csv -r 10 --max-agents 2 {option}"));
-    assert_says(&run(""), "verdict", "(mean ");
+    assert_says(&run(""), "verdict", "With a mean of ");
     assert_says(&run("--deadline 1m"), "verdict", "(p90 ");
     let teams = run("")["teams"].as_array().expect("teams").clone();
     let cheapest = teams.iter().filter_map(|team| team["cost"]["mean"].as_f64()).fold(f64::INFINITY, f64::min);

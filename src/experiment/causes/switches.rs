@@ -109,7 +109,7 @@ static KINDS: &[CauseKind] = &[
             claim_freely(trial);
         }
     }),
-    kind("rounds", "waiting for the slowest of a round", "without rounds", rounds),
+    kind("rounds", "waiting for the slowest agent of a round", "without rounds", rounds),
     kind("batching", "several tasks per call", "with one task per call", |trial| {
         trial.edit_profiles(|it| it.batching = Batching { ahead: it.batching.ahead, ..Batching::default() });
     }),

@@ -32,7 +32,7 @@ fn reason(forecast: &Forecast) -> Option<String> {
     } else if has_goal {
         format!("{} ({}).", sentence.trim_end_matches('.'), deciding_figures(forecast))
     } else {
-        sentence.replacen(", and no team", &format!(" (mean {mean}), and no team"), 1)
+        sentence.replacen("It is", &format!("With a mean of {mean}, it is"), 1)
     };
     // Unreliable teams have been left out before, so only peers are ineligible.
     let sentence = sentence.replace("reliable team", "team other than peers");

@@ -494,7 +494,10 @@ impl FitAnswer<'_> {
             _ => "a throughput".to_owned(),
         };
         let by = if self.layout.by.is_empty() { "none".to_owned() } else { self.layout.by.join(", ") };
-        format!("size (--x): {}; measure (--y): {}, {kind} (--kind); grouping (--by): {by}", self.fit.x, self.fit.y)
+        format!(
+            "size (--x): {}; measure (--y): {}; kind (--kind): {kind}; grouping (--by): {by}",
+            self.fit.x, self.fit.y
+        )
     }
 
     /// Returns the first lines: the answer, and how the table was read.

@@ -95,7 +95,7 @@ fn followed_law(verdict: &CurveVerdict, fit: &Fit, with_intervals: bool) -> Stri
         remarks.push(format!("at {} of its height", number::whole_percent(fit.lambda())));
     }
     remarks.extend(judgement.counts_workers.then(|| "without counting the lead".to_owned()));
-    remarks.extend(judgement.limit().map(|limit| format!("heading for {limit:.1}")));
+    remarks.extend(judgement.limit().map(|limit| format!("with a limit of {limit:.1}")));
     if !judgement.is_close {
         remarks.extend((judgement.shape == CurveShape::Steps).then(|| "in steps".to_owned()));
         remarks.push(format!("off by up to {} of the top speedup", number::whole_percent(judgement.misfit)));

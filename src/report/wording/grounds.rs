@@ -51,7 +51,7 @@ pub(crate) fn lines(summary: &SweepSummary) -> Vec<String> {
     let is_scaled = summary.parts.first().is_some_and(|part| part.is_scaled);
     let lines = [
         summary.rests_on.as_ref().and_then(rests_on),
-        decline(&summary.declines, is_scaled),
+        decline(&summary.declines, is_scaled, summary.parts.len() > 1),
         summary.overload.as_ref().and_then(overload),
     ];
     lines.into_iter().flatten().map(|line| one_line(&line).into_owned()).collect()
@@ -78,7 +78,7 @@ fn rests_on(study: &RestsOn) -> Option<String> {
     let (opening, own) = match &study.conditions[..] {
         [] => ("The".to_owned(), ""),
         only @ [_] => (format!("At {}, the", conditions::settings(only)), size.as_str()),
-        _ => ("In the middle condition, the".to_owned(), size.as_str()),
+        _ => ("With every axis at its middle value, the".to_owned(), size.as_str()),
     };
     let change = match &assumptions[..] {
         [(only, _)] => format!("{} is halved or doubled", name(only)),
@@ -180,7 +180,7 @@ pub(crate) fn rests_on_json(summary: &SweepSummary) -> Value {
     weak_points.iter().map(entry).collect()
 }
 
-fn decline(declines: &Declines, is_scaled: bool) -> Option<String> {
+fn decline(declines: &Declines, is_scaled: bool, has_both_kinds_of_work: bool) -> Option<String> {
     declines.studied().next()?;
     let reasons: Vec<String> = declines.studied().filter_map(reason).collect();
     let times = |reason: &String| reasons.iter().filter(|other| *other == reason).count();
@@ -201,7 +201,8 @@ fn decline(declines: &Declines, is_scaled: bool) -> Option<String> {
     }
     let [declining, curves] = [declines.declining, declines.curves].map(|count| number::count(count as u64));
     let falls = if is_scaled { "The scaled speedup of large teams falls" } else { "Large teams get slower" };
-    Some(format!("{falls} on {declining} of {curves} curves{why}."))
+    let work = if has_both_kinds_of_work { " of fixed work" } else { "" };
+    Some(format!("{falls} on {declining} of {curves} curves{work}{why}."))
 }
 
 /// Returns what follows "because"; none if no cause was found.

@@ -89,7 +89,8 @@ impl PlanScenario {
                 ""
             };
             let tasks = plural(sized, "task");
-            self.assumptions.push(format!("stated sizes ({tasks}) are for an agent, not a person{unused}"));
+            self.assumptions
+                .push(format!("stated sizes ({tasks}) are taken as an agent's time, not a person's{unused}"));
         }
         if others == 0 {
             return false;
