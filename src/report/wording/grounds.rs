@@ -78,7 +78,7 @@ fn rests_on(study: &RestsOn) -> Option<String> {
     let (opening, own) = match &study.conditions[..] {
         [] => ("The".to_owned(), ""),
         only @ [_] => (format!("At {}, the", conditions::settings(only)), size.as_str()),
-        _ => ("With every axis at its middle value, the".to_owned(), size.as_str()),
+        _ => ("In the middle condition, the".to_owned(), size.as_str()),
     };
     let change = match &assumptions[..] {
         [(only, _)] => format!("{} is halved or doubled", name(only)),

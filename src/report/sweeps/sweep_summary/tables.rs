@@ -177,9 +177,7 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief: Option<usi
         if left_out.is_empty() { String::new() } else { format!("; {} (--format csv has all)", listed(&left_out)) };
     let cells = || grid.cells.iter().flatten().flatten();
     let has_tie = cells().any(|cell| team_name(part, cell, usual).contains(", tie"));
-    let kind = usual
-        .filter(|_| part.best.winners.len() > 1)
-        .map(|kind| format!("; {} unless another is named", kind_name(kind)));
+    let kind = usual.filter(|_| part.best.winners.len() > 1).map(|kind| format!("; {} unless named", kind_name(kind)));
     let key = kind.unwrap_or_default() + &if has_tie { tie_key(part) } else { String::new() };
     let caption = one_line(&format!("{subject} by {by}{}{shown}{key}:", held(summary, part))).into_owned();
     Some(CaptionedTable { caption, table })
