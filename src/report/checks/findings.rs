@@ -244,6 +244,10 @@ pub(super) fn change(found: &RequestComparison, finding: &StepFinding) -> String
         }
         StepFigure::InputTokens => instead("reads", number::tokens, " tokens per call"),
         StepFigure::OutputTokens => instead("writes", number::tokens, " tokens per call"),
+        StepFigure::CallTime if number::seconds(now) == number::seconds(before) => {
+            let way = if finding.seconds < 0.0 { "faster" } else { "slower" };
+            format!("is {way} for its tokens, and still takes {} per call", number::seconds(now))
+        }
         StepFigure::CallTime => instead("takes", number::seconds, " per call"),
         StepFigure::Gaps => instead("is", number::seconds, ""),
         StepFigure::Overlap if now == 0.0 => "no longer runs in parallel".to_owned(),

@@ -49,6 +49,8 @@ pub(crate) struct RecordedSharing {
     pub(super) servers: Vec<ServerSpec>,
     /// True if the recording cannot have been made on one of them.
     pub(crate) is_of_other_server: bool,
+    /// The servers that the recording shows in place of those that it contradicts.
+    pub(crate) replaced: Vec<ServerSpec>,
     /// The runs with the time that each call would have taken alone. Empty if that is as recorded.
     pub(super) alone: Vec<Readings>,
 }
@@ -113,14 +115,17 @@ impl RecordedSharing {
     /// Prepares the runs for a scenario with these servers. The recording is taken to be made on them, so their queues
     /// must not count twice. If it contradicts that, the server that it shows takes their place.
     pub(super) fn on(&self, runs: &[&Readings], servers: Vec<ServerSpec>) -> RecordedSharing {
-        let (mut own, mut is_of_other_server) = (SortedMap::new(), false);
+        let (mut own, mut is_of_other_server, mut replaced) = (SortedMap::new(), false, Vec::new());
         for (index, stated) in servers.iter().enumerate() {
             let (calls, places) = timed_calls(runs, &|model| ServerSpec::serving(&servers, model) == Some(index));
             let is_known = self.models.iter().any(|it| it.server() == *stated);
             let contrary = (!is_known).then(|| SharingFit::new(&calls)).filter(|it| !it.allows(stated.server));
             is_of_other_server |= contrary.is_some();
             let recorded_on = contrary.map_or(stated.server, |fit| match fit.sharing() {
-                Sharing::Shown(server) => server,
+                Sharing::Shown(server) => {
+                    replaced.push(ServerSpec { model: stated.model.clone(), server });
+                    server
+                }
                 Sharing::RuledOut | Sharing::Open(_) => SharedServer::default(),
             });
             own.extend(places.into_iter().zip(own_work(&calls, recorded_on).into_iter().map(Time::from_secs)));
@@ -137,6 +142,6 @@ impl RecordedSharing {
             readings.each_ref().map(|run| if Arc::ptr_eq(run, &readings[0]) { Arc::clone(&likely) } else { copy(run) })
         };
         let alone = runs.iter().enumerate().filter(|_| !own.is_empty()).map(retimed).collect();
-        RecordedSharing { models: self.models.clone(), servers, is_of_other_server, alone }
+        RecordedSharing { models: self.models.clone(), servers, is_of_other_server, replaced, alone }
     }
 }

@@ -712,3 +712,24 @@ fn baseline_of_0_5_is_compared_without_embeddings() {
     std::fs::write(path, format!("{body}\"checksum\": \"{checksum}\"\n}}\n")).unwrap();
     assert!(run(&folder, "check").done().contains("left out of the cost, as in the baseline"));
 }
+
+#[test]
+fn longer_reply_in_the_same_time_is_faster_for_its_tokens() {
+    let folder = TempDir::new().unwrap();
+    let write = |tokens: u32| {
+        let calls = [("plan", 0, 2, 200), ("write", 2, 8, tokens), ("judge", 8, 12, 200)];
+        let rows = (0..50).flat_map(|request| {
+            calls.map(|(role, start, end, output)| {
+                let at = format!("2026-05-01T00:{request:02}");
+                format!("r{request},{role},gpt-4.1,{at}:{start:02}Z,{at}:{end:02}Z,1000,{output}\n")
+            })
+        });
+        let header = "request_id,agent,model,start,end,input_tokens,output_tokens\n".to_owned();
+        std::fs::write(folder.path().join("app.csv"), header + &rows.collect::<String>()).unwrap();
+    };
+    write(200);
+    run(&folder, "baseline record app.csv").done();
+    write(400);
+    let report = run(&folder, "check").exits(1).stdout;
+    assert!(report.contains("is faster for its tokens") && !report.contains("instead of 6.0 s"), "{report}");
+}

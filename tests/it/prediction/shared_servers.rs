@@ -119,6 +119,9 @@ fn a_stated_server_does_not_count_twice_and_another_is_a_change() {
     let (unshared, arguments) = (recording("gpt-4o", 8, 99, 0.0), ["-n", "8", "--set", "servers=[{slots: 1}]"]);
     assert_rows(&answer(&unshared, &arguments), "makespan_s.mean", &[WORK]);
     assert!(words(&unshared, &arguments).contains("counts as a change"));
+    assert!(!words(&unshared, &arguments).contains("assumed to be faster"));
+    let contended = words(&recording("gpt-4o", 8, 99, 0.5), &arguments);
+    assert!(contended.contains("contention: 0.5") && contended.contains("assumed to be faster alone"), "{contended}");
 }
 
 #[test]

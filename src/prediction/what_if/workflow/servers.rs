@@ -20,6 +20,8 @@ pub(crate) struct ServerFindings {
     pub(crate) is_on_axis: bool,
     /// True if the recording cannot have been made on the stated servers.
     pub(crate) is_of_other_server: bool,
+    /// The servers that it shows instead, whose delays are removed from the recorded times.
+    pub(crate) replaced: Vec<ServerSpec>,
     /// The recorded models, and one more if the scenario moves calls to another.
     pub(crate) model_count: usize,
     pub(crate) has_tools: bool,
@@ -49,6 +51,7 @@ impl ServerFindings {
             findings.fitted = sharing.shown().cloned().collect();
         }
         findings.is_of_other_server = sharing.is_of_other_server;
+        findings.replaced.clone_from(&sharing.replaced);
         findings.model_count = runs.models().len() + usize::from(question.changes_roles(&["model"]));
         findings.has_tools = runs.likely().flat_map(|run| &run.tasks).flat_map(|it| &it.steps).any(|it| it.tools > 0);
         if axes().all(|path| path != "servers")

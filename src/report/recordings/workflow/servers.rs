@@ -142,6 +142,11 @@ fn assumed(answer: &WorkflowAnswer) -> Option<String> {
         (true, _) if findings.open.is_some() => Some("Assumed outside the ranges: calls share no server.".to_owned()),
         (true, _) => findings.is_on_axis.then(|| "Assumed: the recorded calls shared no server.".to_owned()),
         (false, false) => Some(format!("Stated: servers={setting}, on which the recording is taken to be made.")),
+        (false, true) if !findings.replaced.is_empty() => Some(format!(
+            "Stated: servers={setting}. The recording fits servers={} instead, so its calls are assumed to be faster \
+             alone than recorded, and yours counts as a change of server.",
+            one_line(&servers_text(&findings.replaced))
+        )),
         (false, true) => Some(format!(
             "Stated: servers={setting}. The recording does not fit that, so it counts as a change to a server that is as \
              fast for one call."
