@@ -68,6 +68,12 @@ test('the advice is that of a plain `brooks sweep`', async () => {
   }
 });
 
+test('an adaptive sweep says why its answer can differ from the terminal', async () => {
+  const { page } = await open(browser, `${server.address}#scenario=teams`);
+  assert.match(await text(page, 'advice'), /^Use /);
+  assert.match(await text(page, 'warnings'), /brooks sweep adds runs/);
+});
+
 test('the link of a lesson opens its view and settings', async () => {
   const { page, faults } = await open(browser, `${server.address}#lesson=cap&guess=c`);
   assert.match(await text(page, 'command'), /^brooks run lessons\/cap .*network.board=quorum/);
