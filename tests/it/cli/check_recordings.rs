@@ -731,5 +731,5 @@ fn longer_reply_in_the_same_time_is_faster_for_its_tokens() {
     run(&folder, "baseline record app.csv").done();
     write(400);
     let report = run(&folder, "check").exits(1).stdout;
-    assert!(report.contains("is faster for its tokens") && !report.contains("instead of 6.0 s"), "{report}");
+    assert!(report.contains("faster for its tokens") && !report.contains("instead of 6.0 s"), "{report}");
 }

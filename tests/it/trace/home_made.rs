@@ -213,7 +213,7 @@ fn columns_for_a_native_trace_get_a_note() {
     let folder =
         project(&[("calls.csv", "start,model,input_tokens,output_tokens,duration_ms\n0,gpt-4.1,1000,500,3000\n")]);
     let run = |line: &str| brooks(line).within(&folder).run();
-    run("import calls.csv -o calls.steps.jsonl").done();
+    run("import table calls.csv -o calls.steps.jsonl").done();
     let has_note = |line: &str| run(line).exits(0).stderr.contains("--columns applies to the format");
     assert!(has_note("replay calls.steps.jsonl --columns start=x"));
     assert!(!has_note("replay calls.steps.jsonl"));
