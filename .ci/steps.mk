@@ -12,14 +12,16 @@ web: playground book
 # The cases have a time limit, so they run alone.
 acceptance: python lint langgraph baselines
 small-module install instructions: optimised
+# `cargo install` moves target/debug/brooks away, which the tests need.
+install: samples
 
 # Only for speed: two chains of long steps, and then the short ones wherever a core is free.
 test: readme
 python: test
 playground book: semver
 lint acceptance langgraph baselines: web
-fuzz-briefly: samples
-install instructions library: small-module
+fuzz-briefly: small-module
+instructions library: fuzz-briefly
 
 SHELL := bash
 # Without MAKEFLAGS, cargo uses every core that the other step leaves idle.
