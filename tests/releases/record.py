@@ -71,6 +71,11 @@ CALLS = "run_id,timestamp,model,input_tokens,output_tokens,duration_s\n" + "".jo
     for request in range(6)
     for call in range(3)
 )
+CURVES = "architecture,agents,time\n" + "".join(
+    f"{name},{agents},{100 * (serial + (1 - serial) / agents):.1f}\n"
+    for name, serial in [("board", 0.1), ("lead", 0.3)]
+    for agents in [1, 2, 3, 4, 6, 8]
+)
 WRITERS = [
     "sweep mine.yaml -o finished --per-run csv",
     "sweep mine.yaml -o shards --per-run csv --shard 1/2",
@@ -95,6 +100,10 @@ WRITERS = [
     "baseline record support.steps.jsonl.zst -o applications/support.json",
     "baseline record calls.csv -n 1,2 --reps 10 -o tables/calls.json",
     "sweep calls.csv -n 1,2 -r 5 -o table-sweep",
+    "calibrate alone.steps.jsonl.zst --method parametric -o parametric.yaml",
+    "baseline record paper --set team.profile=parametric.yaml -n 1,3 --reps 10 -o learned/parametric.json",
+    "baseline record paper -n 1,3 --reps 10 -o paper/paper.json",
+    "baseline record session/7d0c2a51-6f0e-4b7e-9a43-2f6f5a0c9e11.jsonl -n 1,2 --reps 10 -o logs/session.json",
 ]
 READERS = [
     "run mine.yaml",
@@ -150,6 +159,12 @@ READERS = [
     *(f"{command} calls.csv" for command in ["replay", "analyze"]),
     "sweep calls.csv -n 1,2 -r 5",
     "sweep support.steps.jsonl.zst -n 4 -r 3",
+    "sweep paper -r 3",
+    "sweep gustafson -r 3",
+    "run paper",
+    "calibrate alone.steps.jsonl.zst --method parametric -o counted.yaml",
+    "fit times.csv --predict 32",
+    "fit curves.csv",
     *(f"list {table}" for table in ["architectures", "scenarios", "profiles", "metrics", "importers", "laws"]),
 ]
 MODULES = {
@@ -221,6 +236,7 @@ def main() -> None:
     (folder / "limited.yaml").write_text(LIMITED)
     (folder / "stream.yaml").write_text(STREAM)
     (folder / "calls.csv").write_text(CALLS)
+    (folder / "curves.csv").write_text(CURVES)
     (folder / "plan.md").write_text(PLAN)
     (folder / "times.csv").write_text("agents,time\n1,100\n2,56\n3,43\n4,36\n6,33\n8,34\n12,40\n16,49\n")
     shutil.copytree(Path(sys.argv[2]) / "docs/book/runs", folder, dirs_exist_ok=True)

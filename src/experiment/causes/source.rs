@@ -14,8 +14,12 @@ use crate::scenario::{ScenarioFile, to_yaml};
 
 /// The longest scenario that is stored beside the rows.
 const MOST_BYTES: usize = 1 << 18;
-/// The earliest model that differs from this one only for workflows and for [`CHANGED_KEYS`].
+/// The earliest model that differs from model 7 only for workflows and for [`CHANGED_KEYS`].
 const FIRST_SIMILAR_MODEL: u32 = 5;
+/// The earliest model that differs from this one only for [`CHANGED_PROFILES`].
+const FIRST_EQUAL_MODEL: u32 = 7;
+/// The built-in profiles that changed in model 8.
+const CHANGED_PROFILES: [&str; 3] = ["claude-sonnet-4.6", "gemini-3-flash", "gpt-5.2"];
 /// Keys of the mechanisms whose results changed in model 7.
 const CHANGED_KEYS: [&str; 4] = ["person", "when_locked", "acquire", "trace"];
 
@@ -73,9 +77,11 @@ impl<'de> Deserialize<'de> for SweepSource {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SweepSource, D::Error> {
         let open = |stored: StoredSource| {
             let file = ScenarioFile::parse("sweep.yaml", stored.scenario.as_bytes(), &no_files()).ok()?;
-            let is_unchanged = (FIRST_SIMILAR_MODEL..MODEL_VERSION).contains(&stored.model_version)
-                && file.workflow().is_none()
+            let is_spared_by_model_7 = file.workflow().is_none()
                 && !CHANGED_KEYS.iter().any(|key| stored.scenario.contains(&format!("{key}:")));
+            let first = if is_spared_by_model_7 { FIRST_SIMILAR_MODEL } else { FIRST_EQUAL_MODEL };
+            let is_unchanged = (first..MODEL_VERSION).contains(&stored.model_version)
+                && !CHANGED_PROFILES.iter().any(|name| stored.scenario.contains(name));
             (stored.model_version == MODEL_VERSION || is_unchanged).then_some(file)
         };
         let file = Option::<StoredSource>::deserialize(deserializer)?.and_then(open);

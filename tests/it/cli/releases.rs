@@ -10,8 +10,8 @@ use tempfile::TempDir;
 use crate::binary::brooks;
 
 /// Released commits and their model versions.
-const RELEASES: [(&str, u32); 6] =
-    [("3cb26da", 1), ("bcbf2db", 2), ("39cf432", 3), ("bcd8bce", 4), ("46eaba39", 5), ("361973a5", 6)];
+const RELEASES: [(&str, u32); 7] =
+    [("3cb26da", 1), ("bcbf2db", 2), ("39cf432", 3), ("bcd8bce", 4), ("46eaba39", 5), ("361973a5", 6), ("ad496efb", 7)];
 
 fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
@@ -127,6 +127,20 @@ fn slow_interface_of_46eaba39_remains() {
 #[test]
 fn slow_interface_of_361973a5_remains() {
     assert_interface_remains("361973a5", true);
+}
+
+#[test]
+fn slow_interface_of_ad496efb_remains() {
+    assert_interface_remains("ad496efb", true);
+}
+
+#[test]
+fn slow_baselines_of_model_7_pass_on_unchanged_inputs() {
+    let folder = fixtures("ad496efb");
+    for name in ["baselines", "streams", "applications", "tables", "workflows", "logs", "teams", "paper", "learned"] {
+        let check = brooks(&format!("check --baselines {name}")).within(&folder).run().done();
+        assert!(!check.contains("its defaults differ") && !check.contains("not compared"), "{name}: {check}");
+    }
 }
 
 fn table(path: &Path) -> Vec<BTreeMap<String, String>> {
