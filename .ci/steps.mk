@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools semver test python playground book web lint acceptance langgraph baselines
-release := optimised samples small-module fuzz-briefly install instructions library
+release := optimised samples small-module fuzz-briefly install instructions library semver-planted
 
 .PHONY: run release $(run) $(release)
 run: $(run)
@@ -22,6 +22,7 @@ playground book: semver
 lint acceptance langgraph baselines: web
 fuzz-briefly: small-module
 instructions library: fuzz-briefly
+semver-planted: library
 
 SHELL := bash
 # Without MAKEFLAGS, cargo uses every core that the other step leaves idle.

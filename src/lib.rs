@@ -27,8 +27,6 @@
 #![cfg_attr(test, allow(clippy::disallowed_methods))]
 #![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "some items serve only the command line"))]
 
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod architecture;
 #[cfg(feature = "cli")]
 #[allow(missing_docs, reason = "the help texts document the arguments")]
 #[expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "this layer touches the world")]
@@ -40,36 +38,24 @@ pub mod cli;
 pub mod commands;
 mod compat;
 #[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod corpus;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod engine;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod experiment;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod plan;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod prediction;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod problem;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod record;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
 pub mod report;
+
+/// The work: tasks, their graph, its measures, and generators.
 #[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod scaling;
+pub mod workload {
+    pub use brooks_formats::plan::paper_file::{self, PaperFile, PaperFileError};
+    pub use brooks_sim::workload::*;
+}
+
+use brooks_sim::spec;
 #[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod scenario;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod simulation;
-mod spec;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod table;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod team;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod trace;
-#[cfg_attr(not(brooks_internals), doc(hidden))]
-pub mod workload;
+pub use {
+    brooks_base::{engine, problem},
+    brooks_formats::{plan, table, trace},
+    brooks_laws::scaling,
+    brooks_sim::{architecture, record, simulation, team},
+    brooks_study::{corpus, experiment, prediction, scenario},
+};
 
 #[doc(inline)]
 pub use crate::{

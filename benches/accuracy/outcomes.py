@@ -7,7 +7,7 @@ from pathlib import Path
 
 Row = dict[str, str]
 
-# As in src/plan/finished.rs.
+# As in crates/formats/src/plan/finished.rs.
 RECENT_TASKS = 20
 # A job is scored with history if this many tasks of its repository ended before it began.
 LEAST_HISTORY = 5

@@ -4,7 +4,7 @@ use std::path::Path;
 
 const EXAMPLES: [(&str, &[u8]); 2] = [
     ("traces/research.steps.jsonl", include_bytes!("../../traces/research.steps.jsonl")),
-    ("scenarios/plans/web-shop.md", include_bytes!("../../scenarios/plans/web-shop.md")),
+    ("scenarios/plans/web-shop.md", brooks_scenarios::WEB_SHOP_PLAN.as_bytes()),
 ];
 
 /// Returns the example of this path, unless there is such a file.

@@ -104,15 +104,14 @@ pub(super) struct ForecastArgs {
 impl ForecastArgs {
     /// Returns the settings that apply to a plan and to a scenario alike.
     fn limits(&self) -> PlanSettings {
-        PlanSettings {
-            review_seconds: self.review,
-            reviewers: self.reviewers,
-            ci_seconds: self.ci,
-            error_rate: self.error_rate,
-            quotas: self.quota.clone(),
-            overrides: self.set.clone(),
-            ..PlanSettings::default()
-        }
+        let mut settings = PlanSettings::default();
+        settings.review_seconds = self.review;
+        settings.reviewers = self.reviewers;
+        settings.ci_seconds = self.ci;
+        settings.error_rate = self.error_rate;
+        settings.quotas.clone_from(&self.quota);
+        settings.overrides.clone_from(&self.set);
+        settings
     }
 }
 
@@ -180,12 +179,10 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
 }
 
 fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) -> Result<Forecast, Failure> {
-    let goal = AdviceGoal {
-        deadline: args.deadline,
-        budget: args.budget,
-        value_of_hour: args.value_of_time,
-        ..AdviceGoal::default()
-    };
+    let mut goal = AdviceGoal::default();
+    goal.deadline = args.deadline;
+    goal.budget = args.budget;
+    goal.value_of_hour = args.value_of_time;
     let (options, threads) = (args.flags.options(), args.threads.map(usize::from));
     let files = input::files(PathBuf::new(), "");
     let plan = match (text, args.plan.as_deref()) {
@@ -219,28 +216,21 @@ fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) 
         console.note(&format!("reading {}", plan.path()));
     }
     input::print_warnings(console, &plan);
-    let mut settings = PlanSettings {
-        task_seconds: args.task_time,
-        model: args.model.clone(),
-        prices: args
-            .prices
-            .as_deref()
-            .map(|path| prices::table(Some(path)))
-            .transpose()?
-            .map(std::borrow::Cow::into_owned),
-
-        history: args.repo.as_deref().map(git_history::read).transpose()?,
-        rate_limit: args.rate_limit.clone(),
-        max_agents: args.max_agents,
-        replications: args.reps,
-        seed: console.seed,
-        shared_files: args.shared_files,
-        finished: match (&args.history, &args.repo) {
-            (Some(path), _) => Some(read_history(path, &*files)?),
-            (None, Some(repo)) if text.is_none() && plan.pace.is_none() => git_history::ticked_tasks(repo, &plan),
-            _ => None,
-        },
-        ..args.limits()
+    let mut settings = args.limits();
+    settings.task_seconds = args.task_time;
+    settings.model.clone_from(&args.model);
+    settings.prices =
+        args.prices.as_deref().map(|path| prices::table(Some(path))).transpose()?.map(std::borrow::Cow::into_owned);
+    settings.history = args.repo.as_deref().map(git_history::read).transpose()?;
+    settings.rate_limit.clone_from(&args.rate_limit);
+    settings.max_agents = args.max_agents;
+    settings.replications = args.reps;
+    settings.seed = console.seed;
+    settings.shared_files = args.shared_files;
+    settings.finished = match (&args.history, &args.repo) {
+        (Some(path), _) => Some(read_history(path, &*files)?),
+        (None, Some(repo)) if text.is_none() && plan.pace.is_none() => git_history::ticked_tasks(repo, &plan),
+        _ => None,
     };
     on_threads(threads, || {
         let origin = (!args.sessions.is_empty()).then(|| learn(console, &args.sessions, &mut settings)).transpose()?;

@@ -26,10 +26,8 @@ const MORE: &str = r#"
 "#;
 
 /// Files that are made to be edited. The first is the default.
-const STARTERS: [(&str, &str); 2] = [
-    ("tasks", include_str!("../../scenarios/plans/template.yaml")),
-    ("study", include_str!("../../scenarios/starters/study.yaml")),
-];
+const STARTERS: [(&str, &str); 2] =
+    [("tasks", brooks_scenarios::TASKS_TEMPLATE), ("study", brooks_scenarios::STUDY_TEMPLATE)];
 
 pub(super) fn new(console: &Console, path: &Path, from: &str) -> CommandResult {
     let built_in = library::find_scenario(from).map(|built_in| (built_in.text, MORE));

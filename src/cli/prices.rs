@@ -39,12 +39,12 @@ impl Billing {
     }
 
     pub(super) fn caveats(&self) -> Vec<String> {
-        self.notes.caveats(&self.table, "--prices FILE")
+        self.table.caveats(&self.notes, "--prices FILE")
     }
 
     /// Prints the source of the prices, inexact matches, and models without a price.
     pub(super) fn print_notes(&self, console: &Console) {
-        let source = self.is_built_in.then(|| self.notes.source()).flatten();
+        let source = self.is_built_in.then(|| PriceFile::source_note(&self.notes)).flatten();
         for note in source.into_iter().chain(self.caveats()) {
             console.note(&note);
         }

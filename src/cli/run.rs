@@ -46,7 +46,7 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, prices, diagram }:
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
     if args.step {
         let scenario = file.scenario()?.of_replication(args.replication).into_owned();
-        let LoggedRun { facts, log } = LoggedRun::inspect(&scenario, args.replication);
+        let LoggedRun { facts, log, .. } = LoggedRun::inspect(&scenario, args.replication);
         diagram.write(console, Some(SpaceTime::new(&scenario, &facts, &log)))?;
         return step::step(console, &scenario, &facts, &log);
     }
@@ -54,7 +54,7 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, prices, diagram }:
     if console.is_prose() {
         run.report.anomalies = anomalies(&run.scenario, args, &run.logged.log);
     }
-    let RunAnswer { scenario, logged: LoggedRun { facts, log }, report, .. } = &run;
+    let RunAnswer { scenario, logged: LoggedRun { facts, log, .. }, report, .. } = &run;
     diagram.write(console, Some(SpaceTime::new(scenario, facts, log)))?;
     if args.narrate {
         let story = narrate::narrate(facts, log);

@@ -366,6 +366,6 @@ pub(super) fn pick(name: &str, traces: Vec<Trace>) -> Result<(Recording, Vec<Str
     for trace in traces {
         runs.add(trace);
     }
-    let notes = BilledCalls::of(runs.picked()).caveats(PriceFile::built_in(), "the prices of the scenario");
+    let notes = PriceFile::built_in().caveats(&BilledCalls::of(runs.picked()), "the prices of the scenario");
     Ok((runs.recording(name, None)?, notes))
 }

@@ -258,6 +258,7 @@ impl Findings<'_> {
                 Some(Disturbance::ScriptedFault) => json!({ "event": "scripted_fault" }),
                 Some(Disturbance::Duplicate { to }) => json!({ "event": "duplicate", "agent": agent(to) }),
                 Some(Disturbance::Lie { to }) => json!({ "event": "lie", "agent": agent(to) }),
+                Some(_) => json!({ "event": "disturbance" }),
             },
         }
     }

@@ -26,7 +26,8 @@ impl<'a> GuidedReport<'a> {
 
     /// Describes what has gone wrong, such as "two leaders in term 1: agent 1 and agent 2".
     pub fn fault(&self) -> Option<String> {
-        let (&Violation { property, task, .. }, LoggedRun { facts, log }) = (self.guided.violation.as_ref()?, self.run);
+        let (&Violation { property, task, .. }, LoggedRun { facts, log, .. }) =
+            (self.guided.violation.as_ref()?, self.run);
         let task = task.map_or(String::new(), |task| format!(" of \"{}\"", facts.task(task)));
         Some(witness::broken_invariant(facts, log).unwrap_or_else(|| match property {
             Property::Deadlock => format!("stuck with {}", witness::cause(facts, log, Ending::Stalled)),
@@ -43,7 +44,7 @@ impl<'a> GuidedReport<'a> {
 
     /// Returns the keys of the JSON document after the common ones.
     pub(crate) fn to_json(self) -> Value {
-        let LoggedRun { facts, log } = self.run;
+        let LoggedRun { facts, log, .. } = self.run;
         let statuses = log.statuses_before(usize::MAX);
         json!({
             "verdict": self.verdict(),
@@ -68,7 +69,7 @@ impl<'a> GuidedReport<'a> {
 
 impl Report for GuidedReport<'_> {
     fn document(&self, _: Detail) -> Document {
-        let LoggedRun { facts, log } = self.run;
+        let LoggedRun { facts, log, .. } = self.run;
         let states = agent_status::to_text(facts, &log.statuses_before(usize::MAX), None);
         let mut document = Document::default();
         document

@@ -26,10 +26,12 @@ pub(in crate::report) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageL
         |it: &Transmission| matches!(it.stage, MessageStage::Delivered | MessageStage::Timer) && it.at == it.sent;
     let shown: Vec<_> = log.transmissions().iter().enumerate().filter(|(_, (_, it))| !is_instant(it)).collect();
     let groups = shown.chunk_by(|(_, (_, a)), (_, (_, b))| {
-        a.stage == MessageStage::Sent && a.to < b.to && Transmission { to: b.to, ..*a } == *b
+        a.stage == MessageStage::Sent
+            && a.to < b.to
+            && (a.stage, a.message, a.sent, a.at) == (b.stage, b.message, b.sent, b.at)
     });
     let lines = groups.map(|group| {
-        let (position, &(entries, Transmission { stage, message, to, sent, at })) = group[group.len() - 1];
+        let (position, &(entries, Transmission { stage, message, to, sent, at, .. })) = group[group.len() - 1];
         let (label, sender) = (message_label(facts, log, &message), facts.agent(message.from));
         let text = match stage {
             MessageStage::Sent => {
@@ -39,8 +41,8 @@ pub(in crate::report) fn message_lines(facts: &Facts, log: &Log) -> Vec<MessageL
             MessageStage::Delivered if log.is_untimed() => format!("gets \"{label}\" from {sender}"),
             MessageStage::Delivered => format!("gets \"{label}\" from {sender} after {}", at.since(sent)),
             MessageStage::Lost => format!("never gets \"{label}\" from {sender}: it is lost"),
-            MessageStage::Timer if RandomDraw::of(&message).is_some() => label,
-            MessageStage::Timer => format!("timer fires: {label}"),
+            MessageStage::Timer if RandomDraw::of(&message).is_none() => format!("timer fires: {label}"),
+            _ => label,
         };
         let agent = if stage == MessageStage::Sent { message.from } else { to };
         MessageLine { entries, transmissions: position + 1, at, agent, text, is_fault: false }

@@ -4,7 +4,7 @@ use crate::experiment::pilot::{POINT, PilotSweep, RESAMPLES, VoteAdvice, VoteRow
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::scaling::Ranged;
-use crate::scaling::shared_difficulty::{TYPICAL_CORRELATION, TYPICAL_OPTIONS};
+use crate::scaling::votes::shared_difficulty::{TYPICAL_CORRELATION, TYPICAL_OPTIONS};
 use crate::table::answers::WARNING;
 use crate::team::VoteRule;
 

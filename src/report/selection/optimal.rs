@@ -133,7 +133,9 @@ fn reason(answer: &OptimalResult) -> String {
         let figures = answer.outcome(team).as_ref().map(outcome::figures).unwrap_or_default();
         format!("{}: {figures}", team_names::in_short(team.agents, &short_organisation(answer, team)))
     };
-    let reason = advice::reason_with_rival(&AdviceGoal { value_of_hour, ..AdviceGoal::default() }, &choice, &describe);
+    let mut goal = AdviceGoal::default();
+    goal.value_of_hour = value_of_hour;
+    let reason = advice::reason_with_rival(&goal, &choice, &describe);
     let has_limits = question.budget.is_some() || question.deadline.is_some();
     if has_limits { reason + " Only teams within the limits count." } else { reason }
 }

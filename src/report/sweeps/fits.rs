@@ -6,8 +6,8 @@ use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::report::wording::advice::law_name;
-use crate::scaling::judgement::CurveShape;
-use crate::scaling::trend::{DECLINE, Trend};
+use crate::scaling::shapes::judgement::CurveShape;
+use crate::scaling::shapes::trend::{DECLINE, Trend};
 use crate::scaling::{Estimate, Fit, NoRegime, Verdict};
 
 #[doc(hidden)]

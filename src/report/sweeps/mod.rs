@@ -9,6 +9,8 @@ pub(super) mod idle_axes;
 #[cfg(feature = "parquet")]
 pub mod parquet;
 pub(crate) mod point_table;
+#[cfg(test)]
+mod round_trip_tests;
 pub mod rows;
 pub mod sensitivity;
 pub mod sweep;

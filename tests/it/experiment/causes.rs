@@ -64,7 +64,7 @@ fn number(value: &Value) -> f64 {
 
 #[test]
 fn every_mechanism_has_a_case() {
-    let source = include_str!("../../../src/simulation/mechanisms/mod.rs");
+    let source = include_str!("../../../crates/sim/src/simulation/mechanisms/mod.rs");
     let list = source.split("\nmechanisms! {\n").nth(1).and_then(|rest| rest.split("\n}").next()).expect("the list");
     let declared = list.lines().filter_map(|line| Some(line.split_once(':')?.0.trim()));
     let declared: BTreeSet<&str> = declared.chain(["coordination", "dispatch", "faults"]).collect();

@@ -1,4 +1,4 @@
-//! Tests of `src/experiment`.
+//! Tests of `crates/study/src/experiment`.
 
 mod causes;
 mod decisions;

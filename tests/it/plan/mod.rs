@@ -1,4 +1,4 @@
-//! Tests of `src/plan`.
+//! Tests of `crates/formats/src/plan`.
 
 mod partial_exports;
 mod trackers;

@@ -1,4 +1,4 @@
-//! Tests of `src/prediction`.
+//! Tests of `crates/study/src/prediction`.
 
 mod applications;
 mod shared_servers;

@@ -1,2 +1,2 @@
-//! Tests of `src/scaling`.
+//! Tests of `crates/laws/src/scaling`.
 mod same_law;

@@ -1,4 +1,4 @@
-//! Tests of `src/scenario`.
+//! Tests of `crates/study/src/scenario`.
 
 mod compressed;
 mod every_key;

@@ -1,4 +1,4 @@
-//! Tests of `src/simulation`.
+//! Tests of `crates/sim/src/simulation`.
 
 mod conflict_window;
 mod hard_tasks;

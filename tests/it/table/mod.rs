@@ -1,4 +1,4 @@
-//! Tests of `src/table`.
+//! Tests of `crates/formats/src/table`.
 
 mod answers;
 mod load_test;

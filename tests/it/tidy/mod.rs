@@ -22,6 +22,7 @@ fn page() -> String {
     std::fs::read_to_string(root().join("docs/ARCHITECTURE.md")).expect("the page")
 }
 
+/// Reads Rust files. Those of a member crate are named as within that crate, such as `src/engine/time.rs`.
 fn read_folder(folder: &Path, into: &mut Vec<(String, String)>) {
     let mut entries: Vec<PathBuf> =
         std::fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path()).collect();
@@ -31,25 +32,30 @@ fn read_folder(folder: &Path, into: &mut Vec<(String, String)>) {
             read_folder(&path, into);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             let name = path.strip_prefix(root()).expect("below the root").display().to_string().replace('\\', "/");
+            let name = match name.strip_prefix("crates/").and_then(|rest| rest.split_once('/')) {
+                Some((_, inside)) => inside.to_owned(),
+                None => name,
+            };
             into.push((name, std::fs::read_to_string(&path).expect("readable")));
         }
     }
 }
 
-/// Sources, parsed once.
+/// The modules of all crates as one tree. Each crate imports the modules below it under their own names.
 fn tree() -> &'static Tree {
     static TREE: OnceLock<Tree> = OnceLock::new();
     TREE.get_or_init(|| {
         let mut files = Vec::new();
         read_folder(&root().join("src"), &mut files);
+        read_folder(&root().join("crates"), &mut files);
         // The deprecated aliases point across layers by their nature.
-        files.retain(|(name, _)| !name.starts_with("src/compat/"));
-        for (name, text) in &mut files {
+        files.retain(|(name, _)| !name.starts_with("src/compat/") && name != "src/lib.rs");
+        for (_, text) in &mut files {
             *text = text.replace("pub use crate::compat::", "#[cfg(test)] pub use crate::compat::");
-            if name == "src/lib.rs" {
-                *text = text.replace("mod compat;", "");
-            }
         }
+        let modules: BTreeSet<&str> = files.iter().filter_map(|(name, _)| rules::module_of(name)).collect();
+        let library = modules.iter().map(|module| format!("pub mod {module};")).collect::<Vec<_>>().concat();
+        files.push(("src/lib.rs".to_owned(), library));
         Tree::new(&files)
     })
 }
@@ -101,6 +107,8 @@ fn paths_in_the_code_map_exist() {
     for line in page.lines() {
         // A name without a folder is beside a path before it in the line.
         let mut places = vec![root().join("src"), root().to_owned()];
+        places
+            .extend(["base", "laws", "sim", "formats", "study"].map(|name| root().join(format!("crates/{name}/src"))));
         for path in line.split('`').skip(1).step_by(2).filter(|path| is_file(path)) {
             let is_pattern = path.contains(['*', ' ']) || path.contains("NAME");
             let found = places.iter().map(|place| place.join(path)).find(|path| path.exists());
@@ -140,7 +148,7 @@ fn front_ends_reach_a_sweep_through_a_job() {
 
 #[test]
 fn only_the_trace_module_calls_importers() {
-    let mut files = sources(&["src", "python/src", "web/src"]);
+    let mut files = sources(&["src", "crates", "python/src", "web/src"]);
     files.retain(|(name, _)| !name.starts_with("src/trace/"));
     assert_none(&calls::of(&files, &calls::IMPORTER_FIELDS));
 }

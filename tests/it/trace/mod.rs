@@ -1,4 +1,4 @@
-//! Tests of `src/trace`.
+//! Tests of `crates/formats/src/trace`.
 
 mod faults;
 mod home_made;

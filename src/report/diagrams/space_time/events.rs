@@ -66,6 +66,7 @@ impl Events {
                 MessageStage::Lost => (Kind::Loss, it.to, String::new()),
                 MessageStage::Timer if it.at == it.sent => continue,
                 MessageStage::Timer => (Kind::Local, it.to, format!("timer: {}", label())),
+                _ => (Kind::Local, it.to, label()),
             };
             row_of_stage.insert(position, rows.len());
             rows.push(Row { kind, agent, at: it.at, label });

@@ -11,7 +11,7 @@ use crate::problem::{one_line, plural};
 use crate::report::render::number::{percent, whole_percent};
 use crate::report::sweeps::sweep_summary::sentences::{count, serial_law};
 use crate::report::wording::{causes, conditions};
-use crate::scaling::judgement::CurveShape;
+use crate::scaling::shapes::judgement::CurveShape;
 
 /// Most axes whose values together name the curves on which a law holds.
 const NAMED_AXES: u32 = 3;

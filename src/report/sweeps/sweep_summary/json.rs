@@ -11,7 +11,7 @@ use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::sweeps::sweep_summary::advice::headline;
 use crate::report::sweeps::sweep_summary::conclusion::conclusion;
 use crate::report::sweeps::sweep_summary::sentences::{serial_law, shape_name, yardstick};
-use crate::scaling::judgement::CurveShape;
+use crate::scaling::shapes::judgement::CurveShape;
 
 /// The released names of losses, and the causes that each stands for. All others are `other_waiting`.
 const LOSSES: [(&str, &[&str]); 9] = [

@@ -20,7 +20,7 @@ use crate::report::sweeps::sweep_summary::tables::{held, tie_key, tie_name};
 use crate::report::sweeps::sweep_summary::trade_offs;
 use crate::report::wording::{causes, conditions};
 use crate::scaling::Interval;
-use crate::scaling::judgement::CurveShape;
+use crate::scaling::shapes::judgement::CurveShape;
 
 /// The style of a tie, whose colour is that of no common architecture.
 const TIE_STYLE: usize = 5;

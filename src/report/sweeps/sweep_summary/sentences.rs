@@ -8,7 +8,7 @@ use crate::report::listed;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_table::unfinished;
 use crate::report::wording::{causes, outcome::between};
-use crate::scaling::judgement::CurveShape;
+use crate::scaling::shapes::judgement::CurveShape;
 
 /// Names a kind of team: `self_claim, consistency lock`.
 pub(super) fn kind_name(kind: &TeamKind) -> String {

@@ -1,0 +1,513 @@
+//! Bitsets of ids (tasks, agents), iterated in ascending order.
+
+use std::hint::cold_path;
+use std::marker::PhantomData;
+
+use crate::engine::{Id, InlineVec};
+
+#[doc(hidden)]
+pub use crate::compat::paths::engine_idset::*;
+
+/// Set of ids below a fixed capacity, iterated in ascending order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct IdSet<K> {
+    /// Ids 0 to 63; nearly always all.
+    first: u64,
+    /// The further words, followed by their index; see [`Sparse`].
+    more: Vec<u64>,
+    ids: PhantomData<K>,
+}
+
+/// Words of a set, 64 ids each, lowest first.
+#[derive(Clone, Copy, Debug)]
+pub struct Words<'a> {
+    /// Ids 0 to 63.
+    pub first: u64,
+    /// Further ids.
+    pub more: &'a [u64],
+}
+
+impl Words<'_> {
+    /// Returns the words in order.
+    #[inline]
+    pub fn iter(&self) -> impl Iterator<Item = u64> {
+        std::iter::once(self.first).chain(self.more.iter().copied())
+    }
+}
+
+/// The words of a set, with an index that has one bit for each further word that is not zero. A search skips 4,096 ids
+/// at a time, so it stays cheap in a large set.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct Sparse<'a> {
+    pub first: u64,
+    /// The further words, followed by the index.
+    more: &'a [u64],
+}
+
+impl<'a> Sparse<'a> {
+    /// Returns true if all ids fit into the first word.
+    #[inline]
+    #[doc(hidden)]
+    pub fn is_narrow(self) -> bool {
+        self.more.is_empty()
+    }
+
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn word(self, word: usize) -> u64 {
+        if word == 0 {
+            self.first
+        } else {
+            cold_path();
+            self.more[word - 1]
+        }
+    }
+
+    /// Returns the number of ids that the words can hold.
+    #[doc(hidden)]
+    pub fn capacity(self) -> u32 {
+        64 * (1 + index_start(self.more) as u32)
+    }
+
+    #[inline]
+    fn dense(self) -> Words<'a> {
+        Words { first: self.first, more: &self.more[..index_start(self.more)] }
+    }
+
+    /// Returns the least id above 63 that is in both sets.
+    #[inline]
+    #[doc(hidden)]
+    pub fn first_common_beyond(self, other: Sparse<'_>) -> Option<u32> {
+        next_common(self.more, other.more, 0).map(|(word, bits)| word as u32 * 64 + bits.trailing_zeros())
+    }
+
+    /// Returns the words of the intersection with a set of the same capacity, with their numbers. Only the first can be zero.
+    #[inline]
+    #[doc(hidden)]
+    pub fn common_words(self, other: Sparse<'a>) -> impl Iterator<Item = (usize, u64)> {
+        let mut last = None;
+        std::iter::from_fn(move || {
+            let next = last.map_or(Some((0, self.first & other.first)), |last| {
+                (!self.is_narrow()).then(|| next_common(self.more, other.more, last))?
+            })?;
+            last = Some(next.0);
+            Some(next)
+        })
+    }
+
+    /// Returns the ids of the intersection with a set of the same capacity, ascending.
+    #[inline]
+    #[doc(hidden)]
+    pub fn common(self, other: Sparse<'a>) -> impl Iterator<Item = u32> {
+        let (mut word, mut bits) = (0, self.first & other.first);
+        std::iter::from_fn(move || {
+            if bits == 0 {
+                (word, bits) = (!self.is_narrow()).then(|| next_common(self.more, other.more, word))??;
+            }
+            let bit = bits.trailing_zeros();
+            bits &= bits - 1;
+            Some(word as u32 * 64 + bit)
+        })
+    }
+}
+
+/// Returns the number and bits of the first word after `after` in which the two sets intersect.
+#[cold]
+fn next_common(more: &[u64], other: &[u64], after: usize) -> Option<(usize, u64)> {
+    let (start, mut mask) = (index_start(more), u64::MAX << (after % 64));
+    for group in start + after / 64..more.len() {
+        let mut candidates = more[group] & other[group] & std::mem::replace(&mut mask, u64::MAX);
+        while candidates != 0 {
+            let at = (group - start) * 64 + candidates.trailing_zeros() as usize;
+            if more[at] & other[at] != 0 {
+                return Some((at + 1, more[at] & other[at]));
+            }
+            candidates &= candidates - 1;
+        }
+    }
+    None
+}
+
+/// Returns the number of further words and index words of a set.
+fn indexed_len(capacity: usize) -> usize {
+    let words = capacity.div_ceil(64).saturating_sub(1);
+    words + words.div_ceil(64)
+}
+
+#[inline]
+fn index_start(more: &[u64]) -> usize {
+    more.len() - more.len().div_ceil(65)
+}
+
+/// Sets and clears bits of a word after the first, and updates the index.
+#[cold]
+fn change(more: &mut [u64], word: usize, set: u64, clear: u64) {
+    let ((words, index), at) = (more.split_at_mut(index_start(more)), word - 1);
+    words[at] = words[at] & !clear | set;
+    index[at / 64] = index[at / 64] & !(1 << (at % 64)) | u64::from(words[at] != 0) << (at % 64);
+}
+
+impl<K: Id> IdSet<K> {
+    /// Returns the empty set of ids below `capacity`.
+    pub fn empty(capacity: usize) -> IdSet<K> {
+        IdSet { first: 0, more: vec![0; indexed_len(capacity)], ids: PhantomData }
+    }
+
+    /// Returns the set of all ids below `capacity`.
+    pub fn full(capacity: usize) -> IdSet<K> {
+        let mut set = IdSet::empty(capacity);
+        for word in 0..capacity.div_ceil(64) {
+            set.insert_all(word, u64::MAX >> (64 - (capacity - word * 64).min(64)));
+        }
+        set
+    }
+
+    /// Returns the words of the set.
+    #[inline]
+    pub fn words(&self) -> Words<'_> {
+        self.sparse().dense()
+    }
+
+    #[inline]
+    #[doc(hidden)]
+    pub fn sparse(&self) -> Sparse<'_> {
+        Sparse { first: self.first, more: &self.more }
+    }
+
+    /// Returns a word of the set.
+    #[inline(always)]
+    pub fn word(&self, word: usize) -> u64 {
+        if word == 0 {
+            self.first
+        } else {
+            cold_path();
+            self.more[word - 1]
+        }
+    }
+
+    /// Adds `id`.
+    #[inline]
+    pub fn insert(&mut self, id: K) {
+        self.insert_all(id.word(), 1 << id.bit());
+    }
+
+    /// Adds the ids of a word whose bits are set in `bits`.
+    #[inline(always)]
+    pub fn insert_all(&mut self, word: usize, bits: u64) {
+        if word == 0 {
+            self.first |= bits;
+        } else if bits != 0 {
+            change(&mut self.more, word, bits, 0);
+        }
+    }
+
+    /// Removes the ids of a word whose bits are set in `bits`, and returns those that were in the set.
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn take_all(&mut self, word: usize, bits: u64) -> u64 {
+        let taken = self.word(word) & bits;
+        if word == 0 {
+            self.first ^= taken;
+        } else if taken != 0 {
+            change(&mut self.more, word, 0, taken);
+        }
+        taken
+    }
+
+    /// Removes `id`.
+    #[inline(always)]
+    pub fn remove(&mut self, id: K) {
+        if id.word() == 0 {
+            self.first &= !(1 << id.bit());
+        } else {
+            change(&mut self.more, id.word(), 0, 1 << id.bit());
+        }
+    }
+
+    /// Returns true if the set contains `id`.
+    #[inline(always)]
+    pub fn contains(&self, id: K) -> bool {
+        let word = if id.word() == 0 {
+            Some(&self.first)
+        } else {
+            cold_path();
+            self.words().more.get(id.word() - 1)
+        };
+        word.is_some_and(|word| word >> id.bit() & 1 == 1)
+    }
+
+    /// Returns true if the set is empty.
+    #[inline]
+    pub fn is_empty(&self) -> bool {
+        self.first == 0 && (self.more.is_empty() || next_common(&self.more, &self.more, 0).is_none())
+    }
+
+    /// Returns the number of elements.
+    #[inline]
+    pub fn len(&self) -> usize {
+        self.words().iter().map(|word| word.count_ones() as usize).sum()
+    }
+
+    /// Returns the least element.
+    #[inline]
+    pub fn first(&self) -> Option<K> {
+        self.iter().next()
+    }
+
+    /// Removes all elements.
+    #[inline]
+    pub fn clear(&mut self) {
+        self.first = 0;
+        if !self.more.is_empty() {
+            self.more.fill(0);
+        }
+    }
+
+    /// Copies `other`, which has the same capacity.
+    #[inline]
+    pub fn copy_from(&mut self, other: &IdSet<K>) {
+        self.first = other.first;
+        if !self.more.is_empty() {
+            self.more.copy_from_slice(&other.more);
+        }
+    }
+
+    /// Adds every element of `other`, which has the same capacity.
+    #[inline]
+    pub fn add_all(&mut self, other: &IdSet<K>) {
+        self.first |= other.first;
+        for (word, other) in self.more.iter_mut().zip(&other.more) {
+            *word |= other;
+        }
+    }
+
+    /// Iterates over the elements, ascending.
+    #[inline]
+    pub fn iter(&self) -> impl Iterator<Item = K> + '_ {
+        self.sparse().common(self.sparse()).map(K::new)
+    }
+}
+
+/// Matrix of bits: one set of ids a row, such as the tasks that each agent owns.
+#[derive(Clone, Debug, Default)]
+pub struct BitMatrix<R, K> {
+    /// Ids 0 to 63 of each row; nearly always all.
+    first: InlineVec<R, u64>,
+    /// Further words and their index, row by row.
+    more: Vec<u64>,
+    /// Further words a row.
+    width: usize,
+    /// From one row's further words to the next: `width`, or 0 while all rows share them.
+    stride: usize,
+    ids: PhantomData<K>,
+}
+
+impl<R: Id, K: Id> BitMatrix<R, K> {
+    /// Returns `rows` empty sets of ids below `capacity`.
+    pub fn empty(rows: usize, capacity: usize) -> BitMatrix<R, K> {
+        let width = indexed_len(capacity);
+        let first = (0..rows).map(|_| 0).collect();
+        BitMatrix { first, more: vec![0; rows * width], width, stride: width, ids: PhantomData }
+    }
+
+    /// Returns `rows` copies of a set. They share its memory until one changes.
+    #[doc(hidden)]
+    pub fn repeat(rows: usize, set: &IdSet<K>) -> BitMatrix<R, K> {
+        let (first, more) = ((0..rows).map(|_| set.first).collect(), set.more.clone());
+        BitMatrix { first, width: more.len(), more, stride: 0, ids: PhantomData }
+    }
+
+    /// Returns the further words of a row, which it then shares with no other.
+    #[inline]
+    fn own_words(&mut self, row: R) -> &mut [u64] {
+        if self.stride == 0 {
+            cold_path();
+            (1..self.rows()).for_each(|_| self.more.extend_from_within(..self.width));
+            self.stride = self.width;
+        }
+        &mut self.more[row.index() * self.width..][..self.width]
+    }
+
+    /// Returns the number of rows.
+    pub fn rows(&self) -> usize {
+        self.first.len()
+    }
+
+    /// Returns the words of a row.
+    #[inline]
+    pub fn row(&self, row: R) -> Words<'_> {
+        self.sparse(row).dense()
+    }
+
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn sparse(&self, row: R) -> Sparse<'_> {
+        let start = row.index() * self.stride;
+        let more = if self.width == 0 {
+            &[][..]
+        } else {
+            cold_path();
+            &self.more[start..start + self.width]
+        };
+        Sparse { first: self.first[row], more }
+    }
+
+    #[inline(always)]
+    fn change(&mut self, row: R, word: usize, set: u64, clear: u64) {
+        if word == 0 {
+            self.first[row] = self.first[row] & !clear | set;
+        } else {
+            change(self.own_words(row), word, set, clear);
+        }
+    }
+
+    /// Adds `id` to a row.
+    #[inline]
+    pub fn insert(&mut self, row: R, id: K) {
+        self.change(row, id.word(), 1 << id.bit(), 0);
+    }
+
+    /// Removes `id` from a row.
+    #[inline]
+    pub fn remove(&mut self, row: R, id: K) {
+        self.change(row, id.word(), 0, 1 << id.bit());
+    }
+
+    /// Returns true if a row contains `id`.
+    #[inline(always)]
+    pub fn contains(&self, row: R, id: K) -> bool {
+        let word = if id.word() == 0 {
+            self.first[row]
+        } else {
+            cold_path();
+            self.more[row.index() * self.stride + id.word() - 1]
+        };
+        word >> id.bit() & 1 == 1
+    }
+
+    /// Returns true if a row has an element of `set`, which has the same capacity.
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn meets(&self, row: R, set: &IdSet<K>) -> bool {
+        self.first[row] & set.first != 0
+            || self.width > 0 && self.sparse(row).first_common_beyond(set.sparse()).is_some()
+    }
+
+    /// Returns true if a row has no element.
+    #[inline]
+    #[doc(hidden)]
+    pub fn is_empty(&self, row: R) -> bool {
+        self.first[row] == 0 && (self.width == 0 || self.sparse(row).first_common_beyond(self.sparse(row)).is_none())
+    }
+
+    /// Removes all elements of a row.
+    #[inline]
+    pub fn clear_row(&mut self, row: R) {
+        self.first[row] = 0;
+        if self.width > 0 {
+            self.own_words(row).fill(0);
+        }
+    }
+
+    /// Removes all elements of all rows.
+    pub fn clear(&mut self) {
+        for row in self.first.iter_mut() {
+            *row = 0;
+        }
+        self.more.fill(0);
+    }
+
+    /// Copies `other`, which has the same shape.
+    #[inline]
+    pub fn copy_from(&mut self, other: &BitMatrix<R, K>) {
+        self.first.copy_from(&other.first);
+        if !self.more.is_empty() {
+            self.more.clone_from(&other.more);
+            self.stride = other.stride;
+        }
+    }
+}
+
+/// Iterates over the positions of the ones in a sequence of words, ascending.
+#[inline]
+pub fn ones(mut words: impl Iterator<Item = u64>) -> impl Iterator<Item = u32> {
+    // The word that is left, and the position of the next one.
+    let (mut word, mut next) = (0_u64, 0);
+    std::iter::from_fn(move || {
+        while word == 0 {
+            word = words.next()?;
+            next += 64;
+        }
+        let bit = word.trailing_zeros();
+        word &= word - 1;
+        Some(next - 64 + bit)
+    })
+}
+
+/// Greatest rank that is reached without a branch. Larger values were slower: most lists have one or two elements.
+const BRANCH_FREE: u32 = 2;
+
+/// Returns the position of the `rank`-th one (from 0) in a word that has more than `rank` ones.
+#[inline]
+pub fn select(mut word: u64, rank: u32) -> u32 {
+    // A random rank defeats branch prediction, so the first steps do not branch on it.
+    for step in 0..BRANCH_FREE {
+        word &= word.wrapping_sub(u64::from(rank > step));
+    }
+    for _ in BRANCH_FREE..rank {
+        word &= word - 1;
+    }
+    word.trailing_zeros()
+}
+
+impl<K: Id> FromIterator<K> for IdSet<K> {
+    fn from_iter<I: IntoIterator<Item = K>>(ids: I) -> IdSet<K> {
+        let ids: Vec<K> = ids.into_iter().collect();
+        let mut set = IdSet::empty(ids.iter().max().map_or(0, |id| id.index() + 1));
+        for id in ids {
+            set.insert(id);
+        }
+        set
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use std::collections::BTreeSet;
+
+    crate::engine::id! { Number }
+
+    #[test]
+    fn large_sets_find_elements_across_index_words() {
+        let ids = [0, 63, 64, 4_159, 4_160, 8_255, 8_256, 9_999].map(Number::new);
+        let mut set: IdSet<Number> = ids.into_iter().collect();
+        for (gone, id) in ids.into_iter().enumerate() {
+            assert_eq!(set.iter().collect::<Vec<_>>(), ids[gone..]);
+            assert_eq!((set.len(), set.is_empty()), (ids.len() - gone, false));
+            set.remove(id);
+        }
+        assert!(set.is_empty());
+    }
+
+    proptest! {
+        #[test]
+        fn behaves_like_a_set(ids in prop::collection::vec((0u32..200, any::<bool>()), 0..100)) {
+            let mut set = IdSet::empty(200);
+            let mut oracle = BTreeSet::new();
+            for (id, add) in ids {
+                let id = Number::new(id);
+                if add { set.insert(id); oracle.insert(id); } else { set.remove(id); oracle.remove(&id); }
+                prop_assert_eq!(set.contains(id), add);
+            }
+            prop_assert_eq!(set.iter().collect::<Vec<_>>(), oracle.iter().copied().collect::<Vec<_>>());
+            prop_assert_eq!(set.len(), oracle.len());
+            prop_assert_eq!(set.first(), oracle.first().copied());
+            for (rank, &id) in oracle.range(..Number::new(64)).enumerate() {
+                prop_assert_eq!(select(set.words().first, rank as u32), id.get());
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! L0: time, the event queue, keyed random streams and distributions. Independent of agents and tasks.
+
+#![expect(clippy::inline_always, reason = "these run many times in every step of a simulation")]
+
+pub mod digest;
+pub mod dist;
+pub mod id;
+mod id_vec;
+pub mod idset;
+pub mod inline_vec;
+pub mod math;
+mod normals;
+mod order_by;
+pub mod queue;
+pub mod rng;
+pub mod sampler;
+mod sorted;
+pub mod time;
+
+pub use digest::Digest;
+pub use dist::Dist;
+pub use id::Id;
+#[doc(hidden)]
+pub use id::id;
+#[doc(hidden)]
+pub use id_vec::IdVec;
+pub use idset::{BitMatrix, IdSet};
+pub use inline_vec::InlineVec;
+#[doc(hidden)]
+pub use normals::Normals;
+#[doc(hidden)]
+pub use order_by::OrderBy;
+pub use queue::EventQueue;
+pub use rng::{Keys, Purpose, Stream, key_of};
+pub use sampler::{Sampler, Samplers};
+#[doc(hidden)]
+pub use sorted::{SortedMap, SortedSet};
+pub use time::Time;
+
+#[doc(hidden)]
+pub use crate::compat::paths::engine::*;
+
+/// Version of this crate. The same scenario, seed and version give the same bytes.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+/// Version of the simulation model. A release that changes the results of an unchanged scenario raises it. Stored results
+/// record it, so that results of two models are never mixed.
+pub const MODEL_VERSION: u32 = 8;

@@ -1,0 +1,57 @@
+//! Standard normal draws that the points of a sweep share.
+
+use std::sync::{Arc, OnceLock};
+
+use crate::engine::Dist;
+use crate::engine::math::{exp, normal_quantile};
+use crate::engine::rng::open_unit;
+
+/// The number of draws that can be kept; enough for most draws of a forecast.
+const SLOTS: usize = 1 << 14;
+
+/// Random bits and their draw. A slot keeps the first that falls on it.
+type Slot = OnceLock<(u64, f64)>;
+
+/// Turns random bits into standard normal draws. Under common random numbers every team meets the same bits, and an exact
+/// quantile costs about as much as a whole attempt, so clones share what they have computed. The default keeps nothing.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct Normals(Option<Arc<[Slot]>>);
+
+impl Normals {
+    pub(super) fn shared() -> Normals {
+        Normals(Some((0..SLOTS).map(|_| Slot::new()).collect()))
+    }
+
+    /// Returns the draw of these bits, which does not depend on what has been kept.
+    #[doc(hidden)]
+    pub fn at(&self, bits: u64) -> f64 {
+        let compute = || normal_quantile(open_unit(bits));
+        match self.0.as_ref().map(|slots| slots[bits as usize % SLOTS].get_or_init(|| (bits, compute()))) {
+            Some(&(kept, draw)) if kept == bits => draw,
+            _ => compute(),
+        }
+    }
+
+    /// Returns the exact draw of these bits from any distribution. Only a lognormal one profits from the kept draws.
+    #[doc(hidden)]
+    pub fn sample(&self, dist: &Dist, bits: u64) -> f64 {
+        match *dist {
+            Dist::Lognormal { mu, sigma } => exp(mu + sigma * self.at(bits)),
+            _ => dist.quantile(open_unit(bits)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Normals, SLOTS};
+
+    #[test]
+    fn kept_draws_equal_computed_ones_also_when_slots_collide() {
+        let (shared, first) = (Normals::shared(), 0x9e37_79b9_7f4a_7c15_u64);
+        for bits in [first, first, first + ((SLOTS as u64) << 30), first] {
+            assert_eq!(shared.at(bits).to_bits(), Normals::default().at(bits).to_bits());
+        }
+    }
+}

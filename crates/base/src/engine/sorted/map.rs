@@ -1,0 +1,335 @@
+//! The ordered map.
+
+use std::borrow::Borrow;
+use std::cmp::Ordering;
+use std::fmt;
+
+/// A chunk of this length is halved before it takes another entry.
+const FULL: usize = 64;
+
+/// The index of a chunk, and of an entry in it.
+type Position = (usize, usize);
+
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct SortedMap<K, V> {
+    /// None is empty.
+    chunks: Vec<Vec<(K, V)>>,
+    len: usize,
+}
+
+/// Like `binary_search_by`, over the indices below `len`.
+fn search(len: usize, compare: &dyn Fn(usize) -> Ordering) -> Result<usize, usize> {
+    let (mut low, mut high) = (0, len);
+    while low < high {
+        let middle = low.midpoint(high);
+        match compare(middle) {
+            Ordering::Less => low = middle + 1,
+            Ordering::Equal => return Ok(middle),
+            Ordering::Greater => high = middle,
+        }
+    }
+    Err(low)
+}
+
+impl<K, V> SortedMap<K, V> {
+    pub const fn new() -> Self {
+        SortedMap { chunks: Vec::new(), len: 0 }
+    }
+
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.len == 0
+    }
+
+    pub fn clear(&mut self) {
+        *self = SortedMap::new();
+    }
+
+    /// Returns the position of a key, or else the position that it would take.
+    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Position, Position>
+    where
+        K: Borrow<Q>,
+    {
+        let [_, later @ ..] = self.chunks.as_slice() else { return Err((0, 0)) };
+        let chunk = match search(later.len(), &|at| later[at][0].0.borrow().cmp(key)) {
+            Ok(at) => return Ok((at + 1, 0)),
+            Err(at) => at,
+        };
+        let entries = self.chunks[chunk].as_slice();
+        match search(entries.len(), &|at| entries[at].0.borrow().cmp(key)) {
+            Ok(at) => Ok((chunk, at)),
+            Err(at) => Err((chunk, at)),
+        }
+    }
+
+    fn insert_at(&mut self, (mut chunk, mut at): Position, key: K, value: V) -> Position {
+        if self.is_empty() {
+            self.chunks.insert(0, Vec::new());
+        } else if self.chunks[chunk].len() == FULL {
+            let upper = self.chunks[chunk].split_off(FULL / 2);
+            self.chunks.insert(chunk + 1, upper);
+            if at > FULL / 2 {
+                (chunk, at) = (chunk + 1, at - FULL / 2);
+            }
+        }
+        self.chunks[chunk].insert(at, (key, value));
+        self.len += 1;
+        (chunk, at)
+    }
+
+    fn remove_at(&mut self, (chunk, at): Position) -> (K, V) {
+        let entry = self.chunks[chunk].remove(at);
+        if self.chunks[chunk].is_empty() {
+            self.chunks.remove(chunk);
+        }
+        self.len -= 1;
+        entry
+    }
+
+    pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
+    where
+        K: Borrow<Q>,
+    {
+        self.find(key).is_ok()
+    }
+
+    pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
+    where
+        K: Borrow<Q>,
+    {
+        let (chunk, at) = self.find(key).ok()?;
+        Some(&self.chunks[chunk][at].1)
+    }
+
+    pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
+    where
+        K: Borrow<Q>,
+    {
+        let (chunk, at) = self.find(key).ok()?;
+        Some(&mut self.chunks[chunk][at].1)
+    }
+
+    pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
+    where
+        K: Borrow<Q>,
+    {
+        Some(self.remove_at(self.find(key).ok()?).1)
+    }
+
+    pub fn pop_first(&mut self) -> Option<(K, V)> {
+        (!self.is_empty()).then(|| self.remove_at((0, 0)))
+    }
+
+    pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
+        for chunk in &mut self.chunks {
+            self.len -= chunk.len();
+            chunk.retain_mut(|(key, value)| keep(key, value));
+            self.len += chunk.len();
+        }
+        self.chunks.retain(|chunk| !chunk.is_empty());
+    }
+
+    pub fn iter(&self) -> Iter<'_, K, V> {
+        Iter { chunks: &self.chunks, front: &[], back: &[], left: self.len }
+    }
+
+    pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + ExactSizeIterator + Clone {
+        self.iter().map(|entry| entry.0)
+    }
+
+    pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + ExactSizeIterator + Clone {
+        self.iter().map(|entry| entry.1)
+    }
+
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = (&K, &mut V)> {
+        self.chunks.iter_mut().flatten().map(|(key, value)| (&*key, value))
+    }
+
+    pub fn values_mut(&mut self) -> impl Iterator<Item = &mut V> {
+        self.iter_mut().map(|entry| entry.1)
+    }
+
+    pub fn into_values(self) -> impl DoubleEndedIterator<Item = V> {
+        self.into_iter().map(|entry| entry.1)
+    }
+}
+
+impl<K: Ord, V> SortedMap<K, V> {
+    pub fn insert(&mut self, key: K, value: V) -> Option<V> {
+        match self.find(&key) {
+            Ok((chunk, at)) => return Some(std::mem::replace(&mut self.chunks[chunk][at].1, value)),
+            Err(position) => self.insert_at(position, key, value),
+        };
+        None
+    }
+
+    pub fn entry(&mut self, key: K) -> MapEntry<'_, K, V> {
+        MapEntry { found: self.find(&key), map: self, key }
+    }
+}
+
+/// The place of a key, which may have no value yet.
+#[doc(hidden)]
+pub struct MapEntry<'a, K, V> {
+    map: &'a mut SortedMap<K, V>,
+    found: Result<Position, Position>,
+    key: K,
+}
+
+impl<'a, K, V> MapEntry<'a, K, V> {
+    pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
+        self.or_insert_with_key(|_| value())
+    }
+
+    pub fn or_insert_with_key(self, value: impl FnOnce(&K) -> V) -> &'a mut V {
+        let (chunk, at) = match self.found {
+            Ok(position) => position,
+            Err(position) => {
+                let value = value(&self.key);
+                self.map.insert_at(position, self.key, value)
+            }
+        };
+        &mut self.map.chunks[chunk][at].1
+    }
+
+    pub fn or_insert(self, value: V) -> &'a mut V {
+        self.or_insert_with_key(|_| value)
+    }
+
+    pub fn or_default(self) -> &'a mut V
+    where
+        V: Default,
+    {
+        self.or_insert_with(V::default)
+    }
+
+    pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
+        if let Ok((chunk, at)) = self.found {
+            change(&mut self.map.chunks[chunk][at].1);
+        }
+        self
+    }
+}
+
+/// The entries in order. `Flatten` would compile several folds for every loop.
+#[doc(hidden)]
+pub struct Iter<'a, K, V> {
+    front: &'a [(K, V)],
+    chunks: &'a [Vec<(K, V)>],
+    back: &'a [(K, V)],
+    left: usize,
+}
+
+impl<'a, K, V> Iterator for Iter<'a, K, V> {
+    type Item = (&'a K, &'a V);
+
+    fn next(&mut self) -> Option<Self::Item> {
+        if self.front.is_empty() {
+            if let [first, rest @ ..] = self.chunks {
+                (self.front, self.chunks) = (first, rest);
+            } else {
+                (self.front, self.back) = (self.back, &[]);
+            }
+        }
+        let [(key, value), rest @ ..] = self.front else { return None };
+        (self.front, self.left) = (rest, self.left - 1);
+        Some((key, value))
+    }
+
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        (self.left, Some(self.left))
+    }
+}
+
+impl<K, V> DoubleEndedIterator for Iter<'_, K, V> {
+    fn next_back(&mut self) -> Option<Self::Item> {
+        if self.back.is_empty() {
+            if let [rest @ .., last] = self.chunks {
+                (self.back, self.chunks) = (last, rest);
+            } else {
+                (self.back, self.front) = (self.front, &[]);
+            }
+        }
+        let [rest @ .., (key, value)] = self.back else { return None };
+        (self.back, self.left) = (rest, self.left - 1);
+        Some((key, value))
+    }
+}
+
+impl<K, V> ExactSizeIterator for Iter<'_, K, V> {}
+
+impl<K, V> Clone for Iter<'_, K, V> {
+    fn clone(&self) -> Self {
+        Iter { ..*self }
+    }
+}
+
+impl<'a, K, V> IntoIterator for &'a SortedMap<K, V> {
+    type Item = (&'a K, &'a V);
+    type IntoIter = Iter<'a, K, V>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.iter()
+    }
+}
+
+impl<K, V> IntoIterator for SortedMap<K, V> {
+    type Item = (K, V);
+    type IntoIter = std::vec::IntoIter<(K, V)>;
+
+    fn into_iter(mut self) -> Self::IntoIter {
+        let mut entries = Vec::with_capacity(self.len);
+        for chunk in &mut self.chunks {
+            entries.append(&mut std::mem::take(chunk));
+        }
+        entries.into_iter()
+    }
+}
+
+impl<K: Ord, V> Extend<(K, V)> for SortedMap<K, V> {
+    fn extend<I: IntoIterator<Item = (K, V)>>(&mut self, entries: I) {
+        for (key, value) in entries {
+            self.insert(key, value);
+        }
+    }
+}
+
+impl<K: Ord, V> FromIterator<(K, V)> for SortedMap<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
+        let mut map = SortedMap::new();
+        map.extend(entries);
+        map
+    }
+}
+
+impl<K: Borrow<Q>, V, Q: Ord + ?Sized> std::ops::Index<&Q> for SortedMap<K, V> {
+    type Output = V;
+
+    fn index(&self, key: &Q) -> &V {
+        self.get(key).expect("the map has this key")
+    }
+}
+
+impl<K, V> Default for SortedMap<K, V> {
+    fn default() -> Self {
+        SortedMap::new()
+    }
+}
+
+impl<K: PartialEq, V: PartialEq> PartialEq for SortedMap<K, V> {
+    fn eq(&self, other: &Self) -> bool {
+        self.len == other.len && self.iter().eq(other)
+    }
+}
+
+impl<K: Eq, V: Eq> Eq for SortedMap<K, V> {}
+
+impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for SortedMap<K, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_map().entries(self).finish()
+    }
+}

@@ -1,0 +1,17 @@
+//! Readers and writers of the tables, plans and recorded runs that brooks takes as input.
+//!
+//! Start with [`table::DataTable`], [`plan::Plan`] or [`trace::Trace`]. Every format is read into one of these three.
+//!
+//! This crate is a part of `brooks`. Items that are hidden from these pages are not promised to stay compatible.
+
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
+#![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "some items serve only the command line"))]
+
+mod compat;
+pub mod plan;
+pub mod table;
+pub mod trace;
+
+use brooks_base::{engine, problem};
+use brooks_laws::scaling;
+use brooks_sim::{architecture, record, simulation, team, workload};

@@ -1,0 +1,149 @@
+//! Reads how long finished tasks took, from the records of planning tools or from a table.
+
+use crate::engine::OrderBy;
+use crate::plan::draft::{PlanSource, problem};
+use crate::plan::fields;
+use crate::plan::finished::{FinishedTasks, Worked};
+use crate::plan::tree::{self, Tree, key_of};
+use crate::problem::{Problems, quantity};
+use crate::table::{self, ImportContext, SourceFile, timestamp};
+
+/// Tasks that were marked as finished within this many seconds of each other were marked together.
+const BATCH_SECONDS: f64 = 30.0;
+/// Longer times from one finished task to the next, and from the start of a task to its end, may all be breaks: someone
+/// who finishes one task a day does not work for 24 hours on each.
+const CREDIBLE_GAP_SECONDS: f64 = 2.0 * 3600.0;
+const CREDIBLE_TASK_SECONDS: f64 = 8.0 * 3600.0;
+
+impl FinishedTasks {
+    /// Parses a CSV file or spreadsheet with the columns `id`, `time` and optionally `finished`, a date. Without dates,
+    /// the last row is the latest. Rows without a time are skipped.
+    ///
+    /// # Errors
+    ///
+    /// The table has no times, or an invalid time or date.
+    pub fn parse(path: &str, bytes: &[u8]) -> Result<FinishedTasks, Problems> {
+        let no_times = || {
+            let expected = "a table with the columns id, time (such as 20 min) and optionally finished";
+            Problems::one(problem(path, 1, "no task has a time".to_owned(), expected))
+        };
+        let mut context = ImportContext::default();
+        let table = table::text_rows(&SourceFile { path: path.to_owned(), bytes: bytes.to_vec() }, &mut context);
+        context.problems.or(())?;
+        let (header, rows) = table.ok_or_else(no_times)?;
+        let keys: Vec<String> = header.iter().map(|name| key_of(name)).collect();
+        let column = |names: &[&str]| keys.iter().position(|key| names.contains(&key.as_str()));
+        let (id_column, date_column) = (column(&["id"]), column(&["finished", "finishedat", "closedat", "end"]));
+        let measured = keys.iter().enumerate().filter(|(_, key)| !key.contains("est"));
+        let (time_column, unit) =
+            measured.filter_map(|(index, key)| Some((index, fields::time_unit(key)?))).min().ok_or_else(no_times)?;
+
+        let times = || rows.iter().filter_map(|(_, cells)| cells.get(time_column));
+        let has_decimal_commas = times().any(|time| time.contains(','));
+        let (mut tasks, mut ids, mut problems) = (Vec::new(), Vec::new(), Problems::default());
+        for (line, cells) in &rows {
+            let cell = |index: Option<usize>| Some(cells.get(index?)?.trim()).filter(|text| !text.is_empty());
+            let Some(time) = cell(Some(time_column)) else { continue };
+            let unit = if has_unit(time) { "" } else { unit };
+            let date = cell(date_column).map(|text| (text, seconds_since_1970(text)));
+            match (quantity::duration(&format!("{time}{unit}")), date) {
+                _ if has_decimal_commas && is_grouped(time) => {
+                    let message = format!("time: {time} is ambiguous, because other times have a decimal comma");
+                    problems.push(problem(path, *line, message, "a number without a thousands separator"));
+                }
+                (Err(why), _) => problems.push(problem(path, *line, format!("time: {why}"), "")),
+                (_, Some((text, None))) => {
+                    problems.push(problem(path, *line, format!("finished is \"{text}\""), "a date such as 2026-11-01"));
+                }
+                (Ok(seconds), _) if seconds > 0.0 => tasks.push((date.and_then(|(_, at)| at).unwrap_or(0.0), seconds)),
+                _ => problems.push(problem(path, *line, format!("time is {time}"), "a time above 0")),
+            }
+            ids.extend(cell(id_column).map(str::to_owned));
+        }
+        problems.or(())?;
+        if tasks.is_empty() {
+            return Err(no_times());
+        }
+        tasks.order_by(|a, b| a.0.total_cmp(&b.0));
+        let records: Vec<Worked> = tasks.into_iter().map(|(_, seconds)| Worked::reported(seconds)).collect();
+        let mut finished = FinishedTasks::new(&records, 1, "--history");
+        finished.ids = ids;
+        Ok(finished)
+    }
+
+    /// Reads the durations that GSD summaries report. They come in the order of the plan.
+    pub(super) fn of_summaries<'a>(summaries: impl Iterator<Item = &'a PlanSource>) -> Option<FinishedTasks> {
+        let records: Vec<Worked> =
+            summaries.filter_map(|file| reported_seconds(&file.text)).map(Worked::reported).collect();
+        (!records.is_empty()).then(|| FinishedTasks::new(&records, 1, "GSD summaries"))
+    }
+
+    /// Times closed Beads issues from their start, or else from the close of the previous issue.
+    pub(super) fn of_issues<'a>(closed: impl Iterator<Item = &'a Tree>) -> Option<FinishedTasks> {
+        let mark = |issue: &Tree| {
+            let at = |key: &str| seconds_since_1970(issue.text_of(&[key]));
+            Some((at("closedat")?, at("startedat")))
+        };
+        let records = durations(closed.filter_map(mark).collect());
+        (!records.is_empty()).then(|| FinishedTasks::new(&records, 1, "Beads timestamps"))
+    }
+
+    /// Times the finished tasks of a plan by the commits that ticked its boxes. `ticks` has the time of the commit for
+    /// each box.
+    #[cfg(feature = "cli")]
+    #[doc(hidden)]
+    pub fn of_ticks(ticks: &[f64], boxes_per_task: usize) -> FinishedTasks {
+        FinishedTasks::new(&durations(ticks.iter().map(|&at| (at, None)).collect()), boxes_per_task, "git history")
+    }
+}
+
+fn seconds_since_1970(text: &str) -> Option<f64> {
+    timestamp::parse(text).map(|instant| instant.at.as_secs())
+}
+
+/// Returns true if a point is followed by exactly three digits, as in `1.200`.
+fn is_grouped(time: &str) -> bool {
+    time.split_once('.').is_some_and(|(_, rest)| rest.bytes().take_while(u8::is_ascii_digit).count() == 3)
+}
+
+/// Returns false for a bare number, such as `18` or `1.8E+01`.
+fn has_unit(time: &str) -> bool {
+    time.contains(|c: char| c.is_alphabetic() || c == ':') && time.replace(',', ".").parse::<f64>().is_err()
+}
+
+/// Returns the durations of tasks, oldest first, given the end of each and its start if that is known. Tasks without a
+/// start share the time since the previous batch.
+fn durations(mut marks: Vec<(f64, Option<f64>)>) -> Vec<Worked> {
+    marks.order_by(|a, b| a.0.total_cmp(&b.0));
+    let (mut records, mut previous) = (Vec::new(), None);
+    for batch in marks.chunk_by(|a, b| b.0 - a.0 < BATCH_SECONDS) {
+        let timed = batch.iter().filter_map(|&(end, start)| Some(end - start?).filter(|own| *own >= BATCH_SECONDS));
+        let before = records.len();
+        records.extend(timed.map(|seconds| Worked {
+            seconds,
+            parts: 1,
+            is_credible: seconds <= CREDIBLE_TASK_SECONDS,
+        }));
+        let (parts, end) = (batch.len() - (records.len() - before), batch[batch.len() - 1].0);
+        if let Some(gap) = previous.replace(end).map(|before| end - before).filter(|_| parts > 0) {
+            let seconds = gap * parts as f64 / batch.len() as f64;
+            records.push(Worked { seconds, parts, is_credible: gap <= CREDIBLE_GAP_SECONDS });
+        }
+    }
+    records
+}
+
+/// Finds `duration: 12min` in the front matter of a summary, also under `metrics`, or else `**Duration:** 12 min`.
+fn reported_seconds(summary: &str) -> Option<f64> {
+    let parse = |key: &str, value: &str| {
+        let unit = fields::time_unit(key).filter(|_| key.starts_with("duration"))?;
+        let value = value.split(['(', ',', ';']).next()?.trim_matches([' ', '*', '~', '<', '"']);
+        let unit = if value.contains(char::is_alphabetic) { "" } else { Some(unit).filter(|unit| !unit.is_empty())? };
+        quantity::duration(&format!("{value}{unit}")).ok().filter(|seconds| *seconds > 0.0)
+    };
+    let front = tree::front_matter(summary).unwrap_or(Tree::Map(Vec::new()));
+    let mut known = front.fields().iter().chain(front.get("metrics").map_or(&[][..], Tree::fields));
+    known.find_map(|field| parse(&field.key, field.value.text())).or_else(|| {
+        summary.lines().filter_map(|line| line.split_once(':')).find_map(|(name, value)| parse(&key_of(name), value))
+    })
+}

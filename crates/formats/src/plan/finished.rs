@@ -1,0 +1,84 @@
+//! The times of finished tasks.
+
+use crate::scaling::outliers::BreakRule;
+
+/// Only this many of the latest tasks count, because the pace of a project changes.
+const RECENT_TASKS: usize = 20;
+/// A task of up to this many seconds is never taken to include a break.
+const BREAK_FLOOR: f64 = 3600.0;
+
+/// A recorded stretch of time in which some work was finished.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Worked {
+    pub(super) seconds: f64,
+    /// The number of tasks, or steps of tasks, that share the time.
+    pub(super) parts: usize,
+    /// False if the time may well be a break, such as a night between two commits. It is then judged by the others.
+    pub(super) is_credible: bool,
+}
+
+impl Worked {
+    /// A time that a person or a tool reports for one task.
+    pub(super) fn reported(seconds: f64) -> Worked {
+        Worked { seconds, parts: 1, is_credible: true }
+    }
+}
+
+/// The times of the most recently finished tasks. A forecast sizes open tasks from them.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FinishedTasks {
+    /// Latest first.
+    seconds: Vec<f64>,
+    /// The times among these tasks that were left out, because they include a break.
+    breaks: Vec<f64>,
+    /// The ids of all rows, if the tasks come from a table.
+    pub(super) ids: Vec<String>,
+    source: &'static str,
+}
+
+impl FinishedTasks {
+    /// Takes records in order of time, in which each task has `steps` parts.
+    pub(super) fn new(records: &[Worked], steps: usize, source: &'static str) -> FinishedTasks {
+        let credible = records.iter().rev().filter(|record| record.is_credible).take(RECENT_TASKS * steps);
+        let limit = BreakRule::new(BREAK_FLOOR, credible.map(|record| record.seconds)).limit;
+        let (mut parts, mut breaks) = (Vec::new(), Vec::new());
+        for record in records.iter().rev() {
+            if parts.len() >= RECENT_TASKS * steps {
+                break;
+            } else if record.seconds > limit {
+                breaks.push(record.seconds);
+            } else {
+                parts.extend(std::iter::repeat_n(record.seconds / record.parts as f64, record.parts));
+            }
+        }
+        let seconds = parts.chunks_exact(steps).take(RECENT_TASKS).map(|task| task.iter().sum()).collect();
+        FinishedTasks { seconds, breaks, ids: Vec::new(), source }
+    }
+
+    /// Returns the number of tasks with a usable time, which may be zero.
+    #[doc(hidden)]
+    pub fn count(&self) -> usize {
+        self.seconds.len()
+    }
+
+    #[doc(hidden)]
+    pub fn mean_seconds(&self) -> f64 {
+        self.seconds.iter().sum::<f64>() / self.seconds.len() as f64
+    }
+
+    /// Returns the times that were left out.
+    #[doc(hidden)]
+    pub fn breaks(&self) -> &[f64] {
+        &self.breaks
+    }
+
+    #[doc(hidden)]
+    pub fn lists(&self, id: &str) -> bool {
+        self.ids.iter().any(|known| known == id)
+    }
+
+    #[doc(hidden)]
+    pub fn source(&self) -> &'static str {
+        self.source
+    }
+}

@@ -1,0 +1,65 @@
+//! How often two changes of a repository touch the same files.
+
+use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::team::tool_loop::{Contact, Teamwork};
+
+/// A commit with more files is an import or a reformatting, not a task.
+const MAX_FILES: usize = 50;
+/// Commits closer than this often belong to one task.
+const NEAREST: usize = 3;
+/// Commits further apart than this are not work of the same period.
+const FARTHEST: usize = 40;
+/// The default counts as this many pairs, so that a short history never gives zero.
+const PRIOR_PAIRS: f64 = 20.0;
+/// Planning tools touch these folders and files in every commit.
+const BOOKKEEPING: &[&str] =
+    &[".beads", ".taskmaster", ".planning", ".kiro", ".backlog", "backlog", "tasks.md", "prd.json", "progress.txt"];
+
+/// The write sets of a repository's recent commits. They stand in for those of tasks that name no files.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RepoHistory {
+    commits: Vec<SortedSet<String>>,
+}
+
+impl RepoHistory {
+    /// Takes the files that each commit changed, in the order of the history.
+    pub fn new(commits: Vec<Vec<String>>) -> RepoHistory {
+        let is_work = |file: &String| !file.split('/').any(|part| BOOKKEEPING.contains(&part));
+        let commits = commits.into_iter().map(|files| files.into_iter().filter(is_work).collect::<SortedSet<_>>());
+        RepoHistory { commits: commits.filter(|files| (1..=MAX_FILES).contains(&files.len())).collect() }
+    }
+
+    #[doc(hidden)]
+    pub fn commits(&self) -> usize {
+        self.commits.len()
+    }
+
+    /// Returns the mean overlap and conflict probability of two commits; none if there are too few to compare.
+    #[doc(hidden)]
+    pub fn contact(&self) -> Option<Contact> {
+        let teamwork = Teamwork::default();
+        let mut pairs = PRIOR_PAIRS;
+        let (mut overlap, mut conflict) = (pairs * teamwork.unknown_overlap, pairs * teamwork.unknown_conflict);
+        for (index, a) in self.commits.iter().enumerate() {
+            for b in self.commits[index..].iter().take(FARTHEST + 1).skip(NEAREST) {
+                let contact = teamwork.contact(a.intersection(b).count(), a.len(), b.len());
+                overlap += contact.overlap;
+                conflict += contact.conflict;
+                pairs += 1.0;
+            }
+        }
+        (pairs > 2.0 * PRIOR_PAIRS).then(|| Contact { overlap: overlap / pairs, conflict: conflict / pairs })
+    }
+
+    /// Returns the files that several commits changed, most frequent first, each with its share of the commits.
+    #[doc(hidden)]
+    pub fn hot_files(&self) -> Vec<(&str, f64)> {
+        let mut counts: SortedMap<&str, usize> = SortedMap::new();
+        for file in self.commits.iter().flatten() {
+            *counts.entry(file).or_default() += 1;
+        }
+        let mut files: Vec<(&str, usize)> = counts.into_iter().filter(|&(_, count)| count > 1).collect();
+        files.order_by_key(|&(_, count)| std::cmp::Reverse(count));
+        files.into_iter().map(|(file, count)| (file, count as f64 / self.commits.len() as f64)).collect()
+    }
+}

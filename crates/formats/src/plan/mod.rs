@@ -1,0 +1,68 @@
+//! L3: plans that people hand to coding agents, read into one neutral [`Plan`].
+//!
+//! Each format has a row in `registry` and a small reader that fills a `Draft` with the entries of the file. `resolve` then does what all formats
+//! share: it replaces containers by their tasks, leaves out finished work and checks the dependencies.
+//!
+//! ```
+//! use brooks_formats::plan::{Plan, ReadOptions};
+//!
+//! let text = "id,depends_on,status\nschema,,done\napi,schema,open\nui,api,open\n";
+//! let plan = Plan::parse("plan.csv", text.as_bytes(), ReadOptions::default())?;
+//! assert_eq!(plan.tasks().len(), 2);
+//! assert_eq!(plan.tasks()[1].depends_on, [0]);
+//! # Ok::<(), brooks_base::problem::Problems>(())
+//! ```
+
+mod agent_os;
+mod backlog;
+mod beads;
+mod bmad;
+mod ccpm;
+mod checklist;
+mod claude_code;
+mod cursor;
+mod discover;
+mod draft;
+mod durations;
+mod fields;
+mod file_names;
+mod finished;
+mod format;
+mod github;
+mod gsd;
+mod history;
+mod input;
+mod issue_body;
+mod issue_text;
+mod jira;
+mod jira_text;
+mod lanes;
+mod limits;
+mod linear;
+mod listing;
+mod logs;
+mod markdown;
+mod model;
+mod other_tasks;
+pub mod paper_file;
+mod ralph;
+mod read;
+mod registry;
+mod resolve;
+mod size_notes;
+mod task_master;
+mod task_table;
+mod tree;
+
+pub use discover::discover;
+pub use finished::FinishedTasks;
+#[doc(hidden)]
+pub use format::ONLY_FOR_PLANS;
+pub use format::{PlanEstimates, PlanFormat, PlanTag, ReadOptions, Reading};
+pub use history::RepoHistory;
+pub use listing::ReadFile;
+#[doc(hidden)]
+pub use logs::is_log;
+pub use model::{Plan, PlanTask};
+#[doc(hidden)]
+pub use read::{is_paper_file, is_plan};

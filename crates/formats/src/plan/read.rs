@@ -1,0 +1,210 @@
+//! Opens a plan and hands it to the reader of its format.
+
+use crate::plan::draft::{Draft, problem};
+use crate::plan::format::{PlanFormat, ReadOptions, Reading};
+use crate::plan::input::{self, PlanContent, PlanInput, bytes_of, decode, is_json};
+use crate::plan::limits::{MAX_LINES, MAX_PLAN_BYTES};
+use crate::plan::listing::{ReadFile, as_folder, list};
+use crate::plan::markdown::Outline;
+use crate::plan::model::Plan;
+use crate::plan::paper_file;
+use crate::plan::registry::FormatRow;
+use crate::plan::resolve::resolve;
+use crate::plan::tree::{self, JsonError, Tree, TreeField};
+use crate::plan::{cursor, discover, fields, logs, other_tasks, task_master, task_table};
+use crate::problem::{Problem, Problems, plural};
+use crate::table::{extension, inner_extension};
+
+/// The most columns of a first line that are searched for an id.
+const MAX_HEADER: usize = 10_000;
+
+impl Plan {
+    /// Parses a plan that is one file. The format is detected from the content; `path` is a hint and names it in messages.
+    ///
+    /// # Errors
+    ///
+    /// The file is not a plan, is too large, has an invalid value or a dependency cycle, or has no task that counts.
+    pub fn parse(path: &str, bytes: &[u8], options: ReadOptions) -> Result<Plan, Problems> {
+        Plan::parse_beside(path, bytes, &|_| Err(String::new()), options)
+    }
+
+    /// Parses a file whose tool may keep settings near it. `beside` takes paths from the folder of the file.
+    #[doc(hidden)]
+    pub fn parse_beside(
+        path: &str,
+        bytes: &[u8],
+        beside: ReadFile<'_>,
+        options: ReadOptions,
+    ) -> Result<Plan, Problems> {
+        read_input(&PlanInput::of_file(path, bytes, beside)?, options)
+    }
+
+    /// Opens a plan file, a folder with one file per task, or a project that has one unfinished plan.
+    ///
+    /// # Errors
+    ///
+    /// As for [`Plan::parse`]; or the path can't be read, or holds no plan or several.
+    pub fn open(path: &str, read: ReadFile<'_>, options: ReadOptions) -> Result<Plan, Problems> {
+        match bytes_of(path.trim_end_matches('/'), read) {
+            Ok(bytes) => {
+                let folder = path.trim_end_matches(|c| c != '/' && c != '\\');
+                Plan::parse_beside(path, &bytes, &|name| read(&format!("{folder}{name}")), options)
+            }
+            Err(unreadable) if list(&as_folder(path), read).is_none() => Err(unreadable),
+            Err(_) => open_folder(path, read, options),
+        }
+    }
+}
+
+/// Tells a plan from a scenario file.
+#[doc(hidden)]
+pub fn is_plan(path: &str, bytes: &[u8]) -> bool {
+    if bytes.len() > MAX_PLAN_BYTES {
+        return true;
+    }
+    let file = decode(path, bytes);
+    let header = file.text.trim_start().lines().next().unwrap_or_default();
+    match inner_extension(path).as_str() {
+        _ if file.text.lines().any(|line| line.starts_with("workload:")) => false,
+        "yaml" | "yml" => input::yaml_plan(&file).is_some(),
+        "md" | "markdown" | "csv" | "tsv" | "xlsx" | "jsonl" | "ndjson" => true,
+        own if own == "json" || is_json(&file) => match tree::json(&file.text) {
+            Ok(documents) => documents.iter().all(|root| root.get("workload").or(root.get("team")).is_none()),
+            Err(error) => (own == "json" || error == JsonError::TooLarge) && !file.text.contains("workload"),
+        },
+        _ if file.text.contains("workload:") => false,
+        _ => {
+            let names: Vec<String> = header.split([',', ';', '\t']).take(MAX_HEADER).map(str::to_owned).collect();
+            task_table::has_id(&names) && !header.contains([':', '#'])
+                || file.text.lines().count() > MAX_LINES
+                || cursor::has_todos(&file)
+                || input::is_outlined_prose(&file)
+                || input::yaml_plan(&file).is_some()
+                || !Outline::new(&file.text).checkboxes.is_empty()
+        }
+    }
+}
+
+/// Returns true if `workload.file` should go to [`paper_file`], which sizes tasks in tokens: the file is
+/// JSON, and has nothing that only a plan reader would use.
+#[doc(hidden)]
+pub fn is_paper_file(path: &str, bytes: &[u8]) -> bool {
+    let text = decode(path, bytes).text;
+    let documents = match tree::json(&text) {
+        Ok(documents) => documents,
+        // The paper's files may be larger than plans.
+        Err(JsonError::TooLarge) => return extension(path) == "json" && text.contains("\"tasks\""),
+        Err(JsonError::Syntax(..)) => return extension(path) == "json" || !is_plan(path, bytes),
+    };
+    let [root] = &documents[..] else { return documents.is_empty() };
+    let needs_plan_reader = |field: &TreeField| match field.key.as_str() {
+        "dependencies" => field.name != field.key,
+        "status" => fields::is_finished(field.value.text()),
+        key => key == "calls" || key == "time" || fields::looks_like_dependency(field),
+    };
+    if root.get("tasks").is_none() || task_master::is_root(root) {
+        return Plan::parse(path, bytes, ReadOptions::new(true, Reading::Default)).is_err_and(|problems| {
+            problems.list().iter().all(|problem| problem.line == 0 && problem.code != "too-large")
+        });
+    }
+    // Numeric ids, for example, are valid only in a plan.
+    let is_only_a_plan = paper_file::parse(&String::from_utf8_lossy(bytes), 1.0).is_err()
+        && Plan::parse(path, bytes, ReadOptions::default()).is_ok();
+    !is_only_a_plan
+        && !root.list_of("tasks").iter().flat_map(Tree::fields).any(needs_plan_reader)
+        && !root.fields().iter().any(fields::looks_like_dependency)
+}
+
+fn read_input(input: &PlanInput<'_>, options: ReadOptions) -> Result<Plan, Problems> {
+    let row = FormatRow::of(input, options);
+    if row.is_none_or(FormatRow::is_any_table) {
+        logs::refuse(input)?;
+    }
+    let Some(row) = row else {
+        let (line, message) = match &input.content {
+            PlanContent::Folder(_) => (0, "no plan found in this folder".to_owned()),
+            PlanContent::Sheet(..) => (1, "not a plan: no tasks and no id column".to_owned()),
+            PlanContent::Documents(documents) => (0, task_table::found(documents)),
+            PlanContent::Markdown(_) => (0, "no list of tasks found".to_owned()),
+        };
+        return Err(Problems::one(problem(input.path, line, message, task_table::EXPECTED)));
+    };
+    build(input.path, options, &|draft| row.fill(draft, input))
+}
+
+fn build(path: &str, options: ReadOptions, fill: &dyn Fn(&mut Draft)) -> Result<Plan, Problems> {
+    let mut draft = Draft::new(options);
+    fill(&mut draft);
+    if options.tasks_at.is_some() && draft.selection.is_none() && draft.errors.is_empty() {
+        draft.error(path, 0, "--tasks-at applies only to Markdown plans".to_owned(), "");
+    }
+    let applies = match options.reading {
+        Reading::Stories => draft.alternative == Some(Reading::Stories),
+        Reading::Sections => draft.has_sections,
+        Reading::Lanes => draft.rule.is_some(),
+        Reading::Subtasks => draft.format == PlanFormat::TaskMaster,
+        _ => true,
+    };
+    if !applies && draft.errors.is_empty() {
+        let (reading, format) = (options.reading.name(), draft.format.name());
+        let lacks = if options.reading == Reading::Lanes { "tasks that run in file order" } else { reading };
+        draft.error(path, 0, format!("--reading {reading} does not apply: this {format} plan has no {lacks}"), "");
+    }
+    if options.tag.is_some() && draft.format != PlanFormat::TaskMaster {
+        draft.error(path, 0, "--tag applies only to Task Master plans".to_owned(), "");
+    }
+    let is_unordered = draft.rule.is_none() && !draft.states_dependencies();
+    let alternative = draft.alternative.or(is_unordered.then_some(Reading::Sequential));
+    let rivals = std::mem::take(&mut draft.rivals);
+    let read_at = |line: u32| build(path, ReadOptions { tasks_at: Some(line), ..options }, fill).ok();
+    let mut plan =
+        resolve(path, draft).map_err(|problems| other_tasks::with_hint(problems, path, &rivals, &read_at))?;
+    other_tasks::report(&mut plan, &rivals, &read_at);
+    if let Some(reading) = alternative.filter(|_| options.reading == Reading::Default) {
+        let other = build(path, ReadOptions { reading, ..options }, fill).ok();
+        plan.alternative = other.filter(|other| other.tasks != plan.tasks).map(Box::new);
+    }
+    Ok(plan)
+}
+
+/// Opens the plan in the usual places of a project; else the folder as one plan; else the plan in a collection.
+fn open_folder(path: &str, read: ReadFile<'_>, options: ReadOptions) -> Result<Plan, Problems> {
+    let (usual, collected) = (discover::in_usual_places(path, read), discover::in_collections(path, read));
+    if usual.is_empty() {
+        let folder = as_folder(path);
+        let beside = |name: &str| read(&format!("{folder}{name}"));
+        let input = PlanInput::of_folder(path, &folder, read, &beside)?;
+        if collected.is_empty() || FormatRow::of(&input, options).is_some() {
+            return read_input(&input, options);
+        }
+    }
+    let mut skipped = Problems::default();
+    let mut open_all = |paths: &[String]| -> Vec<Plan> {
+        let opened = paths.iter().map(|path| Plan::open(path, read, options));
+        opened.filter_map(|plan| plan.map_err(|problems| skipped.append(problems)).ok()).collect()
+    };
+    let mut plans = open_all(&usual);
+    if plans.is_empty() {
+        plans = open_all(&collected);
+    } else if let Some(last) = collected.last() {
+        let message = format!("not read: {} in plan folders, such as {last}", plural(collected.len(), "file"));
+        plans[0].warnings.push(problem(path, 0, message, ""));
+    }
+    only_plan(path, plans, skipped)
+}
+
+fn only_plan(project: &str, mut plans: Vec<Plan>, skipped: Problems) -> Result<Plan, Problems> {
+    if plans.len() > 1 {
+        let mut choices =
+            Problems::one(problem(project, 0, format!("{} plans found; name one of them", plans.len()), ""));
+        for plan in &plans {
+            choices.push(problem(plan.path(), 0, plan.headcount(), ""));
+        }
+        return Err(choices);
+    }
+    let Some(mut plan) = plans.pop() else { return Err(skipped) };
+    // A finished plan is expected, but a broken one may be the one that the user meant.
+    let is_broken = |problem: &&Problem| problem.line > 0 || problem.code != "plan-file";
+    plan.warnings.extend(skipped.list().iter().filter(is_broken).cloned());
+    Ok(plan)
+}

@@ -1,0 +1,79 @@
+//! A graded answer, from a table or a log.
+
+/// Starts a note that reports a doubt.
+#[doc(hidden)]
+pub const WARNING: &str = "warning: ";
+
+/// One graded answer.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct GradedAnswer {
+    pub task: String,
+    /// `None` if the source names no models.
+    pub model: Option<String>,
+    /// What tells this use of the model from others, as in `temperature=0`; usually empty.
+    pub settings: String,
+    /// Its place among the attempts at the task, if the source numbers them.
+    pub attempt: Option<u32>,
+    pub is_right: bool,
+    /// The text that a vote compares.
+    pub text: Option<String>,
+    pub usage: AnswerUsage,
+}
+
+/// What an answer took, as far as it was recorded.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct AnswerUsage {
+    pub input_tokens: Option<f64>,
+    /// The parts of the input that were read from the prompt cache, and written to it.
+    pub cache_read: Option<f64>,
+    pub cache_write: Option<f64>,
+    pub output_tokens: Option<f64>,
+    pub seconds: Option<f64>,
+    pub cost: Option<f64>,
+}
+
+impl AnswerUsage {
+    #[doc(hidden)]
+    pub fn tokens(&self) -> Option<f64> {
+        self.input_tokens.into_iter().chain(self.output_tokens).reduce(|sum, tokens| sum + tokens)
+    }
+
+    /// Applies `combine` to the values of each field.
+    #[doc(hidden)]
+    pub fn combined(all: &[AnswerUsage], combine: impl Fn(Vec<Option<f64>>) -> Option<f64>) -> AnswerUsage {
+        let field = |read: fn(&AnswerUsage) -> Option<f64>| combine(all.iter().map(read).collect());
+        AnswerUsage {
+            input_tokens: field(|it| it.input_tokens),
+            cache_read: field(|it| it.cache_read),
+            cache_write: field(|it| it.cache_write),
+            output_tokens: field(|it| it.output_tokens),
+            seconds: field(|it| it.seconds),
+            cost: field(|it| it.cost),
+        }
+    }
+}
+
+const RIGHT: &[&str] = &["true", "t", "yes", "y", "c", "correct", "right", "pass", "passed", "ok", "wahr", "vrai"];
+const WRONG: &[&str] = &["false", "f", "no", "n", "i", "incorrect", "wrong", "fail", "failed", "falsch", "faux"];
+
+/// Returns whether a grade such as `1`, `false` or `C` means right, or `None` if it is neither right nor wrong.
+pub(crate) fn grade(text: &str) -> Option<bool> {
+    let word = text.trim().to_lowercase();
+    match word.replace(',', ".").parse::<f64>() {
+        Ok(number) => [(0.0, false), (1.0, true)].iter().find(|it| (number - it.0).abs() < 1e-9).map(|it| it.1),
+        Err(_) if RIGHT.contains(&word.as_str()) => Some(true),
+        Err(_) => WRONG.contains(&word.as_str()).then_some(false),
+    }
+}
+
+/// Like [`grade`], for the outcome of an attempt, which may also name the way in which it failed.
+pub(super) fn outcome(text: &str) -> Option<bool> {
+    let word = text.trim().to_lowercase();
+    let is_right = ["success", "succeeded", "solved", "resolved", "accepted"].contains(&word.as_str());
+    let is_wrong = ["fail", "error", "timeout", "timed", "wrong", "unsolved", "unresolved", "rejected"]
+        .iter()
+        .any(|it| word.contains(it));
+    grade(text).or((is_right || is_wrong && !word.starts_with("no")).then_some(is_right))
+}

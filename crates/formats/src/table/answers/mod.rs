@@ -1,0 +1,19 @@
+//! Tables of graded answers: one row for each answer of a model to a task.
+//!
+//! `names` knows what columns are usually called, `layout` decides from their contents which is which, and `rows` reads
+//! the answers.
+
+mod attempts;
+mod graded;
+mod layout;
+mod names;
+mod rows;
+
+pub(crate) use graded::grade;
+#[doc(hidden)]
+pub use graded::{AnswerUsage, GradedAnswer, WARNING};
+#[doc(hidden)]
+pub use names::is_answer_table;
+pub(crate) use names::is_grade_name;
+#[doc(hidden)]
+pub use rows::{ColumnRoles, read};

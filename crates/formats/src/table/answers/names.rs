@@ -1,0 +1,180 @@
+//! The usual names of the columns in a table of graded answers. Each list has the best name first.
+
+use crate::engine::SortedSet;
+use crate::table::answers::graded::{grade, outcome};
+use crate::table::cells::CellValue;
+use crate::table::format;
+use crate::table::source::{Head, ImportContext, SourceFile, inner_extension};
+use crate::table::survey::plain;
+
+/// Names that are separated by `|`.
+pub(super) type KnownNames = &'static str;
+
+pub(super) const TASKS: KnownNames = "task id|question id|problem id|instance id|task|question|problem|item id|item|qid|\
+    doc id|example id|case id|sample id|instance|example|case|prompt id|prompt|id";
+/// Further names of the task, which are no sign of a pilot.
+pub(super) const OTHER_TASKS: KnownNames = "doc hash|unique id|test id|test idx|query id|ticket id|ticket|pr id|pr number|\
+    pull request|issue id|issue|bug id|test name|test case|query|input|uid|idx|index";
+/// Names of the task that may also number the rows, the answers to a task, or the wordings of a prompt.
+pub(super) const VAGUE_TASKS: KnownNames =
+    "sample id|instance|item|example|case|prompt id|prompt|id|unique id|query|input|uid|idx|index";
+/// Sets of tasks, each of which may number its own.
+pub(super) const TASK_SETS: KnownNames =
+    "dataset|dataset name|benchmark|task name|eval name|suite|subject|subset|split|data source|exam|contest|year";
+/// Names of such sets that may also describe the answer, as the category of an error does.
+pub(super) const VAGUE_SETS: KnownNames = "category|source|topic|domain";
+pub(super) const GRADES: KnownNames = "right|correct|is correct|is right|correctness|passed|pass|resolved|solved|success|\
+    exact match|score|grade|accuracy|acc|reward";
+/// The first names of [`GRADES`] occur in no other kind of table.
+const DISTINCT_GRADES: KnownNames = "right|correct|is correct|is right|correctness";
+pub(super) const MODELS: KnownNames = "model|model name|model id|llm|profile|engine";
+/// The members of a panel, which are no sign of a pilot.
+pub(super) const OTHER_MODELS: KnownNames = "reviewer|reviewer model|voter";
+/// Names of the grade in a log of numbered attempts.
+const OUTCOMES: KnownNames = "status|result|outcome|test result|ok";
+/// Names of the grade that a log of model calls does not use.
+const TEST_GRADES: KnownNames = "passed|pass|solved|resolved|tests passed|test passed|all passed|is solved";
+/// Names of the answer that may also repeat the grade.
+pub(super) const VERDICTS: KnownNames = "verdict|vote|decision";
+/// Settings under which a model counts as another one.
+pub(super) const SETTINGS: KnownNames = "temperature|top p|reasoning effort|effort|thinking|thinking budget|max tokens|\
+    system prompt|prompt version|prompt variant|num fewshot|shots|provider|quantization|solver|method|strategy|config";
+pub(super) const ANSWERS: KnownNames =
+    "final answer|extracted answer|model answer|predicted answer|prediction|pred|filtered resps|answer|choice";
+/// Further names of the answer, which are no sign of a pilot.
+pub(super) const OTHER_ANSWERS: KnownNames =
+    "parsed answer|extracted|predicted|guess|response|model output|model response|output|completion|generation";
+pub(super) const REFERENCES: KnownNames =
+    "target|reference|gold|gold answer|ground truth|expected|expected answer|correct answer|reference answer|gt";
+/// Ways to grade one reply.
+pub(super) const FILTERS: KnownNames = "filter|scorer|metric|grader|judge|judge model|extractor|evaluator";
+/// Numbers of the answers to a task.
+pub(super) const REPEATS: KnownNames =
+    "repeat|epoch|rep|repetition|trial|attempt|sample|sample idx|sample index|run|run id|seed|rollout";
+/// Columns that put the answers to a task in order.
+pub(super) const ATTEMPTS: KnownNames = "attempt|attempt number|attempt no|attempt num|attempt index|attempt idx|try|try no|\
+    try number|retry|retry count|retry number|round|round number|repair round|iteration|iter|revision|trial";
+/// The number of attempts, in a table with one row for each task.
+pub(super) const ATTEMPT_COUNTS: KnownNames = "attempts|num attempts|n attempts|attempt count|attempts used|total attempts|\
+    tries|num tries|retries|num retries|n retries|retry count|attempt|attempt number";
+/// Input tokens, output tokens, seconds and cost.
+pub(super) const AMOUNTS: [KnownNames; 4] = [
+    "input tokens|prompt tokens|tokens in|usage input tokens|usage prompt tokens",
+    "output tokens|completion tokens|tokens out|usage output tokens|usage completion tokens|tokens",
+    "seconds|time s|latency s|duration s|elapsed s|working time|total time|duration|latency|elapsed",
+    "cost|cost usd|usd|total cost",
+];
+/// Columns of recorded runs and of plans.
+const OF_OTHER_TABLES: KnownNames =
+    "start|started|start time|started at|start us|timestamp|ts|end|end time|agent|span id|depends on|dependencies";
+const TABLE_EXTENSIONS: &[&str] = &["csv", "tsv", "txt", "xlsx", "json", "jsonl", "ndjson", "parquet"];
+
+/// Returns a name without its case and separators: `is_correct` and `isCorrect` are the same.
+fn bare(name: &str) -> String {
+    plain(name).replace([' ', '(', ')', '?'], "")
+}
+
+/// Returns the places of the columns that have one of the `known` names, the best first.
+pub(super) fn named(names: &[String], known: &[KnownNames]) -> Vec<usize> {
+    let forms: Vec<String> = names.iter().map(|name| bare(name)).collect();
+    let known = known.iter().flat_map(|list| list.split('|')).map(bare);
+    known.filter_map(|known| forms.iter().position(|form| *form == known)).collect()
+}
+
+/// Returns the places of the columns that may hold the grade.
+pub(super) fn grades(names: &[String]) -> Vec<usize> {
+    let own = named_grades(names);
+    if own.is_empty() && !named(names, &[ATTEMPTS, ATTEMPT_COUNTS]).is_empty() {
+        named(names, &[TEST_GRADES, OUTCOMES])
+    } else {
+        own
+    }
+}
+
+/// Returns those of them whose names say so. Inspect's data frames have `score_NAME` beside `epoch`.
+fn named_grades(names: &[String]) -> Vec<usize> {
+    let has_epochs = !named(names, &["epoch"]).is_empty();
+    let scores = (0..names.len()).filter(|&place| has_epochs && plain(&names[place]).starts_with("score "));
+    named(names, &[GRADES]).into_iter().chain(scores).collect()
+}
+
+/// Returns the places of all columns with a known name.
+pub(super) fn all_known(names: &[String]) -> Vec<usize> {
+    let lists = [TASKS, OTHER_TASKS, TASK_SETS, MODELS, SETTINGS, ANSWERS, OTHER_ANSWERS, REFERENCES, FILTERS, REPEATS];
+    [
+        named(names, &lists),
+        named(names, &[OTHER_MODELS, VERDICTS, ATTEMPTS, ATTEMPT_COUNTS]),
+        named(names, &AMOUNTS),
+        grades(names),
+    ]
+    .concat()
+}
+
+/// Returns true for a name such as `correct`, which says that its value is a grade.
+pub(crate) fn is_grade_name(name: &str) -> bool {
+    !named(&[name.to_owned()], &[GRADES]).is_empty()
+}
+
+/// Returns true if a file is meant as a table of answers, although it may lack a column.
+#[doc(hidden)]
+pub fn is_answer_table(head: &Head<'_>) -> bool {
+    let extension = inner_extension(head.path);
+    if !extension.is_empty() && !TABLE_EXTENSIONS.contains(&extension.as_str()) {
+        return false;
+    }
+    let names = format::names_of(head);
+    let [task, model, text] = [TASKS, MODELS, ANSWERS].map(|known| named(&names, &[known]).first().copied());
+    let found = [task, named_grades(&names).first().copied(), model, text].iter().flatten().count();
+    let is_distinct = !named(&names, &[DISTINCT_GRADES]).is_empty();
+    // A pilot may have one such column, such as a timestamp.
+    let foreign = named(&names, &[OF_OTHER_TABLES]).len();
+    let texts = |column: usize| -> Vec<String> {
+        let file = SourceFile { path: head.path.to_owned(), bytes: head.start.to_vec() };
+        let table = format::read(&file, &names[column..=column], &mut ImportContext::default());
+        table.column(0).iter().filter_map(CellValue::text).collect()
+    };
+    let has = |known: &[KnownNames]| !named(&names, known).is_empty();
+    let is_graded = |&column: &usize| {
+        let mut all = texts(column);
+        // The head may end inside a cell.
+        all.pop();
+        !all.is_empty() && all.iter().all(|it| grade(it).is_some())
+    };
+    let test_grades = if has(&[ATTEMPTS, ATTEMPT_COUNTS]) { TEST_GRADES } else { "attempt 1|try 1|round 1" };
+    let may_be_log = foreign <= 1 && has(&[TASKS, OTHER_TASKS]) && !has(&["title|depends on|dependencies|span id"]);
+    if may_be_log && named(&names, &[test_grades]).first().is_some_and(is_graded) {
+        return true;
+    }
+    if foreign > usize::from(is_distinct || text.is_some()) && !(is_distinct && text.is_some()) {
+        return false;
+    }
+    if is_distinct && (found > 1 || !extension.is_empty()) {
+        return true;
+    }
+    // The status of a model call is "ok" or a number, but never "passed".
+    let holds_grades = |&column: &usize| {
+        !named(&names[column..=column], &[GRADES]).is_empty() && !named(&names, &["trial"]).is_empty()
+            || texts(column).iter().any(|text| text.to_lowercase().starts_with("pass"))
+    };
+    let is_log = has(&[ATTEMPTS]) && has(&[TASKS, OTHER_TASKS]);
+    if is_log && grades(&names).first().is_some_and(holds_grades) {
+        return true;
+    }
+    // A plan lists each task once.
+    let repeats_tasks = |&task: &usize| {
+        let tasks = texts(task);
+        3 * tasks.iter().collect::<SortedSet<_>>().len() <= 2 * tasks.len() && !tasks.is_empty()
+    };
+    let has_outcomes = |&column: &usize| texts(column).iter().rev().skip(1).all(|text| outcome(text).is_some());
+    let numbers_attempts = |task: usize| {
+        let mut seen = SortedSet::new();
+        texts(task).into_iter().zip(texts(named(&names, &[ATTEMPTS])[0])).all(|pair| seen.insert(pair))
+    };
+    if is_log
+        && grades(&names).first().is_some_and(has_outcomes)
+        && task.filter(repeats_tasks).is_some_and(numbers_attempts)
+    {
+        return true;
+    }
+    found > 2 || found == 2 && (task.is_none() || named(&names, &[TASKS]).iter().any(repeats_tasks))
+}

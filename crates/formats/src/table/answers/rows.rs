@@ -1,0 +1,217 @@
+//! Reads the rows of a table of graded answers.
+
+use crate::engine::SortedSet;
+use crate::problem::plural;
+use crate::problem::quantity::duration;
+use crate::table::answers::attempts;
+use crate::table::answers::graded::{AnswerUsage, GradedAnswer, grade, outcome};
+use crate::table::answers::layout::{AnswerLayout, text_of};
+use crate::table::answers::names::{
+    self, AMOUNTS, ATTEMPT_COUNTS, ATTEMPTS, MODELS, OTHER_MODELS, OTHER_TASKS, REPEATS, TASKS, named,
+};
+use crate::table::cells::{CellValue, DataTable};
+use crate::table::commas::Commas;
+use crate::table::measurement_columns::listed;
+use crate::table::source::{ImportContext, SourceFile};
+use crate::table::{format, totals};
+
+/// Of a wider table, only the columns with known names are read after these.
+const MAX_UNKNOWN_COLUMNS: usize = 30;
+
+/// The columns that give the `task`, the `answer`, the `grade` and the `model`, as far as there are any.
+#[doc(hidden)]
+pub type ColumnRoles = Vec<(&'static str, Vec<String>)>;
+
+/// Reads the answers of a table, and reports every column and cell that cannot be used.
+#[doc(hidden)]
+pub fn read(file: &SourceFile, reading: &mut ImportContext) -> (Vec<GradedAnswer>, ColumnRoles) {
+    let Some(all) = format::names(file, reading) else { return Default::default() };
+    let known = names::all_known(&all);
+    check_columns(file, &all, &known, reading);
+    if !reading.problems.is_empty() {
+        return Default::default();
+    }
+    let places: SortedSet<usize> = known.into_iter().chain(0..all.len().min(MAX_UNKNOWN_COLUMNS)).collect();
+    let names: Vec<String> = places.into_iter().map(|place| all[place].clone()).collect();
+    let mut table = format::read_comparable(file, &names, reading);
+    let totals = totals::single(&table.totals);
+    if !totals.is_empty() {
+        reading.note(totals::left_out(&totals));
+        table.remove_lines(&totals);
+    }
+    let amounts = AMOUNTS.map(|known| named(&names, &[known]).first().copied());
+    if !named(&names, &[ATTEMPTS, ATTEMPT_COUNTS]).is_empty() {
+        let graded = |cell: &CellValue| Some(CellValue::Int(outcome(&cell.text()?)?.into()));
+        table.replace(names::grades(&names)[0], |cell| graded(cell).unwrap_or_else(|| cell.clone()));
+    }
+    let layout = AnswerLayout::infer(&table, &names, reading);
+    settle_numbers(&mut table, &names, amounts, reading);
+    let is_numbered = |&column: &usize| layout.rows.iter().all(|&row| whole(table.cell(row, column)).is_some());
+    let attempt = named(&names, &[ATTEMPTS]).into_iter().find(is_numbered);
+    let rows = AnswerRows { path: &file.path, table: &table, names: &names, layout: &layout, amounts, attempt };
+    let mut answers: Vec<GradedAnswer> = layout.rows.iter().filter_map(|&row| rows.answer(row, reading)).collect();
+    let counts = reading.problems.is_empty().then(|| rows.arrange_attempts(&mut answers, reading)).flatten();
+    let used = layout.used().chain(amounts.into_iter().flatten()).chain(attempt).chain(counts);
+    let used: Vec<&String> = used.map(|place| &names[place]).collect();
+    let unused: Vec<String> = all.iter().filter(|name| !used.contains(name)).cloned().collect();
+    if !unused.is_empty() {
+        reading.note(format!("columns not used: {}", listed(&unused)));
+    }
+    let ungraded = table.column(layout.grade).iter().filter(|cell| text_of(cell).is_none()).count();
+    if ungraded > 0 {
+        reading.note(format!("left out: {} without a grade; write 0 if they are wrong", plural(ungraded, "row")));
+    }
+    (answers, rows.roles())
+}
+
+fn whole(cell: &CellValue) -> Option<u32> {
+    text_of(cell)?.trim().trim_end_matches(".0").parse().ok()
+}
+
+fn check_columns(file: &SourceFile, names: &[String], known: &[usize], reading: &mut ImportContext) {
+    let unknown: Vec<String> = (0..names.len()).filter(|it| !known.contains(it)).map(|it| names[it].clone()).collect();
+    let others = if unknown.is_empty() { String::new() } else { format!("; not recognised: {}", listed(&unknown)) };
+    let tasks = named(names, &[TASKS, OTHER_TASKS]);
+    if tasks.is_empty() {
+        let expected = "a column called task, question or problem (rename it; --columns is for recordings)";
+        reading.bad(&file.path, 1, "task", format!("no column names the task{others}"), expected);
+    }
+    if names::grades(names).is_empty() {
+        let expected = "a column called right or correct, with 1 or 0, and a row for each answer";
+        reading.bad(&file.path, 1, "right", format!("no column says whether an answer is right{others}"), expected);
+    }
+    for name in known.iter().map(|&it| &names[it]).filter(|name| names.iter().filter(|it| it == name).count() > 1) {
+        reading.bad(&file.path, 1, "", format!("two columns are named {name}"), "unique names");
+    }
+    if named(names, &[MODELS, OTHER_MODELS]).is_empty() {
+        reading.note("no column is called model, so all answers count as those of one model");
+    }
+}
+
+/// Converts decimal commas and thousands separators.
+fn settle_numbers(table: &mut DataTable, names: &[String], amounts: [Option<usize>; 4], reading: &mut ImportContext) {
+    let columns = amounts.map(|place| place.map_or(&[][..], |place| table.column(place)));
+    let inferred = Commas::infer_all(&columns, table.separator, None);
+    for ((place, notation), is_count) in amounts.into_iter().zip(inferred).zip([true, true, false, false]) {
+        let Some(place) = place else { continue };
+        let notation = match notation {
+            Commas::Unclear if is_count => Commas::Thousands,
+            Commas::Unclear => Commas::Decimal,
+            Commas::UnclearPoints if is_count => Commas::Decimal,
+            Commas::UnclearPoints => Commas::Absent,
+            Commas::Absent if is_count && has_thousands_points(table.column(place)) => Commas::Decimal,
+            notation => notation,
+        };
+        reading.notes.extend(notation.in_words(&names[place]));
+        table.replace(place, |cell| notation.plain(cell));
+    }
+}
+
+/// Returns true if counts are written as `1.200`, and not as `250.000` for 250.
+fn has_thousands_points(cells: &[CellValue]) -> bool {
+    let groups =
+        || cells.iter().filter_map(|it| if let CellValue::Text(text) = it { text.split_once('.') } else { None });
+    groups().all(|(first, rest)| first.len() <= 3 && first != "0" && rest.split('.').all(|group| group.len() == 3))
+        && groups().any(|(_, rest)| rest != "000")
+}
+
+struct AnswerRows<'a> {
+    path: &'a str,
+    table: &'a DataTable,
+    names: &'a [String],
+    layout: &'a AnswerLayout,
+    /// The places of the columns of [`AMOUNTS`].
+    amounts: [Option<usize>; 4],
+    attempt: Option<usize>,
+}
+
+impl AnswerRows<'_> {
+    /// Rearranges a log of retries. Returns the column that counts the attempts of each row, if there is one.
+    fn arrange_attempts(&self, answers: &mut Vec<GradedAnswer>, reading: &mut ImportContext) -> Option<usize> {
+        let rows = || self.layout.rows.iter().copied();
+        let mut repeats = named(self.names, &[REPEATS]);
+        repeats.retain(|&column| Some(column) != self.attempt);
+        let run = |row| repeats.iter().filter_map(|&column| self.text(row, column)).collect::<Vec<_>>().join("\n");
+        let runs: Vec<String> = rows().map(run).collect();
+        attempts::join_series(answers, &runs, reading);
+        // In JSON, a list of attempts reads as an empty cell.
+        let is_filled = |&it: &usize| self.table.separator.is_none() || rows().any(|row| self.text(row, it).is_some());
+        let column = named(self.names, &[ATTEMPT_COUNTS]).into_iter().find(is_filled)?;
+        let mut seen = SortedSet::new();
+        let has_one_row_each = answers.iter().all(|it| seen.insert((&it.task, &it.model, &it.settings)));
+        if !has_one_row_each && !named(self.names, &[ATTEMPTS]).is_empty() {
+            return None;
+        }
+        let counts: Vec<_> = rows().map(|row| whole(self.table.cell(row, column))).collect();
+        attempts::expand_counts(answers, &self.names[column], &counts, reading);
+        attempts::join_series(answers, &[], reading);
+        Some(column)
+    }
+
+    fn roles(&self) -> ColumnRoles {
+        let AnswerLayout { task, answer, grade, model, settings, .. } = self.layout;
+        let roles = [
+            ("task", task.clone()),
+            ("answer", Vec::from_iter(*answer)),
+            ("grade", vec![*grade]),
+            ("model", model.iter().chain(settings).copied().collect()),
+        ];
+        let names = |places: Vec<usize>| places.into_iter().map(|place| self.names[place].clone()).collect();
+        roles.into_iter().filter(|role| !role.1.is_empty()).map(|(role, places)| (role, names(places))).collect()
+    }
+
+    fn text(&self, row: usize, column: usize) -> Option<String> {
+        text_of(self.table.cell(row, column))
+    }
+
+    fn bad(&self, row: usize, column: usize, expected: &str, reading: &mut ImportContext) {
+        let shown = match self.text(row, column) {
+            _ if self.table.cell(row, column).is_stand_in() => "a list or a long text".to_owned(),
+            Some(text) => format!("\"{text}\""),
+            None => "no value".to_owned(),
+        };
+        reading.bad(self.path, self.table.positions[row] as usize, &self.names[column], shown, expected);
+    }
+
+    fn amount(&self, row: usize, column: usize, reading: &mut ImportContext) -> Option<f64> {
+        let text = self.text(row, column)?;
+        let with_unit = || duration(&text).ok().filter(|_| Some(column) == self.amounts[2]);
+        let amount = CellValue::from_text(text.trim_start_matches('$')).number().or_else(with_unit);
+        let amount = amount.filter(|amount| (0.0..=1e9).contains(amount));
+        if amount.is_none() {
+            self.bad(row, column, "a number from 0 to 1e9, or an empty cell", reading);
+        }
+        amount
+    }
+
+    fn answer(&self, row: usize, reading: &mut ImportContext) -> Option<GradedAnswer> {
+        let layout = self.layout;
+        let task: Vec<String> = layout.task.iter().map(|&it| self.text(row, it).unwrap_or_default()).collect();
+        let has_task = task.last().is_some_and(|part| !part.is_empty());
+        let model = layout.model.and_then(|column| self.text(row, column));
+        let is_right = grade(&self.text(row, layout.grade)?);
+        for (column, expected) in [
+            (layout.task.last().copied().filter(|_| !has_task), "the name of a task"),
+            (
+                layout.model.filter(|&it| model.is_none() || self.table.cell(row, it).is_stand_in()),
+                "the name of a model",
+            ),
+            (is_right.is_none().then_some(layout.grade), "right or wrong: 1 or 0, true or false, C or I"),
+        ] {
+            if let Some(column) = column {
+                self.bad(row, column, expected, reading);
+            }
+        }
+        let [input_tokens, output_tokens, seconds, cost] = self.amounts.map(|it| self.amount(row, it?, reading));
+        let setting = |&column: &usize| Some(format!("{}={}", self.names[column], self.text(row, column)?));
+        Some(GradedAnswer {
+            task: task.join("\n"),
+            model,
+            settings: layout.settings.iter().filter_map(setting).collect::<Vec<_>>().join(" "),
+            attempt: self.attempt.and_then(|column| whole(self.table.cell(row, column))),
+            is_right: is_right?,
+            text: layout.answer.and_then(|column| self.text(row, column)),
+            usage: AnswerUsage { input_tokens, output_tokens, seconds, cost, ..AnswerUsage::default() },
+        })
+    }
+}

@@ -1,0 +1,56 @@
+//! L2: tables of any origin (CSV, Excel, JSON, Parquet), their source files, and measurements of scaling in them.
+//!
+//! Only the requested columns are kept, at most [`MAX_CELLS`] cells. Parquet files of unknown origin are read by this
+//! module, as the crate `parquet` panics on damaged files (docs/DESIGN.md).
+
+#[doc(hidden)]
+pub mod answers;
+mod cells;
+mod column_name;
+pub mod commas;
+mod containers;
+pub mod csv_cell;
+mod curve_checks;
+mod curve_columns;
+pub mod encoding;
+mod format;
+mod hyperfine;
+pub mod json;
+#[doc(hidden)]
+pub mod load_test;
+pub(crate) mod local_time;
+mod long;
+mod measurement_columns;
+mod measurement_plan;
+pub mod measurements;
+#[cfg(feature = "parquet")]
+mod parquet_guard;
+#[cfg(feature = "parquet")]
+mod parquet_pages;
+#[cfg(feature = "parquet")]
+mod parquet_table;
+mod row_subject;
+mod source;
+pub mod summary_figures;
+mod survey;
+mod text;
+#[cfg(feature = "parquet")]
+mod thrift;
+pub mod timestamp;
+pub mod totals;
+mod unit_column;
+mod wide;
+#[cfg(feature = "recordings")]
+mod workbook;
+
+pub use cells::{CellValue, DataTable, MAX_CELL_TEXT, MAX_CELLS, MAX_COLUMNS, MAX_TEXT};
+pub use format::{TableFormat, names, names_of, read};
+pub(crate) use format::{is_large_workbook, text_rows};
+pub(crate) use row_subject::RowSubject;
+pub(crate) use source::extension;
+#[doc(hidden)]
+pub use source::inner_extension;
+pub use source::{ColumnMap, Head, ImportContext, SourceFile};
+
+#[cfg(all(test, feature = "parquet"))]
+mod tests;

@@ -1,0 +1,73 @@
+//! Input files of importers and table readers, and the context of an import: options, problems and notes.
+
+use crate::problem::{Problem, Problems};
+use crate::table::commas::DecimalMark;
+
+/// Start and end of a file, decompressed; the format is inferred from it.
+#[derive(Clone, Copy, Debug)]
+pub struct Head<'a> {
+    /// Path of the file.
+    pub path: &'a str,
+    /// First 64 KiB at most.
+    pub start: &'a [u8],
+    /// Last 64 KiB at most, which contain the names of the columns of a Parquet file.
+    pub end: &'a [u8],
+}
+
+/// Decompressed input file.
+#[derive(Clone, Debug)]
+pub struct SourceFile {
+    /// Path of the file.
+    pub path: String,
+    /// Content.
+    pub bytes: Vec<u8>,
+}
+
+/// User's mapping of fields to columns or keys: (brooks field, column).
+pub type ColumnMap = Vec<(String, String)>;
+
+/// Options of an import, and its problems and notes.
+#[derive(Debug, Default)]
+pub struct ImportContext {
+    /// Names of columns in tables of unknown origin.
+    pub columns: ColumnMap,
+    /// Decimal separator in tables; none if it is inferred.
+    pub decimal: Option<DecimalMark>,
+    /// Problems of the files. Importers skip invalid records, so that all problems are reported at once. The caller decides
+    /// if the remaining records are used (`--skip-bad`).
+    pub problems: Problems,
+    /// Notes for the user on the interpretation of the file.
+    pub notes: Vec<String>,
+}
+
+impl ImportContext {
+    /// Reports a problem of a file at a line (from 1; 0 for none) and a path inside the file.
+    pub fn bad(&mut self, file: &str, line: usize, path: &str, message: impl Into<String>, expected: &str) {
+        self.problems.push(Problem::new("trace", file, line as u32, path, message, expected));
+    }
+
+    /// Notes that a file of the right format contains no model call.
+    pub fn nothing_in(&mut self, file: &str) {
+        self.note(format!("{file}: no model calls"));
+    }
+
+    /// Adds a note, unless it is present.
+    pub fn note(&mut self, note: impl Into<String>) {
+        let note = note.into();
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+        }
+    }
+}
+
+/// Returns the [extension] that says what a file holds, also if it is compressed: `csv` for `a.csv.gz`.
+#[doc(hidden)]
+pub fn inner_extension(path: &str) -> String {
+    extension([".gz", ".zst"].iter().find_map(|ending| path.strip_suffix(ending)).unwrap_or(path))
+}
+
+/// Returns the extension of a file's name in lower case; empty if it has none.
+pub(crate) fn extension(path: &str) -> String {
+    let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
+    name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
+}

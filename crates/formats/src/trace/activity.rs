@@ -1,0 +1,123 @@
+//! What each agent was doing at each moment of its lifetime.
+
+use crate::engine::{SortedMap, Time};
+use crate::trace::model::{Class, Names, Operation, Trace, TraceStep};
+use crate::trace::summary::API_ERROR;
+
+/// Operation name of a context compaction.
+pub(super) const COMPACTION: &str = "x.compaction";
+
+/// A use of an agent's time. Where steps overlap, the earlier variant wins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum AgentActivity {
+    /// A model call.
+    Model,
+    /// Compacting the context.
+    Compaction,
+    /// A model call that failed or returned nothing.
+    FailedCall,
+    /// Waiting for a person.
+    Person,
+    /// Running a tool.
+    Tool,
+    /// Waiting for another agent.
+    Agent,
+    /// Anything else, including gaps in the log.
+    Other,
+}
+
+impl TraceStep {
+    /// Returns what the step's time was spent on.
+    pub fn activity(&self, names: &Names) -> AgentActivity {
+        let has_failed = self.class == Some(Class::Wait) && self.more().error.is_some();
+        match self.operation {
+            Operation::Chat | Operation::Plan if has_failed => AgentActivity::FailedCall,
+            Operation::Chat | Operation::Plan => AgentActivity::Model,
+            Operation::ExecuteTool => AgentActivity::Tool,
+            Operation::HumanWait => AgentActivity::Person,
+            Operation::AgentWait => AgentActivity::Agent,
+            Operation::Other(name) if names.get(name) == API_ERROR => AgentActivity::FailedCall,
+            Operation::Other(name) if names.get(name) == COMPACTION => AgentActivity::Compaction,
+            _ => AgentActivity::Other,
+        }
+    }
+}
+
+/// The lifetime of an agent, split by activity.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AgentLifetime {
+    /// Start of the agent's first step.
+    pub start: Time,
+    /// End of its last step.
+    pub end: Time,
+    /// Disjoint intervals that cover the lifetime, in order.
+    pub spans: Vec<(Time, Time, AgentActivity)>,
+}
+
+impl AgentLifetime {
+    /// Returns the time spent on an activity.
+    pub fn total(&self, activity: AgentActivity) -> Time {
+        let spans = self.spans.iter().filter(|span| span.2 == activity);
+        spans.fold(Time::ZERO, |sum, &(start, end, _)| sum + (end - start))
+    }
+
+    /// Resolves overlapping intervals by the priority of their activities.
+    #[doc(hidden)]
+    pub fn from_intervals(intervals: &[(Time, Time, AgentActivity)]) -> AgentLifetime {
+        let edges = intervals.iter().flat_map(|&(start, end, activity)| [(start, 1, activity), (end, -1, activity)]);
+        let mut edges: Vec<(Time, i32, AgentActivity)> = edges.collect();
+        edges.sort_unstable();
+        let start = edges.first().map_or(Time::ZERO, |edge| edge.0);
+        let mut time = AgentLifetime { start, end: start, spans: Vec::new() };
+        let mut open: SortedMap<AgentActivity, i32> = SortedMap::new();
+        for (at, change, activity) in edges {
+            if at > time.end {
+                let current =
+                    open.iter().find(|(_, count)| **count > 0).map_or(AgentActivity::Other, |(first, _)| *first);
+                match time.spans.last_mut() {
+                    Some(last) if last.2 == current => last.1 = at,
+                    _ => time.spans.push((time.end, at, current)),
+                }
+                time.end = at;
+            }
+            *open.entry(activity).or_default() += change;
+        }
+        time
+    }
+}
+
+/// Splits the lifetime of each agent by activity. Parallel tools count once. A tool that started a subagent counts as
+/// waiting while the subagent runs, and so does a gap in the parent's log.
+pub fn time_split(trace: &Trace) -> Vec<AgentLifetime> {
+    let owners: SortedMap<&str, usize> = trace.steps.iter().map(|step| (&*step.id, step.agent.index())).collect();
+    let mut last_ends = vec![Time::ZERO; trace.header.agents.len()];
+    // For each step, the interval in which other agents work on its behalf.
+    let mut delegated: SortedMap<&str, (Time, Time)> = SortedMap::new();
+    for step in &trace.steps {
+        let agent = step.agent.index();
+        if let Some(end) = last_ends.get_mut(agent) {
+            *end = step.end.max(*end);
+        }
+        let parent = step.more().parent.as_deref().or_else(|| trace.header.agents.get(agent)?.spawned_by.as_deref());
+        if let Some(parent) = parent.filter(|parent| owners.get(parent) != Some(&agent)) {
+            let known = delegated.entry(parent).or_insert((step.start, step.end));
+            *known = (known.0.min(step.start), known.1.max(step.end));
+        }
+    }
+    let mut intervals = vec![Vec::new(); last_ends.len()];
+    for step in &trace.steps {
+        let Some(own) = intervals.get_mut(step.agent.index()) else { continue };
+        let activity = step.activity(&trace.names);
+        let Some(&(from, to)) = delegated.get(&*step.id) else {
+            own.push((step.start, step.end, activity));
+            continue;
+        };
+        let [from, to] = [from, to].map(|at| at.max(step.start).min(last_ends[step.agent.index()]));
+        own.push((step.start, from.min(step.end), activity));
+        own.push((from, to, AgentActivity::Agent));
+        own.push((to.min(step.end), step.end, activity));
+    }
+    intervals.iter().map(|intervals| AgentLifetime::from_intervals(intervals)).collect()
+}

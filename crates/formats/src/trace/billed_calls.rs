@@ -1,0 +1,70 @@
+//! The calls of recorded runs, by what their prices depend on.
+
+use crate::engine::SortedMap;
+use crate::trace::activity::AgentActivity;
+use crate::trace::model::{Trace, TraceStep};
+use crate::trace::usage::{ServiceTier, TokenUsage};
+
+/// Counts the recorded calls of each model. A price table says which of them it bills inexactly or not at all.
+#[derive(Clone, Default)]
+#[doc(hidden)]
+pub struct BilledCalls {
+    /// By name, which is empty for an unknown model.
+    pub models: SortedMap<String, ModelUse>,
+    /// Tokens of embeddings, by model.
+    pub embeddings: SortedMap<String, u64>,
+    /// Answered calls that lack their input or output count.
+    pub uncounted: usize,
+}
+
+#[derive(Clone, Default)]
+#[doc(hidden)]
+pub struct ModelUse {
+    pub calls: SortedMap<ServiceTier, usize>,
+    /// Input and output tokens.
+    pub audio: [u64; 2],
+}
+
+impl BilledCalls {
+    #[doc(hidden)]
+    pub fn of(traces: &[Trace]) -> BilledCalls {
+        let mut notes = BilledCalls::default();
+        for trace in traces {
+            notes.add(trace, false);
+        }
+        notes
+    }
+
+    /// Adds the calls of a run, and returns true. A run that names no model, such as a simulated one, is only added if
+    /// the table `is_own`, and not the built-in one.
+    #[doc(hidden)]
+    pub fn add(&mut self, trace: &Trace, is_own: bool) -> bool {
+        let calls = || trace.steps.iter().filter_map(|step| Some((trace.model_of(step), step.tokens()?)));
+        if !is_own && calls().all(|(model, _)| model.is_none()) {
+            return false;
+        }
+        for (model, tokens) in calls().filter(|(_, tokens)| tokens.input() + tokens.output > 0) {
+            self.add_call(model.unwrap_or_default(), tokens);
+        }
+        for (model, tokens) in trace.steps.iter().flat_map(TraceStep::embeddings) {
+            *self.embeddings.entry(model.to_owned()).or_default() += u64::from(tokens);
+        }
+        // A side call may carry the usage of the others.
+        if !trace.steps.iter().any(TraceStep::is_side_call) {
+            let calls = trace.steps.iter().filter(|step| step.activity(&trace.names) == AgentActivity::Model);
+            self.uncounted += calls.filter(|call| call.usage.input.and(call.usage.output).is_none()).count();
+        }
+        true
+    }
+
+    fn add_call(&mut self, model: &str, tokens: TokenUsage) {
+        let used = match self.models.get_mut(model) {
+            Some(used) => used,
+            None => self.models.entry(model.to_owned()).or_default(),
+        };
+        *used.calls.entry(tokens.tier).or_default() += 1;
+        for (sum, audio) in used.audio.iter_mut().zip(tokens.audio) {
+            *sum += u64::from(audio);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! Counts records of unknown kinds, so that a change in a log format does not go unnoticed.
+
+use serde_json::Value;
+
+use crate::engine::SortedMap;
+use crate::problem::plural;
+use crate::table::ImportContext;
+use crate::trace::import::naming;
+
+/// Prefix of a note about something that may change the result.
+#[doc(hidden)]
+pub const WARNING: &str = "warning: ";
+/// Most kinds that a note names.
+const MAX_NAMED: usize = 5;
+
+/// The records of one log that its importer does not know.
+#[derive(Default)]
+pub(super) struct Drift {
+    counts: SortedMap<String, usize>,
+    may_matter: bool,
+}
+
+impl Drift {
+    /// Counts a record that the importer has no use for, unless its kind is in the space-separated list `irrelevant`.
+    pub(super) fn skip(&mut self, kind: &str, record: &Value, irrelevant: &str) {
+        if is_listed(irrelevant, kind) {
+            return;
+        }
+        let kind = if kind.is_empty() { "(no type)".to_owned() } else { naming::id(kind) };
+        *self.counts.entry(kind).or_default() += 1;
+        self.may_matter = self.may_matter || looks_like_work(record);
+    }
+
+    /// Adds a note with the counts, or a warning if a record may hold calls, tools or prompts.
+    pub(super) fn report(&self, file: &str, reading: &mut ImportContext) {
+        if self.counts.is_empty() {
+            return;
+        }
+        let mut kinds: Vec<String> =
+            self.counts.iter().take(MAX_NAMED).map(|(kind, count)| format!("{kind} ({count})")).collect();
+        if self.counts.len() > MAX_NAMED {
+            kinds.push(format!("and {} more", self.counts.len() - MAX_NAMED));
+        }
+        let records = plural(self.counts.values().sum::<usize>(), "record");
+        let note = format!("{file}: ignored {records} of unknown kind: {}", kinds.join(", "));
+        reading.note(if self.may_matter {
+            format!("{WARNING}{note}; the log format may have changed, so calls, tokens or times may be missing")
+        } else {
+            note
+        });
+    }
+}
+
+/// Returns true if a space-separated list contains a word.
+pub(super) fn is_listed(list: &str, word: &str) -> bool {
+    list.split_ascii_whitespace().any(|listed| listed == word)
+}
+
+/// Returns true if a record has a key that is typical of usage, a message or a tool call.
+fn looks_like_work(record: &Value) -> bool {
+    const PARTS: &[&str] = &["token", "usage", "tool", "call", "duration"];
+    let is_telling = |key: &str| {
+        let key = key.to_ascii_lowercase();
+        PARTS.iter().any(|part| key.contains(part)) || is_listed("message role content command changes", &key)
+    };
+    match record {
+        Value::Object(map) => map.iter().any(|(key, value)| is_telling(key) || looks_like_work(value)),
+        Value::Array(list) => list.iter().any(looks_like_work),
+        _ => false,
+    }
+}

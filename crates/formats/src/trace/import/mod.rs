@@ -1,0 +1,73 @@
+//! Importers of recordings in other formats, and the registry that help, docs and tests iterate over.
+
+mod adk;
+mod atif;
+mod chat;
+mod claude_code;
+mod cline;
+mod codex;
+pub(crate) mod copies;
+mod copilot_cli;
+pub mod decompress;
+#[doc(hidden)]
+pub mod drift;
+mod gemini_cli;
+mod importer;
+#[cfg(feature = "recordings")]
+#[doc(hidden)]
+pub mod inspect;
+mod llm_teams;
+pub mod naming;
+mod observations;
+mod opencode;
+mod order;
+mod otlp;
+mod pi;
+mod prune;
+mod reported_usage;
+mod session;
+mod spans;
+mod swe_agent;
+mod table;
+
+pub use importer::{ImportUnit, Importer, connected};
+pub(crate) use table::{ANY_TABLE, WITHOUT_DURATIONS};
+
+#[doc(hidden)]
+pub use crate::compat::paths::trace_import::*;
+#[doc(hidden)]
+pub use crate::table::Head;
+
+/// All importers, by number of users, largest first. Detection takes the first match.
+pub static IMPORTERS: &[&Importer] = &[
+    &claude_code::ROW,
+    &otlp::ROW,
+    &observations::ROW,
+    &codex::ROW,
+    &gemini_cli::ROW,
+    &opencode::ROW,
+    &cline::ROW,
+    &copilot_cli::ROW,
+    &pi::ROW,
+    &swe_agent::ROW,
+    &adk::ROW,
+    &llm_teams::ROW,
+    &table::ROW,
+    #[cfg(feature = "recordings")]
+    &inspect::ROW,
+    &atif::ROW,
+];
+
+/// Returns the importer with a name.
+pub fn find(name: &str) -> Option<&'static Importer> {
+    IMPORTERS.iter().copied().find(|importer| importer.name == name)
+}
+
+/// Returns the files and folders to read along with a file, including those that only its content names.
+pub fn companions(importer: &Importer, head: &Head<'_>) -> Vec<String> {
+    let mut paths = (importer.companions)(head.path);
+    if importer.name == gemini_cli::ROW.name {
+        paths.extend(gemini_cli::subagent_folder(head));
+    }
+    paths
+}

@@ -1,0 +1,63 @@
+//! L6: recorded runs. Every recording and every simulated run becomes a [`Trace`].
+//!
+//! | to | look in |
+//! |---|---|
+//! | replay a recorded run through the engine | [`replay`] |
+//! | turn a framework's recording into a graph of calls | `workflow` |
+//! | read and write the native format | [`native`] |
+//! | read a recording of any format | `read` |
+//! | import other formats | [`import`]: one importer per file or folder, and the registry [`IMPORTERS`](import::IMPORTERS) |
+//! | write other formats | [`export`] |
+
+mod activity;
+pub mod bill;
+mod billed_calls;
+pub mod builder;
+pub mod check;
+mod embeddings;
+pub mod export;
+mod from_run;
+pub mod import;
+mod leads;
+pub mod model;
+mod names;
+pub mod native;
+mod person_time;
+mod quota_reading;
+#[doc(hidden)]
+pub mod read;
+pub mod replay;
+mod run_events;
+mod run_files;
+mod run_steps;
+mod run_times;
+mod span_tree;
+pub mod summary;
+pub(crate) mod usage;
+mod vocabulary;
+mod work;
+#[doc(hidden)]
+pub mod workflow;
+
+pub use activity::{AgentActivity, AgentLifetime, time_split};
+pub use bill::Bill;
+#[doc(hidden)]
+pub use billed_calls::{BilledCalls, ModelUse};
+pub use builder::Builder;
+pub use from_run::RunFacts;
+pub use leads::Leadership;
+pub use model::{
+    Class, Extra, FileUse, Header, Name, Names, Operation, Outcome, Quality, TaskNote, TaskNoteKind, Trace, TraceAgent,
+    TraceSource, TraceStep, TraceTask, TraceTest, Usage,
+};
+pub use person_time::time_for_persons;
+#[doc(hidden)]
+pub use quota_reading::QuotaReading;
+pub use summary::TraceSummary;
+#[doc(hidden)]
+pub use usage::ServiceTier;
+pub use usage::TokenUsage;
+pub use work::{RecordedWork, work_of};
+
+#[doc(hidden)]
+pub use crate::compat::paths::trace::*;

@@ -1,0 +1,36 @@
+//! What a provider reported with a call about the usage windows of a subscription.
+
+use serde_json::{Value, json};
+
+use crate::trace::model::TraceStep;
+
+/// Step key for a list of `[Unix time, window minutes, used percent, Unix time of the reset or null]`.
+const KEY: &str = "x.quota";
+
+/// The state of one window after a call. Times are Unix seconds, so that the readings of several logs can be merged.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct QuotaReading {
+    pub at: f64,
+    pub minutes: f64,
+    pub used_percent: f64,
+    pub resets_at: Option<f64>,
+}
+
+impl TraceStep {
+    #[doc(hidden)]
+    pub fn quota_readings(&self) -> impl Iterator<Item = QuotaReading> {
+        let rows = self.more().extra.get(KEY).and_then(Value::as_array).into_iter().flatten();
+        rows.filter_map(|row| {
+            let [at, minutes, used_percent, resets_at] = [0, 1, 2, 3].map(|index| row[index].as_f64());
+            Some(QuotaReading { at: at?, minutes: minutes?, used_percent: used_percent?, resets_at })
+        })
+    }
+
+    pub(crate) fn set_quota_readings(&mut self, readings: &[QuotaReading]) {
+        if !readings.is_empty() {
+            let rows = readings.iter().map(|it| json!([it.at, it.minutes, it.used_percent, it.resets_at]));
+            self.more_mut().extra.set(KEY, rows.collect::<Value>());
+        }
+    }
+}

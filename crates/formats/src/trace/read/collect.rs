@@ -1,0 +1,102 @@
+//! What is known only from all runs together: copied history and duplicates. It also gathers notes and problems.
+
+use crate::engine::{SortedSet, Time};
+use crate::problem::Problems;
+use crate::trace::import::copies::SeenCalls;
+use crate::trace::import::drift::WARNING;
+use crate::trace::model::Trace;
+use crate::trace::read::discover::TraceInputs;
+use crate::trace::read::error::ReadError;
+use crate::trace::read::import::Imported;
+
+/// Report of the files that were read.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Intake {
+    /// Problems of the runs that were skipped.
+    pub skipped: Problems,
+    /// Number of runs, files or lines with problems.
+    pub bad: usize,
+    /// Format of each file, and the evidence for it.
+    pub formats: Vec<String>,
+    /// Notes of the importers, and the warnings that the traces store.
+    pub notes: Vec<String>,
+}
+
+/// Sees the runs in order, and lets the valid ones pass.
+#[doc(hidden)]
+pub struct Collector {
+    /// The paths that the user gave.
+    name: String,
+    skips_bad: bool,
+    history: SeenCalls,
+    intake: Intake,
+    /// Name, steps and end of every trace, to find duplicates.
+    seen: SortedSet<(String, usize, Time)>,
+}
+
+impl Collector {
+    #[doc(hidden)]
+    pub fn new(inputs: &TraceInputs, skips_bad: bool) -> Collector {
+        let intake = Intake { formats: inputs.formats.clone(), notes: inputs.notes.clone(), ..Intake::default() };
+        Collector {
+            name: inputs.name.clone(),
+            skips_bad,
+            history: SeenCalls::default(),
+            intake,
+            seen: SortedSet::new(),
+        }
+    }
+
+    /// Returns the valid runs of a unit, without the calls that earlier runs contain.
+    #[doc(hidden)]
+    pub fn admit_imported(&mut self, Imported { traces, context }: Imported) -> Vec<Trace> {
+        let has_problems = !context.problems.is_empty();
+        self.intake.bad += context.problems.list().len() + context.problems.more();
+        self.intake.skipped.append(context.problems);
+        self.intake.notes.extend(context.notes);
+        if has_problems && !self.skips_bad {
+            return Vec::new();
+        }
+        let admit = |trace: Result<Trace, Problems>| {
+            let own = trace.map(|trace| self.history.admit(trace, false, &mut self.intake.notes)).transpose()?;
+            self.admit(own)
+        };
+        traces.into_iter().filter_map(admit).collect()
+    }
+
+    /// Returns a run if it is valid.
+    #[doc(hidden)]
+    pub fn admit(&mut self, trace: Result<Trace, Problems>) -> Option<Trace> {
+        let trace = match trace {
+            Ok(trace) => trace,
+            Err(problems) => {
+                self.intake.bad += 1;
+                self.intake.skipped.append(problems);
+                return None;
+            }
+        };
+        self.intake.notes.extend(trace.header.warnings().map(|warning| format!("{WARNING}{warning}")));
+        let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
+        let name = &trace.header.trace;
+        if !self.seen.insert((name.clone(), trace.steps.len(), end)) {
+            let note = format!("{name} occurs twice with the same steps and end time; both copies are counted");
+            self.intake.notes.push(note);
+        }
+        Some(trace)
+    }
+
+    /// Returns the report, with each note once. It is an error if there is no run, or a problem that may not be skipped.
+    #[doc(hidden)]
+    pub fn finish(self) -> Result<Intake, ReadError> {
+        let (mut intake, mut known) = (self.intake, SortedSet::new());
+        intake.notes.retain(|note| known.insert(note.clone()));
+        if !intake.skipped.is_empty() && !self.skips_bad {
+            return Err(ReadError::Invalid(intake.skipped));
+        }
+        if self.seen.is_empty() && intake.skipped.is_empty() {
+            return Err(ReadError::with_notes(format!("{}: no recorded runs found", self.name), &intake.notes));
+        }
+        Ok(intake)
+    }
+}

@@ -1,0 +1,318 @@
+//! Trace files in the given paths: their formats, and the files that belong together.
+
+use std::path::{Path, PathBuf};
+
+use crate::engine::{SortedMap, SortedSet};
+use crate::problem::plural;
+use crate::table::{RowSubject, inner_extension};
+use crate::trace::import::{self, IMPORTERS, ImportUnit, Importer, WITHOUT_DURATIONS};
+use crate::trace::read::error::ReadError;
+use crate::trace::read::evidence::is_hidden;
+use crate::trace::read::file_ends::FileEnds;
+use crate::trace::read::import::ImportOptions;
+use crate::trace::read::source::{Entry, Source};
+
+/// The importer that `--columns` is for.
+const TABLE: &str = "table";
+/// Most skipped files that a note names.
+const MAX_NAMED: usize = 3;
+/// Maximum bytes of files that are read together because they have runs in common.
+const MAX_JOINED: u64 = 512 << 20;
+/// Maximum files of a folder.
+const MAX_FILES: usize = 100_000;
+
+/// Trace file of brooks, or files that an importer reads together.
+#[doc(hidden)]
+pub enum TraceInput {
+    Native(String),
+    Foreign(&'static Importer, ImportUnit),
+}
+
+impl TraceInput {
+    #[doc(hidden)]
+    pub fn paths(&self) -> &[String] {
+        match self {
+            TraceInput::Native(path) => std::slice::from_ref(path),
+            TraceInput::Foreign(_, unit) => &unit.paths,
+        }
+    }
+}
+
+/// Trace files in order of their names.
+#[doc(hidden)]
+pub struct TraceInputs {
+    pub files: Vec<TraceInput>,
+    /// The paths that were given.
+    pub(super) name: String,
+    /// Inferred formats with their evidence.
+    pub(super) formats: Vec<String>,
+    /// Notes on the files that are not read.
+    pub(super) notes: Vec<String>,
+}
+
+/// Finds the trace files of the given paths.
+///
+/// # Errors
+///
+/// A given file of unknown format, a folder without recorded runs, or an unreadable path.
+#[doc(hidden)]
+pub fn discover(source: &dyn Source, paths: &[PathBuf], options: &ImportOptions) -> Result<TraceInputs, ReadError> {
+    let mut search = Search { source, options, found: Found::default() };
+    for path in paths {
+        search.add(path)?;
+    }
+    let names: Vec<_> = paths.iter().map(|path| path.to_string_lossy()).collect();
+    Ok(search.finish(names.join(", ")))
+}
+
+/// Search for trace files.
+struct Search<'a> {
+    source: &'a dyn Source,
+    options: &'a ImportOptions,
+    found: Found,
+}
+
+#[derive(Default)]
+struct Found {
+    native: Vec<String>,
+    /// Files by the index of their importer.
+    foreign: SortedMap<usize, Vec<String>>,
+    /// Entries of folders that are not read, by reason.
+    skipped: SortedMap<&'static str, SortedSet<PathBuf>>,
+    notes: Vec<String>,
+    /// Marks of the files of formats in which files continue each other.
+    marks: SortedMap<String, Vec<u64>>,
+    formats: Vec<String>,
+    /// Logs without durations that were found in folders.
+    untimed: SortedSet<String>,
+}
+
+impl Found {
+    /// Skips the logs without durations that lie beside other recordings, whose calls they usually repeat.
+    fn skip_summaries(&mut self) {
+        let untimed = std::mem::take(&mut self.untimed);
+        if self.native.is_empty() && self.foreign.values().flatten().all(|path| untimed.contains(path)) {
+            return;
+        }
+        self.foreign.values_mut().for_each(|paths| paths.retain(|path| !untimed.contains(path)));
+        self.formats.retain(|line| line.split_once(" is read as ").is_none_or(|(path, _)| !untimed.contains(path)));
+        for path in untimed {
+            self.skip("no durations, unlike the other recordings", path.into());
+        }
+    }
+
+    fn skip(&mut self, reason: &'static str, path: PathBuf) {
+        self.skipped.entry(reason).or_default().insert(path);
+    }
+}
+
+impl Search<'_> {
+    fn add(&mut self, path: &Path) -> Result<(), ReadError> {
+        let is_folder = self.source.entry(path).map_err(|error| ReadError::io(path, error))? == Entry::Folder;
+        let mut files = Vec::new();
+        if is_folder {
+            self.walk(path, &mut files)?;
+            let all = files.len();
+            files.retain(|file| !self.source.is_output(file));
+            if files.len() < all {
+                let written = plural(all - files.len(), "file");
+                self.found.formats.push(format!("{}: {written} of the output not read", path.display()));
+            }
+        } else {
+            files.push(path.to_owned());
+        }
+        let mut recognized = 0;
+        for file in &files {
+            let (name, ends) = (file.to_string_lossy(), self.ends(file)?);
+            match ends.export_hint(&name) {
+                Some(hint) if is_folder => self.found.notes.push(hint),
+                Some(hint) => return Err(ReadError::Refused(hint)),
+                None if self.add_file(&name, &ends, !is_folder)? => recognized += 1,
+                None if is_folder => self.found.skip("unknown format", file.clone()),
+                None => return Err(self.unknown(&name, &ends)),
+            }
+        }
+        if recognized == 0 {
+            let message =
+                format!("{}: no recorded runs in this folder (files checked: {})", path.display(), files.len());
+            return Err(ReadError::with_notes(message, &self.found.notes));
+        }
+        Ok(())
+    }
+
+    fn ends(&self, file: &Path) -> Result<FileEnds, ReadError> {
+        FileEnds::read(self.source, file).map_err(|error| ReadError::io(file, error))
+    }
+
+    /// Adds a file. Returns false if its format is unknown.
+    fn add_file(&mut self, name: &str, ends: &FileEnds, is_explicit: bool) -> Result<bool, ReadError> {
+        if ends.is_native(name) {
+            if is_explicit {
+                self.note_unused_columns(name, "a brooks trace");
+            }
+            self.found.native.push(name.to_owned());
+            return Ok(true);
+        }
+        let Some(index) = self.format_of(name, ends, is_explicit) else { return Ok(false) };
+        self.add_foreign(index, name, ends);
+        if is_explicit {
+            let mut files = Vec::new();
+            for companion in import::companions(IMPORTERS[index], &ends.head(name)).into_iter().map(PathBuf::from) {
+                match self.source.entry(&companion) {
+                    Ok(Entry::Folder) => self.walk(&companion, &mut files)?,
+                    Ok(_) => files.push(companion),
+                    Err(_) => {}
+                }
+            }
+            for file in files {
+                self.add_foreign(index, &file.to_string_lossy(), &self.ends(&file)?);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Returns the index of the importer for a file.
+    fn format_of(&mut self, name: &str, ends: &FileEnds, is_explicit: bool) -> Option<usize> {
+        let index_of = |wanted: &str| IMPORTERS.iter().position(|importer| importer.name == wanted);
+        if let Some(wanted) = self.options.importer {
+            return index_of(wanted.name);
+        }
+        let has_columns = !self.options.columns.is_empty();
+        let is_table = is_explicit || matches!(inner_extension(name).as_str(), "csv" | "tsv" | "xlsx" | "parquet");
+        let by_option = || index_of(TABLE).filter(|_| has_columns && is_table).zip(Some("--columns is given"));
+        let (index, why) = ends.detect(name).or_else(by_option)?;
+        let format = IMPORTERS[index].name;
+        if format == TABLE && !has_columns && ends.row_subject(name).is_some_and(|rows| rows.is_trace_list()) {
+            return None;
+        }
+        if why == WITHOUT_DURATIONS && !is_explicit && !has_columns {
+            self.found.untimed.insert(name.to_owned());
+        }
+        if is_explicit && ![TABLE, "observations"].contains(&format) {
+            self.note_unused_columns(name, format);
+        }
+        self.found.formats.push(format!("{name} is read as {format}: {why}"));
+        Some(index)
+    }
+
+    fn note_unused_columns(&mut self, name: &str, format: &str) {
+        if self.options.columns.iter().any(|(field, _)| field != "as") {
+            let note = format!("{name}: --columns applies to the format {TABLE}, and this is read as {format}");
+            self.found.notes.push(note);
+        }
+    }
+
+    fn add_foreign(&mut self, importer: usize, name: &str, ends: &FileEnds) {
+        self.found.marks.insert(name.to_owned(), (IMPORTERS[importer].marks)(&ends.head(name)));
+        self.found.foreign.entry(importer).or_default().push(name.to_owned());
+    }
+
+    /// Collects the files below a folder, except hidden ones and pipes.
+    fn walk(&mut self, folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), ReadError> {
+        let mut entries = self.source.list(folder).map_err(|error| ReadError::io(folder, error))?;
+        entries.sort_unstable_by(|a, b| a.0.cmp(&b.0));
+        for (path, entry) in entries {
+            match entry {
+                _ if is_hidden(&path) => self.found.skip("hidden", path),
+                Entry::Folder => self.walk(&path, files)?,
+                Entry::File(_) => files.push(path),
+                Entry::Other => self.found.skip("not a regular file", path),
+            }
+            if files.len() > MAX_FILES {
+                let message = format!("{}: more than {MAX_FILES} files; pass the folder of the runs", folder.display());
+                return Err(ReadError::Refused(message));
+            }
+        }
+        Ok(())
+    }
+
+    /// Explains why no importer reads a file.
+    fn unknown(&self, name: &str, ends: &FileEnds) -> ReadError {
+        if self.source.entry(Path::new(name)).is_ok_and(|entry| entry == Entry::File(0)) {
+            return ReadError::Refused(format!("{name}: unknown format, because the file is empty"));
+        }
+        let formats: Vec<&str> = IMPORTERS.iter().map(|importer| importer.name).collect();
+        let formats = format!("supported formats (see `brooks list importers`): {}", formats.join(", "));
+        let nearest = ends.nearest();
+        ReadError::Refused(match (ends.row_subject(name), nearest) {
+            (Some(rows @ RowSubject::Traces(_)), Some(nearest)) if ends.is_json() && !rows.is_trace_list() => {
+                format!("{name}: {}\n  {nearest}", rows.refusal())
+            }
+            (Some(rows @ RowSubject::Traces(_)), _) => format!("{name}: {}", rows.refusal()),
+            (Some(rows), _) if ends.is_json() => format!("{name}: unknown format; {}\n  {formats}", rows.refusal()),
+            (Some(rows), _) => format!("{name}: unknown format; {}", rows.refusal()),
+            (None, Some(nearest)) => format!("{name}: unknown format; {nearest}\n  {formats}"),
+            (None, None) => {
+                format!("{name}: unknown format; {formats}\n  for any other table, use --columns start=NAME,end=NAME")
+            }
+        })
+    }
+
+    /// Groups the files into units.
+    fn finish(mut self, name: String) -> TraceInputs {
+        self.found.skip_summaries();
+        let Found { mut native, foreign, mut skipped, mut notes, marks, formats, .. } = self.found;
+        native.sort();
+        native.dedup();
+        let mut files: Vec<TraceInput> = native.into_iter().map(TraceInput::Native).collect();
+        for (index, mut paths) in foreign {
+            let importer = IMPORTERS[index];
+            paths.sort();
+            paths.dedup();
+            let units = joined(self.source, (importer.units)(&paths), &marks, &mut notes);
+            let used: SortedSet<&String> = units.iter().flat_map(|unit| &unit.paths).collect();
+            for path in paths.iter().filter(|path| !used.contains(path)) {
+                skipped.entry("not part of a run").or_default().insert(path.into());
+            }
+            files.extend(units.into_iter().map(|unit| TraceInput::Foreign(importer, unit)));
+        }
+        for (reason, paths) in &skipped {
+            let named = if self.options.is_verbose { paths.len() } else { MAX_NAMED };
+            let names: Vec<_> = paths.iter().take(named).map(|path| path.to_string_lossy()).collect();
+            let more = if paths.len() > named { ", .. (-v lists all)" } else { "" };
+            notes.push(format!("skipped {} ({reason}): {}{more}", plural(paths.len(), "file"), names.join(", ")));
+        }
+        TraceInputs { files, name, formats, notes }
+    }
+}
+
+/// Joins the units whose files have a common mark, up to [`MAX_JOINED`] bytes.
+fn joined(
+    source: &dyn Source,
+    units: Vec<ImportUnit>,
+    marks: &SortedMap<String, Vec<u64>>,
+    notes: &mut Vec<String>,
+) -> Vec<ImportUnit> {
+    let of_unit = |unit: &ImportUnit| unit.paths.iter().filter_map(|path| marks.get(path)).flatten().copied().collect();
+    let all: Vec<Vec<u64>> = units.iter().map(of_unit).collect();
+    let mut joined: Vec<(ImportUnit, u64)> = Vec::new();
+    let mut latest: SortedMap<usize, usize> = SortedMap::new();
+    for (unit, group) in units.into_iter().zip(import::connected(&all)) {
+        let size = unpacked_size(source, &unit.paths);
+        let known = latest.get(&group).and_then(|&index| joined.get_mut(index));
+        if let Some((known, whole)) = known {
+            if *whole + size <= MAX_JOINED {
+                known.paths.extend(unit.paths);
+                *whole += size;
+                continue;
+            }
+            let path = unit.paths.first().map_or("", String::as_str);
+            notes.push(format!(
+                "{path} is read separately from other files of the same runs, because together they are too large"
+            ));
+        }
+        latest.insert(group, joined.len());
+        joined.push((unit, size));
+    }
+    joined.into_iter().map(|(unit, _)| unit).collect()
+}
+
+/// Returns the estimated size of some files after decompression.
+#[doc(hidden)]
+pub fn unpacked_size(source: &dyn Source, paths: &[String]) -> u64 {
+    let size = |path: &Path| {
+        let is_packed = path.extension().is_some_and(|end| end == "gz" || end == "zst");
+        source.size(path) * if is_packed { 16 } else { 1 }
+    };
+    paths.iter().map(Path::new).map(size).sum()
+}

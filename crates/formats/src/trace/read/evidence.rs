@@ -1,0 +1,84 @@
+//! How sure it is that a path holds recorded runs.
+
+use std::path::{Path, PathBuf};
+
+use crate::table::answers::is_answer_table;
+use crate::table::{RowSubject, names_of};
+use crate::trace::import::{ANY_TABLE, WITHOUT_DURATIONS};
+use crate::trace::read::file_ends::FileEnds;
+use crate::trace::read::source::{Entry, Source};
+
+/// Files of a folder that are examined to see whether it holds recordings.
+const MAX_EXAMINED: usize = 20;
+/// Levels of folders that are searched for those files. Codex keeps its logs by year, month and day.
+const MAX_DEPTH: usize = 4;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Evidence {
+    None,
+    /// A folder or a table with times, which may be a plan too.
+    Ambiguous,
+    Certain,
+}
+
+impl Evidence {
+    /// Examines the first and last bytes of a file, or of the first files of a folder.
+    #[doc(hidden)]
+    pub fn of(source: &dyn Source, path: &Path) -> Evidence {
+        match source.entry(path) {
+            Ok(Entry::File(_)) => Evidence::of_file(source, path),
+            Ok(Entry::Folder)
+                if first_files(source, path).iter().any(|it| Evidence::of_file(source, it) == Evidence::Certain) =>
+            {
+                Evidence::Ambiguous
+            }
+            _ => Evidence::None,
+        }
+    }
+
+    fn of_file(source: &dyn Source, path: &Path) -> Evidence {
+        let (Ok(ends), name) = (FileEnds::read(source, path), path.to_string_lossy()) else { return Evidence::None };
+        if ends.is_native(&name) {
+            return Evidence::Certain;
+        }
+        let head = ends.head(&name);
+        let are_calls = || matches!(ends.row_subject(&name), Some(RowSubject::Calls(_)));
+        match ends.detect(&name).map(|(_, why)| why) {
+            None => Evidence::None,
+            Some(WITHOUT_DURATIONS) if is_answer_table(&head) || !are_calls() => Evidence::None,
+            Some(why) if ANY_TABLE.contains(&why) && is_answer_table(&head) => Evidence::None,
+            Some(why) if ANY_TABLE.contains(&why) => {
+                let has_tokens = names_of(&head).iter().any(|column| column.to_lowercase().contains("token"));
+                if has_tokens || are_calls() { Evidence::Certain } else { Evidence::Ambiguous }
+            }
+            Some(_) => Evidence::Certain,
+        }
+    }
+}
+
+/// Returns the first files of a folder or, if it holds only folders and notes, of the nearest level that has files.
+fn first_files(source: &dyn Source, folder: &Path) -> Vec<PathBuf> {
+    let mut folders = vec![folder.to_owned()];
+    for _ in 0..MAX_DEPTH {
+        let entries = folders.iter().take(MAX_EXAMINED).filter_map(|folder| source.list(folder).ok()).flatten();
+        let mut entries: Vec<_> = entries.filter(|(path, _)| !is_hidden(path)).collect();
+        entries.sort_unstable_by(|a, b| a.0.cmp(&b.0));
+        let files = entries.iter().filter(|(path, entry)| matches!(entry, Entry::File(_)) && !is_note(path));
+        let files: Vec<PathBuf> = files.take(MAX_EXAMINED).map(|(path, _)| path.clone()).collect();
+        if !files.is_empty() {
+            return files;
+        }
+        folders = entries.into_iter().map(|(path, _)| path).collect();
+    }
+    Vec::new()
+}
+
+fn is_note(path: &Path) -> bool {
+    let stem = path.file_stem().unwrap_or_default();
+    ["readme", "license", "notice", "source", "notes"].iter().any(|name| stem.eq_ignore_ascii_case(name))
+}
+
+pub(super) fn is_hidden(path: &Path) -> bool {
+    path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'))
+}

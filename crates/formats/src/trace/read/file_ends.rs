@@ -1,0 +1,159 @@
+//! Format detection from the first and last bytes of a file.
+
+use std::io::{self, BufRead, Read};
+use std::path::Path;
+
+use crate::engine::SortedSet;
+use crate::table::encoding::ByteOrder;
+use crate::table::json::MAX_LINE;
+use crate::table::{Head, RowSubject, TableFormat, names_of};
+use crate::trace::import::{IMPORTERS, Importer};
+use crate::trace::read::import::text;
+use crate::trace::read::source::Source;
+
+/// Bytes at both ends of a file from which its format is inferred.
+const HEAD: usize = 64 << 10;
+/// Bytes for a second attempt on JSON that no importer recognizes.
+const LONG_HEAD: usize = 4 << 20;
+/// Bytes of a JSON string that matter for detection.
+const MAX_STRING: usize = 4096;
+
+/// First and last bytes of a file, in UTF-8; the first ones decompressed.
+#[doc(hidden)]
+pub struct FileEnds {
+    start: Vec<u8>,
+    end: Vec<u8>,
+}
+
+impl FileEnds {
+    #[doc(hidden)]
+    pub fn read(source: &dyn Source, path: &Path) -> io::Result<FileEnds> {
+        let stream = || text(source.peek(path, 0)?);
+        let mut start = Vec::with_capacity(HEAD);
+        // The importer reports a damaged file.
+        let _ = stream()?.take(HEAD as u64).read_to_end(&mut start);
+        let (mut mark, mut end) = (Vec::new(), Vec::with_capacity(HEAD));
+        source.peek(path, 0)?.take(2).read_to_end(&mut mark)?;
+        // Whole units of UTF-16 from an even position on.
+        let offset = source.size(path).saturating_sub(HEAD as u64).next_multiple_of(2);
+        source.peek(path, offset)?.take(HEAD as u64).read_to_end(&mut end)?;
+        if let Some(order) = ByteOrder::marked(&mark) {
+            end = order.to_utf8(&end);
+        }
+        let mut ends = FileEnds { start, end };
+        if ends.start.len() == HEAD && matches!(ends.start.trim_ascii_start().first(), Some(b'{' | b'[')) {
+            // A long prompt or a long first record can hide the keys that identify the format and the session.
+            if memchr::memchr_iter(b'\n', &ends.start).nth(3).is_none() {
+                ends.start = shorten_strings(stream()?, HEAD);
+            }
+            let name = path.to_string_lossy();
+            if !ends.is_native(&name) && ends.detect(&name).is_none() {
+                ends.start = shorten_strings(stream()?, LONG_HEAD);
+            }
+        }
+        Ok(ends)
+    }
+
+    pub(super) fn head<'a>(&'a self, path: &'a str) -> Head<'a> {
+        Head { path, start: &self.start, end: &self.end }
+    }
+
+    /// Returns instructions for a database of opencode, which brooks reads only through its exports.
+    pub(super) fn export_hint(&self, name: &str) -> Option<String> {
+        let is_database = self.start.starts_with(b"SQLite format 3") && name.contains("opencode");
+        (is_database || name.ends_with("opencode.db")).then(|| {
+            format!(
+                "{name}: cannot read opencode's database; find the session with `opencode session list`, then run \
+                 `opencode export SESSION > session.json` (opencode 2: `opencode session export SESSION`)"
+            )
+        })
+    }
+
+    /// Returns true if the importer with this name recognizes the file.
+    #[doc(hidden)]
+    pub fn has_format(&self, path: &str, format: &str) -> bool {
+        IMPORTERS.iter().any(|importer| importer.name == format && (importer.sniff)(&self.head(path)).is_some())
+    }
+
+    pub(super) fn is_json(&self) -> bool {
+        TableFormat::infer(&self.start) == TableFormat::Json
+    }
+
+    /// Says what the rows are, if the file is a log. The rows of JSON may lie at any depth.
+    pub(super) fn row_subject(&self, path: &str) -> Option<RowSubject> {
+        if !self.is_json() {
+            return RowSubject::of(&names_of(&self.head(path)));
+        }
+        let start = String::from_utf8_lossy(&self.start[..self.start.len().min(HEAD)]);
+        let parts: Vec<&str> = start.split('"').collect();
+        let keys = parts.windows(2).filter(|pair| pair[1].trim_start().starts_with(':'));
+        let keys: SortedSet<&str> = keys.map(|pair| pair[0].trim_end_matches('\\')).collect();
+        RowSubject::of(&keys.into_iter().map(str::to_owned).collect::<Vec<_>>())
+    }
+
+    pub(super) fn is_native(&self, path: &str) -> bool {
+        if path.contains(".steps.jsonl") {
+            return true;
+        }
+        let line = self.start.split(|&byte| byte == b'\n').find(|line| !line.trim_ascii().is_empty());
+        line.is_some_and(|line| {
+            let text = String::from_utf8_lossy(line);
+            // Only as a value: the OpenTelemetry export has a key of that name.
+            let value = |rest: &str| rest.trim_start().strip_prefix(':').map(|rest| rest.trim_start().to_owned());
+            let is_schema = |rest: &str| value(rest).is_some_and(|value| value.starts_with("\"brooks.trace\""));
+            text.split("\"schema\"").skip(1).any(is_schema) || text.trim_start().starts_with("{\"record\":")
+        })
+    }
+
+    /// Describes the format with which the file has most keys in common; none without any.
+    pub(super) fn nearest(&self) -> Option<String> {
+        let line = self.start.split(|&byte| byte == b'\n').next().unwrap_or_default();
+        if !self.is_json() && line.iter().any(|byte| b",;\t".contains(byte)) {
+            let text = String::from_utf8_lossy(line);
+            let is_number = |cell: &&str| cell.trim().parse::<f64>().is_ok_and(f64::is_finite);
+            if text.split([',', ';', '\t']).filter(is_number).count() > 1 {
+                let advice =
+                    "add a line that names the columns, such as start,model,input_tokens,output_tokens,duration_ms";
+                return Some(format!(
+                    "it looks like a table, but its first line has values instead of names; {advice}"
+                ));
+            }
+            let needed = "its time columns were not recognized";
+            return Some(format!("it looks like a table, but {needed} (use --columns start=NAME,end=NAME)"));
+        }
+        let has = |key: &&&str| {
+            let quoted = format!("\"{key}\"");
+            self.start.windows(quoted.len()).any(|window| window == quoted.as_bytes())
+        };
+        let shared =
+            |importer: &&&Importer| importer.keys.iter().filter(has).count() * 100 / importer.keys.len().max(1);
+        // `max_by_key` returns the last of equal counts, and the first importer has the most users.
+        let best = IMPORTERS.iter().rev().max_by_key(shared).filter(|best| shared(best) > 0)?;
+        let (there, missing): (Vec<&&str>, Vec<&&str>) = best.keys.iter().partition(|key| has(key));
+        let list = |keys: Vec<&&str>| keys.into_iter().copied().collect::<Vec<_>>().join(", ");
+        let missing =
+            if missing.is_empty() { "its values differ".to_owned() } else { format!("it lacks {}", list(missing)) };
+        Some(format!("the closest match is {}: the file has {}, but {missing}", best.name, list(there)))
+    }
+
+    /// Returns the index of the importer that recognizes the file, and its evidence.
+    pub(super) fn detect(&self, path: &str) -> Option<(usize, &'static str)> {
+        let head = self.head(path);
+        IMPORTERS.iter().enumerate().find_map(|(index, importer)| Some((index, (importer.sniff)(&head)?)))
+    }
+}
+
+/// Returns the first `limit` bytes of JSON after cutting its long strings short.
+fn shorten_strings(json: Box<dyn BufRead + '_>, limit: usize) -> Vec<u8> {
+    let (mut in_string, mut is_escaped, mut length) = (false, false, 0);
+    let keep = |&byte: &u8| {
+        if byte == b'"' && !is_escaped || byte == b'\n' {
+            (in_string, length) = (byte == b'"' && !in_string, 0);
+        }
+        // Neither an escape nor a character is cut in two.
+        length += usize::from(in_string && !is_escaped && byte & 0xc0 != 0x80);
+        is_escaped = byte == b'\\' && !is_escaped;
+        length <= MAX_STRING
+    };
+    json.take(2 * MAX_LINE as u64).bytes().map_while(Result::ok).filter(keep).take(limit).collect()
+}

@@ -1,0 +1,136 @@
+//! From files to checked traces: streams for the native format, and whole files for importers.
+
+use std::io::{BufRead, BufReader, Read};
+use std::path::Path;
+
+use crate::problem::{Problem, Problems};
+use crate::table::commas::DecimalMark;
+use crate::table::encoding::{ByteOrder, Utf16Source, unmarked_file};
+use crate::table::{ColumnMap, ImportContext, SourceFile};
+use crate::trace::import::{ImportUnit, Importer, decompress};
+use crate::trace::model::Trace;
+use crate::trace::read::error::ReadError;
+use crate::trace::read::source::Source;
+use crate::trace::{check, native};
+
+/// Maximum bytes of a unit of files: importers read them whole.
+const MAX_BYTES: usize = 1 << 30;
+const BUFFER: usize = 1 << 16;
+
+/// What the user has said about the files.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct ImportOptions {
+    /// The format of all files; `None` to detect it.
+    pub(crate) importer: Option<&'static Importer>,
+    pub(crate) columns: ColumnMap,
+    pub(crate) decimal: Option<DecimalMark>,
+    /// Computes the checksums of source files. They take longer than the import, so only traces that are written have them.
+    pub(crate) checksum: Option<fn(&[u8]) -> String>,
+    /// True to name every file that is skipped.
+    pub(crate) is_verbose: bool,
+}
+
+/// The checked traces of a unit of files, with its problems and notes.
+#[doc(hidden)]
+pub struct Imported {
+    pub(super) traces: Vec<Result<Trace, Problems>>,
+    pub(super) context: ImportContext,
+}
+
+/// Returns the text of a file as a stream: it decompresses zstd and gzip, and converts marked UTF-16.
+pub(super) fn text<'a>(file: Box<dyn Read + 'a>) -> std::io::Result<Box<dyn BufRead + 'a>> {
+    let mut file = BufReader::with_capacity(BUFFER, file);
+    let magic = file.fill_buf()?;
+    let mut text: Box<dyn BufRead + 'a> = if decompress::is_zstd(magic) {
+        Box::new(BufReader::with_capacity(BUFFER, zstd_decoder(file)?))
+    } else if magic.starts_with(&[0x1f, 0x8b]) {
+        Box::new(BufReader::with_capacity(BUFFER, flate2::bufread::MultiGzDecoder::new(file)))
+    } else {
+        Box::new(file)
+    };
+    // The reader of the stream reports damaged data.
+    let start = text.fill_buf().unwrap_or_default();
+    if let Some(order) = ByteOrder::marked(start) {
+        return Ok(Box::new(BufReader::with_capacity(BUFFER, Utf16Source::new(text, order))));
+    }
+    let mark = if start.starts_with(b"\xef\xbb\xbf") { 3 } else { 0 };
+    text.consume(mark);
+    Ok(text)
+}
+
+#[cfg(feature = "recordings")]
+fn zstd_decoder(file: impl BufRead) -> std::io::Result<impl Read> {
+    zstd::stream::read::Decoder::with_buffer(file)
+}
+
+#[cfg(not(feature = "recordings"))]
+fn zstd_decoder(_: impl BufRead) -> std::io::Result<std::io::Empty> {
+    Err(std::io::Error::other(decompress::NO_ZSTD))
+}
+
+/// Reads the runs of a file in the native format one by one.
+#[doc(hidden)]
+pub fn native_runs<'a>(source: &'a dyn Source, path: &str) -> Result<native::Reader<Box<dyn BufRead + 'a>>, ReadError> {
+    let file = source.open(Path::new(path)).and_then(text).map_err(|error| ReadError::io(path, error))?;
+    Ok(native::read(path, file))
+}
+
+/// Imports the traces of files that belong together.
+#[doc(hidden)]
+pub fn import(
+    source: &dyn Source,
+    importer: &Importer,
+    unit: &ImportUnit,
+    options: &ImportOptions,
+) -> Result<Imported, ReadError> {
+    let mut context =
+        ImportContext { columns: options.columns.clone(), decimal: options.decimal, ..ImportContext::default() };
+    let (mut files, mut sums, mut room) = (Vec::new(), Vec::new(), MAX_BYTES);
+    for path in &unit.paths {
+        let mut bytes = Vec::with_capacity(source.size(Path::new(path)).min(room as u64) as usize + 1);
+        let read = source.open(Path::new(path)).and_then(|file| file.take(room as u64 + 1).read_to_end(&mut bytes));
+        if read.map_err(|error| ReadError::io(path, error))? > room {
+            context.bad(path, 0, "", "too large", "at most 1 GiB for all files of a run");
+            return Ok(Imported { traces: Vec::new(), context });
+        }
+        sums.extend(options.checksum.map(|checksum| (stored_path(path, unit), checksum(&bytes))));
+        match decompress::decompress(path, bytes, room) {
+            Ok(bytes) => {
+                room -= bytes.len().min(room);
+                files.push(SourceFile { path: path.clone(), bytes: unmarked_file(bytes) });
+            }
+            Err(message) => context.bad(path, 0, "", message, "an undamaged file"),
+        }
+    }
+    let mut traces = (importer.read)(&files, &mut context);
+    drop(files);
+    for trace in &mut traces {
+        trace.header.source.files.clone_from(&sums);
+    }
+    Ok(Imported { traces: traces.into_iter().map(|trace| checked(trace, unit)).collect(), context })
+}
+
+fn checked(trace: Trace, unit: &ImportUnit) -> Result<Trace, Problems> {
+    let file = unit.paths.first().map_or("", String::as_str);
+    let mut problems = Problems::default();
+    check::check(&trace, |fault| {
+        let path = match fault.step.and_then(|index| trace.steps.get(index)) {
+            Some(step) => format!("{}: step {:?}: {}", trace.header.trace, step.id, fault.problem.path),
+            None => format!("{}: {}", trace.header.trace, fault.problem.path),
+        };
+        problems.push(Problem { file: file.to_owned(), path, ..fault.problem });
+    });
+    problems.or(trace)
+}
+
+/// Returns the path that a copy records. A copy may be committed, so an absolute path loses the folder of the main file.
+fn stored_path(path: &str, unit: &ImportUnit) -> String {
+    let whole = Path::new(path);
+    if whole.is_relative() {
+        return path.to_owned();
+    }
+    let folder = unit.paths.first().and_then(|main| Path::new(main).parent());
+    let below = folder.and_then(|folder| whole.strip_prefix(folder).ok()).map(Path::as_os_str);
+    below.or(whole.file_name()).unwrap_or_default().to_string_lossy().into_owned()
+}

@@ -1,0 +1,114 @@
+//! Whether a run is a request of an application or a session, and which of them a question is about.
+
+use crate::problem::{Problem, Problems};
+use crate::trace::model::{Trace, TraceStep};
+use crate::trace::workflow::{RequestRecord, is_workflow};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum RunKind {
+    /// A request of an application, with a model call or an attempt at one.
+    Request,
+    /// A session of a coding agent, a run of a team, or a simulation.
+    Session,
+    WithoutCalls,
+}
+
+impl RunKind {
+    #[doc(hidden)]
+    pub fn of(trace: &Trace) -> RunKind {
+        if is_workflow(trace) {
+            RunKind::Request
+        } else if trace.steps.iter().any(TraceStep::is_call) {
+            RunKind::Session
+        } else {
+            RunKind::WithoutCalls
+        }
+    }
+}
+
+/// Returns true for a request from a log that has at most a time stamp for each call.
+#[doc(hidden)]
+pub fn lacks_durations(trace: &Trace) -> bool {
+    trace.header.is_application() && trace.steps.iter().all(|step| step.start == step.end)
+}
+
+/// Refuses to simulate a log without durations: the pauses between its stamps would pass for the work of the program.
+#[doc(hidden)]
+pub fn require_durations(name: &str, traces: &[Trace]) -> Result<(), Problems> {
+    if traces.is_empty() || !traces.iter().all(lacks_durations) {
+        return Ok(());
+    }
+    let message = "no call has a duration, so latency, concurrency and capacity cannot be predicted; `brooks replay` \
+                   gives the tokens and costs of this log";
+    let expected =
+        "the times of calls; if columns have them, --columns start=NAME,end=NAME or start=NAME,duration=NAME";
+    Err(Problems::one(Problem::new("trace", name, 0, "", message, expected)))
+}
+
+/// The runs of a recording, by kind.
+#[derive(Clone, Copy, Default)]
+#[doc(hidden)]
+pub struct RunCounts {
+    pub all: usize,
+    requests: usize,
+    sessions: usize,
+}
+
+impl RunCounts {
+    #[doc(hidden)]
+    pub fn add(&mut self, trace: &Trace) -> RunKind {
+        let kind = RunKind::of(trace);
+        self.all += 1;
+        self.requests += usize::from(kind == RunKind::Request);
+        self.sessions += usize::from(kind == RunKind::Session);
+        kind
+    }
+
+    /// Returns true if a question about all runs is one about an application: no fewer are requests than sessions.
+    #[doc(hidden)]
+    pub fn is_application(self) -> bool {
+        self.requests >= self.sessions.max(1)
+    }
+
+    /// Returns true if there are requests, and no sessions.
+    #[doc(hidden)]
+    pub fn are_all_requests(self) -> bool {
+        self.requests > 0 && self.sessions == 0
+    }
+
+    #[doc(hidden)]
+    pub fn has_calls(self) -> bool {
+        self.requests + self.sessions > 0
+    }
+}
+
+/// Takes the runs of a recording one by one, and keeps what a comparison needs of its requests.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct ApplicationRuns {
+    counts: RunCounts,
+    /// Each with the index of its run.
+    requests: Vec<(usize, RequestRecord)>,
+}
+
+impl ApplicationRuns {
+    #[doc(hidden)]
+    pub fn add(&mut self, trace: &Trace) {
+        let (index, kind) = (self.counts.all, self.counts.add(trace));
+        if kind == RunKind::Session {
+            return;
+        }
+        let request = RequestRecord::of(trace);
+        // Other traces without calls, such as health checks, would dilute the figures.
+        if kind == RunKind::Request || request.failed || request.input.is_some() {
+            self.requests.push((index, request));
+        }
+    }
+
+    /// Returns the indices of the runs that are requests, and those requests; `None` if the runs are not of an application.
+    #[doc(hidden)]
+    pub fn finish(self) -> Option<(Vec<usize>, Vec<RequestRecord>)> {
+        self.counts.is_application().then(|| self.requests.into_iter().unzip())
+    }
+}

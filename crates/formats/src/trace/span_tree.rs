@@ -1,0 +1,113 @@
+//! The nesting of the spans that a trace was imported from, including wrappers that are no steps. It is stored in the
+//! header, so that a native trace gives the same workflow as its source.
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::trace::model::{Header, TraceStep};
+
+/// Header key of the list of spans.
+pub(super) const SPANS: &str = "x.spans";
+/// Form of the list, for messages.
+pub(super) const SPANS_FORM: &str =
+    "a list of objects with parent (an earlier index), step, name, role, graph_step, quotes, before_us and after_us";
+/// Header key of the hash of a request's input.
+const INPUT_HASH: &str = "x.input_hash";
+/// Header key of the importer's warnings.
+const WARNINGS: &str = "x.warnings";
+/// Header key that marks a table of calls as the log of an application.
+const APPLICATION: &str = "x.application";
+/// Step key of the limit that a call set on its reply.
+const MAX_TOKENS: &str = "gen_ai.request.max_tokens";
+
+/// A call, a tool, or a span around one.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct StoredSpan {
+    /// Index of the span around it, which comes earlier in the list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) parent: Option<usize>,
+    /// Id of the step that it became; none for a wrapper.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) step: Option<String>,
+    /// Name of a wrapper, if it is short enough not to be prose.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) name: Option<String>,
+    /// Role of a call or tool, if it differs from the name of its agent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) role: Option<String>,
+    /// Step of a `LangGraph` graph, on the outermost span of a node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) graph_step: Option<u32>,
+    /// Step ids of the latest calls whose replies the input of this call quotes; none if its input was not recorded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) quotes: Option<Vec<String>>,
+    /// Time from the start of a wrapper to the first start inside it. Unlike a time of day, it survives a shift of steps.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) before_us: Option<u64>,
+    /// Time from the last end inside a wrapper to its own end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) after_us: Option<u64>,
+}
+
+/// Parses the list of spans; none if it has another form.
+pub(super) fn parse(value: &Value) -> Option<Vec<StoredSpan>> {
+    let spans = Vec::<StoredSpan>::deserialize(value).ok()?;
+    spans.iter().enumerate().all(|(index, span)| span.parent.is_none_or(|parent| parent < index)).then_some(spans)
+}
+
+impl Header {
+    /// Returns the stored spans; empty for other sources and for traces that brooks 0.3 or older imported.
+    pub(super) fn spans(&self) -> Vec<StoredSpan> {
+        self.extra.get(SPANS).and_then(parse).unwrap_or_default()
+    }
+
+    /// Stores the spans.
+    pub(super) fn set_spans(&mut self, spans: &[StoredSpan]) {
+        if let Ok(list) = serde_json::to_value(spans) {
+            self.extra.set(SPANS, list);
+        }
+    }
+
+    /// Returns true for a request from a table of calls. Tables that brooks 0.5 or older imported have none.
+    #[doc(hidden)]
+    pub fn is_application(&self) -> bool {
+        self.extra.get(APPLICATION) == Some(&Value::Bool(true))
+    }
+
+    pub(super) fn set_application(&mut self) {
+        self.extra.set(APPLICATION, true);
+    }
+
+    /// Returns a hash of the input of the root span, by which runs of the same request can be paired.
+    pub(crate) fn input_hash(&self) -> Option<u64> {
+        u64::from_str_radix(self.extra.get(INPUT_HASH)?.as_str()?, 16).ok()
+    }
+
+    pub(super) fn set_input_hash(&mut self, hash: u64) {
+        self.extra.set(INPUT_HASH, format!("{hash:016x}"));
+    }
+
+    /// Returns the doubts that the importer had about this run. They are stored, so that a copy raises them too.
+    pub(crate) fn warnings(&self) -> impl Iterator<Item = &str> {
+        self.extra.get(WARNINGS).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str)
+    }
+
+    pub(super) fn add_warning(&mut self, warning: &str) {
+        let others = self.warnings().filter(|known| *known != warning);
+        let list: Vec<Value> = others.chain([warning]).map(Value::from).collect();
+        self.extra.set(WARNINGS, list);
+    }
+}
+
+impl TraceStep {
+    /// Returns the most output tokens that the call asked for.
+    pub(crate) fn max_tokens(&self) -> Option<u32> {
+        let limit = self.more().extra.get(MAX_TOKENS)?;
+        u32::try_from(limit.as_u64()?).ok()
+    }
+
+    pub(super) fn set_max_tokens(&mut self, tokens: u32) {
+        self.more_mut().extra.set(MAX_TOKENS, tokens);
+    }
+}

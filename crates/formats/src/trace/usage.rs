@@ -1,0 +1,288 @@
+//! The definition of token usage that every importer maps to. docs/logs.md lists the mappings.
+
+use std::ops::AddAssign;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::team::model_name;
+use crate::team::prices::{BilledTokens, ModelPrices, Prices};
+use crate::trace::embeddings::EMBEDDINGS;
+use crate::trace::model::{Trace, TraceStep, Usage};
+use crate::trace::names::Extra;
+
+/// Step key for the part of the cache write that has a lifetime of one hour.
+const CACHE_WRITE_1H: &str = "x.cache_write_1h_tokens";
+/// Step key that marks a side call.
+const SIDE_CALL: &str = "x.side_call";
+
+/// Step key that marks a call in fast mode.
+const FAST: &str = "x.fast";
+/// Step key for the service tier that answered, unless it is the standard one.
+const SERVICE_TIER: &str = "x.service_tier";
+/// Step keys for the audio among the input and the output tokens.
+const AUDIO_INPUT: &str = "x.audio_input_tokens";
+const AUDIO_OUTPUT: &str = "x.audio_output_tokens";
+/// Step key that marks a call to a local server.
+const LOCAL: &str = "x.local";
+
+/// How a call was served, as far as it changes the price.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[doc(hidden)]
+pub enum ServiceTier {
+    #[default]
+    Standard,
+    /// Anthropic's fast mode, or another provider's priority tier.
+    Fast,
+    Flex,
+    Batch,
+    /// A tier that no price table lists, such as reserved capacity.
+    Other,
+    /// A server of the user's own, such as Ollama.
+    Local,
+}
+
+impl ServiceTier {
+    fn named(name: &str) -> ServiceTier {
+        match name.strip_prefix("on_demand_").unwrap_or(name) {
+            "" | "auto" | "default" | "standard" | "on_demand" | "none" | "null" => ServiceTier::Standard,
+            "fast" | "priority" => ServiceTier::Fast,
+            "flex" => ServiceTier::Flex,
+            "batch" => ServiceTier::Batch,
+            _ => ServiceTier::Other,
+        }
+    }
+
+    /// Returns the factor on a model's prices in this tier, or `None` if its table lists none.
+    #[doc(hidden)]
+    pub fn factor(self, model: &ModelPrices) -> Option<f64> {
+        match self {
+            ServiceTier::Standard | ServiceTier::Local => Some(1.0),
+            ServiceTier::Fast => model.terms.fast,
+            ServiceTier::Flex => model.terms.flex,
+            ServiceTier::Batch => model.terms.batch,
+            ServiceTier::Other => None,
+        }
+    }
+}
+
+/// What the price of a call depends on besides its model and its [`Usage`]. The counts are parts of that usage.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[doc(hidden)]
+pub struct BillingDetails {
+    #[serde(skip_serializing_if = "is_default")]
+    pub cache_write_1h: u32,
+    #[serde(skip_serializing_if = "is_default")]
+    pub tier: ServiceTier,
+    #[serde(skip_serializing_if = "is_default")]
+    pub audio_input: u32,
+    #[serde(skip_serializing_if = "is_default")]
+    pub audio_output: u32,
+}
+
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// Token usage by billing category. No token is in two fields.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TokenUsage {
+    /// Input that was neither read from the prompt cache nor written to it.
+    pub fresh_input: u64,
+    /// Input read from the cache.
+    pub cache_read: u64,
+    /// Input written to the cache with the default lifetime.
+    pub cache_write: u64,
+    /// Input written to the cache with a lifetime of one hour.
+    pub cache_write_1h: u64,
+    /// Output, including reasoning.
+    pub output: u64,
+    /// The tier of a single call. A sum of calls has none.
+    pub(crate) tier: ServiceTier,
+    /// The audio among the input and the output of a single call.
+    pub(crate) audio: [u32; 2],
+}
+
+impl TokenUsage {
+    /// Returns the usage of a call without tokens in this tier.
+    #[doc(hidden)]
+    pub fn in_tier(tier: ServiceTier) -> TokenUsage {
+        TokenUsage { tier, ..TokenUsage::default() }
+    }
+
+    pub(crate) fn of(usage: Usage, details: BillingDetails) -> TokenUsage {
+        let count = |tokens: Option<u32>| u64::from(tokens.unwrap_or(0));
+        let (cache_read, written) = (count(usage.cache_read), count(usage.cache_write));
+        let cache_write_1h = u64::from(details.cache_write_1h).min(written);
+        TokenUsage {
+            fresh_input: count(usage.input).saturating_sub(cache_read + written),
+            cache_read,
+            cache_write: written - cache_write_1h,
+            cache_write_1h,
+            output: count(usage.output),
+            tier: details.tier,
+            audio: [details.audio_input, details.audio_output],
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn of_embedding(tokens: u32) -> TokenUsage {
+        TokenUsage { fresh_input: tokens.into(), ..TokenUsage::default() }
+    }
+
+    /// Returns the size of the whole prompt, cached or not.
+    pub fn input(self) -> u64 {
+        self.fresh_input + self.cache_read + self.cache_write + self.cache_write_1h
+    }
+
+    /// Returns the prices of this call. Every cost of a recorded call comes from here.
+    ///
+    /// They cover the size of its prompt, the lifetime of its cache writes, its service tier and its audio. Tokens with
+    /// several prices get their mean. A call to a local server has no API price.
+    #[doc(hidden)]
+    pub fn prices(self, model: &ModelPrices) -> Option<Prices> {
+        if self.tier == ServiceTier::Local && model.terms.api_only {
+            return None;
+        }
+        let share = |part: u64, all: u64| part.min(all) as f64 / all.max(1) as f64;
+        let text = model.at(self.input(), share(self.cache_write_1h, self.cache_write + self.cache_write_1h));
+        let with_audio = |text: f64, audio: Option<f64>, share: f64| text + audio.map_or(0.0, |it| (it - text) * share);
+        let [audio_input, audio_output] = self.audio.map(u64::from);
+        let factor = self.tier.factor(model).unwrap_or(1.0);
+        Some(Prices {
+            input: factor * with_audio(text.input, model.terms.audio_input, share(audio_input, self.fresh_input)),
+            cache_write: factor * text.cache_write,
+            cached_input: factor * text.cached_input,
+            output: factor * with_audio(text.output, model.terms.audio_output, share(audio_output, self.output)),
+        })
+    }
+
+    /// Returns the counts that [`TokenUsage::prices`] apply to.
+    #[doc(hidden)]
+    pub fn billed(self) -> BilledTokens {
+        let cache_write = self.cache_write + self.cache_write_1h;
+        BilledTokens { input: self.input(), cache_write, cached_input: self.cache_read, output: self.output }
+    }
+
+    /// Returns the cost of this call, if it has prices.
+    #[doc(hidden)]
+    pub fn cost(self, model: &ModelPrices) -> Option<f64> {
+        Some(self.prices(model)?.cost(self.billed()))
+    }
+}
+
+impl AddAssign for TokenUsage {
+    fn add_assign(&mut self, other: TokenUsage) {
+        self.fresh_input += other.fresh_input;
+        self.cache_read += other.cache_read;
+        self.cache_write += other.cache_write;
+        self.cache_write_1h += other.cache_write_1h;
+        self.output += other.output;
+    }
+}
+
+impl TraceStep {
+    /// Returns the token usage, or `None` if the step records neither input nor output.
+    pub fn tokens(&self) -> Option<TokenUsage> {
+        self.usage.input.or(self.usage.output)?;
+        Some(TokenUsage::of(self.usage, self.billing_details()))
+    }
+
+    pub(crate) fn billing_details(&self) -> BillingDetails {
+        let (mut details, mut is_local) = (BillingDetails::default(), false);
+        for (key, value) in self.more().extra.iter() {
+            let count = || value.as_u64().map_or(0, |count| u32::try_from(count).unwrap_or(u32::MAX));
+            match (key.as_str(), value) {
+                (CACHE_WRITE_1H, _) => details.cache_write_1h = count(),
+                (AUDIO_INPUT, _) => details.audio_input = count(),
+                (AUDIO_OUTPUT, _) => details.audio_output = count(),
+                (FAST, Value::Bool(true)) => details.tier = ServiceTier::Fast,
+                (SERVICE_TIER, Value::String(name)) => details.tier = ServiceTier::named(name),
+                (LOCAL, Value::Bool(true)) => is_local = true,
+                _ => {}
+            }
+        }
+        if is_local { BillingDetails { tier: ServiceTier::Local, ..details } } else { details }
+    }
+
+    /// Removes the billing details that brooks 0.5.0 did not price, and returns true if there were any. It knew one-hour
+    /// writes and fast mode in sessions, but not in workflows.
+    pub(crate) fn drop_newer_billing(&mut self, is_of_workflow: bool) -> bool {
+        let is_newer = |key: &str| {
+            [EMBEDDINGS, SERVICE_TIER, AUDIO_INPUT, AUDIO_OUTPUT, LOCAL].contains(&key)
+                || is_of_workflow && [CACHE_WRITE_1H, FAST].contains(&key)
+        };
+        let has_any = self.more().extra.iter().any(|(key, _)| is_newer(key));
+        if has_any {
+            let kept = self.more().extra.iter().filter(|(key, _)| !is_newer(key));
+            let kept = kept.map(|(key, value)| (key.clone(), value.clone())).collect();
+            self.more_mut().extra = Extra::of(kept);
+        }
+        has_any
+    }
+
+    /// Records the service tier that answered a call to `model`.
+    pub(crate) fn set_service_tier(&mut self, tier: &str, model: &str) {
+        let name = tier.trim().to_ascii_lowercase();
+        match ServiceTier::named(&name) {
+            ServiceTier::Standard => {}
+            // Anthropic's priority tier has the standard prices, unlike its fast mode.
+            ServiceTier::Fast if name == "priority" && model_name::normalised(model).starts_with("claude") => {}
+            // A trace keeps no free text.
+            ServiceTier::Other => self.more_mut().extra.set(SERVICE_TIER, "other"),
+            _ => self.more_mut().extra.set(SERVICE_TIER, name),
+        }
+    }
+
+    /// Records how many of the input and of the output tokens are audio.
+    pub(crate) fn set_audio_tokens(&mut self, input: u32, output: u32) {
+        for (key, tokens) in [(AUDIO_INPUT, input), (AUDIO_OUTPUT, output)].into_iter().filter(|it| it.1 > 0) {
+            self.more_mut().extra.set(key, tokens);
+        }
+    }
+
+    /// Records that a call ran locally, if its provider is a server such as Ollama.
+    pub(crate) fn set_provider(&mut self, provider: &str) {
+        // Some SDKs append the kind of model, as in `ollama.chat`.
+        let stem = provider.split('.').next().unwrap_or_default();
+        if model_name::is_local_server(provider) || model_name::is_local_server(stem) {
+            self.more_mut().extra.set(LOCAL, true);
+        }
+    }
+
+    /// Records how much of the cache write has a lifetime of one hour.
+    pub fn set_cache_write_1h(&mut self, tokens: u32) {
+        if tokens > 0 {
+            self.more_mut().extra.set(CACHE_WRITE_1H, tokens);
+        }
+    }
+
+    /// Records whether the call ran in fast mode.
+    pub(crate) fn set_fast(&mut self, is_fast: bool) {
+        if is_fast {
+            self.more_mut().extra.set(FAST, true);
+        }
+    }
+
+    /// Returns true for billed usage without times of its own, such as an advisor consulted within another call. Side
+    /// calls count towards tokens and cost, but say nothing about latency or context growth.
+    pub fn is_side_call(&self) -> bool {
+        self.more().extra.get(SIDE_CALL) == Some(&Value::Bool(true))
+    }
+
+    /// Marks the step as a [side call](TraceStep::is_side_call).
+    pub fn set_side_call(&mut self) {
+        self.more_mut().extra.set(SIDE_CALL, true);
+    }
+}
+
+impl Trace {
+    /// Returns the model of a call, or else the model of its agent.
+    pub fn model_of(&self, step: &TraceStep) -> Option<&str> {
+        let own = step.model.map(|model| self.name(model));
+        own.or_else(|| self.header.agents.get(step.agent.index())?.model.as_deref())
+    }
+}

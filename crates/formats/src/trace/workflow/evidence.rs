@@ -1,0 +1,49 @@
+//! Decides whether a recording is a workflow, or a coding agent's log, a task board or a simulation.
+
+use crate::engine::SortedSet;
+use crate::trace::model::{Operation, Trace, TraceStep};
+
+/// Formats in which frameworks are recorded.
+const FORMATS: [&str; 3] = ["otlp", "observations", "adk"];
+/// Beginnings of the names under which coding agents export spans.
+const CODING_SERVICES: [&str; 8] =
+    ["claude-code", "claude_code", "codex", "github-copilot", "copilot-chat", "gemini-cli", "opencode", "qwen-code"];
+/// Tools with which coding agents edit files.
+const EDITORS: [&str; 7] = [
+    "Edit",
+    "MultiEdit",
+    "NotebookEdit",
+    "apply_patch",
+    "replace_in_file",
+    "str_replace_editor",
+    "str_replace_based_edit_tool",
+];
+
+/// Returns true for a recording of an application with a model call, or an attempt at one.
+#[doc(hidden)]
+pub fn is_workflow(trace: &Trace) -> bool {
+    let source = &trace.header.source;
+    let is_attempt = |step: &TraceStep| matches!(step.operation, Operation::Other(_)) && step.more().error.is_some();
+    let is_traced =
+        FORMATS.contains(&source.format.as_str()) && source.producer != "brooks" && trace.header.tasks.is_empty();
+    (is_traced || trace.header.is_application())
+        && !shows_coding(trace)
+        && trace.steps.iter().any(|step| step.is_call() || is_attempt(step))
+}
+
+/// Returns true for a tool with which coding agents edit files.
+pub(crate) fn is_editor(tool: &str) -> bool {
+    EDITORS.contains(&tool)
+}
+
+/// Returns true if files were edited, or a known coding agent used a tool for anything but starting a subagent. Any other
+/// tool call is no evidence.
+fn shows_coding(trace: &Trace) -> bool {
+    let is_coding_agent = CODING_SERVICES.iter().any(|name| trace.header.source.producer.starts_with(name));
+    let spawns: SortedSet<&str> = trace.header.agents.iter().filter_map(|agent| agent.spawned_by.as_deref()).collect();
+    trace.steps.iter().any(|step| {
+        let is_own_tool = step.operation == Operation::ExecuteTool && !spawns.contains(&*step.id);
+        let edits = step.more().tool.is_some_and(|tool| is_editor(trace.name(tool)));
+        !step.writes.is_empty() || edits || is_coding_agent && is_own_tool
+    })
+}

@@ -1,0 +1,378 @@
+//! Workflows: recordings of frameworks such as `LangGraph`, as graphs of model calls and tools with roles. The rules are in
+//! docs/mechanisms/workflows.md.
+//!
+//! | step | file |
+//! |---|---|
+//! | workflow or coding agent? | `evidence` |
+//! | the span tree, with roles | `tree`, corrected by `delegation` and `siblings` |
+//! | sequences and fan-outs | `order`, from `overlap`, `repetition` and `conversation` |
+//! | tasks that hold a slot, and gaps | `tasks` |
+//! | guesses, retries and signs of a wrong reading | `checks` |
+//! | a summary for reports, of one run and of many | `outline`, `merged` |
+//! | other numbers of items, speakers and rounds | `items`, `speakers`, `rounds` |
+//! | the speed of a model | `speed` |
+
+mod checks;
+mod conversation;
+mod delegation;
+mod evidence;
+mod items;
+mod merged;
+mod node;
+mod order;
+mod outline;
+mod overlap;
+mod repetition;
+mod request;
+mod rounds;
+mod schedule;
+mod siblings;
+mod speakers;
+mod speed;
+mod step;
+mod tasks;
+mod tree;
+
+#[doc(hidden)]
+pub use checks::GuessedFanOut;
+pub(crate) use evidence::is_editor;
+#[doc(hidden)]
+pub use evidence::is_workflow;
+#[doc(hidden)]
+pub use merged::{CountRange, MergedBranch, MergedGraph, MergedStep};
+#[doc(hidden)]
+pub use order::OrderReading;
+pub(crate) use outline::GraphOutline;
+#[doc(hidden)]
+pub use request::{RequestRecord, RequestStep};
+#[doc(hidden)]
+pub use rounds::RoundUnit;
+#[doc(hidden)]
+pub use schedule::Schedule;
+#[doc(hidden)]
+pub use speed::SpeedFit;
+#[doc(hidden)]
+pub use step::{StepClass, WorkflowStep, role_stem};
+#[doc(hidden)]
+pub use tasks::WorkflowTask;
+
+use self::rounds::RoleLoop;
+use self::step::GraphPart;
+use self::tasks::SlotUse;
+use crate::engine::{Keys, SortedMap, SortedSet, Time};
+use crate::table::timestamp;
+use crate::trace::model::{Trace, TraceStep};
+
+/// Most steps of a workflow with added items or speakers.
+const MAX_STEPS: usize = 1_000_000;
+/// A longer gap is a wait for something that was not traced, rather than work of the processor.
+const LONGEST_WORK: Time = Time::from_us(1_000_000);
+
+/// Returns the role of each step of a trace.
+#[doc(hidden)]
+pub fn step_roles(trace: &Trace) -> Vec<String> {
+    let mut stored: SortedMap<String, String> =
+        trace.header.spans().into_iter().filter_map(|span| span.step.zip(span.role)).collect();
+    trace
+        .steps
+        .iter()
+        .map(|step| stored.remove(&*step.id).unwrap_or_else(|| tree::agent(trace, step).to_owned()))
+        .collect()
+}
+
+/// Returns the time of a request before its first step and after its last; zero for any other run.
+#[doc(hidden)]
+pub fn time_outside_steps(trace: &Trace) -> Time {
+    let has_spans = is_workflow(trace) && !trace.header.is_application();
+    has_spans.then(|| tree::time_outside_steps(trace)).flatten().unwrap_or_default()
+}
+
+/// One run of a workflow.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct Workflow {
+    /// Tasks by recorded start. Of the ready ones, the first starts first.
+    pub tasks: Vec<WorkflowTask>,
+    /// Names of roles in order of first use: nodes of a graph, or agents.
+    pub roles: Vec<String>,
+    pub models: Vec<String>,
+    /// The model and the tokens of each embedding.
+    pub embeddings: Vec<(String, u32)>,
+    /// Names of tools and retrievers.
+    pub tools: Vec<String>,
+    /// Names of the spans that explain the time between calls and tools.
+    pub spans: Vec<(StepClass, String)>,
+    /// Most tasks that were under way at once.
+    pub width: usize,
+    /// Time from the end of the last step to the end of the run.
+    pub tail: Time,
+    /// Index of the span that explains it.
+    pub tail_span: Option<usize>,
+    /// Time of the recorded run, from the start of its outermost span.
+    pub recorded: Time,
+    /// That start as the time since 1970, if it is known.
+    pub began: Option<Time>,
+    /// True if the run ended in an error.
+    pub failed: bool,
+    arrangement: GraphPart,
+    /// The tools inside the steps that stand for several.
+    groups: Vec<GraphPart>,
+    slot_use: SlotUse,
+    /// Steps that the arrangement refers to.
+    steps: Vec<WorkflowStep>,
+}
+
+impl Workflow {
+    /// Returns the workflow of a trace; none without a model call.
+    #[doc(hidden)]
+    pub fn of(trace: &Trace, reading: OrderReading) -> Option<Workflow> {
+        let tree::SpanRun { root, mut steps, roles, models, tools, mut spans, end } = tree::SpanRun::of(trace)?;
+        let first = steps.iter().find(|step| step.is_call)?;
+        let began =
+            timestamp::parse(&trace.header.origin).map(|it| it.at + trace.steps[first.source].start - first.start);
+        // A program that overlapped some calls had a free slot for those that it made in sequence.
+        let calls = steps.iter().filter(|step| step.is_call).map(|call| (call.start, call.end()));
+        // A table has no prompts, which would show that the calls of one role depend on each other.
+        let is_shown =
+            tasks::most_at_once(calls) > 1 || reading == OrderReading::Likely && trace.header.is_application();
+        let reading = if is_shown { OrderReading::AsRecorded } else { reading };
+        let mut arranger = order::Arranger { reading, steps: &mut steps, groups: Vec::new() };
+        let (arrangement, groups) = (arranger.sequence(&[&root]), arranger.groups);
+        if steps.iter().any(WorkflowStep::is_attempt) {
+            checks::name_retries(&arrangement, &mut steps, spans.len());
+            spans.push((StepClass::Retries, "retries".to_owned()));
+        }
+        let slot_use = SlotUse::of(&arrangement, &steps);
+        let (mut width, mut last_end) = tasks::set_gaps(&arrangement, &mut steps, slot_use);
+        if width > 1 && steps.iter().any(|step| step.opens_guess) {
+            // Nodes that only run tools show a free slot too.
+            return Workflow::of(trace, OrderReading::AsRecorded);
+        }
+        if tasks::link_queued_branches(&arrangement, &mut steps, width) {
+            (width, last_end) = tasks::set_gaps(&arrangement, &mut steps, slot_use);
+        }
+        Some(Workflow {
+            tasks: tasks::tasks(&arrangement, &steps, slot_use),
+            roles,
+            models,
+            embeddings: trace.steps.iter().flat_map(TraceStep::embeddings).map(|it| (it.0.to_owned(), it.1)).collect(),
+            tools,
+            spans,
+            tail_span: root.tail.1,
+            width,
+            tail: end - last_end,
+            recorded: end,
+            began,
+            failed: trace.header.outcome.as_ref().is_some_and(|outcome| outcome.success == Some(false)),
+            arrangement,
+            groups,
+            slot_use,
+            steps,
+        })
+    }
+
+    /// Returns the model calls.
+    #[doc(hidden)]
+    pub fn calls(&self) -> impl Iterator<Item = &WorkflowStep> {
+        self.tasks.iter().flat_map(|task| &task.steps).filter(|step| step.is_call)
+    }
+
+    /// Returns the name of a step's tool; of the longest, if it stands for several.
+    #[doc(hidden)]
+    pub fn tool_name(&self, step: &WorkflowStep) -> Option<&str> {
+        Some(&self.tools[step.tool?])
+    }
+
+    /// Returns the names of all tools of a step.
+    #[doc(hidden)]
+    pub fn tool_names(&self, step: &WorkflowStep) -> Vec<&str> {
+        let Some(group) = step.group else { return Vec::from_iter(self.tool_name(step)) };
+        self.groups[group].steps(&self.steps).iter().flat_map(|step| self.tool_names(step)).collect()
+    }
+
+    /// Returns the roles, without their numbers, that make calls inside a fan-out.
+    #[doc(hidden)]
+    pub fn branch_roles(&self) -> SortedSet<&str> {
+        let mut roles = SortedSet::new();
+        self.arrangement.visit(&mut |part| {
+            if let GraphPart::FanOut(_) = part {
+                let calls = part.steps(&self.steps).into_iter().filter(|step| step.is_call);
+                roles.extend(calls.map(|call| role_stem(&self.roles[call.role])));
+            }
+        });
+        roles
+    }
+
+    /// Returns all steps, with tools that ran side by side one by one.
+    fn single_steps(&self) -> Vec<WorkflowStep> {
+        let mut steps: Vec<WorkflowStep> = self.tasks.iter().flat_map(|task| &task.steps).copied().collect();
+        let mut next = 0;
+        while let Some(step) = steps.get_mut(next) {
+            if let Some(group) = step.group {
+                *step = WorkflowStep { gap: step.gap, span: step.span, ..WorkflowStep::default() };
+                steps.extend(self.groups[group].steps(&self.steps));
+            }
+            next += 1;
+        }
+        steps
+    }
+
+    /// Returns the time of each call, tool and gap, with its class, its name and its number of uses (0 or 1).
+    #[doc(hidden)]
+    pub fn times(&self) -> Vec<(StepClass, &str, Time, usize)> {
+        let of_span = |span: Option<usize>, time, uses| Some((self.spans[span?].0, &*self.spans[span?].1, time, uses));
+        let mut times = Vec::from_iter(of_span(self.tail_span, self.tail, 0));
+        for step in self.single_steps() {
+            times.extend(step.is_call.then(|| (StepClass::Role, &*self.roles[step.role], step.time, 1)));
+            times.extend(self.tool_name(&step).map(|name| (StepClass::Tool, name, step.time, 1)));
+            times.extend(of_span(step.span, step.untraced(), step.is_attempt().into()));
+        }
+        times
+    }
+
+    /// Returns the fan-outs that rest on a repeated role alone.
+    #[doc(hidden)]
+    pub fn guesses(&self) -> Vec<GuessedFanOut> {
+        checks::guesses(&self.arrangement, &self.steps, &self.roles)
+    }
+
+    /// Returns the time that branches waited for something that the graph lacks, and the role that waited longest.
+    #[doc(hidden)]
+    pub fn late_starts(&self) -> Option<(Time, &str)> {
+        let (time, role) = checks::late_starts(&self.steps).filter(|_| self.width > 1)?;
+        Some((time, role_stem(&self.roles[role])))
+    }
+
+    /// Changes every step. Tools that ran side by side change one by one, and then last as long as the slowest.
+    #[doc(hidden)]
+    pub fn change_steps(&mut self, change: &dyn Fn(&mut WorkflowStep)) {
+        let before: Vec<Time> = self.groups.iter().map(|group| group.length(&self.steps)).collect();
+        let changed = |mut step: WorkflowStep, steps: &[WorkflowStep]| {
+            let time = step.time.as_us() as f64;
+            change(&mut step);
+            if let Some(group) = step.group {
+                let factor = self.groups[group].length(steps).as_us() as f64 / before[group].as_us().max(1) as f64;
+                step.time = Time::from_us_f64(time * factor);
+            }
+            step
+        };
+        // The tools of a group come before its step.
+        for index in 0..self.steps.len() {
+            self.steps[index] = changed(self.steps[index], &self.steps);
+        }
+        for step in self.tasks.iter_mut().flat_map(|task| &mut task.steps) {
+            *step = changed(*step, &self.steps);
+        }
+    }
+
+    fn role_loop(&self, is_member: &dyn Fn(&str) -> bool, unit: RoundUnit) -> RoleLoop<'_> {
+        RoleLoop { steps: &self.steps, is_member: self.roles.iter().map(|role| is_member(role)).collect(), unit }
+    }
+
+    /// Returns the most rounds that some roles have in a row.
+    #[doc(hidden)]
+    pub fn rounds(&self, is_member: &dyn Fn(&str) -> bool, unit: RoundUnit) -> usize {
+        self.role_loop(is_member, unit).most(&self.arrangement)
+    }
+
+    /// Returns true if some roles need a second round to read the result of a tool.
+    #[doc(hidden)]
+    pub fn reads_tool(&self, is_member: &dyn Fn(&str) -> bool, unit: RoundUnit) -> bool {
+        self.role_loop(is_member, unit).reads_tool(&self.arrangement)
+    }
+
+    /// Returns the workflow with at most this many rounds of some roles; none if it has no more than that.
+    #[doc(hidden)]
+    pub fn with_rounds(&self, is_member: &dyn Fn(&str) -> bool, unit: RoundUnit, most: usize) -> Option<Workflow> {
+        let role_loop = self.role_loop(is_member, unit);
+        let mut changed = (1..role_loop.most(&self.arrangement)).contains(&most).then(|| self.clone())?;
+        let mut moved = Vec::new();
+        role_loop.limit(&mut changed.arrangement, most, &mut moved);
+        for [answer, replaced] in moved {
+            // The answer no longer reads the rounds that were dropped.
+            if let Some((own, earlier)) = self.steps[answer].usage.input.zip(self.steps[replaced].usage.input) {
+                changed.steps[answer].set_input(own.min(earlier).into());
+            }
+            (changed.steps[answer].gap, changed.steps[answer].span) =
+                (self.steps[replaced].gap, self.steps[replaced].span);
+        }
+        changed.tasks = tasks::tasks(&changed.arrangement, &changed.steps, self.slot_use);
+        Some(changed)
+    }
+
+    /// Returns the seconds that the program works outside its calls and tools.
+    #[doc(hidden)]
+    pub fn program_seconds(&self) -> f64 {
+        let gaps = self.steps.iter().map(|step| step.gap).chain([self.tail]);
+        gaps.filter(|gap| *gap < LONGEST_WORK).sum::<Time>().as_secs()
+    }
+
+    /// Returns true if no two calls overlapped, so that the recording leaves the order of unlike steps open.
+    #[doc(hidden)]
+    pub fn is_sequential(&self) -> bool {
+        tasks::most_at_once(self.calls().map(|call| (call.start, call.end()))) == 1
+    }
+
+    /// Returns true if another reading of the same run has the same tasks.
+    #[doc(hidden)]
+    pub fn same_graph(&self, other: &Workflow) -> bool {
+        self.tasks == other.tasks
+    }
+
+    /// Returns the most tasks that can be under way at once. More slots cannot help.
+    #[doc(hidden)]
+    pub fn widest(&self) -> usize {
+        self.arrangement.widest()
+    }
+
+    /// Returns the graph in short.
+    #[doc(hidden)]
+    pub fn outline(&self) -> GraphOutline {
+        GraphOutline::of(&self.arrangement, &self.steps, &self.roles).unwrap_or(GraphOutline::Sequence(Vec::new()))
+    }
+
+    /// Returns the number of items of the main fan-out.
+    #[doc(hidden)]
+    pub fn items(&self) -> Option<usize> {
+        items::main_fan_out(&self.arrangement, &self.steps, &self.roles).map(|(count, _)| count)
+    }
+
+    /// Returns the number of speakers of the chat.
+    #[doc(hidden)]
+    pub fn speakers(&self) -> Option<usize> {
+        speakers::count(&self.arrangement, &self.steps)
+    }
+
+    /// Returns the workflow with another number of items. Added ones draw their times with the seed.
+    #[doc(hidden)]
+    pub fn with_items(&self, count: usize, seed: u64) -> Result<Workflow, String> {
+        let main = items::main_fan_out(&self.arrangement, &self.steps, &self.roles);
+        let main = main.ok_or("the recording has no fan-out, so it has no items")?;
+        self.changed(main.0, count, |part, steps| {
+            items::Resizer { steps, roles: &self.roles, main, count, keys: Keys::new(seed, 0) }.resize(part);
+        })
+    }
+
+    /// Returns the workflow with another number of speakers, who speak as often as the recorded ones.
+    #[doc(hidden)]
+    pub fn with_speakers(&self, count: usize) -> Result<Workflow, String> {
+        let recorded = self.speakers().ok_or("the recording has no chat in which several roles take turns")?;
+        self.changed(recorded, count, |part, steps| speakers::resize(part, steps, recorded, count))
+    }
+
+    fn changed(
+        &self,
+        recorded: usize,
+        count: usize,
+        change: impl FnOnce(&mut GraphPart, &mut Vec<WorkflowStep>),
+    ) -> Result<Workflow, String> {
+        let most = (MAX_STEPS / self.steps.len().div_ceil(recorded)).max(recorded);
+        if !(1..=most).contains(&count) {
+            return Err(format!("{count} is not between 1 and {most}"));
+        }
+        let mut changed = self.clone();
+        change(&mut changed.arrangement, &mut changed.steps);
+        changed.tasks = tasks::tasks(&changed.arrangement, &changed.steps, self.slot_use);
+        Ok(changed)
+    }
+}

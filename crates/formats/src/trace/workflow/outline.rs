@@ -1,0 +1,100 @@
+//! A summary of a workflow in which equal branches and repeated turns appear once, with their number.
+
+use std::fmt;
+
+use super::step::{GraphPart, WorkflowStep, role_stem};
+use crate::engine::{OrderBy, SortedMap};
+
+/// Most parts in a turn that is shown as repeated.
+const MAX_PERIOD: usize = 8;
+
+/// The form of a workflow, or of a part of it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum GraphOutline {
+    /// A call in a role, without its number.
+    Call(String),
+    /// Tools.
+    Tool,
+    /// Parts that wait for each other.
+    Sequence(Vec<GraphOutline>),
+    /// A part that runs several times in sequence.
+    Repeat(usize, Box<GraphOutline>),
+    /// Independent branches: each kind with its number.
+    FanOut(Vec<(usize, GraphOutline)>),
+}
+
+impl GraphOutline {
+    /// Returns the outline of an arrangement; none without a call or a tool.
+    pub(super) fn of(part: &GraphPart, steps: &[WorkflowStep], roles: &[String]) -> Option<GraphOutline> {
+        let inner = part.parts().iter().filter_map(|part| GraphOutline::of(part, steps, roles));
+        match part {
+            GraphPart::Step(index) if steps[*index].is_call => {
+                Some(GraphOutline::Call(role_stem(&roles[steps[*index].role]).to_owned()))
+            }
+            GraphPart::Step(index) => (steps[*index].tools > 0).then_some(GraphOutline::Tool),
+            GraphPart::Sequence(_) => GraphOutline::sequence(fold_repeats(&inner.collect::<Vec<_>>())),
+            GraphPart::FanOut(_) => {
+                let mut kinds: SortedMap<GraphOutline, usize> = SortedMap::new();
+                for branch in inner {
+                    *kinds.entry(branch).or_default() += 1;
+                }
+                let mut kinds: Vec<_> = kinds.into_iter().map(|(branch, count)| (count, branch)).collect();
+                kinds.order_by_key(|(count, _)| std::cmp::Reverse(*count));
+                (!kinds.is_empty()).then_some(GraphOutline::FanOut(kinds))
+            }
+        }
+    }
+
+    fn sequence(mut parts: Vec<GraphOutline>) -> Option<GraphOutline> {
+        if parts.len() > 1 { Some(GraphOutline::Sequence(parts)) } else { parts.pop() }
+    }
+
+    /// Formats the outline as one term.
+    fn grouped(&self) -> String {
+        if matches!(self, GraphOutline::Sequence(_) | GraphOutline::Repeat(..)) {
+            format!("({self})")
+        } else {
+            self.to_string()
+        }
+    }
+}
+
+/// Replaces each repetition with one part.
+fn fold_repeats(mut rest: &[GraphOutline]) -> Vec<GraphOutline> {
+    let mut parts = Vec::new();
+    while !rest.is_empty() {
+        let repeats = |period: usize| rest.chunks_exact(period).take_while(|turn| *turn == &rest[..period]).count();
+        let found = (1..=MAX_PERIOD).map(|period| (period, repeats(period))).filter(|(_, count)| *count > 1);
+        let (period, count) = found.rev().max_by_key(|(period, count)| period * count).unwrap_or((1, 1));
+        if count == 1 {
+            parts.push(rest[0].clone());
+        } else {
+            let turn = GraphOutline::sequence(fold_repeats(&rest[..period]));
+            parts.extend(turn.map(|turn| GraphOutline::Repeat(count, Box::new(turn))));
+        }
+        rest = &rest[period * count..];
+    }
+    parts
+}
+
+/// Formats as in `planner → [8 × worker] → (writer → critic) 3 times`.
+impl fmt::Display for GraphOutline {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            GraphOutline::Call(role) => f.write_str(role),
+            GraphOutline::Tool => f.write_str("tool"),
+            GraphOutline::Sequence(parts) => {
+                f.write_str(&parts.iter().map(GraphOutline::to_string).collect::<Vec<_>>().join(" → "))
+            }
+            GraphOutline::Repeat(count, turn) => write!(f, "{} {count} times", turn.grouped()),
+            GraphOutline::FanOut(kinds) => {
+                let kind = |(count, branch): &(usize, GraphOutline)| match count {
+                    1 => branch.to_string(),
+                    _ => format!("{count} × {}", branch.grouped()),
+                };
+                write!(f, "[{}]", kinds.iter().map(kind).collect::<Vec<_>>().join(" | "))
+            }
+        }
+    }
+}

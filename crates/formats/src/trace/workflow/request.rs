@@ -1,0 +1,162 @@
+//! One request of an application, reduced to what a comparison of recordings needs. Baselines store it.
+
+use serde::{Deserialize, Serialize};
+
+use super::evidence::is_workflow;
+use super::node::SpanNode;
+use super::tree::SpanRun;
+use crate::engine::Time;
+use crate::trace::model::{Trace, Usage};
+use crate::trace::usage::{BillingDetails, TokenUsage};
+
+/// A request. It holds no text but the names of roles, tools and models.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct RequestRecord {
+    /// Hash of the root span's input, in hexadecimal digits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub input: Option<String>,
+    pub failed: bool,
+    pub(crate) time_us: u64,
+    pub(super) spans: Vec<RequestSpan>,
+}
+
+/// A step, or a span around several.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub(super) enum RequestSpan {
+    Step(RequestStep),
+    Group(Vec<RequestSpan>),
+}
+
+/// A model call or a tool.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct RequestStep {
+    /// The role of a call, or the name of a tool.
+    pub name: String,
+    /// Start and end, from the start of the request.
+    us: [u64; 2],
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub tool: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub failed: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub model: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none", rename = "in")]
+    pub input: Option<u32>,
+    #[serde(default, skip_serializing_if = "Option::is_none", rename = "out")]
+    pub output: Option<u32>,
+    /// Input tokens read from the cache, and written to it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cache: Option<[u32; 2]>,
+    #[serde(default, skip_serializing_if = "crate::trace::usage::is_default")]
+    pub billing: BillingDetails,
+    /// The models and tokens of the embeddings in a tool.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub embeddings: Vec<(String, u32)>,
+}
+
+impl RequestStep {
+    #[doc(hidden)]
+    pub fn start(&self) -> Time {
+        Time::from_us(self.us[0].min(Time::LONGEST.as_us()))
+    }
+
+    #[doc(hidden)]
+    pub fn end(&self) -> Time {
+        Time::from_us(self.us[1].min(Time::LONGEST.as_us())).max(self.start())
+    }
+
+    #[doc(hidden)]
+    pub fn seconds(&self) -> f64 {
+        (self.end() - self.start()).as_secs()
+    }
+
+    /// Returns the tokens of a model call.
+    #[doc(hidden)]
+    pub fn tokens(&self) -> TokenUsage {
+        let [cache_read, cache_write] = self.cache.unwrap_or_default().map(Some);
+        TokenUsage::of(Usage { input: self.input, output: self.output, cache_read, cache_write }, self.billing)
+    }
+
+    /// Returns true for a model call that was answered.
+    #[doc(hidden)]
+    pub fn is_reply(&self) -> bool {
+        !self.tool && !self.failed
+    }
+}
+
+impl RequestRecord {
+    /// Returns the request of a trace, which may have failed before its first step.
+    pub(crate) fn of(trace: &Trace) -> RequestRecord {
+        let run = SpanRun::of(trace);
+        RequestRecord {
+            input: trace.header.input_hash().map(|hash| format!("{hash:016x}")),
+            failed: trace.header.outcome.as_ref().is_some_and(|outcome| outcome.success == Some(false)),
+            time_us: run.as_ref().map_or(0, |run| run.end.as_us()),
+            spans: match run.and_then(|run| span(trace, &run, &run.root)) {
+                Some(RequestSpan::Group(spans)) => spans,
+                step => step.into_iter().collect(),
+            },
+        }
+    }
+
+    /// Removes the costs that baselines of brooks 0.5.0 lack from a trace. Returns true if it had any.
+    #[doc(hidden)]
+    pub fn drop_newer_billing(trace: &mut Trace) -> bool {
+        let (is_of_workflow, mut has_any) = (is_workflow(trace), false);
+        for step in &mut trace.steps {
+            has_any |= step.drop_newer_billing(is_of_workflow);
+        }
+        has_any
+    }
+
+    #[doc(hidden)]
+    pub fn seconds(&self) -> f64 {
+        self.time_us as f64 * 1e-6
+    }
+
+    /// Returns the models of its calls and embeddings.
+    #[doc(hidden)]
+    pub fn models(&self) -> Vec<&str> {
+        let (mut models, mut open) = (Vec::new(), self.spans.iter().collect::<Vec<_>>());
+        while let Some(span) = open.pop() {
+            match span {
+                RequestSpan::Group(spans) => open.extend(spans),
+                RequestSpan::Step(step) => {
+                    models.extend(step.model.iter().chain(step.embeddings.iter().map(|it| &it.0)).map(String::as_str));
+                }
+            }
+        }
+        models
+    }
+}
+
+/// Returns the calls and tools in a node. Anything else counts as time between steps.
+fn span(trace: &Trace, run: &SpanRun, node: &SpanNode) -> Option<RequestSpan> {
+    let Some(index) = node.step else {
+        let mut spans: Vec<RequestSpan> = node.children.iter().filter_map(|child| span(trace, run, child)).collect();
+        return if spans.len() > 1 { Some(RequestSpan::Group(spans)) } else { spans.pop() };
+    };
+    let step = &run.steps[index];
+    let (role, is_tool) = (run.roles[step.role].as_str(), !node.has_call);
+    if is_tool && step.tools == 0 {
+        return None;
+    }
+    let tool = trace.steps[step.source].more().tool.filter(|_| is_tool);
+    let embeddings = trace.steps[step.source].embeddings();
+    let cache = [step.usage.cache_read, step.usage.cache_write].map(Option::unwrap_or_default);
+    Some(RequestSpan::Step(RequestStep {
+        name: tool.map_or(role, |tool| trace.name(tool)).to_owned(),
+        us: [step.start.as_us(), step.end().as_us()],
+        tool: is_tool,
+        failed: step.failed,
+        model: step.model.map(|model| run.models[model].clone()),
+        input: step.usage.input,
+        output: step.usage.output,
+        cache: (cache != [0, 0]).then_some(cache),
+        billing: step.billing,
+        embeddings: embeddings.into_iter().map(|(model, tokens)| (model.to_owned(), tokens)).collect(),
+    }))
+}

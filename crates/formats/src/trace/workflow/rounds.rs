@@ -1,0 +1,160 @@
+//! The rounds of a loop, and a limit on their number.
+
+use std::ops::Range;
+
+use super::step::{GraphPart, WorkflowStep};
+use crate::engine::SortedSet;
+
+/// A last reply that is this many times as long as each earlier one is taken for a final answer.
+const ANSWER_RATIO: f64 = 2.0;
+
+/// What counts as a round of a role.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum RoundUnit {
+    /// A run of its node or agent, with all its calls and tools.
+    Run,
+    /// A model call, as in a tool loop.
+    Call,
+}
+
+/// The loop of one role. Each branch has its own rounds, and a whole fan-out is one round of the sequence around it.
+pub(super) struct RoleLoop<'a> {
+    pub(super) steps: &'a [WorkflowStep],
+    /// By the index of a role.
+    pub(super) is_member: Vec<bool>,
+    pub(super) unit: RoundUnit,
+}
+
+impl RoleLoop<'_> {
+    fn counts(&self, step: &WorkflowStep) -> bool {
+        self.is_member[step.role] && (step.is_call || self.unit == RoundUnit::Run && step.tools > 0)
+    }
+
+    /// Returns the positions of each round of a sequence, from its first call to its last step.
+    fn rounds(&self, parts: &[GraphPart]) -> Vec<Range<usize>> {
+        let (mut rounds, mut last_run) = (Vec::<Range<usize>>::new(), None);
+        for (at, part) in parts.iter().enumerate() {
+            let own: Vec<WorkflowStep> = part.steps(self.steps).into_iter().filter(|it| self.counts(it)).collect();
+            let Some(step) = own.last() else { continue };
+            match rounds.last_mut() {
+                Some(round) if self.unit == RoundUnit::Run && last_run == Some(step.run) => round.end = at + 1,
+                _ if own.iter().any(|step| step.is_call) => rounds.push(at..at + 1),
+                _ => continue,
+            }
+            last_run = Some(step.run);
+        }
+        rounds
+    }
+
+    fn steps_in(&self, parts: &[GraphPart]) -> Vec<WorkflowStep> {
+        parts.iter().flat_map(|part| part.steps(self.steps)).collect()
+    }
+
+    /// Returns true if the last of these rounds answers from what the others have gathered. The role then opens and
+    /// closes the loop, as in call, tool, call. In writer, critic, writer, critic, neither role does.
+    fn ends_in_answer(&self, parts: &[GraphPart], rounds: &[Range<usize>]) -> bool {
+        let [first, .., last] = rounds else { return false };
+        let callers = |parts: &[GraphPart]| -> SortedSet<usize> {
+            let calls = self.steps_in(parts).into_iter().filter(|step| step.is_call && !self.counts(step));
+            calls.map(|step| step.role).collect()
+        };
+        let inside = &parts[first.start..last.start];
+        let others = callers(inside);
+        (!others.is_empty() || self.steps_in(inside).iter().any(|step| step.tools > 0))
+            && [&parts[..first.start], &parts[last.end..]].iter().all(|outside| others.is_disjoint(&callers(outside)))
+    }
+
+    /// Returns the rounds of the role that ends this loop with a far longer reply. That shows a final answer where the
+    /// order of the steps does not: if tools have no spans, or if another role checks every reply.
+    fn rounds_to_long_answer(&self, parts: &[GraphPart], rounds: &[Range<usize>]) -> Option<Vec<Range<usize>>> {
+        let [.., previous, last] = rounds else { return None };
+        let calls = |parts: &[GraphPart]| self.steps_in(parts).into_iter().filter(|step| step.is_call);
+        let length = |step: &WorkflowStep| step.usage.output.map_or(step.time.as_secs(), f64::from);
+        let answer = calls(&parts[previous.end..last.end]).max_by(|a, b| length(a).total_cmp(&length(b)))?;
+        let is_member = (0..self.is_member.len()).map(|role| role == answer.role).collect();
+        let other = RoleLoop { is_member, ..*self };
+        let author = if self.counts(&answer) { self } else { &other };
+        let own = Some(author.rounds(parts)).filter(|own| own.len() == rounds.len())?;
+        let mut earlier = calls(&parts[..previous.end]).filter(|step| author.counts(step));
+        let is_long = earlier.all(|step| ANSWER_RATIO * length(&step) < length(&answer));
+        let is_alone = calls(&parts[own[0].start..last.end]).all(|step| author.counts(&step));
+        // In a review loop, the last round has the same tools as the others.
+        let (start, end) = (own[0].end, own[own.len() - 1].start);
+        let outside = [self.steps_in(&parts[..start]), self.steps_in(&parts[end..])].concat();
+        let is_skipped =
+            |step: &WorkflowStep| step.tools > 0 && outside.iter().all(|it| it.tools == 0 || it.tool != step.tool);
+        let gathers = is_alone || self.steps_in(&parts[start..end]).iter().any(is_skipped);
+        (is_long && (gathers || author.ends_in_answer(parts, &own))).then_some(own)
+    }
+
+    /// Returns true if a second round reads the result of a tool that the first has called. A tool that also comes
+    /// before the first round opens every round instead.
+    pub(super) fn reads_tool(&self, part: &GraphPart) -> bool {
+        let reads = |parts: &[GraphPart]| {
+            let [first, second, ..] = &self.rounds(parts)[..] else { return false };
+            let (steps, next) = (self.steps_in(&parts[..second.start]), self.steps_in(&parts[second.clone()]));
+            let is_own_call = |step: &WorkflowStep| step.is_call && self.counts(step);
+            let opening = self.steps_in(&parts[..first.end]).into_iter().take_while(|step| !is_own_call(step));
+            let opening: Vec<Option<usize>> = opening.filter(|step| step.tools > 0).map(|step| step.tool).collect();
+            let Some(call) = steps.iter().rposition(|step| step.is_call).filter(|&at| self.counts(&steps[at])) else {
+                return false;
+            };
+            let mut between = steps[call..].iter().chain(next.iter().take_while(|step| !step.is_call));
+            between.any(|step| step.tools > 0 && !opening.contains(&step.tool))
+        };
+        matches!(part, GraphPart::Sequence(parts) if reads(&self.unfolded(parts)))
+            || part.parts().iter().any(|part| self.reads_tool(part))
+    }
+
+    /// Returns the parts of a sequence, with the role's guessed fan-outs as the rounds that they may have been.
+    fn unfolded(&self, parts: &[GraphPart]) -> Vec<GraphPart> {
+        let mut unfolded = Vec::with_capacity(parts.len());
+        let mut is_guess = false;
+        for part in parts {
+            if is_guess && part.steps(self.steps).iter().any(|step| self.counts(step)) {
+                unfolded.extend(part.parts().iter().flat_map(|branch| self.unfolded(branch.parts())));
+            } else {
+                unfolded.push(part.clone());
+            }
+            is_guess = matches!(part, GraphPart::Step(index) if self.steps[*index].opens_guess);
+        }
+        unfolded
+    }
+
+    /// Returns the most rounds in any sequence.
+    pub(super) fn most(&self, part: &GraphPart) -> usize {
+        let own = if let GraphPart::Sequence(parts) = part { self.rounds(&self.unfolded(parts)).len() } else { 0 };
+        part.parts().iter().map(|part| self.most(part)).fold(own, usize::max)
+    }
+
+    /// Keeps the first `most` rounds. If the last round is the answer, it takes the place of round number `most`, and
+    /// `moved` gets the indices of its first step and of the one that it replaces.
+    pub(super) fn limit(&self, part: &mut GraphPart, most: usize, moved: &mut Vec<[usize; 2]>) {
+        if let GraphPart::Sequence(parts) = part {
+            let mut unfolded = self.unfolded(parts);
+            let rounds = self.rounds(&unfolded);
+            // A single round is the first draft, unless the last reply is clearly of another kind.
+            let is_closed = most > 1 && self.ends_in_answer(&unfolded, &rounds);
+            let answered =
+                if is_closed { Some(rounds.clone()) } else { self.rounds_to_long_answer(&unfolded, &rounds) };
+            if let Some([kept, .., last]) = answered.as_ref().unwrap_or(&rounds).get(most - 1..) {
+                if answered.is_some() {
+                    if let (GraphPart::Step(new), GraphPart::Step(old)) = (&unfolded[last.start], &unfolded[kept.start])
+                    {
+                        moved.push([*new, *old]);
+                    }
+                    unfolded.drain(kept.start..last.start);
+                } else {
+                    unfolded.drain(kept.end..last.end);
+                }
+                *parts = unfolded;
+            }
+        }
+        if let GraphPart::Sequence(parts) | GraphPart::FanOut(parts) = part {
+            for part in parts {
+                self.limit(part, most, moved);
+            }
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! The order in which the steps of a request ran: a span waits for those of its siblings that had ended when it started.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use super::request::{RequestRecord, RequestSpan, RequestStep};
+use super::step::firm_end;
+use crate::engine::{OrderBy, Time};
+
+/// The steps of a request and what they waited for. It gives the time of the request under other times of its steps.
+#[doc(hidden)]
+pub struct Schedule<'a> {
+    /// Each step comes after all that it waited for.
+    pub steps: Vec<ScheduledStep<'a>>,
+    milestones: Vec<Milestone>,
+    /// Seconds after the last step.
+    pub tail: f64,
+}
+
+#[doc(hidden)]
+pub struct ScheduledStep<'a> {
+    pub recorded: &'a RequestStep,
+    /// True if some other step neither waited for it nor was waited for.
+    pub is_parallel: bool,
+    /// Its part of the request's seconds. Steps that run at once share that time equally.
+    pub share_s: f64,
+    /// Seconds between the end of what it waited for and its start.
+    pub gap: f64,
+}
+
+/// A point in time, defined by the indices of earlier ones.
+enum Milestone {
+    Start,
+    EndOf { step: usize, after: usize },
+    LaterOf(usize, usize),
+}
+
+/// The index of a milestone, and its recorded time.
+type Reached = (usize, Time);
+
+impl<'a> Schedule<'a> {
+    #[doc(hidden)]
+    pub fn of(request: &'a RequestRecord) -> Schedule<'a> {
+        let mut schedule = Schedule { steps: Vec::new(), milestones: vec![Milestone::Start], tail: 0.0 };
+        let (_, end) = schedule.add(&request.spans, (0, Time::ZERO), false);
+        schedule.tail = (request.seconds() - end.as_secs()).max(0.0);
+        let times = |step: &ScheduledStep<'_>| [step.recorded.start(), step.recorded.end()].map(Time::as_secs);
+        let shares = shares(&schedule.steps.iter().map(times).collect::<Vec<_>>());
+        for (step, share) in schedule.steps.iter_mut().zip(shares) {
+            step.share_s = share;
+        }
+        schedule
+    }
+
+    /// Returns the seconds of the request if each step, by its index, took `seconds` together with its gap.
+    #[doc(hidden)]
+    pub fn seconds(&self, seconds: &dyn Fn(usize) -> f64) -> f64 {
+        self.tail + self.ends(seconds).into_iter().fold(0.0, f64::max)
+    }
+
+    /// Returns each step's part of the request if the steps took `seconds` after `gaps`.
+    #[doc(hidden)]
+    pub fn shares(&self, gaps: &[f64], seconds: &[f64]) -> Vec<f64> {
+        let ends = self.ends(&|step| gaps[step] + seconds[step]);
+        shares(&ends.iter().zip(seconds).map(|(end, seconds)| [end - seconds, *end]).collect::<Vec<_>>())
+    }
+
+    /// Returns two readings of the gaps if the steps took `seconds`. In the first they stay as recorded, as a sleep would. In
+    /// the second they stretch with the steps that ran meanwhile, as a wait for a slot would.
+    #[doc(hidden)]
+    pub fn gaps(&self, seconds: &[f64]) -> [Vec<f64>; 2] {
+        let recorded: Vec<f64> = self.steps.iter().map(|step| step.gap).collect();
+        if !self.steps.iter().any(|step| step.is_parallel) {
+            return [recorded.clone(), recorded];
+        }
+        let times = |step: &ScheduledStep<'_>| [step.recorded.start(), step.recorded.end()].map(Time::as_secs);
+        let times: Vec<[f64; 2]> = self.steps.iter().map(times).collect();
+        // Each edge has the time gained up to it, and the gain per second after it.
+        let mut gains = vec![[0.0; 3]];
+        let (mut running, mut before, mut now) = (0, 0.0, 0.0);
+        for (time, is_end, index) in edges(&times) {
+            let own = self.steps[index].recorded.seconds();
+            if own > 0.0 && (seconds[index] - own).abs() > 0.0 {
+                let sign = if is_end { -1 } else { 1 };
+                (running, before, now) =
+                    (running + sign, before + f64::from(sign) * own, now + f64::from(sign) * seconds[index]);
+                let [last, gained, rate] = gains[gains.len() - 1];
+                gains.push([time, gained + rate * (time - last), if running > 0 { now / before - 1.0 } else { 0.0 }]);
+            }
+        }
+        let gained_at = |time: f64| {
+            let [last, gained, rate] = gains[gains.partition_point(|edge| edge[0] <= time).max(1) - 1];
+            gained + rate * (time - last)
+        };
+        let stretch =
+            |(gap, [start, _]): (&f64, &[f64; 2])| (gap + gained_at(*start) - gained_at(start - gap)).max(0.0);
+        let stretched = recorded.iter().zip(&times).map(stretch).collect();
+        [recorded, stretched]
+    }
+
+    /// Returns the time at which each step ends.
+    fn ends(&self, seconds: &dyn Fn(usize) -> f64) -> Vec<f64> {
+        let (mut times, mut ends) = (Vec::<f64>::with_capacity(self.milestones.len()), vec![0.0; self.steps.len()]);
+        for milestone in &self.milestones {
+            times.push(match *milestone {
+                Milestone::Start => 0.0,
+                Milestone::EndOf { step, after } => {
+                    ends[step] = times[after] + seconds(step);
+                    ends[step]
+                }
+                Milestone::LaterOf(one, other) => times[one].max(times[other]),
+            });
+        }
+        ends
+    }
+
+    /// Adds siblings that start after `from`, and returns the end of them all.
+    fn add(&mut self, spans: &'a [RequestSpan], mut from: Reached, is_parallel: bool) -> Reached {
+        let mut spans: Vec<(&RequestSpan, (Time, Time))> = spans.iter().map(|span| (span, interval(span))).collect();
+        spans.order_by_key(|(_, times)| *times);
+        let mut running: BinaryHeap<Reverse<(Time, Reached)>> = BinaryHeap::new();
+        for (index, &(span, (start, end))) in spans.iter().enumerate() {
+            while let Some(&Reverse((_, ended))) = running.peek().filter(|Reverse((end, _))| *end <= start) {
+                running.pop();
+                from = self.later_of(from, ended);
+            }
+            let firm_end = firm_end(start, end);
+            let overlaps_next = spans.get(index + 1).is_some_and(|(_, (next, _))| *next < firm_end);
+            let is_parallel = is_parallel || overlaps_next || !running.is_empty();
+            let reached = match span {
+                RequestSpan::Group(inner) => self.add(inner, from, is_parallel),
+                RequestSpan::Step(recorded) => {
+                    self.milestones.push(Milestone::EndOf { step: self.steps.len(), after: from.0 });
+                    let gap = (start - from.1).as_secs();
+                    self.steps.push(ScheduledStep { recorded, is_parallel, share_s: 0.0, gap });
+                    (self.milestones.len() - 1, end)
+                }
+            };
+            running.push(Reverse((firm_end, reached)));
+        }
+        running.into_iter().fold(from, |all, Reverse((_, ended))| self.later_of(all, ended))
+    }
+
+    fn later_of(&mut self, one: Reached, other: Reached) -> Reached {
+        self.milestones.push(Milestone::LaterOf(one.0, other.0));
+        (self.milestones.len() - 1, one.1.max(other.1))
+    }
+}
+
+/// Returns the starts and ends of intervals in order: the time, whether it is an end, and the index of the interval.
+fn edges(intervals: &[[f64; 2]]) -> Vec<(f64, bool, usize)> {
+    let both =
+        intervals.iter().enumerate().flat_map(|(index, &[start, end])| [(start, false, index), (end, true, index)]);
+    let mut edges: Vec<_> = both.collect();
+    edges.sort_unstable_by(|a, b| a.0.total_cmp(&b.0).then((a.1, a.2).cmp(&(b.1, b.2))));
+    edges
+}
+
+/// Divides the time that intervals cover among them. Those that overlap share that time equally.
+fn shares(intervals: &[[f64; 2]]) -> Vec<f64> {
+    let mut shares = vec![0.0; intervals.len()];
+    // `share` is that of an interval that had been open all the time.
+    let (mut running, mut last, mut share) = (0.0, 0.0, 0.0);
+    for (time, is_end, index) in edges(intervals) {
+        share += (time - last) / f64::max(running, 1.0);
+        let sign = if is_end { 1.0 } else { -1.0 };
+        shares[index] += sign * share;
+        (running, last) = (running - sign, time);
+    }
+    shares
+}
+
+/// Returns the first start and the last end in a span.
+fn interval(span: &RequestSpan) -> (Time, Time) {
+    match span {
+        RequestSpan::Step(step) => (step.start(), step.end()),
+        RequestSpan::Group(spans) => {
+            spans.iter().map(interval).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default()
+        }
+    }
+}

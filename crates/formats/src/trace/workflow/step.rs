@@ -1,0 +1,198 @@
+//! Steps of a workflow, and their arrangement in sequences and fan-outs.
+
+use crate::engine::Time;
+use crate::trace::model::Usage;
+use crate::trace::usage::{BillingDetails, TokenUsage};
+
+/// Longest overlap that is put down to rounding.
+const TOUCH: Time = Time::from_us(10_000);
+
+/// A model call, a tool, or time that neither explains.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct WorkflowStep {
+    /// Index of the role.
+    pub role: usize,
+    /// True for a model call. An attempt that failed without a reply is none.
+    pub is_call: bool,
+    /// Number of tools, which can have run side by side.
+    pub tools: usize,
+    /// Index of the tool's name; of the longest, if there are several.
+    pub tool: Option<usize>,
+    /// Index of the arrangement of several tools.
+    pub group: Option<usize>,
+    /// Equal for the steps of one run of a node or agent.
+    pub run: usize,
+    /// Index of a call or single tool among the steps of its trace.
+    pub source: usize,
+    /// True for the gap before a fan-out that rests on a repeated role alone.
+    pub opens_guess: bool,
+    /// Index of the model.
+    pub model: Option<usize>,
+    /// Program time before the step, while its slot is held.
+    pub gap: Time,
+    /// Index of the span that explains the gap, and the time if the step is no call or tool.
+    pub span: Option<usize>,
+    /// For the first step of a branch, the part of its gap that the branch is known to need.
+    pub lead_in: Option<Time>,
+    /// For such a step, the index of the last step of another branch that it waited for.
+    pub waits_for: Option<usize>,
+    /// Duration.
+    pub time: Time,
+    /// Tokens of a call.
+    pub usage: Usage,
+    pub billing: BillingDetails,
+    /// Limit that a call set on its reply.
+    pub max_tokens: Option<u32>,
+    /// True if it ended in an error.
+    pub failed: bool,
+    /// Recorded start, from the start of the run.
+    pub start: Time,
+}
+
+impl WorkflowStep {
+    /// Returns the recorded end.
+    #[doc(hidden)]
+    pub fn end(&self) -> Time {
+        self.start + self.time
+    }
+
+    #[doc(hidden)]
+    pub fn tokens(&self) -> TokenUsage {
+        TokenUsage::of(self.usage, self.billing)
+    }
+
+    /// Sets the input of a call. The cached part stays, as far as it fits.
+    #[doc(hidden)]
+    pub fn set_input(&mut self, tokens: f64) {
+        let input = (tokens.round() as u32).max(1);
+        let cache_read = self.usage.cache_read.map(|read| read.min(input));
+        let cache_write = self.usage.cache_write.map(|written| written.min(input - cache_read.unwrap_or(0)));
+        self.usage = Usage { input: Some(input), cache_read, cache_write, ..self.usage };
+    }
+
+    /// Returns true for an attempt at a call that failed without a reply.
+    pub(crate) fn is_attempt(&self) -> bool {
+        self.failed && !self.is_call && self.tools == 0
+    }
+
+    /// Returns the time that belongs to its span, rather than to a call or tool.
+    pub(crate) fn untraced(&self) -> Time {
+        if self.is_call || self.tools > 0 { self.gap } else { self.gap + self.time }
+    }
+
+    /// Returns true for a step that only carries a gap.
+    pub(super) fn is_gap(&self) -> bool {
+        !self.is_call && self.tools == 0 && !self.failed && self.time == Time::ZERO
+    }
+}
+
+/// What takes time in a workflow.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum StepClass {
+    /// The calls of a role.
+    Role,
+    Tool,
+    /// The time in a span that no call or tool explains.
+    #[default]
+    Untraced,
+    /// Failed attempts at calls, and the pauses after them.
+    Retries,
+}
+
+/// An arrangement of steps.
+#[derive(Clone, Debug)]
+pub(super) enum GraphPart {
+    /// A step, by its index.
+    Step(usize),
+    /// Parts that wait for each other; none of them is a sequence.
+    Sequence(Vec<GraphPart>),
+    /// Independent sequences.
+    FanOut(Vec<GraphPart>),
+}
+
+impl Default for GraphPart {
+    fn default() -> GraphPart {
+        GraphPart::Sequence(Vec::new())
+    }
+}
+
+impl GraphPart {
+    /// Returns the parts directly inside.
+    pub(super) fn parts(&self) -> &[GraphPart] {
+        match self {
+            GraphPart::Step(_) => &[],
+            GraphPart::Sequence(parts) | GraphPart::FanOut(parts) => parts,
+        }
+    }
+
+    /// Calls `each` with this part and all parts inside it, in order.
+    pub(super) fn visit<'a>(&'a self, each: &mut impl FnMut(&'a GraphPart)) {
+        each(self);
+        for part in self.parts() {
+            part.visit(each);
+        }
+    }
+
+    /// Returns all steps inside, in order.
+    pub(super) fn steps(&self, all: &[WorkflowStep]) -> Vec<WorkflowStep> {
+        let mut steps = Vec::new();
+        self.visit(&mut |part| {
+            if let GraphPart::Step(index) = part {
+                steps.push(all[*index]);
+            }
+        });
+        steps
+    }
+
+    /// Returns the indices of its first and its last step.
+    pub(super) fn bounds(&self) -> Option<[usize; 2]> {
+        let end = |pick: fn(&[GraphPart]) -> Option<&GraphPart>| {
+            let innermost = std::iter::successors(Some(self), |part| pick(part.parts())).last();
+            if let Some(&GraphPart::Step(index)) = innermost { Some(index) } else { None }
+        };
+        Some([end(<[GraphPart]>::first)?, end(<[GraphPart]>::last)?])
+    }
+
+    /// Returns the time that it takes if no step waits for a slot.
+    pub(super) fn length(&self, steps: &[WorkflowStep]) -> Time {
+        let lengths = self.parts().iter().map(|part| part.length(steps));
+        match self {
+            GraphPart::Step(index) => steps[*index].gap + steps[*index].time,
+            GraphPart::Sequence(_) => lengths.sum(),
+            GraphPart::FanOut(_) => lengths.max().unwrap_or_default(),
+        }
+    }
+
+    /// Sets the gaps of steps that need no slots and are released at `now`. Returns the last end.
+    pub(super) fn set_gaps(&self, steps: &mut [WorkflowStep], now: Time) -> Time {
+        match self {
+            GraphPart::Step(index) => {
+                steps[*index].gap = steps[*index].start - now;
+                now.max(steps[*index].end())
+            }
+            GraphPart::Sequence(parts) => parts.iter().fold(now, |now, part| part.set_gaps(steps, now)),
+            GraphPart::FanOut(parts) => parts.iter().map(|part| part.set_gaps(steps, now)).fold(now, Time::max),
+        }
+    }
+
+    /// Returns the most steps that can be under way at once.
+    pub(super) fn widest(&self) -> usize {
+        let widths = self.parts().iter().map(GraphPart::widest);
+        if matches!(self, GraphPart::FanOut(_)) { widths.sum() } else { widths.max().unwrap_or(1) }
+    }
+}
+
+/// Returns the time from which a start no longer counts as overlapping an interval.
+pub(super) fn firm_end(start: Time, end: Time) -> Time {
+    end - TOUCH.min(Time::from_us((end - start).as_us() / 10))
+}
+
+/// Returns a role without its number: `worker3`, `worker_3` and `worker 3` are all `worker`.
+#[doc(hidden)]
+pub fn role_stem(role: &str) -> &str {
+    let unnumbered = role.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let stem = unnumbered.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+    if unnumbered.len() == role.len() || stem.is_empty() { role } else { stem }
+}

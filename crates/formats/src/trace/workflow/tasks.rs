@@ -1,0 +1,209 @@
+//! Tasks of an arrangement, and the gaps before their steps.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+
+use super::step::{GraphPart, WorkflowStep, firm_end};
+use crate::engine::{OrderBy, Time};
+
+/// Steps in sequence that hold one slot. A task without steps joins two fan-outs.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct WorkflowTask<S = WorkflowStep> {
+    pub steps: Vec<S>,
+    /// Indices of the tasks that it waits for, which all come earlier.
+    pub after: Vec<usize>,
+}
+
+/// What takes a slot.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum SlotUse {
+    /// A branch, from its first step to its last.
+    #[default]
+    Branch,
+    /// Each call, with the tools after it, as under a semaphore around the model's client.
+    Call,
+}
+
+impl SlotUse {
+    /// Returns [`SlotUse::Call`] if more branches than steps were under way, and their pauses were waits for a slot.
+    pub(super) fn of(part: &GraphPart, steps: &[WorkflowStep]) -> SlotUse {
+        let tasks = cut(part, steps, WorkflowStep::is_gap, SlotUse::Branch);
+        let work =
+            || tasks.iter().flat_map(|task| &task.steps).map(|&index| &steps[index]).filter(|step| !step.is_gap());
+        let slots = most_at_once(work().map(|step| (step.start, step.end())));
+        if width(&tasks, steps) <= slots {
+            return SlotUse::Branch;
+        }
+        // Changes in the number of steps under way, and of branches that pause between two steps.
+        let mut changes: Vec<(Time, isize, isize)> =
+            work().flat_map(|step| [(step.start, 1, 0), (step.end(), -1, 0)]).collect();
+        for pair in tasks.iter().flat_map(|task| task.steps.windows(2)) {
+            let (from, to) = (steps[pair[0]].end(), steps[pair[1]].start);
+            changes.extend([(from, 0, 1), (to.max(from), 0, -1)]);
+        }
+        changes.sort_unstable();
+        let (mut running, mut pausing, mut paused, mut queued) = (0, 0, 0.0, 0.0);
+        for pair in changes.windows(2) {
+            (running, pausing) = (running + pair[0].1, pausing + pair[0].2);
+            let time = (pair[1].0 - pair[0].0).as_secs() * pausing as f64;
+            paused += time;
+            queued += if running >= slots as isize { time } else { 0.0 };
+        }
+        if queued > QUEUED_SHARE * paused { SlotUse::Call } else { SlotUse::Branch }
+    }
+}
+
+/// Pauses are waits for a slot if all slots are taken for this share of them.
+const QUEUED_SHARE: f64 = 0.75;
+/// A branch that starts less late did not wait for another.
+const LEAST_WAIT: Time = Time::from_us(100_000);
+
+/// Returns the tasks of an arrangement by recorded start, without the steps that take no time.
+pub(super) fn tasks(part: &GraphPart, steps: &[WorkflowStep], slot_use: SlotUse) -> Vec<WorkflowTask> {
+    let is_idle = |step: &WorkflowStep| step.is_gap() && step.gap == Time::ZERO;
+    let fill = |task: WorkflowTask<usize>| WorkflowTask {
+        steps: task.steps.iter().map(|&index| steps[index]).filter(|step| !is_idle(step)).collect(),
+        after: task.after,
+    };
+    cut(part, steps, is_idle, slot_use).into_iter().map(fill).collect()
+}
+
+/// Returns the most tasks that were under way at once.
+fn width(tasks: &[WorkflowTask<usize>], steps: &[WorkflowStep]) -> usize {
+    most_at_once(tasks.iter().filter_map(|task| {
+        let mut work = task.steps.iter().map(|&index| &steps[index]).filter(|step| !step.is_gap());
+        let first = work.next()?;
+        Some((first.start, work.next_back().unwrap_or(first).end()))
+    }))
+}
+
+/// Sets the gap of each step: the time that remains after the wait for its predecessors and for a slot. Returns the number
+/// of slots, and the end of the last step.
+pub(super) fn set_gaps(part: &GraphPart, steps: &mut [WorkflowStep], slot_use: SlotUse) -> (usize, Time) {
+    let tasks = cut(part, steps, |_| false, slot_use);
+    let width = width(&tasks, steps);
+    let mut slots: BinaryHeap<Reverse<Time>> = vec![Reverse(Time::ZERO); width].into();
+    let mut ends: Vec<Time> = Vec::with_capacity(tasks.len());
+    for task in &tasks {
+        let free = slots.pop().map_or(Time::ZERO, |Reverse(free)| free);
+        let mut now = task.after.iter().map(|&before| ends[before]).fold(free, Time::max);
+        for &index in &task.steps {
+            let step = &mut steps[index];
+            step.gap = step.start - now;
+            now = now.max(step.end());
+        }
+        slots.push(Reverse(now));
+        ends.push(now);
+    }
+    (width, ends.into_iter().max().unwrap_or_default())
+}
+
+/// Finds the fan-outs that had a lower limit than the `slots` of the run. Their late branches then wait for the branch
+/// that made room, instead of for a fixed time. Returns true if any does.
+pub(super) fn link_queued_branches(part: &GraphPart, steps: &mut [WorkflowStep], slots: usize) -> bool {
+    let mut is_linked = false;
+    part.visit(&mut |part| {
+        let GraphPart::FanOut(branches) = part else { return };
+        let bounds: Vec<[usize; 2]> = branches.iter().filter_map(GraphPart::bounds).collect();
+        if most_at_once(bounds.iter().map(|&[first, last]| (steps[first].start, steps[last].end()))) >= slots {
+            return;
+        }
+        let mut ends: BTreeSet<(Time, usize)> = BTreeSet::new();
+        for [first, last] in bounds {
+            let WorkflowStep { start, gap, lead_in, .. } = steps[first];
+            let ended = ends.range(..=(start, usize::MAX)).next_back().copied();
+            let is_late = gap - lead_in.unwrap_or(gap) >= LEAST_WAIT;
+            if let Some(end) = ended.filter(|(end, _)| is_late && *end > start - gap) {
+                (steps[first].waits_for, is_linked) = (Some(end.1), true);
+                ends.remove(&end);
+            }
+            ends.insert((firm_end(steps[last].start, steps[last].end()), last));
+        }
+    });
+    is_linked
+}
+
+/// Returns the most intervals that overlap; at least 1.
+pub(super) fn most_at_once(intervals: impl Iterator<Item = (Time, Time)>) -> usize {
+    let mut changes: Vec<(Time, isize)> =
+        intervals.flat_map(|(start, end)| [(start, 1), (firm_end(start, end), -1)]).collect();
+    changes.sort_unstable();
+    let (mut count, mut most) = (0, 1);
+    for (_, change) in changes {
+        count += change;
+        most = most.max(count);
+    }
+    most as usize
+}
+
+/// Cuts an arrangement into tasks, sorted by start and after their predecessors.
+fn cut(
+    part: &GraphPart,
+    steps: &[WorkflowStep],
+    is_idle: fn(&WorkflowStep) -> bool,
+    slot_use: SlotUse,
+) -> Vec<WorkflowTask<usize>> {
+    let mut cutter = Cutter { steps, is_idle, slot_use, tasks: Vec::new(), ended_by: BTreeMap::new() };
+    cutter.add(part, &mut Vec::new(), &mut false);
+    let mut tasks = cutter.tasks;
+    let mut starts: Vec<Time> = Vec::with_capacity(tasks.len());
+    for task in &tasks {
+        starts.push(task.after.iter().map(|&before| starts[before]).fold(steps[task.steps[0]].start, Time::max));
+    }
+    let mut order: Vec<usize> = (0..tasks.len()).collect();
+    order.order_by_key(|&index| starts[index]);
+    let mut place = vec![0; tasks.len()];
+    for (new, &old) in order.iter().enumerate() {
+        place[old] = new;
+    }
+    let moved = |&old: &usize| {
+        let WorkflowTask { steps, after } = std::mem::take(&mut tasks[old]);
+        WorkflowTask { steps, after: after.into_iter().map(|before| place[before]).collect() }
+    };
+    order.iter().map(moved).collect()
+}
+
+struct Cutter<'a> {
+    steps: &'a [WorkflowStep],
+    /// Selects the steps that are only needed to join several tasks.
+    is_idle: fn(&WorkflowStep) -> bool,
+    slot_use: SlotUse,
+    tasks: Vec<WorkflowTask<usize>>,
+    /// The last tasks of each branch, by its last step.
+    ended_by: BTreeMap<usize, Vec<usize>>,
+}
+
+impl Cutter<'_> {
+    /// Adds a part after the tasks `last`, and replaces them with its own last ones. `has_slot` is true while a step may
+    /// extend the last task.
+    fn add(&mut self, part: &GraphPart, last: &mut Vec<usize>, has_slot: &mut bool) {
+        match part {
+            GraphPart::Step(step) if (self.is_idle)(&self.steps[*step]) && last.len() < 2 => {}
+            GraphPart::Step(step) if *has_slot && (self.slot_use == SlotUse::Branch || !self.steps[*step].is_call) => {
+                self.tasks[last[0]].steps.push(*step);
+            }
+            GraphPart::Step(step) => {
+                let after = std::mem::replace(last, vec![self.tasks.len()]);
+                self.tasks.push(WorkflowTask { steps: vec![*step], after });
+                *has_slot = true;
+            }
+            GraphPart::Sequence(parts) => parts.iter().for_each(|part| self.add(part, last, has_slot)),
+            GraphPart::FanOut(branches) => {
+                let before = std::mem::take(last);
+                for branch in branches {
+                    let mut ends = before.clone();
+                    let [first, end] = branch.bounds().map_or([None; 2], |bounds| bounds.map(Some));
+                    let awaited = first.and_then(|first| self.ended_by.get(&self.steps[first].waits_for?));
+                    ends = awaited.cloned().unwrap_or(ends);
+                    self.add(branch, &mut ends, &mut false);
+                    self.ended_by.extend(end.map(|end| (end, ends.clone())));
+                    last.extend(ends);
+                }
+                last.sort_unstable();
+                last.dedup();
+                *has_slot = false;
+            }
+        }
+    }
+}

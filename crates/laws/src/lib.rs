@@ -1,0 +1,12 @@
+//! The laws of Amdahl, Gustafson and Gunther, and the statistics that compare measurements with them.
+//!
+//! Start with [`scaling::ScalingLaw`]. [`scaling::Study`] fits the laws to a sample and judges them.
+//!
+//! This crate is a part of `brooks`. Items that are hidden from these pages are not promised to stay compatible.
+
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
+
+mod compat;
+pub mod scaling;
+
+use brooks_base::{engine, problem};

@@ -1,0 +1,119 @@
+//! Single measurements that the others contradict: points far from the curve through the others, and durations that
+//! include a break.
+
+use crate::engine::math;
+use crate::scaling::{MeasurementKind, Sample, fit, law};
+
+/// Most measurements that are searched; each needs a fit of its own.
+const MOST: usize = 300;
+/// Least number of measurements that remain.
+const FEWEST_LEFT: usize = 5;
+/// Least factor between a measurement and the curve through the others.
+const LEAST_FACTOR: f64 = 1.5;
+/// Least distance from that curve, in standard deviations of the others from it.
+const LEAST_DEVIATIONS: f64 = 6.0;
+/// A law that passes within this factor of all measurements explains them.
+const NEAR: f64 = 1.1;
+/// Least standard deviation of the logarithms, against curves that fit by chance.
+const LEAST_LOG_SD: f64 = 0.01;
+/// A duration of more than this many times the typical one includes a break.
+const BREAK_FACTOR: f64 = 5.0;
+
+/// The rule that tells work from breaks, for every recorded duration that brooks learns from.
+///
+/// A duration includes a break if it exceeds both a floor and five times the typical duration, which is the median of
+/// all but the longest. With a floor of 1 h, "5 min, 6 min, 2 days" loses the two days, and "3 h, 3 h" loses nothing.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct BreakRule {
+    /// Zero for fewer than two durations, so that one record cannot vouch for itself.
+    pub typical: f64,
+    /// The longest duration without a break.
+    pub limit: f64,
+}
+
+impl BreakRule {
+    #[doc(hidden)]
+    pub fn new(floor: f64, durations: impl Iterator<Item = f64>) -> BreakRule {
+        let mut durations: Vec<f64> = durations.collect();
+        durations.sort_by(f64::total_cmp);
+        let typical = durations.len().checked_sub(2).map_or(0.0, |last| durations[last / 2]);
+        BreakRule { typical, limit: floor.max(BREAK_FACTOR * typical) }
+    }
+}
+
+/// A measurement that the others contradict.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Outlier {
+    /// Index among the measurements.
+    pub index: usize,
+    /// Value that the curve through the others has at its team size.
+    pub expected: f64,
+}
+
+/// Returns the outliers among measurements (team size, value), the most extreme first; at most one in five.
+///
+/// ```
+/// use brooks_laws::scaling::{MeasurementKind, outliers::outliers};
+///
+/// let times = [(1.0, 100.0), (2.0, 55.0), (3.0, 40.0), (4.0, 325.0), (6.0, 25.0), (8.0, 21.0), (12.0, 17.5), (16.0, 15.5)];
+/// let found = outliers(MeasurementKind::Time, &times);
+/// assert_eq!(found.len(), 1);
+/// assert_eq!((found[0].index, found[0].expected.round()), (3, 32.0));
+/// ```
+pub fn outliers(kind: MeasurementKind, rows: &[(f64, f64)]) -> Vec<Outlier> {
+    let mut found: Vec<Outlier> = Vec::new();
+    while rows.len() <= MOST && found.len() < rows.len() / 5 && rows.len() > found.len() + FEWEST_LEFT {
+        let is_left = |index: &usize| found.iter().all(|outlier| outlier.index != *index);
+        let left: Vec<usize> = (0..rows.len()).filter(is_left).collect();
+        let candidates = left.iter().filter_map(|&index| Some((index, distance(kind, rows, &left, index)?)));
+        let Some((index, worst)) = candidates.max_by(|(_, a), (_, b)| a.deviations.total_cmp(&b.deviations)) else {
+            break;
+        };
+        if worst.deviations < LEAST_DEVIATIONS || is_one_curve(kind, rows, &left) {
+            break;
+        }
+        found.push(Outlier { index, expected: worst.expected });
+    }
+    found
+}
+
+/// Returns the throughput at each size by the USL or, failing that, by Amdahl's law.
+fn curve_through(kind: MeasurementKind, rows: &[(f64, f64)]) -> Option<impl Fn(f64) -> f64 + use<>> {
+    let sample = Sample::from_rows_with_power(kind, rows, Some(1.0));
+    let fit =
+        ["usl", "amdahl"].into_iter().find_map(|name| fit::fit_means(law(name)?, &sample.points, sample.pure).ok())?;
+    Some(move |n: f64| fit.lambda() * fit.speedup(n))
+}
+
+/// Returns true if one law passes near all these rows. The others may say little about the size at either end.
+fn is_one_curve(kind: MeasurementKind, rows: &[(f64, f64)], left: &[usize]) -> bool {
+    let left: Vec<(f64, f64)> = left.iter().filter_map(|&index| rows.get(index).copied()).collect();
+    curve_through(kind, &left).is_some_and(|throughput| {
+        left.iter().all(|&(n, value)| (1.0 / NEAR..NEAR).contains(&(kind.convert(n, value) / throughput(n))))
+    })
+}
+
+/// Distance of a measurement from the curve through the others.
+struct Distance {
+    deviations: f64,
+    expected: f64,
+}
+
+/// Returns the distance of a measurement from the curve through the others; none if it is within a factor of them.
+fn distance(kind: MeasurementKind, rows: &[(f64, f64)], left: &[usize], index: usize) -> Option<Distance> {
+    let others: Vec<(f64, f64)> =
+        left.iter().filter(|&&other| other != index).filter_map(|&other| rows.get(other).copied()).collect();
+    let throughput = curve_through(kind, &others)?;
+    let log_ratio = |(n, value): (f64, f64)| math::ln(kind.convert(n, value) / throughput(n));
+    let &(n, value) = rows.get(index)?;
+    let own = log_ratio((n, value)).abs();
+    if !own.is_finite() || own < math::ln(LEAST_FACTOR) {
+        return None;
+    }
+    // The median resists further outliers; for normal errors it is 0.6745 standard deviations.
+    let mut errors: Vec<f64> = others.iter().map(|&row| log_ratio(row).abs()).collect();
+    errors.sort_by(f64::total_cmp);
+    let sd = (errors.get(errors.len() / 2)? / 0.6745).max(LEAST_LOG_SD);
+    Some(Distance { deviations: own / sd, expected: kind.convert(n, throughput(n)) })
+}

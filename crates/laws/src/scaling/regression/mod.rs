@@ -1,0 +1,5 @@
+//! The numerical parts of a fit.
+
+pub(super) mod least_squares;
+pub(super) mod near_bounds;
+pub(super) mod variance_function;

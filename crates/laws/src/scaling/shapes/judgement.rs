@@ -1,0 +1,237 @@
+//! The judgement of a measured curve: what it does, and which law has its shape. `sweep`, `fit` and `check` all use it.
+
+use crate::scaling::shapes::saturation::SATURATION;
+use crate::scaling::shapes::trend::{Trend, trend};
+use crate::scaling::verdict::{decide, intervals};
+use crate::scaling::{Fit, Interval, NoRegime, Point, PureError, Sample, Verdict, fit, law};
+
+/// How far a law may be from the measurements, as a share of the highest: at every size for a close fit, and in the root
+/// mean square, beyond the noise, to be named at all.
+#[doc(hidden)]
+pub const MISFIT: f64 = 0.05;
+/// A curve rises in steps if its slope grows by this factor from one pair of sizes to a later one.
+const STEP: f64 = 3.0;
+/// Fewest sizes from which a limit is extrapolated.
+const SIZES_OF_A_LIMIT: usize = 5;
+
+/// What is known about a curve besides its measurements.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct CurveKind {
+    /// True if the work may grow with the team, so that Gustafson's law can apply.
+    pub may_grow: bool,
+    /// True if one member of every team of two or more does no tasks.
+    pub has_lead: bool,
+}
+
+/// What a curve looks like: the law that fits it closely, or the reason why none does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum CurveShape {
+    /// Amdahl's law, which includes a straight line for fixed work.
+    Amdahl,
+    /// A straight line for work that grows.
+    Gustafson,
+    /// A measured peak that Gunther's law fits.
+    Gunther,
+    /// A measured peak of another form.
+    OtherPeak,
+    Plateau,
+    /// It stalls and then rises again.
+    Steps,
+    /// It rises, but gains less at larger sizes than the law that fits best.
+    Bends,
+    /// It rises, but the law that fits best misses it in another way.
+    Irregular,
+    /// No team is clearly faster than the smallest.
+    NoGain,
+    TooFewSizes,
+}
+
+/// The measured trend of a curve, and the law that describes it.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Judgement {
+    /// The name of the law, or the reason why there is none.
+    pub verdict: Verdict,
+    /// None if there are fewer than three sizes, or no team is clearly faster than the smallest.
+    pub trend: Option<Trend>,
+    pub shape: CurveShape,
+    /// The law of the verdict.
+    pub fit: Option<Fit>,
+    /// True if the law is a function of the number of workers, without the lead.
+    pub counts_workers: bool,
+    /// True if the law passes every size within its interval or within [`MISFIT`].
+    pub is_close: bool,
+    /// The largest distance of the law from a measurement, as a share of the highest measurement.
+    pub misfit: f64,
+    /// The first size that is clearly slower than the one before it, and than a later one.
+    pub dip: Option<f64>,
+    /// The number of sizes, and the largest.
+    sizes: (usize, f64),
+}
+
+impl Judgement {
+    /// Judges a curve. The result depends only on the mean, the deviation and the number of runs at each size.
+    #[doc(hidden)]
+    pub fn new(sample: &Sample, kind: CurveKind) -> Judgement {
+        let all = MeasuredSizes::new(sample.points.clone(), sample.pure);
+        let trend = trend(&all.known);
+        let shown = trend.law(&all.known);
+        let whole = all.judge(trend, shown, kind);
+        if !kind.has_lead || whole.trend.is_none() {
+            return whole;
+        }
+        let workers = MeasuredSizes::new(by_workers(&sample.points), sample.pure).judge(trend, shown, kind);
+        if workers.fit.is_some() { Judgement { counts_workers: true, ..workers } } else { whole }
+    }
+
+    /// Returns the name of the law that describes the curve.
+    #[doc(hidden)]
+    pub fn law(&self) -> Option<&'static str> {
+        self.fit.as_ref().map(|fit| fit.law.name)
+    }
+
+    /// Returns the limit under Amdahl's law if the data determine it: the law fits five sizes closely, and the curve has
+    /// covered half of the way. A lead's load changes with the size, so its team has no such limit.
+    #[doc(hidden)]
+    pub fn limit(&self) -> Option<f64> {
+        let (sizes, largest) = self.sizes;
+        let is_determined = self.is_close && !self.counts_workers && sizes >= SIZES_OF_A_LIMIT;
+        let fit = self.fit.as_ref().filter(|fit| fit.law.name == "amdahl" && is_determined)?;
+        fit.limit().filter(|limit| 2.0 * fit.throughput(largest) >= *limit)
+    }
+}
+
+/// Counts only the workers of teams with a lead. One agent has no lead, so it is not on that curve.
+pub(crate) fn by_workers(points: &[Point]) -> Vec<Point> {
+    points.iter().filter(|point| point.n >= 2.0).map(|point| Point { n: point.n - 1.0, ..*point }).collect()
+}
+
+/// Mean throughputs by ascending size.
+struct MeasuredSizes {
+    points: Vec<Point>,
+    pure: PureError,
+    known: Vec<(f64, Interval)>,
+    top: f64,
+}
+
+impl MeasuredSizes {
+    fn new(points: Vec<Point>, pure: PureError) -> MeasuredSizes {
+        let top = points.iter().map(|point| point.x).fold(0.0, f64::max);
+        MeasuredSizes { known: intervals(&points, pure), points, pure, top }
+    }
+
+    /// Names a law. `shown` is the one that the trend calls for, if the curve does not simply rise.
+    fn judge(&self, trend: Trend, shown: Option<&str>, kind: CurveKind) -> Judgement {
+        let fits = self.candidates(shown == Some("usl"), kind);
+        // The noise of single measurements is only assumed, so a rise or a dip has to be twice as large to count.
+        let doubt = if self.pure.df == 0 { 2.0 } else { 1.0 };
+        let widened = |&(n, x): &(f64, Interval)| (n, Interval { half_width: doubt * x.half_width, ..x });
+        let verdict = decide(&self.points, self.pure, &fits, &self.known.iter().map(widened).collect::<Vec<_>>());
+        let sizes = (self.known.len(), self.known.last().map_or(0.0, |(n, _)| *n));
+        let dip = self.dip();
+        let lawless = |verdict, trend, shape| Judgement {
+            verdict,
+            trend,
+            shape,
+            fit: None,
+            counts_workers: false,
+            is_close: false,
+            misfit: 0.0,
+            dip,
+            sizes,
+        };
+        let best = match verdict {
+            Verdict::NoRegime(NoRegime::TooFewSizes { .. }) => return lawless(verdict, None, CurveShape::TooFewSizes),
+            Verdict::NoRegime(NoRegime::Flat { .. } | NoRegime::Falling { .. } | NoRegime::Scatter { .. }) => {
+                return lawless(verdict, None, CurveShape::NoGain);
+            }
+            Verdict::NoRegime(NoRegime::Dip { .. }) => None,
+            _ if shown == Some(SATURATION.name) => fit::fit_means(&SATURATION, &self.points, self.pure).ok(),
+            Verdict::Regime { law } => fits.into_iter().find(|fit| fit.law.name == law),
+            Verdict::NoRegime(_) => None,
+        };
+        let is_close = best.as_ref().is_some_and(|fit| self.is_close(fit));
+        let overshoots = |(fit, (n, last)): (&Fit, &(f64, Interval))| fit.throughput(*n) > last.estimate;
+        let shape = match (trend, best.as_ref().map(|fit| fit.law.name).filter(|_| is_close)) {
+            (Trend::Plateau { .. }, _) => CurveShape::Plateau,
+            (Trend::Peak { .. }, Some(_)) => CurveShape::Gunther,
+            (Trend::Peak { .. }, None) => CurveShape::OtherPeak,
+            (_, Some("gustafson" | "linear")) if kind.may_grow => CurveShape::Gustafson,
+            (_, Some(_)) => CurveShape::Amdahl,
+            _ if matches!(verdict, Verdict::NoRegime(NoRegime::Undecided { .. })) => CurveShape::TooFewSizes,
+            _ if dip.is_some() => CurveShape::Irregular,
+            _ if self.has_steps() => CurveShape::Steps,
+            _ if best.as_ref().zip(self.known.last()).is_some_and(overshoots) => CurveShape::Bends,
+            _ => CurveShape::Irregular,
+        };
+        match best {
+            Some(fit) if self.is_near(&fit) => {
+                let misfit = self.distances(&fit).map(|(distance, _)| distance / self.top).fold(0.0, f64::max);
+                let named = lawless(Verdict::Regime { law: fit.law.name }, Some(trend), shape);
+                Judgement { fit: Some(fit), is_close, misfit, ..named }
+            }
+            Some(_) => lawless(Verdict::NoRegime(NoRegime::Irregular { p_value: 0.0 }), Some(trend), shape),
+            None => lawless(verdict, Some(trend), shape),
+        }
+    }
+
+    /// Fits the laws that may describe the curve. Only Gunther's law has a peak, and it needs a size to spare.
+    fn candidates(&self, has_peak: bool, kind: CurveKind) -> Vec<Fit> {
+        let names: &[&str] = match (has_peak, kind.may_grow) {
+            (true, _) if self.points.len() > 3 => &["usl"],
+            (true, _) => &[],
+            (false, true) => &["linear", "amdahl", "gustafson"],
+            (false, false) => &["linear", "amdahl"],
+        };
+        let fits = names.iter().filter_map(|name| fit::fit_means(law(name)?, &self.points, self.pure).ok());
+        fits.filter(|fit| has_peak || fit.limit().is_some() || self.is_straight(fit)).collect()
+    }
+
+    /// True if a straight line may be named: the last step gains at least half of what the line does. A line through the
+    /// origin must also fit closely, and end at the highest measurement.
+    fn is_straight(&self, line: &Fit) -> bool {
+        let [.., (from, before), (to, last)] = self.known[..] else { return true };
+        let noise = (before.half_width * before.half_width + last.half_width * last.half_width).sqrt();
+        let keeps_rising =
+            2.0 * (last.estimate - before.estimate + noise) >= line.throughput(to) - line.throughput(from);
+        keeps_rising && (line.law.name != "linear" || last.estimate >= self.top && self.is_close(line))
+    }
+
+    /// Returns the distance of each measurement from a law, and its noise.
+    fn distances(&self, fit: &Fit) -> impl Iterator<Item = (f64, f64)> {
+        self.known.iter().map(move |(n, x)| ((fit.throughput(*n) - x.estimate).abs(), x.half_width))
+    }
+
+    fn is_close(&self, fit: &Fit) -> bool {
+        self.distances(fit).all(|(distance, noise)| distance <= noise.max(MISFIT * self.top))
+    }
+
+    fn is_near(&self, fit: &Fit) -> bool {
+        let excesses = self.distances(fit).map(|(distance, noise)| (distance - noise).max(0.0));
+        (excesses.map(|excess| excess * excess).sum::<f64>() / self.known.len() as f64).sqrt() <= MISFIT * self.top
+    }
+
+    fn dip(&self) -> Option<f64> {
+        let is_below = |own: &Interval, other: &Interval| other.low() - own.high() > MISFIT * self.top;
+        let is_dip = |&at: &usize| {
+            let own = &self.known[at].1;
+            is_below(own, &self.known[at - 1].1) && self.known[at..].iter().any(|(_, later)| is_below(own, later))
+        };
+        (1..self.known.len()).find(is_dip).map(|at| self.known[at].0)
+    }
+
+    /// True if a notable rise follows a stall: a much lower slope, at which an added agent gives under half of the average.
+    fn has_steps(&self) -> bool {
+        let mut flattest = f64::INFINITY;
+        self.known.iter().zip(self.known.iter().skip(1)).any(|((from, before), (to, after))| {
+            let rise = after.estimate - before.estimate;
+            let is_step = rise > MISFIT * self.top && rise / (to - from) > STEP * flattest;
+            if 2.0 * rise / (to - from) < before.estimate / from {
+                flattest = flattest.min(rise / (to - from));
+            }
+            is_step
+        })
+    }
+}

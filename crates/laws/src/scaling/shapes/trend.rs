@@ -1,0 +1,61 @@
+//! What a measured curve does, before any law is fitted: it rises, levels off, or peaks.
+
+use crate::scaling::shapes::saturation::SATURATION;
+use crate::scaling::{Interval, Point, fit, law};
+
+/// Relative difference within which a curve counts as level.
+const LEVEL: f64 = 0.02;
+/// Smallest relative fall that counts as a decline, however precise the measurements are.
+#[doc(hidden)]
+pub const DECLINE: f64 = 0.03;
+/// Least ratio of the largest to the smallest team size of a plateau. Shorter ones are often steps.
+const PLATEAU_SPAN: f64 = 1.3;
+
+/// The shape of a curve within the measured team sizes.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[doc(hidden)]
+pub enum Trend {
+    /// Neither a decline nor a plateau was measured. `to` is the size of the fastest team.
+    Rising { to: f64 },
+    /// Teams larger than `from` are no faster. The largest takes the fraction `slower` longer than the fastest.
+    Plateau { from: f64, level: f64, slower: f64 },
+    /// The largest team is significantly slower than that of size `at`: it takes the fraction `slower` longer.
+    Peak { at: f64, slower: f64 },
+}
+
+impl Trend {
+    /// Returns the law that may describe a curve with this trend. `fit` and `sweep` both follow this rule: the USL needs a
+    /// measured decline, and saturation a plateau that Amdahl's law does not explain. `None` means a law that rises.
+    pub(crate) fn law(self, points: &[(f64, Interval)]) -> Option<&'static str> {
+        match self {
+            Trend::Rising { .. } => None,
+            Trend::Peak { .. } => Some("usl"),
+            Trend::Plateau { .. } => {
+                let points: Vec<Point> = points.iter().map(|(n, x)| Point::new(*n, x.estimate)).collect();
+                let fits = fit::fit(law("amdahl")?, &points).ok().zip(fit::fit(&SATURATION, &points).ok());
+                let is_amdahl = fits.is_some_and(|(amdahl, plateau)| amdahl.rss <= 2.0 * plateau.rss + amdahl.rounding);
+                (!is_amdahl).then_some(SATURATION.name)
+            }
+        }
+    }
+}
+
+/// Classifies throughputs with their 95 % intervals, given by ascending team size.
+#[doc(hidden)]
+pub fn trend(points: &[(f64, Interval)]) -> Trend {
+    let highest = points.iter().reduce(|best, next| if next.1.estimate > best.1.estimate { next } else { best });
+    let Some((&(at, top), &(largest, last))) = highest.zip(points.last()) else { return Trend::Rising { to: 1.0 } };
+    let noise = (top.half_width * top.half_width + last.half_width * last.half_width).sqrt();
+    let slower = top.estimate / last.estimate - 1.0;
+    if top.estimate - last.estimate > noise.max(DECLINE * top.estimate) {
+        // One slow size right after the fastest may only divide the tasks badly.
+        let is_sustained = largest >= (PLATEAU_SPAN * at).min(at + 2.0);
+        return if is_sustained { Trend::Peak { at, slower } } else { Trend::Rising { to: at } };
+    }
+    let from = points.iter().find(|(_, x)| x.estimate >= (1.0 - LEVEL) * top.estimate).map_or(at, |(n, _)| *n);
+    if largest >= (PLATEAU_SPAN * from).max(from + 2.0) {
+        Trend::Plateau { from, level: top.estimate, slower }
+    } else {
+        Trend::Rising { to: at }
+    }
+}

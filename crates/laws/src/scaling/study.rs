@@ -1,0 +1,173 @@
+//! Analysis of a measured scaling curve: fitted laws, tests between them, intervals, and the verdict.
+
+use crate::scaling::bootstrap::{self, PeakInterval};
+use crate::scaling::confidence::{Confidence, confidence, of_curve};
+use crate::scaling::shapes::judgement::{CurveKind, Judgement};
+use crate::scaling::shapes::saturation::SATURATION;
+use crate::scaling::shapes::trend::{Trend, trend};
+use crate::scaling::verdict::{intervals, judge_means, needs, superlinear};
+use crate::scaling::{FTest, Fit, FitError, Law, MeasurementKind, Sample, Verdict, fit, karp_flatt};
+
+#[doc(hidden)]
+pub use crate::compat::paths::scaling_study::*;
+
+/// A fitted law with the intervals of its parameters.
+#[derive(Clone, Debug)]
+pub struct Fitted {
+    /// Fitted law.
+    pub fit: Fit,
+    /// 95 % interval of each parameter, in the order of [`Fit::estimates`].
+    pub intervals: Vec<Option<Confidence>>,
+}
+
+/// Results of the analysis.
+#[derive(Clone, Debug)]
+pub struct Study {
+    /// Measurements.
+    pub sample: Sample,
+    /// The laws that could be fitted.
+    pub laws: Vec<Fitted>,
+    /// Laws that could not be fitted, with the reason.
+    pub left_out: Vec<FitError>,
+    /// F test of the USL against Amdahl's law.
+    pub f_test: Option<FTest>,
+    /// Verdict on the curve.
+    pub verdict: Verdict,
+    /// Interval of the peak, if the law of the curve has one, or else a USL that fits better.
+    pub peak: Option<PeakInterval>,
+    /// Throughput of one agent: as measured, else on the curve of [`Study::best`].
+    pub one: f64,
+}
+
+/// Options of a study.
+#[derive(Clone, Debug)]
+pub struct StudyOptions {
+    /// Laws to fit.
+    pub laws: Vec<&'static Law>,
+    /// Judges exactly `laws`. Otherwise the curve is judged as in a sweep: Gustafson's law only where the work may
+    /// grow, the USL only after a decline, and saturation too.
+    pub judge_all: bool,
+    /// Seed of the bootstrap.
+    pub seed: u64,
+    /// Number of bootstrap resamples.
+    pub resamples: u32,
+}
+
+impl Study {
+    /// Fits the laws of `options`.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason of the first law if none can be fitted.
+    pub fn new(sample: Sample, options: &StudyOptions) -> Result<Study, FitError> {
+        Study::of_team(sample, options, false)
+    }
+
+    /// Like [`Study::new`]. For a team with a lead, the law is chosen by the number of workers.
+    #[doc(hidden)]
+    pub fn of_team(sample: Sample, options: &StudyOptions, has_lead: bool) -> Result<Study, FitError> {
+        let (mut laws, mut left_out) = (Vec::new(), Vec::new());
+        for law in &options.laws {
+            match fit::fit_means(law, &sample.points, sample.pure) {
+                Ok(fit) => laws.push(Fitted { intervals: confidence(&fit, &sample.points), fit }),
+                Err(error) => left_out.push(error),
+            }
+        }
+        if laws.is_empty()
+            && let Some(error) = left_out.first()
+        {
+            return Err(error.clone());
+        }
+        let may_grow = matches!(sample.kind, MeasurementKind::Throughput | MeasurementKind::Response);
+        let shared = (!options.judge_all).then(|| Judgement::new(&sample, CurveKind { may_grow, has_lead }));
+        if shared.as_ref().is_some_and(|judgement| judgement.law() == Some(SATURATION.name))
+            && let Ok(fit) = fit::fit_means(&SATURATION, &sample.points, sample.pure)
+        {
+            laws.push(Fitted { intervals: confidence(&fit, &sample.points), fit });
+        }
+        let is_fitted = |name: &str| laws.iter().any(|fitted| fitted.fit.law.name == name);
+        let among_fitted = || {
+            let fits: Vec<Fit> = laws.iter().map(|fitted| fitted.fit.clone()).collect();
+            judge_means(&sample.points, sample.pure, &fits)
+        };
+        let shared = shared.filter(|judgement| judgement.law().is_none_or(is_fitted));
+        let verdict = shared.map_or_else(among_fitted, |judgement| judgement.verdict);
+        let find = |name: &str| laws.iter().find(|fitted| fitted.fit.law.name == name).map(|fitted| &fitted.fit);
+        let f_test = find("amdahl").zip(find("usl")).and_then(|(amdahl, usl)| needs(amdahl, usl));
+        let mut study = Study { sample, laws, left_out, f_test, verdict, peak: None, one: 0.0 };
+        study.one = study.sample.one().or(study.best().map(|best| best.fit.lambda())).unwrap_or_default();
+        study.peak =
+            study.peaked().and_then(|fit| bootstrap::peak(fit, &study.sample, options.seed, options.resamples));
+        Ok(study)
+    }
+
+    /// True if the largest team is significantly slower than the fastest.
+    #[doc(hidden)]
+    pub fn declines(&self) -> bool {
+        matches!(trend(&intervals(&self.sample.points, self.sample.pure)), Trend::Peak { .. })
+    }
+
+    /// Returns the USL if it fits better than the law of the verdict, although the data show no decline.
+    #[doc(hidden)]
+    pub fn unconfirmed_usl(&self) -> Option<&Fit> {
+        let (own, usl) = (&self.follows()?.fit, &self.law("usl")?.fit);
+        (own.law.name != "usl" && self.f_test?.p < 0.05 && usl.rss < own.rss).then_some(usl)
+    }
+
+    /// Returns the fit whose peak is reported, confirmed or not.
+    #[doc(hidden)]
+    pub fn peaked(&self) -> Option<&Fit> {
+        self.unconfirmed_usl().or(self.follows().map(|fitted| &fitted.fit)).filter(|fit| fit.peak().is_some())
+    }
+
+    /// Returns the lowest and highest throughput to expect at `n`: the 95 % interval of the best law. Beyond the largest
+    /// size of a curve that has not declined, the data cannot rule out a plateau or an unconfirmed USL, so it covers them too.
+    #[doc(hidden)]
+    pub fn throughput_range(&self, n: f64) -> Option<[f64; 2]> {
+        let points = &self.sample.points;
+        let own = of_curve(&self.best()?.fit, points, n)?;
+        let last = intervals(points, self.sample.pure).pop().filter(|(largest, _)| n > *largest && !self.declines());
+        let usl = last.and(self.unconfirmed_usl()).and_then(|usl| of_curve(usl, points, n));
+        let others = last.map(|(_, plateau)| plateau).into_iter().chain(usl);
+        Some(others.fold([own.low(), own.high()], |[low, high], it| [low.min(it.low()), high.max(it.high())]))
+    }
+
+    /// Returns the fit of the law of that name.
+    pub fn law(&self, name: &str) -> Option<&Fitted> {
+        self.laws.iter().find(|fitted| fitted.fit.law.name == name)
+    }
+
+    /// Law that the curve follows; none if there is no scaling regime.
+    pub fn follows(&self) -> Option<&Fitted> {
+        if let Verdict::Regime { law } = self.verdict { self.law(law) } else { None }
+    }
+
+    /// Law that the curve follows, or else the one with the least `AICc`. If a law has too few points for that, it is
+    /// the one with the least residuals among those with a point to spare.
+    pub fn best(&self) -> Option<&Fitted> {
+        let has_criterion = self.laws.iter().all(|fitted| fitted.fit.aicc.is_some());
+        let criterion = |Fitted { fit, .. }: &Fitted| match fit.aicc {
+            Some(aicc) if has_criterion => aicc,
+            _ if fit.estimates().len() < self.sample.points.len() => fit.rss,
+            _ => f64::INFINITY,
+        };
+        self.follows().or_else(|| self.laws.iter().min_by(|a, b| criterion(a).total_cmp(&criterion(b))))
+    }
+
+    /// Law with the least `AICc`; none where too few points leave it undefined.
+    pub fn least_aicc(&self) -> Option<&Fitted> {
+        let known = self.laws.iter().filter(|fitted| fitted.fit.aicc.is_some());
+        known.min_by(|a, b| a.fit.aicc.unwrap_or(f64::NAN).total_cmp(&b.fit.aicc.unwrap_or(f64::NAN)))
+    }
+
+    /// Karp-Flatt serial fraction at each team size above one: (n, e).
+    pub fn karp_flatt(&self) -> Vec<(f64, f64)> {
+        let points = self.sample.points.iter().filter(|point| point.n > 1.0 && point.x > 0.0);
+        points.map(|point| (point.n, karp_flatt::serial_fraction(point.x / self.one, point.n))).collect()
+    }
+
+    /// Team sizes with more than linear scaling from the smallest.
+    pub fn superlinear(&self) -> Vec<f64> {
+        superlinear(&self.sample.points).map(|point| point.n).collect()
+    }
+}

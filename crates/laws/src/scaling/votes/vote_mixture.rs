@@ -1,0 +1,249 @@
+//! The accuracy of votes when tasks are of several kinds, and on some a wrong answer is the popular one.
+//!
+//! A kind is a share of right answers and a way in which the wrong ones spread. Expectation maximisation finds how
+//! common each kind is. It starts from a beta distribution, which then counts as one more task.
+
+use crate::engine::SortedMap;
+use crate::engine::math::{exp, ln, pow};
+use crate::scaling::tails::betainc;
+use crate::scaling::votes::shared_difficulty::{TYPICAL_CORRELATION, plurality_wins};
+
+/// The number of shares of right answers. They lie closer together near 0 and 1.
+const LEVELS: usize = 21;
+/// The share of the most popular wrong answer among the wrong ones, and the number of others that share the rest.
+const SPREADS: [(f64, u32); 6] = [(1.0, 1), (0.8, 8), (0.5, 20), (1.0 / 3.0, 2), (0.2, 4), (0.02, 49)];
+/// With momentum, these steps do as well as a thousand plain ones.
+const STEPS: u32 = 50;
+/// A smaller likelihood, relative to the largest, counts as zero.
+const NEGLIGIBLE: f64 = 1e-9;
+/// Scales the doubt about more votes than a task has answers. It was set on synthetic pilots.
+const EXTRAPOLATION: f64 = 0.7;
+
+/// A value for each kind of task.
+type ByKind = [[f64; SPREADS.len()]; LEVELS];
+
+/// The answers to one task.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub struct AnswerTally {
+    pub right: u32,
+    pub wrong: u32,
+    /// How often each wrong answer was given, ascending. Empty if the texts are unknown.
+    pub repeats: Vec<u32>,
+}
+
+impl AnswerTally {
+    fn size(&self) -> f64 {
+        f64::from(self.right + self.wrong)
+    }
+}
+
+/// Returns the share of right answers at a level.
+fn share_at(level: f64) -> f64 {
+    let step = (level / (LEVELS - 1) as f64).clamp(0.0, 1.0);
+    step * step * (3.0 - 2.0 * step)
+}
+
+/// The probability of a tally under each kind, up to a factor. It is the product of two parts.
+struct TallyLikelihood {
+    by_level: Vec<(usize, f64)>,
+    by_spread: [f64; SPREADS.len()],
+}
+
+impl TallyLikelihood {
+    fn new(tally: &AnswerTally) -> TallyLikelihood {
+        let power = |base: f64, count: u32| if count == 0 { 0.0 } else { f64::from(count) * ln(base) };
+        let of_level = |level: usize| {
+            let share = share_at(level as f64);
+            power(share, tally.right) + power(1.0 - share, tally.wrong)
+        };
+        let by_level = relative::<LEVELS>(std::array::from_fn(of_level)).into_iter().enumerate();
+        let (distinct, wrong) = (tally.repeats.len() as u32, tally.repeats.iter().sum::<u32>());
+        let of_spread = |(top, others): (f64, u32)| {
+            let each = (1.0 - top) / f64::from(others);
+            let placings = |texts: u32| (0..texts).map(|nth| ln(f64::from(others.saturating_sub(nth)))).sum::<f64>();
+            // The popular answer is one of those that were given, or none of them.
+            let given = |&count: &u32| power(top, count) + power(each, wrong - count) + placings(distinct - 1);
+            log_sum(
+                &tally.repeats.iter().map(given).chain([power(each, wrong) + placings(distinct)]).collect::<Vec<_>>(),
+            )
+        };
+        // More different answers than any spread has belong to the widest.
+        let is_beyond = distinct > SPREADS[SPREADS.len() - 1].1 + 1;
+        TallyLikelihood {
+            by_level: by_level.filter(|it| it.1 > NEGLIGIBLE).collect(),
+            by_spread: if is_beyond { [0.0, 0.0, 0.0, 0.0, 0.0, 1.0] } else { relative(SPREADS.map(of_spread)) },
+        }
+    }
+}
+
+fn largest(values: &[f64]) -> f64 {
+    values.iter().copied().fold(f64::MIN, f64::max)
+}
+
+fn log_sum(logs: &[f64]) -> f64 {
+    let top = largest(logs);
+    top + ln(logs.iter().map(|log| exp(log - top)).sum())
+}
+
+/// Turns logarithms into values relative to the largest.
+fn relative<const N: usize>(logs: [f64; N]) -> [f64; N] {
+    let top = largest(&logs);
+    logs.map(|log| exp(log - top)).map(|value| if value > NEGLIGIBLE { value } else { 0.0 })
+}
+
+/// The tasks of a pilot, prepared for many fits.
+#[doc(hidden)]
+pub struct TalliedTasks {
+    distinct: Vec<(AnswerTally, TallyLikelihood)>,
+    /// The place of each task in `distinct`; `None` if it has no answers.
+    places: Vec<Option<usize>>,
+}
+
+impl TalliedTasks {
+    #[doc(hidden)]
+    pub fn new(tasks: &[AnswerTally]) -> TalliedTasks {
+        let (mut distinct, mut known) = (Vec::new(), SortedMap::new());
+        let mut places = Vec::new();
+        for task in tasks {
+            places.push((task.size() > 0.0).then(|| {
+                *known.entry(task).or_insert_with(|| {
+                    distinct.push((task.clone(), TallyLikelihood::new(task)));
+                    distinct.len() - 1
+                })
+            }));
+        }
+        TalliedTasks { distinct, places }
+    }
+
+    /// Fits the mixture. Each task counts as often as its weight says, however many answers it has.
+    #[doc(hidden)]
+    pub fn fit(&self, weights: &[f64]) -> TaskMixture {
+        let mut summed = vec![0.0; self.distinct.len()];
+        for (place, weight) in self.places.iter().zip(weights).filter_map(|(place, weight)| Some(((*place)?, weight))) {
+            summed[place] += weight;
+        }
+        let tasks: Vec<_> = self.distinct.iter().zip(summed).filter(|(_, weight)| *weight > 0.0).collect();
+        let tallies: Vec<(&AnswerTally, f64)> = tasks.iter().map(|((tally, _), weight)| (tally, *weight)).collect();
+        let (prior, disagreement) = beta_prior(&tallies);
+        let total = tallies.iter().map(|it| it.1).sum::<f64>() + 1.0;
+        let (mut shares, mut before) = (prior, prior);
+        for step in 0..STEPS {
+            let (mut ahead, momentum) = (shares, f64::from(step) / f64::from(step + 3));
+            for (share, before) in ahead.as_flattened_mut().iter_mut().zip(before.as_flattened()) {
+                *share *= 1.0 + momentum * (*share / before - 1.0);
+            }
+            let mut support: ByKind = [[0.0; SPREADS.len()]; LEVELS];
+            for ((_, TallyLikelihood { by_level, by_spread }), weight) in &tasks {
+                let chance: f64 = by_level.iter().map(|&(level, it)| it * dot(&ahead[level], by_spread)).sum();
+                let scaled = by_spread.map(|it| it * weight / chance);
+                for &(level, it) in by_level {
+                    support[level].iter_mut().zip(scaled).for_each(|(sum, scaled)| *sum += it * scaled);
+                }
+            }
+            before = shares;
+            let parts = ahead.as_flattened().iter().zip(support.as_flattened()).zip(prior.as_flattened());
+            for (share, ((ahead, support), prior)) in shares.as_flattened_mut().iter_mut().zip(parts) {
+                *share = (ahead * support + prior) / total;
+            }
+        }
+        let sizes = tallies.iter().map(|(tally, weight)| (tally.size(), weight / total)).collect();
+        TaskMixture { shares, disagreement, sizes }
+    }
+}
+
+#[inline]
+fn dot(a: &[f64], b: &[f64]) -> f64 {
+    a.iter().zip(b).map(|(a, b)| a * b).sum()
+}
+
+/// Returns the beta distribution with the mean and correlation of the tasks, and how often just one of two answers to a
+/// task is right.
+fn beta_prior(tasks: &[(&AnswerTally, f64)]) -> (ByKind, f64) {
+    let mean_of = |least: f64, read: fn(&AnswerTally) -> f64| {
+        let counted = || tasks.iter().filter(|(tally, _)| tally.size() >= least);
+        let weight: f64 = counted().map(|it| it.1).sum();
+        (weight > 0.0).then(|| counted().map(|(tally, weight)| weight * read(tally)).sum::<f64>() / weight)
+    };
+    let mean = mean_of(1.0, |it| f64::from(it.right) / it.size()).unwrap_or(0.5).clamp(0.005, 0.995);
+    let if_independent = 2.0 * mean * (1.0 - mean);
+    let disagreement =
+        mean_of(2.0, |it| 2.0 * f64::from(it.right) * f64::from(it.wrong) / (it.size() * (it.size() - 1.0)))
+            .unwrap_or(if_independent * (1.0 - TYPICAL_CORRELATION));
+    let scale = 1.0 / (1.0 - disagreement / if_independent).clamp(0.01, 0.99) - 1.0;
+    let mut below = 0.0;
+    let prior = std::array::from_fn(|level| {
+        let edge = share_at(level as f64 + 0.5);
+        let up_to = if edge < 1.0 { betainc(mean * scale, (1.0 - mean) * scale, edge, 1.0 - edge) } else { 1.0 };
+        let share = (up_to - std::mem::replace(&mut below, up_to)).max(NEGLIGIBLE);
+        [share / SPREADS.len() as f64; SPREADS.len()]
+    });
+    (prior, disagreement)
+}
+
+/// How common each kind of task is.
+#[doc(hidden)]
+pub struct TaskMixture {
+    shares: ByKind,
+    /// How often just one of two answers to a task is right.
+    disagreement: f64,
+    /// Numbers of answers to a task, with the share of the tasks that has each.
+    sizes: Vec<(f64, f64)>,
+}
+
+impl TaskMixture {
+    /// Returns the accuracy of one answer.
+    #[doc(hidden)]
+    pub fn mean(&self) -> f64 {
+        self.shares.iter().enumerate().map(|(level, shares)| share_at(level as f64) * shares.iter().sum::<f64>()).sum()
+    }
+
+    /// Returns how far the accuracy of a vote may be off because it has more answers than the tasks of the pilot.
+    ///
+    /// Mixtures that differ there fit the pilot equally well, so resampling its tasks does not show this error.
+    #[doc(hidden)]
+    pub fn extrapolation_error(&self, votes: u32) -> f64 {
+        let beyond = |&(size, share): &(f64, f64)| share * ln(f64::from(votes) / size).max(0.0) / size;
+        EXTRAPOLATION * self.disagreement * self.sizes.iter().map(beyond).sum::<f64>()
+    }
+}
+
+/// What a vote of one size does on each kind of task.
+#[doc(hidden)]
+pub struct VoteByKind {
+    /// For each level, the probabilities that 0, 1, 2, .. answers are right.
+    right_answers: [Vec<f64>; LEVELS],
+    wins: ByKind,
+}
+
+impl VoteByKind {
+    #[doc(hidden)]
+    pub fn new(votes: u32) -> VoteByKind {
+        let right_answers = std::array::from_fn(|level| {
+            let (share, mut ways) = (share_at(level as f64), 1.0);
+            let chance = |right: u32| {
+                let chance = ways * pow(share, f64::from(right)) * pow(1.0 - share, f64::from(votes - right));
+                ways *= f64::from(votes - right) / f64::from(right + 1);
+                chance
+            };
+            (0..=votes).map(chance).collect::<Vec<f64>>()
+        });
+        let by_spread = SPREADS.map(|(top, others)| plurality_wins(votes as usize, top, others));
+        let wins = right_answers.each_ref().map(|chances| by_spread.each_ref().map(|wins| dot(chances, wins)));
+        VoteByKind { right_answers, wins }
+    }
+
+    /// Returns the probability that the right answer wins a plurality.
+    #[doc(hidden)]
+    pub fn plurality(&self, mixture: &TaskMixture) -> f64 {
+        dot(self.wins.as_flattened(), mixture.shares.as_flattened())
+    }
+
+    /// Returns the probabilities that 0, 1, 2, .. of the answers are right.
+    #[doc(hidden)]
+    pub fn right_answers(&self, mixture: &TaskMixture) -> Vec<f64> {
+        let levels = mixture.shares.map(|shares| shares.iter().sum::<f64>());
+        let chance = |right: usize| self.right_answers.iter().zip(levels).map(|(own, share)| own[right] * share).sum();
+        (0..self.right_answers[0].len()).map(chance).collect()
+    }
+}

@@ -1,0 +1,114 @@
+//! Hierarchical: a tree of leads. The lead divides the tasks among the leads of groups, and each of these hands its part to its
+//! workers. No lead talks to more than about the square root of the team. What a group lead leaves when it crashes, the lead
+//! gives to the workers itself.
+//!
+//! ```text
+//! lead            plan: task i to group lead 1 + i mod g
+//! group lead      on an assignment: the task to the next worker of the group; after the last one a report to the lead
+//! worker          does its own tasks
+//! ```
+
+use crate::architecture::{Architecture, ProtocolSpec};
+use crate::engine::{Stream, Time};
+use crate::team::{
+    Action, AgentId, AssignmentRule, LocalState, Outbox, ProtocolEvent, ProtocolMessage, RunBy, Topic, View, WaitFor,
+};
+
+/// A lead, leads of groups, and workers.
+#[derive(Clone, Copy, Debug)]
+pub struct Hierarchical {
+    /// Executor of the leads' planning.
+    pub run_by: RunBy,
+}
+
+impl Hierarchical {
+    /// Returns how many members of a team lead a group instead of doing tasks.
+    #[doc(hidden)]
+    pub fn group_leads(agents: usize) -> usize {
+        groups(agents as u32) as usize
+    }
+}
+
+/// Number of groups: none below 4 agents, where the lead assigns to the workers itself.
+fn groups(agents: u32) -> u32 {
+    let workers = f64::from(agents.saturating_sub(1));
+    if agents < 4 { 0 } else { workers.sqrt() as u32 }
+}
+
+/// Workers of the group of `lead`.
+fn workers_of(lead: AgentId, agents: u32) -> impl Iterator<Item = AgentId> + Clone {
+    let groups = groups(agents);
+    (groups + lead.get()..agents).step_by(groups as usize).map(AgentId::new)
+}
+
+/// Words of the lead's local state: group leads whose report is missing.
+const MISSING: usize = 0;
+
+impl Architecture for Hierarchical {
+    fn decide(&self, view: &View<'_>, _rng: &mut Stream) -> Action {
+        if !view.am_lead() {
+            return view.mine_ready().first().map_or(Action::Wait(WaitFor::Ready), Action::Work);
+        }
+        // Tasks that appear or come back later go to the workers directly, and so do all in a small team.
+        // A suspected group lead reports no more.
+        let silent = (1..=groups(view.agents())).filter(|&lead| view.is_suspected(AgentId::new(lead))).count();
+        let has_planned = view.local().round > 0 && view.local().numbers[MISSING] as usize <= silent;
+        let assigns = (groups(view.agents()) == 0 || has_planned) && view.can_assign();
+        if assigns { Action::Assign(AssignmentRule::RoundRobin) } else { Action::Wait(WaitFor::Change) }
+    }
+
+    fn on(&self, view: &View<'_>, local: &mut LocalState, event: &ProtocolEvent, out: &mut Outbox) {
+        let groups = groups(view.agents());
+        match event {
+            ProtocolEvent::Begin if groups > 0 && view.am_lead() => {
+                out.remind(Time::ZERO, ProtocolMessage::new(Topic::Reminder));
+            }
+            ProtocolEvent::Received(message) if message.topic == Topic::Reminder => {
+                let tasks = view.graph().topological().iter().filter(|&&task| view.is_unowned(task));
+                let count = tasks.clone().count() as u32;
+                (local.round, local.numbers[MISSING]) = (1, groups.min(count));
+                for (index, &task) in (0..count).zip(tasks) {
+                    // The number of tasks of the group that follow.
+                    let left = (count - 1 - index) / groups;
+                    let assignment = ProtocolMessage::new(Topic::Assignment).about(task).numbered(left);
+                    out.send(AgentId::new(1 + index % groups), assignment);
+                }
+            }
+            ProtocolEvent::Received(ProtocolMessage {
+                topic: Topic::Assignment,
+                from,
+                task: Some(task),
+                number,
+                ..
+            }) if (1..=groups).contains(&view.me().get()) => {
+                let able = workers_of(view.me(), view.agents()).filter(|&worker| view.is_able(worker, *task));
+                let next = able.clone().nth(local.round as usize % able.count().max(1));
+                if let Some(worker) = next {
+                    out.assign(*task, worker);
+                }
+                local.round += 1;
+                if *number == 0 {
+                    out.send(*from, ProtocolMessage::new(Topic::Report));
+                }
+            }
+            ProtocolEvent::Received(message) if message.topic == Topic::Report && view.am_lead() => {
+                local.numbers[MISSING] = local.numbers[MISSING].saturating_sub(1);
+            }
+            _ => {}
+        }
+    }
+
+    fn waits_for_own_tasks(&self) -> bool {
+        true
+    }
+
+    fn spec(&self) -> ProtocolSpec {
+        ProtocolSpec {
+            has_lead: true,
+            owns_all_alone: true,
+            keeps_owners: true,
+            handlers: Some(self.run_by),
+            ..ProtocolSpec::default()
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! L3: how agents coordinate: one protocol a file, each a pure function from what an agent sees to what it does.
+//!
+//! A built-in one is a file and a row in [`ARCHITECTURES`]. Another crate implements [`Architecture`], or [`Protocol`]
+//! for its own state and messages, and adds it to a [`Registry`].
+
+pub mod agreement;
+pub mod assignment;
+mod consensus;
+mod contract_net;
+mod custom;
+mod debate;
+pub mod dispatcher;
+pub mod heft;
+mod hierarchical;
+mod hybrid;
+mod lead_assigned;
+mod lead_dynamic;
+mod open_registry;
+mod organisations;
+mod pipeline;
+mod preassigned;
+mod preassigned_lead;
+mod registry;
+mod self_claim;
+mod single_writer;
+mod solo;
+mod teaching;
+mod waves;
+mod work_stealing;
+
+pub use consensus::{AgreementProtocol, Consensus};
+pub use contract_net::ContractNet;
+pub use custom::{AgentContext, AgentEvent, AgentRandom, Hosted, Parameters, Protocol, ProtocolResult};
+pub use debate::Debate;
+pub use dispatcher::Dispatcher;
+pub use hierarchical::Hierarchical;
+pub use hybrid::Hybrid;
+pub use lead_assigned::LeadAssigned;
+pub use lead_dynamic::LeadDynamic;
+pub use open_registry::Registry;
+pub use organisations::{ORGANISATIONS, Organisation, names, organisation, protocol};
+pub use pipeline::Pipeline;
+pub use preassigned::Preassigned;
+pub use preassigned_lead::PreassignedLead;
+pub use registry::{ARCHITECTURES, ArchitectureEntry, Choices, Parameter, find};
+pub use self_claim::{Pick, SelfClaim};
+pub use single_writer::SingleWriter;
+pub use solo::Solo;
+#[doc(hidden)]
+pub use waves::Waves;
+pub use work_stealing::WorkStealing;
+
+use std::sync::Arc;
+
+use crate::engine::Stream;
+use crate::team::{
+    Action, AssignmentRule, Claims, Extensions, LocalState, Outbox, ProtocolEvent, ProtocolMessage, Reports, RunBy,
+    View,
+};
+
+#[doc(hidden)]
+pub use crate::compat::paths::architecture::*;
+
+/// A coordination protocol.
+pub trait Architecture: Sync + Send {
+    /// Returns the next action of `view.me()`, given the view. Pure: same view and draws, same action.
+    ///
+    /// An agent that waits is asked again, so a protocol keeps no memory of its own: what it must remember lives on
+    /// the board or in an inbox.
+    fn decide(&self, view: &View<'_>, rng: &mut Stream) -> Action;
+
+    /// Handles an event: changes the local state of the agent, and answers with commands. Called only if the specification
+    /// has handlers. `view` shows the local state before the event.
+    fn on(&self, view: &View<'_>, local: &mut LocalState, event: &ProtocolEvent, out: &mut Outbox) {
+        let _ = (view, local, event, out);
+    }
+
+    /// The terms under which the team works; those of an ordinary team of equals unless said otherwise.
+    fn spec(&self) -> ProtocolSpec {
+        ProtocolSpec::default()
+    }
+
+    /// Describes a message or timer for narration and diagrams, such as "prepare, ballot 3". `None` selects a
+    /// generic description.
+    fn describe(&self, message: &ProtocolMessage) -> Option<String> {
+        let _ = message;
+        None
+    }
+
+    /// Describes the state of `view.me()` as names and values, such as `("term", "3")`, for `--step` and the playground.
+    fn describe_state(&self, view: &View<'_>) -> Vec<(String, String)> {
+        let _ = view;
+        Vec::new()
+    }
+
+    /// Checks the protocol's own invariants after a handler has run, and describes the first one that is broken.
+    /// `locals` holds the state of every agent.
+    fn violation(&self, view: &View<'_>, locals: &[LocalState]) -> Option<String> {
+        let _ = (view, locals);
+        None
+    }
+
+    /// Returns true if, in a team, an agent that waits for a ready task only starts one that it owns. The simulator then
+    /// wakes only the owner of a task that becomes ready. Only built-in protocols override this.
+    #[doc(hidden)]
+    fn waits_for_own_tasks(&self) -> bool {
+        false
+    }
+
+    /// Returns the scenario settings attached to this protocol, and the protocol without them. Protocols do not
+    /// override this.
+    #[doc(hidden)]
+    fn attached(&self) -> Option<(&Extensions, &Arc<dyn Architecture>)> {
+        None
+    }
+}
+
+/// Properties of a protocol besides its decisions, for the simulator.
+#[expect(clippy::struct_excessive_bools, reason = "each is a rule of its own")]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ProtocolSpec {
+    /// Agent 0 leads, if there is anybody to lead.
+    pub has_lead: bool,
+    /// Rule by which the harness assigns all tasks, if it does: before the start, or when they arrive.
+    pub assigned: Option<AssignmentRule>,
+    /// Time at which a claim on an unowned task is granted.
+    pub claims: Claims,
+    /// Recipients of the report that work is done.
+    pub reports: Reports,
+    /// A task whose attempt was rejected goes back to the lead, which gives it to another free worker first.
+    pub returns_rejected: bool,
+    /// A team of one owns all tasks from the start, as the lead would have assigned them.
+    pub owns_all_alone: bool,
+    /// Executor of the handlers of messages; none if the protocol has no handlers.
+    pub handlers: Option<RunBy>,
+    /// Messages name every task that an agent has to know of, also if only a lead gets the reports.
+    pub informs: bool,
+    /// A call that reads messages waits until one of every other agent has come. Repeated messages are dropped.
+    pub reads_together: bool,
+    /// Only agent 0 takes part.
+    pub alone: bool,
+    /// Tasks belong to agents by a rule: an agent without a task takes none of another's.
+    pub keeps_owners: bool,
+}
+
+impl ProtocolSpec {
+    /// Returns true if the agents of the protocol write messages to each other.
+    pub fn sends_messages(&self) -> bool {
+        self.handlers.is_some() || self.has_lead || self.reports != Reports::Nobody
+    }
+}

@@ -1,0 +1,78 @@
+//! The architectures that a scenario can name: the built-in ones, and those that a program adds.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use crate::architecture::custom::{Parameters, ProtocolResult};
+use crate::architecture::{Architecture, organisations, teaching};
+
+type Factory = Arc<dyn Fn(&mut Parameters) -> ProtocolResult<Arc<dyn Architecture>> + Send + Sync>;
+
+/// Architectures by name. The default holds the built-in ones.
+#[derive(Clone)]
+pub struct Registry {
+    factories: BTreeMap<String, Factory>,
+}
+
+impl Default for Registry {
+    fn default() -> Registry {
+        let mut registry = Registry { factories: BTreeMap::new() };
+        registry.insert("causal_chat", teaching::causal_chat);
+        registry.insert("leased_store", teaching::leased_store);
+        registry.insert("split_vote", teaching::split_vote);
+        registry
+    }
+}
+
+impl Registry {
+    /// Adds an architecture. `make` builds it from the parameters of each point of a sweep.
+    ///
+    /// # Errors
+    ///
+    /// The name is taken, or is not an identifier.
+    pub fn register<A: Architecture + 'static>(
+        &mut self,
+        name: &str,
+        make: impl Fn(&mut Parameters) -> ProtocolResult<A> + Send + Sync + 'static,
+    ) -> ProtocolResult {
+        let is_identifier = name.starts_with(|c: char| c.is_alphabetic() || c == '_')
+            && name.chars().all(|c| c.is_alphanumeric() || c == '_');
+        if !is_identifier {
+            return Err(format!("{name:?} is not a valid name: use letters, digits and underscores").into());
+        }
+        if self.names().contains(&name) {
+            return Err(format!("there is already an architecture named {name}").into());
+        }
+        self.insert(name, make);
+        Ok(())
+    }
+
+    /// Returns all names, those of the built-in table first.
+    pub fn names(&self) -> Vec<&str> {
+        let mut names: Vec<&str> = organisations::names();
+        names.extend(self.factories.keys().map(String::as_str));
+        names
+    }
+
+    fn insert<A: Architecture + 'static>(
+        &mut self,
+        name: &str,
+        make: impl Fn(&mut Parameters) -> ProtocolResult<A> + Send + Sync + 'static,
+    ) {
+        self.factories.insert(name.to_owned(), Arc::new(move |parameters| Ok(Arc::new(make(parameters)?))));
+    }
+
+    /// Builds a registered architecture; `None` for an unknown name or a row of the built-in table.
+    #[doc(hidden)]
+    pub fn make(&self, name: &str, given: Value) -> Option<ProtocolResult<Arc<dyn Architecture>>> {
+        let make = self.factories.get(name)?;
+        let Value::Object(given) = given else {
+            return Some(Err(format!("{given} is not a map of parameters").into()));
+        };
+        let mut parameters = Parameters::new(given);
+        let made = make(&mut parameters);
+        Some(made.and_then(|made| parameters.reject_unknown().map(|()| made)))
+    }
+}

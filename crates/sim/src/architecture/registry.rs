@@ -1,0 +1,295 @@
+//! The table of architectures: the command line, the docs, the scenario parser and the tests read it.
+
+use crate::architecture::consensus::ForgetfulPaxos;
+use crate::architecture::{
+    AgreementProtocol, Architecture, Consensus, ContractNet, Debate, Dispatcher, Hierarchical, Hybrid, LeadAssigned,
+    LeadDynamic, Pick, Pipeline, Preassigned, PreassignedLead, ProtocolSpec, SelfClaim, SingleWriter, Solo,
+    WorkStealing,
+};
+use crate::team::{ArrivalRule, AssignmentRule, Claims, Reports, RunBy};
+
+/// One architecture: what it is called, what it does, and how to make it.
+pub struct ArchitectureEntry {
+    /// Its name in scenarios.
+    pub name: &'static str,
+    /// Its protocol in one sentence.
+    pub about: &'static str,
+    /// Parameters, each with its choices; the first choice is the default.
+    pub parameters: &'static [Parameter],
+    /// Makes it from the chosen values.
+    pub make: fn(&Choices<'_>) -> Box<dyn Architecture>,
+}
+
+impl ArchitectureEntry {
+    /// Returns the properties of the protocol with the default values of its parameters.
+    pub fn default_spec(&self) -> ProtocolSpec {
+        let defaults: Vec<&str> = self.parameters.iter().filter_map(|p| p.values.first().copied()).collect();
+        Choices::new(self, &defaults).map(|choices| (self.make)(&choices).spec()).unwrap_or_default()
+    }
+}
+
+/// A parameter: one of a set of words, or a count.
+#[derive(Clone, Copy, Debug)]
+pub struct Parameter {
+    /// Its key in scenarios.
+    pub name: &'static str,
+    /// Effect of the parameter, for help.
+    pub about: &'static str,
+    /// Its values; the first is the default. If all are numbers, they are examples of a count.
+    pub values: &'static [&'static str],
+}
+
+impl Parameter {
+    /// Largest value of a count.
+    #[doc(hidden)]
+    pub const MAX_COUNT: u32 = 1_000;
+
+    /// True if the parameter takes any whole number from 1 to [`Parameter::MAX_COUNT`].
+    #[doc(hidden)]
+    pub fn is_count(&self) -> bool {
+        self.values.iter().all(|value| value.parse::<u32>().is_ok())
+    }
+
+    /// Describes the allowed values, with `separator` between words.
+    #[doc(hidden)]
+    pub fn allowed(&self, separator: &str) -> String {
+        match self.values.first() {
+            Some(default) if self.is_count() => format!("1 to {}, by default {default}", Self::MAX_COUNT),
+            _ => self.values.join(separator),
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn accepts(&self, value: &str) -> bool {
+        self.values.contains(&value)
+            || self.is_count() && value.parse().is_ok_and(|count: u32| (1..=Self::MAX_COUNT).contains(&count))
+    }
+}
+
+/// The values chosen for a row's parameters, one each, in the row's order.
+pub struct Choices<'a> {
+    parameters: &'static [Parameter],
+    chosen: &'a [&'a str],
+}
+
+impl<'a> Choices<'a> {
+    /// Takes one value for each of the row's parameters, or `None` if a value is not among its choices.
+    pub fn new(row: &ArchitectureEntry, chosen: &'a [&'a str]) -> Option<Choices<'a>> {
+        let fits = row.parameters.len() == chosen.len()
+            && row.parameters.iter().zip(chosen).all(|(parameter, value)| parameter.accepts(value));
+        fits.then_some(Choices { parameters: row.parameters, chosen })
+    }
+
+    fn is(&self, name: &str, value: &str) -> bool {
+        let place = self.parameters.iter().position(|parameter| parameter.name == name);
+        place.is_some_and(|place| self.chosen[place] == value)
+    }
+
+    fn count(&self, name: &str) -> Option<u32> {
+        self.chosen[self.parameters.iter().position(|parameter| parameter.name == name)?].parse().ok()
+    }
+
+    fn arrival_rule(&self) -> ArrivalRule {
+        let rules = [
+            ("two_choices", ArrivalRule::TwoChoices),
+            ("least_work", ArrivalRule::LeastWork),
+            ("round_robin", ArrivalRule::RoundRobin),
+            ("random", ArrivalRule::Random),
+        ];
+        rules.iter().find(|(name, _)| self.is("to", name)).map_or(ArrivalRule::ShortestQueue, |(_, rule)| *rule)
+    }
+
+    fn run_by(&self) -> RunBy {
+        if self.is("run_by", "harness") { RunBy::Harness } else { RunBy::Agents }
+    }
+
+    fn deal(&self) -> AssignmentRule {
+        if self.is("deal", "round_robin") {
+            AssignmentRule::RoundRobin
+        } else if self.is("deal", "lpt") {
+            AssignmentRule::Lpt
+        } else if self.is("deal", "heft") {
+            AssignmentRule::Heft
+        } else {
+            AssignmentRule::ChainAffine
+        }
+    }
+}
+
+const DEAL: Parameter = Parameter {
+    name: "deal",
+    about: "how tasks are assigned: in topological order with one agent per chain, in turn, longest first, or by upward rank to the agent that finishes first",
+    values: &["chain_affine", "round_robin", "lpt", "heft"],
+};
+
+const RUN_BY: Parameter = Parameter {
+    name: "run_by",
+    about: "who plans and answers: the agents with their calls, or the harness instantly",
+    values: &["agents", "harness"],
+};
+
+/// All architectures.
+pub static ARCHITECTURES: &[ArchitectureEntry] = &[
+    ArchitectureEntry { name: "solo", about: "one agent, every task", parameters: &[], make: |_| Box::new(Solo) },
+    ArchitectureEntry {
+        name: "preassigned",
+        about: "tasks are assigned up front; no lead, no claims",
+        parameters: &[DEAL],
+        make: |choices| Box::new(Preassigned { deal: choices.deal() }),
+    },
+    ArchitectureEntry {
+        name: "preassigned_lead",
+        about: "tasks are assigned up front; the lead only monitors",
+        parameters: &[DEAL],
+        make: |choices| Box::new(PreassignedLead { deal: choices.deal() }),
+    },
+    ArchitectureEntry {
+        name: "lead_assigned",
+        about: "the lead hands out every task in its first step, then monitors",
+        parameters: &[DEAL],
+        make: |choices| Box::new(LeadAssigned { deal: choices.deal() }),
+    },
+    ArchitectureEntry {
+        name: "lead_dynamic",
+        about: "the lead assigns one ready task whenever a worker is free",
+        parameters: &[Parameter {
+            name: "per_call",
+            about: "how much the lead hands out in one call: all that it can, or one task",
+            values: &["all", "one"],
+        }],
+        make: |choices| {
+            Box::new(LeadDynamic {
+                deal: if choices.is("per_call", "one") { AssignmentRule::OneToFree } else { AssignmentRule::ToFree },
+            })
+        },
+    },
+    ArchitectureEntry {
+        name: "self_claim",
+        about: "no lead: a free agent claims a ready task from the shared board as it last saw it",
+        parameters: &[
+            Parameter {
+                name: "claims",
+                about: "when a claim is granted: at once, or when the reply arrives (two can want one task)",
+                values: &["at_decision", "at_commit"],
+            },
+            Parameter {
+                name: "pick",
+                about: "which ready task: the first of the list, or any",
+                values: &["first", "random"],
+            },
+            Parameter {
+                name: "announce",
+                about: "recipients of a report of each finished task: nobody, or everybody (n - 1 deliveries)",
+                values: &["nobody", "everybody"],
+            },
+        ],
+        make: |choices| {
+            Box::new(SelfClaim {
+                pick: if choices.is("pick", "random") { Pick::Random } else { Pick::First },
+                claims: if choices.is("claims", "at_decision") { Claims::AtDecision } else { Claims::AtCommit },
+                reports: if choices.is("announce", "everybody") { Reports::Team } else { Reports::Nobody },
+            })
+        },
+    },
+    ArchitectureEntry {
+        name: "work_stealing",
+        about: "tasks are assigned up front; an idle agent takes one from the agent with the most left",
+        parameters: &[DEAL],
+        make: |choices| Box::new(WorkStealing { deal: choices.deal() }),
+    },
+    ArchitectureEntry {
+        name: "hybrid",
+        about: "the lead hands out every task in its first step; workers take tasks from each other",
+        parameters: &[DEAL],
+        make: |choices| Box::new(Hybrid { deal: choices.deal() }),
+    },
+    ArchitectureEntry {
+        name: "hierarchical",
+        about: "a tree of leads: the lead splits the tasks among group leads, who assign them to their workers",
+        parameters: &[RUN_BY],
+        make: |choices| Box::new(Hierarchical { run_by: choices.run_by() }),
+    },
+    ArchitectureEntry {
+        name: "contract_net",
+        about: "the lead asks for bids on each ready task, and the best bidder gets it",
+        parameters: &[RUN_BY],
+        make: |choices| Box::new(ContractNet { run_by: choices.run_by() }),
+    },
+    ArchitectureEntry {
+        name: "debate",
+        about: "all agents exchange proposals for some rounds, then claim tasks",
+        parameters: &[
+            Parameter { name: "rounds", about: "number of rounds before the work", values: &["2", "1", "3", "5"] },
+            RUN_BY,
+        ],
+        make: |choices| Box::new(Debate { rounds: choices.count("rounds").unwrap_or(2), run_by: choices.run_by() }),
+    },
+    ArchitectureEntry {
+        name: "pipeline",
+        about: "each agent handles one stage; a task's stage is its depth in the graph",
+        parameters: &[],
+        make: |_| Box::new(Pipeline),
+    },
+    ArchitectureEntry {
+        name: "single_writer",
+        about: "one agent does all tasks that write shared artifacts; the others do the rest",
+        parameters: &[],
+        make: |_| Box::new(SingleWriter),
+    },
+    ArchitectureEntry {
+        name: "dispatcher",
+        about: "the harness assigns each task on arrival and never moves it; no lead, no claims",
+        parameters: &[Parameter {
+            name: "to",
+            about: "the agent that gets an arriving task: with the shortest queue, with the shorter queue of two random ones, expected to finish it first, the next in turn, or any",
+            values: &["shortest_queue", "two_choices", "least_work", "round_robin", "random"],
+        }],
+        make: |choices| Box::new(Dispatcher { to: choices.arrival_rule() }),
+    },
+    ArchitectureEntry {
+        name: "consensus",
+        about: "the agents agree on a plan by messages, and then claim tasks; without an agreement nobody starts",
+        parameters: &[
+            Parameter {
+                name: "algorithm",
+                about: "protocol of the agreement; self_appointed and paxos_forgetful are unsafe on purpose",
+                values: &[
+                    "paxos",
+                    "byzantine",
+                    "two_phase_commit",
+                    "majority_vote",
+                    "election",
+                    "self_appointed",
+                    "paxos_forgetful",
+                ],
+            },
+            RUN_BY,
+        ],
+        make: |choices| {
+            let algorithm = if choices.is("algorithm", "byzantine") {
+                AgreementProtocol::Byzantine
+            } else if choices.is("algorithm", "two_phase_commit") {
+                AgreementProtocol::TwoPhaseCommit
+            } else if choices.is("algorithm", "majority_vote") {
+                AgreementProtocol::MajorityVote
+            } else if choices.is("algorithm", "election") {
+                AgreementProtocol::Election
+            } else if choices.is("algorithm", "self_appointed") {
+                AgreementProtocol::SelfAppointed
+            } else {
+                AgreementProtocol::Paxos
+            };
+            let consensus = Consensus { algorithm, run_by: choices.run_by() };
+            if choices.is("algorithm", "paxos_forgetful") {
+                Box::new(ForgetfulPaxos(consensus))
+            } else {
+                Box::new(consensus)
+            }
+        },
+    },
+];
+
+/// The row of that name.
+pub fn find(name: &str) -> Option<&'static ArchitectureEntry> {
+    ARCHITECTURES.iter().find(|row| row.name == name)
+}

@@ -1,0 +1,20 @@
+//! The discrete-event simulator of brooks: one run of a team of agents on a graph of tasks.
+//!
+//! Start with [`simulation::simulate`]; the event loop is in `simulation/run.rs`. `architecture/self_claim.rs` is a short
+//! protocol. This crate reads no file and writes no report.
+//!
+//! This crate is a part of `brooks`. Items that are hidden from these pages are not promised to stay compatible.
+
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
+
+pub mod architecture;
+mod compat;
+pub mod record;
+pub mod simulation;
+#[doc(hidden)]
+pub mod spec;
+pub mod team;
+pub mod workload;
+
+use brooks_base::{engine, problem};
+use brooks_laws::scaling;

@@ -1,0 +1,77 @@
+//! Incidents that are newer than [`IncidentKind`], which is public and cannot gain a variant.
+//!
+//! Each is recorded under the nearest kind, with values that this kind never has otherwise. Logs therefore carry it
+//! unchanged, and figures, narration and traces tell it apart with [`AddedIncident::of`].
+
+use crate::engine::Time;
+use crate::record::incident::{Incident, IncidentKind};
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+pub enum AddedIncident {
+    /// A task leaves the ordinary agents for the first time.
+    Escalation,
+    /// The step that ends next used the stronger profile, and has its prices.
+    StrongerStep,
+    /// The step that ends next was done by a person, and made no call.
+    PersonStep,
+    /// A call is the first to find a quota empty, so many seconds before its reset.
+    QuotaStall { seconds: u32 },
+}
+
+impl AddedIncident {
+    #[doc(hidden)]
+    pub fn incident(self, agent: AgentId, task: Option<TaskId>, at: Time) -> Incident {
+        let (kind, number) = match self {
+            AddedIncident::Escalation => (IncidentKind::Reassignment, 1),
+            AddedIncident::StrongerStep => (IncidentKind::Reassignment, 2),
+            AddedIncident::PersonStep => (IncidentKind::Reassignment, 3),
+            AddedIncident::QuotaStall { seconds } => (IncidentKind::Outage, seconds.max(1)),
+        };
+        Incident { task, number, ..Incident::new(kind, agent, at) }
+    }
+
+    #[doc(hidden)]
+    pub fn of(incident: &Incident) -> Option<AddedIncident> {
+        match (incident.kind, incident.number) {
+            (IncidentKind::Reassignment, 1) => Some(AddedIncident::Escalation),
+            (IncidentKind::Reassignment, 2) => Some(AddedIncident::StrongerStep),
+            (IncidentKind::Reassignment, 3) => Some(AddedIncident::PersonStep),
+            (IncidentKind::Outage, seconds @ 1..) => Some(AddedIncident::QuotaStall { seconds }),
+            _ => None,
+        }
+    }
+
+    /// Returns its name in traces.
+    #[doc(hidden)]
+    pub fn name(self) -> &'static str {
+        match self {
+            AddedIncident::Escalation => "escalation",
+            AddedIncident::StrongerStep => "stronger_step",
+            AddedIncident::PersonStep => "person_step",
+            AddedIncident::QuotaStall { .. } => "quota_stall",
+        }
+    }
+
+    /// The inverse of [`AddedIncident::name`]. Only a stall has `seconds`.
+    #[doc(hidden)]
+    pub fn named(name: &str, seconds: u32) -> Option<AddedIncident> {
+        use AddedIncident::{Escalation, PersonStep, QuotaStall, StrongerStep};
+        [Escalation, StrongerStep, PersonStep, QuotaStall { seconds }].into_iter().find(|added| added.name() == name)
+    }
+
+    /// Returns its sentence in a narrative, in the form of [`IncidentRow::story`](crate::record::IncidentRow::story).
+    #[doc(hidden)]
+    pub fn story(self) -> String {
+        match self {
+            AddedIncident::Escalation => "escalates {task} after too many failed attempts".to_owned(),
+            AddedIncident::StrongerStep => "has used the stronger profile for {task}".to_owned(),
+            AddedIncident::PersonStep => "had {task} done by a person".to_owned(),
+            AddedIncident::QuotaStall { seconds } => {
+                format!("finds the quota used up; it resets in {}", Time::from_secs(seconds.into()))
+            }
+        }
+    }
+}

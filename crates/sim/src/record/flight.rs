@@ -1,0 +1,86 @@
+//! Messages from send to arrival, with their content in words. Narration, diagrams and traces are drawn from these.
+
+use std::collections::BTreeMap;
+
+use crate::engine::{OrderBy, Time};
+use crate::record::facts::Facts;
+use crate::record::log::Log;
+use crate::record::transmission::{MessageStage, Transmission};
+use crate::team::{AgentId, ProtocolMessage, Topic};
+
+/// A message on its way to one recipient. Each copy of a duplicated message has its own flight.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Flight {
+    /// The sender. The harness has the number after the last agent.
+    pub from: AgentId,
+    /// The recipient.
+    pub to: AgentId,
+    /// The content, such as "prepare, ballot 3".
+    pub label: String,
+    /// When it was sent.
+    pub sent: Time,
+    /// When it arrived; `None` if it was lost or the run ended first.
+    pub arrived: Option<Time>,
+    /// When it was lost, if it was.
+    pub lost: Option<Time>,
+    /// Positions of its first and last stage in [`Log::transmissions`].
+    #[doc(hidden)]
+    pub stages: (usize, Option<usize>),
+}
+
+impl Flight {
+    /// Returns all flights of a run in the order in which they were sent.
+    pub fn all(facts: &Facts, log: &Log) -> Vec<Flight> {
+        let mut flights: Vec<Flight> = Vec::new();
+        let mut by_content: BTreeMap<(AgentId, ProtocolMessage), Vec<usize>> = BTreeMap::new();
+        for (position, &(_, Transmission { stage, message, to, sent, at })) in log.transmissions().iter().enumerate() {
+            let same = by_content.entry((to, message)).or_default();
+            match stage {
+                MessageStage::Timer => {}
+                MessageStage::Sent => {
+                    same.push(flights.len());
+                    let (from, label, stages) = (message.from, message_label(facts, log, &message), (position, None));
+                    flights.push(Flight { from, to, label, sent: at, arrived: None, lost: None, stages });
+                }
+                MessageStage::Delivered | MessageStage::Lost => {
+                    let Some(index) = matching(&flights, same, sent) else { continue };
+                    let (arrived, lost) = if stage == MessageStage::Lost { (None, Some(at)) } else { (Some(at), None) };
+                    let (first, last) = flights[index].stages;
+                    let ended = Flight { arrived, lost, stages: (first, Some(position)), ..flights[index].clone() };
+                    if last.is_some() { flights.push(ended) } else { flights[index] = ended }
+                }
+            }
+        }
+        flights.order_by_key(|flight| flight.stages.0);
+        flights
+    }
+}
+
+/// Picks among flights with equal content: by send time, and one that is still under way if possible.
+fn matching(flights: &[Flight], same: &[usize], sent: Time) -> Option<usize> {
+    let from = same.partition_point(|&index| flights[index].sent < sent);
+    let to = same.partition_point(|&index| flights[index].sent <= sent);
+    let candidates = if from < to { &same[from..to] } else { same };
+    candidates.iter().find(|&&index| flights[index].stages.1.is_none()).or(candidates.last()).copied()
+}
+
+/// Returns the protocol's description of a message or timer, or else its topic, followed by its task.
+#[doc(hidden)]
+pub fn message_label(facts: &Facts, log: &Log, message: &ProtocolMessage) -> String {
+    described_label(facts, log.description(message), message)
+}
+
+/// Like [`message_label`], for a message that is in no log yet.
+pub(crate) fn described_label(facts: &Facts, description: Option<&str>, message: &ProtocolMessage) -> String {
+    let name = match (description, message.topic) {
+        (Some(description), _) => description.to_owned(),
+        (None, Topic::Custom(topic)) => format!("topic {topic}, number {}, value {}", message.number, message.value),
+        (None, Topic::Board) => "board update".to_owned(),
+        (None, topic) => format!("{topic:?}").to_lowercase(),
+    };
+    match message.task {
+        Some(task) => format!("{name}: {}", facts.task(task)),
+        None => name,
+    }
+}

@@ -1,0 +1,418 @@
+//! Incidents: events of the mechanisms of a distributed team that are no event of a task, such as a lost message, a retry
+//! or an election. Their table gives names, sentences and definitions to narration, traces, figures and help.
+
+use crate::engine::Time;
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+/// Event of a mechanism.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Incident {
+    /// Kind of event.
+    pub kind: IncidentKind,
+    /// Agent to which it happens. The harness has the number after the last agent.
+    pub agent: AgentId,
+    /// Time.
+    pub at: Time,
+    /// Task that it concerns, if it is one.
+    pub task: Option<TaskId>,
+    /// Another agent that takes part, if there is one.
+    pub other: Option<AgentId>,
+    /// Number that belongs to it: a term, a round, an ordinal; 0 if there is none.
+    pub number: u32,
+}
+
+impl Incident {
+    /// Returns an incident without a task, another agent or a number.
+    pub fn new(kind: IncidentKind, agent: AgentId, at: Time) -> Incident {
+        Incident { kind, agent, at, task: None, other: None, number: 0 }
+    }
+}
+
+/// Kinds of incidents, in the order of [`INCIDENTS`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum IncidentKind {
+    /// A message is lost on its way.
+    MessageLost,
+    /// A message arrives a second time.
+    MessageRepeated,
+    /// A message waits at its recipient for earlier ones.
+    MessageHeld,
+    /// An agent that has crashed is suspected.
+    Suspicion,
+    /// An agent that works is suspected.
+    FalseSuspicion,
+    /// A suspected agent is heard again.
+    Rehabilitation,
+    /// A task is taken from a suspected agent.
+    Reassignment,
+    /// An agent takes over from a suspected lead.
+    Failover,
+    /// A free agent begins a second attempt on a late task.
+    Hedge,
+    /// A crashed step leaves a write without a completion.
+    OrphanedWrite,
+    /// A circuit breaker keeps an agent from work.
+    OpenBreaker,
+    /// An agent is started twice for one step.
+    DuplicateSpawn,
+    /// An agent takes a task over from another.
+    Theft,
+    /// The provider refuses a call, as it exceeds a rate limit.
+    CallRefused,
+    /// A call fails: an error, a time-out or an outage.
+    CallFailed,
+    /// A call is sent again.
+    CallRetried,
+    /// A call is the first that meets an outage of the provider.
+    Outage,
+    /// A call has failed for the last time.
+    RetriesExhausted,
+    /// The completion of a task reveals another one.
+    TaskDiscovered,
+    /// A task depends on more than was known.
+    DependencyFound,
+    /// Tasks are not taken up, as the limit on their number is reached.
+    TasksRefused,
+    /// An agent adapts its work to changes of others.
+    ///
+    /// For coding agents, the number of the incident counts the merge conflicts.
+    Repaired,
+    /// A step waits for a lock in a circle of steps.
+    Deadlocked,
+    /// The lease of a step has expired.
+    LeaseExpired,
+    /// An agent reads an artifact, and its replica lacks an update.
+    UpdateUnseen,
+    /// All replicas contain all updates.
+    ReplicasAgree,
+    /// The output of a task is wrong at the end, by an error of its author.
+    ErrorMade,
+    /// The output of a task is wrong at the end, as an output that it depends on is.
+    ErrorInherited,
+    /// A call is stopped, as others have decided the task that it answers.
+    AnswerStopped,
+    /// The answers to a task do not agree.
+    VoteUndecided,
+    /// A member decides on a value in an agreement.
+    Decided,
+    /// A member becomes the lead of a term.
+    Elected,
+    /// A message is never sent.
+    MessageOmitted,
+    /// A recipient is given another value than the others.
+    MessageFalsified,
+}
+
+/// Row of the table of incidents.
+pub struct IncidentRow {
+    /// Kind.
+    pub kind: IncidentKind,
+    /// Name in files and tables.
+    pub name: &'static str,
+    /// Sentence for a narrative, after the name of the agent; `{task}`, `{other}` and `{number}` are replaced.
+    pub story: &'static str,
+    /// Definition, for help.
+    pub about: &'static str,
+}
+
+/// All kinds of incidents.
+pub static INCIDENTS: &[IncidentRow] = &[
+    IncidentRow {
+        kind: IncidentKind::MessageLost,
+        name: "messages_lost",
+        story: "never gets a message of {other}: it is lost",
+        about: "messages that never arrived at a recipient",
+    },
+    IncidentRow {
+        kind: IncidentKind::MessageRepeated,
+        name: "messages_repeated",
+        story: "gets a message of {other} again",
+        about: "messages that arrived at a recipient once more",
+    },
+    IncidentRow {
+        kind: IncidentKind::MessageHeld,
+        name: "messages_held",
+        story: "keeps a message of {other} until earlier ones have arrived",
+        about: "messages that waited at their recipient for earlier ones, for the sake of order",
+    },
+    IncidentRow {
+        kind: IncidentKind::Suspicion,
+        name: "suspicions",
+        story: "suspects {other}, of which nothing was heard",
+        about: "crashed agents that a detector suspected",
+    },
+    IncidentRow {
+        kind: IncidentKind::FalseSuspicion,
+        name: "false_suspicions",
+        story: "suspects {other}, which is only silent",
+        about: "working agents that a detector suspected",
+    },
+    IncidentRow {
+        kind: IncidentKind::Rehabilitation,
+        name: "rehabilitations",
+        story: "hears {other} again",
+        about: "suspected agents that were heard again",
+    },
+    IncidentRow {
+        kind: IncidentKind::Reassignment,
+        name: "reassignments",
+        story: "takes {task} away from {other}",
+        about: "tasks that were taken from suspected agents",
+    },
+    IncidentRow {
+        kind: IncidentKind::Failover,
+        name: "failovers",
+        story: "takes the lead from {other} (term {number})",
+        about: "leads that were replaced",
+    },
+    IncidentRow {
+        kind: IncidentKind::Hedge,
+        name: "second_attempts",
+        story: "makes a second attempt on {task}, which takes long",
+        about: "second attempts on tasks that took long",
+    },
+    IncidentRow {
+        kind: IncidentKind::OrphanedWrite,
+        name: "orphaned_writes",
+        story: "leaves a write for {task} behind",
+        about: "writes of crashed steps that no completion followed",
+    },
+    IncidentRow {
+        kind: IncidentKind::OpenBreaker,
+        name: "breaker_openings",
+        story: "gets no work for a while, after too many failures",
+        about: "times that a circuit breaker kept an agent from work",
+    },
+    IncidentRow {
+        kind: IncidentKind::DuplicateSpawn,
+        name: "duplicate_spawns",
+        story: "is started twice for {task}",
+        about: "steps that were started twice",
+    },
+    IncidentRow {
+        kind: IncidentKind::Theft,
+        name: "stolen_tasks",
+        story: "takes {task} over from {other}",
+        about: "tasks that an idle agent took over from another",
+    },
+    IncidentRow {
+        kind: IncidentKind::CallRefused,
+        name: "calls_refused",
+        story: "is refused by the provider: over the rate limit (attempt {number})",
+        about: "calls that the provider refused, as they exceeded a rate limit (429)",
+    },
+    IncidentRow {
+        kind: IncidentKind::CallFailed,
+        name: "calls_failed",
+        story: "gets no answer from the provider (attempt {number})",
+        about: "calls that failed by an error, a time-out or an outage of the provider",
+    },
+    IncidentRow {
+        kind: IncidentKind::CallRetried,
+        name: "calls_retried",
+        story: "sends its call again (attempt {number})",
+        about: "calls that were sent again after a failure",
+    },
+    IncidentRow {
+        kind: IncidentKind::Outage,
+        name: "outages",
+        story: "is the first to meet an outage of the provider",
+        about: "outages of the provider that a call has met",
+    },
+    IncidentRow {
+        kind: IncidentKind::RetriesExhausted,
+        name: "retries_exhausted",
+        story: "gives up its call after attempt {number}",
+        about: "calls that failed for the last time: no attempt was left, or the retry budget was empty",
+    },
+    IncidentRow {
+        kind: IncidentKind::TaskDiscovered,
+        name: "tasks_discovered",
+        story: "discovers {task}",
+        about: "tasks that became known when another one was completed",
+    },
+    IncidentRow {
+        kind: IncidentKind::DependencyFound,
+        name: "dependencies_found",
+        story: "finds that {task} depends on more than was known",
+        about: "dependencies that were found only when the task was tried",
+    },
+    IncidentRow {
+        kind: IncidentKind::TasksRefused,
+        name: "discoveries_refused",
+        story: "finds more work behind {task}, and the limit on tasks refuses it ({number})",
+        about: "completed tasks whose discoveries were refused in whole or in part by the limit on tasks",
+    },
+    IncidentRow {
+        kind: IncidentKind::Repaired,
+        name: "repairs",
+        story: "repairs {task}: others have changed what it was based on",
+        about: "attempts that were adapted to changes of others instead of being made again: repairs under advisory, rebases under worktree, merges of coding agents that conflict",
+    },
+    IncidentRow {
+        kind: IncidentKind::Deadlocked,
+        name: "deadlocked_steps",
+        story: "is in a deadlock: {task} waits for a lock of {other}",
+        about: "steps that waited for each other's locks in a cycle",
+    },
+    IncidentRow {
+        kind: IncidentKind::LeaseExpired,
+        name: "expired_leases",
+        story: "loses its lease on {task}: a late write will be rejected",
+        about: "leases that expired before their step was done",
+    },
+    IncidentRow {
+        kind: IncidentKind::UpdateUnseen,
+        name: "unseen_updates",
+        story: "reads without the update of {task}, which is {number} ms old",
+        about: "updates that an agent's replica lacked when it read the artifact",
+    },
+    IncidentRow {
+        kind: IncidentKind::ReplicasAgree,
+        name: "agreements_of_replicas",
+        story: "has its update everywhere {number} ms after it: all replicas agree",
+        about: "number of replica convergences",
+    },
+    IncidentRow {
+        kind: IncidentKind::ErrorMade,
+        name: "errors_made",
+        story: "has left an error in {task}",
+        about: "outputs that are wrong at the end by an error of their author",
+    },
+    IncidentRow {
+        kind: IncidentKind::ErrorInherited,
+        name: "errors_inherited",
+        story: "has built {task} on a wrong output",
+        about: "outputs that are wrong at the end only because of others that they depend on",
+    },
+    IncidentRow {
+        kind: IncidentKind::AnswerStopped,
+        name: "answers_stopped",
+        story: "is stopped: its answer on {task} is no longer needed",
+        about: "calls that were stopped, as a vote had ended without their answers",
+    },
+    IncidentRow {
+        kind: IncidentKind::VoteUndecided,
+        name: "votes_undecided",
+        story: "gives the last answer to {task}, and there is no agreement",
+        about: "votes without a result, after which the task is answered again",
+    },
+    IncidentRow {
+        kind: IncidentKind::Decided,
+        name: "decisions",
+        story: "decides on value {number}",
+        about: "members that decided on a value in an agreement",
+    },
+    IncidentRow {
+        kind: IncidentKind::Elected,
+        name: "elections",
+        story: "becomes the lead of term {number}",
+        about: "members that were elected, or declared themselves the lead",
+    },
+    IncidentRow {
+        kind: IncidentKind::MessageOmitted,
+        name: "messages_omitted",
+        story: "omits to send a message",
+        about: "messages that their sender never sent (omission)",
+    },
+    IncidentRow {
+        kind: IncidentKind::MessageFalsified,
+        name: "messages_falsified",
+        story: "gives {other} another value than the others",
+        about: "messages whose value differed between recipients (equivocation)",
+    },
+];
+
+/// Most kinds of incidents.
+pub const MAX_INCIDENTS: usize = 64;
+
+/// Figures of added incidents. `Metrics` cannot gain a field, so they take the last places of its [`IncidentCounts`].
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub enum AddedFigure {
+    EscalatedTasks,
+    PersonTasks,
+    QuotaWaitSeconds,
+    FirstStallSeconds,
+    Requests,
+    FailedRequests,
+    RequestP50Ms,
+    RequestP95Ms,
+}
+
+impl IncidentKind {
+    /// Returns the row of the kind.
+    pub fn row(self) -> &'static IncidentRow {
+        &INCIDENTS[self as usize]
+    }
+}
+
+/// Numbers of incidents of a run, by kind. serde writes a list, as it knows no arrays of this length.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(from = "Vec<u32>", into = "Vec<u32>")]
+pub struct IncidentCounts([u32; MAX_INCIDENTS]);
+
+impl Default for IncidentCounts {
+    fn default() -> IncidentCounts {
+        IncidentCounts([0; MAX_INCIDENTS])
+    }
+}
+
+impl From<Vec<u32>> for IncidentCounts {
+    fn from(counts: Vec<u32>) -> IncidentCounts {
+        let mut all = IncidentCounts::default();
+        all.0.iter_mut().zip(counts).for_each(|(own, count)| *own = count);
+        all
+    }
+}
+
+impl From<IncidentCounts> for Vec<u32> {
+    fn from(counts: IncidentCounts) -> Vec<u32> {
+        if counts.rest().iter().any(|&count| count > 0) { counts.0.to_vec() } else { counts.all().to_vec() }
+    }
+}
+
+impl IncidentCounts {
+    /// Counts an incident.
+    pub fn add(&mut self, kind: IncidentKind) {
+        self.0[kind as usize] += 1;
+    }
+
+    /// Returns the number of incidents of a kind.
+    pub fn of(&self, kind: IncidentKind) -> u32 {
+        self.0[kind as usize]
+    }
+
+    /// Returns the counts by kind, in the order of [`INCIDENTS`].
+    pub fn all(&self) -> &[u32] {
+        &self.0[..INCIDENTS.len()]
+    }
+
+    /// Returns the places after those of [`INCIDENTS`].
+    pub(super) fn rest(&self) -> &[u32] {
+        &self.0[INCIDENTS.len()..]
+    }
+
+    #[doc(hidden)]
+    pub fn added(&self, figure: AddedFigure) -> u32 {
+        self.0[MAX_INCIDENTS - 1 - figure as usize]
+    }
+
+    pub(super) fn increase(&mut self, figure: AddedFigure, by: u32) {
+        self.0[MAX_INCIDENTS - 1 - figure as usize] = self.added(figure).saturating_add(by);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_table_has_the_order_of_the_kinds() {
+        assert!(INCIDENTS.len() + (AddedFigure::RequestP95Ms as usize) < MAX_INCIDENTS);
+        for (index, row) in INCIDENTS.iter().enumerate() {
+            assert_eq!(row.kind as usize, index, "{}", row.name);
+        }
+    }
+}

@@ -1,0 +1,375 @@
+//! Keeps every entry of a run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::engine::Time;
+use crate::problem::one_line;
+use crate::record::entry::{
+    Ending, Entry, InputParts, Message, Round, Service, Start, Step, TaskEvent, TestRun, Wait, Write,
+};
+use crate::record::incident::{Incident, IncidentKind};
+use crate::record::observer::Observer;
+use crate::record::outage::NetworkOutage;
+use crate::record::status::{AgentStatus, StatusChange};
+use crate::record::transmission::{MessageStage, Transmission};
+use crate::record::workflow_totals::WorkflowTotals;
+use crate::team::{AgentId, ProtocolMessage};
+
+/// All entries of one run, in order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Log {
+    /// The entries.
+    pub entries: Vec<Entry>,
+    shape: (usize, usize, usize),
+    transmissions: Vec<(usize, Transmission)>,
+    violation: Option<String>,
+    descriptions: BTreeMap<ProtocolMessage, Option<String>>,
+    is_untimed: bool,
+    /// Agents that crashed for good.
+    gone: BTreeSet<AgentId>,
+    /// Crashed agents, with the messages and timers that wait for their return.
+    mailboxes: BTreeMap<AgentId, Vec<Transmission>>,
+    statuses: Vec<StatusChange>,
+    outages: Vec<NetworkOutage>,
+    faults: Vec<InjectedFault>,
+    splits: Vec<SideChange>,
+    /// What the scenario says about the end of the run, beyond the entries.
+    circumstances: Vec<&'static str>,
+    /// Calls of the steps that are tool loops, by the index of their entry.
+    loops: Vec<(usize, u32)>,
+    workflow: Option<WorkflowTotals>,
+}
+
+/// A fault that has no entry: the numbers of entries and transmissions before it, its time, agent and description.
+pub(crate) type InjectedFault = ((usize, usize), Time, AgentId, &'static str);
+
+/// A change in the sides of an available board.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct SideChange {
+    /// The number of entries before it.
+    pub entries: usize,
+    pub at: Time,
+    sides: Vec<usize>,
+}
+
+impl SideChange {
+    /// Returns true if two agents are on different sides from then on.
+    #[doc(hidden)]
+    pub fn divides(&self, one: AgentId, other: AgentId) -> bool {
+        self.sides.get(one.index()).zip(self.sides.get(other.index())).is_some_and(|(one, other)| one != other)
+    }
+}
+
+impl Entry {
+    /// Returns the time at which the entry was made; none for the parts of an input, which belong to the step that follows.
+    pub fn time(&self) -> Option<Time> {
+        match self {
+            Entry::Start(start) => Some(start.at),
+            Entry::Task(event) => Some(event.at),
+            Entry::Write(write) => Some(write.at),
+            Entry::Test(test) => Some(test.end),
+            Entry::Message(message) => Some(message.at),
+            Entry::Incident(incident) => Some(incident.at),
+            Entry::Wait(wait) => Some(wait.end),
+            Entry::Service(service) => Some(service.end),
+            Entry::Input(..) => None,
+            Entry::Step(step) => Some(step.end),
+            Entry::Round(round) => Some(round.end),
+            Entry::End(_, at) => Some(*at),
+        }
+    }
+
+    /// Tells the entry to an observer, as if it were happening now.
+    pub fn replay<O: Observer>(&self, observer: &mut O) {
+        match self {
+            Entry::Start(start) => observer.start(start),
+            Entry::Task(event) => observer.task(event),
+            Entry::Write(write) => observer.write(write),
+            Entry::Test(test) => observer.test(test),
+            Entry::Message(message) => observer.message(message),
+            Entry::Incident(incident) => observer.incident(incident),
+            Entry::Wait(wait) => observer.wait(wait),
+            Entry::Service(service) => observer.service(service),
+            Entry::Input(agent, parts) => observer.input(*agent, parts),
+            Entry::Step(step) => observer.step(step),
+            Entry::Round(round) => observer.round(round),
+            Entry::End(ending, at) => observer.end(*ending, *at),
+        }
+    }
+}
+
+impl Log {
+    /// Tells everything again to another observer, as if the run were happening now.
+    pub fn replay<O: Observer>(&self, observer: &mut O) {
+        self.replay_first(self.entries.len(), observer);
+    }
+
+    /// Tells the beginning of the run and its first `count` entries to another observer.
+    pub fn replay_first<O: Observer>(&self, count: usize, observer: &mut O) {
+        let (agents, tasks, artifacts) = self.shape;
+        observer.begin(agents, tasks, artifacts);
+        for (index, entry) in self.entries.iter().enumerate().take(count) {
+            if let Some(calls) = self.loop_calls(index) {
+                observer.calls(calls);
+            }
+            if let (Entry::End(..), Some(totals)) = (entry, &self.workflow) {
+                observer.workflow(totals);
+            }
+            entry.replay(observer);
+        }
+    }
+
+    /// Returns the number of calls of the step at this index of the entries, if the step is a tool loop.
+    pub fn loop_calls(&self, index: usize) -> Option<u32> {
+        self.loops.binary_search_by_key(&index, |&(entry, _)| entry).ok().map(|found| self.loops[found].1)
+    }
+
+    /// Returns the wait in which an agent is at a time, with its index. It is an entry of a later time.
+    pub fn wait_at(&self, agent: AgentId, at: Time) -> Option<(usize, &Wait)> {
+        let waits = self.entries.iter().enumerate().filter_map(|(index, entry)| match entry {
+            Entry::Wait(wait) if wait.agent == agent => Some((index, wait)),
+            _ => None,
+        });
+        waits.take_while(|(_, wait)| wait.start <= at).find(|(_, wait)| at < wait.end)
+    }
+
+    /// The steps, in the order in which they ended.
+    pub fn steps(&self) -> impl Iterator<Item = &Step> {
+        self.entries.iter().filter_map(|entry| if let Entry::Step(step) = entry { Some(step) } else { None })
+    }
+
+    /// Returns the stages of all messages in order, each with the number of entries that precede it. A crashed
+    /// agent gets its messages and timers when it returns, and never if it does not.
+    pub fn transmissions(&self) -> &[(usize, Transmission)] {
+        &self.transmissions
+    }
+
+    /// Returns the changes of the agents' own states in order. Only inspected and guided runs record them.
+    pub fn statuses(&self) -> &[StatusChange] {
+        &self.statuses
+    }
+
+    /// Returns the status of each agent after the events that caused the first `count` entries and transmissions.
+    #[doc(hidden)]
+    pub fn statuses_before(&self, count: usize) -> Vec<AgentStatus> {
+        let known = &self.statuses[..self.statuses.partition_point(|change| change.position < count)];
+        let latest = |agent| known.iter().rev().find(|change| change.agent == agent).map(|it| it.status.clone());
+        AgentId::all(self.agents()).map(|agent| latest(agent).unwrap_or_default()).collect()
+    }
+
+    pub(crate) fn add_status(&mut self, position: usize, at: Time, agent: AgentId, status: AgentStatus) {
+        self.statuses.push(StatusChange { agent, at, status, position });
+    }
+
+    /// Returns the partitions and cut links of the scenario, on the clock of this run.
+    pub fn outages(&self) -> &[NetworkOutage] {
+        &self.outages
+    }
+
+    #[doc(hidden)]
+    pub fn set_outages(&mut self, outages: Vec<NetworkOutage>) {
+        self.outages = outages;
+    }
+
+    /// Returns the broken invariant or handler error that ended the run.
+    pub fn protocol_violation(&self) -> Option<&str> {
+        self.violation.as_deref()
+    }
+
+    /// Keeps the protocol's description of every message so far.
+    #[doc(hidden)]
+    pub fn describe_messages(&mut self, describe: &dyn Fn(&ProtocolMessage) -> Option<String>) {
+        for (_, Transmission { message, .. }) in &self.transmissions {
+            self.descriptions.entry(*message).or_insert_with(|| Some(one_line(&describe(message)?).into_owned()));
+        }
+    }
+
+    pub(crate) fn description(&self, message: &ProtocolMessage) -> Option<&str> {
+        self.descriptions.get(message)?.as_deref()
+    }
+
+    /// Returns true for a sent or lost message that the transmissions show in more detail.
+    #[doc(hidden)]
+    pub fn has_details_of(&self, entry: &Entry) -> bool {
+        let at = |time| {
+            let first = self.transmissions.partition_point(|(_, it)| it.at < time);
+            self.transmissions[first..].iter().map(|(_, it)| it).take_while(move |it| it.at == time)
+        };
+        match entry {
+            Entry::Message(sent) => {
+                at(sent.at).any(|it| it.stage == MessageStage::Sent && it.message.from == sent.from)
+            }
+            Entry::Incident(lost) if lost.kind == IncidentKind::MessageLost => {
+                at(lost.at).any(|it| it.stage == MessageStage::Lost && it.to == lost.agent)
+            }
+            _ => false,
+        }
+    }
+
+    /// Marks a counterexample, whose microseconds only count events.
+    #[doc(hidden)]
+    pub fn mark_counterexample(&mut self) {
+        self.is_untimed = true;
+    }
+
+    /// Adds a fault of the harness before everything else that happens `at` that time.
+    #[doc(hidden)]
+    pub fn add_fault(&mut self, at: Time, text: &'static str) {
+        let entries = self.entries.iter().take_while(|entry| entry.time() < Some(at)).count();
+        let transmissions = self.transmissions.partition_point(|(_, it)| it.at < at);
+        self.faults.push(((entries, transmissions), at, AgentId::at(self.agents()), text));
+    }
+
+    #[doc(hidden)]
+    pub fn gone(&self) -> &BTreeSet<AgentId> {
+        &self.gone
+    }
+
+    #[doc(hidden)]
+    pub fn add_circumstance(&mut self, text: &'static str) {
+        self.circumstances.push(text);
+    }
+
+    #[doc(hidden)]
+    pub fn circumstances(&self) -> &[&'static str] {
+        &self.circumstances
+    }
+
+    /// Returns who decided on which value in an agreement.
+    #[doc(hidden)]
+    pub fn decisions(&self) -> impl Iterator<Item = (AgentId, u32)> {
+        self.entries.iter().filter_map(|entry| match entry {
+            Entry::Incident(it) if it.kind == IncidentKind::Decided => Some((it.agent, it.number)),
+            _ => None,
+        })
+    }
+
+    #[doc(hidden)]
+    pub fn splits(&self) -> &[SideChange] {
+        &self.splits
+    }
+
+    #[doc(hidden)]
+    pub fn injected_faults(&self) -> &[InjectedFault] {
+        &self.faults
+    }
+
+    /// Shows the message delivered at `at` as a lie from the start. The explorer falsifies it only on arrival.
+    #[doc(hidden)]
+    pub fn backdate_lie(&mut self, at: Time) {
+        let Some(&(_, lie)) =
+            self.transmissions.iter().find(|(_, it)| it.stage == MessageStage::Delivered && it.at == at)
+        else {
+            return;
+        };
+        let honest = Transmission {
+            stage: MessageStage::Sent,
+            at: lie.sent,
+            message: lie.message.with(lie.message.value ^ 1),
+            ..lie
+        };
+        if let Some((_, sent)) = self.transmissions.iter_mut().find(|(_, it)| *it == honest) {
+            sent.message = lie.message;
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn is_untimed(&self) -> bool {
+        self.is_untimed
+    }
+
+    /// Number of agents the team had.
+    pub fn agents(&self) -> usize {
+        self.shape.0
+    }
+}
+
+impl Observer for Log {
+    fn begin(&mut self, agents: usize, tasks: usize, artifacts: usize) {
+        self.entries.clear();
+        self.transmissions.clear();
+        self.descriptions.clear();
+        self.faults.clear();
+        self.splits.clear();
+        self.gone.clear();
+        self.mailboxes.clear();
+        self.statuses.clear();
+        self.outages.clear();
+        self.circumstances.clear();
+        (self.violation, self.is_untimed) = (None, false);
+        self.loops.clear();
+        self.workflow = None;
+        self.shape = (agents, tasks, artifacts);
+    }
+    fn start(&mut self, start: &Start) {
+        self.entries.push(Entry::Start(*start));
+    }
+    fn task(&mut self, event: &TaskEvent) {
+        self.entries.push(Entry::Task(*event));
+    }
+    fn write(&mut self, write: &Write) {
+        self.entries.push(Entry::Write(*write));
+    }
+    fn test(&mut self, test: &TestRun) {
+        self.entries.push(Entry::Test(*test));
+    }
+    fn message(&mut self, message: &Message) {
+        self.entries.push(Entry::Message(*message));
+    }
+    fn transmission(&mut self, transmission: &Transmission) {
+        let (mut stage, to) = (transmission.stage, transmission.to);
+        if let (MessageStage::Delivered | MessageStage::Timer, Some(mailbox)) = (stage, self.mailboxes.get_mut(&to)) {
+            if !self.gone.contains(&to) {
+                return mailbox.push(*transmission);
+            } else if stage == MessageStage::Timer {
+                return;
+            }
+            stage = MessageStage::Lost;
+        }
+        self.transmissions.push((self.entries.len(), Transmission { stage, ..*transmission }));
+    }
+    fn violation(&mut self, description: &str) {
+        self.violation.get_or_insert_with(|| one_line(description).into_owned());
+    }
+    fn crash(&mut self, agent: AgentId, at: Time, until: Time) {
+        self.faults.push(((self.entries.len(), self.transmissions.len()), at, agent, "crashes"));
+        self.gone.extend((until == Time::MAX).then_some(agent));
+        self.mailboxes.entry(agent).or_default();
+    }
+    fn recovery(&mut self, agent: AgentId, at: Time) {
+        for waiting in self.mailboxes.remove(&agent).unwrap_or_default() {
+            self.transmissions.push((self.entries.len(), Transmission { at, ..waiting }));
+        }
+    }
+    fn split(&mut self, sides: &[usize], at: Time) {
+        self.splits.push(SideChange { entries: self.entries.len(), at, sides: sides.to_vec() });
+    }
+    fn incident(&mut self, incident: &Incident) {
+        self.entries.push(Entry::Incident(*incident));
+    }
+    fn wait(&mut self, wait: &Wait) {
+        self.entries.push(Entry::Wait(*wait));
+    }
+    fn service(&mut self, service: &Service) {
+        self.entries.push(Entry::Service(*service));
+    }
+    fn input(&mut self, agent: AgentId, parts: &InputParts) {
+        self.entries.push(Entry::Input(agent, *parts));
+    }
+    fn calls(&mut self, count: u32) {
+        self.loops.push((self.entries.len(), count));
+    }
+    fn step(&mut self, step: &Step) {
+        self.entries.push(Entry::Step(*step));
+    }
+    fn round(&mut self, round: &Round) {
+        self.entries.push(Entry::Round(*round));
+    }
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.workflow = Some(*totals);
+    }
+    fn end(&mut self, ending: Ending, at: Time) {
+        self.entries.push(Entry::End(ending, at));
+    }
+}

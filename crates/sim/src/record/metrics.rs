@@ -1,0 +1,475 @@
+//! The figures of one run, and the table of them that help, docs, files and tests iterate over.
+
+use crate::engine::{Digest, Time};
+use crate::record::entry::Ending;
+use crate::record::incident::{AddedFigure, INCIDENTS, IncidentCounts, IncidentKind};
+
+#[doc(hidden)]
+pub use crate::record::budget::TimeBudget;
+
+/// Every figure of one run. Definitions: [`METRICS`]. Serialises with serde; times are microseconds.
+///
+/// ```
+/// use brooks_study::scenario::{ScenarioFile, library};
+///
+/// let hello = ScenarioFile::open("hello", &library::no_files())?.scenario()?;
+/// let metrics = brooks_sim::simulation::simulate(&hello, 0);
+/// let json = serde_json::to_value(metrics).expect("plain data");
+/// assert_eq!(json["ending"], "completed");
+/// assert_eq!(json["makespan"], metrics.makespan.as_us());
+/// # Ok::<(), brooks_base::problem::Problems>(())
+/// ```
+#[derive(Clone, Copy, PartialEq, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[expect(missing_docs, reason = "METRICS says what each is")]
+pub struct Metrics {
+    pub ending: Ending,
+    pub agents: u32,
+    pub makespan: Time,
+    pub rounds: u32,
+    pub idle_rounds: u32,
+    pub llm_calls: u32,
+    pub attempts: u32,
+    pub lost_claims: u32,
+    pub temporal_violations: u32,
+    /// Steps on tasks that the end of the run has cut off.
+    #[serde(default)]
+    pub cut_steps: u32,
+    pub conflicts: u32,
+    pub conflicts_noticed: u32,
+    pub messages_sent: u32,
+    pub deliveries: u64,
+    pub concurrent_writes: u32,
+    pub rewrites_any: u32,
+    pub rewrites_cross_agent: u32,
+    pub failed_tests: u32,
+    /// Seconds, mean over the rounds with two replies or more; 0 if there is none.
+    pub straggler_gap_s: f64,
+    /// Mean over the same rounds.
+    pub barrier_waste: f64,
+    pub input_tokens: u64,
+    pub cached_tokens: u64,
+    pub output_tokens: u64,
+    pub reading_tokens: u64,
+    pub briefing_tokens: u64,
+    pub message_tokens: u64,
+    pub history_tokens: u64,
+    pub cache_write_tokens: u64,
+    pub cost: f64,
+    pub quality: f64,
+    pub staleness_s: f64,
+    pub convergence_s: f64,
+    /// Seconds, mean over all tasks.
+    pub response_s: f64,
+    pub budget: TimeBudget,
+    pub incidents: IncidentCounts,
+}
+
+/// One figure of a run: a row of [`METRICS`].
+pub struct Metric {
+    /// Its name in files and tables.
+    pub name: &'static str,
+    /// Its unit; empty for counts and ratios.
+    pub unit: &'static str,
+    /// Definition, for help.
+    pub about: &'static str,
+    /// Reads it.
+    pub of: fn(&Metrics) -> f64,
+}
+
+/// All figures of a run, in the order in which tables and files list them.
+pub static METRICS: &[Metric] = &[
+    Metric { name: "makespan_s", unit: "s", about: "start to last commit", of: |m| m.makespan.as_secs() },
+    Metric { name: "rounds", unit: "", about: "barriers passed", of: |m| f64::from(m.rounds) },
+    Metric {
+        name: "idle_rounds",
+        unit: "",
+        about: "rounds with replies but no task completed",
+        of: |m| f64::from(m.idle_rounds),
+    },
+    Metric { name: "llm_calls", unit: "", about: "agent replies, idle ones included", of: |m| f64::from(m.llm_calls) },
+    Metric {
+        name: "attempts",
+        unit: "",
+        about: "finished attempts on granted claims, successful or not",
+        of: |m| f64::from(m.attempts),
+    },
+    Metric {
+        name: "lost_claims",
+        unit: "",
+        about: "claims on tasks that another agent owned or had completed",
+        of: |m| f64::from(m.lost_claims),
+    },
+    Metric {
+        name: "temporal_violations",
+        unit: "",
+        about: "blocked claims: the task's dependencies were not done",
+        of: |m| f64::from(m.temporal_violations),
+    },
+    Metric {
+        name: "conflicts",
+        unit: "",
+        about: "attempts in conflict with the work of others: rejected, overwritten, or not noticed; also the merge conflicts of coding agents",
+        of: |m| f64::from(m.conflicts),
+    },
+    Metric {
+        name: "conflicts_noticed",
+        unit: "",
+        about: "conflicts that were detected: rejected, or found to be overwritten",
+        of: |m| f64::from(m.conflicts_noticed),
+    },
+    Metric { name: "messages_sent", unit: "", about: "messages sent", of: |m| f64::from(m.messages_sent) },
+    Metric { name: "deliveries", unit: "", about: "messages sent times recipients", of: |m| m.deliveries as f64 },
+    Metric {
+        name: "concurrent_writes",
+        unit: "",
+        about: "pairs of a round and an artifact that two or more agents wrote; without rounds: pairs of overlapping steps of two agents that wrote one artifact",
+        of: |m| f64::from(m.concurrent_writes),
+    },
+    Metric {
+        name: "rewrites_any",
+        unit: "",
+        about: "writes of an artifact in a later round (without rounds: a later step) than its first write",
+        of: |m| f64::from(m.rewrites_any),
+    },
+    Metric {
+        name: "rewrites_cross_agent",
+        unit: "",
+        about: "rewrites by an agent other than the previous writer",
+        of: |m| f64::from(m.rewrites_cross_agent),
+    },
+    Metric {
+        name: "failed_tests",
+        unit: "",
+        about: "attempts that a test or a reviewer sent back",
+        of: |m| f64::from(m.failed_tests),
+    },
+    Metric {
+        name: "straggler_gap_s",
+        unit: "s",
+        about: "slowest latency minus mean latency, averaged over rounds with at least two replies",
+        of: |m| m.straggler_gap_s,
+    },
+    Metric {
+        name: "barrier_waste",
+        unit: "",
+        about: "1 - mean/slowest latency, averaged over rounds with at least two replies",
+        of: |m| m.barrier_waste,
+    },
+    Metric {
+        name: "input_tokens",
+        unit: "tokens",
+        about: "input tokens, cached ones included",
+        of: |m| m.input_tokens as f64,
+    },
+    Metric { name: "output_tokens", unit: "tokens", about: "output tokens", of: |m| m.output_tokens as f64 },
+    Metric {
+        name: "reading_tokens",
+        unit: "tokens",
+        about: "input tokens of the outputs of other tasks, at their first reading",
+        of: |m| m.reading_tokens as f64,
+    },
+    Metric {
+        name: "briefing_tokens",
+        unit: "tokens",
+        about: "input tokens of briefings of agents that join",
+        of: |m| m.briefing_tokens as f64,
+    },
+    Metric {
+        name: "message_tokens",
+        unit: "tokens",
+        about: "input tokens of messages",
+        of: |m| m.message_tokens as f64,
+    },
+    Metric {
+        name: "history_tokens",
+        unit: "tokens",
+        about: "input tokens of the agents' own histories, sent again with each call",
+        of: |m| m.history_tokens as f64,
+    },
+    Metric {
+        name: "cache_write_tokens",
+        unit: "tokens",
+        about: "input tokens written to the prompt cache",
+        of: |m| m.cache_write_tokens as f64,
+    },
+    Metric { name: "cost", unit: "$", about: "tokens at the scenario's prices", of: |m| m.cost },
+    Metric { name: "quality", unit: "", about: "share of tasks whose final output is right", of: |m| m.quality },
+    Metric {
+        name: "staleness_s",
+        unit: "s",
+        about: "mean age of the updates that an agent's replica lacked when it read the artifact",
+        of: |m| m.staleness_s,
+    },
+    Metric { name: "convergence_s", unit: "s", about: "last write until all replicas agree", of: |m| m.convergence_s },
+    Metric {
+        name: "all_right",
+        unit: "",
+        about: "1 if all outputs are right at the end, else 0; its mean is the share of successful runs",
+        of: |m| if m.quality >= 1.0 { 1.0 } else { 0.0 },
+    },
+    Metric {
+        name: "amplification",
+        unit: "",
+        about: "wrong final outputs divided by those where an error originated; 1 without `propagation`",
+        of: Metrics::amplification,
+    },
+    Metric {
+        name: "response_s",
+        unit: "s",
+        about: "mean time from the arrival of a task, or the start, to its completion; 0 if the run is not completed",
+        of: |m| m.response_s,
+    },
+    Metric {
+        name: "failed_calls",
+        unit: "",
+        about: "calls that the provider refused or did not answer, retries included",
+        of: |m| f64::from(m.incidents.of(IncidentKind::CallRefused) + m.incidents.of(IncidentKind::CallFailed)),
+    },
+    Metric {
+        name: "retries",
+        unit: "",
+        about: "calls that were sent again after a failure",
+        of: |m| f64::from(m.incidents.of(IncidentKind::CallRetried)),
+    },
+    Metric {
+        name: "work_s",
+        unit: "s",
+        about: "agent time in attempts that got their task done",
+        of: |m| m.budget.work.as_secs(),
+    },
+    Metric {
+        name: "service_s",
+        unit: "s",
+        about: "agent time spent being served by shared resources, excluding time in the queue",
+        of: |m| m.budget.service.as_secs(),
+    },
+    Metric {
+        name: "coordination_s",
+        unit: "s",
+        about: "agent time in handing out, monitoring and idle calls",
+        of: |m| m.budget.coordination.as_secs(),
+    },
+    Metric {
+        name: "waiting_s",
+        unit: "s",
+        about: "agent time without work, service or a call; the waiting_* metrics split it by cause",
+        of: |m| m.budget.waiting.as_secs(),
+    },
+    Metric {
+        name: "waiting_dependencies_s",
+        unit: "s",
+        about: "waiting for dependencies of the tasks that are left",
+        of: |m| m.budget.waiting_by_cause.dependencies.as_secs(),
+    },
+    Metric {
+        name: "waiting_lead_s",
+        unit: "s",
+        about: "waiting for the lead to assign a ready task",
+        of: |m| m.budget.waiting_by_cause.lead.as_secs(),
+    },
+    Metric {
+        name: "waiting_lock_s",
+        unit: "s",
+        about: "waiting for locks",
+        of: |m| m.budget.waiting_by_cause.lock.as_secs(),
+    },
+    Metric {
+        name: "waiting_queue_s",
+        unit: "s",
+        about: "waiting in the queues of shared resources",
+        of: |m| m.budget.waiting_by_cause.queue.as_secs(),
+    },
+    Metric {
+        name: "waiting_barrier_s",
+        unit: "s",
+        about: "waiting at the barrier for the slowest member of the round",
+        of: |m| m.budget.waiting_by_cause.barrier.as_secs(),
+    },
+    Metric {
+        name: "waiting_messages_s",
+        unit: "s",
+        about: "waiting for messages",
+        of: |m| m.budget.waiting_by_cause.messages.as_secs(),
+    },
+    Metric {
+        name: "waiting_backoff_s",
+        unit: "s",
+        about: "waiting before retries, and for rate limits and quotas",
+        of: |m| m.budget.waiting_by_cause.backoff.as_secs(),
+    },
+    Metric {
+        name: "waiting_down_s",
+        unit: "s",
+        about: "offline after a crash",
+        of: |m| m.budget.waiting_by_cause.down.as_secs(),
+    },
+    Metric {
+        name: "waiting_none_s",
+        unit: "s",
+        about: "waiting without a task that the agent could do",
+        of: |m| m.budget.waiting_by_cause.none.as_secs(),
+    },
+    Metric {
+        name: "waiting_unknown_s",
+        unit: "s",
+        about: "waiting for a cause that a recording does not give; 0 in simulated runs",
+        of: |m| m.budget.waiting_by_cause.unknown.as_secs(),
+    },
+    Metric {
+        name: "lost_s",
+        unit: "s",
+        about: "agent time in lost and blocked claims, crashes, calls that changed nothing, and steps cut off by the end",
+        of: |m| m.budget.lost.as_secs(),
+    },
+    Metric {
+        name: "rework_s",
+        unit: "s",
+        about: "agent time in attempts that had to be made again",
+        of: |m| m.budget.rework.as_secs(),
+    },
+    Metric {
+        name: "quota_wait_s",
+        unit: "s",
+        about: "time from the first call that finds a quota used up until its reset, summed over all such stalls",
+        of: |m| f64::from(m.incidents.added(AddedFigure::QuotaWaitSeconds)),
+    },
+    Metric {
+        name: "person_tasks",
+        unit: "",
+        about: "times that a person did an escalated task",
+        of: |m| f64::from(m.incidents.added(AddedFigure::PersonTasks)),
+    },
+    Metric {
+        name: "escalated_tasks",
+        unit: "",
+        about: "tasks that went to a stronger profile or to a person after too many failed attempts",
+        of: |m| f64::from(m.incidents.added(AddedFigure::EscalatedTasks)),
+    },
+    Metric {
+        name: "request_p50_s",
+        unit: "s",
+        about: "median time from the arrival of a workflow's request to its answer or failure",
+        of: |m| f64::from(m.incidents.added(AddedFigure::RequestP50Ms)) / 1e3,
+    },
+    Metric {
+        name: "request_p95_s",
+        unit: "s",
+        about: "95th percentile of the same time",
+        of: |m| f64::from(m.incidents.added(AddedFigure::RequestP95Ms)) / 1e3,
+    },
+    Metric {
+        name: "request_cost",
+        unit: "$",
+        about: "mean cost of a workflow's request, failed ones included",
+        of: |m| match m.incidents.added(AddedFigure::Requests) {
+            0 => 0.0,
+            requests => m.cost / f64::from(requests),
+        },
+    },
+    Metric {
+        name: "failed_requests",
+        unit: "",
+        about: "requests of a workflow in which a call ran out of retries",
+        of: |m| f64::from(m.incidents.added(AddedFigure::FailedRequests)),
+    },
+];
+
+/// The number of [`METRICS`] whose columns are in the middle of a table. Programs rely on the positions of columns, so
+/// those of newer metrics are appended after all others.
+#[doc(hidden)]
+pub const INNER_METRICS: usize = 49;
+
+/// Returns true for a column of an appended metric, such as `escalated_tasks.mean`. Models before 4 did not record them.
+#[doc(hidden)]
+pub fn is_appended(column: &str) -> bool {
+    METRICS[INNER_METRICS..].iter().any(|metric| column.split('.').next() == Some(metric.name))
+}
+
+/// Returns true for a column of a metric of requests. Models before 5 did not record them.
+#[doc(hidden)]
+pub fn is_of_requests(column: &str) -> bool {
+    is_appended(column) && (column.starts_with("request_") || column.starts_with("failed_requests"))
+}
+
+impl Metrics {
+    /// Wrong outputs at the end over those with an error of their own; 1 if there is none.
+    fn amplification(&self) -> f64 {
+        let [made, inherited] =
+            [IncidentKind::ErrorMade, IncidentKind::ErrorInherited].map(|kind| f64::from(self.incidents.of(kind)));
+        if made > 0.0 { (made + inherited) / made } else { 1.0 + inherited }
+    }
+
+    /// A fingerprint of every figure: equal runs have equal digests on every platform. The response time is left out, as
+    /// baselines contain digests from before it was measured.
+    pub fn digest(&self) -> Digest {
+        let pair = |high: u32, low: u32| u64::from(high) << 32 | u64::from(low);
+        let mut digest = Digest::default();
+        let budget = &self.budget;
+        digest.add_all([
+            pair(self.ending as u32, self.agents),
+            pair(self.rounds, self.idle_rounds),
+            pair(self.llm_calls, self.attempts),
+            pair(self.lost_claims, self.temporal_violations),
+            pair(self.conflicts, self.messages_sent),
+            pair(self.concurrent_writes, self.rewrites_any),
+            pair(self.rewrites_cross_agent, self.failed_tests),
+            self.deliveries,
+            self.input_tokens,
+            self.cached_tokens,
+            self.output_tokens,
+            self.straggler_gap_s.to_bits(),
+            self.barrier_waste.to_bits(),
+            self.cost.to_bits(),
+            self.quality.to_bits(),
+            self.makespan.as_us(),
+            budget.work.as_us(),
+            budget.coordination.as_us(),
+            budget.waiting.as_us(),
+            budget.lost.as_us(),
+            budget.rework.as_us(),
+            budget.waiting_by_cause.dependencies.as_us(),
+            budget.waiting_by_cause.barrier.as_us(),
+        ]);
+        self.add_rare(&mut digest);
+        // By name, so that a new kind of incident changes no digest.
+        if self.incidents != IncidentCounts::default() {
+            for (row, &count) in INCIDENTS.iter().zip(self.incidents.all()).filter(|(_, count)| **count > 0) {
+                digest.add_text(row.name);
+                digest.add(u64::from(count));
+            }
+            for (place, &count) in (0..).zip(self.incidents.rest().iter().rev()).filter(|(_, count)| **count > 0) {
+                digest.add(pair(place, count));
+            }
+        }
+        if self.staleness_s > 0.0 || self.convergence_s > 0.0 {
+            digest.add_all([self.staleness_s.to_bits(), self.convergence_s.to_bits()]);
+        }
+        digest
+    }
+
+    /// Adds the figures that are zero in plain runs, unless all of them are.
+    fn add_rare(&self, digest: &mut Digest) {
+        let waiting = &self.budget.waiting_by_cause;
+        let rare = [
+            u64::from(self.conflicts_noticed),
+            self.reading_tokens,
+            self.briefing_tokens,
+            self.message_tokens,
+            self.history_tokens,
+            self.cache_write_tokens,
+            self.budget.service.as_us(),
+            waiting.lead.as_us(),
+            waiting.lock.as_us(),
+            waiting.queue.as_us(),
+            waiting.messages.as_us(),
+            waiting.backoff.as_us(),
+            waiting.down.as_us(),
+            waiting.unknown.as_us(),
+        ];
+        if rare.iter().fold(0, |any, figure| any | figure) == 0 {
+            return;
+        }
+        digest.add_all(rare);
+        digest.add_all(waiting.queues.map(Time::as_us));
+    }
+}

@@ -1,0 +1,56 @@
+//! L3: what one run leaves behind, simulated or recorded: entries, who listens to them, and the figures they give.
+
+mod added_incident;
+pub mod budget;
+pub mod entry;
+pub mod facts;
+#[cfg(any(test, feature = "fixture"))]
+#[doc(hidden)]
+pub mod fixture;
+mod flight;
+pub mod incident;
+pub mod log;
+pub mod metrics;
+pub mod observer;
+mod outage;
+mod quota_stalls;
+mod sink;
+pub mod snapshot;
+pub mod stats;
+mod status;
+mod transmission;
+mod workflow_totals;
+
+#[doc(hidden)]
+pub use added_incident::AddedIncident;
+pub use budget::{NAMED_QUEUES, TimeBudget, WaitingByCause};
+pub use entry::{
+    Ending, Entry, InputParts, Message, Round, Service, Start, Step, StepKind, TaskEvent, TaskEventKind, TestRun,
+    TimeSplit, Wait, WaitCause, Write,
+};
+pub use facts::{AgentFacts, Facts, TaskFacts};
+pub use flight::Flight;
+pub(crate) use flight::described_label;
+#[doc(hidden)]
+pub use flight::message_label;
+#[doc(hidden)]
+pub use incident::AddedFigure;
+pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
+pub use log::Log;
+#[doc(hidden)]
+pub use metrics::{INNER_METRICS, is_appended, is_of_requests};
+pub use metrics::{METRICS, Metric, Metrics};
+pub use observer::Observer;
+pub use outage::NetworkOutage;
+#[doc(hidden)]
+pub use quota_stalls::QuotaStalls;
+pub(crate) use sink::Sink;
+pub use snapshot::{AgentSnapshot, Snapshot, TaskSnapshot, TaskStage};
+pub use stats::Stats;
+pub use status::{AgentStatus, StatusChange};
+pub use transmission::{MessageStage, Transmission};
+#[doc(hidden)]
+pub use workflow_totals::WorkflowTotals;
+
+#[doc(hidden)]
+pub use crate::compat::paths::record::*;

@@ -1,0 +1,359 @@
+//! Attempts: everything that an agent does between one decision and its commit.
+//!
+//! ```text
+//! Free -> Running -> Free
+//!            |-> Detached -> Free     the agent moves on while its reply is merged or reviewed
+//!            `-> Crashed  -> Free     billed, but holding its claims and locks until the agent returns
+//! ```
+
+use std::hint::cold_path;
+use std::ops::ControlFlow;
+
+use crate::engine::Time;
+use crate::record::{InputParts, Service, StepKind, Wait, WaitCause};
+use crate::simulation::event::{Activity, Agenda, AttemptId, Event, Handle, Timer};
+use crate::simulation::slab::Slab;
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+/// The relation between an attempt and its agent; see the diagram above.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum AttemptState {
+    #[default]
+    Free,
+    Running,
+    Detached,
+    Crashed,
+}
+
+/// How far an attempt has come.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum Stage {
+    /// The provider has not accepted the call yet.
+    #[default]
+    Sending,
+    /// The model is working.
+    Calling,
+    /// The reply is on its way through tests, reviews and merges.
+    Landing,
+}
+
+/// Who does the work of an attempt. Only an escalated task leaves the agent.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum WorkedBy {
+    #[default]
+    Agent,
+    /// The agent, with the stronger profile.
+    Stronger,
+    Person,
+}
+
+/// How an attempt ends.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum Outcome {
+    /// The reply is committed, and each of its tasks gets a [`AttemptVerdict`].
+    #[default]
+    Replied,
+    /// The reply changes nothing.
+    NoProgress,
+    /// The provider never answered.
+    Unanswered,
+    Crashed,
+    /// The reply is no longer wanted.
+    Cancelled,
+    /// The run ended first.
+    CutOff,
+}
+
+/// What a commit makes of one task.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum AttemptVerdict {
+    Accepted,
+    /// Wrong or in conflict; the task has to be done again.
+    Rejected,
+    /// The claim was lost, blocked or forgotten.
+    Lost,
+}
+
+/// A mechanism's answer to an attempt that wants to move on.
+pub(crate) type Gate<T = ()> = ControlFlow<Hold, T>;
+
+/// Why an attempt cannot move on.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Hold {
+    /// It tries again at this time.
+    Until(Time),
+    /// It waits until the mechanism resumes it.
+    Blocked,
+    /// It ends here.
+    Finish(Outcome),
+}
+
+/// What an attempt means to do to one task.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct PlannedTask {
+    pub(crate) task: TaskId,
+    /// The version of the task at the decision.
+    pub(crate) seen: u32,
+    pub(crate) intent: Intent,
+    /// Set by the commit.
+    pub(crate) conflict: Option<Conflict>,
+}
+
+/// An ordinary attempt writes, claims and completes; a learned policy may spread these over several calls.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Intent {
+    pub(crate) writes: bool,
+    pub(crate) claims: bool,
+    pub(crate) completes: bool,
+}
+
+impl Intent {
+    /// Returns true if the attempt works on the task rather than only claiming it.
+    pub(crate) fn acts(self) -> bool {
+        self.writes || self.completes
+    }
+}
+
+impl Default for Intent {
+    fn default() -> Intent {
+        Intent { writes: true, claims: true, completes: true }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Conflict {
+    /// The work is based on outdated contents. It is always rejected.
+    Stale,
+    /// The work contradicts accepted work. It is rejected if someone notices.
+    Semantic,
+}
+
+/// The time and tokens of an attempt.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct AttemptBill {
+    /// The call, the agent's own tools, a stall, and repairs.
+    pub(crate) latency: Time,
+    /// The part of `latency` that the provider spends.
+    pub(crate) call: Time,
+    /// The part of `latency` that is a stall, at the end of the call.
+    pub(crate) stalled: Time,
+    /// The part of `latency` spent adapting to the changes of others.
+    pub(crate) repaired: Time,
+    /// The part of `latency` spent on checkpoints, or on starting a session and reporting.
+    pub(crate) overhead: Time,
+    /// Time in requests that failed, in addition to `latency`.
+    pub(crate) failed: Time,
+    /// For how long the prompt cache of a tool loop had been unused at its start, if it was still there.
+    pub(crate) cache_age: Time,
+    /// The number of calls of a tool loop; 0 for a single call.
+    pub(crate) calls: u32,
+    /// Includes `cached_tokens`.
+    pub(crate) input_tokens: u32,
+    pub(crate) cached_tokens: u32,
+    pub(crate) output_tokens: u32,
+    pub(crate) parts: InputParts,
+    /// The calls, tokens and cost that already count toward the limits of the run.
+    pub(crate) counted: (u64, u64, f64),
+}
+
+impl AttemptBill {
+    /// Returns all input, cache reads, cache writes and output.
+    pub(crate) fn tokens_mut(&mut self) -> [&mut u32; 4] {
+        [&mut self.input_tokens, &mut self.cached_tokens, &mut self.parts.cache_write, &mut self.output_tokens]
+    }
+
+    pub(crate) fn add_repair(&mut self, time: Time) {
+        (self.latency, self.repaired) = (self.latency + time, self.repaired + time);
+    }
+}
+
+/// One attempt. A mechanism keeps its own data on attempts in an `IdVec<AttemptId, _>`.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Attempt {
+    pub(crate) agent: AgentId,
+    pub(crate) kind: StepKind,
+    pub(crate) state: AttemptState,
+    pub(crate) stage: Stage,
+    pub(crate) worked_by: WorkedBy,
+    /// The outcome if nothing interrupts the attempt.
+    pub(crate) fate: Outcome,
+    /// The first task that it works on, answers or reviews.
+    pub(crate) task: TaskId,
+    /// The number of earlier starts on `task`. Keys the draws that belong to the task.
+    pub(crate) ordinal: u32,
+    /// The agent and the number of its earlier attempts. Keys the draws that belong to the agent.
+    pub(crate) entity: u64,
+    /// The agent whose work this attempt reviews or answers as well.
+    pub(crate) client: Option<AgentId>,
+    pub(crate) start: Time,
+    /// When it last read its artifacts.
+    pub(crate) read: Time,
+    /// When it was detached, or `Time::MAX`.
+    pub(crate) left: Time,
+    pub(crate) bill: AttemptBill,
+    pub(crate) tasks: Vec<PlannedTask>,
+    pub(crate) assignments: Vec<(TaskId, AgentId)>,
+    /// Waits and services may end in the future. The bill counts only what has elapsed.
+    pub(crate) waits: Vec<Wait>,
+    pub(crate) services: Vec<Service>,
+    /// One bit for each pending timer.
+    armed: u8,
+    timers: [Handle; Timer::COUNT],
+}
+
+impl Attempt {
+    /// Returns the first task if the attempt works on tasks.
+    pub(crate) fn work(&self) -> Option<TaskId> {
+        (self.kind == StepKind::Work).then_some(self.task)
+    }
+
+    /// Returns the tasks that it writes or completes.
+    #[inline]
+    pub(crate) fn acted_on(&self) -> impl Iterator<Item = TaskId> + Clone {
+        self.tasks.iter().filter(|planned| planned.intent.acts()).map(|planned| planned.task)
+    }
+
+    #[inline]
+    pub(crate) fn includes(&self, task: TaskId) -> bool {
+        self.tasks.iter().any(|planned| planned.task == task)
+    }
+
+    /// Identifies the attempt independently of its slot.
+    pub(crate) fn name(&self) -> u64 {
+        let task = if self.is_live() { u64::from(self.task) } else { 0 };
+        u64::from(self.agent) << 40 | (self.state as u64) << 32 | task
+    }
+
+    /// Returns true until the attempt is finished.
+    pub(crate) fn is_live(&self) -> bool {
+        matches!(self.state, AttemptState::Running | AttemptState::Detached)
+    }
+
+    /// Returns true if the attempt depends on a mechanism to resume it.
+    pub(crate) fn is_blocked(&self) -> bool {
+        self.is_live() && !self.has_timer(Timer::Stage) && !self.has_timer(Timer::DetachedStage)
+    }
+
+    pub(crate) fn has_timer(&self, timer: Timer) -> bool {
+        self.armed >> timer as u8 & 1 == 1
+    }
+
+    /// Records that the agent waits within the attempt.
+    #[inline]
+    pub(crate) fn wait(&mut self, cause: WaitCause, start: Time, end: Time) {
+        if start < end && self.state == AttemptState::Running {
+            self.waits.push(Wait { agent: self.agent, cause, start, end });
+        }
+    }
+
+    /// Drops the part of the current wait that lies after `now`.
+    pub(crate) fn end_waits(&mut self, now: Time) {
+        if let Some(wait) = self.waits.pop_if(|wait| wait.end > now).filter(|wait| wait.start < now) {
+            self.waits.push(Wait { end: now, ..wait });
+        }
+    }
+
+    /// Returns how long the agent has waited within the attempt, and how long it has been served.
+    #[inline(always)]
+    pub(crate) fn held_up(&self, now: Time) -> (Time, Time) {
+        let (end, mut waited, mut served) = (self.left.min(now), Time::ZERO, Time::ZERO);
+        for wait in &self.waits {
+            waited += wait.end.min(end) - wait.start;
+        }
+        for service in &self.services {
+            served += if service.is_held { service.end.min(end) - service.start } else { Time::ZERO };
+        }
+        (waited, served)
+    }
+
+    /// Returns how long the agent has worked by `now`, without waits, services and failed requests.
+    pub(crate) fn busy(&self, now: Time) -> Time {
+        let (waited, served) = self.held_up(now);
+        self.left.min(now) - self.start - waited - served - self.bill.failed
+    }
+
+    /// Returns when the agent last worked: before the stall, waits and services that it has been in until `now`.
+    #[inline]
+    pub(crate) fn last_busy(&self, now: Time) -> Time {
+        let (mut end, mut waits, mut services) = (self.left.min(now), &self.waits[..], &self.services[..]);
+        loop {
+            match (waits, services) {
+                ([earlier @ .., last], _) if last.end >= end => (waits, end) = (earlier, end.min(last.start)),
+                (_, [earlier @ .., last]) if last.end >= end => (services, end) = (earlier, end.min(last.start)),
+                _ => break,
+            }
+        }
+        if self.stage == Stage::Landing && self.bill.repaired == Time::ZERO { end - self.bill.stalled } else { end }
+    }
+
+    /// Returns when the call began that is under way or awaited at `now`. The calls of a tool loop are equally long.
+    pub(crate) fn call_start(&self, now: Time) -> Time {
+        if self.bill.calls <= 1 {
+            return self.start;
+        }
+        let busy = (now - self.start - self.held_up(now).0 - self.bill.failed).as_us();
+        let each = ((self.bill.latency - self.bill.stalled).as_us() / u64::from(self.bill.calls)).max(1);
+        let until = self.waits.last().filter(|wait| wait.end >= now).map_or(now, |wait| wait.start);
+        until - Time::from_us(busy - (busy / each).min(self.bill.calls.into()) * each)
+    }
+
+    /// Sets a timer, replacing a pending one of the same kind.
+    #[inline(always)]
+    pub(crate) fn set_timer(&mut self, id: AttemptId, timer: Timer, at: Time, tie: u64, agenda: &mut Agenda) {
+        self.cancel_timer(timer, agenda);
+        let activity = if timer == Timer::Stage { Activity::Call } else { Activity::Timer };
+        self.armed |= 1 << timer as u8;
+        self.timers[timer as usize] = agenda.push(at, Event::Attempt(id, timer), activity, tie);
+    }
+
+    #[inline]
+    pub(crate) fn cancel_timer(&mut self, timer: Timer, agenda: &mut Agenda) {
+        if self.has_timer(timer) {
+            cold_path();
+            self.disarm(timer);
+            agenda.cancel(self.timers[timer as usize]);
+        }
+    }
+
+    /// Forgets a timer that is no longer on the agenda.
+    pub(crate) fn disarm(&mut self, timer: Timer) {
+        self.armed &= !(1 << timer as u8);
+    }
+}
+
+pub(crate) type Attempts = Slab<AttemptId, Attempt>;
+
+impl Attempts {
+    /// Returns a blank running attempt.
+    #[inline]
+    pub(crate) fn open(&mut self, agent: AgentId, kind: StepKind, entity: u64, now: Time) -> (AttemptId, &mut Attempt) {
+        let (id, it) = self.acquire();
+        (it.agent, it.kind, it.entity, it.client) = (agent, kind, entity, None);
+        (it.state, it.stage, it.fate) = (AttemptState::Running, Stage::Sending, Outcome::Replied);
+        (it.task, it.ordinal, it.armed, it.worked_by) = (TaskId::default(), 0, 0, WorkedBy::Agent);
+        (it.start, it.read, it.left, it.bill) = (now, now, Time::MAX, AttemptBill::default());
+        it.tasks.clear();
+        it.assignments.clear();
+        it.waits.clear();
+        it.services.clear();
+        (id, it)
+    }
+
+    /// Frees the slot of an attempt and cancels its timers.
+    #[inline]
+    pub(crate) fn close(&mut self, id: AttemptId, agenda: &mut Agenda) {
+        let attempt = self.release(id);
+        attempt.state = AttemptState::Free;
+        while attempt.armed != 0 {
+            cold_path();
+            agenda.cancel(attempt.timers[attempt.armed.trailing_zeros() as usize]);
+            attempt.armed &= attempt.armed - 1;
+        }
+    }
+
+    /// Returns the running, detached and crashed attempts.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (AttemptId, &Attempt)> {
+        self.ids().map(|id| (id, &self[id])).filter(|(_, attempt)| attempt.state != AttemptState::Free)
+    }
+}

@@ -1,0 +1,199 @@
+//! Everything that can happen at a point in time, and the one queue that orders it.
+
+use crate::engine::{EventQueue, Time, id};
+use crate::simulation::slab::Slab;
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+id! {
+    /// Identity of an attempt. It is reused once the attempt is gone.
+    AttemptId
+}
+
+id! {
+    /// Identity of a message in flight.
+    LetterId
+}
+
+/// The input of one step of the simulator.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[repr(u8)]
+pub(crate) enum Event {
+    /// The run begins.
+    #[default]
+    Begin,
+    /// A timer of an attempt expires.
+    Attempt(AttemptId, Timer),
+    /// A task arrives.
+    Release(TaskId),
+    /// The lease on a forgotten claim expires.
+    Reclaim(TaskId),
+    /// The scripted fault with this index strikes.
+    Fault(u32),
+    /// An agent crashes, whatever it is doing, and recovers as its profile says. The first `kept` writes and claims of
+    /// its attempt take effect.
+    Crash {
+        agent: AgentId,
+        kept: u16,
+    },
+    /// An agent returns after a crash or a pause.
+    Recover(AgentId),
+    Coordination(CoordinationEvent),
+}
+
+/// The timers of an attempt. Each is pending at most once, and none outlives the attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Timer {
+    /// The current stage ends, and the agent is waiting for that.
+    Stage,
+    /// The current stage of a detached attempt ends.
+    DetachedStage,
+    /// The attempt is late enough to be hedged.
+    Hedge,
+    /// The attempt has waited too long for a lock.
+    LockTimeout,
+    /// The lease on its locks expires.
+    Lease,
+    /// Its agent crashes.
+    Crash,
+}
+
+impl Timer {
+    pub(crate) const COUNT: usize = 6;
+}
+
+/// Events of the network and of everything that runs over it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum CoordinationEvent {
+    Delivery(LetterId),
+    Loss(LetterId),
+    Duplication(LetterId),
+    Lie(LetterId),
+    Judgement { agent: AgentId, is_silent: bool },
+    NetworkChange,
+    Renewal(AgentId),
+    Gossip,
+    Look(AgentId),
+    AntiEntropy,
+}
+
+impl CoordinationEvent {
+    fn rank(self) -> u8 {
+        match self {
+            Self::NetworkChange => 0,
+            Self::Delivery(_) | Self::Loss(_) | Self::Duplication(_) | Self::Lie(_) => 4,
+            Self::Renewal(_) => 5,
+            Self::Gossip => 6,
+            Self::Look(_) | Self::Judgement { .. } => 7,
+            Self::AntiEntropy => 14,
+        }
+    }
+}
+
+impl Event {
+    /// Simultaneous events fire in ascending rank, which is below 16.
+    #[inline]
+    fn rank(self) -> u8 {
+        match self {
+            Event::Begin | Event::Release(_) => 0,
+            Event::Reclaim(_) => 1,
+            Event::Recover(_) => 2,
+            Event::Attempt(_, Timer::DetachedStage) => 3,
+            Event::Coordination(event) => event.rank(),
+            Event::Attempt(_, Timer::Hedge) => 8,
+            Event::Fault(_) | Event::Crash { .. } | Event::Attempt(_, Timer::Crash) => 11,
+            Event::Attempt(_, Timer::LockTimeout) => 12,
+            Event::Attempt(_, Timer::Lease) => 13,
+            Event::Attempt(_, Timer::Stage) => 15,
+        }
+    }
+}
+
+/// What a pending event says about the progress of a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Activity {
+    /// An agent is at work.
+    Call,
+    /// Something is still to come, such as a recovery or the end of a merge.
+    Timer,
+    /// Heartbeats, gossip and the like, which go on even in a run that is stuck.
+    Background,
+}
+
+id! {
+    /// Refers to a pending event. It must not be used once the event has fired.
+    Handle
+}
+
+/// The pending events.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Agenda {
+    /// Orders the handles.
+    queue: EventQueue,
+    /// A cancelled event has no activity, and keeps its slot until the queue reaches it.
+    slots: Slab<Handle, (Event, Option<Activity>)>,
+    counts: [u32; 3],
+}
+
+impl Agenda {
+    pub(crate) fn clear(&mut self) {
+        self.queue.clear();
+        self.slots.clear();
+        self.counts = [0; 3];
+    }
+
+    /// Schedules an event. Events of equal time and rank fire in the order of the upper bits of `tie`, then first in,
+    /// first out.
+    #[inline(always)]
+    pub(crate) fn push(&mut self, at: Time, event: Event, activity: Activity, tie: u64) -> Handle {
+        let (handle, slot) = self.slots.acquire();
+        *slot = (event, Some(activity));
+        self.counts[activity as usize] += 1;
+        self.queue.push_tied(at, event.rank(), tie, handle.0);
+        handle
+    }
+
+    /// Removes a pending event and returns it.
+    pub(crate) fn cancel(&mut self, handle: Handle) -> Option<Event> {
+        let (event, activity) = &mut self.slots[handle];
+        self.counts[activity.take()? as usize] -= 1;
+        Some(*event)
+    }
+
+    /// Removes the earliest event and returns it with its time.
+    #[inline]
+    pub(crate) fn pop(&mut self) -> Option<(Time, Event)> {
+        loop {
+            let next = self.queue.pop()?;
+            let (event, activity) = self.slots.release(Handle(next.slot()));
+            if let Some(activity) = activity.take() {
+                self.counts[activity as usize] -= 1;
+                return Some((next.time(), *event));
+            }
+        }
+    }
+
+    /// Returns the time of the earliest event.
+    pub(crate) fn next_time(&mut self) -> Option<Time> {
+        while self.slots[Handle(self.queue.peek()?.slot())].1.is_none() {
+            self.slots.release(Handle(self.queue.pop()?.slot()));
+        }
+        self.queue.next_time()
+    }
+
+    /// Returns true if the earliest event belongs to an agent at work.
+    pub(crate) fn is_call_next(&self) -> bool {
+        self.queue.peek().is_some_and(|next| self.slots[Handle(next.slot())].1 == Some(Activity::Call))
+    }
+
+    /// Returns the number of pending events of one kind.
+    pub(crate) fn count(&self, activity: Activity) -> u32 {
+        self.counts[activity as usize]
+    }
+
+    /// Returns the pending events in no particular order.
+    pub(crate) fn pending(&self) -> impl Iterator<Item = (Handle, Time, Event)> {
+        let queued = self.queue.events().map(|it| (Handle(it.slot()), it.time()));
+        queued.filter_map(|(handle, at)| self.slots[handle].1.map(|_| (handle, at, self.slots[handle].0)))
+    }
+}

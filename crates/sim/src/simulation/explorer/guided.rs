@@ -1,0 +1,208 @@
+//! A run in which the user is the adversary, and chooses each event by its name.
+//!
+//! A name is a verb and the number of the agent that it concerns: `deliver-2` delivers a message to agent 2. If several
+//! messages could arrive there, the others are `deliver-2.2`, `deliver-2.3` and so on.
+
+use crate::record::{Log, StepKind};
+use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::explorer::checks::{faults_of_event, faults_of_state};
+use crate::simulation::explorer::choice::{Allowance, Choice, Fault, FaultBudget, MessageFaults, ReplyContent};
+use crate::simulation::explorer::moves::Move;
+use crate::simulation::explorer::property::Property;
+use crate::simulation::explorer::refusal::refusals;
+use crate::simulation::explorer::result::{Unexplorable, Violation};
+use crate::simulation::explorer::world::{NextChoices, World};
+use crate::simulation::inspection::Inspector;
+use crate::simulation::scenario::Scenario;
+use crate::team::AgentId;
+use crate::workload::TaskId;
+
+/// An event that can happen next.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct NextEvent {
+    /// The name that selects it, such as `drop-3`.
+    pub name: String,
+    /// The first word of the name.
+    pub verb: &'static str,
+    /// The agent that it happens to.
+    pub agent: Option<AgentId>,
+    /// The sender, if it concerns a message.
+    pub from: Option<AgentId>,
+    /// The message, timer, task or other subject, in words.
+    pub subject: String,
+    /// True if a search counts it as a fault.
+    pub is_fault: bool,
+    /// False for a kind of fault that the scenario does not enable, such as a wrong reply without an error rate.
+    pub is_expected: bool,
+}
+
+/// A run after the events that the user has chosen.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct GuidedRun {
+    /// The events so far.
+    pub choices: Vec<Choice>,
+    /// What can happen next; nothing once the run has ended.
+    pub next: Vec<NextEvent>,
+    /// The property that the last event has broken.
+    pub violation: Option<Violation>,
+    /// True if all tasks are done.
+    pub is_completed: bool,
+    #[doc(hidden)]
+    pub log: Log,
+}
+
+impl GuidedRun {
+    /// Lets the named events happen, and checks the `excluded` properties after each. Faults have no budget.
+    ///
+    /// # Errors
+    ///
+    /// Explains that the scenario cannot be explored, or that an event is not possible at its place.
+    pub fn new(scenario: &Scenario, names: &[String], excluded: &[Property]) -> Result<GuidedRun, String> {
+        let refused = refusals(scenario);
+        if !refused.is_empty() {
+            return Err(Unexplorable::Refused(refused).to_string());
+        }
+        let (mut world, mut inspector, mut log) = (World::new(scenario), Inspector::new(scenario), Log::default());
+        world.begin(Allowance::UNLIMITED, &mut log);
+        let (mut choices, mut faults) = (Vec::new(), Vec::new());
+        loop {
+            inspector.record(world.state(), &mut log);
+            faults.extend(is_stuck(&mut world).then_some((Property::Deadlock, None)));
+            faults.extend(faults_of_state(&world));
+            let fault = faults.drain(..).find(|(property, _)| excluded.contains(property));
+            let moves = if fault.is_some() { Vec::new() } else { world.moves() };
+            let next = describe_all(&world, &inspector, &moves);
+            let Some(name) = names.get(choices.len()) else {
+                if world.has_ended() || matches!(fault, Some((Property::Deadlock, _))) {
+                    world.end(&mut log);
+                }
+                let violation = fault.map(|(property, task)| Violation {
+                    property,
+                    task,
+                    choices: choices.clone(),
+                    cycle_from: None,
+                });
+                return Ok(GuidedRun { choices, next, violation, is_completed: world.is_completed, log });
+            };
+            let index = next.iter().position(|event| event.name == *name);
+            let chosen = moves[index.ok_or_else(|| impossible(choices.len(), name, &next))?];
+            let transition = world.apply(&chosen, &mut log);
+            let of_event = faults_of_event(&world, chosen.choice, &transition);
+            faults.extend(of_event.into_iter().map(|(property, task)| (property, Some(task))));
+            choices.push(chosen.choice);
+        }
+    }
+
+    /// Returns the names of the events of a counterexample, which [`GuidedRun::new`] accepts.
+    pub fn names(scenario: &Scenario, violation: &Violation) -> Vec<String> {
+        let (mut world, inspector) = (World::new(scenario), Inspector::new(scenario));
+        world.begin(Allowance::UNLIMITED, &mut ());
+        let name = |choice: &Choice| {
+            let moves = world.moves();
+            let index = moves.iter().position(|it| it.choice == *choice)?;
+            let event = describe_all(&world, &inspector, &moves).swap_remove(index);
+            world.apply(&moves[index], &mut ());
+            Some(event.name)
+        };
+        violation.choices.iter().map_while(name).collect()
+    }
+}
+
+/// Returns true if only further faults could happen.
+fn is_stuck(world: &mut World<'_>) -> bool {
+    world.left = Allowance::default();
+    let outlook = world.outlook();
+    world.left = Allowance::UNLIMITED;
+    outlook == NextChoices::Stuck
+}
+
+fn impossible(index: usize, name: &str, next: &[NextEvent]) -> String {
+    let names: Vec<&str> = next.iter().map(|event| event.name.as_str()).collect();
+    let reason =
+        if next.is_empty() { "the run has ended".to_owned() } else { format!("expected one of {}", names.join(", ")) };
+    format!("event {}, {name:?}, is not possible: {reason}", index + 1)
+}
+
+fn describe_all(world: &World<'_>, inspector: &Inspector<'_>, moves: &[Move]) -> Vec<NextEvent> {
+    let mut events: Vec<NextEvent> = Vec::new();
+    for chosen in moves {
+        let (verb, agent, from, subject) = describe(world, inspector, chosen);
+        let number = agent.map_or(String::new(), |agent| format!("-{}", agent.get() + 1));
+        let rank = match events.iter().filter(|other| (other.verb, other.agent) == (verb, agent)).count() {
+            0 => String::new(),
+            earlier => format!(".{}", earlier + 1),
+        };
+        let is_expected = chosen.fault.is_none_or(|fault| is_expected(inspector.scenario, fault));
+        let (name, is_fault) = (format!("{verb}{number}{rank}"), chosen.fault.is_some());
+        events.push(NextEvent { name, verb, agent, from, subject, is_fault, is_expected });
+    }
+    events
+}
+
+fn is_expected(scenario: &Scenario, fault: Fault) -> bool {
+    match fault {
+        Fault::LostMessage | Fault::EarlyTimeOut => true,
+        Fault::Crash if scenario.architecture.spec().handlers.is_some() => true,
+        _ => Allowance::new(FaultBudget::of(scenario), MessageFaults::of(scenario)).has(fault),
+    }
+}
+
+/// Returns the verb, the agent, the sender and the subject of a move.
+fn describe(
+    world: &World<'_>,
+    inspector: &Inspector<'_>,
+    chosen: &Move,
+) -> (&'static str, Option<AgentId>, Option<AgentId>, String) {
+    use CoordinationEvent::{Delivery, Duplication, Lie, Loss, NetworkChange};
+    let state = world.state();
+    let task = |task: TaskId| format!("\"{}\"", inspector.facts.task(task));
+    let verb_of = |reply, usual| match reply {
+        ReplyContent::Right => usual,
+        ReplyContent::Wrong => "fail",
+        ReplyContent::Forgotten => "forget",
+    };
+    if let Event::Coordination(event @ (Delivery(slot) | Loss(slot) | Duplication(slot) | Lie(slot))) = chosen.event
+        && let Some(letter) = state.mechanisms.coordination.transport.letter(slot)
+    {
+        let verb = match event {
+            Loss(_) => "drop",
+            Duplication(_) => "duplicate",
+            Lie(_) => "falsify",
+            _ if matches!(chosen.choice, Choice::TimeOut { .. }) => "fire",
+            _ => "deliver",
+        };
+        return match chosen.choice {
+            Choice::TimeOut { message, .. } if verb == "fire" => {
+                (verb, Some(letter.to), None, inspector.label(&message))
+            }
+            _ => (verb, Some(letter.to), Some(letter.message.from), inspector.label(&letter.message)),
+        };
+    }
+    let (verb, agent, subject) = match chosen.choice {
+        Choice::Commit { agent, reply } => {
+            let attempt = state.world.agents[agent].running.map(|id| &state.world.attempts[id]);
+            let work = attempt.filter(|it| it.kind == StepKind::Work).map(|it| format!("work on {}", task(it.task)));
+            (verb_of(reply, "advance"), Some(agent), work.unwrap_or_else(|| "model call".to_owned()))
+        }
+        Choice::Merge { agent, task: of, reply } => {
+            (verb_of(reply, "merge"), Some(agent), format!("merge of {}", task(of)))
+        }
+        Choice::Crash { agent, stay: 0 } => ("crash", Some(agent), "process".to_owned()),
+        Choice::Crash { agent, stay } => {
+            ("crash", Some(agent), format!("process, after {stay} of its writes and claims"))
+        }
+        Choice::Recover { agent } => ("restart", Some(agent), "process".to_owned()),
+        Choice::Suspect { agent, .. } => ("suspect", Some(agent), "verdict of the failure detector".to_owned()),
+        Choice::Trust { agent } => ("trust", Some(agent), "verdict of the failure detector".to_owned()),
+        Choice::Unlock { agent, .. } => ("expire", Some(agent), "lease of its locks".to_owned()),
+        Choice::Expire { task: of } => ("expire", None, format!("claim on {}", task(of))),
+        Choice::Release { task: of } => ("release", None, format!("task {}", task(of))),
+        _ if chosen.event == Event::Coordination(NetworkChange) => {
+            ("switch", None, "start or end of a partition".to_owned())
+        }
+        _ => ("trigger", None, "next scripted fault".to_owned()),
+    };
+    (verb, agent, None, subject)
+}

@@ -1,0 +1,118 @@
+//! Runs that also record each agent's own state after every event. Other runs pay nothing for this.
+
+use crate::problem::one_line;
+use crate::record::{AgentStatus, Facts, Log, Sink, WaitCause, described_label};
+use crate::simulation::event::{CoordinationEvent, Event};
+use crate::simulation::lifecycle::cut_off;
+use crate::simulation::mechanisms::coordination::LetterKind;
+use crate::simulation::run::{Simulator, State, next_event, step};
+use crate::simulation::scenario::Scenario;
+use crate::team::{AgentId, ProtocolMessage, Status};
+use crate::workload::{ArtifactId, TaskId};
+
+/// Larger teams and longer runs are recorded in part: nobody reads more, and each event looks at every agent.
+const MAX_AGENTS: usize = 16;
+const MAX_EVENTS: u32 = 100_000;
+
+/// Compares the agents with their last recorded status.
+pub(super) struct Inspector<'s> {
+    pub(super) scenario: &'s Scenario,
+    pub(super) facts: Facts,
+    last: Vec<AgentStatus>,
+    events: u32,
+    /// The length of the log before the latest event.
+    position: usize,
+}
+
+impl<'s> Inspector<'s> {
+    pub(super) fn new(scenario: &'s Scenario) -> Inspector<'s> {
+        Inspector { scenario, facts: scenario.facts(&scenario.graph), last: Vec::new(), events: 0, position: 0 }
+    }
+
+    /// Records what the latest event has changed.
+    pub(super) fn record(&mut self, state: &State, log: &mut Log) {
+        self.events = self.events.saturating_add(1);
+        self.last.resize(state.world.agents.len().min(MAX_AGENTS), AgentStatus::default());
+        for agent in AgentId::all(self.last.len()) {
+            let status = if self.events > MAX_EVENTS { AgentStatus::default() } else { self.status(state, agent) };
+            if status != self.last[agent.index()] {
+                log.add_status(self.position, state.world.team.now, agent, status.clone());
+                self.last[agent.index()] = status;
+            }
+        }
+        self.position = log.entries.len() + log.transmissions().len();
+    }
+
+    /// Describes a message or a timer.
+    pub(super) fn label(&self, message: &ProtocolMessage) -> String {
+        let description = self.scenario.architecture.describe(message).map(|text| one_line(&text).into_owned());
+        described_label(&self.facts, description.as_deref(), message)
+    }
+
+    fn status(&self, state: &State, agent: AgentId) -> AgentStatus {
+        let State { world, mechanisms, .. } = state;
+        let view = mechanisms.coordination.view(world, agent);
+        let mut status = AgentStatus { is_crashed: world.agents[agent].is_crashed, ..AgentStatus::default() };
+        status.step =
+            world.agents[agent].running.filter(|_| world.dictated.is_some()).map(|id| world.attempts[id].kind);
+        status.leader = view.local().leader;
+        for (name, value) in self.scenario.architecture.describe_state(&view) {
+            status.protocol.push((one_line(&name).into_owned(), one_line(&value).into_owned()));
+        }
+        for (_, at, event) in world.agenda.pending() {
+            if let Event::Coordination(CoordinationEvent::Delivery(slot)) = event
+                && let Some(letter) = mechanisms.coordination.transport.letter(slot)
+                && letter.to == agent
+                && matches!(letter.kind, LetterKind::Reminder { .. })
+            {
+                let place = status.timers.partition_point(|timer| timer.1 <= at);
+                status.timers.insert(place, (self.label(&letter.message), at));
+            }
+        }
+        if let Some(locks) = &mechanisms.locks {
+            for (id, _) in world.attempts.iter().filter(|(_, attempt)| attempt.agent == agent) {
+                status.holds.extend(locks.held_by(id).iter().filter(|&&it| locks.holder(it) == Some(id)));
+            }
+            status.holds.dedup();
+            status.awaits = self.awaited_lock(state, agent);
+        }
+        status
+    }
+
+    fn awaited_lock(&self, state: &State, agent: AgentId) -> Option<(ArtifactId, AgentId)> {
+        let (world, locks, graph) = (&state.world, state.mechanisms.locks.as_ref()?, &self.scenario.graph);
+        let held = |artifact: ArtifactId| Some((artifact, world.attempts[locks.holder(artifact)?].agent));
+        let first_held = |task: TaskId| graph[task].writes.iter().find_map(|&artifact| held(artifact));
+        if let Some(id) = world.agents[agent].running {
+            let next = locks.queued_for(id)?.last();
+            return next.map_or_else(|| world.attempts[id].acted_on().find_map(first_held), |&artifact| held(artifact));
+        }
+        // An agent that needs all its locks at once has not started an attempt yet.
+        world.agents[agent].wait.filter(|wait| wait.0 == WaitCause::Lock)?;
+        let board = &world.team.board;
+        let is_ready = |task: TaskId| graph[task].depends_on.iter().all(|&on| board.status(on) == Status::Done);
+        TaskId::all(board.len())
+            .filter(|&task| board.status(task).is_open_to(agent) && is_ready(task))
+            .find_map(first_held)
+    }
+}
+
+/// Runs one replication, and returns its log with the status of the agents.
+#[doc(hidden)]
+pub fn inspect(scenario: &Scenario, replication: u64) -> Log {
+    let (mut simulator, mut inspector, mut log) = (Simulator::new(scenario), Inspector::new(scenario), Log::default());
+    simulator.begin(replication, &mut log);
+    let mut event = Event::Begin;
+    let ending = loop {
+        let (cx, mechanisms, pacing) = &mut simulator.parts(Sink::Other(&mut log));
+        let ending = step(cx, mechanisms, pacing, event);
+        inspector.record(&simulator.state, &mut log);
+        match ending.map_or_else(|| next_event(&mut simulator.parts(Sink::Other(&mut log)).0), Err) {
+            Ok(next) => event = next,
+            Err(ending) => break ending,
+        }
+    };
+    let (cx, mechanisms, _) = &mut simulator.parts(Sink::Other(&mut log));
+    cut_off(cx, mechanisms, ending);
+    log
+}

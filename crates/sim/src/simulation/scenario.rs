@@ -1,0 +1,81 @@
+//! Everything that one run needs to know. Only valid values: whoever makes one has checked them.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use crate::architecture::Architecture;
+use crate::record::Facts;
+use crate::team::{Agent, Consistency, Mechanisms, Prices, Resource, TeamPrices};
+use crate::workload::TaskGraph;
+
+pub use crate::spec::{DependencyCheck, GraphSource, Limits, Pacing};
+
+/// A valid scenario at one point of a sweep.
+#[derive(Clone)]
+pub struct Scenario {
+    /// Its name.
+    pub name: String,
+    /// The work.
+    pub graph: Arc<TaskGraph>,
+    /// Source of the work of each replication, if the workload is random: its sizes and edges are drawn for every
+    /// replication. None: the work of every replication is `graph`.
+    pub graphs: Option<Arc<dyn GraphSource>>,
+    /// The parallel fraction that the workload was made to have; none if it was not made to have one.
+    pub parallel_fraction: Option<f64>,
+    /// The team; at least one agent, a lead first.
+    pub team: Vec<Agent>,
+    /// The coordination protocol.
+    pub architecture: Arc<dyn Architecture>,
+    /// Name of the architecture in the registry.
+    pub architecture_name: String,
+    /// With or without rounds.
+    pub pacing: Pacing,
+    /// Policy for concurrent writes of one artifact.
+    pub consistency: Consistency,
+    /// Point at which dependencies are enforced.
+    pub dependency_check: DependencyCheck,
+    /// Shared resources, used in this order.
+    pub resources: Vec<Resource>,
+    /// Network, knowledge, failures, provider, quality and agreement.
+    pub mechanisms: Mechanisms,
+    /// Limits at which a run is cut off.
+    pub limits: Limits,
+    /// Prices of tokens.
+    pub prices: Prices,
+    /// The seed of all randomness.
+    pub seed: u64,
+}
+
+impl Scenario {
+    /// Returns the prices of its team. Those of `escalation.profile` follow the last agent's.
+    pub fn team_prices(&self) -> TeamPrices {
+        match self.architecture.attached() {
+            Some((extensions, _)) => extensions.rest.team_prices(self.prices, &self.team),
+            None => TeamPrices::new(self.prices, self.team.iter().map(|agent| agent.profile.prices)),
+        }
+    }
+
+    /// Returns the names in the log of a run on `graph`.
+    #[doc(hidden)]
+    pub fn facts(&self, graph: &TaskGraph) -> Facts {
+        let mut facts = Facts::new(&self.team, graph, &self.resources);
+        if self.architecture.attached().is_some_and(|(extensions, _)| extensions.rest.hard_tasks.person.is_some()) {
+            let is_taken = facts.resources.iter().any(|name| name == "person");
+            facts.resources.push(if is_taken { "person (escalation)" } else { "person" }.to_owned());
+        }
+        facts
+    }
+
+    /// Returns true if tokens have a price.
+    pub fn has_prices(&self) -> bool {
+        self.team_prices() != TeamPrices::default()
+    }
+
+    /// Returns the scenario with the work of a replication.
+    pub fn of_replication(&self, replication: u64) -> Cow<'_, Scenario> {
+        match &self.graphs {
+            None => Cow::Borrowed(self),
+            Some(source) => Cow::Owned(Scenario { graph: source.graph(self.seed, replication), ..self.clone() }),
+        }
+    }
+}

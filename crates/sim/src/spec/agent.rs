@@ -1,0 +1,28 @@
+//! How the agents of a team turn a task into calls.
+
+use std::sync::Arc;
+
+use crate::team::tool_loop::LoopSettings;
+
+/// The model of the agents of a team.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub enum AgentModel {
+    /// One call does a task, or a batch of tasks.
+    #[default]
+    Call,
+    /// Coding agents: a task is a loop of calls and tool uses.
+    ToolLoop(Arc<LoopSettings>),
+    /// Agents whose profile has a learned policy follow its recorded calls. Any others make one call per task.
+    Learned,
+}
+
+impl AgentModel {
+    #[doc(hidden)]
+    pub fn tool_loops(&self) -> Option<&Arc<LoopSettings>> {
+        match self {
+            AgentModel::ToolLoop(settings) => Some(settings),
+            AgentModel::Call | AgentModel::Learned => None,
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! The network between the agents, its disruptions, and the place of the board in it.
+
+use crate::engine::{Dist, Time};
+use crate::team::settings::settings;
+use crate::team::{Delivery, MessageOrder, Network, Topology};
+
+settings! {
+    /// The section `network`. The default is perfect: every message arrives at once.
+    #[derive(Clone, PartialEq)]
+    #[doc(hidden)] pub struct NetworkSpec {
+        pub topology: Topology,
+        /// Seconds over one link.
+        pub delay: Dist,
+        pub loss: f64,
+        pub duplicate: f64,
+        pub reorder: f64,
+        pub delivery: Delivery,
+        pub order: MessageOrder,
+        /// Agents pass messages on between those without a link.
+        pub relays: bool,
+        /// The time after which a message without a receipt is sent again.
+        pub resend: Time,
+        /// Partitions first, then cut links.
+        pub disruptions: Vec<Disruption>,
+        pub board: BoardPlacement,
+    }
+}
+
+impl Default for NetworkSpec {
+    fn default() -> NetworkSpec {
+        let Network { topology, delay, loss, duplicate, reorder, delivery, order, relays, resend, .. } =
+            Network::default();
+        let (disruptions, board) = (Vec::new(), BoardPlacement::default());
+        NetworkSpec { topology, delay, loss, duplicate, reorder, delivery, order, relays, resend, disruptions, board }
+    }
+}
+
+impl NetworkSpec {
+    /// Returns true if the scenario says anything about how messages travel.
+    #[doc(hidden)]
+    pub fn is_described(&self) -> bool {
+        *self != NetworkSpec { board: self.board, ..NetworkSpec::default() }
+    }
+
+    /// Returns true if every message arrives at once, except during a disruption. A total order has a sequencer, which
+    /// also keeps liars from giving each recipient another value.
+    pub(crate) fn has_perfect_links(&self) -> bool {
+        self.order != MessageOrder::Total
+            && self.topology == Topology::Mesh
+            && self.relays
+            && self.delay == Dist::Constant(0.0)
+            && [self.loss, self.duplicate, self.reorder].iter().all(|&rate| rate == 0.0)
+    }
+
+    /// Returns true if every message arrives at once.
+    #[doc(hidden)]
+    pub fn is_perfect(&self) -> bool {
+        self.has_perfect_links() && self.disruptions.is_empty()
+    }
+
+    /// Returns the partitions, each with its groups.
+    #[doc(hidden)]
+    pub fn partitions(&self) -> impl Iterator<Item = (&Disruption, &[Vec<u32>])> {
+        self.disruptions.iter().filter_map(|it| match &it.severs {
+            Severed::Groups(groups) => Some((it, &groups[..])),
+            Severed::Link(_) => None,
+        })
+    }
+
+    /// Returns the cut links, each with its two agents.
+    #[doc(hidden)]
+    pub fn cuts(&self) -> impl Iterator<Item = (&Disruption, [u32; 2])> {
+        self.disruptions.iter().filter_map(|it| match it.severs {
+            Severed::Link(between) => Some((it, between)),
+            Severed::Groups(_) => None,
+        })
+    }
+}
+
+/// A time during which some agents cannot reach each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Disruption {
+    pub from: Time,
+    /// [`Time::MAX`] if it never ends.
+    pub to: Time,
+    pub severs: Severed,
+}
+
+impl Disruption {
+    #[doc(hidden)]
+    pub fn covers(&self, time: Time) -> bool {
+        (self.from..self.to).contains(&time)
+    }
+}
+
+/// What a disruption separates. Agents are counted from 0.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Severed {
+    /// A partition. The agents in no group form one of their own.
+    Groups(Vec<Vec<u32>>),
+    /// The link between two agents, in both directions. Nobody relays around it.
+    Link([u32; 2]),
+}
+
+/// Where the task board is in the network.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+#[doc(hidden)]
+pub enum BoardPlacement {
+    /// Every agent reaches it at once, even during a partition.
+    #[default]
+    Everywhere,
+    /// On the machine of this agent.
+    With(u32),
+    /// Every agent has a replica, and a change needs a majority of them.
+    Quorum,
+    /// Every agent has a replica, and each side of a partition goes on with its own.
+    Available,
+}

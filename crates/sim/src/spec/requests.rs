@@ -1,0 +1,31 @@
+//! Requests that run a workflow side by side.
+
+use std::fmt;
+use std::sync::Arc;
+
+use crate::team::Agent;
+
+/// The concurrency of each request, and the agents that all requests share.
+///
+/// The team of the scenario is that of one request. The kernel gets enough agents for all of them, and wakes
+/// each only when the others are busy.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct RequestPool {
+    pub slots: u32,
+    pub agents: Arc<[Agent]>,
+    /// The mean seconds between two arrivals, for reports. The graph holds the arrivals.
+    pub interarrival: f64,
+}
+
+impl PartialEq for RequestPool {
+    fn eq(&self, other: &RequestPool) -> bool {
+        (self.slots, self.agents.len()) == (other.slots, other.agents.len())
+    }
+}
+
+impl fmt::Debug for RequestPool {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} of {}", self.slots, self.agents.len())
+    }
+}

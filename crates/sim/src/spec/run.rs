@@ -1,0 +1,91 @@
+//! Public settings of a run that both the spec and `Scenario` hold.
+
+use std::sync::Arc;
+
+use crate::engine::Time;
+use crate::workload::{DrawnWork, TaskGraph, UnfoldingWork};
+
+/// Source of task graphs that differ from replication to replication.
+pub trait GraphSource: Send + Sync {
+    /// Returns the work of a replication under a seed. The same arguments give the same graph. All have the same tasks,
+    /// artifacts and skills, unless the work unfolds during the run.
+    fn graph(&self, seed: u64, replication: u64) -> Arc<TaskGraph>;
+
+    /// Returns a text that tells the source from others with the same draw of one replication; none if that draw suffices.
+    fn identity(&self) -> Option<String> {
+        None
+    }
+
+    /// Turns the work of any replication into that of another. A source of sizes writes them in place if nobody else holds
+    /// the graph.
+    fn redraw(&self, seed: u64, replication: u64, graph: &mut Arc<TaskGraph>) {
+        *graph = self.graph(seed, replication);
+    }
+}
+
+impl GraphSource for DrawnWork {
+    fn graph(&self, seed: u64, replication: u64) -> Arc<TaskGraph> {
+        Arc::new(DrawnWork::graph(self, seed, replication))
+    }
+
+    fn redraw(&self, seed: u64, replication: u64, graph: &mut Arc<TaskGraph>) {
+        DrawnWork::redraw(self, seed, replication, graph);
+    }
+}
+
+impl GraphSource for UnfoldingWork {
+    fn graph(&self, seed: u64, replication: u64) -> Arc<TaskGraph> {
+        Arc::new(UnfoldingWork::graph(self, seed, replication))
+    }
+
+    fn identity(&self) -> Option<String> {
+        Some(UnfoldingWork::identity(self))
+    }
+}
+
+/// Pacing of the team: asynchronous, or in rounds with a barrier.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Pacing {
+    /// Whoever is free goes on at once.
+    Async,
+    /// Everybody thinks in parallel, and the round ends with its slowest member.
+    Rounds {
+        /// True if agents with nothing to do are called all the same, as in the paper's harness.
+        idle_calls: bool,
+    },
+}
+
+/// Point at which open dependencies are noticed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum DependencyCheck {
+    /// At the claim: what an agent owns it may finish in any order.
+    #[default]
+    Claim,
+    /// At completion: no task is done before its dependencies.
+    Complete,
+    /// Not at all: every task is ready from the start, and one done too early is wrong.
+    None,
+}
+
+/// Limits of a run. A run that reaches one of these is censored.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Limits {
+    /// Most rounds.
+    pub rounds: u32,
+    /// Longest time, at most [`Time::LONGEST`]: traces have no later times.
+    pub time: Time,
+    /// Most tokens, input and output.
+    pub tokens: u64,
+    /// Greatest cost at the scenario's prices; infinite without a limit.
+    pub cost: f64,
+    /// Most calls: the last resort against a team that never gets anywhere.
+    pub calls: u64,
+}
+
+impl Limits {
+    /// No limit but the last resort: 1,000 calls a task, and 100,000 at least.
+    pub fn generous(tasks: usize) -> Limits {
+        let calls = (1_000 * tasks as u64).max(100_000);
+        Limits { rounds: u32::MAX, time: Time::LONGEST, tokens: u64::MAX, cost: f64::INFINITY, calls }
+    }
+}

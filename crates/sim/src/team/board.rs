@@ -1,0 +1,625 @@
+//! The shared board: each task's state, who owns it, and what can be started. A state machine, told nothing of time.
+//!
+//! ```text
+//!             assign                claim                complete
+//!   pending ----------> assigned ----------> claimed ----------------> done
+//!      |  ^                 |                 |  |  ^                    |
+//!      |  +--- release -----|-----------------+  +--|-- orphan -> orphaned
+//!      +------- claim ------+-----------------------+                    |
+//!      ^                                                                 |
+//!      +------------------------------ reopen ---------------------------+
+//! ```
+//!
+//! The version of a task is the fence: a claim is granted only if the task has the version that was seen. It rises on a
+//! completion, a reopening, and a claim taken away from outside. A rejected attempt changes no version.
+//!
+//! Invariants: a task is in the ready set if and only if it is pending, waits for nothing and is not barred; `done` counts
+//! the tasks that are done, `pending` the visible ones that no agent has; a task's version only grows.
+
+#![expect(clippy::inline_always, reason = "once a step, from one place")]
+
+mod copy;
+mod found;
+mod owners;
+
+pub(crate) use copy::NO_STATE;
+pub use copy::TaskCell;
+
+use std::ops::Range;
+use std::sync::{Arc, OnceLock};
+
+use crate::engine::idset::{Sparse, Words, ones};
+use crate::engine::{BitMatrix, Id, IdSet, InlineVec, Time};
+use crate::team::board::owners::Owners;
+use crate::team::task_entry::{NOBODY, Opened, TaskEntry};
+use crate::team::{AgentId, ExpectedTimes};
+use crate::workload::{Task, TaskGraph, TaskId};
+
+#[doc(hidden)]
+pub use crate::team::task_entry::{ClaimOutcome, Status};
+
+/// All tasks of a run.
+#[derive(Clone, Debug)]
+pub struct Board {
+    tasks: InlineVec<TaskId, TaskEntry>,
+    fresh: InlineVec<TaskId, TaskEntry>,
+    /// Dependents of every task, concatenated.
+    dependents: Vec<TaskId>,
+    /// Pending and waiting for nothing.
+    ready: IdSet<TaskId>,
+    fresh_ready: IdSet<TaskId>,
+    fresh_startable: IdSet<TaskId>,
+    /// Waiting for nothing, whoever has it, done or not.
+    startable: IdSet<TaskId>,
+    /// By agent: assigned to it, and not done.
+    owned: Owners,
+    fresh_owned: BitMatrix<AgentId, TaskId>,
+    /// Released: it may be seen.
+    visible: IdSet<TaskId>,
+    fresh_visible: IdSet<TaskId>,
+    /// Discovered during the run: nobody can assign it before.
+    latent: IdSet<TaskId>,
+    /// Dependencies that were found late, each with the task that depends on it.
+    found: Vec<(TaskId, TaskId)>,
+    /// Hidden for now, as its artifacts are locked.
+    barred: IdSet<TaskId>,
+    /// The barred tasks that would otherwise be ready, and startable.
+    barred_ready: IdSet<TaskId>,
+    barred_startable: IdSet<TaskId>,
+    /// Set once no agent was found to have a backlog, until a task is assigned or becomes startable.
+    no_backlog: OnceLock<()>,
+    done: u32,
+    pending: u32,
+    fresh_pending: u32,
+    /// All tasks fit into one word of a set.
+    is_narrow: bool,
+    /// Tasks that may have changed since [`Board::take_changes`]; `None` unless copies follow this board.
+    journal: Option<Vec<TaskId>>,
+    /// Tasks that write an artifact that another task uses; computed on first use.
+    shared_writers: Arc<OnceLock<IdSet<TaskId>>>,
+}
+
+impl Board {
+    /// The board at the start of a run. Without `dependencies` no task waits for another.
+    pub fn new(graph: &TaskGraph, agents: usize, dependencies: bool) -> Board {
+        let mut dependents: Vec<TaskId> = Vec::new();
+        let mut fresh: Vec<TaskEntry> = Vec::with_capacity(graph.len());
+        let is_hidden = |task: &Task| task.release > Time::ZERO || task.discovered_by.is_some();
+        for (id, task) in TaskId::all(graph.len()).zip(graph.tasks()) {
+            let first = dependents.len() as u32;
+            if dependencies {
+                // A dependency that is found late counts from then on.
+                dependents.extend(task.dependents.iter().filter(|&&on| !graph[on].found_late.contains(&id)));
+            }
+            let open = if dependencies { (task.depends_on.len() - task.found_late.len()) as u32 } else { 0 };
+            let waits_for = open + u32::from(is_hidden(task));
+            fresh.push(TaskEntry {
+                status: Status::Pending,
+                version: 0,
+                starts: 0,
+                waits_for,
+                owner: NOBODY,
+                rejected: NOBODY,
+                dependents: (first, dependents.len() as u32),
+            });
+        }
+        let mut fresh_ready = IdSet::empty(graph.len());
+        let mut visible = IdSet::full(graph.len());
+        let mut latent = IdSet::empty(graph.len());
+        for (id, task) in TaskId::all(graph.len()).zip(graph.tasks()).filter(|(_, task)| is_hidden(task)) {
+            visible.remove(id);
+            if task.discovered_by.is_some() {
+                latent.insert(id);
+            }
+        }
+        for (task, entry) in fresh.iter().enumerate().filter(|(_, entry)| entry.waits_for == 0) {
+            debug_assert!(entry.status == Status::Pending);
+            fresh_ready.insert(TaskId::at(task));
+        }
+        let fresh: InlineVec<TaskId, TaskEntry> = fresh.into_iter().collect();
+        Board {
+            tasks: fresh.clone(),
+            dependents,
+            ready: fresh_ready.clone(),
+            startable: fresh_ready.clone(),
+            fresh_startable: fresh_ready.clone(),
+            fresh,
+            fresh_pending: visible.len() as u32,
+            fresh_ready,
+            owned: Owners::new(agents, graph.len()),
+            fresh_owned: BitMatrix::repeat(agents, &IdSet::empty(graph.len())),
+            fresh_visible: visible.clone(),
+            pending: visible.len() as u32,
+            visible,
+            latent,
+            found: Vec::new(),
+            barred: IdSet::empty(graph.len()),
+            barred_ready: IdSet::empty(graph.len()),
+            barred_startable: IdSet::empty(graph.len()),
+            no_backlog: OnceLock::new(),
+            done: 0,
+            is_narrow: graph.len() <= 64,
+            journal: None,
+            shared_writers: Arc::default(),
+        }
+    }
+
+    /// Takes back all assignments before the start, and shows all tasks to the next assignment, except those that are
+    /// discovered during the run.
+    pub fn begin_deal(&mut self) {
+        for task in TaskId::all(self.fresh.len()) {
+            if let Status::Assigned(agent) = self.fresh[task].status {
+                self.fresh[task].status = Status::Pending;
+                self.fresh[task].owner = NOBODY;
+                self.fresh_owned.remove(agent, task);
+                if self.fresh_startable.contains(task) {
+                    self.fresh_ready.insert(task);
+                }
+                self.fresh_pending += u32::from(self.fresh_visible.contains(task));
+            }
+        }
+        self.clear();
+        let known = TaskId::all(self.fresh.len()).filter(|&task| !self.latent.contains(task));
+        known.for_each(|task| self.visible.insert(task));
+    }
+
+    /// Back to the start of a run.
+    pub fn clear(&mut self) {
+        self.tasks.copy_from(&self.fresh);
+        self.ready.copy_from(&self.fresh_ready);
+        self.startable.copy_from(&self.fresh_startable);
+        self.no_backlog = OnceLock::new();
+        self.visible.copy_from(&self.fresh_visible);
+        self.owned.reset_to(&self.fresh_owned);
+        self.barred.clear();
+        self.barred_ready.clear();
+        self.barred_startable.clear();
+        self.found.clear();
+        self.journal.iter_mut().for_each(Vec::clear);
+        self.done = 0;
+        self.pending = self.fresh_pending;
+    }
+
+    /// Sets the assignments with which every run starts.
+    pub fn assign_before_start(&mut self, deals: &[(TaskId, AgentId)]) {
+        for &(task, agent) in deals {
+            self.fresh[task].status = Status::Assigned(agent);
+            self.fresh[task].owner = agent;
+            self.fresh_owned.insert(agent, task);
+            self.fresh_ready.remove(task);
+            self.fresh_pending -= u32::from(self.fresh_visible.contains(task));
+        }
+        self.clear();
+    }
+
+    /// Returns the agent to which a task is assigned before the start.
+    pub fn assigned_before_start(&self, task: TaskId) -> Option<AgentId> {
+        match self.fresh[task].status {
+            Status::Assigned(agent) => Some(agent),
+            _ => None,
+        }
+    }
+
+    #[inline(always)]
+    fn record(&mut self, task: TaskId) {
+        if let Some(journal) = &mut self.journal {
+            std::hint::cold_path();
+            journal.push(task);
+        }
+    }
+
+    /// Returns the tasks that write an artifact that another task writes or reads.
+    pub(crate) fn shared_writers(&self, graph: &TaskGraph) -> &IdSet<TaskId> {
+        self.shared_writers.get_or_init(|| {
+            let mut users = vec![0_u32; graph.artifacts().len()];
+            for task in graph.tasks() {
+                let only_read = task.reads.iter().filter(|artifact| !task.writes.contains(artifact));
+                task.writes.iter().chain(only_read).for_each(|artifact| users[artifact.index()] += 1);
+            }
+            let is_shared = |task: &TaskId| graph[*task].writes.iter().any(|artifact| users[artifact.index()] > 1);
+            let mut writers = IdSet::empty(graph.len());
+            TaskId::all(graph.len()).filter(is_shared).for_each(|task| writers.insert(task));
+            writers
+        })
+    }
+
+    /// Number of tasks.
+    #[inline]
+    pub fn len(&self) -> usize {
+        self.tasks.len()
+    }
+
+    /// Returns true if there is no task.
+    pub fn is_empty(&self) -> bool {
+        self.tasks.is_empty()
+    }
+
+    /// Returns true if every task is said to be done.
+    #[inline]
+    pub fn all_done(&self) -> bool {
+        self.done as usize == self.tasks.len()
+    }
+
+    /// Number of visible tasks that no agent has.
+    #[inline]
+    pub fn pending(&self) -> u32 {
+        self.pending
+    }
+
+    /// The agent whose attempt on the task was rejected last.
+    #[inline]
+    pub fn rejected(&self, task: TaskId) -> Option<AgentId> {
+        Some(self.tasks[task].rejected).filter(|&agent| agent != NOBODY)
+    }
+
+    /// Number of tasks that are said to be done.
+    pub fn done(&self) -> u32 {
+        self.done
+    }
+
+    /// Status of a task.
+    #[inline]
+    pub fn status(&self, task: TaskId) -> Status {
+        self.tasks[task].status
+    }
+
+    /// Version of a task, which a step remembers.
+    #[inline]
+    pub fn version(&self, task: TaskId) -> u32 {
+        self.tasks[task].version
+    }
+
+    /// Returns true if a task waits for nothing.
+    #[inline]
+    pub fn is_startable(&self, task: TaskId) -> bool {
+        self.tasks[task].waits_for == 0
+    }
+
+    /// Returns the number of things that a task still waits for.
+    #[inline]
+    pub(crate) fn waits_for(&self, task: TaskId) -> u32 {
+        self.tasks[task].waits_for
+    }
+
+    #[inline]
+    pub(crate) fn owned_sparse(&self, agent: AgentId) -> Sparse<'_> {
+        self.owners().sparse(agent)
+    }
+
+    pub(crate) fn owners(&self) -> &BitMatrix<AgentId, TaskId> {
+        self.owned.tasks()
+    }
+
+    /// Keeps the expected time of each agent's tasks until the end of the run, at the pace of the agent `like`.
+    pub(crate) fn track_backlogs(&mut self, expected: &ExpectedTimes, like: AgentId) {
+        self.owned.track_backlogs(expected, like, self.tasks.len());
+    }
+
+    /// Keeps the backlogs that another board keeps. Both must be at the start of a run.
+    pub(crate) fn track_backlogs_like(&mut self, other: &Board) {
+        self.owned.track_like(&other.owned);
+    }
+
+    /// Returns the expected time of an agent's tasks, if it is tracked for this profile.
+    pub(crate) fn backlog(&self, agent: AgentId, profile: u32) -> Option<Time> {
+        self.owned.backlog(agent, profile)
+    }
+
+    /// Returns true if an agent owns a task that is not in `set`. Looks at its last tasks first.
+    pub(crate) fn owns_any_outside(&self, agent: AgentId, set: &IdSet<TaskId>) -> bool {
+        let (own, set) = (self.owned(agent), set.words());
+        own.first & !set.first != 0 || own.more.iter().zip(set.more).rev().any(|(own, set)| own & !set != 0)
+    }
+
+    /// Returns true if some agent owns more than one startable task. Every idle agent may ask, so "no" is cached.
+    pub(crate) fn has_backlog(&self) -> bool {
+        let has_two = |agent| self.owners().sparse(agent).common(self.startable.sparse()).nth(1).is_some();
+        let has_backlog = self.no_backlog.get().is_none() && AgentId::all(self.owners().rows()).any(has_two);
+        if !has_backlog {
+            self.no_backlog.get_or_init(|| ());
+        }
+        has_backlog
+    }
+
+    /// Returns the tasks that are hidden for now.
+    #[inline]
+    pub(crate) fn barred(&self) -> &IdSet<TaskId> {
+        &self.barred
+    }
+
+    /// Tasks that nobody has and that wait for nothing.
+    #[inline]
+    pub fn ready(&self) -> &IdSet<TaskId> {
+        &self.ready
+    }
+
+    /// Tasks that wait for nothing, whoever has them, done or not.
+    #[inline]
+    pub fn startable(&self) -> &IdSet<TaskId> {
+        &self.startable
+    }
+
+    /// Tasks that were assigned to `agent` and are not done, as words of a bitset.
+    #[inline]
+    pub fn owned(&self, agent: AgentId) -> Words<'_> {
+        self.owners().row(agent)
+    }
+
+    /// Returns true if a task is assigned to `agent` or, having been assigned to it, claimed by it.
+    #[inline]
+    pub fn is_owned(&self, task: TaskId, agent: AgentId) -> bool {
+        self.tasks[task].owner == agent
+    }
+
+    /// Gives a pending task to an agent; says whether it was pending.
+    #[inline(always)]
+    pub fn assign(&mut self, task: TaskId, agent: AgentId) -> bool {
+        self.record(task);
+        let entry = &mut self.tasks[task];
+        if entry.status != Status::Pending {
+            return false;
+        }
+        entry.status = Status::Assigned(agent);
+        entry.owner = agent;
+        self.pending -= 1;
+        self.pool_of(task).remove(task);
+        self.owned.insert(agent, task);
+        self.no_backlog = OnceLock::new();
+        true
+    }
+
+    /// A step begins on a task; returns the task's version, and how many steps have begun on it before.
+    #[inline]
+    pub fn start(&mut self, task: TaskId) -> (u32, u32) {
+        self.tasks[task].start()
+    }
+
+    /// A step begins on a task and asks for it at once: [`Board::start`] and [`Board::claim`] in one.
+    pub fn start_claiming(&mut self, task: TaskId, agent: AgentId) -> ((u32, u32), ClaimOutcome) {
+        let started = self.start(task);
+        (started, self.claim(task, agent, started.0, true))
+    }
+
+    /// `agent`, which has seen the task at version `seen`, asks for it. A task that it owns is its own even while
+    /// dependencies are open; an unowned one is blocked then, if `check` is set.
+    #[inline(always)]
+    pub fn claim(&mut self, task: TaskId, agent: AgentId, seen: u32, check: bool) -> ClaimOutcome {
+        self.record(task);
+        let entry = &mut self.tasks[task];
+        match entry.status {
+            // What changed since the decision surfaces here.
+            _ if entry.version != seen => return ClaimOutcome::Lost,
+            Status::Pending if check && entry.waits_for > 0 => return ClaimOutcome::Blocked,
+            Status::Pending => {
+                self.ready.remove(task);
+                self.barred_ready.remove(task);
+                self.pending -= 1;
+            }
+            Status::Assigned(owner) | Status::Claimed(owner) if owner == agent => {}
+            _ => return ClaimOutcome::Lost,
+        }
+        entry.status = Status::Claimed(agent);
+        ClaimOutcome::Granted
+    }
+
+    /// A claimed task is not finished: it stays with the agent it was assigned to, or goes back to the pool.
+    #[inline]
+    pub fn release(&mut self, task: TaskId, agent: AgentId) {
+        self.record(task);
+        let entry = &mut self.tasks[task];
+        if entry.owner == agent {
+            entry.status = Status::Assigned(agent);
+        } else {
+            entry.status = Status::Pending;
+            self.pending += 1;
+            if entry.waits_for == 0 {
+                self.pool_of(task).insert(task);
+            }
+        }
+    }
+
+    /// Releases a claimed task whose attempt was rejected.
+    #[inline]
+    pub fn reject(&mut self, task: TaskId, agent: AgentId) {
+        self.tasks[task].rejected = agent;
+        self.release(task, agent);
+    }
+
+    /// Takes a task back from its owner, who does not work on it at the moment.
+    pub fn disown(&mut self, task: TaskId, agent: AgentId) {
+        if self.status(task) == Status::Assigned(agent) {
+            self.owned.remove(agent, task);
+            self.tasks[task].owner = NOBODY;
+            self.give_back(task, None);
+        }
+    }
+
+    /// Hides a task from all agents while its artifacts are locked.
+    #[inline]
+    pub fn bar(&mut self, task: TaskId) {
+        self.bar_all(task.word(), 1 << task.bit());
+    }
+
+    /// Hides the tasks whose `bits` are set in one word of a set.
+    #[inline(always)]
+    pub(crate) fn bar_all(&mut self, word: usize, bits: u64) {
+        self.record_all(word, bits);
+        self.barred.insert_all(word, bits);
+        self.barred_ready.insert_all(word, self.ready.take_all(word, bits));
+        self.barred_startable.insert_all(word, self.startable.take_all(word, bits));
+    }
+
+    /// Shows a task again whose artifacts are no longer locked.
+    #[inline]
+    pub fn unbar(&mut self, task: TaskId) {
+        self.unbar_all(task.word(), 1 << task.bit());
+    }
+
+    #[inline(always)]
+    pub(crate) fn unbar_all(&mut self, word: usize, bits: u64) {
+        self.record_all(word, bits);
+        self.barred.take_all(word, bits);
+        self.ready.insert_all(word, self.barred_ready.take_all(word, bits));
+        self.startable.insert_all(word, self.barred_startable.take_all(word, bits));
+        self.no_backlog = OnceLock::new();
+    }
+
+    #[inline]
+    fn record_all(&mut self, word: usize, bits: u64) {
+        if let Some(journal) = &mut self.journal {
+            std::hint::cold_path();
+            journal.extend(ones(std::iter::once(bits)).map(|bit| TaskId::new(word as u32 * 64 + bit)));
+        }
+    }
+
+    /// Returns the set in which a task belongs while it is pending and waits for nothing.
+    #[inline]
+    fn pool_of(&mut self, task: TaskId) -> &mut IdSet<TaskId> {
+        if self.barred.contains(task) { &mut self.barred_ready } else { &mut self.ready }
+    }
+
+    /// Returns the barred tasks that would otherwise be ready.
+    pub(crate) fn barred_ready(&self) -> &IdSet<TaskId> {
+        &self.barred_ready
+    }
+
+    /// Returns the barred tasks that would otherwise be startable.
+    pub(crate) fn barred_startable(&self) -> &IdSet<TaskId> {
+        &self.barred_startable
+    }
+
+    /// Returns true if a task is hidden because its artifacts are locked.
+    #[inline]
+    pub fn is_barred(&self, task: TaskId) -> bool {
+        self.barred.contains(task)
+    }
+
+    /// A claimed task is forgotten.
+    pub fn orphan(&mut self, task: TaskId, agent: AgentId) {
+        self.record(task);
+        let entry = &mut self.tasks[task];
+        entry.status = Status::Orphaned(agent);
+        entry.owner = NOBODY;
+        self.owned.remove(agent, task);
+    }
+
+    /// A forgotten claim runs out: the task goes back to `owner` or to the pool. Says whether it was still forgotten.
+    pub fn reclaim(&mut self, task: TaskId, owner: Option<AgentId>) -> bool {
+        if !matches!(self.status(task), Status::Orphaned(_)) {
+            return false;
+        }
+        self.tasks[task].version += 1;
+        self.give_back(task, owner);
+        true
+    }
+
+    /// A claimed task is said to be done; says whether that made others startable.
+    #[inline(always)]
+    pub fn complete(&mut self, task: TaskId, agent: AgentId) -> bool {
+        self.record(task);
+        let entry = &mut self.tasks[task];
+        entry.status = Status::Done;
+        entry.version += 1;
+        let (first, last) = entry.dependents;
+        if entry.owner == agent {
+            entry.owner = NOBODY;
+            self.owned.remove(agent, task);
+        }
+        self.done += 1;
+        if !self.is_narrow {
+            return self.open_dependents(first..last);
+        }
+        let mut woke = false;
+        let mut opened = Opened::default();
+        for &dependent in &self.dependents[first as usize..last as usize] {
+            let dependent = TaskId::new(dependent.bit());
+            woke |= self.tasks[dependent].waits_for_one_less(&mut opened, dependent.get());
+        }
+        self.open(0, opened);
+        woke
+    }
+
+    /// Updates the dependents of a completed task, for [`Board::complete`], wherever in the sets they are.
+    #[inline(never)]
+    fn open_dependents(&mut self, places: Range<u32>) -> bool {
+        let mut woke = false;
+        for place in places {
+            woke |= self.waits_for_one_less(self.dependents[place as usize]);
+        }
+        woke
+    }
+
+    /// A task waits for one more dependency, which has just been found or has reopened.
+    fn waits_for_one_more(&mut self, task: TaskId) {
+        self.tasks[task].waits_for += 1;
+        self.pool_of(task).remove(task);
+        self.startable.remove(task);
+        self.barred_startable.remove(task);
+    }
+
+    fn waits_for_one_less(&mut self, task: TaskId) -> bool {
+        let mut opened = Opened::default();
+        let woke = self.tasks[task].waits_for_one_less(&mut opened, task.bit());
+        self.open(task.word(), opened);
+        woke
+    }
+
+    #[inline(always)]
+    fn open(&mut self, word: usize, opened: Opened) {
+        if opened.startable == 0 {
+            return;
+        }
+        let barred = self.barred.word(word);
+        self.startable.insert_all(word, opened.startable & !barred);
+        self.ready.insert_all(word, opened.ready & !barred);
+        self.barred_startable.insert_all(word, opened.startable & barred);
+        self.barred_ready.insert_all(word, opened.ready & barred);
+        self.no_backlog = OnceLock::new();
+    }
+
+    /// Returns true if a task is visible: it has been released.
+    #[inline]
+    pub fn is_visible(&self, task: TaskId) -> bool {
+        self.visible.contains(task)
+    }
+
+    /// A task is released or discovered: it may be seen from now on. Says whether it can be started.
+    pub fn publish(&mut self, task: TaskId) -> bool {
+        self.record(task);
+        self.visible.insert(task);
+        self.pending += u32::from(self.status(task) == Status::Pending);
+        self.waits_for_one_less(task)
+    }
+
+    /// A task said to be done turns out not to be; what depends on it waits again, unless it is done.
+    pub fn reopen(&mut self, task: TaskId, owner: Option<AgentId>) {
+        self.done -= 1;
+        self.tasks[task].version += 1;
+        let (first, last) = self.tasks[task].dependents;
+        self.close_dependents(first..last);
+        self.give_back(task, owner);
+    }
+
+    /// Updates the dependents of a task that is no longer done.
+    fn close_dependents(&mut self, places: Range<u32>) {
+        for place in places {
+            self.waits_for_one_more(self.dependents[place as usize]);
+        }
+    }
+
+    fn give_back(&mut self, task: TaskId, owner: Option<AgentId>) {
+        self.record(task);
+        let entry = &mut self.tasks[task];
+        entry.status = owner.map_or(Status::Pending, Status::Assigned);
+        if let Some(agent) = owner {
+            entry.owner = agent;
+            self.owned.insert(agent, task);
+            self.no_backlog = OnceLock::new();
+        } else {
+            self.pending += 1;
+            if entry.waits_for == 0 {
+                self.pool_of(task).insert(task);
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! L2: who does the work and all they share: agents and their profiles, the board, the workspace, mail, resources,
+//! and the view of it all that an agent decides from.
+
+pub mod action;
+pub mod agent;
+pub mod agreement;
+pub mod board;
+pub mod consistency;
+mod draw;
+pub mod envelope;
+mod expected_times;
+pub mod failure;
+pub mod knowledge;
+pub mod learned_policy;
+pub mod local_state;
+pub mod mail;
+pub mod mechanisms;
+pub mod message;
+#[doc(hidden)]
+pub mod model_name;
+pub mod network;
+pub mod outbox;
+pub mod prices;
+pub mod profile;
+pub(crate) mod protocol_memory;
+pub mod provider;
+pub mod quality;
+pub mod resource;
+pub(crate) mod settings;
+pub mod task_entry;
+#[doc(hidden)]
+pub mod tool_loop;
+pub mod topology;
+pub mod view;
+
+pub use action::{Action, ArrivalRule, AssignmentRule, Claims, Reports, WaitFor};
+pub use agent::{Agent, AgentId, Role, common_files};
+pub use agreement::{Agreement, CorrelatedBy, Difficulty, ErrorCorrelation, VoteRule};
+pub use board::{Board, TaskCell};
+pub use consistency::{Consistency, LockHeld, LockOrder, Locking, MergeConflict, WhenLocked};
+#[doc(hidden)]
+pub use draw::RandomDraw;
+pub use envelope::{Accuracy, Envelope, Learned};
+pub(crate) use expected_times::ExpectedTimes;
+pub use failure::FailureHandling;
+pub use knowledge::Knowledge;
+pub use learned_policy::{
+    CallModel, ContextWindow, LearnedPolicy, Observation, RecordedCall, TASK_CLASSES, TaskClass, Trajectory, WorkKey,
+    file_keys,
+};
+pub use local_state::LocalState;
+pub use mail::Mail;
+pub use mechanisms::Mechanisms;
+pub use message::{ProtocolMessage, RunBy, Topic};
+pub use network::{Delivery, MessageOrder, Network, Partition, Topology};
+pub use outbox::{Outbox, ProtocolCommand, ProtocolEvent};
+pub use prices::{BilledTokens, Prices, TeamPrices};
+pub use profile::{BatchSize, Batching, Fallibility, Latency, Profile, ReadingSpeed, SpreadOf, Tokens, Variation};
+pub use provider::{
+    Allowed, ApiErrors, Backoff, CountedUse, Jitter, LimitScope, Outage, Provider, RateLimit, Renewal, RetryPolicy,
+    WhenLimited,
+};
+pub use quality::{QualityControl, Verification, VerifiedAt, Verifier};
+pub use resource::{Blocks, MERGE_QUEUE, Resource};
+pub use task_entry::{ClaimOutcome, Status};
+pub(crate) use view::SharedState;
+pub use view::{TaskList, View};
+
+pub use crate::compat::extensions::Extensions;
+#[doc(hidden)]
+pub use crate::compat::paths::team::*;

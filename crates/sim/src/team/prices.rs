@@ -1,0 +1,260 @@
+//! Prices of tokens.
+
+/// Prices per million tokens, in the scenario's currency.
+#[derive(Clone, Copy, Debug, PartialEq, Default)]
+pub struct Prices {
+    /// Input tokens not read from the cache.
+    pub input: f64,
+    /// Input tokens written to the prompt cache.
+    pub cache_write: f64,
+    /// Input tokens read from the cache.
+    pub cached_input: f64,
+    /// Output tokens.
+    pub output: f64,
+}
+
+/// Tokens by what their price depends on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct BilledTokens {
+    /// All input tokens.
+    pub input: u64,
+    /// Input tokens written to the prompt cache.
+    pub cache_write: u64,
+    /// Input tokens read from the cache.
+    pub cached_input: u64,
+    /// Output tokens.
+    pub output: u64,
+}
+
+impl Prices {
+    /// Returns the cost of these tokens. Input tokens are read from the prompt cache, written to it, or neither.
+    pub fn cost(&self, tokens: BilledTokens) -> f64 {
+        let [missed, written, cached, output] = self.parts(tokens);
+        (missed + written + cached + output) * 1e-6
+    }
+
+    /// Returns the bill: each kind of token with its cost.
+    pub fn bill(&self, tokens: BilledTokens) -> [(&'static str, f64); 4] {
+        let [missed, written, cached, output] = self.parts(tokens).map(|cost| cost * 1e-6);
+        [("input", missed), ("cache write", written), ("cache read", cached), ("output", output)]
+    }
+
+    fn parts(&self, tokens: BilledTokens) -> [f64; 4] {
+        let missed = tokens.input.saturating_sub(tokens.cached_input + tokens.cache_write);
+        [
+            missed as f64 * self.input,
+            tokens.cache_write as f64 * self.cache_write,
+            tokens.cached_input as f64 * self.cached_input,
+            tokens.output as f64 * self.output,
+        ]
+    }
+}
+
+/// Prices per million tokens as a table lists them, with gaps.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct ListedPrices {
+    pub input: Option<f64>,
+    pub cache_write: Option<f64>,
+    pub cache_write_1h: Option<f64>,
+    pub cached_input: Option<f64>,
+    pub output: Option<f64>,
+}
+
+impl ListedPrices {
+    /// Reads the prices from the numbers under the keys of a price file.
+    #[doc(hidden)]
+    pub fn from_keys(price: &dyn Fn(&str) -> Option<f64>) -> ListedPrices {
+        ListedPrices {
+            input: price("input"),
+            cache_write: price("cache_write"),
+            cache_write_1h: price("cache_write_1h"),
+            cached_input: price("cached_input"),
+            output: price("output"),
+        }
+    }
+
+    /// Returns true if the prices without a default are listed.
+    #[doc(hidden)]
+    pub fn is_complete(&self) -> bool {
+        self.input.is_some() && self.output.is_some()
+    }
+}
+
+/// All prices of one model: by the size of the prompt, and by the lifetime of cache writes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ModelPrices {
+    base: Tier,
+    /// Prices of calls whose prompt exceeds a number of tokens, ascending.
+    long_context: Vec<(u64, Tier)>,
+    #[doc(hidden)]
+    pub terms: PriceTerms,
+}
+
+/// What a table lists for a model besides its standard prices for text.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct PriceTerms {
+    /// Factors on all prices, by service tier.
+    pub fast: Option<f64>,
+    pub flex: Option<f64>,
+    pub batch: Option<f64>,
+    /// Prices per million audio tokens.
+    pub audio_input: Option<f64>,
+    pub audio_output: Option<f64>,
+    /// True if the prices do not apply to a model that ran on a local server.
+    pub api_only: bool,
+}
+
+impl PriceTerms {
+    /// Reads the terms from the numbers under the keys of a price file.
+    #[doc(hidden)]
+    pub fn from_keys(number: &dyn Fn(&str) -> Option<f64>, api_only: bool) -> PriceTerms {
+        let [fast, flex, batch, audio_input, audio_output] = PriceTerms::KEYS.map(number);
+        PriceTerms { fast, flex, batch, audio_input, audio_output, api_only }
+    }
+
+    const KEYS: [&str; 5] = ["fast", "flex", "batch", "audio_input", "audio_output"];
+
+    fn numbers(&self) -> [Option<f64>; 5] {
+        [self.fast, self.flex, self.batch, self.audio_input, self.audio_output]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Tier {
+    prices: Prices,
+    cache_write_1h: f64,
+}
+
+impl Tier {
+    /// Cached tokens cost as much as other input, and one-hour writes twice as much.
+    const DEFAULT: Tier =
+        Tier { prices: Prices { input: 1.0, cache_write: 1.0, cached_input: 1.0, output: 0.0 }, cache_write_1h: 2.0 };
+
+    /// Fills the gaps in `listed` from this tier. Cache prices keep their ratio to the input price.
+    fn filling(&self, listed: ListedPrices) -> Tier {
+        let input = listed.input.unwrap_or(self.prices.input);
+        let scale = if self.prices.input > 0.0 { input / self.prices.input } else { 1.0 };
+        let prices = Prices {
+            input,
+            cache_write: listed.cache_write.unwrap_or(self.prices.cache_write * scale),
+            cached_input: listed.cached_input.unwrap_or(self.prices.cached_input * scale),
+            output: listed.output.unwrap_or(self.prices.output),
+        };
+        Tier { prices, cache_write_1h: listed.cache_write_1h.unwrap_or(self.cache_write_1h * scale) }
+    }
+}
+
+impl ModelPrices {
+    #[doc(hidden)]
+    pub fn new(base: ListedPrices, mut long_context: Vec<(u64, ListedPrices)>) -> ModelPrices {
+        let base = Tier::DEFAULT.filling(ListedPrices { input: base.input.or(Some(0.0)), ..base });
+        long_context.sort_by_key(|(above, _)| *above);
+        let long_context = long_context.into_iter().map(|(above, listed)| (above, base.filling(listed))).collect();
+        ModelPrices { base, long_context, terms: PriceTerms::default() }
+    }
+
+    #[doc(hidden)]
+    pub fn with_terms(self, terms: PriceTerms) -> ModelPrices {
+        ModelPrices { terms, ..self }
+    }
+
+    /// Returns the prices of a call with a prompt of `context_tokens`, if `hour_share` of its cache writes last an hour.
+    pub fn at(&self, context_tokens: u64, hour_share: f64) -> Prices {
+        let reached = self.long_context.iter().rfind(|(above, _)| context_tokens > *above);
+        let tier = reached.map_or(&self.base, |(_, tier)| tier);
+        let cache_write = tier.prices.cache_write * (1.0 - hour_share) + tier.cache_write_1h * hour_share;
+        Prices { cache_write, ..tier.prices }
+    }
+
+    /// Returns the largest prompt that has the base prices, if longer ones have others.
+    pub fn long_context_above(&self) -> Option<u64> {
+        self.long_context.first().map(|(above, _)| *above)
+    }
+
+    /// Returns the entry of a price file that gives these prices.
+    #[doc(hidden)]
+    pub fn to_json(&self) -> serde_json::Value {
+        let entry = |Tier { prices, cache_write_1h }: &Tier| {
+            serde_json::json!({
+                "input": prices.input, "cache_write": prices.cache_write, "cache_write_1h": cache_write_1h,
+                "cached_input": prices.cached_input, "output": prices.output,
+            })
+        };
+        let mut base = entry(&self.base);
+        if !self.long_context.is_empty() {
+            let tier = |(above, tier): &(u64, Tier)| {
+                let mut entry = entry(tier);
+                entry["above"] = (*above).into();
+                entry
+            };
+            base["tiers"] = self.long_context.iter().map(tier).collect();
+        }
+        for (key, number) in PriceTerms::KEYS.into_iter().zip(self.terms.numbers()) {
+            if let Some(number) = number {
+                base[key] = number.into();
+            }
+        }
+        if self.terms.api_only {
+            base["api_only"] = true.into();
+        }
+        base
+    }
+
+    #[doc(hidden)]
+    pub fn is_free(&self) -> bool {
+        self.base.prices == Prices::default()
+    }
+}
+
+impl From<Prices> for ModelPrices {
+    fn from(prices: Prices) -> ModelPrices {
+        let cache_write_1h = Tier::DEFAULT.cache_write_1h * prices.input;
+        ModelPrices { base: Tier { prices, cache_write_1h }, long_context: Vec::new(), terms: PriceTerms::default() }
+    }
+}
+
+/// Prices of the agents of a team.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct TeamPrices {
+    /// Prices of agents without prices of their own.
+    pub common: Prices,
+    /// Prices of every agent; empty if all have the common ones.
+    pub by_agent: Vec<Prices>,
+}
+
+impl TeamPrices {
+    /// Returns the prices of a team. `own` are those of each agent; without any it has the common ones.
+    pub fn new(common: Prices, own: impl Iterator<Item = Option<Prices>> + Clone) -> TeamPrices {
+        let all = own.map(|own| own.unwrap_or(common));
+        let differ = all.clone().any(|prices| prices != common);
+        TeamPrices { common, by_agent: if differ { all.collect() } else { Vec::new() } }
+    }
+
+    /// Returns the prices of an agent, by its number.
+    pub fn of(&self, agent: usize) -> &Prices {
+        self.by_agent.get(agent).unwrap_or(&self.common)
+    }
+}
+
+impl From<Prices> for TeamPrices {
+    fn from(common: Prices) -> TeamPrices {
+        TeamPrices { common, by_agent: Vec::new() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_bill_adds_up_to_the_cost() {
+        let prices = Prices { input: 3.0, cache_write: 4.0, cached_input: 0.5, output: 15.0 };
+        let tokens = BilledTokens { input: 1_000, cache_write: 200, cached_input: 700, output: 50 };
+        let bill = prices.bill(tokens);
+        assert_eq!(bill[0], ("input", 100.0 * 3.0 * 1e-6));
+        let sum: f64 = bill.iter().map(|(_, cost)| cost).sum();
+        assert!((sum - prices.cost(tokens)).abs() < 1e-15);
+    }
+}

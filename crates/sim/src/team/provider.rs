@@ -1,0 +1,276 @@
+//! Provider of the models as a scenario describes it: errors, rate limits, retries.
+
+use std::fmt;
+
+use crate::engine::{Dist, Time};
+use crate::team::model_name;
+use crate::workload::{Script, ScriptStep};
+
+/// Rules of the provider. The default never fails and has no limit.
+#[derive(Clone, Debug, PartialEq, Default)]
+pub struct Provider {
+    /// Rate limits and quotas, in the order of the scenario. A call must pass all that apply to its agent.
+    pub limits: Vec<RateLimit>,
+    /// Failures of calls.
+    pub errors: ApiErrors,
+    /// Reaction of the clients to a failure.
+    pub retry: RetryPolicy,
+}
+
+impl Provider {
+    /// Returns true if a call can fail or be held up.
+    pub fn can_fail(&self) -> bool {
+        !self.limits.is_empty() || self.errors != ApiErrors::default()
+    }
+}
+
+/// Limit on the calls of a team, or of each agent.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RateLimit {
+    /// Name of the profile whose calls it counts, or of a model of a workflow; all calls if none.
+    pub model: Option<String>,
+    /// Allowances; at least one.
+    pub allows: Vec<Allowed>,
+    /// Calls that share it.
+    pub scope: LimitScope,
+    /// Reaction to a call that exceeds it.
+    pub when_limited: WhenLimited,
+}
+
+impl RateLimit {
+    /// Returns the models of a workflow that the limit names, if it names any.
+    #[doc(hidden)]
+    pub fn models_in(&self, script: &Script) -> Option<LimitedModels> {
+        let name = self.model.as_ref()?;
+        let named: Vec<bool> = script.models.iter().map(|model| model_name::is_same(name, model)).collect();
+        named.contains(&true).then_some(LimitedModels(named))
+    }
+
+    /// Returns true if the limit counts all calls of this profile.
+    #[doc(hidden)]
+    pub fn covers(&self, profile: &str) -> bool {
+        self.model.as_ref().is_none_or(|name| name == profile)
+    }
+}
+
+/// For each model of a workflow, whether a rate limit counts its calls.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct LimitedModels(Vec<bool>);
+
+impl LimitedModels {
+    #[doc(hidden)]
+    pub fn include(&self, step: &ScriptStep) -> bool {
+        step.model.is_some_and(|model| self.0[model as usize])
+    }
+}
+
+/// Allowance of a rate limit.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Allowed {
+    /// Quantity that is counted.
+    pub counts: CountedUse,
+    /// Most of it in a minute, or in a window.
+    pub amount: u64,
+    /// Renewal of the allowance.
+    pub renewal: Renewal,
+}
+
+/// Quantity that a rate limit counts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CountedUse {
+    /// Calls.
+    Requests,
+    /// Input tokens that are not read from the prompt cache, and output tokens.
+    Tokens,
+}
+
+/// The tokens of a call that a limit counts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+#[doc(hidden)]
+pub struct CountedTokens {
+    /// Input that is not read from the prompt cache. Cache writes are part of it.
+    pub input: bool,
+    /// Input that is read from the prompt cache.
+    pub cached: bool,
+    pub output: bool,
+    /// A call counts as at least its `max_tokens`.
+    pub max_tokens: bool,
+}
+
+/// Baselines store a hash of this text, so it omits `max_tokens` unless that is set.
+impl fmt::Debug for CountedTokens {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut text = formatter.debug_struct("CountedTokens");
+        text.field("input", &self.input).field("cached", &self.cached).field("output", &self.output);
+        if self.max_tokens {
+            text.field("max_tokens", &true);
+        }
+        text.finish()
+    }
+}
+
+impl CountedTokens {
+    /// What [`CountedUse::Tokens`] counts unless the scenario says otherwise.
+    #[doc(hidden)]
+    pub const DEFAULT: CountedTokens = CountedTokens { input: true, cached: false, output: true, max_tokens: false };
+
+    /// Returns how many tokens of a call count. `input` includes `cached`.
+    #[doc(hidden)]
+    pub fn count(self, input: u32, cached: u32, output: u32) -> u64 {
+        u64::from(self.input) * u64::from(input.saturating_sub(cached))
+            + u64::from(self.cached) * u64::from(cached)
+            + u64::from(self.output) * u64::from(output)
+    }
+
+    /// Returns the least that a step of a workflow counts as.
+    #[doc(hidden)]
+    pub fn reserved(self, step: &ScriptStep) -> u64 {
+        if self.max_tokens { step.max_tokens.into() } else { 0 }
+    }
+}
+
+/// The allowances that do not count [`CountedTokens::DEFAULT`], by their index in [`Provider::limits`] and
+/// [`RateLimit::allows`].
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[doc(hidden)]
+pub struct TokenCounting(Vec<((usize, usize), CountedTokens)>);
+
+impl TokenCounting {
+    #[doc(hidden)]
+    pub fn set(&mut self, limit: usize, allowance: usize, counted: CountedTokens) {
+        if counted != CountedTokens::DEFAULT {
+            self.0.push(((limit, allowance), counted));
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn get(&self, limit: usize, allowance: usize) -> CountedTokens {
+        let found = self.0.iter().find(|(index, _)| *index == (limit, allowance));
+        found.map_or(CountedTokens::DEFAULT, |&(_, counted)| counted)
+    }
+}
+
+/// Renewal of the allowance of a rate limit.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Renewal {
+    /// Token bucket: filled at a constant rate, and never above `burst`.
+    Bucket {
+        /// Capacity of the bucket.
+        burst: u64,
+    },
+    /// Window that begins with the first call after the last one: whole again at its end, such as a five-hour limit.
+    Window {
+        /// Length of the window.
+        every: Time,
+    },
+}
+
+/// Calls that share a rate limit.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum LimitScope {
+    /// Those of the whole team: one account.
+    #[default]
+    Team,
+    /// Those of each agent: an account for each.
+    Agent,
+}
+
+/// Reaction to a call that exceeds a rate limit.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WhenLimited {
+    /// The provider refuses the call (429), and the client retries.
+    Error,
+    /// The client holds the call back until it passes, in order of arrival.
+    Wait,
+}
+
+/// Failures of calls.
+#[derive(Clone, Debug, PartialEq, Default)]
+pub struct ApiErrors {
+    /// Probability that a call fails at once.
+    pub rate: f64,
+    /// Probability that a call is never answered.
+    pub timeout_rate: f64,
+    /// Time after which the client abandons a call without an answer.
+    pub timeout: Time,
+    /// Times at which every call fails.
+    pub outage: Option<Outage>,
+}
+
+/// Outages of the provider, the same for the whole team.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Outage {
+    /// Seconds from the end of one outage, or the start of the run, to the next.
+    pub every: Dist,
+    /// Seconds that an outage lasts.
+    pub lasts: Dist,
+}
+
+/// Retries of failed calls.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct RetryPolicy {
+    /// Attempts of a call, the first included.
+    pub attempts: u32,
+    /// Pause before each retry.
+    pub backoff: Backoff,
+    /// Random part of the pause.
+    pub jitter: Jitter,
+    /// Most retries in proportion to the calls of the team; no limit at 1.
+    pub budget: f64,
+}
+
+impl Default for RetryPolicy {
+    fn default() -> RetryPolicy {
+        RetryPolicy { attempts: 3, backoff: Backoff::default(), jitter: Jitter::Full, budget: 1.0 }
+    }
+}
+
+/// Truncated exponential back-off: the pause doubles with each attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Backoff {
+    /// Pause after the first attempt.
+    pub first: Time,
+    /// Longest pause. A back-off that never grows has the two equal.
+    pub longest: Time,
+}
+
+impl Default for Backoff {
+    fn default() -> Backoff {
+        Backoff { first: Time::from_us(1_000_000), longest: Time::from_us(60_000_000) }
+    }
+}
+
+impl Backoff {
+    /// Returns the pause after an attempt, counted from 1, before jitter.
+    pub fn after(self, attempt: u32) -> Time {
+        let doubled = u128::from(self.first.as_us()) << attempt.saturating_sub(1).min(63);
+        Time::from_us(u64::try_from(doubled).unwrap_or(u64::MAX)).min(self.longest)
+    }
+}
+
+/// Random part of a pause (M. Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog 2015).
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Jitter {
+    /// All of it: uniform between 0 and the back-off.
+    Full,
+    /// Half of it.
+    Equal,
+    /// None: clients that failed together come back together.
+    None,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_back_off_doubles_up_to_its_longest_pause() {
+        let seconds = |backoff: Backoff| [1, 2, 3, 6, 7, 8, 64, u32::MAX].map(|attempt| backoff.after(attempt).as_us());
+        let growing = [1, 2, 4, 32, 60, 60, 60, 60].map(|seconds| seconds * 1_000_000);
+        assert_eq!(seconds(Backoff::default()), growing);
+        let constant = Backoff { first: Time::from_us(5), longest: Time::from_us(5) };
+        assert_eq!(seconds(constant), [5; 8]);
+    }
+}

@@ -1,0 +1,192 @@
+//! Time and tokens of consecutive calls in one growing context.
+
+use std::ops::AddAssign;
+
+use crate::engine::Dist;
+use crate::team::settings::settings;
+
+settings! {
+    /// Parameters of an agent that loops. Numbers are means; times are in seconds and sizes in tokens.
+    #[derive(Clone, PartialEq)]
+    #[doc(hidden)] pub struct ToolLoop {
+        /// Calls of a task that states no size.
+        pub calls: Dist,
+        /// Time of a call apart from its output.
+        pub call_time: f64,
+        pub tokens_per_second: f64,
+        /// Output of a call.
+        pub output: f64,
+        /// Tool time after a call.
+        pub tool_time: f64,
+        /// Sigma of a factor on the time per call, drawn for each task.
+        pub pace_spread: f64,
+        /// Sigma of a factor on `calls` that all tasks of a run share.
+        pub job_spread: f64,
+        /// Input of the first call in a fresh context.
+        pub context: f64,
+        /// Input added by each call.
+        pub growth: f64,
+        /// Share of a fresh context that is already in the cache.
+        pub first_cached: f64,
+        /// Share of the previous input that a call does not find in the cache.
+        pub cache_miss: f64,
+        /// Share of the new input that is billed as plain input instead of a cache write.
+        pub uncached: f64,
+        pub cache_lifetime: f64,
+        /// Largest input of a call; above `compact_to` and `context`.
+        pub compact_at: f64,
+        pub compact_to: f64,
+        pub compact_time: f64,
+        pub compact_output: f64,
+        /// A context of at least this size is cleared between tasks.
+        pub keep_context: f64,
+        /// Calls that a fresh context needs to catch up with a job under way.
+        pub orientation: f64,
+    }
+}
+
+impl Default for ToolLoop {
+    fn default() -> ToolLoop {
+        ToolLoop {
+            calls: Dist::lognormal_median_sigma(30.0, 0.8),
+            call_time: 1.7,
+            tokens_per_second: 118.0,
+            output: 430.0,
+            tool_time: 2.5,
+            pace_spread: 0.25,
+            job_spread: 0.5,
+            context: 33_000.0,
+            growth: 1_100.0,
+            first_cached: 0.75,
+            cache_miss: 0.0,
+            uncached: 0.0,
+            cache_lifetime: 3_600.0,
+            compact_at: 167_000.0,
+            compact_to: 52_000.0,
+            compact_time: 66.0,
+            compact_output: 4_000.0,
+            keep_context: 80_000.0,
+            orientation: 4.0,
+        }
+    }
+}
+
+/// An agent's conversation. The default is a fresh one.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct LoopContext {
+    is_open: bool,
+    /// Input of the next call.
+    tokens: f64,
+    /// Part of it that is in the cache.
+    cached: f64,
+}
+
+impl LoopContext {
+    pub(crate) fn is_fresh(&self) -> bool {
+        !self.is_open
+    }
+}
+
+/// What a number of calls took.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct LoopUsage {
+    pub(crate) calls: u32,
+    pub seconds: f64,
+    /// All input tokens, including `cached` and `written`.
+    pub input: f64,
+    pub cached: f64,
+    pub(crate) written: f64,
+    pub output: f64,
+}
+
+impl AddAssign for LoopUsage {
+    fn add_assign(&mut self, other: LoopUsage) {
+        self.calls += other.calls;
+        self.seconds += other.seconds;
+        self.input += other.input;
+        self.cached += other.cached;
+        self.written += other.written;
+        self.output += other.output;
+    }
+}
+
+impl ToolLoop {
+    /// Mean time of a call without its tools.
+    #[doc(hidden)]
+    pub fn model_seconds(&self) -> f64 {
+        self.call_time + self.output / self.tokens_per_second
+    }
+
+    /// Mean time of a call and its tools.
+    #[doc(hidden)]
+    pub fn seconds_per_call(&self) -> f64 {
+        self.model_seconds() + self.tool_time
+    }
+
+    /// Makes `calls` calls at the mean pace.
+    #[doc(hidden)]
+    pub fn run(&self, calls: u32, context: &mut LoopContext) -> LoopUsage {
+        self.run_at(calls, self.seconds_per_call(), context)
+    }
+
+    /// Makes `calls` calls of `pace` seconds each. The input between two compactions is an arithmetic series, so the
+    /// work is proportional to the number of compactions, not of calls.
+    pub(crate) fn run_at(&self, calls: u32, pace: f64, context: &mut LoopContext) -> LoopUsage {
+        let mut left = f64::from(calls);
+        let mut usage = LoopUsage { calls, seconds: left * pace, output: left * self.output, ..LoopUsage::default() };
+        // The cache expires while a slow tool runs.
+        let hit = if pace - self.model_seconds() > self.cache_lifetime { 0.0 } else { 1.0 - self.cache_miss };
+        while left > 0.0 {
+            if context.is_fresh() {
+                *context = self.opened(self.context);
+            } else if context.tokens > self.compact_at {
+                usage.seconds += self.compact_time;
+                usage.input += context.tokens;
+                usage.cached += context.cached;
+                usage.output += self.compact_output;
+                *context = self.opened(self.compact_to);
+            }
+            let room = (self.compact_at - context.tokens).max(0.0);
+            let count = if self.growth * left <= room { left } else { (room / self.growth).floor() + 1.0 }.min(left);
+            let last = context.tokens + self.growth * (count - 1.0);
+            let input = count * context.tokens.midpoint(last);
+            usage.input += input;
+            usage.cached += context.cached + (input - last) * hit;
+            (context.tokens, context.cached) = (last + self.growth, last * hit);
+            left -= count;
+        }
+        usage.written = (usage.input - usage.cached) * (1.0 - self.uncached);
+        usage
+    }
+
+    /// Returns the agent as it is in calls besides its tasks. The additional calls of recorded pairs wrote and read about
+    /// two thirds as many new tokens as a call of the built-in profile.
+    pub(crate) fn on_overhead(&self) -> ToolLoop {
+        const SIZE: f64 = 2.0 / 3.0;
+        ToolLoop { calls: Dist::Constant(1.0), output: SIZE * self.output, growth: SIZE * self.growth, ..*self }
+    }
+
+    /// Lets the cache expire if the agent was idle for too long.
+    pub(crate) fn pause(&self, seconds: f64, context: &mut LoopContext) {
+        if seconds > self.cache_lifetime {
+            context.cached = 0.0;
+        }
+    }
+
+    /// Returns true if the next task continues in this context.
+    pub(crate) fn keeps(&self, context: &LoopContext) -> bool {
+        context.tokens < self.keep_context
+    }
+
+    /// Returns a new context of which at most `share` is in the cache.
+    pub(crate) fn spawned(&self, share: f64) -> LoopContext {
+        LoopContext { cached: self.context * self.first_cached.min(share), ..self.opened(self.context) }
+    }
+
+    /// Only the system prompt, which other sessions share, is cached in a new or compacted context.
+    fn opened(&self, tokens: f64) -> LoopContext {
+        LoopContext { is_open: true, tokens, cached: (self.context * self.first_cached).min(tokens) }
+    }
+}

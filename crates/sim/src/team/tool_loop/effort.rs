@@ -1,0 +1,138 @@
+//! Task sizes as times or calls, and their uncertainty.
+
+use std::collections::BTreeMap;
+
+use crate::engine::{Normals, Stream, math};
+use crate::team::settings::settings;
+use crate::team::tool_loop::agent::{LoopContext, ToolLoop};
+use crate::workload::{Task, TaskGraph};
+
+settings! {
+    /// The size of a task for one agent that works alone.
+    #[derive(Clone, Copy, PartialEq)]
+    #[doc(hidden)] pub struct Effort {
+        pub seconds: Option<f64>,
+        pub calls: Option<f64>,
+        /// Factor on the other two, or on the profile's calls if neither is given.
+        pub scale: f64,
+    }
+}
+
+impl Default for Effort {
+    fn default() -> Effort {
+        Effort { seconds: None, calls: None, scale: 1.0 }
+    }
+}
+
+impl Effort {
+    /// Most expected calls of a task: the input tokens of a step must fit 32 bits.
+    #[doc(hidden)]
+    pub const MAX_CALLS: f64 = 12_000.0;
+
+    fn stated_calls(&self, agent: &ToolLoop) -> Option<f64> {
+        self.calls.or(self.seconds.map(|seconds| seconds / agent.seconds_per_call()))
+    }
+
+    #[doc(hidden)]
+    pub fn mean_calls(&self, agent: &ToolLoop) -> f64 {
+        self.scale * self.stated_calls(agent).unwrap_or_else(|| agent.calls.mean())
+    }
+
+    #[doc(hidden)]
+    pub fn mean_seconds(&self, agent: &ToolLoop) -> f64 {
+        self.seconds.map_or_else(
+            || {
+                let calls = self.mean_calls(agent).max(1.0);
+                agent.run(calls as u32, &mut LoopContext::default()).seconds + calls.fract() * agent.seconds_per_call()
+            },
+            |seconds| seconds * self.scale,
+        )
+    }
+
+    /// The size in output tokens by which schedulers compare this task with others.
+    #[doc(hidden)]
+    pub fn nominal_size(&self) -> f64 {
+        let agent = ToolLoop::default();
+        Effort { calls: self.calls.filter(|_| self.seconds.is_none()), ..*self }.mean_calls(&agent) * agent.output
+    }
+}
+
+settings! {
+    /// The sizes of the tasks of a workload.
+    #[derive(Clone, PartialEq)]
+    #[doc(hidden)] pub struct Efforts {
+        /// By the key of the task; empty unless some listed task states an effort.
+        pub listed: BTreeMap<u64, Effort>,
+        /// The effort of a task of mean size.
+        pub common: Effort,
+        /// Sigma of a factor on all stated sizes of a run.
+        pub job_spread: f64,
+        /// Sigma of a factor on each stated size.
+        pub task_spread: f64,
+    }
+}
+
+impl Default for Efforts {
+    fn default() -> Efforts {
+        Efforts { listed: BTreeMap::new(), common: Effort::default(), job_spread: 0.3, task_spread: 0.3 }
+    }
+}
+
+/// A task as it turns out in one run.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct TaskDraw {
+    pub(crate) calls: u32,
+    /// Seconds per call.
+    pub(crate) pace: f64,
+    /// The time was stated, so it includes compactions.
+    pub(crate) is_timed: bool,
+    /// The time or the calls were stated, so they include the orientation of an agent that works alone.
+    pub(crate) is_stated: bool,
+}
+
+impl Efforts {
+    #[doc(hidden)]
+    pub fn of(&self, task: &Task, graph: &TaskGraph) -> Effort {
+        if let Some(effort) = self.listed.get(&task.key) {
+            return *effort;
+        }
+        if let Some(recorded) = task.recorded.filter(|_| self.common.seconds.or(self.common.calls).is_none()) {
+            return Effort { seconds: Some(recorded.time.as_secs()), ..self.common };
+        }
+        let reference = if self.listed.is_empty() { graph.reference_size() } else { self.common.nominal_size() };
+        Effort { scale: self.common.scale * task.size / reference, ..self.common }
+    }
+
+    /// Draws a task. `job` is a standard normal draw that all tasks of the run share.
+    pub(crate) fn draw(
+        &self,
+        effort: Effort,
+        agent: &ToolLoop,
+        job: f64,
+        mut draws: Stream,
+        normals: &Normals,
+    ) -> TaskDraw {
+        let stated = effort.stated_calls(agent);
+        let (base, luck) = match stated {
+            Some(calls) => (
+                calls,
+                lognormal_factor(self.job_spread, job) * lognormal_factor(self.task_spread, normals.at(draws.bits())),
+            ),
+            None => (normals.sample(&agent.calls, draws.bits()), lognormal_factor(agent.job_spread, job)),
+        };
+        let factor = effort.scale * luck;
+        // Rounding at random keeps the mean.
+        let calls = (base * factor + draws.uniform()).clamp(1.0, 3.0 * Effort::MAX_CALLS) as u32;
+        let pace = match effort.seconds {
+            Some(seconds) => seconds * factor / f64::from(calls),
+            None => agent.seconds_per_call() * lognormal_factor(agent.pace_spread, normals.at(draws.bits())),
+        };
+        TaskDraw { calls, pace, is_timed: effort.seconds.is_some(), is_stated: stated.is_some() }
+    }
+}
+
+/// Turns a standard normal draw into a lognormal factor with mean 1.
+#[doc(hidden)]
+pub fn lognormal_factor(sigma: f64, normal: f64) -> f64 {
+    math::exp(sigma * (normal - sigma / 2.0))
+}

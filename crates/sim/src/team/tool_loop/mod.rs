@@ -1,0 +1,18 @@
+//! Coding agents: a task is a loop of model calls and tool uses. See docs/coding-agents.md.
+//!
+//! Everything here is a pure function of its arguments. The simulator keeps the state.
+
+mod agent;
+mod effort;
+mod settings;
+mod teamwork;
+
+#[doc(hidden)]
+pub use agent::{LoopContext, LoopUsage, ToolLoop};
+pub(crate) use effort::TaskDraw;
+#[doc(hidden)]
+pub use effort::{Effort, Efforts, lognormal_factor};
+#[doc(hidden)]
+pub use settings::LoopSettings;
+#[doc(hidden)]
+pub use teamwork::{Contact, Setup, Teamwork};

@@ -1,0 +1,40 @@
+//! Everything that a scenario says about agents that loop.
+
+use std::sync::Arc;
+
+use crate::team::settings::settings;
+use crate::team::tool_loop::agent::ToolLoop;
+use crate::team::tool_loop::effort::{Effort, Efforts};
+use crate::team::tool_loop::teamwork::{Setup, Teamwork};
+use crate::workload::{Task, TaskGraph};
+
+settings! {
+    /// The agents, the task sizes and the overheads of a team whose agents all loop.
+    #[derive(Clone, Default, PartialEq)]
+    #[doc(hidden)] pub struct LoopSettings {
+        /// By agent, at least one. The last also describes all further agents.
+        pub agents: Vec<Arc<ToolLoop>>,
+        pub efforts: Arc<Efforts>,
+        /// `None`: the setup follows from whether the protocol has a lead.
+        pub setup: Option<Setup>,
+        pub teamwork: Teamwork,
+        /// The seconds per call at which times are stated. `None`: they hold for every agent.
+        pub pace: Option<f64>,
+    }
+}
+
+impl LoopSettings {
+    #[inline]
+    #[doc(hidden)]
+    pub fn agent(&self, index: usize) -> &ToolLoop {
+        &self.agents[index.min(self.agents.len() - 1)]
+    }
+
+    /// Returns the size of a task for one of the agents.
+    #[doc(hidden)]
+    pub fn effort(&self, task: &Task, graph: &TaskGraph, agent: &ToolLoop) -> Effort {
+        let effort = self.efforts.of(task, graph);
+        let slowdown = self.pace.map_or(1.0, |pace| agent.seconds_per_call() / pace);
+        Effort { seconds: effort.seconds.map(|seconds| seconds * slowdown), ..effort }
+    }
+}

@@ -1,0 +1,123 @@
+//! What it costs coding agents to work at the same time. docs/coding-agents.md gives the source of each default.
+
+use crate::engine::math;
+use crate::team::settings::settings;
+use crate::workload::{Task, TaskGraph};
+
+/// How several agents work together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Setup {
+    /// A harness starts a session in a worktree for each agent.
+    Worktrees,
+    /// Equals that message each other.
+    Peers,
+    /// A lead spawns a fresh agent for each task and waits for all of them.
+    Subagents,
+    /// A lead directs agents that stay for the whole job.
+    Teammates,
+}
+
+settings! {
+    /// Overheads of a team, in calls unless stated otherwise. One set serves all setups.
+    #[derive(Clone, Copy, PartialEq)]
+    #[doc(hidden)] pub struct Teamwork {
+        /// To join a team, once for each agent.
+        pub join: f64,
+        /// To talk about a concurrent task of another agent, at full overlap.
+        pub talk: f64,
+        /// To integrate that task, as a share of its calls, at full overlap.
+        pub integrate: f64,
+        /// To resolve one conflict.
+        pub resolve: f64,
+        /// For a lead to study and divide the job.
+        pub plan: f64,
+        /// For a teammate to take a task and report on it.
+        pub report: f64,
+        /// Under a lead, the workers integrate each other's tasks as well.
+        pub all_integrate: bool,
+        /// Sigma of a factor on all these calls, drawn for each run.
+        pub spread: f64,
+        /// Seconds to start an agent in a worktree, including its first calls.
+        pub dispatch: f64,
+        /// Seconds until a lead has handed out one task.
+        pub spawn: f64,
+        /// Seconds for each further task.
+        pub spawn_next: f64,
+        /// Seconds for a lead to read the results of its subagents.
+        pub synthesis: f64,
+        /// Most of a subagent's first input that is in the cache; it has a system prompt of its own.
+        pub subagent_cached: f64,
+        /// Least share of `talk` between agents that can message each other.
+        pub chatter: f64,
+        /// Conflict probability for each shared file.
+        pub file_conflict: f64,
+        /// Conflict probability of identical write sets.
+        pub coupled_conflict: f64,
+        /// Conflict probability if a write set is unknown.
+        pub unknown_conflict: f64,
+        /// Overlap if a write set is unknown.
+        pub unknown_overlap: f64,
+    }
+}
+
+impl Default for Teamwork {
+    fn default() -> Teamwork {
+        Teamwork {
+            join: 1.1,
+            talk: 8.9,
+            integrate: 0.57,
+            resolve: 3.7,
+            plan: 25.0,
+            report: 4.9,
+            all_integrate: false,
+            spread: 0.3,
+            dispatch: 111.0,
+            spawn: 11.0,
+            spawn_next: 4.6,
+            synthesis: 20.0,
+            subagent_cached: 0.3,
+            chatter: 0.16,
+            file_conflict: 0.1,
+            coupled_conflict: 0.75,
+            unknown_conflict: 0.08,
+            unknown_overlap: 0.05,
+        }
+    }
+}
+
+/// How two tasks interfere when they run at the same time.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct Contact {
+    /// From 0 for separate files to 1 for identical write sets.
+    pub overlap: f64,
+    /// Probability of a merge conflict.
+    pub conflict: f64,
+}
+
+impl Teamwork {
+    /// Returns the contact of two write sets of sizes `a` and `b` with `shared` files in common.
+    #[doc(hidden)]
+    pub fn contact(&self, shared: usize, a: usize, b: usize) -> Contact {
+        if shared == 0 {
+            return Contact::default();
+        }
+        // Squared, so that two tasks which only share a manifest or a module list count as nearly independent.
+        let jaccard = shared as f64 / (a + b - shared) as f64;
+        let overlap = jaccard * jaccard;
+        let by_files = 1.0 - math::pow(1.0 - self.file_conflict, shared as f64);
+        Contact { overlap, conflict: by_files + overlap * (self.coupled_conflict - by_files).max(0.0) }
+    }
+
+    /// Returns the contact of two tasks of a graph.
+    pub(crate) fn between(&self, a: &Task, b: &Task, graph: &TaskGraph) -> Contact {
+        let shared = a.writes.iter().filter(|file| b.writes.binary_search(file).is_ok()).count();
+        // A task that names no file writes one artifact with its own name.
+        let is_unknown = |task: &Task| matches!(task.writes[..], [only] if graph.artifacts()[only.index()] == task.id);
+        if shared == 0 && (is_unknown(a) || is_unknown(b)) {
+            return Contact { overlap: self.unknown_overlap, conflict: self.unknown_conflict };
+        }
+        self.contact(shared, a.writes.len(), b.writes.len())
+    }
+}

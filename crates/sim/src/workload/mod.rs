@@ -1,0 +1,37 @@
+//! L1: workloads: tasks, task graphs, their measures, generators and task files.
+
+pub mod contention;
+pub mod discovery;
+pub mod drawn;
+pub mod generate;
+pub mod graph;
+pub mod limits;
+pub mod measure;
+pub mod order;
+pub mod potential;
+mod script;
+#[doc(hidden)]
+pub mod serial;
+mod shapes;
+pub mod task;
+pub mod unfolding;
+
+pub use discovery::Discovery;
+pub use drawn::DrawnWork;
+pub use generate::{CompiledGenerator, Generator};
+#[doc(hidden)]
+pub use graph::builder::ScriptBuilder;
+pub use graph::{GraphError, TaskGraph};
+pub use limits::{GeneratorError, MAX_EDGES, MAX_TASKS};
+pub use measure::{Count, Measure, Overlap};
+pub use order::{TaskOrder, upward_ranks};
+pub use potential::{ListedTask, PotentialWork, Repetition, Split};
+pub(crate) use script::ScriptRequest;
+#[doc(hidden)]
+pub use script::{Script, ScriptStep};
+pub use shapes::{Direction, Free, drawn_size};
+pub use task::{ArtifactId, RecordedCost, Task, TaskId, TaskSpec};
+pub use unfolding::{BaseWork, Unfolding, UnfoldingWork};
+
+#[doc(hidden)]
+pub use crate::compat::paths::workload::*;

@@ -1,0 +1,61 @@
+//! What the tasks of a workflow do, beyond their recorded time and tokens.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use crate::engine::Time;
+
+/// The steps and requests of a workflow. Each task of its graph is one step.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct Script {
+    /// By task.
+    pub steps: Vec<ScriptStep>,
+    pub requests: Vec<ScriptRequest>,
+    /// The models of all calls that any replication can make, sorted.
+    pub models: Arc<[String]>,
+}
+
+/// A model call, a tool, or program code.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct ScriptStep {
+    pub request: u32,
+    /// Only calls go to the provider.
+    pub is_call: bool,
+    /// An index into [`Script::models`], for a call whose model is known.
+    pub model: Option<u32>,
+    /// The part of the task's time that the program spends before the call or tool.
+    pub gap: Time,
+    /// The most output tokens that the call asks for; 0 if it sets no bound.
+    pub max_tokens: u32,
+    pub cache_read: u32,
+    pub cache_write: u32,
+    /// Per million tokens: input, cache writes, cache reads and output.
+    pub prices: [f64; 4],
+}
+
+/// One run of the workflow.
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct ScriptRequest {
+    pub arrival: Time,
+    /// The indices of its tasks. The last one depends on all others.
+    pub(crate) tasks: Range<u32>,
+}
+
+impl Script {
+    /// Returns the text that stands for the script in stored baselines, so its form must not change. It has the
+    /// prices of a call, but not its model or `max_tokens`.
+    #[doc(hidden)]
+    pub fn identity(&self) -> String {
+        let step = |ScriptStep { request, is_call, gap, cache_read, cache_write, prices, .. }: &ScriptStep| {
+            format!(
+                "ScriptStep {{ request: {request}, is_call: {is_call}, gap: {gap:?}, cache_read: {cache_read}, \
+                 cache_write: {cache_write}, prices: {prices:?} }}"
+            )
+        };
+        let steps: Vec<String> = self.steps.iter().map(step).collect();
+        format!("Script {{ steps: [{}], requests: {:?} }}", steps.join(", "), self.requests)
+    }
+}

@@ -1,0 +1,146 @@
+//! What the advice needs to know about a scenario beyond the rows of its sweep.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::engine::{Time, math};
+use crate::experiment::advice::policy::{Subject, TimeMetric};
+use crate::experiment::causes::SweepSource;
+use crate::experiment::replication::runner;
+use crate::experiment::result::{PointResult, SweepResult};
+use crate::scaling::recalibration::Recalibration;
+use crate::scenario::{Node, ScenarioFile};
+use crate::team::Learned;
+
+/// The metric that a scenario asks about, and its profile's corrections. See
+/// [`Sweep::focus`](crate::experiment::Sweep::focus).
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Focus {
+    #[serde(skip_serializing_if = "Subject::is_teams")]
+    #[doc(hidden)]
+    pub subject: Subject,
+    pub(crate) metric: Option<String>,
+    pub(crate) has_arrivals: bool,
+    /// True if the workload can grow with the team.
+    pub(crate) can_scale: bool,
+    /// True if the runs were adaptive.
+    #[doc(hidden)]
+    pub is_adaptive: bool,
+    corrections: Vec<Regression>,
+    #[doc(hidden)]
+    pub source: SweepSource,
+    /// The texts of the doubts by their kind, if they cannot be derived from `source` and the rows.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[doc(hidden)]
+    pub doubts: BTreeMap<String, String>,
+    /// The load of each team that cannot keep up with its stream, by the digest of its runs.
+    #[serde(skip)]
+    overloads: BTreeMap<u64, f64>,
+}
+
+/// The stored form of an architecture's [`Recalibration`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Regression {
+    architecture: String,
+    intercept: f64,
+    slope: f64,
+    sd: f64,
+}
+
+/// The correction of one team's simulated time by recorded teams.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Correction {
+    /// Corrected time over simulated time.
+    pub(crate) factor: f64,
+    /// Logarithm of the factor from the corrected time to either end of its 80 % interval.
+    pub(crate) spread: f64,
+}
+
+impl Focus {
+    #[doc(hidden)]
+    pub fn new(file: &ScenarioFile, learned: Option<&Learned>) -> Focus {
+        let teams = learned.map_or(&[][..], |learned| &learned.teams);
+        let mut architectures: Vec<&str> = teams.iter().map(|group| group.architecture.as_str()).collect();
+        architectures.sort_unstable();
+        architectures.dedup();
+        let regression = |architecture: &str| {
+            let Recalibration { intercept, slope, sd, .. } = Recalibration::learn(teams, architecture, |_| true)?;
+            Some(Regression { architecture: architecture.to_owned(), intercept, slope, sd })
+        };
+        let has_arrivals = file.scenario().is_ok_and(|scenario| {
+            let tasks = scenario.graph.tasks();
+            2 * tasks.iter().filter(|task| task.release > Time::ZERO).count() > tasks.len()
+        });
+        Focus {
+            subject: Subject::of(file),
+            metric: file.root().key("metric").and_then(Node::text).map(str::to_owned),
+            has_arrivals,
+            is_adaptive: false,
+            can_scale: file.at(&[("scaling", &Node::from("scaled")), ("agents", &Node::from(2u32))]).is_ok(),
+            corrections: architectures.into_iter().filter_map(regression).collect(),
+            source: SweepSource::new(file),
+            doubts: BTreeMap::new(),
+            overloads: BTreeMap::new(),
+        }
+    }
+
+    /// Finds the teams of a sweep that cannot keep up with its stream. This takes further runs.
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+    #[doc(hidden)]
+    pub fn with_overloads(&self, sweep: &SweepResult) -> Focus {
+        let rows = if self.time() == TimeMetric::Response { &sweep.rows[..] } else { &[] };
+        let overload = |row: &PointResult| {
+            let load = || self.source.study((&sweep.axes, &row.axes), 0, |team| team.overload());
+            Some((row.digest.value(), (row.completed > 0).then(load)??))
+        };
+        Focus { overloads: runner::map(rows, overload).into_iter().flatten().collect(), ..self.clone() }
+    }
+
+    /// Returns the load of a team that is known not to keep up with its stream.
+    #[doc(hidden)]
+    pub fn overload(&self, row: &PointResult) -> Option<f64> {
+        self.overloads.get(&row.digest.value()).copied()
+    }
+
+    #[doc(hidden)]
+    pub fn has_overloads(&self) -> bool {
+        !self.overloads.is_empty()
+    }
+
+    /// Returns the focus as text, to be stored beside the rows of a sweep.
+    pub fn to_text(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
+    }
+
+    /// Reads the result of [`Focus::to_text`]; none for any other text.
+    pub fn from_text(text: &str) -> Option<Focus> {
+        serde_json::from_str(text).ok()
+    }
+
+    /// Returns the time by which the teams are judged, whatever else is in question.
+    #[doc(hidden)]
+    pub fn time(&self) -> TimeMetric {
+        match (self.subject, self.metric.as_deref()) {
+            (Subject::Workflow { has_load: true }, _) => TimeMetric::RequestP95,
+            (Subject::Workflow { .. }, _) | (_, Some("makespan_s" | "speedup")) => TimeMetric::Makespan,
+            (_, Some("response_s")) => TimeMetric::Response,
+            _ if self.has_arrivals => TimeMetric::Response,
+            _ => TimeMetric::Makespan,
+        }
+    }
+
+    pub(crate) fn has_corrections(&self) -> bool {
+        !self.corrections.is_empty()
+    }
+
+    /// Returns the correction of a team with this simulated speedup over one agent.
+    pub(crate) fn correction(&self, architecture: &str, speedup: f64) -> Option<Correction> {
+        let name = architecture.split(" (").next()?;
+        let &Regression { intercept, slope, sd, .. } = self.corrections.iter().find(|own| own.architecture == name)?;
+        let by = Recalibration { intercept, slope, sd, groups: 0, cells: 0 };
+        (speedup > 0.0 && speedup.is_finite())
+            .then(|| Correction { factor: speedup / by.speedup(speedup), spread: math::ln(by.factor_80(0.0)) })
+    }
+}

@@ -1,0 +1,126 @@
+//! Advice on a sweep. Points compete if they differ only in what a user can choose.
+
+use crate::engine::SortedMap;
+use crate::experiment::advice::figures::{COUNTS, Criterion, RuleFigures};
+use crate::experiment::advice::focus::Focus;
+use crate::experiment::advice::outcome::TeamOutcome;
+use crate::experiment::advice::rule::{AdviceGoal, Candidate, TeamChoice, choose};
+use crate::experiment::advice::ties::{Contender, TeamDecision};
+use crate::experiment::result::{SweepResult, is_agents};
+
+/// Keys that a user chooses. Any other axis, such as an error rate, is a condition of the job.
+const CHOICES: [&str; 15] = [
+    "agreement",
+    "agreement.of",
+    "agreement.vote",
+    "consistency",
+    "consistency.lock.acquire",
+    "consistency.lock.held",
+    "consistency.worktree.resolve",
+    "dependency_check",
+    "knowledge",
+    "network.topology",
+    "order",
+    "team.members",
+    "team.profile",
+    "team.profile.base",
+    "verification.by",
+];
+/// Sections in which every key is a choice.
+const CHOSEN_SECTIONS: [&str; 4] = ["architecture", "failure", "pacing", "retry"];
+
+/// The outcome of every point of a sweep, and the advice under each of its conditions.
+#[doc(hidden)]
+pub struct SweepAdvice {
+    /// The metric in question: a value of the scenario key `metric`, or `speedup`.
+    pub metric: String,
+    /// By row; none where no run completed.
+    pub outcomes: Vec<Option<TeamOutcome>>,
+    /// Indices of the axes with several values that a user can choose from.
+    pub choices: Vec<usize>,
+    /// Indices of the other axes with several values.
+    pub conditions: Vec<usize>,
+    /// Rows under equal conditions, with the choice among them.
+    pub groups: Vec<(Vec<usize>, Option<TeamChoice>)>,
+    /// For each group, the ties of its choice and whether that is settled.
+    pub decisions: Vec<Option<TeamDecision>>,
+    contenders: Vec<Option<Contender>>,
+}
+
+impl SweepAdvice {
+    pub(crate) fn new(sweep: &SweepResult, focus: &Focus) -> SweepAdvice {
+        let varies = |axis: &usize| sweep.rows.iter().any(|row| row.axes.get(*axis) != sweep.rows[0].axes.get(*axis));
+        // Where the work grows with the team, each size does a different job.
+        let is_chosen = |path: &str| is_choice(path) || (is_agents(path) && !sweep.scaled);
+        let (choices, conditions): (Vec<usize>, Vec<usize>) =
+            (0..sweep.axes.len()).filter(varies).partition(|&axis| is_chosen(&sweep.axes[axis]));
+        let outcomes: Vec<_> = sweep.rows.iter().map(|row| TeamOutcome::from_point(row, focus)).collect();
+        let figures = outcomes.iter().zip(&sweep.rows);
+        let figures: Vec<_> =
+            figures.map(|(outcome, row)| Some(RuleFigures::new(row, outcome.as_ref()?, focus))).collect();
+        let criterion = Criterion::new(&figures.iter().flatten(), focus, sweep.scaled);
+        // Adaptive runs rank scaled teams by another rule, so their verdicts do not apply here.
+        let contender = |point: &Option<RuleFigures>| {
+            let own = criterion.contender(point.as_ref()?)?;
+            Some(Contender::new(own.team, own.batches.filter(|_| !sweep.scaled)))
+        };
+        let contenders: Vec<Option<Contender>> = figures.iter().map(contender).collect();
+        let decide = |rows: Vec<usize>| {
+            let (known, teams): (Vec<usize>, Vec<Contender>) =
+                rows.iter().filter_map(|&row| Some((row, contenders[row]?))).unzip();
+            let decision = TeamDecision::new(&teams, &AdviceGoal::default()).map(|made| made.reindexed(&known));
+            ((rows, decision.as_ref().map(|decision| decision.choice)), decision)
+        };
+        let (groups, decisions) = group_rows(sweep, &conditions).into_iter().map(decide).unzip();
+        SweepAdvice { metric: criterion.metric, outcomes, choices, conditions, groups, decisions, contenders }
+    }
+
+    /// Returns the decision under the conditions of exactly these rows.
+    #[doc(hidden)]
+    pub fn decision(&self, rows: &[usize]) -> Option<&TeamDecision> {
+        // Groups are in the order of their first rows.
+        let group = self.groups.binary_search_by_key(rows.iter().min()?, |(own, _)| own[0]).ok()?;
+        let own = &self.groups[group].0;
+        let is_same = own.len() == rows.len() && rows.iter().all(|row| own.binary_search(row).is_ok());
+        self.decisions[group].as_ref().filter(|_| is_same)
+    }
+
+    /// True if the rule minimises the metric in question instead of the cost.
+    #[doc(hidden)]
+    pub fn minimises_metric(&self) -> bool {
+        self.metric == "tokens" || COUNTS.contains(&self.metric.as_str())
+    }
+
+    /// Applies the rule to some rows. The indices of the result are those of the sweep's rows.
+    #[doc(hidden)]
+    pub fn choose(&self, rows: &[usize]) -> Option<TeamChoice> {
+        if let Some(decision) = self.decision(rows) {
+            return Some(decision.choice);
+        }
+        let (rows, teams): (Vec<usize>, Vec<Candidate>) =
+            rows.iter().filter_map(|&row| Some((row, self.contenders[row]?.team))).unzip();
+        Some(choose(&teams, &AdviceGoal::default())?.reindexed(&rows))
+    }
+}
+
+/// Groups the indices of the rows that agree on `axes`, in order of first appearance.
+#[doc(hidden)]
+pub fn group_rows(sweep: &SweepResult, axes: &[usize]) -> Vec<Vec<usize>> {
+    let mut groups: Vec<Vec<usize>> = Vec::new();
+    let mut known = SortedMap::new();
+    for (index, row) in sweep.distinct_rows() {
+        let values: Vec<_> = axes.iter().map(|&axis| row.axes.get(axis)).collect();
+        let group = *known.entry(values).or_insert(groups.len());
+        if group == groups.len() {
+            groups.push(Vec::new());
+        }
+        groups[group].push(index);
+    }
+    groups
+}
+
+/// Returns true for a key that a user chooses, other than the team size.
+#[doc(hidden)]
+pub fn is_choice(path: &str) -> bool {
+    CHOICES.contains(&path) || path.split('.').next().is_some_and(|section| CHOSEN_SECTIONS.contains(&section))
+}

@@ -1,0 +1,81 @@
+//! The figures of one team as every headline, main chart and short table shows them.
+
+use crate::engine::math;
+use crate::experiment::PointResult;
+use crate::experiment::advice::focus::{Correction, Focus};
+use crate::experiment::advice::policy::TimeMetric;
+use crate::experiment::advice::rule::{Candidate, is_reliable};
+use crate::scaling::Summary;
+
+/// Time, cost and quality of a team over its completed runs.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct TeamOutcome {
+    pub(crate) agents: u32,
+    /// Time in seconds, after the correction.
+    pub time: Summary,
+    /// The time by which the team is judged, if that is not the time of the whole job.
+    pub latency: Option<(TimeMetric, Summary)>,
+    /// None without prices.
+    pub cost: Option<Summary>,
+    pub tokens: f64,
+    pub quality: Summary,
+    /// Corrected time over simulated time, if recorded teams correct it.
+    pub correction: Option<f64>,
+    pub is_eligible: bool,
+}
+
+impl TeamOutcome {
+    /// Returns the outcome of a point; none if no run completed.
+    #[doc(hidden)]
+    pub fn from_point(row: &PointResult, focus: &Focus) -> Option<TeamOutcome> {
+        let metric = Some(focus.time()).filter(|metric| *metric != TimeMetric::Makespan);
+        let outcome = TeamOutcome {
+            agents: row.agents,
+            time: *row.metric("makespan_s")?,
+            latency: metric.and_then(|metric| Some((metric, *row.metric(metric.name())?))),
+            cost: row.metric("cost").copied().filter(|cost| cost.mean > 0.0),
+            tokens: row.metric("input_tokens")?.mean + row.metric("output_tokens")?.mean,
+            quality: *row.metric("quality")?,
+            correction: None,
+            is_eligible: is_reliable(row) && focus.overload(row).is_none(),
+        };
+        let speedup = row.speedup.filter(|_| row.agents > 1 && row.over_one_agent);
+        Some(outcome.corrected(speedup.and_then(|speedup| focus.correction(&row.architecture, speedup.estimate))))
+    }
+
+    /// Scales the time, and widens the range of single runs by the error of the correction.
+    pub(crate) fn corrected(mut self, correction: Option<Correction>) -> TeamOutcome {
+        let Some(Correction { factor, spread }) = correction.filter(|_| self.time.p10 > 0.0) else { return self };
+        let time = &mut self.time;
+        let widened = |ratio: f64| {
+            let own = math::ln(ratio);
+            math::exp((own * own + spread * spread).sqrt())
+        };
+        (time.p10, time.p90) = (time.p50 / widened(time.p50 / time.p10), time.p50 * widened(time.p90 / time.p50));
+        let Summary { mean, sd, half_width, min, p10, p50, p90, max, .. } = time;
+        for value in [mean, sd, half_width, min, p10, p50, p90, max] {
+            *value *= factor;
+        }
+        TeamOutcome { correction: Some(factor), ..self }
+    }
+
+    /// Returns the time by which the team is judged.
+    #[doc(hidden)]
+    pub fn judged(&self) -> (TimeMetric, Summary) {
+        self.latency.unwrap_or((TimeMetric::Makespan, self.time))
+    }
+
+    /// Returns the input of the rule. `has_prices` says whether any of the compared teams costs money.
+    #[doc(hidden)]
+    pub fn candidate(&self, has_prices: bool) -> Candidate {
+        let cost = if has_prices { self.cost.map_or(0.0, |cost| cost.mean) } else { self.tokens };
+        let (_, time) = self.judged();
+        Candidate {
+            quality: self.quality.mean,
+            quality_margin: if self.quality.half_width.is_finite() { self.quality.half_width } else { 0.0 },
+            is_eligible: self.is_eligible,
+            ..Candidate::new(self.agents, time.mean, time.p90, cost)
+        }
+    }
+}

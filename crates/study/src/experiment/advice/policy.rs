@@ -1,0 +1,124 @@
+//! What a question is about, and the one rule that therefore decides on its advice.
+
+use serde::{Deserialize, Serialize};
+
+use crate::experiment::advice::rule::AdviceGoal;
+use crate::scenario::ScenarioFile;
+
+/// What a question is about. It determines the rule and the words, and is stored beside the rows of a sweep.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[doc(hidden)]
+pub enum Subject {
+    /// Agents and their tasks.
+    #[default]
+    Teams,
+    /// The concurrency of a program's requests.
+    Workflow { has_load: bool },
+    /// The work of a recorded session under other teams.
+    Session {
+        is_coding: bool,
+        mismatch: Option<Mismatch>,
+        /// The number of recorded agents, if the dependencies of their tasks are only inferred.
+        proven_agents: Option<u32>,
+    },
+    /// Votes on the answers of a pilot.
+    Votes,
+}
+
+/// A recorded team whose simulation misses its recorded time.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct Mismatch {
+    pub agents: u32,
+    pub recorded_s: f64,
+    pub simulated_s: f64,
+}
+
+impl Subject {
+    /// Returns the subject of a scenario. Only its recording shows that it is a session.
+    #[doc(hidden)]
+    pub fn of(file: &ScenarioFile) -> Subject {
+        match (file.pilot(), file.workflow()) {
+            (Some(_), _) => Subject::Votes,
+            (_, Some(_)) => {
+                const LOAD: &str = "workload.requests";
+                let is_swept = file.axes().iter().any(|axis| axis.path.starts_with(LOAD));
+                Subject::Workflow { has_load: is_swept || file.root().get(LOAD).is_some() }
+            }
+            _ => Subject::Teams,
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn is_workflow(self) -> bool {
+        matches!(self, Subject::Workflow { .. })
+    }
+
+    pub(crate) fn is_teams(&self) -> bool {
+        *self == Subject::Teams
+    }
+}
+
+/// The time by which teams are judged.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum TimeMetric {
+    /// The time of the whole job.
+    #[default]
+    Makespan,
+    /// The mean time from the arrival of a task to its completion. A stream lasts until its last arrival with any team.
+    Response,
+    /// The 95th percentile of the times of a workflow's requests under load.
+    RequestP95,
+}
+
+impl TimeMetric {
+    #[doc(hidden)]
+    pub fn name(self) -> &'static str {
+        match self {
+            TimeMetric::Makespan => "makespan_s",
+            TimeMetric::Response => "response_s",
+            TimeMetric::RequestP95 => "request_p95_s",
+        }
+    }
+
+    /// Returns the metric for a question with a deadline or a value of time. Those are about all of a stream, but about
+    /// each request of a workflow.
+    pub(crate) fn with_limits(self, has_limits: bool) -> TimeMetric {
+        if has_limits && self == TimeMetric::Response { TimeMetric::Makespan } else { self }
+    }
+}
+
+/// Rows that compete, and the advised one.
+#[doc(hidden)]
+pub type Contest = (Vec<usize>, Option<usize>);
+
+/// The rule that decides a question.
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub enum Policy {
+    /// The cheapest team that is nearly as fast as the fastest; for a stream of tasks, in response time.
+    Teams,
+    /// No team of coding agents saves enough time. Smaller contexts alone do not justify a team.
+    OneAgent,
+    /// The simulation does not reproduce the session, so nothing is advised.
+    Unreproduced(Mismatch),
+    /// The choices of a workflow's own rule, one for each curve, and the metric that it judges by.
+    Concurrency { metric: &'static str, curves: Vec<Contest> },
+}
+
+impl Policy {
+    /// Returns the policy for teams of agents. `speedups` are those of the teams of several agents.
+    #[doc(hidden)]
+    pub fn for_teams(subject: Subject, speedups: impl Iterator<Item = f64>) -> Policy {
+        let saves_little = |best: f64| best * (1.0 - AdviceGoal::default().time_tolerance) <= 1.0;
+        match subject {
+            Subject::Session { mismatch: Some(mismatch), .. } => Policy::Unreproduced(mismatch),
+            Subject::Session { is_coding: true, .. } if speedups.reduce(f64::max).is_some_and(saves_little) => {
+                Policy::OneAgent
+            }
+            _ => Policy::Teams,
+        }
+    }
+}

@@ -1,0 +1,209 @@
+//! The rule that weighs time, cost and quality. docs/advice.md describes it for users.
+
+use crate::experiment::PointResult;
+
+/// Relative difference in time or cost that counts as a tie.
+pub const INDIFFERENCE: f64 = 0.02;
+
+/// Least fraction of completed runs of a reliable team: the mean of one that completes fewer lacks the others.
+pub const COMPLETING: f64 = 0.99;
+
+/// How much slower than the fastest team the advised one may be, by default.
+const TIME_TOLERANCE: f64 = 0.10;
+
+/// How far below the best quality the advised team may be.
+const QUALITY_TOLERANCE: f64 = 0.02;
+
+/// True if nearly all runs of a point completed: the figures of another lack its longest runs.
+pub fn is_reliable(row: &PointResult) -> bool {
+    row.completed > 0 && row.completed as f64 >= COMPLETING * row.runs as f64
+}
+
+/// What the user wants. The default asks for the cheapest team within 10 % of the fastest.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct AdviceGoal {
+    /// Time in seconds within which 9 in 10 runs must finish. The cheapest team that does is advised.
+    pub deadline: Option<f64>,
+    /// Limit on the mean cost, in the unit of [`Candidate::cost`].
+    pub budget: Option<f64>,
+    /// Value of one hour, in the unit of [`Candidate::cost`]. The team with the least cost plus time is advised.
+    pub value_of_hour: Option<f64>,
+    /// Fraction by which the advised team may be slower than the fastest, without a deadline or a value of time.
+    pub time_tolerance: f64,
+}
+
+impl Default for AdviceGoal {
+    fn default() -> AdviceGoal {
+        AdviceGoal { deadline: None, budget: None, value_of_hour: None, time_tolerance: TIME_TOLERANCE }
+    }
+}
+
+/// A team to choose from.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Candidate {
+    /// Team size.
+    pub agents: u32,
+    /// Mean time in seconds.
+    pub time: f64,
+    /// Time in seconds within which 9 in 10 runs finish.
+    pub time_p90: f64,
+    /// Mean cost: money, or tokens if there are no prices.
+    pub cost: f64,
+    /// Mean fraction of correct results.
+    pub quality: f64,
+    /// Half-width of the 95 % interval of the mean quality.
+    pub quality_margin: f64,
+    /// False rules the team out, for example because too few of its runs complete.
+    pub is_eligible: bool,
+}
+
+impl Candidate {
+    /// Creates an eligible team whose results are all correct.
+    pub fn new(agents: u32, time: f64, time_p90: f64, cost: f64) -> Candidate {
+        Candidate { agents, time, time_p90, cost, quality: 1.0, quality_margin: 0.0, is_eligible: true }
+    }
+
+    /// Converts the points of a sweep, in order. Costs are tokens if no point has a price.
+    pub fn from_points<'a>(rows: impl IntoIterator<Item = &'a PointResult>) -> Vec<Candidate> {
+        let rows: Vec<&PointResult> = rows.into_iter().collect();
+        let has_prices = rows.iter().any(|row| row.cost_per_completed().is_some_and(|cost| cost > 0.0));
+        rows.iter().map(|row| Candidate::from_point(row, has_prices)).collect()
+    }
+
+    fn from_point(row: &PointResult, has_prices: bool) -> Candidate {
+        let mean = |name| row.metric(name).map_or(f64::INFINITY, |summary| summary.mean);
+        let quality = row.metric("quality");
+        Candidate {
+            agents: row.agents,
+            time: mean("makespan_s"),
+            time_p90: row.metric("makespan_s").map_or(f64::INFINITY, |time| time.p90),
+            cost: if has_prices { mean("cost") } else { mean("input_tokens") + mean("output_tokens") },
+            quality: quality.map_or(1.0, |quality| quality.mean),
+            quality_margin: quality.map(|quality| quality.half_width).filter(|width| width.is_finite()).unwrap_or(0.0),
+            is_eligible: is_reliable(row),
+        }
+    }
+}
+
+/// The outcome of [`choose`]. Indices refer to its candidates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TeamChoice {
+    /// The advised team.
+    pub team: usize,
+    /// The fastest team of acceptable quality, whatever it costs.
+    pub fastest: usize,
+    /// The team that would be advised if quality did not count, if its quality rules it out.
+    pub lower_quality: Option<usize>,
+    /// True if no team within the budget meets the deadline. The advised one comes closest.
+    pub misses_deadline: bool,
+    /// True if no team meets the budget. The advised one is the cheapest.
+    pub misses_budget: bool,
+    /// True if another team that is fast enough costs slightly less, and the advised one wins that tie by its size.
+    #[doc(hidden)]
+    pub wins_by_size: bool,
+    #[doc(hidden)]
+    pub among: FastestAmong,
+}
+
+/// The teams among which [`TeamChoice::fastest`] is the fastest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum FastestAmong {
+    All,
+    Eligible,
+    BestQuality,
+}
+
+impl TeamChoice {
+    /// Translates a choice among some teams, whose own indices are `indices`.
+    pub(crate) fn reindexed(self, indices: &[usize]) -> TeamChoice {
+        let lower_quality = self.lower_quality.map(|index| indices[index]);
+        TeamChoice { team: indices[self.team], fastest: indices[self.fastest], lower_quality, ..self }
+    }
+}
+
+/// Chooses a team; `None` if none is eligible.
+///
+/// The budget and the deadline narrow the field first, then quality. Of the rest, the cheapest team that is fast enough
+/// wins. Where costs tie, the smaller team wins, then the faster one, then the first.
+pub fn choose(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
+    let is_usable = |team: &Candidate| team.is_eligible && team.time.is_finite() && team.cost.is_finite();
+    let mut field = Field(teams.iter().enumerate().filter(|(_, team)| is_usable(team)).collect());
+    let fastest = field.with_good_quality().least(|team| team.time)?.0;
+    let misses_budget = goal.budget.is_some_and(|budget| !field.limit(|team| team.cost, budget, 0.0));
+    let misses_deadline =
+        goal.deadline.is_some_and(|deadline| !field.limit(|team| team.time_p90, deadline, INDIFFERENCE));
+    let good = field.with_good_quality();
+    let lower_quality = field.winner(goal).filter(|winner| good.0.iter().all(|(index, _)| index != winner));
+    let mut fast_enough = Field(good.0.clone());
+    fast_enough.keep_near_least(|team| team.time, goal.time_tolerance);
+    let team = good.winner(goal)?;
+    let wins_by_size = fast_enough.0.iter().any(|(_, other)| other.cost < teams[team].cost);
+    let faster = || teams.iter().filter(|other| other.time < teams[fastest].time);
+    let among = match (faster().any(is_usable), faster().next()) {
+        (true, _) => FastestAmong::BestQuality,
+        (_, Some(_)) => FastestAmong::Eligible,
+        _ => FastestAmong::All,
+    };
+    Some(TeamChoice { team, fastest, lower_quality, misses_deadline, misses_budget, wins_by_size, among })
+}
+
+/// Returns the indices of the eligible teams whose quality does not rule them out.
+pub(super) fn of_good_quality(teams: &[Candidate]) -> Vec<usize> {
+    let eligible = Field(teams.iter().enumerate().filter(|(_, team)| team.is_eligible).collect());
+    eligible.with_good_quality().0.into_iter().map(|(index, _)| index).collect()
+}
+
+/// The candidates that are still in the running, with their indices.
+struct Field<'a>(Vec<(usize, &'a Candidate)>);
+
+impl<'a> Field<'a> {
+    fn least(&self, figure: impl Fn(&Candidate) -> f64) -> Option<(usize, &'a Candidate)> {
+        self.0.iter().copied().min_by(|(_, a), (_, b)| figure(a).total_cmp(&figure(b)).then(a.agents.cmp(&b.agents)))
+    }
+
+    fn keep_near_least(&mut self, figure: impl Fn(&Candidate) -> f64, tolerance: f64) {
+        let Some((_, best)) = self.least(&figure) else { return };
+        // Rounding in the last digits is no difference.
+        let limit = figure(best) * (1.0 + tolerance + 1e-9);
+        self.0.retain(|(_, team)| figure(team) <= limit);
+    }
+
+    /// Keeps the teams within a limit. If there is none, keeps those within `tolerance` of the closest and returns false.
+    fn limit(&mut self, figure: fn(&Candidate) -> f64, limit: f64, tolerance: f64) -> bool {
+        let is_met = self.0.iter().any(|(_, team)| figure(team) <= limit);
+        if is_met {
+            self.0.retain(|(_, team)| figure(team) <= limit);
+        } else {
+            self.keep_near_least(figure, tolerance);
+        }
+        is_met
+    }
+
+    fn with_good_quality(&self) -> Field<'a> {
+        let mut teams = self.0.clone();
+        if let Some((_, best)) = self.least(|team| -team.quality) {
+            let noise = |team: &Candidate| {
+                (team.quality_margin * team.quality_margin + best.quality_margin * best.quality_margin).sqrt()
+            };
+            teams.retain(|(_, team)| best.quality - team.quality <= QUALITY_TOLERANCE.max(noise(team)));
+        }
+        Field(teams)
+    }
+
+    fn winner(mut self, goal: &AdviceGoal) -> Option<usize> {
+        if let Some(hour) = goal.value_of_hour {
+            self.keep_near_least(|team| team.cost + hour * team.time / 3600.0, 0.0);
+        } else {
+            if goal.deadline.is_none() {
+                self.keep_near_least(|team| team.time, goal.time_tolerance);
+            }
+            self.keep_near_least(|team| team.cost, INDIFFERENCE);
+        }
+        self.keep_near_least(|team| f64::from(team.agents), 0.0);
+        self.least(|team| team.time).map(|(index, _)| index)
+    }
+}

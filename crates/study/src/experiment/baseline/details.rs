@@ -1,0 +1,130 @@
+//! What a baseline holds besides its curves: the settings, the names of listed tasks, and the requests of a recorded
+//! application.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+
+use serde::Deserialize;
+
+use crate::engine::{Digest, OrderBy};
+use crate::problem::one_line;
+use crate::scenario::{Node, ScenarioFile};
+use crate::trace::workflow::RequestRecord;
+
+/// Settings that change no run of a recording, or that follow from the recording.
+const NEUTRAL: [&str; 10] = [
+    "name",
+    "about",
+    "question",
+    "sweep",
+    "assert",
+    "check",
+    "seed",
+    "replications",
+    "team.agents",
+    "workload.workflow",
+];
+
+/// Settings that change no run of any scenario.
+const WITHOUT_EFFECT: [&str; 7] = ["name", "about", "question", "assert", "check", "seed", "replications"];
+/// A longer value is stored as a fingerprint, which starts with [`HASHED`].
+const LONGEST_VALUE: usize = 60;
+const HASHED: char = '#';
+const NOT_SET: &str = "(not set)";
+/// A longer list or map counts as one value.
+const MOST_ITEMS: usize = 50;
+
+/// Empty for baselines of brooks 0.4.0 and earlier.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
+#[doc(hidden)]
+pub struct BaselineDetails {
+    /// In the order of the scenario.
+    pub tasks: Vec<String>,
+    /// Fingerprint of what the scenario says besides the recording.
+    pub settings: String,
+    pub requests: Vec<RequestRecord>,
+    /// The scenario's values by their paths, to name a change. Since brooks 0.6.0.
+    pub values: BTreeMap<String, String>,
+    /// The file of `--prices`.
+    pub prices: Option<String>,
+    /// The options with which the recording was read, such as `--columns`, and their values.
+    pub import: BTreeMap<String, String>,
+    /// The scenario that a failed check ran, if it is not the source of the baseline.
+    pub checked: Option<String>,
+}
+
+impl BaselineDetails {
+    /// `requests` are those of the scenario's recording, if it has one.
+    #[doc(hidden)]
+    pub fn new(file: &ScenarioFile, requests: Vec<RequestRecord>) -> BaselineDetails {
+        let settings = if requests.is_empty() { String::new() } else { settings(file).to_string() };
+        let mut values = BTreeMap::new();
+        for (key, node) in file.root().entries().iter().filter(|(key, _)| !WITHOUT_EFFECT.contains(&key.name.as_str()))
+        {
+            add_values(key.name.clone(), node, &mut values);
+        }
+        BaselineDetails { tasks: file.task_names(), settings, requests, values, ..BaselineDetails::default() }
+    }
+
+    /// Describes each setting that differs in `now`: `team.agents 4 -> 8`.
+    #[doc(hidden)]
+    pub fn changed_settings(&self, now: &BaselineDetails) -> Vec<String> {
+        let paths: BTreeSet<&String> = self.values.keys().chain(now.values.keys()).collect();
+        let change = |path: &String| {
+            let [old, new] = [self, now].map(|details| details.values.get(path));
+            let is_hashed = old.into_iter().chain(new).any(|value| value.starts_with(HASHED));
+            let [from, to] = [old, new].map(|value| value.map_or(NOT_SET, String::as_str));
+            (old != new).then(|| if is_hashed { path.clone() } else { format!("{path} {from} -> {to}") })
+        };
+        let changes = paths.into_iter().filter(|_| !self.values.is_empty()).filter_map(change);
+        changes.map(|change| one_line(&change).into_owned()).collect()
+    }
+
+    /// Returns the changes among [`changed_settings`](Self::changed_settings) to a price that both have.
+    #[doc(hidden)]
+    pub fn changed_prices(&self, now: &BaselineDetails) -> Vec<String> {
+        let mut changes = self.changed_settings(now);
+        changes.retain(|change| change.starts_with("workload.prices.") && !change.contains(NOT_SET));
+        changes
+    }
+}
+
+/// Adds the values in a node. The items of a list go by their names if they have any, so that an insertion shifts no others.
+fn add_values(path: String, node: &Node, values: &mut BTreeMap<String, String>) {
+    let (entries, items) = (node.entries(), node.items());
+    if (1..=MOST_ITEMS).contains(&entries.len()) {
+        for (key, inner) in entries {
+            add_values(format!("{path}.{}", key.name), inner, values);
+        }
+    } else if items.len() <= MOST_ITEMS && items.iter().any(|item| !item.entries().is_empty()) {
+        let mut names = BTreeSet::new();
+        for (index, item) in items.iter().enumerate() {
+            let name = ["id", "name", "role"].iter().find_map(|key| item.key(key)).map(Node::to_string);
+            let name = name.filter(|name| names.insert(name.clone())).unwrap_or_else(|| index.to_string());
+            add_values(format!("{path}[{name}]"), item, values);
+        }
+    } else {
+        let (text, mut digest) = (node.to_string(), Digest::default());
+        digest.add_text(&text);
+        values.insert(path, if text.len() > LONGEST_VALUE { format!("{HASHED}{digest}") } else { text });
+    }
+}
+
+fn settings(file: &ScenarioFile) -> Digest {
+    let mut texts = Vec::new();
+    for (key, node) in file.root().entries().iter().filter(|(key, _)| !NEUTRAL.contains(&key.name.as_str())) {
+        let inner = node.entries().iter().map(|(inner, node)| (format!("{}.{}", key.name, inner.name), node));
+        let own = node.entries().is_empty().then(|| (key.name.clone(), node));
+        for (mut path, node) in inner.chain(own).filter(|(path, _)| !NEUTRAL.contains(&path.as_str())) {
+            let _ = write!(path, "={node}");
+            texts.push(path);
+        }
+    }
+    texts.order_by(Ord::cmp);
+    let mut digest = Digest::default();
+    for text in &texts {
+        digest.add_text(text);
+    }
+    digest
+}

@@ -1,0 +1,364 @@
+//! File format of a baseline: JSON, one line per point, closed by a checksum of everything above it. The order does not
+//! depend on the scenario's text. A file that a formatter has laid out in another way is read, but any other edit is rejected.
+
+use serde::Deserialize as _;
+use serde_json::{Map, Value, json};
+
+use crate::engine::{Digest, OrderBy};
+use crate::experiment::baseline::details::BaselineDetails;
+use crate::experiment::baseline::identity::Identity;
+use crate::experiment::baseline::outcome::Held;
+use crate::experiment::baseline::recorded::{
+    CurveParameter, MODEL, RecordedBaseline, RecordedCurve, RecordedPoint, SCHEMA, ScenarioSource,
+};
+use crate::experiment::baseline::values::MetricValues;
+use crate::problem::{Problem, Problems, one_line};
+
+/// Size limit of a file, bytes.
+pub const MAX_BYTES: usize = 256 << 20;
+/// Greatest number of replications of a baseline.
+pub const MAX_REPLICATIONS: u64 = 1_000_000;
+
+/// The parameters of a curve, in the order in which they are written.
+const PARAMETERS: [&str; 4] = ["sigma", "kappa", "s", "peak_agents"];
+
+/// Writes a baseline as text.
+pub fn write(recorded: &RecordedBaseline) -> String {
+    write_with(recorded, &BaselineDetails::default())
+}
+
+/// Writes a baseline with its details.
+#[doc(hidden)]
+pub fn write_with(recorded: &RecordedBaseline, details: &BaselineDetails) -> String {
+    write_for_model(recorded, details, MODEL.into())
+}
+
+/// All releases have used this layout, so it also restores the text of an older baseline.
+fn write_for_model(recorded: &RecordedBaseline, details: &BaselineDetails, model: u64) -> String {
+    let RecordedBaseline { scenario, source, brooks, identity, seed, replications, axes, points, curves } = recorded;
+    let mut lines = vec![
+        format!("\"schema_version\": {SCHEMA}, \"model_version\": {model}, \"brooks\": {}", text(brooks)),
+        format!("\"scenario\": {}, \"source\": {}", text(scenario), of_source(source)),
+        format!("\"hash\": {}", of_identity(identity)),
+        format!("\"seed\": {seed}, \"replications\": {replications}, \"axes\": {}", Value::from(axes.clone())),
+    ];
+    let list = |name: &str, entries: Vec<Value>| {
+        let entries: Vec<String> = entries.iter().map(Value::to_string).collect();
+        format!("\"{name}\": [\n{}\n]", entries.join(",\n"))
+    };
+    lines.push(list("points", points.iter().map(of_point).collect()));
+    lines.push(list("curves", curves.iter().map(of_curve).collect()));
+    if !details.tasks.is_empty() {
+        lines.push(format!("\"tasks\": {}", json!(details.tasks)));
+    }
+    for (key, path) in [("prices", &details.prices), ("checked", &details.checked)] {
+        lines.extend(path.as_ref().map(|path| format!("\"{key}\": {}", text(path))));
+    }
+    if !details.import.is_empty() {
+        lines.push(format!("\"import\": {}", json!(details.import)));
+    }
+    if !details.values.is_empty() {
+        let values: Vec<String> =
+            details.values.iter().map(|(path, value)| format!("{}:{}", text(path), text(value))).collect();
+        lines.push(format!("\"values\": {{\n{}\n}}", values.join(",\n")));
+    }
+    if !details.requests.is_empty() {
+        lines.push(format!("\"settings\": {}", text(&details.settings)));
+        lines.push(list("requests", details.requests.iter().map(|request| json!(request)).collect()));
+    }
+    let body = format!("{{\n{},\n", lines.join(",\n"));
+    format!("{body}\"checksum\": \"{}\"\n}}\n", checksum(&body))
+}
+
+fn checksum(body: &str) -> Digest {
+    let mut digest = Digest::default();
+    digest.add_text(body);
+    digest
+}
+
+fn text(text: &str) -> Value {
+    Value::from(text)
+}
+
+fn of_source(source: &ScenarioSource) -> Value {
+    let ScenarioSource { scenario, agents, architecture, set } = source;
+    let mut map = Map::new();
+    map.insert("scenario".to_owned(), text(scenario));
+    for (name, given) in [("agents", agents), ("architecture", architecture)] {
+        if let Some(given) = given {
+            map.insert(name.to_owned(), text(given));
+        }
+    }
+    if !set.is_empty() {
+        map.insert("set".to_owned(), set.clone().into());
+    }
+    map.into()
+}
+
+fn of_identity(identity: &Identity) -> Value {
+    let Identity { work, team, rules } = identity;
+    let whole = identity.whole().to_string();
+    json!({ "scenario": whole, "work": work.to_string(), "team": team.to_string(), "rules": rules.to_string() })
+}
+
+fn of_point(point: &RecordedPoint) -> Value {
+    let mut map = Map::new();
+    map.insert("agents".to_owned(), point.agents.into());
+    map.insert("architecture".to_owned(), text(&point.architecture));
+    map.insert("axes".to_owned(), point.axes.clone().into());
+    map.insert("hash".to_owned(), text(&point.identity.to_string()));
+    map.insert("digest".to_owned(), text(&point.digest.to_string()));
+    map.insert("incomplete".to_owned(), point.incomplete.clone().into());
+    let mut columns = point.columns.iter();
+    if let Some(makespan) = columns.next() {
+        map.extend(of_column(makespan));
+    }
+    let more: Map<String, Value> = columns.map(|column| (column.metric.clone(), of_column(column).into())).collect();
+    map.insert("more".to_owned(), more.into());
+    map.into()
+}
+
+fn of_column(column: &MetricValues) -> Map<String, Value> {
+    let mut map = Map::new();
+    map.insert("mean".to_owned(), column.mean.into());
+    map.insert("sd".to_owned(), column.sd.into());
+    map.insert("n".to_owned(), column.n.into());
+    map.insert("range".to_owned(), json!([column.range.0, column.range.1]));
+    if !column.packed.is_empty() {
+        map.insert("runs".to_owned(), text(&column.packed));
+    }
+    map
+}
+
+fn of_curve(curve: &RecordedCurve) -> Value {
+    let mut map = Map::new();
+    map.insert("curve".to_owned(), text(&curve.curve));
+    map.insert("law".to_owned(), curve.law.as_deref().into());
+    for parameter in &curve.parameters {
+        // Infinite ends are null.
+        let value = json!([parameter.estimate, parameter.low, parameter.high]);
+        map.insert(parameter.name.clone(), value);
+    }
+    map.into()
+}
+
+/// Reads a baseline. `file` is its name in messages, `command` the command that records it.
+///
+/// # Errors
+///
+/// Reports damage, and a format or model that this version does not know.
+pub fn read(file: &str, bytes: &[u8], command: &str) -> Result<RecordedBaseline, Problems> {
+    read_stored(file, bytes, command).map(|stored| stored.recorded)
+}
+
+/// All that a baseline file holds.
+#[doc(hidden)]
+pub struct StoredBaseline {
+    pub recorded: RecordedBaseline,
+    pub details: BaselineDetails,
+    /// The version of its model, if that is older than the current one.
+    pub older_model: Option<u64>,
+}
+
+impl StoredBaseline {
+    /// Returns true if brooks 0.5.0 or an earlier release recorded it.
+    #[doc(hidden)]
+    pub fn is_up_to_0_5(&self) -> bool {
+        self.older_model.is_some_and(|model| model <= 6)
+    }
+
+    /// Returns true if brooks 0.4.0 or an earlier release recorded it.
+    #[doc(hidden)]
+    pub fn is_up_to_0_4(&self) -> bool {
+        self.older_model.is_some_and(|model| model <= 5)
+    }
+}
+
+/// Like [`read`], with the details.
+#[doc(hidden)]
+pub fn read_stored(file: &str, bytes: &[u8], command: &str) -> Result<StoredBaseline, Problems> {
+    let fail = |code: &'static str, message: String, expected: String| {
+        Problems::one(Problem::new(code, file, 0, "", message, &expected))
+    };
+    let damaged =
+        |what: &str| fail("baseline", format!("is damaged: {what}"), format!("a baseline; record it again: {command}"));
+    if bytes.len() > MAX_BYTES {
+        return Err(fail("too-large", format!("{} bytes; at most {MAX_BYTES} are read", bytes.len()), String::new()));
+    }
+    let text = std::str::from_utf8(bytes).map_err(|_| damaged("it is not UTF-8 text"))?;
+    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+    if text.trim().is_empty() {
+        return Err(damaged("it is empty"));
+    }
+    if text.contains("\n<<<<<<< ") || text.starts_with("<<<<<<< ") {
+        return Err(damaged("it contains merge conflict markers"));
+    }
+    // Another format version is recognised before anything else is read.
+    let document: Value = serde_json::from_str(&text).map_err(|error| damaged(&error.to_string()))?;
+    let version = |key: &str| document.get(key).and_then(Value::as_u64);
+    let Some(schema) = version("schema_version").filter(|_| version("model_version").is_some()) else {
+        return Err(fail("baseline", "is not a baseline of brooks".to_owned(), format!("a file written by {command}")));
+    };
+    if schema != u64::from(SCHEMA) {
+        let message = format!("has format version {schema}; this brooks reads version {SCHEMA}");
+        return Err(fail("baseline-version", message, format!("the brooks that wrote it, or: {command}")));
+    }
+    let model = version("model_version").unwrap_or_default();
+    let parts = Reader::recorded(&document).zip(BaselineDetails::deserialize(&document).ok());
+    let is_as_written =
+        text.rsplit_once("\"checksum\": \"").is_some_and(|(body, end)| end == format!("{}\"\n}}\n", checksum(body)));
+    // Written anew, the contents have the stored checksum unless they were edited.
+    let is_reformatted = |(recorded, details): &(RecordedBaseline, BaselineDetails)| {
+        serde_json::from_str(&write_for_model(recorded, details, model)).is_ok_and(|anew| is_same(&anew, &document))
+    };
+    if !is_as_written && !parts.as_ref().is_some_and(is_reformatted) {
+        return Err(damaged("its checksum does not match its content"));
+    }
+    if !(1..=u64::from(MODEL)).contains(&model) {
+        let message =
+            format!("has figures of model version {model}, not comparable with version {MODEL} of this brooks");
+        return Err(fail("baseline-version", message, format!("a baseline of this model version: {command}")));
+    }
+    let (recorded, details) = parts.ok_or_else(|| damaged("a value is missing or out of range"))?;
+    Ok(StoredBaseline { recorded, details, older_model: (model < u64::from(MODEL)).then_some(model) })
+}
+
+/// Returns true if two documents differ at most in the order of keys and in the notation of numbers.
+fn is_same(one: &Value, other: &Value) -> bool {
+    match (one, other) {
+        (Value::Object(one), Value::Object(other)) => {
+            one.len() == other.len()
+                && one.iter().all(|(key, value)| other.get(key).is_some_and(|it| is_same(value, it)))
+        }
+        (Value::Array(one), Value::Array(other)) => {
+            one.len() == other.len() && one.iter().zip(other).all(|(one, other)| is_same(one, other))
+        }
+        (Value::Number(one), Value::Number(other)) => one.as_f64() == other.as_f64(),
+        _ => one == other,
+    }
+}
+
+/// Returns the scenario that a baseline document names, even if the rest of it cannot be read.
+#[cfg(feature = "cli")]
+#[doc(hidden)]
+pub fn source(document: &Value) -> Option<ScenarioSource> {
+    Reader::source(document.get("source")?)
+}
+
+/// Reader of JSON values; none where one is missing or of another type.
+struct Reader;
+
+impl Reader {
+    fn recorded(document: &Value) -> Option<RecordedBaseline> {
+        let hash = document.get("hash")?;
+        let replications = document.get("replications")?.as_u64().filter(|&r| (1..=MAX_REPLICATIONS).contains(&r))?;
+        let axes = Reader::texts(document.get("axes")?)?;
+        let points = document.get("points")?.as_array()?.iter();
+        let points: Vec<RecordedPoint> = points.map(Reader::point).collect::<Option<_>>()?;
+        let is_valid = |point: &RecordedPoint| {
+            let first = point.columns.first().is_some_and(|column| column.metric == "makespan_s");
+            let known = |column: &MetricValues| column.values(replications, &point.incomplete).is_some();
+            first && point.axes.len() == axes.len() && point.columns.iter().all(known)
+        };
+        if !points.iter().all(is_valid) {
+            return None;
+        }
+        Some(RecordedBaseline {
+            scenario: Reader::text(document.get("scenario")?)?,
+            source: Reader::source(document.get("source")?)?,
+            brooks: Reader::text(document.get("brooks")?)?,
+            identity: Identity {
+                work: Reader::digest(hash.get("work")?)?,
+                team: Reader::digest(hash.get("team")?)?,
+                rules: Reader::digest(hash.get("rules")?)?,
+            },
+            seed: document.get("seed")?.as_u64()?,
+            replications,
+            axes,
+            points,
+            curves: document.get("curves")?.as_array()?.iter().map(Reader::curve).collect::<Option<_>>()?,
+        })
+    }
+
+    fn text(value: &Value) -> Option<String> {
+        value.as_str().map(|text| one_line(text).into_owned())
+    }
+
+    fn texts(value: &Value) -> Option<Vec<String>> {
+        value.as_array()?.iter().map(Reader::text).collect()
+    }
+
+    fn digest(value: &Value) -> Option<Digest> {
+        let text = value.as_str().filter(|text| text.len() == 16)?;
+        u64::from_str_radix(text, 16).ok().map(Digest::from_value)
+    }
+
+    fn source(value: &Value) -> Option<ScenarioSource> {
+        let optional = |key: &str| value.get(key).map_or(Some(None), |given| Reader::text(given).map(Some));
+        Some(ScenarioSource {
+            scenario: Reader::text(value.get("scenario")?)?,
+            agents: optional("agents")?,
+            architecture: optional("architecture")?,
+            set: value.get("set").map_or(Some(Vec::new()), Reader::texts)?,
+        })
+    }
+
+    fn point(value: &Value) -> Option<RecordedPoint> {
+        let mut columns = vec![Reader::column("makespan_s", value)?];
+        for (metric, column) in value.get("more")?.as_object()? {
+            columns.push(Reader::column(metric, column)?);
+        }
+        // A formatter may have sorted the keys.
+        columns.order_by_key(|column| Held::names().position(|name| name == column.metric).unwrap_or(usize::MAX));
+        let incomplete: Vec<u64> =
+            value.get("incomplete")?.as_array()?.iter().map(Value::as_u64).collect::<Option<_>>()?;
+        if !incomplete.is_sorted_by(|a, b| a < b) {
+            return None;
+        }
+        Some(RecordedPoint {
+            axes: Reader::texts(value.get("axes")?)?,
+            agents: u32::try_from(value.get("agents")?.as_u64()?).ok()?,
+            architecture: Reader::text(value.get("architecture")?)?,
+            identity: Reader::digest(value.get("hash")?)?,
+            digest: Reader::digest(value.get("digest")?)?,
+            incomplete,
+            columns,
+        })
+    }
+
+    fn column(metric: &str, value: &Value) -> Option<MetricValues> {
+        let [low, high] = value.get("range")?.as_array()?.as_slice() else { return None };
+        let n = value.get("n")?.as_u64().filter(|&n| n <= MAX_REPLICATIONS)?;
+        let number = |key: &str| value.get(key)?.as_f64();
+        Some(MetricValues {
+            metric: metric.to_owned(),
+            mean: number("mean")?,
+            sd: number("sd")?,
+            n: n as usize,
+            range: (low.as_f64()?, high.as_f64()?),
+            packed: value.get("runs").map_or(Some(String::new()), Reader::text)?,
+        })
+    }
+
+    fn curve(value: &Value) -> Option<RecordedCurve> {
+        let parameters = value.as_object()?.iter().filter(|(key, _)| !matches!(key.as_str(), "curve" | "law"));
+        let parameter = |(name, value): (&String, &Value)| {
+            let [estimate, low, high] = value.as_array()?.as_slice() else { return None };
+            let or = |value: &Value, without: f64| if value.is_null() { Some(without) } else { value.as_f64() };
+            Some(CurveParameter {
+                name: name.clone(),
+                estimate: estimate.as_f64()?,
+                low: or(low, f64::NEG_INFINITY)?,
+                high: or(high, f64::INFINITY)?,
+            })
+        };
+        let mut parameters: Vec<CurveParameter> = parameters.map(parameter).collect::<Option<_>>()?;
+        parameters.order_by_key(|it| PARAMETERS.iter().position(|name| *name == it.name).unwrap_or(usize::MAX));
+        let law = value.get("law")?;
+        Some(RecordedCurve {
+            curve: Reader::text(value.get("curve")?)?,
+            law: if law.is_null() { None } else { Some(Reader::text(law)?) },
+            parameters,
+        })
+    }
+}

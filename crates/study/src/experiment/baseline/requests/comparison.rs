@@ -1,0 +1,371 @@
+//! The findings of two recordings, and the verdict that follows from them.
+
+use super::doubts::{self, RequestDoubt};
+use super::failures::{failures, flag, spending};
+use super::finding::{Certainty, StepFigure, StepFinding, StepName};
+use super::permutation::PermutationTest;
+use super::sample::{COST, MOST_UNCOUNTED, PriceOf, RequestSample, TIME};
+use super::speeds::Speeds;
+use super::steps::step_findings;
+use super::totals::{EXACT, RiseBound, Tolerances, Totals};
+use crate::engine::OrderBy;
+use crate::experiment::baseline::outcome::{COMPLETED, Overall};
+use crate::scaling::stats::quantile;
+use crate::trace::workflow::RequestRecord;
+
+/// Levels of p for a clear and a suspected finding.
+const LEVELS: [f64; 2] = [0.01, 0.05];
+/// A clear improvement fails a check too. Missing one does no harm, so it gets a smaller part of the false alarms.
+const CLEARLY_BETTER: f64 = 0.002;
+/// A figure that is tested alone is suspected below this level.
+const SUSPECTED_ALONE: f64 = 0.1;
+/// A smaller rise of the recorded time needs no explanation.
+const LEAST_EXCUSED: f64 = 0.02;
+/// The fewest requests that are worth advising.
+const LEAST_ADVISED: usize = 30;
+
+/// Recorded means per request, before and now.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct StepRow {
+    /// `None` for the time between steps, and for sums.
+    pub step: Option<StepName>,
+    pub calls: [f64; 2],
+    pub seconds: [f64; 2],
+    /// In tokens if no call has a price.
+    pub cost: [f64; 2],
+    /// Like `seconds`, at the standard speed of each model.
+    pub standard_seconds: [f64; 2],
+}
+
+impl StepRow {
+    #[doc(hidden)]
+    pub fn sum(rows: &[StepRow]) -> StepRow {
+        let sum = |of: fn(&StepRow) -> [f64; 2]| [0, 1].map(|side| rows.iter().map(|row| of(row)[side]).sum());
+        let (calls, seconds, cost) = (sum(|row| row.calls), sum(|row| row.seconds), sum(|row| row.cost));
+        StepRow { step: None, calls, seconds, cost, standard_seconds: sum(|row| row.standard_seconds) }
+    }
+}
+
+/// Two recordings, compared. Everything in pairs is before and now.
+#[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "facts about the recordings, which reports read one by one")]
+#[doc(hidden)]
+pub struct RequestComparison {
+    /// Those with some evidence: the clear ones first, then those of steps, then the largest.
+    pub findings: Vec<StepFinding>,
+    pub bounds: Vec<RiseBound>,
+    pub doubt: Option<RequestDoubt>,
+    /// They add up to a request. Steps with findings come first, and the time between steps last.
+    pub rows: Vec<StepRow>,
+    pub requests: [usize; 2],
+    pub failed: [usize; 2],
+    /// Indices of the requests whose steps were compared.
+    pub compared: [Vec<usize>; 2],
+    /// The number of requests with a partner; 0 if tests are unpaired.
+    pub pairs: usize,
+    /// True if both recordings know the inputs of some requests.
+    pub has_inputs: bool,
+    pub has_same_replies: bool,
+    /// True if the replies are the same and the same requests completed in the same order, so that the runs of two curves pair up.
+    pub is_repeat: bool,
+    /// False if costs are in tokens.
+    pub has_prices: bool,
+    /// The models without a price, whose calls are compared by their tokens. An unknown model has an empty name.
+    pub unpriced: Vec<String>,
+    /// Former and present names of steps.
+    pub renamed: Vec<[StepName; 2]>,
+    /// The roles whose cost is unknown, with the shares of their replies that lack token counts.
+    pub uncounted: Vec<(String, [f64; 2])>,
+    pub p95_seconds: Option<[f64; 2]>,
+    /// How much longer each model took for the same tokens, as a share. It is put down to the provider.
+    pub model_slowdowns: Vec<(String, f64)>,
+}
+
+impl RequestComparison {
+    #[doc(hidden)]
+    pub fn new(recordings: [&[RequestRecord]; 2], price_of: PriceOf<'_>, tolerances: &Tolerances) -> RequestComparison {
+        let mut sample = RequestSample::new(recordings, price_of);
+        let has_requests = sample.compared.iter().all(|side| !side.is_empty());
+        let Tested { mut findings, mut bounds, model_slowdowns } =
+            if has_requests { Tested::new(&sample, tolerances) } else { Tested::default() };
+        let has_inputs = recordings.iter().all(|side| side.iter().any(|request| request.input.is_some()));
+        let doubt = if has_inputs && sample.pairs.is_empty() {
+            discount_mix(&mut sample, tolerances, &mut findings)
+        } else {
+            doubts::of_unpaired(&sample, tolerances)
+        };
+        // If the completed requests show the change, a small part of it in the failed ones is no news.
+        let is_explained = findings.iter().any(|it| it.certainty == Certainty::Clear && it.is_worse());
+        let of_failed = spending(&sample, tolerances, &mut bounds);
+        findings.extend(of_failed.into_iter().filter(|it| !is_explained || it.share > tolerances.limit(COST)));
+        if let Some((finding, shift)) = failures(&sample) {
+            bounds.push(RiseBound::new(COMPLETED, &shift, tolerances));
+            let certainty = match certainty(finding.p(), [clear_level(finding.share), SUSPECTED_ALONE]) {
+                _ if finding.share.abs() <= tolerances.of(COMPLETED) => Certainty::None,
+                Certainty::None if finding.share > tolerances.limit(COMPLETED) => Certainty::Suspected,
+                certainty => certainty,
+            };
+            findings.push(StepFinding { certainty, ..finding });
+        }
+        // Retries wait between their attempts, so the errors are the likelier cause of longer gaps.
+        let has_errors = findings
+            .iter()
+            .any(|it| it.figure == StepFigure::Errors && it.certainty == Certainty::Clear && it.is_worse());
+        findings.order_by(|a, b| {
+            let rank = |finding: &StepFinding| {
+                let is_gaps = finding.figure == StepFigure::Gaps;
+                (finding.certainty, finding.step.is_some() || is_gaps && !has_errors, is_gaps && has_errors)
+            };
+            rank(b).cmp(&rank(a)).then(b.share.abs().total_cmp(&a.share.abs()))
+        });
+        findings.retain(|finding| finding.certainty > Certainty::None);
+        let failed = recordings.map(|side| side.iter().filter(|request| request.failed).count());
+        let has_same_replies = sample.is_exact();
+        let is_whole = |side: usize| {
+            sample.compared[side].is_sorted() && sample.compared[side].len() + failed[side] == recordings[side].len()
+        };
+        let p95 = |side: usize| {
+            let mut seconds: Vec<f64> = sample.side(side).map(|it| it.request.seconds()).collect();
+            seconds.order_by(f64::total_cmp);
+            quantile(&seconds, 0.95)
+        };
+        let mut found = RequestComparison {
+            rows: if has_requests { rows(&sample, &findings) } else { Vec::new() },
+            findings,
+            bounds,
+            requests: recordings.map(<[RequestRecord]>::len),
+            failed,
+            compared: sample.compared.clone(),
+            pairs: sample.pairs.len(),
+            has_inputs,
+            doubt,
+            has_same_replies,
+            is_repeat: has_same_replies && is_whole(0) && is_whole(1),
+            has_prices: sample.has_prices,
+            unpriced: sample.unpriced.iter().map(|model| (*model).to_owned()).collect(),
+            p95_seconds: has_requests.then(|| [0, 1].map(p95)),
+            model_slowdowns,
+            renamed: sample.renamed.clone(),
+            uncounted: sample.uncounted.clone(),
+        };
+        found.is_repeat = found.is_repeat && found.doubt.is_none() && found.changed_counts().is_none();
+        found
+    }
+
+    /// Returns a role that has token counts in one recording but lacks them in the other. Its cost may have changed in any way.
+    #[doc(hidden)]
+    pub fn changed_counts(&self) -> Option<&(String, [f64; 2])> {
+        self.uncounted.iter().find(|(_, [before, now])| (now - before).abs() > MOST_UNCOUNTED)
+    }
+
+    /// Returns the number of recorded requests that were not sent again, as after a crash. Samples of other inputs vary in
+    /// size, so they count only from half.
+    #[doc(hidden)]
+    pub fn missing_requests(&self) -> usize {
+        let [old, new] = self.requests;
+        if self.pairs > 0 || 2 * new <= old { old.saturating_sub(new) } else { 0 }
+    }
+
+    /// Returns true if there is a clear improvement, and no sign of a worsening.
+    #[doc(hidden)]
+    pub fn is_better(&self) -> bool {
+        self.overall() == Overall::Fail && !self.findings.iter().any(StepFinding::is_worse)
+    }
+
+    #[doc(hidden)]
+    pub fn overall(&self) -> Overall {
+        if self.findings.iter().any(|finding| finding.certainty == Certainty::Clear) {
+            Overall::Fail
+        } else if self.is_repeat {
+            if self.suspicions().next().is_some() { Overall::Inconclusive } else { Overall::Pass }
+        } else if self.suspicions().next().is_some()
+            || self.doubt.is_some()
+            || self.rows.is_empty()
+            || self.changed_counts().is_some()
+            || self.bounds.iter().any(RiseBound::is_open)
+        {
+            Overall::Inconclusive
+        } else {
+            Overall::Pass
+        }
+    }
+
+    /// Returns the findings that keep the check from passing, without failing it.
+    #[doc(hidden)]
+    pub fn suspicions(&self) -> impl Iterator<Item = &StepFinding> {
+        self.findings.iter().filter(|finding| finding.certainty == Certainty::Suspected && finding.is_worse())
+    }
+
+    /// Returns the recorded times of a request, if they have risen by more than the bound on time. The rest has been put
+    /// down to the provider.
+    #[doc(hidden)]
+    pub fn excused_seconds(&self) -> Option<[f64; 2]> {
+        let bound = self.bounds.iter().find(|bound| bound.metric == TIME)?;
+        let [before, now] = StepRow::sum(&self.rows).seconds;
+        (!self.has_same_replies && now > before * (1.0 + bound.high.max(LEAST_EXCUSED))).then_some([before, now])
+    }
+
+    /// Estimates the requests that each recording needs for a decision.
+    #[doc(hidden)]
+    pub fn enough_requests(&self) -> usize {
+        let times = self.bounds.iter().filter(|bound| bound.is_open()).map(|bound| {
+            // A third of the limit is left for the error of the next estimate.
+            let wider = 1.5 * (bound.high - bound.estimate) / bound.limit.max(0.01);
+            wider * wider
+        });
+        let (least, most) = (self.requests[0].min(self.requests[1]), self.requests[0].max(self.requests[1]));
+        let enough = (least as f64 * times.fold(2.0, f64::max).min(25.0)) as usize;
+        enough.max(most).max(LEAST_ADVISED).next_multiple_of(10)
+    }
+}
+
+/// Other inputs can take other routes. If they do, only findings that also show at an equal mix of routes remain.
+fn discount_mix(
+    sample: &mut RequestSample<'_>,
+    tolerances: &Tolerances,
+    findings: &mut Vec<StepFinding>,
+) -> Option<RequestDoubt> {
+    let (doubt, equal) = (doubts::of_mix(sample, findings)?, doubts::equal_mix(sample)?);
+    let all = std::mem::replace(&mut sample.compared, equal);
+    *findings = Tested::new(sample, tolerances).findings;
+    sample.compared = all;
+    Some(doubt)
+}
+
+/// Returns the level of p for a clear finding with this effect.
+fn clear_level(share: f64) -> f64 {
+    if share < 0.0 { CLEARLY_BETTER } else { LEVELS[0] }
+}
+
+fn certainty(p: f64, [clear, suspected]: [f64; 2]) -> Certainty {
+    if p < clear {
+        Certainty::Clear
+    } else if p < suspected {
+        Certainty::Suspected
+    } else {
+        Certainty::None
+    }
+}
+
+/// What the completed requests show.
+#[derive(Default)]
+struct Tested {
+    findings: Vec<StepFinding>,
+    bounds: Vec<RiseBound>,
+    model_slowdowns: Vec<(String, f64)>,
+}
+
+impl Tested {
+    fn new(sample: &RequestSample<'_>, tolerances: &Tolerances) -> Tested {
+        let mut test = PermutationTest::new(sample.pairing, sample.compared.each_ref().map(Vec::len));
+        let mut findings = step_findings(sample, &mut test);
+        let speeds = Speeds::new(sample, &mut test);
+        let totals = Totals::new(sample, tolerances, &mut test, speeds.unexplained_seconds);
+        findings.extend(speeds.findings.into_iter().chain(totals.gaps(&mut test)));
+        // With the same replies the totals decide, as they do for a curve, and steps only explain them.
+        let of_totals = totals.findings.iter().map(|total| total.certainty).max().unwrap_or_default();
+        findings.extend(totals.findings);
+        let p_of = (!sample.is_exact()).then(|| test.finish());
+        for finding in &mut findings {
+            weigh(finding, sample, tolerances, totals.whole);
+            finding.certainty = if let Some(p_of) = &p_of {
+                finding.evidence.p = p_of(finding.evidence.statistic);
+                certainty(finding.p(), [clear_level(finding.share), LEVELS[1]]).max(finding.certainty)
+            } else if finding.figure == StepFigure::Errors || has_unknown_cost(finding, sample) {
+                // No total shows errors that were survived, or the cost of a model without a price.
+                certainty(finding.p(), [clear_level(finding.share), LEVELS[1]]).max(finding.certainty)
+            } else if matches!(finding.figure, StepFigure::Total(_)) {
+                finding.certainty
+            } else {
+                certainty(finding.p(), [EXACT, SUSPECTED_ALONE]).max(finding.certainty).min(of_totals)
+            };
+        }
+        join_overlaps(&mut findings);
+        findings.retain_mut(|finding| weigh(finding, sample, tolerances, totals.whole));
+        Tested { findings, bounds: totals.bounds, model_slowdowns: speeds.model_slowdowns }
+    }
+}
+
+/// Leaves one finding on overlap for each direction, since steps that ran side by side change together. It names a role if
+/// it can. A change that only follows from fewer or more of the parallel calls is dropped.
+fn join_overlaps(findings: &mut Vec<StepFinding>) {
+    let mut overlaps: Vec<StepFinding> = findings.extract_if(.., |it| it.figure == StepFigure::Overlap).collect();
+    let is_parallel = |finding: &StepFinding| overlaps.iter().any(|overlap| overlap.step == finding.step);
+    let counts = findings
+        .iter()
+        .filter(|it| it.figure == StepFigure::Presence || it.figure == StepFigure::Calls && is_parallel(it));
+    let counts: Vec<f64> =
+        counts.filter(|it| it.certainty > Certainty::None).map(|it| it.values[1] - it.values[0]).collect();
+    overlaps.retain(|it| it.certainty > Certainty::None && counts.iter().all(|calls| calls * it.seconds >= 0.0));
+    overlaps.order_by(|a, b| {
+        let rank = |it: &StepFinding| (it.certainty, it.step.as_ref().is_some_and(|step| !step.is_tool));
+        rank(b).cmp(&rank(a)).then(b.seconds.abs().total_cmp(&a.seconds.abs()))
+    });
+    for sign in [1.0, -1.0] {
+        let these = overlaps.iter().filter(|it| sign * it.seconds > 0.0);
+        let seconds = these.clone().map(|it| it.seconds).sum();
+        findings.extend(these.take(1).map(|first| StepFinding { seconds, ..first.clone() }));
+    }
+}
+
+/// Sets the share of a finding, and returns true if it exceeds a tolerance. `whole` is the time, cost and tokens of a request.
+fn weigh(finding: &mut StepFinding, sample: &RequestSample<'_>, tolerances: &Tolerances, whole: [f64; 3]) -> bool {
+    match finding.figure {
+        StepFigure::Errors => return finding.share.abs() > tolerances.of(COMPLETED),
+        StepFigure::Total(metric) => return finding.share.abs() > tolerances.of(metric),
+        _ => {}
+    }
+    let effects = [(finding.seconds, TIME), (finding.cost, COST), (finding.tokens, COST)].into_iter().zip(whole);
+    let shares = effects.map(|((effect, metric), whole)| {
+        let share = if whole > 0.0 { effect / whole } else { flag(effect > 0.0) };
+        (share.abs() > tolerances.of(metric), share)
+    });
+    // A worsening beyond its tolerance is never hidden by a gain in another figure.
+    let rank = |(is_large, share): (bool, f64)| (is_large, is_large && share > 0.0, share.abs());
+    let is_large;
+    (is_large, finding.share) = shares.reduce(|a, b| if rank(a) >= rank(b) { a } else { b }).unwrap_or_default();
+    let is_unknown = has_unknown_cost(finding, sample);
+    if is_unknown {
+        // It must not be called an improvement.
+        finding.share = finding.share.max(0.0);
+    }
+    is_large || is_unknown
+}
+
+/// Returns true for a change that may cost anything, because a price or the token counts are missing.
+fn has_unknown_cost(finding: &StepFinding, sample: &RequestSample<'_>) -> bool {
+    let is_uncounted = finding.step.as_ref().is_some_and(|step| sample.uncounted.iter().any(|it| it.0 == step.name));
+    match &finding.figure {
+        StepFigure::Model(models) => is_uncounted || models.iter().any(|it| sample.unpriced.contains(it.as_str())),
+        StepFigure::Calls | StepFigure::Presence => is_uncounted && finding.values[1] > finding.values[0],
+        _ => false,
+    }
+}
+
+/// Returns a row for each step, in the order of `findings` and then by the size of its change.
+fn rows(sample: &RequestSample<'_>, findings: &[StepFinding]) -> Vec<StepRow> {
+    let row = |name: &StepName| StepRow { step: Some(name.clone()), ..StepRow::default() };
+    let mut rows: Vec<StepRow> = sample.names.iter().map(row).collect();
+    for side in 0..2 {
+        let count = sample.compared[side].len() as f64;
+        for call in sample.side(side).flat_map(|request| &request.calls) {
+            let row = &mut rows[call.step];
+            row.calls[side] += 1.0 / count;
+            row.seconds[side] += call.share_s / count;
+            row.standard_seconds[side] += call.share_s * call.standard / call.recorded.seconds().max(1e-6) / count;
+            row.cost[side] += if sample.has_prices { call.cost } else { call.unpriced }.iter().sum::<f64>() / count;
+        }
+    }
+    let place = |row: &StepRow| findings.iter().position(|finding| finding.step == row.step).unwrap_or(usize::MAX);
+    rows.retain(|row| row.calls[0] + row.calls[1] > 0.0 || place(row) < usize::MAX);
+    let whole = StepRow::sum(&rows);
+    let size = |row: &StepRow| {
+        let share = |[before, now]: [f64; 2], whole: f64| if whole > 0.0 { (now - before).abs() / whole } else { 0.0 };
+        share(row.seconds, whole.seconds[0]).max(share(row.cost, whole.cost[0]))
+    };
+    rows.order_by(|a, b| place(a).cmp(&place(b)).then(size(b).total_cmp(&size(a))));
+    let seconds = [0, 1].map(|side| sample.mean(side, &|it| it.idle_seconds()));
+    rows.push(StepRow { seconds, standard_seconds: seconds, ..StepRow::default() });
+    rows
+}

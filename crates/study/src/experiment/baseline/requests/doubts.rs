@@ -1,0 +1,100 @@
+//! Differences in which requests were recorded. They can hide a regression or imitate one, so they leave a check undecided.
+
+use super::failures::flag;
+use super::finding::{Certainty, StepFigure, StepFinding};
+use super::sample::{COST, Observed, RequestSample, TIME};
+use super::shift::{Pairing, Shift, mean};
+use super::totals::Tolerances;
+use crate::engine::{SortedMap, SortedSet};
+use crate::experiment::baseline::outcome::COMPLETED;
+
+/// The two-sided level of p at which two groups of requests differ.
+const LEVEL: f64 = 0.02;
+/// Equal mixes must keep this share of the requests. Otherwise the routes themselves have changed.
+const LEAST_KEPT: f64 = 0.3;
+
+/// A reason why the compared requests do not settle the verdict.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub enum RequestDoubt {
+    /// So many inputs are missing although later ones were sent. A request that fails before its first call has no trace.
+    Skipped(usize),
+    /// So many inputs are new between the known ones. A request that a cache answered has no calls in the baseline.
+    Inserted(usize),
+    /// So many additional requests have no new input, like retries by the client or background jobs.
+    Additional(usize),
+    /// The requests without a partner have a higher mean of this metric than their counterparts in the baseline.
+    Unpaired { metric: &'static str, means: [f64; 2] },
+    /// Another share of the requests reaches this step, and the findings vanish at an equal mix of routes.
+    Mix { step: String, shares: [f64; 2] },
+}
+
+/// Examines the requests that a paired test leaves out.
+pub(super) fn of_unpaired(sample: &RequestSample<'_>, tolerances: &Tolerances) -> Option<RequestDoubt> {
+    let last_paired = sample.pairs.last()?;
+    let [old, new] = [0, 1].map(|side| {
+        let paired: SortedSet<usize> = sample.pairs.iter().map(|pair| pair[side]).collect();
+        sample.all[side].iter().filter(|it| !paired.contains(&it.index)).collect::<Vec<_>>()
+    });
+    let inputs = |side: usize| sample.all[side].iter().filter_map(|it| it.request.input.as_deref());
+    let known = [0, 1].map(|side| inputs(side).collect::<SortedSet<_>>());
+    let is_in = |side: usize, it: &Observed<'_>| it.request.input.as_deref().map(|input| known[side].contains(input));
+    let [skipped, inserted] = [(0, &old, &new), (1, &new, &old)].map(|(side, own, others)| {
+        let alone = own.iter().filter(|it| it.index < last_paired[side] && is_in(1 - side, it) == Some(false));
+        alone.count().saturating_sub(others.len())
+    });
+    if skipped as f64 > tolerances.limit(COMPLETED) * sample.all[0].len() as f64 {
+        return Some(RequestDoubt::Skipped(skipped));
+    }
+    // In a shuffled recording, the position of an input means nothing.
+    let is_in_order = 4 * sample.pairs.windows(2).filter(|it| it[1][1] < it[0][1]).count() < sample.pairs.len();
+    if is_in_order && inserted as f64 > tolerances.limit(COST) * sample.all[0].len() as f64 {
+        return Some(RequestDoubt::Inserted(inserted));
+    }
+    // Repeated or absent inputs count if they were rare in the baseline, and their share has more than tripled.
+    let [before, now] = [0, 1].map(|side| 1.0 - known[side].len() as f64 / sample.all[side].len() as f64);
+    let additional: Vec<_> = new.iter().filter(|it| now > 3.0 * before && is_in(0, it) != Some(false)).collect();
+    let counterparts = if old.is_empty() { sample.all[0].iter().collect() } else { old };
+    [COST, TIME].into_iter().filter(|_| !new.is_empty()).find_map(|metric| {
+        let value = |request: &Observed<'_>| sample.total(request, metric);
+        let whole = mean(sample.all[0].iter().map(value));
+        let added = additional.iter().map(|it| value(it)).sum::<f64>() / sample.pairs.len() as f64;
+        if added > tolerances.of(metric) * whole {
+            return Some(RequestDoubt::Additional(additional.len()));
+        }
+        let values = [&counterparts, &new].map(|side| side.iter().map(|it| Some(value(it))).collect());
+        let shift = Shift::of(&values, Pairing::None, whole / 5.0)?;
+        let effect = shift.difference() * new.len() as f64 / sample.all[1].len() as f64;
+        let allowed = if shift.p() < LEVEL { tolerances.of(metric) } else { tolerances.limit(metric) };
+        (effect > allowed * whole).then_some(RequestDoubt::Unpaired { metric, means: shift.means })
+    })
+}
+
+/// Finds a step whose calls have clearly changed because another share of the requests reaches it.
+pub(super) fn of_mix(sample: &RequestSample<'_>, findings: &[StepFinding]) -> Option<RequestDoubt> {
+    let clear = || findings.iter().filter(|it| it.certainty == Certainty::Clear);
+    if clear().any(|it| it.figure == StepFigure::Presence) {
+        return None;
+    }
+    clear().filter(|it| it.figure == StepFigure::Calls).find_map(|finding| {
+        let step = sample.names.iter().position(|name| Some(name) == finding.step.as_ref())?;
+        let shift = Shift::of(&sample.values(&|it| Some(flag(it.has(step)))), Pairing::None, 0.0)?;
+        (shift.p() < LEVEL).then(|| RequestDoubt::Mix { step: sample.names[step].name.clone(), shares: shift.means })
+    })
+}
+
+/// Selects equally many compared requests of each route from both recordings. A route is the set of a request's steps.
+pub(super) fn equal_mix(sample: &RequestSample<'_>) -> Option<[Vec<usize>; 2]> {
+    let mut routes: SortedMap<SortedSet<usize>, [Vec<usize>; 2]> = SortedMap::new();
+    for side in 0..2 {
+        for request in sample.side(side) {
+            routes.entry(request.calls.iter().map(|call| call.step).collect()).or_default()[side].push(request.index);
+        }
+    }
+    let kept = [0, 1].map(|side| {
+        let kept = routes.values().flat_map(|both| both[side].iter().take(both[1 - side].len()).copied());
+        Vec::from_iter(kept.collect::<SortedSet<_>>())
+    });
+    let smaller = sample.compared[0].len().min(sample.compared[1].len());
+    (kept[0].len() as f64 >= LEAST_KEPT * smaller as f64).then_some(kept)
+}

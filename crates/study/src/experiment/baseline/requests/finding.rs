@@ -1,0 +1,99 @@
+//! A difference between two recordings, and how certain it is.
+
+use super::permutation::Evidence;
+
+/// A role or a tool.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub struct StepName {
+    pub name: String,
+    pub is_tool: bool,
+}
+
+/// What was compared. Each variant states the unit of [`StepFinding::values`].
+#[derive(Clone, Debug, PartialEq)]
+#[doc(hidden)]
+pub enum StepFigure {
+    /// Failed requests.
+    Failures,
+    /// The mean of this metric in a failed request. If none failed before, it is compared with a completed one.
+    OfFailed(&'static str),
+    /// Errors of a step per request that completed nevertheless.
+    Errors,
+    /// Calls per request.
+    Calls,
+    /// Calls per request, of a step that only one recording has.
+    Presence,
+    /// The share of a role's calls that the second of these models makes.
+    Model([String; 2]),
+    /// Input tokens of a call.
+    InputTokens,
+    /// Output tokens of a call.
+    OutputTokens,
+    /// The share of a call's input that is read from the prompt cache.
+    Cache,
+    /// The cost of a million of a call's tokens, and what has changed about its billing, if that is known.
+    Price(Option<&'static str>),
+    /// Seconds of a call.
+    CallTime,
+    /// Seconds per request that running in parallel saves.
+    Overlap,
+    /// Seconds per request in which no step runs.
+    Gaps,
+    /// The mean of this metric per request.
+    Total(&'static str),
+}
+
+/// How certain it is that a figure has changed by more than its tolerance.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum Certainty {
+    #[default]
+    None,
+    Suspected,
+    Clear,
+}
+
+/// One tested figure.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct StepFinding {
+    pub step: Option<StepName>,
+    pub figure: StepFigure,
+    /// Before and now.
+    pub values: [f64; 2],
+    pub(super) evidence: Evidence,
+    /// Effect on the mean time of a request.
+    pub seconds: f64,
+    /// Effect on its mean cost.
+    pub cost: f64,
+    /// Effect on its tokens that have no price.
+    pub tokens: f64,
+    /// The largest effect as a share of a request, or for failures and errors as a share of all requests. More is worse.
+    pub share: f64,
+    /// Until the finding is judged, this is the certainty that it has without a test.
+    pub certainty: Certainty,
+}
+
+impl StepFinding {
+    pub(super) fn new(
+        step: Option<&StepName>,
+        figure: StepFigure,
+        values: [f64; 2],
+        evidence: Evidence,
+    ) -> StepFinding {
+        let (step, certainty) = (step.cloned(), Certainty::None);
+        StepFinding { step, figure, values, evidence, seconds: 0.0, cost: 0.0, tokens: 0.0, share: 0.0, certainty }
+    }
+
+    /// Returns the probability that chance gives so large a difference in any of the figures that were tested with it.
+    #[doc(hidden)]
+    pub fn p(&self) -> f64 {
+        self.evidence.p
+    }
+
+    #[doc(hidden)]
+    pub fn is_worse(&self) -> bool {
+        self.share >= 0.0
+    }
+}

@@ -1,0 +1,180 @@
+//! The figures of whole requests: time, cost, tokens and the time between steps, with the tolerances that apply to them.
+
+use super::finding::{Certainty, StepFigure, StepFinding};
+use super::permutation::{Evidence, PermutationTest};
+use super::sample::{COST, Call, Observed, RequestSample, TIME};
+use super::shift::{Shift, Values, mean};
+use super::speeds::DAY_TO_DAY;
+use crate::experiment::baseline::outcome::{COMPLETED, FAILED_REQUESTS};
+use crate::scaling::tails::t_upper;
+
+/// The total that stands for calls without a price, if others have one.
+const TOKENS: &str = "tokens";
+/// The level of p with the same replies, where a curve is checked at this level too. Three totals share it.
+pub(super) const EXACT: f64 = 0.05;
+/// The usual standard deviation of a total, as a share of its mean.
+const TOTAL_SPREAD: f64 = 0.2;
+
+/// What a call adds to a count.
+type CountOf = fn(&Call<'_>) -> u32;
+
+/// The tolerances that the user has set, by metric. Later ones override earlier ones.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Tolerances(pub Vec<(String, f64)>);
+
+impl Tolerances {
+    fn given(&self, metric: &str) -> Option<f64> {
+        let names = match metric {
+            TOKENS => [COST; 2],
+            COMPLETED => [COMPLETED, FAILED_REQUESTS],
+            _ => [metric; 2],
+        };
+        self.0.iter().rfind(|(name, _)| names.contains(&name.as_str())).map(|(_, tolerance)| *tolerance)
+    }
+
+    /// Returns the size up to which a change does not count.
+    pub(super) fn of(&self, metric: &str) -> f64 {
+        self.given(metric).unwrap_or(0.02)
+    }
+
+    /// Returns the rise that a pass must rule out.
+    pub(super) fn limit(&self, metric: &str) -> f64 {
+        self.given(metric).unwrap_or(if metric == COMPLETED { 0.1 } else { 0.15 })
+    }
+}
+
+/// The largest rise of a total that its 90 % interval allows, as a share. [`COMPLETED`] stands for failures.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct RiseBound {
+    pub metric: &'static str,
+    pub estimate: f64,
+    pub high: f64,
+    pub limit: f64,
+}
+
+impl RiseBound {
+    pub(super) fn new(metric: &'static str, shift: &Shift, tolerances: &Tolerances) -> RiseBound {
+        let (estimate, limit) = (shift.difference(), tolerances.limit(metric));
+        RiseBound { metric, estimate, high: estimate + shift.half_width(), limit }
+    }
+
+    #[doc(hidden)]
+    pub fn is_open(&self) -> bool {
+        self.high > self.limit
+    }
+}
+
+/// The findings and bounds of the totals.
+pub(super) struct Totals<'s, 'a> {
+    sample: &'s RequestSample<'a>,
+    tolerances: &'s Tolerances,
+    /// The mean time, cost and tokens of a request in the first recording.
+    pub(super) whole: [f64; 3],
+    pub(super) findings: Vec<StepFinding>,
+    pub(super) bounds: Vec<RiseBound>,
+}
+
+impl<'s, 'a> Totals<'s, 'a> {
+    /// Adds the totals to the test. `slower_roles` are seconds per request that standard times do not show.
+    pub(super) fn new(
+        sample: &'s RequestSample<'a>,
+        tolerances: &'s Tolerances,
+        test: &mut PermutationTest,
+        slower_roles: f64,
+    ) -> Totals<'s, 'a> {
+        let whole = [
+            sample.mean(0, &|it| it.request.seconds()),
+            sample.mean(0, &|it| it.sum(|call| call.cost)),
+            // Embeddings are far cheaper, and their tokens would dilute those of a model without a price.
+            sample.mean(0, &|it| it.sum(|call| if call.recorded.tool { [0.0; 2] } else { call.tokens })),
+        ];
+        let mut totals = Totals { sample, tolerances, whole, findings: Vec::new(), bounds: Vec::new() };
+        totals.add_time(test, slower_roles);
+        let mut add = |metric: &'static str, value: &dyn Fn(&Observed<'_>) -> f64| {
+            let values = sample.values(&|request| Some(value(request)));
+            totals.add(metric, &values, test.add_logarithm(&values, 0.0), 0.0);
+        };
+        add(COST, &|it| it.sum(if sample.has_prices { |call| call.cost } else { |call| call.unpriced }));
+        if sample.has_prices && !sample.unpriced.is_empty() {
+            // The change is a share of all tokens, so that a small call cannot look large.
+            let priced = (whole[2] - sample.mean(0, &|it| it.sum(|call| call.unpriced))).max(0.0);
+            add(TOKENS, &|it| priced + it.sum(|call| call.unpriced));
+        }
+        let counts: [(&str, CountOf); 3] = [
+            ("llm_calls", |call| call.recorded.is_reply().into()),
+            ("input_tokens", |call| if call.recorded.tool { 0 } else { call.tokens[0].round() as u32 }),
+            ("output_tokens", |call| call.tokens[1].round() as u32),
+        ];
+        for (metric, count) in counts.into_iter().filter(|(metric, _)| tolerances.given(metric).is_some()) {
+            add(metric, &|it| it.calls.iter().map(|call| f64::from(count(call))).sum());
+        }
+        totals
+    }
+
+    /// The test gives tools their mean time, because their speed has a figure of its own. The bound includes that speed.
+    fn add_time(&mut self, test: &mut PermutationTest, slower_roles: f64) {
+        let sample = self.sample;
+        if sample.is_exact() {
+            let values = sample.values(&|it| Some(it.request.seconds()));
+            self.add(TIME, &values, test.add(&values, 0.0), 0.0);
+        } else {
+            let whole = self.whole[0].max(1e-6);
+            let least = self.tolerances.of(TIME).max(DAY_TO_DAY * sample.mean(0, &|it| it.idle_seconds()) / whole);
+            let nominal: [Vec<_>; 2] =
+                [0, 1].map(|side| sample.side(side).map(|it| it.seconds_with(|call| call.nominal)).collect());
+            let [recorded, stretched] = [0, 1].map(|reading| {
+                test.add_logarithm(
+                    &nominal.each_ref().map(|side| side.iter().map(|it| Some(it[reading])).collect()),
+                    least,
+                )
+            });
+            let standard = sample.values(&|it| Some(it.seconds_with(|call| call.standard)[1]));
+            self.add(TIME, &standard, recorded.and(stretched), slower_roles / whole);
+        }
+    }
+
+    /// Tests the time between steps. A pause beside a call is hidden when that call is slower, and a wait for a slot grows
+    /// with it. So both the idle time and the gaps on the longest path must have changed.
+    pub(super) fn gaps(&self, test: &mut PermutationTest) -> Option<StepFinding> {
+        let idle = self.sample.values(&|it| Some(it.idle_seconds()));
+        let on_path = self.sample.values(&|it| {
+            let (schedule, calls) = (&it.schedule, &it.calls);
+            let with_gaps = schedule.seconds(&|call| schedule.steps[call].gap + calls[call].nominal);
+            Some(with_gaps - schedule.seconds(&|call| calls[call].nominal) + schedule.tail)
+        });
+        let evidence = test.add_logarithm(&idle, DAY_TO_DAY).and(test.add_logarithm(&on_path, DAY_TO_DAY));
+        let [before, now] = self.sample.means(&idle)?;
+        let evidence = evidence.provided(evidence.agrees_with(now - before));
+        Some(StepFinding { seconds: now - before, ..StepFinding::new(None, StepFigure::Gaps, [before, now], evidence) })
+    }
+
+    /// Adds the finding and the bound of a total. `extra` is a rise that `values` leave out, as a share.
+    fn add(&mut self, metric: &'static str, values: &Values, evidence: Evidence, extra: f64) {
+        let whole = mean(values[0].iter().flatten().copied());
+        let share = |value: &Option<f64>| value.filter(|_| whole > 0.0).map(|value| value / whole);
+        let shares = values.each_ref().map(|side| side.iter().map(share).collect());
+        let Some(mut shift) = Shift::of(&shares, self.sample.pairing, TOTAL_SPREAD) else { return };
+        shift.means[1] += extra;
+        self.bounds.push(RiseBound::new(metric, &shift, self.tolerances));
+        let (share, tolerance) = (shift.difference(), self.tolerances.of(metric));
+        let beyond = share.abs() - tolerance;
+        let certainty = if !self.sample.is_exact() || beyond <= 0.0 {
+            Certainty::None
+        } else if shift.error == 0.0 || t_upper(beyond / shift.error, shift.df) < EXACT / 3.0 {
+            Certainty::Clear
+        } else {
+            Certainty::Suspected
+        };
+        let evidence = evidence.provided(evidence.agrees_with(share));
+        let [seconds, cost, tokens] = match metric {
+            TIME => [share * self.whole[0], 0.0, 0.0],
+            COST if self.sample.has_prices => [0.0, share * whole, 0.0],
+            COST | TOKENS => [0.0, 0.0, share * whole],
+            _ => [0.0; 3],
+        };
+        let finding = StepFinding::new(None, StepFigure::Total(metric), shift.means.map(|mean| mean * whole), evidence);
+        self.findings.push(StepFinding { seconds, cost, tokens, share, certainty, ..finding });
+    }
+}

@@ -1,0 +1,53 @@
+//! A stream or a load whose arrivals have been edited. Its makespan follows from them, and its totals from their number.
+
+use crate::experiment::baseline::details::BaselineDetails;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::outcome::WAITING_TIMES;
+use crate::experiment::baseline::recorded::RecordedBaseline;
+
+const COUNTS: [&str; 2] = ["workload.requests.count", "workload.stream.tasks"];
+/// The default of `workload.requests.count`. A stream has no default.
+const DEFAULT_REQUESTS: &str = "100";
+const INTERVALS: [&str; 2] = ["workload.requests.interarrival", "workload.stream.interarrival"];
+/// The figures that grow with the number of arrivals.
+const TOTALS: [&str; 4] = ["cost", "llm_calls", "input_tokens", "output_tokens"];
+
+/// Returns the part of a baseline that can be compared under the arrivals of `now`, and a note that says so. Returns `None`
+/// if the arrivals are as recorded.
+#[doc(hidden)]
+pub fn for_other_arrivals(stored: &StoredBaseline, now: &BaselineDetails) -> Option<(RecordedBaseline, String)> {
+    let StoredBaseline { recorded, details, .. } = stored;
+    let time = WAITING_TIMES.into_iter().find(|time| recorded.has(time))?;
+    let arrivals = |details: &BaselineDetails| {
+        let is_of_arrivals = |path: &str| COUNTS.iter().chain(&INTERVALS).any(|key| path.starts_with(key));
+        let mut values = details.values.clone();
+        values.retain(|path, _| is_of_arrivals(path));
+        values
+    };
+    if arrivals(details) == arrivals(now) {
+        return None;
+    }
+    let count = |details: &BaselineDetails| {
+        let given = COUNTS.iter().find_map(|path| details.values.get(*path));
+        given.map_or(DEFAULT_REQUESTS, String::as_str).parse::<u32>().ok().filter(|count| *count > 0)
+    };
+    let (before, now) = (count(details)?, count(now)?);
+    let (mut recorded, factor) = (recorded.clone(), f64::from(now) / f64::from(before));
+    recorded.curves.clear();
+    for point in &mut recorded.points {
+        point.columns.retain(|column| column.metric != "makespan_s");
+        for column in point.columns.iter_mut().filter(|column| TOTALS.contains(&column.metric.as_str())) {
+            column.mean *= factor;
+            column.sd *= factor;
+            column.range = (factor * column.range.0, factor * column.range.1);
+        }
+    }
+    let scaled = if before == now {
+        String::new()
+    } else {
+        format!("; recorded totals are scaled from {before} arrivals to {now}")
+    };
+    let note =
+        format!("{}: the arrivals changed, so {time} is compared and the makespan is not{scaled}", recorded.scenario);
+    Some((recorded, note))
+}

@@ -1,0 +1,150 @@
+//! Batch means: the few numbers of a team from which its paired difference to any other team follows.
+//!
+//! Replication `i` belongs to batch `i mod 10`. All teams share their random numbers, so the scatter of the differences
+//! between their batches gives the error of the difference between their means, wherever each of them was run.
+
+use std::fmt::{self, Write as _};
+use std::str::FromStr;
+
+use crate::scaling::stats::{Welford, t95};
+
+const BATCHES: usize = 10;
+const FIGURES: usize = 3;
+/// Deviations are stored as multiples of the reciprocal, so that they pass through text unchanged.
+const RESOLUTION: f64 = 4096.0;
+/// The factors of 95 % and 99 % intervals by the number of batches, from Student's t. One batch says nothing about noise.
+const T_95: [f64; BATCHES + 1] = [0.0, 0.0, 12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262];
+const T_99: [f64; BATCHES + 1] = [0.0, 0.0, 63.657, 9.925, 5.841, 4.604, 4.032, 3.707, 3.499, 3.355, 3.250];
+
+/// A figure that the advice weighs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WeighedFigure {
+    Time,
+    Cost,
+    Quality,
+}
+
+/// How far the mean of each batch is from that of all runs: relatively for time and cost, absolutely for quality.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct BatchMeans {
+    deviations: [[i16; BATCHES]; FIGURES],
+    batches: u8,
+    /// True if adaptive runs have shown that the team is not the one to advise, and have stopped early.
+    pub is_dropped: bool,
+}
+
+impl BatchMeans {
+    /// Returns the half-width of the 95 % interval of the difference to another team, or if `is_strict` of the 99 % interval.
+    pub(crate) fn margin(&self, other: &BatchMeans, figure: WeighedFigure, is_strict: bool) -> f64 {
+        let count = usize::from(self.batches.min(other.batches));
+        let pairs = self.deviations[figure as usize].iter().zip(&other.deviations[figure as usize]).take(count);
+        let differences: Welford = pairs.map(|(own, other)| f64::from(*own) - f64::from(*other)).collect();
+        let t = if is_strict { T_99 } else { T_95 }[count];
+        t * (differences.variance() / count.max(1) as f64).sqrt() / RESOLUTION
+    }
+
+    pub(crate) fn dropped(self, is_dropped: bool) -> BatchMeans {
+        BatchMeans { is_dropped, ..self }
+    }
+
+    /// Returns the form that [`BatchMeans::from_numbers`] reads.
+    pub(super) fn to_numbers(self) -> impl Iterator<Item = f64> {
+        let head = [f64::from(self.batches), f64::from(self.is_dropped)];
+        head.into_iter().chain(self.deviations.into_iter().flatten().map(f64::from))
+    }
+
+    pub(super) fn from_numbers(numbers: &[f64]) -> Option<BatchMeans> {
+        let ([batches, is_dropped], values) = numbers.split_first_chunk()?;
+        (values.len() == FIGURES * BATCHES).then(|| BatchMeans {
+            deviations: std::array::from_fn(|row| std::array::from_fn(|batch| values[row * BATCHES + batch] as i16)),
+            batches: (*batches as u8).min(BATCHES as u8),
+            is_dropped: *is_dropped > 0.0,
+        })
+    }
+}
+
+/// Four hexadecimal digits for each batch, with a slash after each figure. A figure that does not vary is left empty,
+/// except for the time. Whether the team was dropped is not included.
+impl fmt::Display for BatchMeans {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (figure, deviations) in self.deviations.iter().enumerate() {
+            if figure == 0 || *deviations != [0; BATCHES] {
+                deviations.iter().take(self.batches.into()).try_for_each(|value| write!(f, "{value:04x}"))?;
+            }
+            f.write_char('/')?;
+        }
+        Ok(())
+    }
+}
+
+impl FromStr for BatchMeans {
+    type Err = ();
+
+    fn from_str(text: &str) -> Result<BatchMeans, ()> {
+        let figures: Vec<&str> = text.split_terminator('/').collect();
+        let digits = figures.first().map_or(0, |time| time.len());
+        if figures.len() != FIGURES || !(1..=4 * BATCHES).contains(&digits) || !digits.is_multiple_of(4) {
+            return Err(());
+        }
+        let mut deviations = [[0; BATCHES]; FIGURES];
+        for (row, text) in deviations.iter_mut().zip(figures).filter(|(_, text)| !text.is_empty()) {
+            for (batch, value) in row.iter_mut().enumerate().take(digits / 4) {
+                let own = text.get(4 * batch..4 * batch + 4).filter(|_| text.len() == digits).ok_or(())?;
+                *value = u16::from_str_radix(own, 16).map_err(drop)?.cast_signed();
+            }
+        }
+        Ok(BatchMeans { deviations, batches: (digits / 4) as u8, is_dropped: false })
+    }
+}
+
+/// Sums of time, cost and quality by batch, over the completed runs of a team.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct BatchSums {
+    sums: [[f64; BATCHES]; FIGURES],
+    completed: [u32; BATCHES],
+    quality: Welford,
+    runs: usize,
+}
+
+impl BatchSums {
+    /// Adds time, cost and quality of the next replication; none if it did not complete.
+    pub(crate) fn add(&mut self, run: Option<[f64; FIGURES]>) {
+        let batch = self.runs % BATCHES;
+        self.runs += 1;
+        let Some(figures) = run else { return };
+        self.completed[batch] += 1;
+        self.quality.push(figures[WeighedFigure::Quality as usize]);
+        self.sums.iter_mut().zip(figures).for_each(|(sums, value)| sums[batch] += value);
+    }
+
+    /// Returns the share of the runs that completed.
+    pub(crate) fn completing(&self) -> f64 {
+        self.quality.n() as f64 / self.runs.max(1) as f64
+    }
+
+    /// Returns the means of time, cost and quality.
+    pub(crate) fn means(&self) -> [f64; FIGURES] {
+        self.sums.map(|sums| sums.iter().sum::<f64>() / self.quality.n().max(1) as f64)
+    }
+
+    /// Returns the half-width of the 95 % interval of the mean quality.
+    pub(crate) fn quality_margin(&self) -> f64 {
+        if self.quality.variance() > 0.0 { self.quality.half_width(t95(self.quality.n())) } else { 0.0 }
+    }
+
+    pub(crate) fn batch_means(&self) -> BatchMeans {
+        let means = self.means();
+        let deviation = |figure: usize, batch: usize| {
+            let unit = if figure == WeighedFigure::Quality as usize { 1.0 } else { means[figure] };
+            let own = self.sums[figure][batch] / f64::from(self.completed[batch]);
+            // An empty batch, or a mean of zero, gives NaN, which converts to 0.
+            ((own - means[figure]) / unit * RESOLUTION).round() as i16
+        };
+        BatchMeans {
+            deviations: std::array::from_fn(|figure| std::array::from_fn(|batch| deviation(figure, batch))),
+            batches: self.runs.clamp(1, BATCHES) as u8,
+            is_dropped: false,
+        }
+    }
+}

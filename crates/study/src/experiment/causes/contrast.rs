@@ -1,0 +1,123 @@
+//! Why one team differs from another, or from a scaling law: both sides get the same switch.
+
+use crate::architecture::Hierarchical;
+use crate::engine::{OrderBy, Samplers};
+use crate::experiment::causes::ideal::ideal_speedup;
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::causes::switches::{Cause, without};
+use crate::experiment::causes::trial::{Trial, mean_time};
+use crate::experiment::sweep::baseline_settings;
+use crate::workload::serial::has_only_wide_stages;
+
+/// Runs of each variant for the gap to a law, which only has to be named.
+const GAP_RUNS: u64 = 6;
+/// A smaller factor between a law and all that explains the gap to it may be the noise of so few runs.
+const UNEXPLAINED: f64 = 1.1;
+
+/// Two teams that are run under the same switches.
+struct TeamPair {
+    sides: [Trial; 2],
+    causes: Vec<Cause>,
+    runs: u64,
+    samplers: Samplers,
+}
+
+impl TeamPair {
+    /// Returns none if the teams are too large, or if the scenario switches the diagnosis off.
+    fn new(subject: Subject<'_>, mut sides: [Trial; 2], runs: impl Fn(u64) -> u64) -> Option<TeamPair> {
+        subject.affordable_runs(sides[0].scenario.graph.len() as u64, 8).filter(|&runs| runs > 0)?;
+        let (samplers, mut causes, mut events) = (Samplers::default(), Vec::new(), 0);
+        for side in &mut sides {
+            let own: Vec<Cause> = Cause::active(side).into_iter().filter(|cause| !causes.contains(cause)).collect();
+            causes.extend(own);
+            let first = side.run(0..1, &samplers);
+            side.limit_calls(&first);
+            events += first[0].events;
+        }
+        let runs = runs(subject.affordable_runs(events, 2 * causes.len() as u64 + 4)?);
+        Some(TeamPair { sides, causes, runs, samplers })
+    }
+
+    /// Returns the mean times of both sides without some causes.
+    fn times(&self, off: &[&Cause]) -> Option<[f64; 2]> {
+        let time = |side| mean_time(&without(side, off.iter().copied()).run(0..self.runs, &self.samplers));
+        Some([time(&self.sides[0])?, time(&self.sides[1])?])
+    }
+}
+
+impl Subject<'_> {
+    /// Returns the speedup that the team loses to each cause, the largest first. The losses do not add up.
+    pub(crate) fn gap_to_law(self, measured: f64, predicted: f64) -> Option<Vec<(Cause, f64)>> {
+        let baseline = baseline_settings(&self.file.baseline());
+        let baseline: Vec<_> = baseline.iter().map(|(path, value)| (*path, value)).collect();
+        let runs = |affordable: u64| self.stated_runs().unwrap_or(affordable.min(GAP_RUNS));
+        let mut sides = [self.with(&[]).filter(|team| team.rules.requests.is_none())?, self.with(&baseline)?];
+        // The laws are about the time of the whole job, for a stream too.
+        let is_stream = sides[0].has_arrivals;
+        for side in &mut sides {
+            side.has_arrivals = false;
+        }
+        let alone = &sides[1].scenario.team[0].profile;
+        let baseline_member = sides[0].scenario.team.iter().position(|agent| agent.profile == *alone);
+        sides[0].baseline_member = baseline_member;
+        let contrast = TeamPair::new(self, sides, runs)?;
+        let speedup = |off: &[&Cause]| contrast.times(off).map(|[team, alone]| alone / team);
+        let own = speedup(&[])?;
+        let factor = |off: &[&Cause]| speedup(off).map_or(1.0, |speedup| speedup / own);
+        // The serial share of the law already stands for the tasks.
+        let mut overheads: Vec<&Cause> = contrast.causes.iter().filter(|cause| !cause.is_about_tasks()).collect();
+        // Slow members take the speed of the baseline before another switch changes that.
+        overheads.order_by_key(|cause| cause.kind.key != "slow_member");
+        let mut factors: Vec<(Cause, f64)> = overheads.iter().map(|&it| (it.clone(), factor(&[it]))).collect();
+        let joint = factor(&overheads);
+        // Two limits hide each other when only one is removed, so each is then also measured as the last to go.
+        if joint > UNEXPLAINED && factors.iter().map(|(_, by)| by.max(1.0)).product::<f64>() < joint.sqrt() {
+            for (cause, by) in &mut factors {
+                let others: Vec<&Cause> = overheads.iter().copied().filter(|other| **other != *cause).collect();
+                *by = (*by * joint / factor(&others)).sqrt();
+            }
+        }
+
+        // The task graph accounts only for what a schedule without overheads loses too.
+        let bare = without(&contrast.sides[0], overheads.iter().copied());
+        let ideal = ideal_speedup(&bare, contrast.runs, 0);
+        let mut remainder = predicted / (measured * joint);
+        if bare.scenario.architecture_name == "hierarchical" {
+            let leads = Hierarchical::group_leads(bare.scenario.team.len());
+            let by_leads = (ideal / ideal_speedup(&bare, contrast.runs, leads)).min(remainder).max(1.0);
+            factors.push((Cause::group_leads(), by_leads));
+            remainder /= by_leads;
+        }
+        let by_graph = remainder.min((predicted / ideal).max(1.0));
+        factors.extend((remainder / by_graph > UNEXPLAINED).then(|| (Cause::unexplained(), remainder / by_graph)));
+        let workers = contrast.sides[0].workers().len() as f64;
+        let is_wide = has_only_wide_stages(&contrast.sides[0].scenario.graph, workers as usize);
+        let dependencies = contrast.causes.iter().find(|cause| cause.kind.key == "dependencies" && !is_wide);
+        // Without dependencies, the law would predict a speedup of one for each worker.
+        let is_closer =
+            |cause: &&Cause| factor(&[&overheads[..], &[*cause]].concat()) * measured / workers > 1.0 / remainder;
+        let arrivals = contrast.causes.iter().find(|cause| cause.kind.key == "arrivals");
+        let shape = arrivals.filter(|cause| is_stream || is_closer(cause));
+        let shape = shape.or(dependencies.filter(|_| remainder > 1.0).filter(is_closer));
+        factors.push((shape.cloned().unwrap_or_else(Cause::whole_tasks), by_graph));
+        let gains = largest_first(factors.into_iter().map(|(cause, by)| (cause, measured * (by - 1.0))));
+        Some(gains.into_iter().map(|(cause, gain)| (cause, gain.min(predicted - measured))).collect())
+    }
+
+    /// Returns the share of its delay against a `faster` team that each cause explains, the largest first.
+    #[doc(hidden)]
+    pub fn delay_against(self, faster: Subject<'_>) -> Option<Vec<(Cause, f64)>> {
+        let runs = |affordable: u64| self.stated_runs().unwrap_or(2 * affordable);
+        let contrast = TeamPair::new(self, [self.with(&[])?, faster.with(&[])?], runs)?;
+        let delay = |off: &[&Cause]| contrast.times(off).map(|[slower, faster]| slower - faster);
+        let whole = delay(&[]).filter(|&delay| delay > 0.0)?;
+        let share = |cause: &Cause| Some((cause.clone(), (1.0 - delay(&[cause])? / whole).min(1.0)));
+        Some(largest_first(contrast.causes.iter().filter_map(share)))
+    }
+}
+
+fn largest_first(effects: impl Iterator<Item = (Cause, f64)>) -> Vec<(Cause, f64)> {
+    let mut effects: Vec<(Cause, f64)> = effects.filter(|(_, effect)| *effect > 1e-9).collect();
+    effects.order_by(|a, b| b.1.total_cmp(&a.1));
+    effects
+}

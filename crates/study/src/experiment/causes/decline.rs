@@ -1,0 +1,113 @@
+//! Why a larger team is slower than a smaller one: both get the same switch.
+
+use crate::engine::{OrderBy, Samplers, math};
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::causes::switches::{Cause, without};
+use crate::experiment::causes::trial::TrialRun;
+use crate::scaling::stats::paired_difference;
+
+/// Runs of each variant if many curves share the budget, and if few do.
+const RUNS: (u64, u64) = (10, 48);
+/// With fewer runs than this, a curve is not studied.
+const FEWEST_RUNS: u64 = 3;
+/// Long runs vary little, so a variant needs only as many as add up to this number of events.
+const ENOUGH_EVENTS: u64 = 5_000;
+/// The share of a decline that the removal of a cause must take away.
+const MOST_OF_IT: f64 = 0.5;
+
+/// What makes one curve fall.
+#[doc(hidden)]
+pub struct DeclineCauses {
+    /// Each cause whose removal takes away most of the decline, the largest first. There are often two: wasted work, and
+    /// the shared limit that it uses up.
+    pub causes: Vec<Cause>,
+    /// True if escalated tasks go to a person.
+    pub has_person: bool,
+}
+
+/// The effort that the declines of a sweep may still take.
+pub(crate) struct DeclineBudget {
+    /// The share of the spare runs that is left.
+    left: f64,
+    curves: u64,
+}
+
+impl DeclineBudget {
+    pub(crate) fn new(curves: usize) -> DeclineBudget {
+        DeclineBudget { left: 1.0, curves: curves.max(1) as u64 }
+    }
+
+    /// Returns the runs of each variant of the next curve, and pays for them.
+    fn take(&mut self, spare: u64, variants: u64, events: u64) -> Option<u64> {
+        let fewest = (ENOUGH_EVENTS / events.max(1)).clamp(FEWEST_RUNS, RUNS.0);
+        let wanted = (spare / variants / self.curves / 4).clamp(fewest, RUNS.1);
+        let runs =
+            Some(wanted.min((self.left * spare as f64) as u64 / variants)).filter(|&runs| runs >= FEWEST_RUNS)?;
+        self.left -= (runs * variants) as f64 / spare as f64;
+        Some(runs)
+    }
+}
+
+impl Subject<'_> {
+    /// Explains why the speedup of the `best` team is `ratio` times that of this larger one. None if the teams are too
+    /// large, or if the scenario switches the diagnosis off.
+    pub(crate) fn decline_from(
+        self,
+        best: Subject<'_>,
+        ratio: f64,
+        budget: &mut DeclineBudget,
+    ) -> Option<DeclineCauses> {
+        let mut sides = [self.with(&[]).filter(|team| self.can_afford(team, 8 * FEWEST_RUNS))?, best.with(&[])?];
+        let (samplers, mut causes, mut events) = (Samplers::default(), Vec::new(), 0);
+        for side in &mut sides {
+            // A speedup is about the time of the whole job, for a stream too.
+            side.has_arrivals = false;
+            // The division into tasks only flattens a curve, but removing it would lift the larger team.
+            let is_new = |cause: &Cause| !cause.is_about_tasks() && !causes.contains(cause);
+            let own: Vec<Cause> = Cause::active(side).into_iter().filter(is_new).collect();
+            causes.extend(own);
+            let first = side.run(0..1, &samplers);
+            side.limit_calls(&first);
+            events += u64::midpoint(first[0].events, first[0].refusals);
+        }
+        let variants = 2 * (causes.len() as u64 + 1);
+        let runs = self
+            .stated_runs()
+            .map(|runs| 4 * runs)
+            .or_else(|| budget.take(self.spare_runs(events), variants, events))?;
+        let slowdowns = |off: &[Cause]| -> Vec<Option<f64>> {
+            let [larger, smaller] = sides.each_ref().map(|side| without(side, off).run(0..runs, &samplers));
+            larger.iter().zip(&smaller).map(|(larger, smaller)| slowdown(larger, smaller)).collect()
+        };
+        let before = slowdowns(&[]);
+        let removed = |off: &[Cause]| {
+            let after = slowdowns(off);
+            let change = paired_difference(before.iter().zip(after).filter_map(|(before, after)| before.zip(after)))?;
+            (change.estimate >= MOST_OF_IT * math::ln(ratio) && change.low() > 0.0).then_some(change.estimate)
+        };
+        let alone = |cause: &Cause| Some((cause.clone(), removed(std::slice::from_ref(cause))?));
+        let mut found: Vec<(Cause, f64)> = causes.iter().filter_map(alone).collect();
+        // If two limits are about as tight, each takes over when the other is removed.
+        let mut limits: Vec<Cause> = causes.into_iter().filter(Cause::is_shared_limit).collect();
+        if limits.len() > 1
+            && !found.iter().any(|(cause, _)| cause.is_shared_limit())
+            && let Some(effect) = removed(&limits)
+        {
+            for index in (0..limits.len()).rev() {
+                if limits.len() > 2 && removed(&[&limits[..index], &limits[index + 1..]].concat()).is_some() {
+                    limits.remove(index);
+                }
+            }
+            found.extend(limits.into_iter().map(|limit| (limit, effect)));
+        }
+        found.order_by(|a, b| b.1.total_cmp(&a.1));
+        let has_person = sides[0].rules.hard_tasks.person.is_some();
+        Some(DeclineCauses { causes: found.into_iter().map(|(cause, _)| cause).collect(), has_person })
+    }
+}
+
+/// Returns the logarithm of the ratio of two times, if both runs finish.
+fn slowdown(larger: &TrialRun, smaller: &TrialRun) -> Option<f64> {
+    let is_known = |run: &TrialRun| run.is_complete && run.time > 0.0;
+    (is_known(larger) && is_known(smaller)).then(|| math::ln(larger.time / smaller.time))
+}

@@ -1,0 +1,129 @@
+//! The result of a study of causes.
+
+use crate::experiment::causes::switches::Cause;
+use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial};
+use crate::scenario::NamedStep;
+
+/// The least gain that is worth a sentence.
+#[doc(hidden)]
+pub const NOTABLE: f64 = 0.05;
+/// If a smaller share of the runs finishes, the causes of that come first.
+const RELIABLE: f64 = 0.9;
+
+/// What holds one team back, and what helps.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Diagnosis {
+    /// The runs of the team as it is; 0 if it is too large to be studied.
+    pub runs: usize,
+    pub completed: usize,
+    /// True if enough runs fail to show an effect, and none of them finishes without any one cause.
+    pub fails_regardless: bool,
+    /// A cause without which all failed runs that were repeated finish.
+    pub likely_failure: Option<Cause>,
+    /// The mean time of those that finish.
+    pub seconds: f64,
+    /// Without prices, the cost is the number of tokens.
+    pub has_prices: bool,
+    /// If tasks or requests arrive during the run, the time is their response time.
+    pub has_arrivals: bool,
+    /// The causes with a measurable effect, the largest first.
+    pub findings: Vec<CauseFinding>,
+    pub joint: Option<JointCause>,
+    /// For a workflow, the effect of halving the time of each role and tool, the largest first.
+    pub roles: Vec<(NamedStep, PairedEffect)>,
+    /// The task that is worth dividing into two halves that run at the same time.
+    pub split: Option<(String, PairedEffect)>,
+    pub stream: Option<StreamWarning>,
+}
+
+/// Why the response time of a team is not what it seems.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub enum StreamWarning {
+    Overloaded {
+        agents: u32,
+        /// The rate of arrivals over the rate at which the team finishes tasks.
+        load: f64,
+        /// A size that keeps up, or else the largest that was tried.
+        enough: Result<u32, u32>,
+    },
+    /// A run starts with an empty queue, and ends before that has reached its usual length.
+    TooShort {
+        tasks: usize,
+        /// The longer stream, and the share by which its response time is longer.
+        longer: usize,
+        bias: f64,
+    },
+}
+
+/// A cause, and the effect of switching it off.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct CauseFinding {
+    pub cause: Cause,
+    pub effect: PairedEffect,
+    /// At most one for each goal.
+    pub remedies: Vec<Remedy>,
+}
+
+/// Two causes that hide each other, and the effect of switching both off.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct JointCause {
+    pub causes: [Cause; 2],
+    pub effect: PairedEffect,
+}
+
+/// A change that was simulated and helped.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Remedy {
+    pub goal: RemedyGoal,
+    /// Values of `--set`.
+    pub set: Vec<String>,
+    pub effect: PairedEffect,
+}
+
+impl Diagnosis {
+    pub(super) fn new(team: &Trial) -> Diagnosis {
+        Diagnosis {
+            runs: 0,
+            completed: 0,
+            fails_regardless: false,
+            likely_failure: None,
+            seconds: 0.0,
+            has_prices: team.has_prices(),
+            has_arrivals: team.has_arrivals,
+            findings: Vec::new(),
+            joint: None,
+            roles: Vec::new(),
+            split: None,
+            stream: None,
+        }
+    }
+
+    /// Returns what the causes are ranked by.
+    #[doc(hidden)]
+    pub fn goal(&self) -> RemedyGoal {
+        if (self.completed as f64) < RELIABLE * self.runs as f64 { RemedyGoal::Completion } else { RemedyGoal::Time }
+    }
+
+    /// Returns the causes that matter for [`Diagnosis::goal`], the largest first, with their indices.
+    #[doc(hidden)]
+    pub fn main_causes(&self) -> impl Iterator<Item = (usize, &CauseFinding)> {
+        let joint = if self.joint.is_some() { 2 } else { 0 };
+        let all = self.findings.iter().enumerate();
+        all.filter(move |(index, finding)| *index < joint || finding.effect.improves(self.goal(), NOTABLE))
+    }
+
+    /// Returns the largest cause of cost or of lost quality, if it is notable, with its index. An inherent cause is
+    /// returned only if no other is notable.
+    #[doc(hidden)]
+    pub fn largest(&self, goal: RemedyGoal) -> Option<(usize, &CauseFinding)> {
+        let least = if goal == RemedyGoal::Cost { 2.0 * NOTABLE } else { NOTABLE };
+        let notable = self.findings.iter().enumerate().filter(|(_, finding)| finding.effect.improves(goal, least));
+        let key = |finding: &CauseFinding| (!finding.cause.is_inherent(), finding.effect.on(goal).estimate);
+        notable.min_by(|(_, a), (_, b)| key(b).0.cmp(&key(a).0).then(key(b).1.total_cmp(&key(a).1)))
+    }
+}

@@ -1,0 +1,37 @@
+//! Causes by experiment: what holds a team back, and what helps.
+//!
+//! Where agents sit idle is not why: a crash shows up as the others waiting for dependencies. So, like a causal profiler
+//! (Curtsinger and Berger, "Coz", SOSP 2015), a study removes one thing at a time and repeats the same runs.
+
+mod contrast;
+mod decline;
+mod diagnosis;
+mod ideal;
+mod remedies;
+mod robustness;
+mod source;
+mod stream;
+mod study;
+mod subject;
+mod switches;
+mod trial;
+mod work;
+
+pub(crate) use decline::DeclineBudget;
+#[doc(hidden)]
+pub use decline::DeclineCauses;
+#[doc(hidden)]
+pub use diagnosis::{CauseFinding, Diagnosis, NOTABLE, Remedy, StreamWarning};
+pub(crate) use robustness::robustness;
+#[doc(hidden)]
+pub use robustness::{CLEAR_LOSS, ComparedTime, Robustness, WeakPoint};
+#[doc(hidden)]
+pub use source::SweepSource;
+#[doc(hidden)]
+pub use stream::STREAM_TASKS;
+#[doc(hidden)]
+pub use subject::Subject;
+#[doc(hidden)]
+pub use switches::Cause;
+#[doc(hidden)]
+pub use trial::{PairedEffect, RemedyGoal};

@@ -1,0 +1,293 @@
+//! What the advice rests on: each assumption is halved and doubled, and the advised team meets its rivals again.
+
+use std::ops::Range;
+
+use crate::engine::{OrderBy, Samplers};
+use crate::experiment::advice::{Candidate, TeamChoice, choose, goal_for};
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
+use crate::scaling::Interval;
+use crate::scaling::stats::{paired_difference, paired_ratio};
+use crate::scenario::{Assumption, Node, assumptions};
+
+/// How much slower than the fastest team the advised one must become.
+#[doc(hidden)]
+pub const CLEAR_LOSS: f64 = 0.15;
+/// The advised team may be 10 % slower from the start, so the change itself must add this much.
+const ADDED_LOSS: f64 = 0.05;
+/// A loss that the runs must rule out before the advice is said to hold.
+const LARGE_LOSS: f64 = 0.25;
+/// Runs of every team under every change: as many as a study takes if it can, and if it has plenty to spare.
+const SCREENING_RUNS: (u64, u64) = (5, 16);
+/// Long runs vary little, so a team needs only as many as add up to this number of events.
+const ENOUGH_EVENTS: u64 = 1_500;
+/// The changes that look worst get this many times as many further runs, with the fastest rivals only.
+const CONFIRMING: u64 = 5;
+const CONFIRMED_CHANGES: usize = 6;
+const CONFIRMED_RIVALS: usize = 4;
+/// A team that finishes a smaller share of these few runs is unreliable.
+const RELIABLE: f64 = 0.8;
+
+/// The time by which teams are compared.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum ComparedTime {
+    Job,
+    Response,
+    /// For work that grows with the team.
+    PerTask,
+}
+
+/// How the advice stands up to changed assumptions.
+#[doc(hidden)]
+pub enum Robustness {
+    /// The job is too large to be studied.
+    TooLarge,
+    /// Every assumption is an axis of the sweep.
+    AllSwept,
+    Studied {
+        /// The path and the stated value of each assumption that was changed.
+        assumptions: Vec<(String, Node)>,
+        /// The changes under which the advised team clearly loses, the largest loss first.
+        weak_points: Vec<WeakPoint>,
+        /// False if a change looks like a clear loss, but the runs cannot tell.
+        is_settled: bool,
+        /// True if listed tasks state their own times, which belong to the task graph and are not changed.
+        has_task_times: bool,
+    },
+}
+
+/// A change to one assumption that calls for another team.
+#[doc(hidden)]
+pub struct WeakPoint {
+    pub path: String,
+    pub stated: Node,
+    pub changed: Node,
+    pub is_doubled: bool,
+    /// The index of the team to use then; none if no team finishes reliably, or keeps up with its stream.
+    pub team: Option<usize>,
+    /// How much longer than the fastest team the advised one takes; infinite if it often does not finish.
+    pub time_lost: f64,
+    /// The share of its time that `team` saves.
+    pub time_saved: f64,
+}
+
+/// The runs of one team under one change.
+struct Entry {
+    team: usize,
+    trial: Trial,
+    runs: Vec<TrialRun>,
+}
+
+/// One changed assumption. The first entry is the advised team.
+struct Change<'a> {
+    assumption: &'a Assumption,
+    factor: f64,
+    value: Node,
+    entries: Vec<Entry>,
+    /// True if even the best team cannot keep up with its stream.
+    is_overloaded: bool,
+}
+
+struct RobustnessStudy<'a> {
+    teams: &'a [Subject<'a>],
+    time: ComparedTime,
+    /// One run of each team as it is.
+    usual: Vec<TrialRun>,
+    samplers: Samplers,
+}
+
+/// Studies the advice for the first of some `teams`. None if the scenario switches the diagnosis off, or states no
+/// number that can be changed.
+pub(crate) fn robustness<'a>(teams: &'a [Subject<'a>], time: ComparedTime) -> Option<Robustness> {
+    let advised = teams.first().filter(|advised| advised.stated_runs() != Some(0))?;
+    let stated = |swept| assumptions(advised.file, advised.point, swept);
+    let mut assumptions = stated(advised.compared);
+    if assumptions.is_empty() && !stated(&[]).is_empty() {
+        return Some(Robustness::AllSwept);
+    }
+    if advised.file.root().get("team.members").is_some() && !teams.iter().any(uses_team_profile) {
+        assumptions.retain(|assumption| !assumption.path.starts_with("team.profile."));
+    }
+    let changes = 2 * assumptions.len();
+    let variants = (changes * teams.len()) as u64
+        + CONFIRMING * (changes.min(CONFIRMED_CHANGES) * teams.len().min(CONFIRMED_RIVALS + 1)) as u64;
+    if !advised.can_afford(&advised.with(&[]).filter(|_| changes > 0)?, variants) {
+        return Some(Robustness::TooLarge);
+    }
+    let samplers = Samplers::default();
+    let usual: Vec<TrialRun> =
+        teams.iter().map(|team| team.with(&[])?.run(0..1, &samplers).pop()).collect::<Option<_>>()?;
+    // Each task of a stream also has to be drawn, and to arrive.
+    let weight = if time == ComparedTime::Response { 2 } else { 1 };
+    let events = usual.iter().map(|run| weight * run.events + run.refusals).sum::<u64>() / teams.len() as u64;
+    let fewest = (ENOUGH_EVENTS / events.max(1)).clamp(2, SCREENING_RUNS.0);
+    let affordable = advised.spare_runs(events) / variants;
+    match advised.stated_runs().unwrap_or((affordable / 3).clamp(fewest, SCREENING_RUNS.1).min(affordable)) {
+        0 => Some(Robustness::TooLarge),
+        runs => RobustnessStudy { teams, time, usual, samplers }.run(&assumptions, runs),
+    }
+}
+
+/// Returns false if every agent is a member with a profile of its own.
+fn uses_team_profile(team: &Subject<'_>) -> bool {
+    let members = team.file.root().get("team.members").map_or(&[][..], Node::items);
+    let own = members.iter().take_while(|member| member.key("profile").is_some());
+    let agents: f64 = own.map(|member| member.key("count").and_then(Node::number).unwrap_or(1.0)).sum();
+    team.with(&[]).is_none_or(|trial| trial.scenario.team.len() as f64 > agents)
+}
+
+impl RobustnessStudy<'_> {
+    fn run(&self, assumptions: &[Assumption], runs: u64) -> Option<Robustness> {
+        let (mut suspects, mut changed) = (Vec::new(), Vec::new());
+        for assumption in assumptions {
+            let own: Vec<_> = [0.5, 2.0].iter().filter_map(|&factor| self.screen(assumption, factor, runs)).collect();
+            changed.extend((!own.is_empty()).then(|| (assumption.path.clone(), assumption.stated.clone())));
+            suspects.extend(
+                own.into_iter().filter(|(loss, change)| *loss >= CLEAR_LOSS / 2.0 || change.may_lose(CLEAR_LOSS)),
+            );
+        }
+        suspects.order_by(|a, b| b.0.total_cmp(&a.0));
+        let (mut weak_points, mut is_settled) = (Vec::new(), true);
+        for (_, mut change) in suspects.into_iter().take(CONFIRMED_CHANGES) {
+            // The screening runs chose this change and these rivals, so they would exaggerate the loss.
+            let fresh = runs..(CONFIRMING + 1) * runs;
+            if !change.is_overloaded {
+                for entry in &mut change.entries {
+                    entry.runs = self.measure(&entry.trial, fresh.clone());
+                }
+            }
+            if change.defeats_all() {
+                weak_points.push(change.weak_point(None, f64::INFINITY));
+                continue;
+            }
+            let Some((choice, loss)) = self.judge(&change.entries) else { continue };
+            if loss.estimate < CLEAR_LOSS {
+                is_settled &= loss.high() < LARGE_LOSS;
+                continue;
+            }
+            let usual = self.usual_loss(change.entries[choice.fastest].team, fresh);
+            if loss.low() > 0.0 && loss.estimate >= usual.unwrap_or(0.0) + ADDED_LOSS {
+                weak_points.push(change.weak_point(Some(&choice), loss.estimate));
+            } else {
+                is_settled = false;
+            }
+        }
+        weak_points.order_by(|a, b| b.time_lost.total_cmp(&a.time_lost));
+        let tasks = self.teams[0].file.root().get("workload.tasks").map_or(&[][..], Node::items);
+        let has_task_times = tasks.iter().any(|task| task.key("time").is_some());
+        (!changed.is_empty()).then_some(Robustness::Studied {
+            assumptions: changed,
+            weak_points,
+            is_settled,
+            has_task_times,
+        })
+    }
+
+    fn trial(&self, team: usize, settings: &[(&str, &Node)]) -> Option<Trial> {
+        let mut trial = self.teams[team].with(settings)?;
+        trial.has_arrivals = self.time == ComparedTime::Response;
+        trial.limit_calls(&self.usual);
+        Some(trial)
+    }
+
+    fn measure(&self, trial: &Trial, replications: Range<u64>) -> Vec<TrialRun> {
+        let mut runs = trial.run(replications, &self.samplers);
+        if self.time == ComparedTime::PerTask {
+            let work: f64 = trial.scenario.graph.tasks().iter().map(|task| task.size).sum();
+            for run in &mut runs {
+                run.time /= work;
+            }
+        }
+        runs
+    }
+
+    /// Runs all teams under one change. Returns the loss of the advised one, and the change with its closest rivals.
+    fn screen<'a>(&self, assumption: &'a Assumption, factor: f64, runs: u64) -> Option<(f64, Change<'a>)> {
+        // Nobody needs to be told that the job fails if every attempt does.
+        let is_certain = |value: &Node| assumption.path.ends_with("_rate") && value.number() == Some(1.0);
+        let value = assumption.times(factor).filter(|value| !is_certain(value))?;
+        let entry = |team: usize| {
+            let trial = self.trial(team, &[(&assumption.path, &value)])?;
+            Some(Entry { team, runs: self.measure(&trial, 0..runs), trial })
+        };
+        let entries: Vec<Entry> = std::iter::once(entry(0)?).chain((1..self.teams.len()).filter_map(entry)).collect();
+        let judged = self.judge(&entries);
+        let is_overloaded = self.time == ComparedTime::Response
+            && judged.is_some_and(|(choice, _)| {
+                let best = &entries[choice.team];
+                best.runs[0].time > (1.0 + CLEAR_LOSS) * self.usual[best.team].time.min(self.usual[0].time)
+                    && self.teams[best.team].overload_with((&assumption.path, &value)).is_some()
+            });
+        let is_chosen = |index| index == 0 || judged.is_some_and(|(it, _)| index == it.team || index == it.fastest);
+        let time = |entry: &Entry| mean_time(&entry.runs).unwrap_or(f64::INFINITY);
+        let mut ranked: Vec<(usize, Entry)> = entries.into_iter().enumerate().collect();
+        ranked[1..].order_by(|a, b| is_chosen(b.0).cmp(&is_chosen(a.0)).then(time(&a.1).total_cmp(&time(&b.1))));
+        let entries = ranked.into_iter().take(CONFIRMED_RIVALS + 1).map(|(_, entry)| entry).collect();
+        let change = Change { assumption, factor, value, entries, is_overloaded };
+        Some((if change.defeats_all() { f64::INFINITY } else { judged.map_or(0.0, |(_, loss)| loss.estimate) }, change))
+    }
+
+    /// Applies the rule of the advice, and returns how much slower than the fastest team the first one is.
+    fn judge(&self, entries: &[Entry]) -> Option<(TeamChoice, Interval)> {
+        let teams: Vec<Candidate> = entries.iter().map(candidate).collect();
+        let choice = choose(&teams, &goal_for(self.time == ComparedTime::PerTask))?;
+        if !teams[0].is_eligible {
+            return Some((choice, Interval { estimate: f64::INFINITY, half_width: 0.0 }));
+        }
+        Some((choice, loss(&entries[0].runs, &entries[choice.fastest].runs)?))
+    }
+
+    /// Returns the loss against a rival if nothing is changed.
+    fn usual_loss(&self, rival: usize, replications: Range<u64>) -> Option<f64> {
+        let runs = |team| Some(self.measure(&self.trial(team, &[])?, replications.clone()));
+        Some(loss(&runs(0)?, &runs(rival)?)?.estimate)
+    }
+}
+
+impl Change<'_> {
+    /// Returns true if no team could be advised.
+    fn defeats_all(&self) -> bool {
+        self.is_overloaded || !self.entries.iter().any(|entry| candidate(entry).is_eligible)
+    }
+
+    /// Returns true if the runs allow the advised team to be this much slower than a rival.
+    fn may_lose(&self, by: f64) -> bool {
+        let mut losses = self.entries[1..].iter().filter_map(|rival| loss(&self.entries[0].runs, &rival.runs));
+        losses.any(|loss| loss.high() >= by)
+    }
+
+    fn weak_point(self, choice: Option<&TeamChoice>, time_lost: f64) -> WeakPoint {
+        let (advised, better) = (&self.entries[0], choice.map(|choice| &self.entries[choice.team]));
+        WeakPoint {
+            path: self.assumption.path.clone(),
+            stated: self.assumption.stated.clone(),
+            is_doubled: self.factor > 1.0,
+            team: better.map(|better| better.team),
+            time_lost,
+            time_saved: better.and_then(|better| loss(&better.runs, &advised.runs)).map_or(0.0, |loss| -loss.estimate),
+            changed: self.value,
+        }
+    }
+}
+
+/// Returns how much longer some runs take than others, over the pairs that finish.
+fn loss(own: &[TrialRun], other: &[TrialRun]) -> Option<Interval> {
+    let pairs = own.iter().zip(other).filter(|(own, other)| own.is_complete && other.is_complete);
+    let ratio = paired_ratio(pairs.map(|(own, other)| (own.time, other.time)))?;
+    ratio.estimate.is_finite().then_some(Interval { estimate: ratio.estimate - 1.0, ..ratio })
+}
+
+fn candidate(entry: &Entry) -> Candidate {
+    let complete = || entry.runs.iter().filter(|run| run.is_complete);
+    let mean = |of: fn(&TrialRun) -> f64| paired_difference(complete().map(|run| (of(run), 0.0)));
+    let [time, cost] =
+        [mean(|run| run.time), mean(|run| run.cost)].map(|it| it.map_or(f64::INFINITY, |it| it.estimate));
+    let quality = mean(|run| run.quality).unwrap_or(Interval { estimate: 0.0, half_width: 0.0 });
+    Candidate {
+        quality: quality.estimate,
+        quality_margin: quality.half_width,
+        is_eligible: complete().count() as f64 >= RELIABLE * entry.runs.len() as f64,
+        ..Candidate::new(entry.trial.scenario.team.len() as u32, time, time, cost)
+    }
+}

@@ -1,0 +1,106 @@
+//! The scenario behind the rows of a sweep, from which single points are simulated again.
+
+use std::fmt;
+use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::engine::MODEL_VERSION;
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::sweep::settings_of;
+use crate::scenario::library::no_files;
+use crate::scenario::{ScenarioFile, to_yaml};
+
+/// The longest scenario that is stored beside the rows.
+const MOST_BYTES: usize = 1 << 18;
+/// The earliest model that differs from model 7 only for workflows and for [`CHANGED_KEYS`].
+const FIRST_SIMILAR_MODEL: u32 = 5;
+/// The earliest model that differs from this one only for [`CHANGED_PROFILES`].
+const FIRST_EQUAL_MODEL: u32 = 7;
+/// The built-in profiles that changed in model 8.
+const CHANGED_PROFILES: [&str; 3] = ["claude-sonnet-4.6", "gemini-3-flash", "gpt-5.2"];
+/// Keys of the mechanisms whose results changed in model 7.
+const CHANGED_KEYS: [&str; 4] = ["person", "when_locked", "acquire", "trace"];
+
+/// The scenario of a sweep, if it is at hand. A stored sweep has none if this model would give other results, or if
+/// its scenario names other files.
+#[derive(Clone, Default)]
+#[doc(hidden)]
+pub struct SweepSource(Option<Arc<AssertUnwindSafe<ScenarioFile>>>);
+
+#[derive(Serialize, Deserialize)]
+struct StoredSource {
+    model_version: u32,
+    scenario: String,
+}
+
+impl SweepSource {
+    #[doc(hidden)]
+    pub fn new(file: &ScenarioFile) -> SweepSource {
+        SweepSource(Some(Arc::new(AssertUnwindSafe(file.clone()))))
+    }
+
+    /// Studies the point with these `labels` on these `axes`, in a sweep of so many runs.
+    #[doc(hidden)]
+    pub fn study<R>(
+        &self,
+        (axes, labels): (&[String], &[String]),
+        runs: u64,
+        study: impl Fn(Subject<'_>) -> Option<R>,
+    ) -> Option<R> {
+        self.study_teams((axes, &[labels.to_vec()]), runs, |teams| study(teams[0]))
+    }
+
+    /// Studies several points together.
+    pub(crate) fn study_teams<R>(
+        &self,
+        (axes, labels): (&[String], &[Vec<String>]),
+        runs: u64,
+        study: impl FnOnce(&[Subject<'_>]) -> Option<R>,
+    ) -> Option<R> {
+        let file: &ScenarioFile = self.0.as_deref()?;
+        let settings: Vec<_> = labels.iter().map(|labels| settings_of(file, axes, labels)).collect::<Option<_>>()?;
+        let points: Vec<Vec<_>> =
+            settings.iter().map(|own| own.iter().map(|(path, value)| (path.as_str(), value)).collect()).collect();
+        let compared = file.axes().iter().filter(|axis| axis.values.len() > 1).map(|axis| axis.path.as_str());
+        let compared: Vec<&str> = compared.collect();
+        study(&points.iter().map(|point| Subject { file, point, compared: &compared, runs }).collect::<Vec<_>>())
+    }
+}
+
+impl Serialize for SweepSource {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let text = self.0.as_ref().map(|file| to_yaml(file.root())).filter(|text| text.len() <= MOST_BYTES);
+        text.map(|scenario| StoredSource { model_version: MODEL_VERSION, scenario }).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for SweepSource {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SweepSource, D::Error> {
+        let open = |stored: StoredSource| {
+            let file = ScenarioFile::parse("sweep.yaml", stored.scenario.as_bytes(), &no_files()).ok()?;
+            let is_spared_by_model_7 = file.workflow().is_none()
+                && !CHANGED_KEYS.iter().any(|key| stored.scenario.contains(&format!("{key}:")));
+            let first = if is_spared_by_model_7 { FIRST_SIMILAR_MODEL } else { FIRST_EQUAL_MODEL };
+            let is_unchanged = (first..MODEL_VERSION).contains(&stored.model_version)
+                && !CHANGED_PROFILES.iter().any(|name| stored.scenario.contains(name));
+            (stored.model_version == MODEL_VERSION || is_unchanged).then_some(file)
+        };
+        let file = Option::<StoredSource>::deserialize(deserializer)?.and_then(open);
+        Ok(file.as_ref().map(SweepSource::new).unwrap_or_default())
+    }
+}
+
+/// Two sweeps are compared by their plans, whether or not their scenarios are at hand.
+impl PartialEq for SweepSource {
+    fn eq(&self, _: &SweepSource) -> bool {
+        true
+    }
+}
+
+impl fmt::Debug for SweepSource {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_tuple("SweepSource").field(&self.0.as_ref().map(|file| file.name())).finish()
+    }
+}

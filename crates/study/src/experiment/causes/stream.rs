@@ -1,0 +1,173 @@
+//! Whether a team keeps up with a stream of tasks, found by making the stream longer.
+//!
+//! The queue of a team that is too slow grows without end, whatever holds the team back, so its response time depends on
+//! the length of the run. That of any other team settles.
+
+use std::sync::Arc;
+
+use crate::engine::{Samplers, Time};
+use crate::experiment::causes::diagnosis::StreamWarning;
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::causes::trial::{PairedEffect, RemedyGoal, Trial, mean_time};
+use crate::experiment::causes::work;
+use crate::scenario::{Node, TEAM_SIZE};
+use crate::spec::Limits;
+
+/// The key that sets the length of a stream.
+#[doc(hidden)]
+pub const STREAM_TASKS: &str = "workload.stream.tasks";
+/// Tasks of the shortest stream that is compared: in all, and for each worker.
+const SHORTEST: (usize, usize) = (500, 20);
+/// Tasks of the longest stream that a scenario may have.
+const LONGEST: usize = 100_000;
+/// Runs of each length.
+const RUNS: u64 = 3;
+/// Tasks hardly wait if their response time is below this multiple of their own time.
+const NO_QUEUE: f64 = 1.15;
+/// A measured excess of arrivals in this range may be the slow start of a busy team, so it is measured again.
+const UNCLEAR: std::ops::Range<f64> = 0.015..0.15;
+/// The least excess that the longer streams can show.
+const CLEAR_EXCESS: f64 = 0.03;
+/// At this load by the mean times alone, a growing queue is not chance.
+const FULL_LOAD: f64 = 0.99;
+/// A stream is compared with one that is this many times as long, or with a quarter of that if it is large.
+const STEADY_FACTOR: usize = 16;
+/// Most smaller teams that are tried if no larger one keeps up.
+const SMALLER_SIZES: usize = 5;
+/// The least share of the steady response time that a short stream must hide.
+const NOTABLE_BIAS: f64 = 0.04;
+/// A stream with this many tasks for each worker has settled if its tasks hardly wait.
+const SETTLED_TASKS: usize = 40;
+
+impl Subject<'_> {
+    /// Returns the load of a team that cannot keep up with a generated stream: 1.25 if tasks arrive 25 % too fast.
+    pub(crate) fn overload(self) -> Option<f64> {
+        let team = self.with(&[]).filter(|team| team.has_arrivals && !team.is_workflow())?;
+        let (samplers, tasks) =
+            (Samplers::default(), SHORTEST.0.max(SHORTEST.1 * team.workers().len()).min(LONGEST / 16));
+        let measure = |tasks: usize| {
+            let trial = self.lengthened(&team, tasks)?;
+            Some((mean_time(&trial.run(0..RUNS, &samplers))?, trial))
+        };
+        // If tasks arrive too fast by a share x, the mean wait is x times half the duration of the stream.
+        let excess = |(before, shorter): &(f64, Trial), (after, longer): &(f64, Trial)| {
+            2.0 * (after - before) / (last_arrival(longer) - last_arrival(shorter))
+        };
+        let short = measure(tasks)
+            .filter(|(response, trial)| *response > NO_QUEUE * task_time(trial, trial.workers().start))?;
+        let long = measure(4 * tasks)?;
+        if excess(&short, &long) >= UNCLEAR.end {
+            return Some(1.0 + excess(&short, &long)).filter(|load| load.is_finite());
+        }
+        let least = least_load(&long.1);
+        if excess(&short, &long) < UNCLEAR.start && least < FULL_LOAD {
+            return None;
+        }
+        let longest = measure(16 * tasks)?;
+        let (excess, grows) = (excess(&long, &longest), longest.0 > NO_QUEUE * short.0);
+        (excess >= CLEAR_EXCESS || least >= FULL_LOAD && grows).then_some(least.max(1.0 + excess).max(1.0))
+    }
+
+    /// Checks the response time of a team whose runs take about so many `seconds` for a task.
+    pub(super) fn stream_warning(self, team: &Trial, seconds: f64) -> Option<StreamWarning> {
+        match self.overload() {
+            Some(load) => {
+                let agents = team.scenario.team.len() as u32;
+                Some(StreamWarning::Overloaded { agents, load, enough: self.enough_agents(load)? })
+            }
+            None if team.has_arrivals && !team.is_workflow() => self.start_bias(team, seconds),
+            None => None,
+        }
+    }
+
+    /// Returns the team with a stream of so many tasks, each as hard as before.
+    fn lengthened(self, team: &Trial, tasks: usize) -> Option<Trial> {
+        let mut trial = self.with(&[(STREAM_TASKS, &Node::from(tasks as u32))])?;
+        let share = team.scenario.graph.len() as f64 / trial.scenario.graph.len() as f64;
+        // A longer board would take longer to read.
+        trial.edit_profiles(|it| {
+            it.tokens.board_per_task = (f64::from(it.tokens.board_per_task) * share).round() as u32;
+        });
+        trial.scenario.limits = Limits { calls: 100 * tasks as u64, ..Limits::generous(tasks) };
+        Some(trial)
+    }
+
+    /// Returns a size that keeps up where this team has such a `load`, or else the largest that was tried.
+    pub(crate) fn enough_agents(self, load: f64) -> Option<Result<u32, u32>> {
+        let team = self.with(&[])?;
+        let (agents, workers) = (team.scenario.team.len() as u32, team.workers().len() as f64);
+        let guess = (workers * load * (1.0 - CLEAR_EXCESS)).ceil() as u32 + u32::from(team.has_lead());
+        let (first, step) = (guess.max(agents + 1), guess.div_ceil(16));
+        // The load at a size is 0 if the team keeps up, and unknown if it cannot run.
+        let load_at = |size: u32| {
+            let setting = (TEAM_SIZE, &Node::from(size));
+            let finishes = self.with(&[setting])?.run(0..1, &Samplers::default())[0].is_complete;
+            finishes.then(|| self.overload_with(setting).unwrap_or(0.0))
+        };
+        let mut tried = agents;
+        for size in [first, first + step, first + 2 * step, 2 * first + 2 * step, 4 * first + 2 * step] {
+            let Some(own) = load_at(size) else { break };
+            if own < 1.0 {
+                return Some(Ok(size));
+            }
+            tried = size;
+            if own >= load && 2 * size >= 3 * agents {
+                break;
+            }
+        }
+        // A smaller team may keep up, as it wastes less of what the agents share.
+        let fewest = (workers * least_load(&team)).min(workers) as u32 + 1;
+        let smaller = std::iter::successors(Some(fewest), |size| Some(size + size.div_ceil(4)));
+        let mut smaller = smaller.take_while(|&size| size < agents).take(SMALLER_SIZES);
+        Some(smaller.find(|&size| load_at(size).is_some_and(|own| own < 1.0)).ok_or(tried))
+    }
+
+    /// Returns the [overload](Self::overload) of the team with one setting changed.
+    pub(super) fn overload_with(self, setting: (&str, &Node)) -> Option<f64> {
+        let others = self.point.iter().filter(|(path, _)| *path != setting.0).copied();
+        let point: Vec<_> = others.chain([setting]).collect();
+        Subject { file: self.file, point: &point, compared: self.compared, runs: self.runs }.overload()
+    }
+
+    /// Compares a long stream with the same tasks in pieces of the stated length, each of which starts with an idle team.
+    fn start_bias(self, team: &Trial, seconds: f64) -> Option<StreamWarning> {
+        let (tasks, samplers) = (team.scenario.graph.len(), Samplers::default());
+        let runs_of = |longer: usize| (self.spare_runs(2 * longer as u64) / 4).min(4 * RUNS);
+        let lengths = [STEADY_FACTOR * tasks, STEADY_FACTOR / 4 * tasks].map(|longer| longer.max(SHORTEST.0));
+        let longer = lengths.into_iter().find(|&longer| runs_of(longer) >= RUNS)?;
+        let least_wait = if tasks >= SETTLED_TASKS * team.workers().len() { NOTABLE_BIAS } else { 0.0 };
+        let has_queue = seconds > (1.0 + least_wait) * task_time(team, team.workers().start);
+        let long = has_queue.then(|| self.lengthened(team, longer))??;
+        let steady = long.run(0..runs_of(longer), &samplers);
+        let mut pieces = long;
+        work::pause_arrivals(&mut pieces, tasks, Time::from_secs(20.0 * mean_time(&steady)?));
+        let effect = PairedEffect::between(&steady, &pieces.run(0..runs_of(longer), &samplers));
+        let bias = effect.time.estimate / (1.0 - effect.time.estimate);
+        effect.improves(RemedyGoal::Time, NOTABLE_BIAS).then_some(StreamWarning::TooShort { tasks, longer, bias })
+    }
+}
+
+fn last_arrival(trial: &Trial) -> f64 {
+    trial.scenario.graph.tasks().iter().map(|task| task.release.as_secs()).fold(0.0, f64::max)
+}
+
+/// Returns the mean time that an agent needs for a task if nothing goes wrong.
+fn task_time(trial: &Trial, agent: usize) -> f64 {
+    trial.task_seconds(agent).iter().sum::<f64>() / trial.scenario.graph.len() as f64
+}
+
+/// Returns the load if the workers lost no time at all.
+fn least_load(trial: &Trial) -> f64 {
+    const DRAWS: u32 = 32;
+    let (team, mut drawn, mut duration) = (&trial.scenario.team, trial.clone(), 0.0);
+    for replication in 0..DRAWS {
+        if let Some(source) = &trial.scenario.graphs {
+            source.redraw(trial.scenario.seed, replication.into(), &mut drawn.scenario.graph);
+        }
+        duration += last_arrival(&drawn) / f64::from(DRAWS);
+    }
+    let workers: Vec<usize> = trial.workers().collect();
+    let alike = workers.chunk_by(|&a, &b| Arc::ptr_eq(&team[a].profile, &team[b].profile));
+    let rate: f64 = alike.map(|agents| agents.len() as f64 / task_time(trial, agents[0])).sum();
+    trial.scenario.graph.len() as f64 / duration / rate
+}

@@ -1,0 +1,61 @@
+//! The team that is studied, and the runs that a study of it can afford.
+
+use crate::experiment::causes::trial::Trial;
+use crate::scenario::{Node, ScenarioFile};
+
+/// Runs of each variant that rank the causes and choose a remedy.
+const SCREENING_RUNS: u64 = 8;
+/// A tiny job gets up to four times the runs, until they have this many events.
+const FEWEST_EVENTS: u64 = 256;
+/// Events that a study may simulate even for a command that runs the team once: about a tenth of a second.
+const FREE_EVENTS: u64 = 600_000;
+
+/// The team to diagnose.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Subject<'a> {
+    pub(crate) file: &'a ScenarioFile,
+    pub point: &'a [(&'a str, &'a Node)],
+    /// Settings that the command has already compared, so that no remedy may change them.
+    pub(crate) compared: &'a [&'a str],
+    /// The runs that the command has simulated. The study of a large team may add a small share.
+    pub(crate) runs: u64,
+}
+
+impl<'a> Subject<'a> {
+    /// A team that has been run once, and has been compared with no other.
+    #[doc(hidden)]
+    pub fn of(file: &'a ScenarioFile, point: &'a [(&'a str, &'a Node)]) -> Subject<'a> {
+        Subject { file, point, compared: &[], runs: 1 }
+    }
+
+    /// Returns the team with further settings; none if the scenario refuses them.
+    pub(super) fn with(&self, settings: &[(&str, &Node)]) -> Option<Trial> {
+        let kept = self.point.iter().filter(|(path, _)| settings.iter().all(|(other, _)| other != path));
+        self.file.at(&kept.chain(settings).copied().collect::<Vec<_>>()).ok().map(Trial::new)
+    }
+
+    /// Returns the runs that the scenario asks for.
+    pub(super) fn stated_runs(&self) -> Option<u64> {
+        u64::try_from(self.file.root().get("diagnosis.runs")?.whole()?).ok()
+    }
+
+    /// Returns the runs of each variant that the budget allows, given the events of one run. Only the two that an
+    /// interval needs may use all of it.
+    pub(super) fn affordable_runs(&self, events: u64, variants: u64) -> Option<u64> {
+        let wanted = (FEWEST_EVENTS / events.max(1)).clamp(SCREENING_RUNS, 4 * SCREENING_RUNS);
+        let allowed = (FREE_EVENTS / events.max(1)).max(self.runs / 32) / variants;
+        self.stated_runs().or((allowed >= 2).then(|| (allowed / 2).clamp(2, wanted)))
+    }
+
+    /// Returns the runs that a study of several teams may add to a sweep, given the events of one run.
+    pub(super) fn spare_runs(&self, events: u64) -> u64 {
+        (FREE_EVENTS / events.max(1)).max(self.runs / 16)
+    }
+
+    /// Returns false if the diagnosis is off, or if so many runs are too much even before any of them is measured.
+    pub(super) fn can_afford(&self, team: &Trial, runs: u64) -> bool {
+        let fewest_events = (team.scenario.graph.len() + team.scenario.team.len()) as u64;
+        self.stated_runs().map_or(self.spare_runs(fewest_events) >= runs, |stated| stated > 0)
+    }
+}

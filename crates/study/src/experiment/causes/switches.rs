@@ -1,0 +1,448 @@
+//! The causes, and how each is switched off.
+//!
+//! "Off" means free, with the policy kept: a review still finds errors, but takes no time. Deleting the setting would
+//! measure something else. Where that is impossible, another policy is run, and the report names it.
+//!
+//! A cause is active if its switch changes anything.
+
+use std::sync::Arc;
+
+use crate::architecture::{Architecture, LeadDynamic, Pick, ProtocolSpec, SelfClaim};
+use crate::engine::{Dist, OrderBy, Stream, Time};
+use crate::experiment::causes::trial::Trial;
+use crate::experiment::causes::work;
+use crate::spec::Pacing;
+use crate::team::provider::TokenCounting;
+use crate::team::tool_loop::{Setup, Teamwork};
+use crate::team::{
+    Action, Agreement, ApiErrors, AssignmentRule, Batching, Claims, Consistency, Knowledge, Latency, MERGE_QUEUE,
+    Profile, ReadingSpeed, Renewal, Reports, Resource, RunBy, Variation, Verifier, View, VoteRule,
+};
+
+/// A kind of cause.
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct CauseKind {
+    /// Its name in JSON.
+    pub key: &'static str,
+    /// Its name in a sentence.
+    pub name: &'static str,
+    /// The experiment, as in "the job takes less time ...".
+    pub off: &'static str,
+    switch: fn(&mut Trial),
+}
+
+const fn kind(key: &'static str, name: &'static str, off: &'static str, switch: fn(&mut Trial)) -> CauseKind {
+    CauseKind { key, name, off, switch }
+}
+
+/// All causes but the shared resources. Of two equal causes, the earlier is named first.
+static KINDS: &[CauseKind] = &[
+    kind("locks", "locks", "without waiting for them", locks),
+    kind("conflicts", "conflicts", "without them", conflicts),
+    kind("escalation", "escalated tasks", "if escalating took no extra time", escalation),
+    kind("errors", "errors", "without them", errors),
+    kind("crashes", "crashes", "without them", |trial| {
+        trial.edit_profiles(|profile| profile.fallibility.crash_rate = 0.0);
+        trial.rules.failure.crashes.clear();
+    }),
+    kind("stalls", "stalls", "without them", |trial| trial.edit_profiles(|it| it.fallibility.stall_rate = 0.0)),
+    kind("forgotten_claims", "forgotten claims", "without them", |trial| {
+        trial.edit_profiles(|profile| profile.fallibility.orphan_rate = 0.0);
+    }),
+    kind("wasted_calls", "calls without effect", "without them", |trial| {
+        trial.edit_profiles(|it| (it.fallibility.no_progress, it.fallibility.duplicate_spawn) = (0.0, 0.0));
+        trial.edit_profiles(|profile| profile.batching.ahead = 0.0);
+    }),
+    kind("provider_errors", "provider errors", "without them", |it| it.rules.provider.errors = ApiErrors::default()),
+    kind("rate_limit", "the rate limit", "without it", |trial| remove_limits(trial, false)),
+    kind("quota", "the quota", "without it", |trial| {
+        remove_limits(trial, true);
+        trial.rules.provider.quotas.clear();
+    }),
+    kind("model_server", "the shared model server", "if calls did not slow each other down", |trial| {
+        trial.rules.servers.clear();
+    }),
+    kind("cache_expiry", "the expiring prompt cache", "if the cache never expired", |trial| {
+        trial.edit_profiles(|it| it.tokens.cache_lifetime = it.tokens.cache_lifetime.and(Some(Time::LONGEST)));
+        trial.edit_loops(|agent| agent.cache_lifetime = Time::LONGEST.as_secs());
+    }),
+    kind("context_growth", "growing contexts", "if they did not grow", |trial| {
+        trial.edit_profiles(|it| it.tokens.history_limit = it.tokens.history_limit.min(it.tokens.briefing));
+        trial.edit_loops(|agent| agent.growth = 0.0);
+    }),
+    kind("reading", "reading briefings and files", "without it", |trial| {
+        trial.edit_profiles(|Profile { tokens, .. }| {
+            (tokens.briefing, tokens.per_artifact, tokens.reads_dependencies) = (0, 0, false);
+        });
+    }),
+    kind("verification", "verification", "if verification took no time", |trial| {
+        if let Some(verification) = &mut trial.rules.quality.verification {
+            // One reviewer finds as much as any other, and the author need not wait for itself.
+            let is_panel = matches!(verification.by, Verifier::Panel(_));
+            (verification.cost, verification.by) = (0.0, if is_panel { verification.by } else { Verifier::Author });
+        }
+    }),
+    kind("voting", "voting", "with one answer per task", |trial| {
+        trial.rules.agreement = Agreement { of: 1, vote: VoteRule::Majority, ..trial.rules.agreement };
+    }),
+    kind("consensus", "reaching consensus", "if agents claimed tasks without it", |trial| {
+        if trial.scenario.architecture_name == "consensus" {
+            claim_freely(trial);
+        }
+    }),
+    kind("partition", "the network partition", "without it", |trial| trial.rules.network.disruptions.clear()),
+    kind("message_loss", "lost and repeated messages", "without them", |trial| {
+        let network = &mut trial.rules.network;
+        (network.loss, network.duplicate) = (0.0, 0.0);
+        trial.edit_profiles(|profile| profile.fallibility.omission = 0.0);
+    }),
+    kind("liars", "lying agents", "without them", |it| it.edit_profiles(|it| it.fallibility.equivocation = 0.0)),
+    kind("lead", "the lead", "if the lead's calls took no time", lead),
+    kind("messages", "messages", "if they took no time", messages),
+    kind("stale_board", "stale copies of the board", "with a current board", |trial| {
+        trial.rules.knowledge = Knowledge::Shared;
+    }),
+    kind("late_claims", "agents that pick the same task", "if claims were granted at once", late_claims),
+    kind("assignment", "the fixed assignment of tasks", "if free agents claimed tasks", |trial| {
+        let protocol = trial.scenario.architecture.spec();
+        if protocol.keeps_owners && !protocol.has_lead && protocol.handlers.is_none() && trial.workers().len() > 1 {
+            claim_freely(trial);
+        }
+    }),
+    kind("rounds", "waiting for the slowest agent of a round", "without rounds", rounds),
+    kind("batching", "several tasks per call", "with one task per call", |trial| {
+        trial.edit_profiles(|it| it.batching = Batching { ahead: it.batching.ahead, ..Batching::default() });
+    }),
+    kind("dispatch", "starting agents", "if they started at once", |trial| {
+        if trial.workers().len() > 1 {
+            edit_teamwork(trial, |teamwork| (teamwork.dispatch, teamwork.join) = (0.0, 0.0));
+            trial.edit_loops(|agent| agent.orientation = 0.0);
+        }
+    }),
+    kind("checkpoints", "checkpoints", "if they took no time", |it| it.rules.failure.checkpoint.cost = Time::ZERO),
+    kind("circuit_breaker", "the circuit breaker", "without its pauses", |trial| trial.rules.failure.breaker = None),
+    kind("hedging", "second attempts", "without hedging", |trial| trial.rules.failure.hedge = None),
+    kind("false_suspicions", "false suspicions", "if working agents were never suspected", |trial| {
+        if let Some(detector) = &mut trial.rules.failure.detector {
+            let heartbeat = detector.heartbeat.min(Time::from_secs(detector.timeout.as_secs() / 3.0));
+            (detector.run_by, detector.heartbeat) = (RunBy::Harness, heartbeat);
+            // A slow network delays heartbeats too.
+            detector.timeout += Time::from_secs(3.0 * trial.rules.network.delay.mean());
+        }
+    }),
+    kind("slow_member", "slow team members", "at the speed of the faster ones", slow_members),
+    kind("skills", "specialised agents", "if every agent had every skill", |trial| {
+        trial.scenario.team.iter_mut().for_each(|agent| agent.skills.clear());
+    }),
+    kind("variance", "unpredictable task times", "if every task took its mean time", variance),
+    kind("uneven_tasks", "uneven task sizes", "with tasks of equal size", work::even_out),
+    kind("dependencies", "dependencies between tasks", "without them", work::remove_dependencies),
+    kind("arrivals", "tasks that arrive late", "if all were there at the start", work::remove_arrivals),
+    kind("too_few_tasks", "too few tasks", "with a task for every agent", work::divide_among_agents),
+];
+
+/// The kinds of shared resources. Each resource is switched off by itself.
+static RESOURCES: [CauseKind; 5] = [
+    kind("concurrency_cap", "the limit on concurrent calls", "without it", |_| ()),
+    kind("merge_queue", "the merge queue", "if merges took no time", |_| ()),
+    kind("review", "review", "if reviews took no time", |_| ()),
+    kind("tests", "tests", "if they took no time", |_| ()),
+    kind("resource", "the resource", "if using it took no time", |_| ()),
+];
+
+/// Something that may hold a team back.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Cause {
+    pub kind: &'static CauseKind,
+    /// The name of the shared resource, if it is one.
+    pub resource: Option<String>,
+}
+
+impl PartialEq for Cause {
+    fn eq(&self, other: &Cause) -> bool {
+        (self.kind.key, &self.resource) == (other.kind.key, &other.resource)
+    }
+}
+
+impl Cause {
+    /// Agents that idle even in a schedule without overheads, although tasks do not wait for each other. It has no switch.
+    pub(super) fn whole_tasks() -> Cause {
+        static KIND: CauseKind = kind("whole_tasks", "uneven division of tasks", "", |_| ());
+        Cause { kind: &KIND, resource: None }
+    }
+
+    /// The middle level of a hierarchy, which the laws count as workers. It has no switch.
+    pub(super) fn group_leads() -> Cause {
+        static KIND: CauseKind = kind("group_leads", "group leads that do no tasks", "", |_| ());
+        Cause { kind: &KIND, resource: None }
+    }
+
+    /// The part of the gap to a law that neither a switch nor the task graph accounts for.
+    pub(super) fn unexplained() -> Cause {
+        static KIND: CauseKind = kind("unexplained", "unidentified causes", "", |_| ());
+        Cause { kind: &KIND, resource: None }
+    }
+
+    /// The queue of a stream. Every overhead lengthens it, so it is named only if none of them is.
+    pub(super) fn queueing() -> Cause {
+        static KIND: CauseKind =
+            kind("queueing", "waiting for a free agent", "if none had to wait", work::separate_arrivals);
+        Cause { kind: &KIND, resource: None }
+    }
+
+    /// Returns the causes that are active in a team.
+    pub(super) fn active(team: &Trial) -> Vec<Cause> {
+        let resources = team.scenario.resources.iter().map(Cause::of_resource);
+        let all = resources.chain(KINDS.iter().map(|kind| Cause { kind, resource: None }));
+        let mut trial = team.clone();
+        let is_active = |cause: &Cause| {
+            cause.switch_off(&mut trial);
+            let differs = trial.differs_from(team);
+            if differs {
+                trial = team.clone();
+            }
+            differs
+        };
+        // The steps of a workflow are fixed by its code, and are studied by role.
+        let applies = |it: &Cause| !team.is_workflow() || !(it.is_about_tasks() || it.kind.key == "variance");
+        all.filter(applies).filter(is_active).collect()
+    }
+
+    /// Returns true if the cause is the way in which the job is divided into tasks.
+    #[doc(hidden)]
+    pub fn is_about_tasks(&self) -> bool {
+        ["dependencies", "too_few_tasks", "uneven_tasks", "arrivals"].contains(&self.kind.key)
+    }
+
+    /// Returns true for a capacity that the agents compete for.
+    #[doc(hidden)]
+    pub fn is_shared_limit(&self) -> bool {
+        self.resource.is_some() || ["rate_limit", "quota", "model_server"].contains(&self.kind.key)
+    }
+
+    /// Returns true for what every agent pays, even alone, and what is usually the largest part of its bill.
+    #[doc(hidden)]
+    pub fn is_inherent(&self) -> bool {
+        ["context_growth", "reading"].contains(&self.kind.key)
+    }
+
+    fn of_resource(resource: &Resource) -> Cause {
+        let ([cap, merges, review, tests, other], name) = (&RESOURCES, resource.name.to_lowercase());
+        let has_word = |words: &[&str]| name.split(|c: char| !c.is_alphabetic()).any(|word| words.contains(&word));
+        let kind = match name.as_str() {
+            _ if resource.service.is_none() => cap,
+            MERGE_QUEUE | "merging" => merges,
+            _ if has_word(&["review", "reviews", "reviewer", "reviewers"]) => review,
+            _ if has_word(&["test", "tests", "testing", "pytest", "ci"]) => tests,
+            _ => other,
+        };
+        Cause { kind, resource: Some(resource.name.clone()) }
+    }
+
+    pub(super) fn switch_off(&self, trial: &mut Trial) {
+        (self.kind.switch)(trial);
+        for resource in trial.scenario.resources.iter_mut().filter(|it| Some(&it.name) == self.resource.as_ref()) {
+            match &mut resource.service {
+                Some(service) => *service = Dist::Constant(0.0),
+                None => resource.capacity = u32::MAX,
+            }
+        }
+    }
+}
+
+/// Returns a copy of a team without some causes.
+pub(super) fn without<'a>(team: &Trial, causes: impl IntoIterator<Item = &'a Cause>) -> Trial {
+    let mut trial = team.clone();
+    causes.into_iter().for_each(|cause| cause.switch_off(&mut trial));
+    trial
+}
+
+fn edit_teamwork(trial: &mut Trial, edit: impl FnOnce(&mut Teamwork)) {
+    trial.edit_loop_settings(|settings| edit(&mut settings.teamwork));
+}
+
+/// Returns true for coding agents that message each other whether or not their tasks overlap.
+fn chatters(trial: &Trial) -> bool {
+    let setup = trial.rules.agent_model.tool_loops().and_then(|settings| settings.setup);
+    setup.map_or(trial.has_lead(), |setup| matches!(setup, Setup::Peers | Setup::Teammates))
+}
+
+/// Makes concurrent edits of coding agents independent of each other.
+fn separate_edits(trial: &mut Trial) {
+    let chatters = chatters(trial);
+    edit_teamwork(trial, |it| {
+        (it.file_conflict, it.coupled_conflict, it.unknown_conflict, it.integrate) = (0.0, 0.0, 0.0, 0.0);
+        // Only the talk that does not depend on the overlap remains.
+        (it.talk, it.chatter) = (if chatters { it.talk * it.chatter } else { 0.0 }, 1.0);
+    });
+}
+
+fn locks(trial: &mut Trial) {
+    if let Consistency::Lock(_) | Consistency::Lease { .. } = trial.scenario.consistency {
+        trial.scenario.consistency = Consistency::Crdt;
+        separate_edits(trial);
+    }
+}
+
+fn conflicts(trial: &mut Trial) {
+    if trial.workers().len() < 2 {
+        return;
+    }
+    trial.edit_profiles(|profile| profile.fallibility.conflict_probability = 0.0);
+    separate_edits(trial);
+    let graph = &trial.scenario.graph;
+    let uses: usize = graph.tasks().iter().map(|task| task.writes.len() + task.reads.len()).sum();
+    match &mut trial.scenario.consistency {
+        _ if uses <= graph.artifacts().len() => {}
+        Consistency::Worktree { conflict, .. } => *conflict = 0.0,
+        Consistency::Lock(_) | Consistency::Lease { .. } => {}
+        policy => *policy = Consistency::Crdt,
+    }
+}
+
+fn errors(trial: &mut Trial) {
+    trial.edit_profiles(|it| (it.fallibility.error_rate, it.fallibility.premature_completion) = (0.0, 0.0));
+    trial.rules.agreement.difficulty = None;
+}
+
+fn escalation(trial: &mut Trial) {
+    let (usual, worker) = (Arc::clone(&trial.scenario.team[trial.workers().start].profile), trial.workers().start);
+    let usual_loop = trial.rules.agent_model.tool_loops().map(|settings| Arc::new(settings.agent(worker).clone()));
+    let rules = &mut trial.rules.hard_tasks;
+    rules.person = rules.person.as_ref().map(|_| Dist::Constant(0.0));
+    rules.stronger_loop = rules.stronger_loop.as_ref().and(usual_loop);
+    if let Some(stronger) = &mut rules.stronger {
+        let (name, fallibility) = (stronger.name.clone(), stronger.fallibility.clone());
+        *stronger = Arc::new(Profile { name, fallibility, ..Profile::clone(&usual) });
+    }
+}
+
+/// Removes the limits that are windows, or those that are not.
+fn remove_limits(trial: &mut Trial, windows: bool) {
+    let provider = &mut trial.rules.provider;
+    let (limits, counting) = (std::mem::take(&mut provider.limits), &provider.counting);
+    let mut renumbered = TokenCounting::default();
+    for (index, limit) in limits.into_iter().enumerate() {
+        if limit.allows.iter().any(|it| matches!(it.renewal, Renewal::Window { .. })) != windows {
+            (0..limit.allows.len()).for_each(|it| renumbered.set(provider.limits.len(), it, counting.get(index, it)));
+            provider.limits.push(limit);
+        }
+    }
+    provider.counting = renumbered;
+}
+
+fn talk_instantly(profile: &mut Profile) {
+    if let Latency::PerTask { idle, .. } = &mut profile.latency {
+        *idle = Dist::Constant(0.0);
+    }
+}
+
+fn lead(trial: &mut Trial) {
+    if !trial.has_lead() {
+        return;
+    }
+    trial.edit_profiles_of(0..1, |lead| {
+        talk_instantly(lead);
+        lead.reading = ReadingSpeed::default();
+        if let Latency::Tokens { ttft, tokens_per_second } = &mut lead.latency {
+            (*ttft, *tokens_per_second) = (0.0, f64::INFINITY);
+        }
+    });
+    edit_teamwork(trial, |it| (it.plan, it.spawn, it.spawn_next, it.synthesis) = (0.0, 0.0, 0.0, 0.0));
+}
+
+fn messages(trial: &mut Trial) {
+    trial.rules.network.delay = Dist::Constant(0.0);
+    if chatters(trial) {
+        edit_teamwork(trial, |it| (it.report, it.talk, it.chatter) = (0.0, it.talk * (1.0 - it.chatter), 0.0));
+    }
+    if trial.scenario.architecture.spec().sends_messages() && trial.scenario.team.len() > 1 {
+        trial.edit_profiles(|profile| profile.tokens.per_message = 0);
+        trial.edit_profiles_of(trial.workers(), talk_instantly);
+    }
+}
+
+fn claim_freely(trial: &mut Trial) {
+    let protocol = SelfClaim { pick: Pick::First, claims: Claims::AtDecision, reports: Reports::Nobody };
+    trial.scenario.architecture = Arc::new(protocol);
+    if trial.rules.knowledge == Knowledge::MessagesOnly {
+        trial.rules.knowledge = Knowledge::Shared;
+    }
+}
+
+/// A protocol without message handlers whose claims are granted at the decision.
+struct EarlyClaims(Arc<dyn Architecture>);
+
+impl Architecture for EarlyClaims {
+    fn decide(&self, view: &View<'_>, rng: &mut Stream) -> Action {
+        self.0.decide(view, rng)
+    }
+
+    fn spec(&self) -> ProtocolSpec {
+        ProtocolSpec { claims: Claims::AtDecision, ..self.0.spec() }
+    }
+}
+
+fn late_claims(trial: &mut Trial) {
+    let protocol = trial.scenario.architecture.spec();
+    let is_claimed = !protocol.has_lead && protocol.assigned.is_none() && !protocol.keeps_owners;
+    if is_claimed && protocol.claims == Claims::AtCommit && protocol.handlers.is_none() && trial.workers().len() > 1 {
+        trial.scenario.architecture = Arc::new(EarlyClaims(Arc::clone(&trial.scenario.architecture)));
+    }
+}
+
+fn rounds(trial: &mut Trial) {
+    trial.scenario.pacing = Pacing::Async;
+    if trial.rules.knowledge == Knowledge::Round {
+        trial.rules.knowledge = Knowledge::Shared;
+    }
+    // A lead of subagents waits for all of them before it starts more.
+    if trial.has_lead() && trial.rules.agent_model.tool_loops().is_some_and(|it| it.setup == Some(Setup::Subagents)) {
+        trial.scenario.architecture = Arc::new(LeadDynamic { deal: AssignmentRule::ToFree });
+    }
+}
+
+/// Speeds up the workers that are slower than the baseline, or without one, than the first or the median worker.
+fn slow_members(trial: &mut Trial) {
+    let (graph, team) = (&trial.scenario.graph, trial.scenario.team.clone());
+    let seconds = |agent: usize| team[agent].profile.expected_seconds(&graph.tasks()[0], graph.reference_size());
+    let mut workers: Vec<usize> = trial.workers().collect();
+    workers.order_by(|&a, &b| seconds(a).total_cmp(&seconds(b)));
+    let (first, median) = (trial.workers().start, workers[(workers.len() - 1) / 2]);
+    let usual = trial.baseline_member.unwrap_or(if seconds(first) < seconds(median) { first } else { median });
+    workers.retain(|&agent| seconds(agent) > 1.05 * seconds(usual));
+    let Profile { latency, tool, reading, .. } = &*team[usual].profile;
+    for agent in workers {
+        trial.edit_profiles_of(agent..agent + 1, |it| {
+            (it.latency, it.tool, it.reading) = (latency.clone(), tool.clone(), *reading);
+        });
+        trial.edit_loop_settings(|settings| {
+            let last = Arc::clone(&settings.agents[settings.agents.len() - 1]);
+            settings.agents.resize(team.len(), last);
+            settings.agents[agent] = Arc::clone(&settings.agents[usual]);
+        });
+    }
+}
+
+/// Removes the differences between tasks. A factor that all tasks of a run share makes nobody wait, so it stays.
+fn variance(trial: &mut Trial) {
+    if trial.workers().len() < 2 && !trial.has_arrivals || trial.scenario.graph.len() < 2 {
+        return;
+    }
+    let steady = |dist: &mut Dist| *dist = Dist::Constant(dist.mean());
+    trial.edit_profiles(|profile| {
+        profile.variation = Variation { run: profile.variation.run, ..Variation::default() };
+        profile.tool.iter_mut().for_each(steady);
+        if let Latency::PerTask { task, .. } = &mut profile.latency {
+            steady(task);
+        }
+    });
+    trial.edit_loops(|agent| {
+        agent.pace_spread = 0.0;
+        steady(&mut agent.calls);
+    });
+    trial.edit_loop_settings(|settings| Arc::make_mut(&mut settings.efforts).task_spread = 0.0);
+    work::fix_sizes(trial);
+}

@@ -1,0 +1,271 @@
+//! A team whose settings can be edited, and the comparison of its runs with those of another.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use crate::engine::{Samplers, Time};
+use crate::record::{AddedFigure, Ending, IncidentKind, Metrics, Stats};
+use crate::scaling::Interval;
+use crate::scaling::stats::{paired_difference, paired_ratio};
+use crate::simulation::{Scenario, Simulator};
+use crate::spec::{AgentModel, GraphSource, Rules, Spec};
+use crate::team::tool_loop::{LoopSettings, ToolLoop};
+use crate::team::{Agent, Profile};
+use crate::workload::TaskGraph;
+
+/// A scenario with its rules in editable form.
+#[derive(Clone)]
+pub(super) struct Trial {
+    pub(super) scenario: Scenario,
+    pub(super) rules: Rules,
+    /// Tasks or requests arrive during the run, so its time is their response time.
+    pub(super) has_arrivals: bool,
+    /// The member that is the baseline of a speedup, and against which others therefore count as slow.
+    pub(super) baseline_member: Option<usize>,
+}
+
+/// The outcome of one run.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TrialRun {
+    pub(super) is_complete: bool,
+    pub(super) time: f64,
+    makespan: f64,
+    /// Dollars, or tokens if they have no price.
+    pub(super) cost: f64,
+    pub(super) quality: f64,
+    /// Roughly the number of events, which is what the run costs to simulate.
+    pub(super) events: u64,
+    /// Calls that a rate limit refused. They are not among the `events`, but also take time to simulate.
+    pub(super) refusals: u64,
+}
+
+impl Trial {
+    pub(super) fn new(scenario: Scenario) -> Trial {
+        let rules = Arc::unwrap_or_clone(Spec::of(&scenario).rules);
+        let tasks = scenario.graph.tasks();
+        let is_stream = 2 * tasks.iter().filter(|task| task.release > Time::ZERO).count() > tasks.len();
+        let has_arrivals = if scenario.graph.script().is_some() { rules.requests.is_some() } else { is_stream };
+        Trial { scenario, rules, has_arrivals, baseline_member: None }
+    }
+
+    /// Returns true if an edit has changed anything since this was a copy of `original`.
+    pub(super) fn differs_from(&self, original: &Trial) -> bool {
+        let (a, b) = (&self.scenario, &original.scenario);
+        !Arc::ptr_eq(&a.graph, &b.graph)
+            || !Arc::ptr_eq(&a.architecture, &b.architecture)
+            || a.team.iter().zip(&b.team).any(|(a, b)| !Arc::ptr_eq(&a.profile, &b.profile) || a.skills != b.skills)
+            || (a.pacing, a.consistency, &a.resources) != (b.pacing, b.consistency, &b.resources)
+            || self.rules != original.rules
+    }
+
+    pub(super) fn is_workflow(&self) -> bool {
+        self.scenario.graph.script().is_some()
+    }
+
+    pub(super) fn has_prices(&self) -> bool {
+        let steps = self.scenario.graph.script().map_or(&[][..], |script| &script.steps);
+        self.scenario.has_prices() || steps.iter().flat_map(|step| step.prices).any(|price| price > 0.0)
+    }
+
+    pub(super) fn has_lead(&self) -> bool {
+        self.scenario.architecture.spec().has_lead && self.scenario.team.len() > 1
+    }
+
+    /// Returns the indices of the agents that take tasks.
+    pub(super) fn workers(&self) -> Range<usize> {
+        let agents = if self.scenario.architecture.spec().alone { 1 } else { self.scenario.team.len() };
+        usize::from(self.has_lead())..agents
+    }
+
+    /// Returns the expected seconds of each task for an agent.
+    pub(super) fn task_seconds(&self, agent: usize) -> Vec<f64> {
+        let graph = &self.scenario.graph;
+        let seconds = |task| match self.rules.agent_model.tool_loops() {
+            Some(loops) => loops.effort(task, graph, loops.agent(agent)).mean_seconds(loops.agent(agent)),
+            None => self.scenario.team[agent].profile.expected_seconds(task, graph.reference_size()),
+        };
+        graph.tasks().iter().map(seconds).collect()
+    }
+
+    /// Edits all profiles, including that of escalated tasks.
+    pub(super) fn edit_profiles(&mut self, edit: impl Fn(&mut Profile)) {
+        edit_shared(self.scenario.team.iter_mut().map(profile_of).chain(&mut self.rules.hard_tasks.stronger), edit);
+    }
+
+    pub(super) fn edit_profiles_of(&mut self, agents: Range<usize>, edit: impl Fn(&mut Profile)) {
+        edit_shared(self.scenario.team[agents].iter_mut().map(profile_of), edit);
+    }
+
+    /// Edits the settings of coding agents, if the team has them.
+    pub(super) fn edit_loop_settings(&mut self, edit: impl FnOnce(&mut LoopSettings)) {
+        if let AgentModel::ToolLoop(settings) = &mut self.rules.agent_model {
+            edit(Arc::make_mut(settings));
+        }
+    }
+
+    pub(super) fn edit_loops(&mut self, edit: impl Fn(&mut ToolLoop)) {
+        self.edit_loop_settings(|settings| edit_shared(settings.agents.iter_mut(), &edit));
+        edit_shared(self.rules.hard_tasks.stronger_loop.iter_mut(), &edit);
+    }
+
+    /// Edits the work of every replication.
+    pub(super) fn edit_work(&mut self, edit: impl Fn(&TaskGraph) -> TaskGraph + Send + Sync + 'static) {
+        let scenario = &mut self.scenario;
+        scenario.graph = Arc::new(edit(&scenario.graph));
+        scenario.graphs = scenario.graphs.take().map(|source| Arc::new(EditedWork { source, edit }) as _);
+    }
+
+    /// Free calls can make a variant spin. Cuts off runs that are far longer than the `usual` ones.
+    pub(super) fn limit_calls(&mut self, usual: &[TrialRun]) {
+        if self.rules.agent_model.tool_loops().is_none() {
+            // A run that did not finish may have been spinning too.
+            let longest =
+                |is_complete| usual.iter().filter(|run| run.is_complete == is_complete).map(|run| run.events).max();
+            let most = longest(true).or_else(|| longest(false)).unwrap_or(0);
+            let limit = &mut self.scenario.limits.calls;
+            *limit = (*limit).min(20 * most + 100 * self.scenario.graph.len() as u64);
+        }
+    }
+
+    pub(super) fn run(&self, replications: Range<u64>, samplers: &Samplers) -> Vec<TrialRun> {
+        let spec = Spec { rules: Arc::new(self.rules.clone()), ..Spec::of(&self.scenario) };
+        let (mut stats, has_prices) = (Stats::new(spec.team_prices()), self.has_prices());
+        let mut measure = |simulator: &mut Simulator<'_>, replication| {
+            self.sample(&simulator.measure(replication, &mut stats, &|| false), has_prices)
+        };
+        let (mut simulator, mut graph) = (Simulator::compile(spec.clone(), samplers), Arc::clone(spec.graph));
+        let run = |replication| {
+            if let Some(graphs) = spec.graphs {
+                graphs.redraw(spec.seed, replication, &mut graph);
+                if !simulator.redraw(&mut graph) {
+                    let drawn = Spec { graph: &graph, ..spec.clone() };
+                    return measure(&mut Simulator::compile(drawn, samplers), replication);
+                }
+            }
+            measure(&mut simulator, replication)
+        };
+        replications.map(run).collect()
+    }
+
+    fn sample(&self, run: &Metrics, has_prices: bool) -> TrialRun {
+        // The calls of a coding agent are computed in bulk.
+        let steps = if self.rules.agent_model.tool_loops().is_some() { 3 * run.attempts } else { run.llm_calls };
+        TrialRun {
+            is_complete: run.ending == Ending::Completed,
+            time: match (self.has_arrivals, &self.rules.requests) {
+                (_, Some(_)) => f64::from(run.incidents.added(AddedFigure::RequestP95Ms)) / 1e3,
+                (true, None) => run.response_s,
+                (false, None) => run.makespan.as_secs(),
+            },
+            makespan: run.makespan.as_secs(),
+            cost: if has_prices { run.cost } else { (run.input_tokens + run.output_tokens) as f64 },
+            quality: run.quality,
+            refusals: run.incidents.of(IncidentKind::CallRefused).into(),
+            events: u64::from(steps) + u64::from(run.agents) + run.deliveries,
+        }
+    }
+}
+
+fn profile_of(agent: &mut Agent) -> &mut Arc<Profile> {
+    &mut agent.profile
+}
+
+/// Edits shared values. Neighbours that shared one still do, and a value that does not change keeps its address.
+fn edit_shared<'a, T: Clone + PartialEq + 'a>(values: impl Iterator<Item = &'a mut Arc<T>>, edit: impl Fn(&mut T)) {
+    let mut previous: Option<(Arc<T>, Arc<T>)> = None;
+    for value in values {
+        previous.take_if(|(before, _)| !Arc::ptr_eq(before, value));
+        let (_, after) = previous.get_or_insert_with(|| {
+            let mut copy = T::clone(value);
+            edit(&mut copy);
+            (Arc::clone(value), if copy == **value { Arc::clone(value) } else { Arc::new(copy) })
+        });
+        *value = Arc::clone(after);
+    }
+}
+
+struct EditedWork<F> {
+    source: Arc<dyn GraphSource>,
+    edit: F,
+}
+
+impl<F: Fn(&TaskGraph) -> TaskGraph + Send + Sync> GraphSource for EditedWork<F> {
+    fn graph(&self, seed: u64, replication: u64) -> Arc<TaskGraph> {
+        Arc::new((self.edit)(&self.source.graph(seed, replication)))
+    }
+}
+
+/// What a change is meant to improve.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum RemedyGoal {
+    /// The share of runs that finish.
+    Completion,
+    Time,
+    Cost,
+    Quality,
+}
+
+/// What a change does to the same runs. Positive values are improvements.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct PairedEffect {
+    /// Shares of the mean time and cost that are saved, over the runs that finish both with and without the change.
+    pub time: Interval,
+    pub cost: Interval,
+    /// The same for the duration of the whole job, which differs from `time` if that is a response time.
+    pub makespan: Interval,
+    /// Differences of shares.
+    pub quality: Interval,
+    pub completion: Interval,
+}
+
+impl PairedEffect {
+    pub(super) fn between(before: &[TrialRun], after: &[TrialRun]) -> PairedEffect {
+        let pairs = || before.iter().zip(after);
+        let complete = || pairs().filter(|(before, after)| before.is_complete && after.is_complete);
+        let saved = |of: fn(&TrialRun) -> f64| {
+            let ratio = paired_ratio(complete().map(|(before, after)| (of(after), of(before))));
+            known(ratio.map(|ratio| Interval { estimate: 1.0 - ratio.estimate, ..ratio }))
+        };
+        let quality = paired_difference(complete().map(|(before, after)| (after.quality, before.quality)));
+        let finished = |run: &TrialRun| f64::from(run.is_complete);
+        let completion = paired_difference(pairs().map(|(before, after)| (finished(after), finished(before))));
+        PairedEffect {
+            time: saved(|run| run.time),
+            cost: saved(|run| run.cost),
+            makespan: saved(|run| run.makespan),
+            quality: known(quality),
+            completion: known(completion),
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn on(&self, goal: RemedyGoal) -> Interval {
+        match goal {
+            RemedyGoal::Completion => self.completion,
+            RemedyGoal::Time => self.time,
+            RemedyGoal::Cost => self.cost,
+            RemedyGoal::Quality => self.quality,
+        }
+    }
+
+    /// Returns true if the gain is at least `least`, and is not chance.
+    #[doc(hidden)]
+    pub fn improves(&self, goal: RemedyGoal, least: f64) -> bool {
+        let gain = self.on(goal);
+        gain.estimate >= least && gain.low() > 0.0
+    }
+}
+
+fn known(interval: Option<Interval>) -> Interval {
+    let unknown = Interval { estimate: 0.0, half_width: f64::INFINITY };
+    interval.filter(|interval| interval.estimate.is_finite()).unwrap_or(unknown)
+}
+
+/// Returns the mean time of the runs that finish.
+pub(super) fn mean_time(runs: &[TrialRun]) -> Option<f64> {
+    let complete = || runs.iter().filter(|run| run.is_complete);
+    let mean = complete().map(|run| run.time).sum::<f64>() / complete().count() as f64;
+    (mean > 0.0).then_some(mean)
+}

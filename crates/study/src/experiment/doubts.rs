@@ -1,0 +1,168 @@
+//! Doubts about the figures of an answer: what its input leaves open, and what the model leaves out.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use crate::experiment::advice::Subject;
+use crate::experiment::independent_errors::assumes_independence;
+use crate::problem::one_line;
+use crate::scaling::votes::shared_difficulty::TYPICAL_CORRELATION;
+use crate::scenario::{Node, ScenarioFile};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+use crate::team::Profile;
+
+/// The most points of a question that are looked at.
+const MOST_POINTS: usize = 12;
+/// From this share of outputs that are wrong unnoticed, quality can decide between architectures.
+const NOTABLE_ERRORS: f64 = 0.05;
+const TEAM_KINDS: [&str; 4] = ["independent_reviewers", "independent_votes", "lead_errors", "plan_quality"];
+
+/// The paths and values of a point.
+pub(crate) type PointSettings = Vec<(String, Node)>;
+
+/// A reason to distrust a figure.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct FigureDoubt {
+    /// Its name in JSON.
+    pub kind: &'static str,
+    /// `time`, `quality` or `capacity`.
+    pub(crate) affects: &'static str,
+    pub text: String,
+}
+
+impl FigureDoubt {
+    #[doc(hidden)]
+    pub fn to_json(&self) -> Value {
+        json!({ "kind": self.kind, "affects": self.affects, "text": self.text })
+    }
+}
+
+/// Returns the sentences of some doubts.
+#[doc(hidden)]
+pub fn sentences(doubts: &[FigureDoubt]) -> Vec<String> {
+    doubts.iter().map(|doubt| doubt.text.clone()).collect()
+}
+
+/// Returns the doubts about a question to teams of agents. `point` gives each of its `count` points, of which the
+/// `advised` one and some others are looked at. `is_about_quality` says that the user asks for quality, whatever the
+/// scenario's `metric` is.
+#[doc(hidden)]
+pub fn of_teams(
+    file: &ScenarioFile,
+    (count, point): (usize, &dyn Fn(usize) -> Option<PointSettings>),
+    advised: Option<usize>,
+    is_about_quality: bool,
+) -> Vec<FigureDoubt> {
+    let taken = count.min(MOST_POINTS);
+    let others = (0..taken).map(|place| place * (count - 1) / (taken - 1).max(1)).filter(|it| Some(*it) != advised);
+    let points: Vec<PointSettings> = advised.into_iter().chain(others).filter_map(point).collect();
+    let is_relevant = |path: &str| {
+        ["verification", "agreement", "architecture", "members", "profile"]
+            .iter()
+            .any(|key| path.split(['.', '[']).any(|it| it == *key))
+    };
+    // Building a scenario takes long if its workload is large.
+    let may_apply = ["verification", "agreement", "team.members"].iter().any(|path| file.root().get(path).is_some())
+        || file.root().key("architecture").and_then(Node::text) == Some("independent")
+        || points.iter().flatten().any(|(path, _)| is_relevant(path));
+    if !may_apply || file.workflow().is_some() {
+        return Vec::new();
+    }
+    let resolve = |point: &PointSettings| {
+        let is_stated = file.root().get("verification.correlation").is_some()
+            || point
+                .iter()
+                .any(|(path, value)| path == "verification.correlation" || value.key("correlation").is_some());
+        Some((file.at(&point.iter().map(|(path, value)| (path.as_str(), value)).collect::<Vec<_>>()).ok()?, is_stated))
+    };
+    let scenarios: Vec<(Scenario, bool)> = points.iter().filter_map(resolve).collect();
+    let specs: Vec<Spec<'_>> = scenarios.iter().map(|it| Spec::of(&it.0)).collect();
+    let has_panel = specs.iter().zip(&scenarios).any(|(spec, (_, is_stated))| !is_stated && has_fallible_panel(spec));
+    let panel = has_panel.then(|| {
+        "Assumed: independent reviewers, which was 9 points too hopeful on real verdicts. A verification.correlation of \
+         0.4 to 0.55 fits those."
+            .to_owned()
+    });
+    let is_correlated = file.pilot().is_some()
+        || file.root().key("error_correlation").is_some()
+        || points.iter().flatten().any(|(path, _)| path == "error_correlation");
+    let votes = (!is_correlated && scenarios.iter().any(|it| assumes_independence(&it.0))).then(|| {
+        format!("Assumed: independent errors, which flatters votes. Real models fit error_correlation {TYPICAL_CORRELATION}.")
+    });
+    let is_about_quality =
+        is_about_quality || matches!(file.root().key("metric").and_then(Node::text), Some("quality" | "all_right"));
+    let candidates = if advised.is_some() { specs.get(..1).unwrap_or_default() } else { &specs[..] };
+    let all = TEAM_KINDS.into_iter().zip([panel, votes, lead(candidates, &specs), plans(&specs, is_about_quality)]);
+    all.filter_map(|(kind, text)| Some(FigureDoubt { kind, affects: "quality", text: text? })).collect()
+}
+
+/// Returns the result of [`of_teams`] in the form in which it is stored.
+#[doc(hidden)]
+pub fn by_kind(doubts: Vec<FigureDoubt>) -> BTreeMap<String, String> {
+    doubts.into_iter().map(|it| (it.kind.to_owned(), it.text)).collect()
+}
+
+/// Reverses [`by_kind`].
+pub(crate) fn restored(texts: &BTreeMap<String, String>) -> Vec<FigureDoubt> {
+    let doubt = |kind: &'static str| Some(FigureDoubt { kind, affects: "quality", text: texts.get(kind)?.clone() });
+    TEAM_KINDS.into_iter().filter_map(doubt).collect()
+}
+
+/// Returns a doubt if a team of this size would run more tasks at once than a session shows to be independent.
+#[doc(hidden)]
+pub fn of_task_order(subject: Subject, agents: u32) -> Option<FigureDoubt> {
+    let text = "Speedups are upper limits: a task may have needed what an earlier one found, such as a failing test.";
+    matches!(subject, Subject::Session { proven_agents: Some(proven), .. } if agents > proven).then(|| FigureDoubt {
+        kind: "inferred_tasks",
+        affects: "time",
+        text: text.to_owned(),
+    })
+}
+
+/// Returns a doubt if the simulation of a session misses its recorded time.
+#[doc(hidden)]
+pub fn of_reproduction(subject: Subject) -> Option<FigureDoubt> {
+    let text = "These figures are unreliable: the simulation does not reproduce the recorded time to within a third.";
+    matches!(subject, Subject::Session { mismatch: Some(_), .. }).then(|| FigureDoubt {
+        kind: "unreproduced",
+        affects: "time",
+        text: text.to_owned(),
+    })
+}
+
+fn has_fallible_panel(spec: &Spec<'_>) -> bool {
+    let is_random = |rate: f64| rate > 0.0 && rate < 1.0;
+    let verification = spec.rules.quality.verification;
+    verification.is_some_and(|it| it.calls() > 1 && (is_random(it.recall) || is_random(it.false_positives)))
+}
+
+/// Points out a lead that errs more often than one of its workers, or than a profile that it is compared with.
+fn lead(candidates: &[Spec<'_>], specs: &[Spec<'_>]) -> Option<String> {
+    let errs_more = |lead: &Profile, other: &Profile| lead.fallibility.error_rate > other.fallibility.error_rate;
+    let is_weak = |spec: &&Spec<'_>| {
+        let (lead, everyone) = (&spec.team[0].profile, specs.iter().flat_map(|it| it.team));
+        spec.team
+            .iter()
+            .chain(everyone.filter(|it| it.profile.name != lead.name))
+            .any(|it| errs_more(lead, &it.profile))
+    };
+    let weak = candidates.iter().filter(|it| it.is_team() && it.architecture.spec().has_lead).find(is_weak)?;
+    Some(format!(
+        "Not modelled: a lead's errors. Here {} plans and judges as well as any model; test that before you rely on it.",
+        one_line(&weak.team[0].profile.name)
+    ))
+}
+
+/// Points out that architectures are compared without the quality of their plans, if quality is in question.
+fn plans(specs: &[Spec<'_>], is_about_quality: bool) -> Option<String> {
+    let teams = || specs.iter().filter(|it| it.is_team());
+    let first = teams().next()?.architecture_name;
+    let mut fallibilities = teams().flat_map(|it| it.team).map(|agent| &agent.profile.fallibility);
+    let matters = is_about_quality || fallibilities.any(|it| it.error_rate * (1.0 - it.detection) >= NOTABLE_ERRORS);
+    let text =
+        "Not modelled: the quality of plans. Every architecture does the same tasks, however it would divide the job.";
+    (matters && teams().any(|it| it.architecture_name != first)).then(|| text.to_owned())
+}

@@ -1,0 +1,99 @@
+//! The note on votes that assume independent errors, with the result of running them at a realistic correlation.
+
+use crate::engine::{Digest, Samplers};
+use crate::experiment::Replications;
+use crate::record::Ending;
+use crate::scaling::votes::shared_difficulty::TYPICAL_CORRELATION;
+use crate::scenario::{Node, NodeKind, ScenarioFile};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+
+const KEY: &str = "error_correlation";
+/// The runs for the note have about this many tasks in all, and at most `MAX_ANSWERS` answers if there are several.
+const TASKS: usize = 10_000;
+const MAX_ANSWERS: usize = 200_000;
+const MAX_RUNS: usize = 1_000;
+
+/// Returns a note if one of these points votes on errors that are independent by default.
+#[doc(hidden)]
+pub fn note(file: &ScenarioFile, points: &[Vec<(&str, &Node)>]) -> Option<String> {
+    if file.root().key(KEY).is_some() || file.pilot().is_some() {
+        return None;
+    }
+    let unstated = points.iter().filter(|point| point.iter().all(|(path, _)| *path != KEY));
+    let assuming = unstated.filter_map(|point| Some((point, file.at(point).ok().filter(assumes_independence)?)));
+    let (point, scenario) = assuming.max_by_key(|(_, scenario)| scenario.mechanisms.agreement.of)?;
+    let agreement = &scenario.mechanisms.agreement;
+    let typical = Node::new(NodeKind::Float(TYPICAL_CORRELATION));
+    let (none, mut settings) = (Node::from(0), point.clone());
+    settings.push((KEY, &typical));
+    let (assumption, setting) = if agreement.correlation.is_some() {
+        settings.push(("agreement.correlation.rho", &none));
+        (
+            "different profiles make independent errors",
+            format!("{KEY}: {TYPICAL_CORRELATION} in place of agreement.correlation"),
+        )
+    } else {
+        ("errors are independent", format!("{KEY}: {TYPICAL_CORRELATION}"))
+    };
+    let tasks = scenario.graph.len().max(1);
+    let runs = (TASKS.min(MAX_ANSWERS / agreement.of as usize) / tasks).clamp(1, MAX_RUNS);
+    let (before, after) = (VoteTotals::of(&scenario, runs), VoteTotals::of(&file.at(&settings).ok()?, runs));
+    Some(format!(
+        "the vote assumes that {assumption}, but real models fail on the same tasks. With a realistic {setting}, {}. \
+         Set that key (0 for independence), or learn it from a pilot: brooks sweep answers.csv",
+        after.in_words(&before, agreement.of)
+    ))
+}
+
+pub(super) fn assumes_independence(scenario: &Scenario) -> bool {
+    let spec = Spec::of(scenario);
+    let agreement = &spec.rules.agreement;
+    let profiles = || spec.team.iter().map(|agent| &agent.profile);
+    let can_err =
+        profiles().any(|profile| profile.fallibility.error_rate > 0.0 && profile.fallibility.error_rate < 1.0);
+    // `agreement.correlation` applies within each profile only.
+    let is_mixed = spec.is_team() && profiles().any(|profile| *profile != spec.team[0].profile);
+    agreement.of > 1 && can_err && (agreement.correlation.is_none() || is_mixed)
+}
+
+/// Totals over the runs that complete.
+#[derive(Default)]
+struct VoteTotals {
+    runs: usize,
+    completed: usize,
+    quality: f64,
+    calls: f64,
+}
+
+impl VoteTotals {
+    fn of(scenario: &Scenario, runs: usize) -> VoteTotals {
+        let (mut outcome, samplers) = (VoteTotals::default(), Samplers::default());
+        // A run that stalls takes long, and a few of them make the point.
+        for first in (0..runs as u64).step_by(10) {
+            Replications::run_on(scenario, first..(runs as u64).min(first + 10), &samplers, Digest::default(), |run| {
+                outcome.runs += 1;
+                if run.ending == Ending::Completed {
+                    outcome.completed += 1;
+                    outcome.quality += run.quality;
+                    outcome.calls += f64::from(run.llm_calls);
+                }
+            });
+            if outcome.runs - outcome.completed >= 5 {
+                break;
+            }
+        }
+        outcome
+    }
+
+    fn in_words(&self, independent: &VoteTotals, votes: u32) -> String {
+        let unfinished = self.runs - self.completed;
+        if unfinished * 10 > self.runs || self.completed == 0 {
+            return format!("{unfinished} of {} runs with {votes} answers to each task do not finish", self.runs);
+        }
+        let mean = |outcome: &VoteTotals, total: f64| total / outcome.completed as f64;
+        let calls = mean(self, self.calls) / mean(independent, independent.calls);
+        let more = if calls >= 1.15 { format!(", with {calls:.1} times the calls") } else { String::new() };
+        format!("{votes} answers to each task give a quality of about {:.0} %{more}", 100.0 * mean(self, self.quality))
+    }
+}

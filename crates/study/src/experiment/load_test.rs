@@ -1,0 +1,124 @@
+//! Fits a shared server to the runs of a load test.
+
+use crate::engine::OrderBy;
+use crate::problem::{Problem, Problems};
+use crate::scaling::shared_server::SharedServer;
+use crate::table::load_test::{self, LoadTestRun};
+use crate::table::{ImportContext, SourceFile};
+
+/// Runs whose requests differ in length by more than this factor are fitted separately.
+const SAME_LENGTH: f64 = 1.5;
+/// The least ratio of the highest concurrency to the lowest.
+const LEAST_SPAN: f64 = 1.5;
+/// A limit on slots is assumed only if it cuts the error to this share, and the error without it is above [`NOISE`].
+const SLOTS_GAIN: f64 = 0.4;
+const NOISE: f64 = 0.03;
+const MOST_SLOTS: f64 = 4096.0;
+
+/// The runs of one model with requests of one length, and the server that fits them.
+#[doc(hidden)]
+pub struct ServerCurve {
+    /// By concurrency.
+    pub runs: Vec<LoadTestRun>,
+    pub server: SharedServer,
+    /// The seconds per output token of a request that is alone.
+    alone: f64,
+}
+
+/// Returns the curves in some files of results, and notes on what was left out.
+#[doc(hidden)]
+pub fn fit(name: &str, files: &[SourceFile]) -> Result<(Vec<ServerCurve>, Vec<String>), Problems> {
+    let (mut reading, mut groups) = (ImportContext::default(), Vec::<Vec<LoadTestRun>>::new());
+    let mut runs: Vec<LoadTestRun> = files.iter().flat_map(|file| load_test::runs(file, &mut reading)).collect();
+    load_test::name_setups(&mut runs);
+    for run in runs {
+        let is_alike = |other: &LoadTestRun| {
+            let mut lengths = run.tokens.iter().zip(other.tokens);
+            run.model == other.model
+                && run.setup == other.setup
+                && lengths.all(|(a, b)| a.max(b) <= SAME_LENGTH * a.min(b))
+        };
+        match groups.iter_mut().find(|group| is_alike(&group[0])) {
+            // A sweep saves each run again in its summary.
+            Some(group)
+                if group.iter().any(|it| {
+                    it.seconds_per_token.total_cmp(&run.seconds_per_token).is_eq()
+                        && it.concurrency.total_cmp(&run.concurrency).is_eq()
+                }) => {}
+            Some(group) => group.push(run),
+            None => groups.push(vec![run]),
+        }
+    }
+    let ImportContext { mut problems, mut notes, .. } = reading;
+    let count: usize = groups.iter().map(Vec::len).sum();
+    let curves: Vec<ServerCurve> = groups.into_iter().filter_map(ServerCurve::new).collect();
+    let unused = count - curves.iter().map(|curve| curve.runs.len()).sum::<usize>();
+    if curves.is_empty() && problems.is_empty() {
+        let why = notes.first().map_or(String::new(), |note| format!(" ({note})"));
+        let message = format!("no model was measured at two concurrencies with requests of one length{why}");
+        let expected = "results for several values of --max-concurrency, such as 1, 2, 4, 8 and 16";
+        problems.push(Problem::new("table", name, 0, "", message, expected));
+    } else if unused > 0 {
+        notes.push(format!("left out {unused} of {count} results whose model and length have only one concurrency"));
+    }
+    problems.or((curves, notes))
+}
+
+impl ServerCurve {
+    fn new(mut runs: Vec<LoadTestRun>) -> Option<ServerCurve> {
+        runs.order_by(|a, b| a.concurrency.total_cmp(&b.concurrency));
+        let (lowest, highest) = (runs.first()?.concurrency, runs.last()?.concurrency);
+        if highest < LEAST_SPAN * lowest {
+            return None;
+        }
+        let unlimited = line(&runs, None);
+        // Slots need two concurrencies for the line below them, and two more to show that it has ended.
+        let mut levels: Vec<f64> = runs.iter().map(|run| run.concurrency.round().min(MOST_SLOTS)).collect();
+        levels.dedup();
+        let slots = if let [_, second, .., _, last] = levels[..] { second as u32..last as u32 } else { 0..0 };
+        let limited = slots.map(|slots| line(&runs, Some(slots))).min_by(|a, b| a.2.total_cmp(&b.2));
+        let (server, alone, _) =
+            limited.filter(|it| unlimited.2 > NOISE && it.2 < SLOTS_GAIN * unlimited.2).unwrap_or(unlimited);
+        Some(ServerCurve { runs, server, alone })
+    }
+
+    #[doc(hidden)]
+    pub fn highest(&self) -> f64 {
+        self.runs[self.runs.len() - 1].concurrency
+    }
+
+    /// Returns the fitted seconds per output token at a concurrency.
+    #[doc(hidden)]
+    pub fn seconds_per_token(&self, concurrency: f64) -> f64 {
+        self.alone * concurrency / self.server.speedup(concurrency)
+    }
+
+    /// Returns the largest relative error of the fit, and its concurrency.
+    #[doc(hidden)]
+    pub fn worst_miss(&self) -> (f64, f64) {
+        let miss = |run: &LoadTestRun| (self.seconds_per_token(run.concurrency) / run.seconds_per_token - 1.0).abs();
+        let misses = self.runs.iter().map(|run| (miss(run), run.concurrency));
+        misses.max_by(|a, b| a.0.total_cmp(&b.0)).unwrap_or_default()
+    }
+}
+
+/// Fits the time in service to a line in the number of calls in service, with relative errors. Returns the server with
+/// its contention rounded to two digits, the time of a call alone, and the root mean square error.
+fn line(runs: &[LoadTestRun], slots: Option<u32>) -> (SharedServer, f64, f64) {
+    let limit = SharedServer { slots, contention: 0.0 };
+    let point = |run: &LoadTestRun| {
+        let in_service = limit.in_service(run.concurrency);
+        (in_service - 1.0, run.seconds_per_token * in_service / run.concurrency)
+    };
+    let sum = |of: &dyn Fn(f64, f64) -> f64| runs.iter().map(point).map(|(x, y)| of(x, y) / (y * y)).sum::<f64>();
+    let (weight, x, y) = (sum(&|_, _| 1.0), sum(&|x, _| x), sum(&|_, y| y));
+    let slope = (weight * sum(&|x, y| x * y) - x * y) / (weight * sum(&|x, _| x * x) - x * x);
+    let intercept = (y - slope * x) / weight;
+    let exact = if intercept > slope { (slope / intercept).max(0.0) } else { 1.0 };
+    let rounded = format!("{exact:.1e}").parse().ok().filter(|_| exact >= 1e-5);
+    let server = SharedServer { slots, contention: rounded.unwrap_or(0.0) };
+    let factor = |x: f64| server.slowdown(x + 1.0);
+    let alone = sum(&|x, y| factor(x) * y) / sum(&|x, _| factor(x) * factor(x));
+    let squares = sum(&|x, y| (alone * factor(x) - y) * (alone * factor(x) - y));
+    (server, alone, (squares / runs.len() as f64).sqrt())
+}

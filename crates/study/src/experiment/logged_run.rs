@@ -1,0 +1,124 @@
+//! A single run with everything that narration and diagrams need.
+
+use std::collections::BTreeSet;
+
+use crate::architecture::agreement::two_phase_commit::ABORTED;
+use crate::engine::Time;
+use crate::record::{Entry, Facts, Log, NetworkOutage};
+use crate::simulation::explorer::{self, Choice, Disturbance, GuidedRun, Violation};
+use crate::simulation::{Scenario, Simulator, inspect};
+use crate::spec::Spec;
+use crate::team::topology::Links;
+use crate::team::{AgentId, Topology};
+
+/// The log of a run, with the protocol's descriptions of its messages.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct LoggedRun {
+    /// Names of the agents and tasks.
+    pub facts: Facts,
+    /// What happened.
+    pub log: Log,
+}
+
+impl LoggedRun {
+    /// Simulates one replication.
+    pub fn simulate(scenario: &Scenario, replication: u64) -> LoggedRun {
+        let (scenario, mut log) = (scenario.of_replication(replication), Log::default());
+        Simulator::new(&scenario).run(&*scenario.architecture, replication, &mut log);
+        LoggedRun::new(&scenario, log)
+    }
+
+    /// Simulates one replication, and also records [each agent's own state](Log::statuses).
+    pub fn inspect(scenario: &Scenario, replication: u64) -> LoggedRun {
+        let scenario = scenario.of_replication(replication);
+        LoggedRun::new(&scenario, inspect(&scenario, replication))
+    }
+
+    /// Returns the record of a run whose events the user has chosen.
+    pub fn guided(scenario: &Scenario, run: &GuidedRun) -> LoggedRun {
+        LoggedRun::untimed(scenario, &run.choices, run.log.clone())
+    }
+
+    /// Replays a counterexample of the explorer.
+    pub fn counterexample(scenario: &Scenario, violation: &Violation) -> LoggedRun {
+        let mut log = Log::default();
+        explorer::replay(scenario, &violation.choices, &mut log);
+        LoggedRun::untimed(scenario, &violation.choices, log)
+    }
+
+    fn untimed(scenario: &Scenario, choices: &[Choice], mut log: Log) -> LoggedRun {
+        let mut changes = Vec::new();
+        for (&choice, at) in choices.iter().zip((1..).map(Time::from_us)) {
+            match choice.disturbance() {
+                Some(Disturbance::NetworkChange) => {
+                    log.add_fault(at, "starts or ends a partition");
+                    changes.push(at);
+                }
+                Some(Disturbance::Lie { .. }) => log.backdate_lie(at),
+                _ => {}
+            }
+        }
+        log.set_outages(by_events(outages(scenario), &changes));
+        log.mark_counterexample();
+        LoggedRun::new(scenario, log)
+    }
+
+    /// Completes the log of a run of `scenario`.
+    pub fn new(scenario: &Scenario, mut log: Log) -> LoggedRun {
+        log.describe_messages(&|message| scenario.architecture.describe(message));
+        if !log.is_untimed() {
+            log.set_outages(outages(scenario));
+        }
+        if let Some(&Entry::End(_, end)) = log.entries.last().filter(|_| !log.is_untimed()) {
+            add_network_faults(&Spec::of(scenario), &mut log, end);
+        }
+        if scenario.architecture_name == "consensus" && log.decisions().any(|(_, value)| u64::from(value) == ABORTED) {
+            log.add_circumstance("the agreement was aborted");
+        }
+        LoggedRun { facts: scenario.facts(&scenario.graph), log }
+    }
+}
+
+fn outages(scenario: &Scenario) -> Vec<NetworkOutage> {
+    let outage =
+        |from, to: Time, groups, is_cut| NetworkOutage::new(from, (to < Time::LONGEST).then_some(to), groups, is_cut);
+    let rules = Spec::of(scenario).rules;
+    let partitions = rules.network.partitions().map(|(it, groups)| outage(it.from, it.to, groups.to_vec(), false));
+    let cuts = rules.network.cuts().map(|(it, [a, b])| outage(it.from, it.to, vec![vec![a], vec![b]], true));
+    partitions.chain(cuts).collect()
+}
+
+/// Moves outages to the events at which the adversary let the network change. Those that never began are dropped.
+fn by_events(outages: Vec<NetworkOutage>, changes: &[Time]) -> Vec<NetworkOutage> {
+    let times: BTreeSet<Time> = outages.iter().flat_map(|it| [Some(it.from), it.to]).flatten().collect();
+    let event = |time: Time| match times.range(..=time).filter(|&&it| it > Time::ZERO).count() {
+        0 => Some(Time::ZERO),
+        count => changes.get(count - 1).copied(),
+    };
+    let moved =
+        |it: NetworkOutage| Some(NetworkOutage::new(event(it.from)?, it.to.and_then(event), it.groups, it.is_cut));
+    outages.into_iter().filter_map(moved).collect()
+}
+
+/// Adds the faults of the network that last until the `end` of a run.
+fn add_network_faults(spec: &Spec<'_>, log: &mut Log, end: Time) {
+    let (agents, network) = (log.agents(), &spec.rules.network);
+    if agents > 1 && network.loss >= 1.0 {
+        log.add_circumstance("the network loses every message");
+    }
+    if agents > 1 && network.topology != Topology::Mesh && !is_connected(spec, agents) {
+        log.add_circumstance("some agents have no route to the others");
+    }
+    if agents > 1 && network.partitions().any(|(it, _)| it.covers(end)) {
+        log.add_circumstance("the network is still partitioned");
+    }
+    if agents > 1 && network.cuts().any(|(it, _)| it.covers(end)) {
+        log.add_circumstance("a link is still cut");
+    }
+}
+
+fn is_connected(spec: &Spec<'_>, agents: usize) -> bool {
+    let links = Links::new(&spec.rules.network.topology, agents, spec.seed);
+    AgentId::all(agents).skip(1).all(|agent| links.length(AgentId::new(0), agent) > 0)
+}

@@ -1,0 +1,249 @@
+//! Scaling laws fitted to every curve of a table of measurements.
+
+use crate::experiment::sweep::law_fits::is_led;
+use crate::problem::{Problem, Problems};
+use crate::scaling::outliers::{Outlier, outliers};
+use crate::scaling::study::StudyOptions;
+use crate::scaling::{LAWS, Law, MeasurementKind, Sample, Study, law};
+use crate::table::SourceFile;
+use crate::table::encoding::unmarked_file;
+use crate::table::measurements::{Columns, CurveContext, MeasuredRow, MeasuredTable, Measurements};
+use crate::trace::import::decompress;
+
+/// Largest size of a table of measurements in bytes, packed or not.
+pub const MAX_BYTES: usize = 256 << 20;
+
+/// The fitted curves of a table.
+pub struct MeasuredCurves {
+    /// Column of team sizes.
+    pub x: String,
+    /// Column of measurements.
+    pub y: String,
+    /// Curves by label; the label of a single curve is empty.
+    pub curves: Vec<(String, Study)>,
+    /// Notes on the columns as they were read, and on the curves left out.
+    pub notes: Vec<String>,
+}
+
+/// The fitted curves of a table, with what else the table says about them.
+pub struct FittedTable {
+    #[doc(hidden)]
+    pub measured: MeasuredCurves,
+    #[doc(hidden)]
+    pub layout: TableLayout,
+}
+
+/// How the rows of a table became curves.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct TableLayout {
+    /// The columns that identify curves.
+    pub by: Vec<String>,
+    /// One for each fitted curve.
+    pub contexts: Vec<CurveContext>,
+    /// The columns of a wide table, each of which gives curves of its own.
+    pub sources: Vec<String>,
+    /// The fit of all rows together, if the table's structure has divided them; of a wide table, that of the first column.
+    pub pooled: Option<Study>,
+}
+
+/// Most notes of one kind.
+const MAX_NOTES: usize = 3;
+
+/// Decompresses the table in a file's bytes, if it is packed.
+///
+/// # Errors
+///
+/// Returns a problem if the table is empty, larger than [`MAX_BYTES`] or damaged.
+pub fn unpacked(name: String, bytes: Vec<u8>) -> Result<SourceFile, Problems> {
+    let bad = |message: String| {
+        let problems = vec![(String::new(), message, "a table of measurements: CSV, JSON or Parquet".to_owned())];
+        table_problems(&name, problems)
+    };
+    if bytes.len() > MAX_BYTES {
+        return Err(bad("it is larger than 256 MiB".to_owned()));
+    }
+    let bytes = unmarked_file(decompress::decompress(&name, bytes, MAX_BYTES).map_err(bad)?);
+    if bytes.trim_ascii().is_empty() {
+        return Err(bad("there is nothing in it".to_owned()));
+    }
+    Ok(SourceFile { path: name, bytes })
+}
+
+/// Fits every curve of a table; curves that cannot be fitted are left out with a note.
+///
+/// # Errors
+///
+/// Returns all problems of the table, or the reason of every curve if none can be fitted.
+pub fn fit(
+    file: &SourceFile,
+    columns: &Columns,
+    plan: &StudyOptions,
+    is_robust: bool,
+) -> Result<MeasuredCurves, Problems> {
+    let FittedTable { mut measured, layout } = fit_table(file, columns, plan, is_robust)?;
+    for doubt in layout.contexts.into_iter().flat_map(|context| context.void.into_iter().chain(context.doubts)) {
+        if !measured.notes.contains(&doubt) {
+            measured.notes.push(doubt);
+        }
+    }
+    Ok(measured)
+}
+
+/// Like [`fit`], and keeps the grouping and the warnings of each curve.
+///
+/// # Errors
+///
+/// As [`fit`].
+pub fn fit_table(
+    file: &SourceFile,
+    columns: &Columns,
+    plan: &StudyOptions,
+    is_robust: bool,
+) -> Result<FittedTable, Problems> {
+    let table = MeasuredTable::read(file, columns).map_err(|unread| unread.problems)?;
+    if let Some(amount) = table.amounts.first() {
+        let message = format!("the kind of measurement can't be inferred from the name {amount}");
+        let expected = "--kind time, throughput, speedup or response".to_owned();
+        return Err(table_problems(&file.path, vec![(String::new(), message, expected)]));
+    }
+    fit_read(&file.path, table, columns.power, plan, is_robust)
+}
+
+/// Fits the curves of a table that has been read from `path`.
+#[doc(hidden)]
+pub fn fit_read(
+    path: &str,
+    table: MeasuredTable,
+    power: Option<f64>,
+    plan: &StudyOptions,
+    is_robust: bool,
+) -> Result<FittedTable, Problems> {
+    let Measurements { x, y, kind, curves: samples, rows, mut notes } = table.measurements;
+    let several = samples.len() > 1;
+    let first = samples.iter().zip(&table.contexts).filter(|(_, context)| context.source == 0);
+    let all = first.flat_map(|((_, sample), _)| &sample.groups);
+    let all: Vec<(f64, f64)> = all.flat_map(|group| group.values.iter().map(|value| (group.n, *value))).collect();
+    let (mut problems, mut curves, mut contexts, mut odd) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    for (((label, mut sample), mut rows), context) in samples.into_iter().zip(rows).zip(table.contexts) {
+        let kind = sample.kind;
+        let pairs = |rows: &[MeasuredRow]| rows.iter().map(|row| (row.n, row.value)).collect::<Vec<_>>();
+        let found = outliers(kind, &pairs(&rows));
+        for Outlier { index, expected } in &found {
+            let MeasuredRow { line, n, value } = rows[*index];
+            let times = if value > *expected { value / expected } else { expected / value };
+            let (more, done) = (
+                if value > *expected { "above" } else { "below" },
+                if is_robust { "left out" } else { "kept; --robust leaves it out" },
+            );
+            odd.push(format!(
+                "line {line} ({x} = {n}, {y} = {value}) is {times:.1} times {more} what the other rows suggest: {done}"
+            ));
+        }
+        if is_robust && !found.is_empty() {
+            let mut index = 0;
+            rows.retain(|_| {
+                index += 1;
+                found.iter().all(|outlier| outlier.index != index - 1)
+            });
+            sample = Sample::from_rows_with_power(kind, &pairs(&rows), power);
+        }
+        match enough(&sample, &context, &x) {
+            Err((message, expected)) => problems.push((label, message, expected)),
+            Ok(()) => match Study::of_team(sample, plan, label.split(", ").any(is_led)) {
+                // The only curve left keeps its label if others were left out.
+                Ok(mut study) => {
+                    // Without a law, nothing tells the throughput of one member but the smallest team.
+                    if let (None, Some(first)) = (study.follows(), study.sample.points.first()) {
+                        study.one = first.x / first.n;
+                    }
+                    curves.push((if several { label } else { String::new() }, study));
+                    contexts.push(context);
+                }
+                Err(error) => problems.push((label, error.to_string(), String::new())),
+            },
+        }
+    }
+    if curves.is_empty() {
+        return Err(table_problems(path, problems));
+    }
+    let left_out = problems.into_iter().map(|(label, message, _)| format!("{label} is left out: {message}")).collect();
+    for (all, what) in [(odd, "rows are far from their curves"), (left_out, "curves are left out")] {
+        notes.extend(all.iter().take(MAX_NOTES).cloned());
+        notes.extend((all.len() > MAX_NOTES).then(|| format!("in all, {} {what}", all.len())));
+    }
+    let is_pooled = (table.is_split || !table.sources.is_empty()) && curves.len() > 1;
+    let pooled = is_pooled.then(|| Study::new(Sample::from_rows_with_power(kind, &all, power), plan).ok()).flatten();
+    Ok(FittedTable {
+        measured: MeasuredCurves { x, y, curves, notes },
+        layout: TableLayout { by: table.by, contexts, sources: table.sources, pooled },
+    })
+}
+
+/// Returns the times of one agent and of a team (seconds of one, seconds of the team, team size), if a table has nothing
+/// else: the mean of each. The columns have to be times.
+pub fn two_times(file: &SourceFile, columns: &Columns) -> Option<(f64, f64, f64)> {
+    two_times_in(&Measurements::read(file, columns).ok()?)
+}
+
+/// Like [`two_times`], for a table that has been read.
+#[doc(hidden)]
+pub fn two_times_in(measured: &Measurements) -> Option<(f64, f64, f64)> {
+    let is_time = measured.kind == MeasurementKind::Time;
+    match measured.curves.as_slice() {
+        [(_, sample)] if is_time => match sample.groups.as_slice() {
+            [one, team] if one.n.total_cmp(&1.0).is_eq() => Some((one.mean, team.mean, team.n)),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Checks for three team sizes; the error is a message and what was expected.
+fn enough(sample: &Sample, context: &CurveContext, x: &str) -> Result<(), (String, String)> {
+    let mut expected = "at least 3 team sizes, better 6: such as 1, 2, 4, 8, 16, 32".to_owned();
+    let mut points = sample.points.clone();
+    points.dedup_by(|a, b| a.n.total_cmp(&b.n).is_eq());
+    let message = match points[..] {
+        [only] => format!("every measurement is at {x} = {}", only.n),
+        [small, large] => {
+            if sample.kind == MeasurementKind::Time && small.n.total_cmp(&1.0).is_eq() {
+                expected.push_str(". From two times alone: brooks infer-p");
+            }
+            let gain = format!(", with a speedup of {:.2} between them", large.x / small.x);
+            let gain = if context.void.is_none() { gain.as_str() } else { "" };
+            format!("{x} has only 2 values, {} and {}{gain}", small.n, large.n)
+        }
+        _ => return Ok(()),
+    };
+    let failed =
+        context.failures.iter().map(|(n, share)| format!("; {:.0} % of the requests failed at {n}", 100.0 * share));
+    Err(([message].into_iter().chain(failed).collect(), expected))
+}
+
+pub(super) fn table_problems(file: &str, problems: Vec<(String, String, String)>) -> Problems {
+    let mut all = Problems::default();
+    for (label, message, expected) in problems {
+        all.push(Problem::new("table", file, 0, &label, message, &expected));
+    }
+    all
+}
+
+/// Returns the laws of these names, `all` for every one, in the order of the registry, each once.
+///
+/// # Errors
+///
+/// Returns a message with the unknown name and the known ones.
+pub fn laws(names: &[String]) -> Result<Vec<&'static Law>, String> {
+    if names.iter().any(|name| name.trim() == "all") {
+        return Ok(LAWS.iter().collect());
+    }
+    let find = |name: &String| {
+        law(name.trim()).ok_or_else(|| {
+            let known: Vec<&str> = LAWS.iter().map(|law| law.name).collect();
+            format!("{name}: there is no such law; there are all, {}", known.join(", "))
+        })
+    };
+    let named = names.iter().map(find).collect::<Result<Vec<_>, _>>()?;
+    Ok(LAWS.iter().filter(|row| named.iter().any(|law| std::ptr::eq(*law, *row))).collect())
+}

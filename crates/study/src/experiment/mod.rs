@@ -1,0 +1,68 @@
+//! L8: many simulated runs: replications, sweeps, and estimates from them.
+//!
+//! | to | look in |
+//! |---|---|
+//! | run one scenario many times, on all cores | [`replication`] |
+//! | run every point of a scenario's axes | [`sweep`] |
+//! | compare architectures on common random numbers | [`compare`] |
+//! | select the best team | [`optimal`] |
+//! | advise a team size from the points of a sweep or a selection | [`advice`] |
+//! | find what holds a team back, and what helps | `causes` |
+//! | leave out teams that the scenario refuses | [`refused`] |
+//! | find where two curves cross | [`crossover`] |
+//! | attribute the variance of a figure to its inputs | [`sensitivity`] |
+//! | compare a scenario with a recorded baseline | [`baseline`] |
+//! | run one agent alone on the work of a run | [`solo_baseline`] |
+//! | bound the speedup of any team before a run | [`work_bounds`] |
+//! | fit scaling laws to a table of measurements | [`measured_curves`] |
+
+pub mod advice;
+pub mod attribution;
+pub mod baseline;
+pub(crate) mod batches;
+#[doc(hidden)]
+pub mod causes;
+pub mod compare;
+pub mod crossover;
+#[doc(hidden)]
+pub mod doubts;
+#[doc(hidden)]
+pub mod growth;
+pub mod incident_sums;
+#[doc(hidden)]
+pub mod independent_errors;
+#[doc(hidden)]
+pub mod load_test;
+mod logged_run;
+pub mod measured_curves;
+pub mod mixed_teams;
+pub mod named_architecture;
+pub mod optimal;
+#[doc(hidden)]
+pub mod oversized_calls;
+#[doc(hidden)]
+pub mod pilot;
+pub mod refused;
+pub mod replication;
+pub mod result;
+pub mod sensitivity;
+pub mod solo_baseline;
+mod spend;
+#[doc(hidden)]
+pub mod summary;
+pub mod sweep;
+pub mod time_shares;
+pub mod variant;
+pub mod work_bounds;
+
+pub use logged_run::LoggedRun;
+pub use replication::Replications;
+pub use result::{Curve, Laws, PointResult, SweepResult};
+pub use spend::Spend;
+pub use sweep::Sweep;
+pub use time_shares::TimeShares;
+pub use variant::Variant;
+pub use work_bounds::WorkBounds;
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment::*;

@@ -1,0 +1,613 @@
+//! Selection of the best team: size and architecture for time, cost or quality, with its uncertainty.
+//!
+//! All teams first run the same pilot replications. The pilot determines which teams complete, which meet the deadline
+//! and the budget, the indifference zone in the unit of the objective, the Pareto front, and the last agent that pays.
+//! Then [Kim and Nelson's procedure](crate::scaling::kim_nelson) selects among the remaining teams on replications of
+//! its own, so that decisions of the pilot do not weaken its guarantee. If the advice is close, the teams that may
+//! get it then race as in an adaptive sweep. All teams share their random numbers.
+
+mod front;
+mod runs;
+mod steps;
+
+use std::ops::Range;
+
+use crate::engine::OrderBy;
+use crate::experiment::advice::{
+    AdviceGoal, Contender, Focus, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TeamRace, TimeMetric, TriedTeam,
+    advise,
+};
+use crate::experiment::refused::{self, AdmittedTeam, RefusedTeam, SearchedTeams};
+use crate::experiment::replication::runner;
+use crate::experiment::sweep::{Sweep, baseline_settings, with};
+use crate::experiment::variant::Variant;
+use crate::experiment::{PointResult, Replications, WorkBounds, work_bounds};
+use crate::problem::Problems;
+use crate::scaling::kim_nelson::{Selection, SelectionConfig, select};
+use crate::scaling::stats::paired_ratio;
+use crate::scaling::{Interval, Proportion, Variances};
+use crate::scenario::{Node, ScenarioFile};
+use crate::simulation::Scenario;
+
+pub use runs::{OBJECTIVES, Objective, Runs};
+pub use steps::{Pays, SizeStep, stops};
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_optimal::*;
+#[doc(hidden)]
+pub use crate::experiment::advice::COMPLETING;
+
+/// n0: replications of Kim and Nelson's first stage, which estimate variances.
+pub const FIRST: u64 = 50;
+
+/// Least number of pilot replications.
+pub const LEAST_PILOT: u64 = 100;
+
+/// Replications that judge a deadline: its fraction of runs needs more of them.
+const PILOT_WITH_DEADLINE: u64 = 1000;
+
+/// Returns the pilot replications if the user states none. A workflow starts with few even under a deadline, because
+/// [`optimal`] adds runs for the concurrencies that are close to it.
+#[doc(hidden)]
+pub fn default_pilot(file: &ScenarioFile, has_deadline: bool) -> u64 {
+    file.replications().max(if has_deadline && file.workflow().is_none() { PILOT_WITH_DEADLINE } else { LEAST_PILOT })
+}
+
+/// Greatest number of teams.
+pub const MOST_TEAMS: usize = 500;
+
+/// Question of a selection.
+#[derive(Clone, Debug)]
+pub struct OptimalQuestion {
+    /// Objective.
+    pub objective: Objective,
+    /// The architectures, or other variants.
+    pub variants: Vec<Variant>,
+    /// The team sizes.
+    pub sizes: Vec<u32>,
+    /// Indifference zone, as a fraction of the best team's mean.
+    pub indifference_zone: f64,
+    /// Probability of correct selection.
+    pub confidence: f64,
+    /// Deadline of a run, seconds.
+    pub deadline: Option<f64>,
+    /// Required fraction of runs inside the deadline.
+    pub on_time: f64,
+    /// Budget of the mean cost of a run, dollars, or tokens without prices.
+    pub budget: Option<f64>,
+    /// Rule by which the next agent pays.
+    pub pays: Pays,
+    /// Pilot replications of every team.
+    pub pilot: u64,
+    /// Greatest number of replications of a team, pilot included.
+    pub most: u64,
+}
+
+/// Standing of a team.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TeamStanding {
+    /// Selected.
+    Best,
+    /// Not shown to be worse than the best by more than the indifference zone.
+    Alike,
+    /// Shown to be worse.
+    Worse,
+    /// Completes too rarely.
+    Incomplete,
+    /// Not shown to meet the deadline often enough.
+    Late,
+    /// Not shown to meet the budget on average.
+    Dear,
+    /// Equal, run for run, to the team of this index, which is smaller or named first.
+    Twin(usize),
+}
+
+/// A candidate team.
+#[derive(Clone, Debug)]
+pub struct CandidateTeam {
+    /// Team size.
+    pub agents: u32,
+    /// Architecture.
+    pub architecture: String,
+    /// Profiles of its members, in a search of mixes: `2 strong + 4 quick`.
+    pub mix: Option<String>,
+    /// Runs.
+    pub runs: Runs,
+    /// Standing.
+    pub standing: TeamStanding,
+    /// Paired difference from the best, positive where worse; none for the best and without pairs.
+    pub worse_by: Option<Interval>,
+    /// True if the team is on the front of time, cost and quality.
+    pub on_front: bool,
+    /// Proportion of its runs inside the deadline, if there is one.
+    pub on_time: Option<Proportion>,
+    /// True if the team is inside the budget, if there is one.
+    pub in_budget: Option<bool>,
+}
+
+impl CandidateTeam {
+    /// Returns the architecture, with the profiles in a search of mixes: `self_claim: 2 strong + 4 quick`.
+    pub fn organisation(&self) -> String {
+        match &self.mix {
+            // The parameters would leave no room for the profiles.
+            Some(mix) => format!("{}: {mix}", self.architecture.split(" (").next().unwrap_or_default()),
+            None => self.architecture.clone(),
+        }
+    }
+}
+
+/// Result of a selection.
+#[derive(Clone, Debug)]
+pub struct OptimalResult {
+    /// The question.
+    pub question: OptimalQuestion,
+    /// True if costs are dollars, not tokens.
+    pub has_prices: bool,
+    /// All teams, smallest first, then in the order of the architectures.
+    pub teams: Vec<CandidateTeam>,
+    /// Index of the selected team; none if no team completes and meets the limits.
+    pub best: Option<usize>,
+    /// The indifference zone in the objective's unit.
+    pub indifference_zone: f64,
+    /// Selection; systems are indices into the eligible teams.
+    pub selection: Option<Selection>,
+    /// Number of eligible teams.
+    pub choice: usize,
+    /// Variance reduction by common random numbers, over all comparisons with the best.
+    pub noise: Variances,
+    /// Steps between team sizes under the best team's architecture.
+    pub steps: Vec<SizeStep>,
+    /// A larger team that pays where the next agent does not, if there is one.
+    pub later: Option<SizeStep>,
+    /// Teams that the scenario refuses.
+    pub refused: Vec<RefusedTeam>,
+    /// Largest number of tasks that can run at a time, if known.
+    pub width: Option<u64>,
+}
+
+/// Receivers of progress.
+#[derive(Clone, Copy)]
+pub struct OptimalProgress<'a> {
+    /// Receives the number of further planned runs.
+    pub ahead: &'a dyn Fn(u64),
+    /// Receives the number of further finished runs.
+    pub done: &'a (dyn Fn(u64) + Sync),
+}
+
+/// Selects the best team. The result is the same for any number of threads.
+///
+/// # Errors
+///
+/// Reports all errors of the scenario before anything is run, or all reasons if every team is refused.
+pub fn optimal(
+    file: &ScenarioFile,
+    question: OptimalQuestion,
+    progress: OptimalProgress<'_>,
+) -> Result<OptimalResult, Problems> {
+    Ok(optimal_with_rows(file, question, progress, 0)?.0)
+}
+
+/// Like [`optimal`], and returns the `first` replications of each team as the rows of a sweep, unless that is 0.
+#[doc(hidden)]
+pub fn optimal_with_rows(
+    file: &ScenarioFile,
+    question: OptimalQuestion,
+    progress: OptimalProgress<'_>,
+    first: u64,
+) -> Result<(OptimalResult, Vec<PointResult>), Problems> {
+    let sizes: Vec<Node> = question.sizes.iter().map(|&agents| Node::from(agents)).collect();
+    let time = Focus::new(file, None).time().with_limits(question.deadline.is_some() || question.pays.second() > 0.0);
+    let mut searched = refused::teams(file, &sizes, &question.variants)?;
+    if time == TimeMetric::Response {
+        searched = searched.that_keep_up(file, &sizes, &question.variants)?;
+    }
+    let SearchedTeams { mut admitted, refused } = searched;
+    // A variant with a team size of its own is one team.
+    admitted.retain(|team| team.size == 0 || question.variants[team.variant].agents().is_none());
+    let mut teams: Vec<CandidateTeam> = admitted.iter().map(|team| candidate(team, &question)).collect();
+    let scenarios: Vec<Scenario> = admitted.into_iter().map(|team| team.scenario).collect();
+    let width = scenarios.first().and_then(work_bounds::width);
+    let has_prices = scenarios.iter().any(Scenario::has_prices);
+    let mut trial = Trial { scenarios: &scenarios, has_prices, second: question.pays.second(), progress };
+    let all: Vec<usize> = (0..teams.len()).collect();
+    for team in &mut teams {
+        team.runs.time = time;
+    }
+    let first = first.min(question.pilot);
+    let rows = if first > 0 { trial.first_rows(first, &mut teams) } else { Vec::new() };
+    trial.run(&all, first..question.pilot, &mut teams);
+    correct(file, &question, &mut teams);
+    judge(&question, &mut teams);
+    if file.workflow().is_some() && question.deadline.is_some() {
+        let close = indices(&teams, |team| is_close_to_limit(&question, team));
+        trial.run(&close, question.pilot..PILOT_WITH_DEADLINE.min(question.most).max(question.pilot), &mut teams);
+        judge(&question, &mut teams);
+    }
+    let (mut selection, mut eligible, mut indifference_zone);
+    loop {
+        eligible = indices(&teams, |team| team.standing == TeamStanding::Worse);
+        indifference_zone = indifference_zone_of(&question, &teams, &eligible);
+        let config = SelectionConfig { confidence: question.confidence, indifference_zone, first: FIRST };
+        selection = trial.select(&eligible, &config, &question, &mut teams);
+        let best = selection.as_ref().and_then(|selection| eligible.get(selection.best));
+        // Rare failures of a team show only with more runs: the selection is repeated without it, on the same
+        // replications.
+        let Some(&failing) = best.filter(|&&best| teams[best].runs.completing() < COMPLETING) else { break };
+        teams[failing].standing = TeamStanding::Incomplete;
+        for team in &mut teams {
+            team.runs.truncate(question.pilot as usize);
+        }
+    }
+    let best = selection.as_ref().and_then(|selection| eligible.get(selection.best)).copied();
+    let mut answer = OptimalResult {
+        question,
+        has_prices,
+        teams,
+        best,
+        indifference_zone,
+        selection,
+        choice: eligible.len(),
+        noise: Variances::default(),
+        steps: Vec::new(),
+        later: None,
+        refused,
+        width,
+    };
+    answer.compare();
+    trial.settle(&mut answer);
+    answer.set_front();
+    answer.set_steps();
+    Ok((answer, rows))
+}
+
+/// Attaches the corrections of a learned profile, which depend on each team's speedup over its baseline.
+fn correct(file: &ScenarioFile, question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
+    let focus = Sweep::new(file, question.pilot).focus();
+    if !focus.has_corrections() {
+        return;
+    }
+    let settings = baseline_settings(&file.baseline());
+    for variant in question.variants.iter().filter(|variant| variant.mix.is_none()) {
+        let baseline = file.at(&with(&variant.at(&[]), &settings)).ok().filter(|baseline| baseline.team.len() == 1);
+        let Some(baseline) = baseline else { continue };
+        let mut alone = Runs::default();
+        for sample in runner::run(&[&baseline], question.pilot, &|_| ()) {
+            alone.append(&sample, false, 0.0);
+        }
+        for team in teams.iter_mut().filter(|team| team.agents > 1 && team.architecture == variant.label) {
+            let speedup = paired_ratio(alone.pairs(&team.runs, Objective::Time).collect::<Vec<_>>());
+            team.runs.correction = speedup.and_then(|speedup| focus.correction(&team.architecture, speedup.estimate));
+        }
+    }
+}
+
+/// A candidate before its runs.
+fn candidate(team: &AdmittedTeam, question: &OptimalQuestion) -> CandidateTeam {
+    CandidateTeam {
+        agents: question.variants[team.variant].agents().unwrap_or(question.sizes[team.size]),
+        architecture: question.variants[team.variant].label.clone(),
+        mix: question.variants[team.variant].mix.clone(),
+        runs: Runs::default(),
+        standing: TeamStanding::Worse,
+        worse_by: None,
+        on_front: false,
+        on_time: None,
+        in_budget: None,
+    }
+}
+
+/// Classifies the teams by the pilot: eligible, or the reason why not.
+fn judge(question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
+    for index in 0..teams.len() {
+        let (before, from_here) = teams.split_at_mut(index);
+        let Some(team) = from_here.first_mut() else { continue };
+        let runs = &team.runs;
+        let share = |deadline| Proportion::new(runs.within(Objective::Time, deadline) as u64, runs.len() as u64);
+        team.on_time = question.deadline.map(share);
+        let cost = runs.summary(Objective::Cost).map(|cost| cost.interval());
+        team.in_budget = question.budget.map(|budget| cost.is_some_and(|cost| cost.high() <= budget));
+        let twin = before.iter().position(|other| other.runs.is_twin(runs));
+        team.standing = match twin {
+            Some(twin) => TeamStanding::Twin(twin),
+            None if runs.completing() < COMPLETING => TeamStanding::Incomplete,
+            None if team.on_time.is_some_and(|share| share.low < question.on_time) => TeamStanding::Late,
+            None if team.in_budget == Some(false) => TeamStanding::Dear,
+            None => TeamStanding::Worse,
+        };
+    }
+}
+
+/// Returns true if a team's runs leave open whether it meets the deadline and the budget.
+fn is_close_to_limit(question: &OptimalQuestion, team: &CandidateTeam) -> bool {
+    let cost = team.runs.summary(Objective::Cost).map(|cost| cost.interval());
+    let may_meet = team.on_time.is_none_or(|share| share.high >= question.on_time)
+        && question.budget.is_none_or(|budget| cost.is_some_and(|cost| cost.low() <= budget));
+    may_meet && (team.on_time.is_some_and(|share| share.low < question.on_time) || team.in_budget == Some(false))
+}
+
+/// Indices of the teams that meet a condition.
+fn indices(teams: &[CandidateTeam], is: impl Fn(&CandidateTeam) -> bool) -> Vec<usize> {
+    teams.iter().enumerate().filter(|(_, team)| is(team)).map(|(index, _)| index).collect()
+}
+
+/// Indifference zone: a fraction of the best mean of the pilot, or if that is 0, of the mean over all teams.
+fn indifference_zone_of(question: &OptimalQuestion, teams: &[CandidateTeam], eligible: &[usize]) -> f64 {
+    let mean = |&index: &usize| teams[index].runs.summary(question.objective).map(|summary| summary.mean);
+    let means: Vec<f64> = eligible.iter().filter_map(mean).collect();
+    let burden = |value: &&f64| question.objective.burden(**value);
+    let best = means.iter().min_by(|a, b| burden(a).total_cmp(&burden(b))).copied().unwrap_or(0.0);
+    let all = means.iter().sum::<f64>() / means.len().max(1) as f64;
+    let scale = [best.abs(), all.abs()].into_iter().find(|scale| *scale > 0.0);
+    question.indifference_zone * scale.unwrap_or(1.0)
+}
+
+/// Runner of the teams.
+struct Trial<'a> {
+    scenarios: &'a [Scenario],
+    has_prices: bool,
+    second: f64,
+    progress: OptimalProgress<'a>,
+}
+
+impl Trial<'_> {
+    /// Runs the replications that some teams lack, and appends them.
+    fn run(&self, indices: &[usize], replications: Range<u64>, teams: &mut [CandidateTeam]) {
+        let (indices, ahead): (Vec<usize>, Vec<usize>) =
+            indices.iter().partition(|&&index| teams[index].runs.len() as u64 <= replications.start);
+        for index in ahead {
+            let have = teams[index].runs.len() as u64;
+            self.run(&[index], have..replications.end.max(have), teams);
+        }
+        if replications.is_empty() {
+            return;
+        }
+        (self.progress.ahead)(indices.len() as u64 * (replications.end - replications.start));
+        let chosen: Vec<&Scenario> = indices.iter().map(|&index| &self.scenarios[index]).collect();
+        let samples = runner::more(&chosen, replications, self.progress.done);
+        for (&index, sample) in indices.iter().zip(&samples) {
+            teams[index].runs.append(sample, self.has_prices, self.second);
+        }
+    }
+
+    /// Runs the first replications of all teams. Speedups are over the first team, if that is one agent.
+    fn first_rows(&self, replications: u64, teams: &mut [CandidateTeam]) -> Vec<PointResult> {
+        (self.progress.ahead)(teams.len() as u64 * replications);
+        let samples = runner::run(&self.scenarios.iter().collect::<Vec<_>>(), replications, self.progress.done);
+        let alone = (teams[0].agents == 1).then(|| (&samples[0], WorkBounds::new(&self.scenarios[0])));
+        let row = |((team, sample), scenario): ((&mut CandidateTeam, &Replications), &Scenario)| {
+            team.runs.append(sample, self.has_prices, self.second);
+            let is_scaled = scenario.graph.len() != self.scenarios[0].graph.len();
+            PointResult::from_sample(Vec::new(), &team.architecture, sample, alone, &WorkBounds::new(scenario))
+                .with_serial_share(scenario, is_scaled)
+        };
+        teams.iter_mut().zip(&samples).zip(self.scenarios).map(row).collect()
+    }
+
+    /// Adds runs until the advice for the least time is settled.
+    fn settle(&self, answer: &mut OptimalResult) {
+        let OptimalQuestion { objective: Objective::Time, deadline: None, pilot, most, .. } = answer.question else {
+            return;
+        };
+        let (entered, mut standing) = answer.contenders();
+        let mut race = TeamRace::new(entered.len(), AdviceGoal::default(), pilot, most);
+        while let Some(runs) = race.next(&standing) {
+            for (place, &index) in entered.iter().enumerate() {
+                answer.teams[index].runs.is_dropped = race.is_dropped(place);
+                if !race.is_dropped(place) {
+                    let have = answer.teams[index].runs.len() as u64;
+                    // The selection may already have run these replications.
+                    if have < runs {
+                        self.run(&[index], have..runs, &mut answer.teams);
+                    }
+                    answer.teams[index].runs.advised_on = Some(runs as usize);
+                }
+            }
+            standing = answer.contenders().1;
+        }
+    }
+
+    /// Kim and Nelson's selection on the replications after the pilot, without those that a remaining team did not
+    /// complete.
+    fn select(
+        &mut self,
+        eligible: &[usize],
+        config: &SelectionConfig,
+        question: &OptimalQuestion,
+        teams: &mut [CandidateTeam],
+    ) -> Option<Selection> {
+        let objective = question.objective;
+        let mut at = question.pilot;
+        select(eligible.len(), config, |left, wanted| {
+            let indices: Vec<usize> = left.iter().map(|&system| eligible[system]).collect();
+            let mut rows = Vec::new();
+            while rows.is_empty() && at < question.most {
+                let some = at..(at + wanted).min(question.most);
+                at = some.end;
+                self.run(&indices, some.clone(), teams);
+                let value = |index: &usize, replication: u64| {
+                    Some(objective.burden(teams[*index].runs.value(objective, replication as usize)?))
+                };
+                rows = some.filter_map(|run| indices.iter().map(|index| value(index, run)).collect()).collect();
+            }
+            rows
+        })
+    }
+}
+
+impl OptimalResult {
+    /// Compares every eligible team with the best.
+    fn compare(&mut self) {
+        let Some(best) = self.best else { return };
+        let (objective, indifference_zone) = (self.question.objective, self.indifference_zone);
+        let chosen = self.teams[best].runs.clone();
+        for (index, team) in self.teams.iter_mut().enumerate() {
+            if index == best {
+                team.standing = TeamStanding::Best;
+                continue;
+            }
+            if matches!(team.standing, TeamStanding::Twin(_) | TeamStanding::Incomplete) {
+                continue;
+            }
+            let beyond = team.runs.beyond(&chosen, objective);
+            let worse = beyond.map(|by| Interval { estimate: objective.burden(by.estimate), ..by });
+            team.worse_by = worse;
+            self.noise = self.noise + team.runs.noise(&chosen, objective);
+            if team.standing == TeamStanding::Worse && worse.is_none_or(|by| by.low() <= indifference_zone) {
+                team.standing = TeamStanding::Alike;
+            }
+        }
+    }
+
+    fn set_front(&mut self) {
+        let is_comparable =
+            |team: &CandidateTeam| !matches!(team.standing, TeamStanding::Twin(_) | TeamStanding::Incomplete);
+        let comparable = indices(&self.teams, is_comparable);
+        // All teams have the pilot, so that none is known better than another.
+        let pilot = self.question.pilot as usize;
+        let runs: Vec<Runs> = comparable.iter().map(|&index| self.teams[index].runs.first(pilot)).collect();
+        for (index, on_front) in comparable.into_iter().zip(front::front(&runs.iter().collect::<Vec<_>>())) {
+            self.teams[index].on_front = on_front;
+        }
+    }
+
+    fn set_steps(&mut self) {
+        // Mixes of one size differ in more than their number of agents.
+        let best = self.best.and_then(|best| self.teams.get(best)).filter(|best| best.mix.is_none());
+        let Some(best) = best else { return };
+        let of_best =
+            |team: &&CandidateTeam| team.architecture == best.architecture && team.runs.completing() >= COMPLETING;
+        let mut line: Vec<(u32, &Runs)> =
+            self.teams.iter().filter(of_best).map(|team| (team.agents, &team.runs)).collect();
+        line.order_by_key(|(agents, _)| *agents);
+        let found = steps::steps(&line, self.question.pays);
+        self.later = stops(&found).and_then(|stop| steps::later(&line, stop, self.question.pays));
+        self.steps = found;
+    }
+
+    /// Returns the advised team, by the rule of all commands. If the objective is quality alone, it is the
+    /// smallest team that cannot be told from the best; if it is cost, the fastest such team.
+    pub fn advised(&self) -> Option<(TeamAdvice, &CandidateTeam)> {
+        let best = self.team(self.best?)?;
+        let mut teams: Vec<TriedTeam<'_>> = self.teams.iter().map(|team| self.tried(team)).collect();
+        let mean = best.runs.summary(self.question.objective).map_or(0.0, |value| value.mean.abs());
+        let mut zone = self.question.indifference_zone * mean;
+        let chosen = self.rule_choice().map(|choice| choice.team).or_else(|| self.fastest_of_cheapest(&teams, zone));
+        if let Some(chosen) = chosen {
+            // The choice is made; `advise` only describes the larger teams.
+            zone = f64::INFINITY;
+            for (index, team) in teams.iter_mut().enumerate() {
+                team.is_eligible &= index == chosen || team.agents > self.teams[chosen].agents;
+            }
+        }
+        let advice = advise(&teams, zone)?;
+        Some((advice, self.team(advice.team)?))
+    }
+
+    /// If the objective is cost, returns the fastest of the teams within `zone` of the cheapest. Of equally fast ones it
+    /// is the smallest.
+    fn fastest_of_cheapest(&self, teams: &[TriedTeam<'_>], zone: f64) -> Option<usize> {
+        let extra = |index: usize| teams[index].value.filter(|_| teams[index].is_eligible);
+        let least = (0..teams.len()).filter_map(extra).reduce(f64::min)?;
+        let cheap = (0..teams.len()).filter(|&index| extra(index).is_some_and(|extra| extra <= least + zone));
+        let time = |index: usize| {
+            let team = &self.teams[index];
+            Some((index, team.runs.first(self.advised_on(team)).summary(Objective::Time)?.mean))
+        };
+        let timed: Vec<_> = cheap.filter(|_| self.question.objective == Objective::Cost).filter_map(time).collect();
+        let enough = timed.iter().map(|it| it.1).reduce(f64::min)? * (1.0 + self.question.indifference_zone);
+        let fast = timed.into_iter().filter(|it| it.1 <= enough);
+        fast.min_by(|a, b| teams[a.0].agents.cmp(&teams[b.0].agents).then(a.1.total_cmp(&b.1))).map(|it| it.0)
+    }
+
+    /// Applies the rule of all commands to the teams within the limits; none if the objective is cost or quality alone.
+    #[doc(hidden)]
+    pub fn rule_choice(&self) -> Option<TeamChoice> {
+        self.decision().map(|decision| decision.choice)
+    }
+
+    /// Returns the [choice](Self::rule_choice) with its ties.
+    #[doc(hidden)]
+    pub fn decision(&self) -> Option<TeamDecision> {
+        let value_of_hour = match self.question.objective {
+            Objective::Time => None,
+            Objective::CostWithTime => Some(3600.0 * self.question.pays.second()),
+            Objective::Cost | Objective::Quality => return None,
+        };
+        // The standings already reflect the limits, at the confidence that was asked for.
+        let goal = AdviceGoal {
+            deadline: self.question.deadline.map(|_| f64::INFINITY),
+            value_of_hour,
+            ..AdviceGoal::default()
+        };
+        let (indices, teams) = self.contenders();
+        Some(TeamDecision::new(&teams, &goal)?.reindexed(&indices))
+    }
+
+    /// Returns the teams within the limits as the rule sees them, and their indices.
+    fn contenders(&self) -> (Vec<usize>, Vec<Contender>) {
+        let contender = |(index, team): (usize, &CandidateTeam)| {
+            let mut candidate = self.outcome(team).filter(|outcome| outcome.is_eligible)?.candidate(self.has_prices);
+            let sums = team.runs.batch_sums(self.advised_on(team));
+            candidate.is_eligible = sums.completing() >= COMPLETING;
+            Some((index, Contender::new(candidate, Some(sums.batch_means().dropped(team.runs.is_dropped)))))
+        };
+        self.teams.iter().enumerate().filter_map(contender).unzip()
+    }
+
+    fn advised_on(&self, team: &CandidateTeam) -> usize {
+        team.runs.advised_on.unwrap_or(self.question.pilot as usize)
+    }
+
+    /// Returns a team's figures over the runs that an adaptive sweep has too: the pilot, and more in a close decision.
+    #[doc(hidden)]
+    pub fn outcome(&self, team: &CandidateTeam) -> Option<TeamOutcome> {
+        let runs = team.runs.first(self.advised_on(team));
+        let cost = runs.summary(Objective::Cost)?;
+        let outcome = TeamOutcome {
+            agents: team.agents,
+            time: runs.makespan()?,
+            latency: runs
+                .summary(Objective::Time)
+                .map(|time| (runs.time, time))
+                .filter(|_| runs.time != TimeMetric::Makespan),
+            cost: self.has_prices.then_some(cost),
+            tokens: if self.has_prices { 0.0 } else { cost.mean },
+            quality: runs.summary(Objective::Quality)?,
+            correction: None,
+            is_eligible: self.tried(team).is_eligible,
+        };
+        Some(outcome.corrected(runs.correction))
+    }
+
+    /// Returns a team in the form of the advice.
+    fn tried<'t>(&'t self, team: &'t CandidateTeam) -> TriedTeam<'t> {
+        // A twin is as good as the team that it equals.
+        let same = if let TeamStanding::Twin(twin) = team.standing { self.team(twin) } else { None };
+        let same = same.unwrap_or(team);
+        let none = (same.standing == TeamStanding::Best).then_some(Interval { estimate: 0.0, half_width: 0.0 });
+        let worse = same.worse_by.or(none);
+        TriedTeam {
+            agents: team.agents,
+            architecture: &team.architecture,
+            value: worse.map(|worse| worse.estimate),
+            half_width: worse.map_or(0.0, |worse| worse.half_width),
+            is_eligible: matches!(same.standing, TeamStanding::Best | TeamStanding::Alike | TeamStanding::Worse),
+        }
+    }
+
+    /// Returns the time by which the teams are judged.
+    #[doc(hidden)]
+    pub fn time(&self) -> TimeMetric {
+        self.teams.first().map(|team| team.runs.time).unwrap_or_default()
+    }
+
+    /// Returns the team of an index.
+    pub fn team(&self, index: usize) -> Option<&CandidateTeam> {
+        self.teams.get(index)
+    }
+
+    /// Total number of runs.
+    pub fn runs(&self) -> usize {
+        self.teams.iter().map(|team| team.runs.len()).sum()
+    }
+}

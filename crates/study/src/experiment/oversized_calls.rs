@@ -1,0 +1,94 @@
+//! Detects calls that are larger than a whole rate limit. The simulator lets them pass, but a provider would not.
+
+use crate::engine::{Samplers, Time};
+use crate::record::{Observer, Step};
+use crate::simulation::Simulator;
+use crate::spec::{Limits, Spec};
+use crate::team::provider::CountedTokens;
+use crate::team::tool_loop::LoopContext;
+use crate::team::{AgentId, CountedUse, RateLimit};
+use crate::workload::{ScriptStep, TaskGraph};
+
+/// The number of calls that are looked at.
+const SAMPLE: u64 = 2_000;
+
+/// The agent of each attempt, and the mean input, cached and output tokens of its calls.
+#[derive(Default)]
+struct CallSizes {
+    in_loop: Option<u32>,
+    sizes: Vec<(AgentId, [u32; 3])>,
+}
+
+impl Observer for CallSizes {
+    fn calls(&mut self, count: u32) {
+        self.in_loop = Some(count);
+    }
+
+    fn step(&mut self, step: &Step) {
+        let calls = self.in_loop.take().unwrap_or(1);
+        // The bill of a call that failed or was repaired covers more than one request.
+        if step.spent.lost + step.spent.rework == Time::ZERO {
+            let tokens = [step.input_tokens, step.cached_tokens, step.output_tokens];
+            self.sizes.push((step.agent, tokens.map(|all| all / calls)));
+        }
+    }
+}
+
+/// Returns a warning if a call early in the first replication exceeds a limit by itself.
+#[doc(hidden)]
+pub fn note(spec: &Spec<'_>) -> Option<String> {
+    let mut sample = None;
+    for (index, limit) in spec.rules.provider.limits.iter().enumerate() {
+        let is_counted = |agent: AgentId| limit.covers(&spec.team[agent.index()].profile.name);
+        for (place, allowed) in limit.allows.iter().enumerate().filter(|(_, it)| it.counts == CountedUse::Tokens) {
+            let counted = spec.rules.provider.counting.get(index, place);
+            let largest = if spec.graph.script().is_some() {
+                counted_calls(spec.graph, (limit, &spec.team[0].profile.name), counted).map(|call| call.1).max()
+            } else {
+                let calls = sample.get_or_insert_with(|| call_sizes(spec)).sizes.iter().filter(|it| is_counted(it.0));
+                calls.map(|&(_, [input, cached, output])| counted.count(input, cached, output)).max()
+            };
+            if let Some(largest) = largest.filter(|&largest| largest > allowed.amount) {
+                let most = allowed.amount;
+                return Some(format!(
+                    "a call of {largest} tokens passes a rate limit of {most}, though a provider may refuse it"
+                ));
+            }
+        }
+    }
+    None
+}
+
+/// Returns the request and the tokens of each call of a workflow that a limit applies to. `profile` is that of the
+/// workflow's slots.
+pub(crate) fn counted_calls<'a>(
+    graph: &'a TaskGraph,
+    (limit, profile): (&RateLimit, &str),
+    counted: CountedTokens,
+) -> impl Iterator<Item = (u32, u64)> + use<'a> {
+    let models = graph.script().and_then(|script| limit.models_in(script));
+    let is_for_all = limit.covers(profile);
+    let applies = move |step: &ScriptStep| models.as_ref().map_or(is_for_all, |models| models.include(step));
+    let steps = graph.script().into_iter().flat_map(|script| &script.steps).zip(graph.tasks());
+    steps.filter(move |(step, _)| step.is_call && applies(step)).map(move |(step, task)| {
+        let cost = task.recorded.unwrap_or_default();
+        (
+            step.request,
+            counted.count(cost.input_tokens, step.cache_read, cost.output_tokens).max(counted.reserved(step)),
+        )
+    })
+}
+
+fn call_sizes(spec: &Spec<'_>) -> CallSizes {
+    let limits = Limits { calls: spec.limits.calls.min(SAMPLE), ..spec.limits };
+    let mut sizes = CallSizes::default();
+    Simulator::compile(Spec { limits, ..spec.clone() }, &Samplers::default()).run(spec.architecture, 0, &mut sizes);
+    if let Some(loops) = spec.rules.agent_model.tool_loops() {
+        // The first call of a session has the most uncached input.
+        sizes.sizes.extend(AgentId::all(spec.team.len()).map(|agent| {
+            let first = loops.agent(agent.index()).run(1, &mut LoopContext::default());
+            (agent, [first.input, first.cached, first.output].map(|tokens| tokens.round() as u32))
+        }));
+    }
+    sizes
+}

@@ -1,0 +1,231 @@
+//! The accuracy and cost of votes.
+//!
+//! Accuracies are computed in closed form, because the noise of a simulation would be as large as the differences that
+//! the advice rests on. Intervals come from resampling the pilot's tasks, with the same resamples for every team.
+
+use crate::engine::{Keys, Purpose, SortedMap, key_of};
+use crate::scaling::Ranged;
+use crate::scaling::stats::quantile;
+use crate::scaling::votes::shared_difficulty::{Plurality, right_answers};
+use crate::scaling::votes::vote_mixture::{TalliedTasks, TaskMixture, VoteByKind};
+use crate::scenario::pilot::{Pilot, PilotQuestion, RetryLog, TeamAnswers, TeamFit};
+use crate::table::answers::AnswerUsage;
+use crate::team::{Prices, VoteRule};
+
+#[doc(hidden)]
+pub const RESAMPLES: u64 = 200;
+/// The size of the vote that shows where voting leads in the end.
+const MANY_VOTES: u32 = 25;
+/// Where the pilot cannot tell, resamples draw the correlation and the wrong options from these ranges.
+const CORRELATIONS: (f64, f64) = (0.3, 0.8);
+const OPTIONS: (f64, f64) = (1.0, 5.0);
+
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct VoteRow {
+    /// The model of each seat.
+    pub team: Vec<usize>,
+    pub rule: VoteRule,
+    pub votes: u32,
+    /// If the votes are attempts until one is right, as in the pilot: the mean number that a task takes.
+    pub attempts: Option<f64>,
+    /// The share of tasks that end up right, with its 90 % interval.
+    pub accuracy: Ranged,
+    /// The gain over one answer of the team's most accurate model.
+    pub own_gain: Ranged,
+    /// The number of votes that the pilot's own answers allow, up to `votes`, and the accuracy of voting on them.
+    pub recorded: Option<(u32, f64)>,
+    /// The sum over all answers to one task.
+    pub usage: AnswerUsage,
+    /// The accuracy of the same team with many votes.
+    pub(super) in_the_end: f64,
+    /// The accuracy in each resample.
+    resampled: Vec<f64>,
+}
+
+impl VoteRow {
+    /// Returns how much more accurate it is than another row, with a paired 90 % interval.
+    #[doc(hidden)]
+    pub fn gain_over(&self, other: &VoteRow) -> Ranged {
+        ranged(self.accuracy.estimate - other.accuracy.estimate, differences(&self.resampled, &other.resampled))
+    }
+
+    /// Returns the mean number of answers to a task.
+    #[doc(hidden)]
+    pub fn answers(&self) -> f64 {
+        self.attempts.unwrap_or(f64::from(self.votes))
+    }
+
+    /// Returns the accuracy of this very vote on the pilot's own answers, if it has enough of them.
+    #[doc(hidden)]
+    pub fn recorded_accuracy(&self) -> Option<f64> {
+        self.recorded.filter(|it| it.0 == self.votes).map(|it| it.1)
+    }
+}
+
+/// Removes the rounding errors from an accuracy, so that equal ones are equal however they were computed.
+fn rounded(accuracy: f64) -> f64 {
+    (accuracy.clamp(0.0, 1.0) * 1e10).round() / 1e10
+}
+
+fn differences(own: &[f64], other: &[f64]) -> Vec<f64> {
+    own.iter().zip(other).map(|(own, other)| own - other).collect()
+}
+
+fn ranged(estimate: f64, mut resampled: Vec<f64>) -> Ranged {
+    resampled.sort_by(f64::total_cmp);
+    Ranged { estimate, low: quantile(&resampled, 0.05).min(estimate), high: quantile(&resampled, 0.95).max(estimate) }
+}
+
+/// The fits of one team to the pilot, or to one resample of it.
+struct TeamSample {
+    fit: TeamFit,
+    mixture: Option<TaskMixture>,
+    /// True if the pilot shows how the wrong answers spread, and the question leaves that to it.
+    knows_spread: bool,
+    /// From -1 to 1: the part of the error of extrapolation that this sample has.
+    extrapolation: f64,
+    /// From a log of retries, the share of the tasks that are unsolved after 0, 1, 2, .. attempts; otherwise empty.
+    unsolved: Vec<f64>,
+}
+
+pub(super) struct Estimator<'a> {
+    pilot: &'a Pilot,
+    question: &'a PilotQuestion,
+    prices: Option<Prices>,
+    seed: u64,
+    plurality: Plurality,
+    by_kind: SortedMap<u32, VoteByKind>,
+}
+
+impl<'a> Estimator<'a> {
+    pub(super) fn new(pilot: &'a Pilot, question: &'a PilotQuestion, prices: Option<Prices>, seed: u64) -> Self {
+        Estimator { pilot, question, prices, seed, plurality: Plurality::default(), by_kind: SortedMap::new() }
+    }
+
+    /// Returns the fit of a team, and its rows by rule, then by votes.
+    pub(super) fn rows(&mut self, team: &[usize], votes: &[u32]) -> (TeamFit, Vec<VoteRow>) {
+        let log = RetryLog::of(self.pilot, team);
+        let (whole, resamples) = self.samples(team, votes, log.as_ref());
+        let best_seat = (0..team.len()).min_by_key(|&seat| team[seat]).unwrap_or(0);
+        let alone = |sample: &TeamSample| rounded(1.0 - sample.fit.error_rates[best_seat]);
+        let alone_resampled: Vec<f64> = resamples.iter().map(alone).collect();
+        let most_recorded = self.pilot.most_recorded_votes(team, votes.last().copied().unwrap_or(1));
+        let mut rows: Vec<VoteRow> = Vec::new();
+        for &rule in &self.question.rules {
+            let estimates = self.accuracies(&whole, team, rule, &[votes, &[MANY_VOTES]].concat());
+            let all: Vec<Vec<f64>> = resamples.iter().map(|it| self.accuracies(it, team, rule, votes)).collect();
+            let mut recorded: Option<(u32, f64)> = None;
+            for (place, &count) in votes.iter().enumerate() {
+                let resampled: Vec<f64> = all.iter().map(|accuracies| accuracies[place]).collect();
+                let (possible, log) = (count.min(most_recorded), log.as_ref().filter(|_| rule == VoteRule::FirstRight));
+                let made = log.map(|_| &whole.unsolved[..count as usize]);
+                let attempts = made.map(|made| made.iter().sum());
+                if let Some(logged) = log.map(|log| log.recorded.min(count as usize)) {
+                    recorded = Some((logged as u32, rounded(1.0 - whole.unsolved[logged])));
+                } else if possible > recorded.map_or(0, |it| it.0) {
+                    recorded =
+                        self.pilot.recorded_vote(team, rule, possible).map(|accuracy| (possible, rounded(accuracy)));
+                }
+                rows.push(VoteRow {
+                    team: team.to_vec(),
+                    rule,
+                    votes: count,
+                    attempts,
+                    accuracy: ranged(estimates[place], resampled.clone()),
+                    own_gain: ranged(estimates[place] - alone(&whole), differences(&resampled, &alone_resampled)),
+                    recorded,
+                    usage: self.usage(team, count, made),
+                    in_the_end: estimates[votes.len()],
+                    resampled,
+                });
+            }
+        }
+        (whole.fit, rows)
+    }
+
+    /// Fits the pilot, and each resample of its tasks.
+    fn samples(&self, team: &[usize], votes: &[u32], log: Option<&RetryLog>) -> (TeamSample, Vec<TeamSample>) {
+        let (answers, tasks, question) = (TeamAnswers::new(self.pilot, team), self.pilot.tasks(), self.question);
+        let fit = answers.fit();
+        let has_mixture = question.correlation.is_none()
+            && fit.learned_correlation.is_some()
+            && votes != [1]
+            && question.rules.iter().any(|&rule| suits_mixture(team, rule));
+        let tallies = has_mixture.then(|| TalliedTasks::new(&self.pilot.tallies(team)));
+        let knows_spread = fit.learned_options.is_some() && question.options.is_none();
+        let most = votes.iter().copied().fold(MANY_VOTES, u32::max) as usize;
+        let sample = |fit, weights: &[f64], extrapolation| TeamSample {
+            fit,
+            unsolved: log.map(|it| it.unsolved(weights, most, question.correlation, extrapolation)).unwrap_or_default(),
+            mixture: tallies.as_ref().map(|tallies| tallies.fit(weights)),
+            knows_spread,
+            extrapolation,
+        };
+        // The two extreme tasks together are drawn as often as one recorded task.
+        let resample = |number: u64| {
+            let mut draws = Keys::new(self.seed, number).stream(Purpose::Choice, key_of("pilot"));
+            let mut weights = vec![0.0; tasks + TeamAnswers::EXTREMES];
+            for _ in 0..=tasks {
+                let task = draws.below(tasks as u32 + 1) as usize;
+                weights[if task < tasks { task } else { task + draws.below(2) as usize }] += 1.0;
+            }
+            let mut fit = answers.fit_weighted(&weights);
+            let [correlation, options, extrapolation] =
+                [CORRELATIONS, OPTIONS, (-1.0, 1.0)].map(|(low, high)| low + (high - low) * draws.uniform());
+            fit.learned_correlation.get_or_insert(correlation);
+            fit.learned_options.get_or_insert(options);
+            sample(fit, &weights, extrapolation)
+        };
+        (sample(fit, &vec![1.0; tasks], 0.0), (0..RESAMPLES).map(resample).collect())
+    }
+
+    fn accuracies(&mut self, sample: &TeamSample, team: &[usize], rule: VoteRule, votes: &[u32]) -> Vec<f64> {
+        if rule == VoteRule::FirstRight && !sample.unsolved.is_empty() {
+            return votes.iter().map(|&count| rounded(1.0 - sample.unsolved[count as usize])).collect();
+        }
+        let (fit, plurality) = (&sample.fit, &mut self.plurality);
+        let options = self.question.options.unwrap_or(fit.options());
+        let mut decide = |right: &[f64]| {
+            if rule == VoteRule::FirstRight { 1.0 - right[0] } else { plurality.accuracy(right, options) }
+        };
+        let Some(mixture) = sample.mixture.as_ref().filter(|_| suits_mixture(team, rule)) else {
+            let counts = right_answers(&fit.error_rates, self.question.correlation.unwrap_or(fit.correlation()), votes);
+            return counts.iter().map(|right| rounded(decide(right))).collect();
+        };
+        let fitted_mean = mixture.mean();
+        let accuracy = |&count: &u32| {
+            let vote = self.by_kind.entry(count).or_insert_with(|| VoteByKind::new(count));
+            let is_direct = rule == VoteRule::Plurality && sample.knows_spread;
+            let fitted = if is_direct { vote.plurality(mixture) } else { decide(&vote.right_answers(mixture)) };
+            // The curve is scaled to start at the recorded accuracy of the seats that vote.
+            let mean = 1.0 - fit.error_rates.iter().cycle().take(count as usize).sum::<f64>() / f64::from(count);
+            let scaled = if mean > fitted_mean {
+                1.0 - (1.0 - fitted) * (1.0 - mean) / (1.0 - fitted_mean)
+            } else {
+                fitted * mean / fitted_mean
+            };
+            rounded(scaled + sample.extrapolation * mixture.extrapolation_error(count))
+        };
+        votes.iter().map(accuracy).collect()
+    }
+
+    /// `made` has the probability of each attempt, if the votes are retries.
+    fn usage(&self, team: &[usize], votes: u32, made: Option<&[f64]>) -> AnswerUsage {
+        let seats = team.iter().cycle().take(votes as usize).map(|&model| self.pilot.models[model].usage);
+        let mut usage = AnswerUsage::combined(&seats.collect::<Vec<_>>(), |values| values.into_iter().sum());
+        let model = &self.pilot.models[team[0]];
+        if let Some((made, retry)) = made.zip(model.retry_usage.as_ref()) {
+            usage = retry.total(model.usage, &made[1..]);
+        }
+        if let Some(prices) = &self.prices {
+            usage.cost = Pilot::cost_of(&usage, prices);
+        }
+        usage
+    }
+}
+
+/// For the best of several answers of one model, a beta distribution of difficulty predicts better than the mixture.
+fn suits_mixture(team: &[usize], rule: VoteRule) -> bool {
+    rule == VoteRule::Plurality || team.iter().any(|&model| model != team[0])
+}

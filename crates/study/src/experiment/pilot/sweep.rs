@@ -1,0 +1,64 @@
+//! The rows and the advice that answer a question to a pilot.
+
+use crate::experiment::pilot::estimate::{Estimator, VoteRow};
+use crate::experiment::pilot::policy::VoteAdvice;
+use crate::problem::Problems;
+use crate::scenario::ScenarioFile;
+use crate::scenario::pilot::{Pilot, PilotQuestion, TeamFit};
+use crate::team::VoteRule;
+
+#[doc(hidden)]
+pub struct PilotSweep<'a> {
+    pub pilot: &'a Pilot,
+    pub question: PilotQuestion,
+    /// The parameters of each team of the question.
+    pub fits: Vec<TeamFit>,
+    /// By team, then by rule, then by votes.
+    pub rows: Vec<VoteRow>,
+    /// One answer of the most accurate model in any of the teams.
+    pub single: VoteRow,
+    /// One for each rule of the question.
+    pub advice: Vec<VoteAdvice>,
+    /// True if the scenario's prices replace the costs of the pilot.
+    pub has_given_prices: bool,
+}
+
+impl<'a> PilotSweep<'a> {
+    /// Answers a question with the seed of the pilot's scenario, and with its prices if it states any.
+    #[doc(hidden)]
+    pub fn of(file: &ScenarioFile, pilot: &'a Pilot, question: PilotQuestion) -> Result<PilotSweep<'a>, Problems> {
+        let prices = file.root().key("prices").map(|_| file.scenario()).transpose()?.map(|it| it.prices);
+        let mut estimator = Estimator::new(pilot, &question, prices, file.seed());
+        let (mut fits, mut rows) = (Vec::new(), Vec::new());
+        for team in &question.teams {
+            // With fewer votes, a default mix would repeat a smaller team.
+            let fewest = if question.is_open { team.len() } else { 1 };
+            let votes: Vec<u32> = question.votes.iter().copied().filter(|&votes| votes as usize >= fewest).collect();
+            let (fit, own) = estimator.rows(team, &votes);
+            fits.push(fit);
+            rows.extend(own);
+        }
+        let best = question.teams.iter().flatten().copied().min().unwrap_or(0);
+        let single = estimator.rows(&[best], &[1]).1.swap_remove(0);
+        let advice = question.rules.iter().map(|&rule| VoteAdvice::new(pilot, &rows, &single, rule)).collect();
+        Ok(PilotSweep { pilot, question, fits, rows, single, advice, has_given_prices: prices.is_some() })
+    }
+
+    /// Returns the rows of one team under one rule.
+    #[doc(hidden)]
+    pub fn curve(&self, team: &[usize], rule: VoteRule) -> Vec<&VoteRow> {
+        self.rows.iter().filter(|row| row.team == team && row.rule == rule).collect()
+    }
+
+    /// Returns the advice under one of the question's rules.
+    #[doc(hidden)]
+    pub fn advice_for(&self, rule: VoteRule) -> &VoteAdvice {
+        self.advice.iter().find(|advice| advice.rule == rule).unwrap_or(&self.advice[0])
+    }
+
+    /// Returns the advised row, which may be a single answer.
+    #[doc(hidden)]
+    pub fn advised(&self, rule: VoteRule) -> &VoteRow {
+        &self.advice_for(rule).row
+    }
+}

@@ -1,0 +1,165 @@
+//! Replications of one point: every figure of every run, in columns.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use crate::engine::{Digest, Samplers};
+use crate::experiment::incident_sums::IncidentSums;
+use crate::experiment::work_bounds::WorkBounds;
+use crate::record::{Ending, METRICS, Metrics, NAMED_QUEUES, Stats, TimeBudget};
+use crate::simulation::{Scenario, Simulator};
+use crate::spec::Spec;
+
+/// Figures of a point's replications.
+#[derive(Clone, Debug, Default)]
+pub struct Replications {
+    /// Number of agents.
+    pub agents: u32,
+    /// Values by replication, of every metric in the order of [`METRICS`].
+    pub columns: Vec<Vec<f64>>,
+    /// Ending of each replication.
+    pub endings: Vec<Ending>,
+    /// Work of each replication; empty if all have the same.
+    pub works: Vec<WorkBounds>,
+    /// Time budget summed over the completed replications.
+    pub budget: TimeBudget,
+    /// Incidents summed over the completed replications.
+    pub incidents: IncidentSums,
+    /// Names of the resources whose queues the budget has apart.
+    pub queues: Vec<String>,
+    /// Fingerprint of all figures in order of replication.
+    pub digest: Digest,
+}
+
+impl Replications {
+    /// Runs `replications` of a scenario under its architecture, with shared samplers.
+    pub fn run(scenario: &Scenario, replications: Range<u64>, samplers: &Samplers) -> Replications {
+        Replications::run_on(scenario, replications, samplers, Digest::default(), |_| ())
+    }
+
+    /// Runs replications with a digest that continues another one, and passes every run to `each`.
+    #[doc(hidden)]
+    pub fn run_on(
+        scenario: &Scenario,
+        replications: Range<u64>,
+        samplers: &Samplers,
+        digest: Digest,
+        mut each: impl FnMut(&Metrics),
+    ) -> Replications {
+        Replications::run_until(scenario, replications, samplers, digest, &mut each, &|| false)
+    }
+
+    /// Like [`Replications::run_on`], but gives up once `stop` returns true. The result must then be discarded.
+    pub(crate) fn run_until(
+        scenario: &Scenario,
+        replications: Range<u64>,
+        samplers: &Samplers,
+        digest: Digest,
+        each: &mut dyn FnMut(&Metrics),
+        stop: &dyn Fn() -> bool,
+    ) -> Replications {
+        let spec = Spec::of(scenario);
+        let mut stats = Stats::new(spec.team_prices());
+        let expected = (replications.end.saturating_sub(replications.start)) as usize;
+        let mut sample = Replications {
+            columns: METRICS.iter().map(|_| Vec::with_capacity(expected)).collect(),
+            endings: Vec::with_capacity(expected),
+            queues: spec.resources.iter().take(NAMED_QUEUES).map(|resource| resource.name.clone()).collect(),
+            digest,
+            ..Replications::default()
+        };
+        let replications = replications.take_while(|_| !stop());
+        let mut take = |simulator: &mut Simulator<'_>, sample: &mut Replications, replication| {
+            let metrics = simulator.measure(replication, &mut stats, stop);
+            each(&metrics);
+            sample.add(&metrics);
+        };
+        let mut simulator = Simulator::compile(spec.clone(), samplers);
+        if let Some(graphs) = spec.graphs {
+            let mut graph = Arc::clone(spec.graph);
+            for replication in replications {
+                graphs.redraw(spec.seed, replication, &mut graph);
+                sample.works.push(WorkBounds::measure(&spec, &graph));
+                if simulator.redraw(&mut graph) {
+                    take(&mut simulator, &mut sample, replication);
+                } else {
+                    let drawn = Spec { graph: &graph, ..spec.clone() };
+                    take(&mut Simulator::compile(drawn, samplers), &mut sample, replication);
+                }
+            }
+        } else {
+            for replication in replications {
+                take(&mut simulator, &mut sample, replication);
+            }
+        }
+        // Under load, the size of a team is the concurrency of each request.
+        sample.agents = spec.rules.requests.as_ref().map_or(sample.agents, |pool| pool.slots);
+        sample
+    }
+
+    /// Appends the replications that follow.
+    pub fn append(&mut self, next: Replications) {
+        if self.columns.is_empty() {
+            *self = next;
+            return;
+        }
+        for (column, more) in self.columns.iter_mut().zip(next.columns) {
+            column.extend(more);
+        }
+        self.endings.extend(next.endings);
+        self.works.extend(next.works);
+        self.budget += next.budget;
+        self.incidents.append(&next.incidents);
+        self.digest.add(next.digest.value());
+    }
+
+    fn add(&mut self, run: &Metrics) {
+        self.agents = run.agents;
+        for (column, metric) in self.columns.iter_mut().zip(METRICS) {
+            column.push((metric.of)(run));
+        }
+        self.endings.push(run.ending);
+        self.digest.add(run.digest().value());
+        if run.ending == Ending::Completed {
+            self.budget += run.budget;
+            self.incidents.add(&run.incidents);
+        }
+    }
+
+    /// Work of a scenario in these replications: the mean if it is drawn for each.
+    pub fn work_of(&self, scenario: &Scenario) -> WorkBounds {
+        WorkBounds::mean(&self.works).unwrap_or_else(|| WorkBounds::new(scenario))
+    }
+
+    /// Number of replications with this ending.
+    pub fn count(&self, ending: Ending) -> usize {
+        self.endings.iter().filter(|&&other| other == ending).count()
+    }
+
+    /// Values of a metric by its name, in every replication, completed or not.
+    pub fn all(&self, name: &str) -> &[f64] {
+        let index = METRICS.iter().position(|metric| metric.name == name);
+        index.map_or(&[], |index| &self.columns[index])
+    }
+
+    /// Values of a metric by replication; none where the run did not complete.
+    pub fn by_replication(&self, name: &str) -> Vec<Option<f64>> {
+        let values = self.all(name).iter().zip(&self.endings);
+        values.map(|(value, ending)| (*ending == Ending::Completed).then_some(*value)).collect()
+    }
+
+    /// Values of a metric in the completed replications only. Figures of censored runs reflect the time limit, not the
+    /// length of the work.
+    pub fn completed(&self, name: &str) -> Vec<f64> {
+        self.by_replication(name).into_iter().flatten().collect()
+    }
+
+    /// Pairs of a metric in `other` and here, over the replications that completed in both, under common random
+    /// numbers.
+    pub fn paired(&self, other: &Replications, name: &str) -> Vec<(f64, f64)> {
+        let runs = self.all(name).iter().zip(&self.endings);
+        let others = other.all(name).iter().zip(&other.endings);
+        let both = others.zip(runs).filter(|((_, a), (_, b))| **a == Ending::Completed && **b == Ending::Completed);
+        both.map(|((there, _), (here, _))| (*there, *here)).collect()
+    }
+}

@@ -1,0 +1,251 @@
+//! The record of one curve of a sweep: its shape, its fitted law, and whether each law predicts it. All sentences on the
+//! laws count these records.
+//!
+//! Amdahl's and Gustafson's laws predict from the serial share of the task graph, before any run. Gunther's law is
+//! fitted to the teams up to half the largest size, and predicts the larger ones.
+
+use crate::engine::OrderBy;
+use crate::experiment::summary::points::{PointStore, mean_of};
+use crate::experiment::sweep::law_fits::{TimeScatter, sample_of};
+use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement};
+use crate::scaling::shapes::trend::Trend;
+use crate::scaling::{Interval, Law, Point, Shape, fit, law, usl};
+
+/// Largest relative error of a prediction that holds.
+#[doc(hidden)]
+pub const HOLDS_WITHIN: f64 = 0.10;
+/// A size with this share of the largest shortfall counts as about equally far below the law.
+const ABOUT_AS_SHORT: f64 = 0.85;
+/// Fewest team sizes to which Gunther's three parameters are fitted.
+const GUNTHER_SIZES: usize = 4;
+
+/// Whether a law predicts a curve within [`HOLDS_WITHIN`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum LawOutcome {
+    /// The 95 % interval of every size is within it.
+    Holds,
+    /// The intervals allow both verdicts.
+    Undecided,
+    /// The interval of some size is wholly outside it.
+    Misses,
+}
+
+/// A law's prediction beside the speedups of all tested sizes.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct LawTest {
+    pub outcome: LawOutcome,
+    /// The largest shortfall and the largest excess of the speedup, as shares of the prediction; at least 0.
+    pub below: f64,
+    pub above: f64,
+    /// The team size of the larger of the two.
+    pub agents: u32,
+}
+
+impl LawTest {
+    /// Compares team sizes, speedups and predictions; none without any.
+    fn new(sizes: impl Iterator<Item = (u32, Interval, f64)>) -> Option<LawTest> {
+        let mut test = None;
+        for (agents, speedup, predicted) in sizes {
+            let test = test.get_or_insert(LawTest { outcome: LawOutcome::Holds, below: 0.0, above: 0.0, agents });
+            let (error, noise) = (speedup.estimate / predicted - 1.0, speedup.half_width / predicted);
+            if error.abs() > test.error().abs() {
+                test.agents = agents;
+            }
+            (test.below, test.above) = (test.below.max(-error), test.above.max(error));
+            if error.abs() - noise > HOLDS_WITHIN {
+                test.outcome = LawOutcome::Misses;
+            } else if error.abs() + noise > HOLDS_WITHIN && test.outcome == LawOutcome::Holds {
+                test.outcome = LawOutcome::Undecided;
+            }
+        }
+        test
+    }
+
+    /// Returns the largest error, which is negative if the speedup is below the prediction.
+    #[doc(hidden)]
+    pub fn error(&self) -> f64 {
+        if self.below > self.above { -self.below } else { self.above }
+    }
+}
+
+/// Gunther's law as fitted to the smaller teams of a curve.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct GuntherFit {
+    lambda: f64,
+    pub(crate) sigma: f64,
+    pub(crate) kappa: f64,
+    pub(crate) up_to: u32,
+    pub test: LawTest,
+}
+
+impl GuntherFit {
+    fn new(sizes: &[SizeResult], has_lead: bool) -> Option<GuntherFit> {
+        let (largest, lead) = (sizes.last()?.agents, u32::from(has_lead));
+        let sizes = &sizes[sizes.partition_point(|size| size.agents <= lead)..];
+        let (smaller, larger) = sizes.split_at(sizes.partition_point(|size| 2 * size.agents <= largest));
+        let up_to = smaller.last().filter(|_| smaller.len() >= GUNTHER_SIZES)?.agents;
+        let workers = |size: &SizeResult| f64::from(size.agents - lead);
+        let points: Vec<Point> = smaller.iter().map(|size| Point::new(workers(size), size.speedup.estimate)).collect();
+        let fit = fit::fit(law("usl")?, &points).ok()?;
+        let test = LawTest::new(larger.iter().map(|size| (size.agents, size.speedup, fit.throughput(workers(size)))))?;
+        let [sigma, kappa] = fit.shape();
+        Some(GuntherFit { lambda: fit.lambda(), sigma, kappa, up_to, test })
+    }
+
+    pub(super) fn speedup(&self, workers: f64) -> f64 {
+        usl::throughput(self.lambda, self.sigma, self.kappa, workers)
+    }
+}
+
+/// The law that has the shape of a whole curve.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct FittedLaw {
+    pub law: &'static Law,
+    pub lambda: f64,
+    pub shape: Shape,
+    pub is_close: bool,
+    counts_workers: bool,
+}
+
+// The registered laws have no state. Without these, the public `SweepAnswer` would lose both traits.
+impl std::panic::UnwindSafe for FittedLaw {}
+impl std::panic::RefUnwindSafe for FittedLaw {}
+
+impl FittedLaw {
+    pub(super) fn speedup(&self, agents: u32) -> Option<f64> {
+        let n = agents - u32::from(self.counts_workers);
+        (n > 0).then(|| self.lambda * self.law.curve.speedup(f64::from(n), self.shape))
+    }
+}
+
+/// A critical path that keeps the largest team clearly below the law.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct DependencyLimit {
+    pub speedup: f64,
+    pub predicted: f64,
+    /// True if the team comes within [`HOLDS_WITHIN`] of the limit, so that nothing else holds it back much.
+    pub is_reached: bool,
+}
+
+/// What lets a speedup exceed Amdahl's or Gustafson's law.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum ExcessReason {
+    /// Tasks run beside those that the law takes to be serial, and the speedup is within the work-span bound.
+    Overlap,
+    /// The speedup exceeds the work-span bound, which agents as fast as the baseline cannot do.
+    SlowBaseline,
+}
+
+/// The judgement of one curve.
+#[doc(hidden)]
+pub struct CurveRecord {
+    /// Its values on the axes that tell curves apart.
+    pub levels: Vec<usize>,
+    /// The point of its largest team.
+    pub(crate) last_point: usize,
+    pub shape: CurveShape,
+    pub trend: Option<Trend>,
+    pub fitted: Option<FittedLaw>,
+    /// Amdahl's law for fixed work, Gustafson's for scaled work; none unless the baseline is one agent.
+    pub serial: Option<LawTest>,
+    /// The point at which a shortfall is explained: the largest team among those that are about furthest below that law.
+    pub(super) worst_point: Option<usize>,
+    pub dependency_limit: Option<DependencyLimit>,
+    pub excess: Option<ExcessReason>,
+    /// True if some team ran only once, so that its noise is unknown.
+    pub has_single_runs: bool,
+    pub gunther: Option<GuntherFit>,
+}
+
+impl CurveRecord {
+    /// Judges the points of a curve, all of which have a speedup.
+    pub(super) fn new(store: &PointStore, curve: &[usize], axes: &[usize], has_lead: bool) -> CurveRecord {
+        let groups = by_size(store, curve);
+        let sizes: Vec<SizeResult> = groups.iter().map(|points| SizeResult::new(store, points)).collect();
+        let (last_point, largest) = (groups[groups.len() - 1][0], &sizes[sizes.len() - 1]);
+        let last = &store.points[last_point];
+        let sample = sample_of(sizes.iter().map(|size| (size.agents, size.speedup.estimate, size.scatter)));
+        let Judgement { shape, trend, fit, is_close, counts_workers, .. } =
+            Judgement::new(&sample, CurveKind { may_grow: last.is_scaled, has_lead });
+        let serial = LawTest::new(sizes.iter().filter_map(|size| Some((size.agents, size.speedup, size.predicted?))));
+        let is_short = |speedup: f64, predicted: f64| speedup < (1.0 - HOLDS_WITHIN) * predicted;
+        let is_reached = !is_short(largest.speedup.estimate, last.work_span);
+        let limit =
+            largest.predicted.map(|predicted| DependencyLimit { speedup: last.work_span, predicted, is_reached });
+        // Batching and faster members can carry a team beyond the bound, which then limits nothing.
+        let is_bounded = |&point: &usize| {
+            let point = &store.points[point];
+            point.speedup.is_none_or(|speedup| speedup.low() <= 1.005 * point.work_span)
+        };
+        let is_bounded = curve.iter().all(is_bounded);
+        let has_overlap = curve.iter().any(|&point| store.points[point].has_tasks_beside_serial);
+        let has_single_runs = sizes.iter().any(|size| size.scatter.runs < 2);
+        let shortfall = serial.map_or(0.0, |test| ABOUT_AS_SHORT * test.below).max(HOLDS_WITHIN);
+        let is_worst =
+            |size: &SizeResult| size.predicted.is_some_and(|law| size.speedup.estimate < (1.0 - shortfall) * law);
+        CurveRecord {
+            levels: axes.iter().map(|&axis| store.level(last_point, axis)).collect(),
+            last_point,
+            shape,
+            trend,
+            fitted: fit.map(|fit| FittedLaw {
+                law: fit.law,
+                lambda: fit.lambda(),
+                shape: fit.shape(),
+                is_close,
+                counts_workers,
+            }),
+            serial,
+            worst_point: sizes.iter().rposition(is_worst).map(|size| groups[size][0]),
+            dependency_limit: limit.filter(|limit| is_bounded && is_short(limit.speedup, limit.predicted)),
+            excess: if is_bounded {
+                has_overlap.then_some(ExcessReason::Overlap)
+            } else {
+                (!has_single_runs).then_some(ExcessReason::SlowBaseline)
+            },
+            has_single_runs,
+            gunther: if store.is_sampled { None } else { GuntherFit::new(&sizes, has_lead) },
+        }
+    }
+}
+
+/// Groups points by team size, ascending.
+pub(super) fn by_size(store: &PointStore, points: &[usize]) -> Vec<Vec<usize>> {
+    let mut sorted = points.to_vec();
+    sorted.order_by_key(|&point| store.points[point].agents);
+    sorted.chunk_by(|&a, &b| store.points[a].agents == store.points[b].agents).map(<[usize]>::to_vec).collect()
+}
+
+/// One team size of a curve.
+struct SizeResult {
+    agents: u32,
+    /// A single run is taken as it is, with an interval of no width.
+    speedup: Interval,
+    scatter: TimeScatter,
+    predicted: Option<f64>,
+}
+
+impl SizeResult {
+    /// Averages the points of one size. Only sampled points are more than one; each of them counts as a run.
+    fn new(store: &PointStore, points: &[usize]) -> SizeResult {
+        let all = || points.iter().map(|&point| &store.points[point]);
+        let speedups = || all().filter_map(|point| point.speedup);
+        let estimate = mean_of(speedups().map(|speedup| speedup.estimate)).unwrap_or(0.0);
+        let first = &store.points[points[0]];
+        let scatter = if let [_] = points {
+            first.scatter
+        } else {
+            let squares: f64 = speedups().map(|it| (it.estimate - estimate) * (it.estimate - estimate)).sum();
+            TimeScatter { variation: (squares / (points.len() - 1) as f64).sqrt() / estimate, runs: points.len() }
+        };
+        let half_width = first.speedup.filter(|_| first.scatter.runs > 1).map_or(0.0, |speedup| speedup.half_width);
+        let predicted = mean_of(all().filter_map(|point| point.predicted));
+        SizeResult { agents: first.agents, speedup: Interval { estimate, half_width }, scatter, predicted }
+    }
+}

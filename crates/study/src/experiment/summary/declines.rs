@@ -1,0 +1,110 @@
+//! The curves of a sweep whose largest team is slower than a smaller one, and why.
+
+use std::sync::OnceLock;
+
+use crate::engine::{OrderBy, SortedMap};
+use crate::experiment::causes::{DeclineBudget, DeclineCauses, SweepSource};
+use crate::experiment::summary::curves::{CurveRecord, by_size};
+use crate::experiment::summary::laws::LawRow;
+use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::scaling::shapes::trend::{Trend, trend};
+
+/// Most curves that are studied.
+const MOST_STUDIED: usize = 64;
+
+/// The declines among the curves of one kind of work.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Declines {
+    /// The number of curves, and of those that decline.
+    pub curves: usize,
+    pub declining: usize,
+    /// The steepest declines.
+    pub steepest: Vec<Decline>,
+    source: SweepSource,
+    axes: Vec<String>,
+    causes: OnceLock<Vec<Option<DeclineCauses>>>,
+}
+
+/// One curve that falls after its peak.
+#[doc(hidden)]
+pub struct Decline {
+    /// The size of the fastest team.
+    pub peak: u32,
+    /// True if no smaller team was tried, so that the real peak may be lower.
+    pub is_from_start: bool,
+    /// The point of the largest team.
+    last_point: usize,
+    /// The speedup of the fastest team over that of the largest.
+    ratio: f64,
+    /// The values on the axes of the largest team, and of the fastest.
+    labels: [Vec<String>; 2],
+}
+
+impl Declines {
+    /// Finds the declines among the curves of fixed or of scaled work, whose records are in `rows`.
+    pub(super) fn new(store: &PointStore, rows: &[LawRow], is_scaled: bool) -> Declines {
+        let records = rows.iter().flat_map(|row| &row.records);
+        let judged: SortedMap<usize, Trend> = records.filter_map(|it| Some((it.last_point, it.trend?))).collect();
+        let is_own =
+            |&point: &usize| store.points[point].is_scaled == is_scaled && store.points[point].speedup.is_some();
+        let points: Vec<usize> = (0..store.points.len()).filter(is_own).collect();
+        let others = store.varying(&[AxisRole::Architecture, AxisRole::Choice, AxisRole::Condition]);
+        let speedup =
+            |size: &Vec<usize>| Some((f64::from(store.points[size[0]].agents), store.points[size[0]].speedup?));
+        let (mut curves, mut peaks) = (0, Vec::new());
+        for curve in store.groups(&points, &others) {
+            let sizes = by_size(store, &curve);
+            let [first, .., last] = &sizes[..] else { continue };
+            curves += 1;
+            // A curve of two sizes, or one that gains nothing, has no trend on record. It may still fall from its first size.
+            let own = || trend(&sizes.iter().filter_map(speedup).collect::<Vec<_>>());
+            if let Trend::Peak { at, slower } = judged.get(&last[0]).copied().unwrap_or_else(own) {
+                peaks.push((last[0], at as u32, 1.0 + slower, store.points[first[0]].agents));
+            }
+        }
+        peaks.order_by(|a, b| b.2.total_cmp(&a.2));
+        let sizes = store.varying(&[AxisRole::Size]);
+        let decline = |&(last_point, peak, ratio, smallest): &(usize, u32, f64, u32)| {
+            let mut labels = [store.labels(last_point), store.labels(last_point)];
+            for &axis in &sizes {
+                labels[1][axis] = peak.to_string();
+            }
+            Decline { peak, is_from_start: peak == smallest, last_point, ratio, labels }
+        };
+        Declines {
+            curves,
+            declining: peaks.len(),
+            steepest: peaks.iter().take(MOST_STUDIED).map(decline).collect(),
+            source: store.source.clone(),
+            axes: store.paths.clone(),
+            causes: OnceLock::new(),
+        }
+    }
+
+    /// Returns the causes of the decline of a curve; none if it has none, or if it was not studied.
+    #[doc(hidden)]
+    pub fn causes_of(&self, record: &CurveRecord) -> Option<&DeclineCauses> {
+        let index = self.steepest.iter().position(|decline| decline.last_point == record.last_point)?;
+        self.causes.get()?[index].as_ref()
+    }
+
+    /// Simulates the causes, once, for as many curves as a sweep of so many `runs` can afford.
+    pub(super) fn study(&self, runs: u64) {
+        self.causes.get_or_init(|| {
+            let mut budget = DeclineBudget::new(self.steepest.len());
+            let study = |decline: &Decline| {
+                self.source.study_teams((&self.axes, &decline.labels), runs, |teams| {
+                    teams[0].decline_from(teams[1], decline.ratio, &mut budget)
+                })
+            };
+            self.steepest.iter().map(study).collect()
+        });
+    }
+
+    /// Returns the causes of the declines that were studied, the steepest first.
+    #[doc(hidden)]
+    pub fn studied(&self) -> impl Iterator<Item = &DeclineCauses> {
+        self.causes.get().into_iter().flatten().flatten()
+    }
+}

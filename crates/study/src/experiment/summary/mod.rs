@@ -1,0 +1,230 @@
+//! The summary of a sweep of any size: the best team by conditions, and how well the scaling laws predict its curves.
+//!
+//! A [`SummaryBuilder`] takes the rows as they pass and keeps about 250 bytes of each. The result is plain data, which
+//! every output format renders.
+
+#[doc(hidden)]
+pub mod best_teams;
+#[doc(hidden)]
+pub mod costs;
+#[doc(hidden)]
+pub mod curves;
+#[doc(hidden)]
+pub mod declines;
+mod gap;
+#[doc(hidden)]
+pub mod laws;
+#[doc(hidden)]
+pub mod overload;
+mod points;
+#[doc(hidden)]
+pub mod ranking;
+mod repeats;
+#[doc(hidden)]
+pub mod rests_on;
+
+use crate::experiment::Spend;
+use crate::experiment::advice::{Criterion, Focus, TimeMetric};
+use crate::experiment::result::{PointResult, SweepResult};
+use best_teams::BestTeams;
+use declines::Declines;
+use laws::LawRow;
+use overload::WorstOverload;
+use points::{AxisRole, PointStore, mean_of};
+use ranking::{ConditionAdvice, Ruling};
+use rests_on::RestsOn;
+
+/// Most combinations of conditions whose advice is listed one by one.
+const FEW_CONDITIONS: usize = 4;
+/// Most combinations of conditions that a table of teams holds.
+const TABLE_ROWS: usize = 12;
+/// Most points that a chart of bars holds.
+const BARS: usize = 30;
+
+/// What a sweep says about teams and laws.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+#[doc(hidden)]
+pub struct SweepSummary {
+    pub points: usize,
+    pub runs: u64,
+    pub completed: u64,
+    /// Consumption of the runs that did not complete.
+    pub unfinished: Spend,
+    /// True if the points fill at most half of their grid, as in a Latin hypercube. Conditions are then pooled.
+    pub is_sampled: bool,
+    /// True if the points are too many or too unlike for one chart and one table of teams.
+    pub needs_overview: bool,
+    /// True if the scenario is known to accept `scaling: scaled`.
+    pub can_scale: bool,
+    /// True if the teams are judged by their response time, which no scaling law predicts.
+    pub is_stream: bool,
+    pub is_adaptive: bool,
+    /// The largest team, if the size varies.
+    pub largest_team: Option<u32>,
+    /// The values of the axis `architecture`, with their parameters.
+    pub architectures: Vec<String>,
+    /// Fixed work, then scaled work, as far as they occur.
+    pub parts: Vec<WorkSummary>,
+    /// The curves of the first part that fall, and what its advice rests on.
+    pub declines: Declines,
+    pub rests_on: Option<RestsOn>,
+    pub overload: Option<WorstOverload>,
+}
+
+/// The summary of the points with fixed work, or of those with scaled work.
+#[doc(hidden)]
+pub struct WorkSummary {
+    pub is_scaled: bool,
+    /// True if some teams cannot keep up with the arrivals.
+    pub has_overloads: bool,
+    pub best: BestTeams,
+    /// The mean half-width of the speedups' intervals, as a share of the speedup.
+    pub noise: f64,
+    /// A row for each curve if there are few, else for each architecture. Empty with fewer than three team sizes.
+    pub laws: Vec<LawRow>,
+}
+
+impl WorkSummary {
+    /// Returns the judgement of every curve, with its row.
+    #[doc(hidden)]
+    pub fn records(&self) -> impl Iterator<Item = (&LawRow, &curves::CurveRecord)> {
+        self.laws.iter().flat_map(|row| row.records.iter().map(move |record| (row, record)))
+    }
+}
+
+impl SweepSummary {
+    /// Summarises the rows of a sweep. Without a `ruling`, the rule for teams names the best ones.
+    #[doc(hidden)]
+    pub fn new(sweep: &SweepResult, focus: &Focus, ruling: Option<&Ruling>) -> SweepSummary {
+        let mut builder = SummaryBuilder::new(sweep, focus, sweep.rows.len());
+        sweep.rows.iter().for_each(|row| builder.add(row, focus));
+        builder.finish_with(ruling)
+    }
+
+    /// Simulates the causes of the gaps to the laws: for the largest team of each row, or for every size. Also
+    /// simulates the causes of the declines, and what the advice rests on.
+    #[doc(hidden)]
+    pub fn study_gaps(&self, every_size: bool) {
+        self.declines.study(self.runs);
+        self.rests_on.iter().for_each(|advice| advice.study(self.runs));
+        self.overload.iter().for_each(WorstOverload::study);
+        for row in self.law_rows() {
+            if !self.is_stream {
+                row.miss().study();
+            }
+            let first = if every_size { 0 } else { row.sizes.len() - 1 };
+            row.sizes[first..].iter().for_each(|size| size.gap.study());
+        }
+    }
+
+    /// Returns the advice under each condition in the order of the points; none where there is nothing to choose.
+    pub(crate) fn advised(&self) -> Vec<&ConditionAdvice> {
+        let parts = self.parts.iter().filter(|part| part.best.has_choice);
+        let mut advice: Vec<&ConditionAdvice> = parts.flat_map(|part| &part.best.advised).collect();
+        advice.sort_unstable_by_key(|own| own.point);
+        advice
+    }
+
+    /// Returns the rows on the laws of all parts.
+    #[doc(hidden)]
+    pub fn law_rows(&self) -> impl Iterator<Item = &LawRow> {
+        self.parts.iter().flat_map(|part| &part.laws)
+    }
+}
+
+/// Collects the rows of a sweep for its summary.
+#[doc(hidden)]
+pub struct SummaryBuilder {
+    store: PointStore,
+    focus: Focus,
+    has_overloads: bool,
+    runs: u64,
+    completed: u64,
+    unfinished: Spend,
+}
+
+impl SummaryBuilder {
+    /// Prepares for `points` rows. The rows of `head` are ignored.
+    #[doc(hidden)]
+    pub fn new(head: &SweepResult, focus: &Focus, points: usize) -> SummaryBuilder {
+        let store = PointStore::new(head, focus, points);
+        let (focus, unfinished) = (focus.clone(), Spend::default());
+        SummaryBuilder { store, focus, has_overloads: false, runs: 0, completed: 0, unfinished }
+    }
+
+    /// Adds a row. `checked` is the focus with the overloads of a group of rows that includes it.
+    #[doc(hidden)]
+    pub fn add(&mut self, row: &PointResult, checked: &Focus) {
+        self.has_overloads |= checked.has_overloads();
+        self.runs += row.runs as u64;
+        self.completed += row.completed as u64;
+        self.unfinished += row.unfinished;
+        self.store.add(row, checked);
+    }
+
+    #[doc(hidden)]
+    pub fn finish(self) -> SweepSummary {
+        self.finish_with(None)
+    }
+
+    fn finish_with(self, ruling: Option<&Ruling>) -> SweepSummary {
+        let SummaryBuilder { mut store, focus, has_overloads, runs, completed, unfinished } = self;
+        store.arrange();
+        let figures = store.points.iter().filter_map(|point| point.figures.as_ref());
+        let criterion = Criterion::new(&figures, &focus, store.points.iter().all(|point| point.is_scaled));
+        let part = |is_scaled: bool| {
+            let own: Vec<usize> =
+                (0..store.points.len()).filter(|&point| store.points[point].is_scaled == is_scaled).collect();
+            let own = repeats::without_repeats(&store, own);
+            let speedups = own.iter().filter_map(|&point| store.points[point].speedup);
+            (!own.is_empty()).then(|| WorkSummary {
+                is_scaled,
+                has_overloads,
+                best: BestTeams::new(&store, &own, &criterion, ruling),
+                noise: mean_of(speedups.map(|speedup| speedup.half_width / speedup.estimate)).unwrap_or(0.0),
+                laws: laws::rows(&store, &own),
+            })
+        };
+        let parts: Vec<WorkSummary> = [false, true].into_iter().filter_map(part).collect();
+        let needs_overview = match &parts[..] {
+            [] => false,
+            [part] => needs_overview(&store, part),
+            _ => true,
+        };
+        let main = parts.first().filter(|_| focus.subject.is_teams() && !store.is_sampled);
+        let declines = main.map(|part| Declines::new(&store, &part.laws, part.is_scaled)).unwrap_or_default();
+        // Without an overview, each size of scaled work is a job of its own.
+        let advised = main.filter(|part| needs_overview || !part.is_scaled);
+        let rests_on = advised.and_then(|part| RestsOn::new(&store, &part.best, &criterion, &focus));
+        let overload = main.filter(|part| part.has_overloads).and_then(|_| WorstOverload::new(&store));
+        let architectures = store.axes.iter().find(|axis| axis.role == AxisRole::Architecture);
+        let sizes = || store.points.iter().map(|point| point.agents);
+        let (points, is_sampled) = (store.points.len(), store.is_sampled);
+        SweepSummary {
+            points,
+            runs,
+            completed,
+            unfinished,
+            is_sampled,
+            needs_overview,
+            can_scale: focus.can_scale,
+            is_stream: focus.time() == TimeMetric::Response,
+            is_adaptive: focus.is_adaptive,
+            largest_team: sizes().max().filter(|&largest| sizes().min() < Some(largest)),
+            architectures: architectures.map(|axis| axis.values.clone()).unwrap_or_default(),
+            parts,
+            declines,
+            rests_on,
+            overload,
+        }
+    }
+}
+
+fn needs_overview(store: &PointStore, part: &WorkSummary) -> bool {
+    if !part.best.has_choice {
+        return store.varying(&[AxisRole::Condition]).len() > 1 && store.points.len() > BARS;
+    }
+    let most = if part.laws.is_empty() { TABLE_ROWS } else { FEW_CONDITIONS };
+    let ranks_scaled_teams = part.is_scaled && !store.varying(&[AxisRole::Architecture, AxisRole::Choice]).is_empty();
+    part.best.conditions > most || ranks_scaled_teams || (store.is_sampled && store.points.len() > TABLE_ROWS)
+}

@@ -1,0 +1,94 @@
+//! The advised team and its rivals under the middle conditions of a sweep, and what the choice among them rests on.
+
+use std::sync::OnceLock;
+
+use crate::experiment::advice::{Criterion, Focus, TimeMetric};
+use crate::experiment::causes::{ComparedTime, Robustness, SweepSource, robustness};
+use crate::experiment::summary::best_teams::{BestTeams, evenly};
+use crate::experiment::summary::points::{AxisRole, PointStore};
+
+/// Most rivals that are simulated again.
+const MOST_RIVALS: usize = 32;
+
+/// One choice of a sweep, ready to be tested against changed assumptions.
+#[doc(hidden)]
+pub struct RestsOn {
+    /// The advised team, and then its rivals.
+    pub teams: Vec<RivalTeam>,
+    /// The conditions of the choice, each as `name value`.
+    pub conditions: Vec<String>,
+    pub time: ComparedTime,
+    source: SweepSource,
+    axes: Vec<String>,
+    labels: Vec<Vec<String>>,
+    result: OnceLock<Option<Robustness>>,
+}
+
+/// A team that competes for the advice.
+#[doc(hidden)]
+pub struct RivalTeam {
+    pub point: usize,
+    pub agents: u32,
+    pub architecture: String,
+    /// Other choices, each as `name value`.
+    pub settings: Vec<String>,
+}
+
+impl RestsOn {
+    /// Returns none if there is nothing to choose, or if recorded teams correct the simulated times.
+    pub(super) fn new(store: &PointStore, best: &BestTeams, criterion: &Criterion, focus: &Focus) -> Option<RestsOn> {
+        let (conditions, choices) = (store.varying(&[AxisRole::Condition]), store.varying(&[AxisRole::Choice]));
+        let off_centre = |&point: &usize| -> usize {
+            let middle = |axis: usize| (store.axes[axis].values.len() - 1) / 2;
+            conditions.iter().map(|&axis| store.level(point, axis).abs_diff(middle(axis))).sum()
+        };
+        let advised = best.advised.iter().map(|advice| advice.point).min_by_key(off_centre)?;
+        let is_rival = |&point: &usize| {
+            let own = &store.points[point];
+            point != advised
+                && own.is_scaled == store.points[advised].is_scaled
+                && conditions.iter().all(|&axis| store.level(point, axis) == store.level(advised, axis))
+        };
+        let is_eligible = |&point: &usize| {
+            let figures = store.points[point].figures.as_ref();
+            figures.and_then(|it| criterion.candidate(it)).is_some_and(|it| it.is_eligible)
+        };
+        let (eligible, others): (Vec<usize>, _) = (0..store.points.len()).filter(is_rival).partition(is_eligible);
+        // The only team that can do the job may still fail under other assumptions.
+        let rivals = if eligible.is_empty() { others } else { eligible };
+        let kept = evenly(rivals.len(), MOST_RIVALS).into_iter().map(|index| rivals[index]);
+        let team = |point: usize| RivalTeam {
+            point,
+            agents: store.points[point].agents,
+            architecture: store.architecture(point).to_owned(),
+            settings: store.settings(point, &choices),
+        };
+        let teams: Vec<RivalTeam> = std::iter::once(advised).chain(kept).map(team).collect();
+        let time = match focus.time() {
+            _ if store.points[advised].is_scaled => ComparedTime::PerTask,
+            TimeMetric::Response => ComparedTime::Response,
+            _ => ComparedTime::Job,
+        };
+        (teams.len() > 1 && !focus.has_corrections()).then(|| RestsOn {
+            conditions: store.settings(advised, &conditions),
+            time,
+            source: store.source.clone(),
+            axes: store.paths.clone(),
+            labels: teams.iter().map(|team| store.labels(team.point)).collect(),
+            teams,
+            result: OnceLock::new(),
+        })
+    }
+
+    /// Simulates the changed assumptions, once, as far as a sweep of so many `runs` can afford.
+    pub(super) fn study(&self, runs: u64) {
+        let study = || self.source.study_teams((&self.axes, &self.labels), runs, |teams| robustness(teams, self.time));
+        self.result.get_or_init(study);
+    }
+
+    /// Returns none if the assumptions were not simulated.
+    #[doc(hidden)]
+    pub fn result(&self) -> Option<&Robustness> {
+        self.result.get()?.as_ref()
+    }
+}

@@ -1,0 +1,133 @@
+//! Laws fitted to the speedups of a curve, and the verdict on them.
+
+use crate::architecture::protocol;
+use crate::experiment::result::{Curve, PointResult};
+use crate::scaling::sample::SizeGroup;
+use crate::scaling::shapes::judgement::{CurveKind, Judgement, MISFIT};
+use crate::scaling::shapes::trend::{DECLINE, Trend};
+use crate::scaling::{Fit, Interval, MeasurementKind, Sample, Verdict, fit, law};
+
+/// Laws for work of fixed size, and for work that grows with the team.
+const FIXED: &[&str] = &["amdahl", "usl"];
+const SCALED: &[&str] = &["gustafson"];
+
+/// Relative uncertainty assumed for a speedup from a single run.
+const SINGLE_RUN: f64 = 0.07;
+
+/// Fits of a curve and their verdict, as `brooks fit` makes them from the rows.
+pub struct Fits {
+    /// Fit of each law that could be fitted.
+    pub fits: Vec<Fit>,
+    /// Verdict. It names the USL only after a measured decline, and saturation only after a measured plateau.
+    pub verdict: Verdict,
+    /// Largest team size of the curve.
+    pub largest: u32,
+}
+
+impl Fits {
+    /// Fits the speedups of a curve; `scaled` if the work grows with the team.
+    pub fn new(curve: &Curve<'_>, scaled: bool) -> Fits {
+        CurveVerdict::new(curve, scaled).fits
+    }
+}
+
+/// The scatter of the times behind a speedup.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct TimeScatter {
+    /// The standard deviation as a share of the mean.
+    pub(crate) variation: f64,
+    pub(crate) runs: usize,
+}
+
+impl TimeScatter {
+    pub(crate) fn new(row: &PointResult) -> TimeScatter {
+        let variation = row.metric("makespan_s").map(|time| time.sd / time.mean).filter(|share| share.is_finite());
+        TimeScatter { variation: variation.unwrap_or(0.0), runs: row.completed.max(1) }
+    }
+}
+
+/// Returns the speedups of some team sizes as times relative to the baseline, which is how `fit` and `check` see them.
+pub(crate) fn sample_of(speedups: impl Iterator<Item = (u32, f64, TimeScatter)>) -> Sample {
+    let group = |(agents, speedup, TimeScatter { variation, runs }): (u32, f64, TimeScatter)| SizeGroup {
+        n: f64::from(agents),
+        mean: 1.0 / speedup,
+        sd: variation / speedup,
+        runs,
+        values: Vec::new(),
+    };
+    Sample::from_groups(MeasurementKind::Time, speedups.filter(|(_, speedup, _)| *speedup > 0.0).map(group).collect())
+}
+
+/// True if the architecture of a point has a lead that does no tasks.
+pub(crate) fn has_lead(row: &PointResult) -> bool {
+    is_led(&row.architecture)
+}
+
+/// True if the architecture with this label, such as `lead_dynamic (per_call: all)`, has a lead that does no tasks.
+pub(crate) fn is_led(architecture: &str) -> bool {
+    let name = architecture.split(" (").next().unwrap_or_default();
+    protocol(name).is_some_and(|entry| entry.default_spec().has_lead)
+}
+
+/// The fits of a curve, its judgement, and warnings about larger teams.
+#[doc(hidden)]
+pub struct CurveVerdict {
+    pub fits: Fits,
+    pub judgement: Judgement,
+    /// True if messages or lost claims still grow at the largest team, so that a decline may lie ahead.
+    pub overhead_grows: bool,
+    /// False if the baseline is a team, so that the height of the curve says nothing.
+    pub over_one_agent: bool,
+    /// The work-span bound, if the largest team has reached it.
+    pub reached_bound: Option<f64>,
+}
+
+impl CurveVerdict {
+    #[doc(hidden)]
+    pub fn new(curve: &Curve<'_>, scaled: bool) -> CurveVerdict {
+        let measured = |row: &PointResult| Some((row.agents, measured_speedup(row)?.estimate, TimeScatter::new(row)));
+        let rows: Vec<&PointResult> = curve.rows.iter().copied().filter(|row| measured(row).is_some()).collect();
+        let sample = sample_of(rows.iter().copied().filter_map(measured));
+        let has_lead = rows.last().is_some_and(|row| has_lead(row));
+        let judgement = Judgement::new(&sample, CurveKind { may_grow: scaled, has_lead });
+        let has_scaled_peak = scaled && matches!(judgement.trend, Some(Trend::Peak { .. }));
+        let names = if scaled { SCALED } else { FIXED }.iter().copied().chain(has_scaled_peak.then_some("usl"));
+        let mut laws: Vec<_> = names.filter_map(law).collect();
+        let named = judgement.fit.as_ref().map(|fit| fit.law);
+        let named = named.filter(|named| laws.iter().all(|law| law.name != named.name));
+        laws.extend(named);
+        let fits = laws.into_iter().filter_map(|law| fit::fit_means(law, &sample.points, sample.pure).ok()).collect();
+        let top = sample.points.iter().map(|point| point.x).fold(0.0, f64::max);
+        let last = rows.last().filter(|row| row.over_one_agent && row.laws.work_span < f64::from(row.agents));
+        let largest = rows.last().map_or(0, |row| row.agents);
+        // An overhead that has grown over a long plateau without slowing the team is harmless.
+        let is_settled = matches!(
+            judgement.trend,
+            Some(Trend::Plateau { from, slower, .. }) if slower <= DECLINE && f64::from(largest) >= 4.0 * from.max(4.0)
+        );
+        CurveVerdict {
+            fits: Fits { fits, verdict: judgement.verdict, largest },
+            judgement,
+            overhead_grows: !is_settled && overhead_grows(&rows, scaled),
+            over_one_agent: rows.iter().all(|row| row.over_one_agent),
+            reached_bound: last.map(|row| row.laws.work_span).filter(|bound| (top / bound - 1.0).abs() <= MISFIT),
+        }
+    }
+}
+
+/// Returns the speedup of a point, with an assumed interval if it is of a single run.
+pub(crate) fn measured_speedup(row: &PointResult) -> Option<Interval> {
+    let Interval { estimate, half_width } = row.speedup.filter(|speedup| speedup.estimate.is_finite())?;
+    Some(Interval { estimate, half_width: if half_width.is_finite() { half_width } else { SINGLE_RUN * estimate } })
+}
+
+/// True if an overhead grows at least half as fast as the team between the two largest sizes. That of scaled work counts
+/// for each agent.
+fn overhead_grows(rows: &[&PointResult], scaled: bool) -> bool {
+    let [.., before, last] = rows else { return false };
+    let ratio = f64::from(last.agents) / f64::from(before.agents);
+    let growth = f64::midpoint(1.0, ratio) * if scaled { ratio } else { 1.0 };
+    ["deliveries", "lost_claims", "conflicts", "failed_calls"].iter().any(|name| {
+        before.metric(name).zip(last.metric(name)).is_some_and(|(before, last)| last.mean > growth * before.mean)
+    })
+}

@@ -1,0 +1,38 @@
+//! A sweep: every combination of the values on the axes, each with many replications and its baseline.
+//!
+//! [`Sweep::stream`] runs any subset of the points and returns each as it is finished, in order; memory holds one block
+//! of points in flight. [`Sweep::run`] keeps all of them. The result of a point depends on its identity alone: not on
+//! its neighbours, on threads, or on the set of points that are run together. With adaptive runs, its number of
+//! replications also depends on its rivals, which are run with it whether or not they were asked for.
+
+pub mod accumulator;
+mod adaptive;
+mod definition;
+pub mod design;
+pub mod fingerprint;
+mod job;
+pub mod law_fits;
+#[doc(hidden)]
+pub mod model1;
+#[cfg(feature = "cli")]
+#[doc(hidden)]
+pub mod model1_part;
+#[cfg(feature = "cli")]
+pub mod part;
+mod points;
+mod rivals;
+mod stream;
+pub mod table_reader;
+
+pub use definition::{ReplicationCount, Sweep};
+pub use job::{Control, Finished};
+#[doc(hidden)]
+pub use points::settings_of;
+pub(crate) use points::{baseline_settings, with};
+pub use points::{describe, label, name_of};
+
+#[doc(hidden)]
+pub use crate::compat::paths::experiment_sweep::*;
+
+#[cfg(test)]
+mod tests;

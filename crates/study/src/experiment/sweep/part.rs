@@ -1,0 +1,239 @@
+//! Format of part files: finished points of an unfinished sweep, exact, compressed and with a checksum.
+//!
+//! A part has seven magic bytes, a format number, and one zstd frame of postcard data:
+//!
+//! | format | contents |
+//! |---|---|
+//! | 1 | plan hash, points in the layout of model 1 |
+//! | 2 | plan hash, numbers of the first and last point, points |
+//! | 3 | as 2, with the model version and the names of all metrics and incidents before the points |
+//!
+//! Figures are matched by name, so adding a column does not invalidate stored parts.
+
+use std::io::{Read, Write};
+
+use serde::{Deserialize, Serialize};
+
+use crate::engine::MODEL_VERSION;
+use crate::experiment::PointResult;
+use crate::experiment::batches::BatchMeans;
+use crate::experiment::sweep::model1_part::{StoredRow, StoredRun};
+use crate::experiment::sweep::{Finished, model1};
+use crate::record::{INCIDENTS, METRICS, Metrics};
+
+/// First bytes of every new part. The last one is the format number.
+const MAGIC: &[u8; 8] = b"brooks\x00\x03";
+/// Error for a part that is intact, as far as this version can tell.
+#[doc(hidden)]
+pub const NEWER_FORMAT: &str = "written by a newer version of brooks";
+/// Maximum bytes of an unpacked part: about four times the largest one that is written.
+const MAX_BYTES: u64 = 1 << 30;
+/// Bytes that contain the plan and the numbers.
+const HEAD: u64 = 256;
+
+/// Plan of a part, and the numbers of its first and last point.
+pub type PartHead = (String, usize, usize);
+/// Point in a part.
+type Stored = (usize, PointResult, Vec<Metrics>);
+
+/// Model and column names of the points in a part.
+#[derive(Serialize, Deserialize)]
+struct PartLayout<'a> {
+    model: u32,
+    #[serde(borrow)]
+    metrics: Vec<&'a str>,
+    #[serde(borrow)]
+    incidents: Vec<&'a str>,
+}
+
+impl PartLayout<'_> {
+    fn current() -> Self {
+        PartLayout {
+            model: MODEL_VERSION,
+            metrics: METRICS.iter().map(|metric| metric.name).collect(),
+            incidents: INCIDENTS.iter().map(|row| row.name).collect(),
+        }
+    }
+
+    /// Puts the figures of stored points into the order of the current tables. Missing ones are unknown.
+    fn arrange(&self, points: Vec<Stored>) -> Vec<Finished> {
+        let position = |names: &[&str], name: &str| names.iter().position(|own| *own == name);
+        let metrics: Vec<_> = METRICS.iter().map(|metric| position(&self.metrics, metric.name)).collect();
+        // The table of incidents only grows at its end.
+        let incidents: Vec<_> = INCIDENTS.iter().map_while(|row| position(&self.incidents, row.name)).collect();
+        let arranged = points.into_iter().map(|(number, mut row, runs)| {
+            row.metrics = metrics.iter().map(|&index| *row.metrics.get(index?)?).collect();
+            let batches = row.incidents.get(self.incidents.len()..).and_then(BatchMeans::from_numbers);
+            row.incidents = incidents.iter().map_while(|&index| row.incidents.get(index).copied()).collect();
+            if let Some(batches) = batches {
+                row.set_batch_means(batches);
+            }
+            Finished { number, row, runs }
+        });
+        arranged.collect()
+    }
+}
+
+/// Encodes points.
+///
+/// # Errors
+///
+/// The error of the compressor or the encoder.
+pub fn encode(plan: &str, points: Vec<Finished>) -> Result<Vec<u8>, String> {
+    let ends = points.first().zip(points.last()).map_or((0, 0), |(first, last)| (first.number, last.number));
+    let points: Vec<Stored> = points.into_iter().map(|point| (point.number, point.row, point.runs)).collect();
+    let plain = postcard::to_allocvec(&((plan, ends.0, ends.1), PartLayout::current(), points))
+        .map_err(|error| error.to_string())?;
+    pack(&plain).map_err(|error| error.to_string())
+}
+
+/// Returns the file of these unpacked bytes.
+///
+/// # Errors
+///
+/// The error of the compressor.
+pub fn pack(plain: &[u8]) -> std::io::Result<Vec<u8>> {
+    let mut encoder = zstd::Encoder::new(MAGIC.to_vec(), 1)?;
+    encoder.include_checksum(true)?;
+    encoder.write_all(plain)?;
+    encoder.finish()
+}
+
+/// Reads the head of a part from its first bytes.
+///
+/// # Errors
+///
+/// Bytes that are no part.
+pub fn head(packed: impl Read) -> Result<PartHead, String> {
+    let (format, frame) = open(packed)?;
+    if format == 1 {
+        let (plan, points) = parse_model1(&unpack(frame, MAX_BYTES)?)?;
+        let [first, last] = [points.first(), points.last()].map(|point| point.map_or(0, |point| point.0));
+        return Ok((plan, first, last));
+    }
+    parse(&unpack(frame, HEAD)?)
+}
+
+/// Decodes the points of a part of this plan.
+///
+/// # Errors
+///
+/// A damaged part, or one of another plan.
+pub fn decode(plan: &str, packed: impl Read) -> Result<Vec<Finished>, String> {
+    decode_with_model(plan, packed).map(|(_, points)| points)
+}
+
+/// Decodes a part of this plan: the version of the model that wrote it, and its points.
+#[doc(hidden)]
+pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Finished>), String> {
+    let (format, mut frame) = open(packed)?;
+    let mut plain = unpack(&mut frame, HEAD)?;
+    // Every format starts with the plan hash.
+    let owner: &str = parse(&plain)?;
+    if owner != plan {
+        return Err(format!("it belongs to plan {owner:?}"));
+    }
+    frame.take(MAX_BYTES).read_to_end(&mut plain).map_err(|error| error.to_string())?;
+    if plain.len() as u64 >= MAX_BYTES {
+        return Err("it unpacks to more than 1 GiB".to_owned());
+    }
+    let (layout, points) = match format {
+        1 => {
+            let layout = PartLayout { model: 1, metrics: model1::METRIC_NAMES.to_vec(), incidents: Vec::new() };
+            (layout, parse_model1(&plain)?.1)
+        }
+        // The tables of model 2 are prefixes of the current ones.
+        2 => (PartLayout { model: 2, ..PartLayout::current() }, parse::<(PartHead, _)>(&plain)?.1),
+        _ => parse::<(PartHead, _)>(&plain)?.1,
+    };
+    Ok((layout.model, layout.arrange(points)))
+}
+
+/// Returns the format number of a part and a reader of its unpacked bytes.
+fn open<R: Read>(mut packed: R) -> Result<(u8, impl Read), String> {
+    let mut magic = [0; MAGIC.len()];
+    if packed.read_exact(&mut magic).is_err() || magic[..7] != MAGIC[..7] || magic[7] == 0 {
+        return Err("not a part of a sweep".to_owned());
+    }
+    if magic[7] > MAGIC[7] {
+        return Err(NEWER_FORMAT.to_owned());
+    }
+    Ok((magic[7], zstd::Decoder::new(packed).map_err(|error| error.to_string())?))
+}
+
+fn unpack(frame: impl Read, limit: u64) -> Result<Vec<u8>, String> {
+    let mut plain = Vec::new();
+    frame.take(limit).read_to_end(&mut plain).map_err(|error| error.to_string())?;
+    Ok(plain)
+}
+
+fn parse<'a, T: Deserialize<'a>>(plain: &'a [u8]) -> Result<T, String> {
+    postcard::from_bytes(plain).map_err(|error| error.to_string())
+}
+
+fn parse_model1(plain: &[u8]) -> Result<(String, Vec<Stored>), String> {
+    let (plan, points) = parse::<(_, Vec<(usize, StoredRow, Vec<StoredRun>)>)>(plain)?;
+    let upgraded = points
+        .into_iter()
+        .map(|(number, row, runs)| (number, row.upgrade(), runs.into_iter().map(StoredRun::upgrade).collect()));
+    Ok((plan, upgraded.collect()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{PartLayout, decode, encode, pack};
+    use crate::experiment::Sweep;
+    use crate::experiment::sweep::{Control, Finished};
+    use crate::scenario::ScenarioFile;
+    use crate::scenario::library;
+
+    fn points() -> Vec<Finished> {
+        let file = ScenarioFile::open("hello", &library::no_files()).expect("built in");
+        let mut points = Vec::new();
+        let control = Control { keep_runs: true, ..Control::default() };
+        Sweep::new(&file, 1).stream(&mut [0, 5].into_iter(), &control, &mut |more| points.extend(more)).expect("valid");
+        points
+    }
+
+    #[test]
+    fn what_is_stored_is_exact() {
+        let before = points();
+        // One run has no interval: an infinity that text would lose.
+        assert!(before[0].row.metrics[0].is_some_and(|makespan| makespan.half_width == f64::INFINITY));
+        let bytes = encode("plan", before.clone()).expect("it fits");
+        assert_eq!(bytes, encode("plan", before.clone()).expect("it fits"));
+        let after = decode("plan", &bytes[..]).expect("its own bytes");
+        for (before, after) in before.iter().zip(&after) {
+            assert_eq!((before.number, &before.row, &before.runs), (after.number, &after.row, &after.runs));
+        }
+    }
+
+    #[test]
+    fn metrics_are_matched_by_name() {
+        let original = points().remove(0).row;
+        let mut row = original.clone();
+        row.metrics = vec![original.metric("cost").copied(), original.metrics[1], original.metrics[0]];
+        let layout = PartLayout { metrics: vec!["cost", "added_later", "makespan_s"], ..PartLayout::current() };
+        let stored = (("plan", 0_usize, 0_usize), layout, vec![(0_usize, row, Vec::<()>::new())]);
+        let bytes = pack(&postcard::to_allocvec(&stored).unwrap()).unwrap();
+        let row = decode("plan", &bytes[..]).unwrap().remove(0).row;
+        assert_eq!(row.metric("cost"), original.metric("cost"));
+        assert_eq!(row.metric("makespan_s"), original.metric("makespan_s"));
+        assert_eq!(row.metric("rounds"), None);
+    }
+
+    #[test]
+    fn damage_is_noticed() {
+        let bytes = encode("plan", points()).expect("it fits");
+        assert!(decode("another", &bytes[..]).is_err_and(|why| why == "it belongs to plan \"plan\""));
+        for index in 0..bytes.len() {
+            let mut damaged = bytes.clone();
+            damaged[index] ^= 0x10;
+            // Some bits of the zstd header have no effect on the contents.
+            if let Ok(points) = decode("plan", &damaged[..]) {
+                assert_eq!(encode("plan", points).expect("it fits"), bytes, "byte {index}");
+            }
+            assert!(decode("plan", &bytes[..index]).is_err(), "cut at {index}");
+        }
+    }
+}

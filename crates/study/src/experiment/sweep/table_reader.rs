@@ -1,0 +1,318 @@
+//! Reader of a sweep's CSV file: the table that [`rows`](crate::report::rows) writes, by column names.
+//!
+//! The least and the greatest value of a summary are not in the file and are read as NaN. Everything else is read
+//! exactly, except for the last digit of a half-width.
+
+use std::io::Read;
+
+use csv::StringRecord;
+
+use crate::engine::Digest;
+use crate::engine::VERSION;
+use crate::experiment::batches::BatchMeans;
+use crate::experiment::result::is_agents;
+use crate::experiment::sweep::model1;
+use crate::experiment::time_shares::TimeShares;
+use crate::experiment::{Laws, PointResult, Spend, SweepResult};
+use crate::problem::{Problem, Problems};
+use crate::record::{INCIDENTS, METRICS, TimeBudget, is_appended};
+use crate::scaling::{Interval, Summary};
+use crate::table::csv_cell;
+
+/// Index of a column that the file does not have. Its cells read as empty.
+const ABSENT: usize = usize::MAX;
+
+/// The columns for paired comparisons, which models before 5 did not write.
+#[doc(hidden)]
+pub const PAIRING_COLUMNS: [&str; 2] = ["dropped", "batch_means"];
+/// The cell of a row without batch means.
+#[doc(hidden)]
+pub const NO_BATCH_MEANS: &str = "none";
+
+/// Counts of runs, in the order of the file.
+const COUNTS: [&str; 4] = ["runs", "completed", "stalled", "timed_out"];
+
+/// Reads the rows of a file of the sweep whose axes `head` has.
+///
+/// # Errors
+///
+/// Reports missing columns, cells of the wrong type, and more than `most` rows.
+pub fn read(head: &SweepResult, file: &str, from: impl Read, most: usize) -> Result<Vec<PointResult>, Problems> {
+    let mut reader = csv::Reader::from_reader(from);
+    let columns = reader.headers().map_err(|error| Problems::one(unreadable(file, &error)))?.clone();
+    let columns = ColumnIndex::new(head, file, &columns)?;
+    let (mut rows, mut problems) = (Vec::new(), Problems::default());
+    let mut record = StringRecord::new();
+    loop {
+        match reader.read_record(&mut record) {
+            Ok(false) => break,
+            Ok(true) if rows.len() >= most => {
+                let message = format!("more than {most} rows");
+                problems.push(Problem::new("too-large", file, 0, "", message, &format!("up to {most}")));
+                break;
+            }
+            Ok(true) => {
+                let line = record.position().map_or(0, |position| position.line() as u32);
+                match columns.row(file, line, &record) {
+                    Ok(row) => rows.push(row),
+                    Err(wrong) => problems.append(Problems::one(wrong)),
+                }
+            }
+            Err(error) => {
+                problems.push(unreadable(file, &error));
+                break;
+            }
+        }
+        if problems.is_full() {
+            break;
+        }
+    }
+    problems.or(rows)
+}
+
+fn unreadable(file: &str, error: &csv::Error) -> Problem {
+    let line = error.position().map_or(0, |position| position.line() as u32);
+    let (code, what) = match error.kind() {
+        csv::ErrorKind::Utf8 { .. } => ("not-utf8", "text that is not UTF-8".to_owned()),
+        csv::ErrorKind::UnequalLengths { expected_len, len, .. } => {
+            ("table", format!("{len} cells under {expected_len} columns"))
+        }
+        _ => ("table", error.to_string()),
+    };
+    Problem::new(code, file, line, "", what, "the rows of a sweep as brooks writes them")
+}
+
+/// Column indices.
+struct ColumnIndex {
+    /// Column of every axis; none for a team size.
+    axes: Vec<Option<usize>>,
+    architecture: usize,
+    agents: usize,
+    counts: [usize; 4],
+    unfinished: [usize; 2],
+    /// Columns by metric: mean, sd, ends of the interval, quantiles.
+    metrics: Vec<[usize; 7]>,
+    /// Columns by kind of incident.
+    incidents: Vec<usize>,
+    speedup: [usize; 3],
+    token_multiplier: usize,
+    amdahl_share: usize,
+    laws: [usize; 4],
+    /// Columns of the parts of the time budget, of the causes of waiting, and of the named queues.
+    parts: [usize; 6],
+    causes: [usize; 10],
+    queues: Vec<(String, usize)>,
+    /// Columns of barrier and queue time in a table of model 1.
+    model1_causes: Option<[usize; 2]>,
+    digest: usize,
+    pairing: [usize; 2],
+    names: StringRecord,
+}
+
+impl ColumnIndex {
+    fn new(head: &SweepResult, file: &str, names: &StringRecord) -> Result<ColumnIndex, Problems> {
+        let mut missing = Problems::default();
+        let has = |name: &str| names.iter().any(|own| own == name);
+        let is_model1 = has("share.at_barrier") && !has("share.waiting_barrier");
+        let mut index = |name: &str| {
+            names.iter().position(|own| own == name).unwrap_or_else(|| {
+                if is_appended(name) || PAIRING_COLUMNS.contains(&name) || is_model1 && model1::lacks(name) {
+                    return ABSENT;
+                }
+                let expected = format!("the columns of a sweep as brooks {VERSION} writes them");
+                missing.push(Problem::new("table", file, 1, name, "there is no such column", &expected));
+                0
+            })
+        };
+        let columns = ColumnIndex {
+            axes: head.axes.iter().map(|path| (!is_agents(path)).then(|| index(path))).collect(),
+            architecture: index("architecture"),
+            agents: index("agents"),
+            counts: COUNTS.map(&mut index),
+            unfinished: ["unfinished_tokens", "unfinished_cost"].map(&mut index),
+            metrics: METRICS
+                .iter()
+                .map(|metric| {
+                    let parts = ["mean", "sd", "ci95_low", "ci95_high", "p10", "p50", "p90"];
+                    parts.map(|part| index(&format!("{}.{part}", metric.name)))
+                })
+                .collect(),
+            incidents: INCIDENTS.iter().map(|row| index(&format!("{}.mean", row.name))).collect(),
+            speedup: ["speedup.mean", "speedup.ci95_low", "speedup.ci95_high"].map(&mut index),
+            token_multiplier: index("token_multiplier"),
+            amdahl_share: index("amdahl_share"),
+            laws: ["amdahl_bound", "gustafson", "work_span_bound", "greedy_bound"].map(&mut index),
+            parts: TimeBudget::default().parts().map(|(part, _)| index(&format!("share.{part}"))),
+            causes: TimeBudget::default()
+                .waiting_by_cause
+                .parts()
+                .map(|(cause, _)| index(&format!("share.waiting_{cause}"))),
+            model1_causes: is_model1.then(|| model1::SHARE_COLUMNS.map(|(name, _)| index(name))),
+            queues: queues(names),
+            digest: index("digest"),
+            pairing: PAIRING_COLUMNS.map(&mut index),
+            names: names.clone(),
+        };
+        missing.or(columns)
+    }
+
+    fn row(&self, file: &str, line: u32, record: &StringRecord) -> Result<PointResult, Problem> {
+        let cells = Cells { file, line, record, names: &self.names };
+        let [runs, completed, stalled, timed_out] = {
+            let mut counts = [0; 4];
+            for (count, index) in counts.iter_mut().zip(self.counts) {
+                *count = cells.whole(index)?;
+            }
+            counts
+        };
+        if completed.saturating_add(stalled).saturating_add(timed_out) != runs {
+            let message =
+                format!("{runs}, of which {completed} completed, {stalled} stalled and {timed_out} timed out");
+            let expected = "the sum of the three";
+            return Err(Problem::new("out-of-range", file, line, "runs", message, expected));
+        }
+        let agents = cells.whole(self.agents)? as u32;
+        let axes = self
+            .axes
+            .iter()
+            .map(|index| index.map_or_else(|| agents.to_string(), |p| csv_cell::text(cells.text(p)).to_owned()));
+        let mut metrics = Vec::with_capacity(self.metrics.len());
+        for indices in &self.metrics {
+            metrics.push(cells.summary(*indices, completed)?);
+        }
+        let incidents: Result<Vec<f64>, Problem> = self
+            .incidents
+            .iter()
+            .take_while(|&&index| index != ABSENT)
+            .map(|&index| Ok(cells.real(index)?.unwrap_or(0.0)))
+            .collect();
+        let speedup = match cells.real(self.speedup[0])? {
+            Some(estimate) => {
+                let half_width = cells.half_width(estimate, self.speedup[2])?;
+                Some(Interval { estimate, half_width })
+            }
+            None => None,
+        };
+        let mut laws = [f64::NAN; 4];
+        for (law, index) in laws.iter_mut().zip(self.laws) {
+            *law = cells.real(index)?.unwrap_or(f64::NAN);
+        }
+        let [amdahl, gustafson, work_span, greedy] = laws;
+        let mut row = PointResult {
+            axes: axes.collect(),
+            agents,
+            architecture: csv_cell::text(cells.text(self.architecture)).to_owned(),
+            runs,
+            completed,
+            stalled,
+            timed_out,
+            unfinished: self.unfinished(&cells)?,
+            metrics,
+            incidents: incidents?,
+            shares: self.shares(&cells)?,
+            speedup,
+            token_multiplier: cells.real(self.token_multiplier)?,
+            // A speedup over one agent has a share of Amdahl's law; without a speedup the flag has no effect.
+            over_one_agent: speedup.is_none() || cells.real(self.amdahl_share)?.is_some(),
+            laws: Laws { amdahl, gustafson, work_span, greedy },
+            digest: cells.digest(self.digest)?,
+        };
+        let [dropped, batches] = self.pairing;
+        if !["", NO_BATCH_MEANS].contains(&cells.text(batches)) {
+            let wrong = |()| cells.wrong(batches, "batch means as brooks writes them");
+            let means: BatchMeans = cells.text(batches).parse().map_err(wrong)?;
+            row.set_batch_means(means.dropped(cells.real(dropped)?.is_some_and(|flag| flag > 0.0)));
+        }
+        Ok(row)
+    }
+
+    fn unfinished(&self, cells: &Cells<'_>) -> Result<Spend, Problem> {
+        let [tokens, cost] = self.unfinished;
+        Ok(Spend { tokens: cells.real(tokens)?.unwrap_or(0.0), cost: cells.real(cost)?.unwrap_or(0.0) })
+    }
+
+    fn shares(&self, cells: &Cells<'_>) -> Result<TimeShares, Problem> {
+        let mut shares = TimeShares::default();
+        for (share, index) in shares.parts.iter_mut().zip(self.parts) {
+            *share = cells.real(index)?.unwrap_or(0.0);
+        }
+        for (share, index) in shares.causes.iter_mut().zip(self.causes) {
+            *share = cells.real(index)?.unwrap_or(0.0);
+        }
+        if let Some([barrier, queue]) = self.model1_causes {
+            model1::set_causes(&mut shares, cells.real(barrier)?.unwrap_or(0.0), cells.real(queue)?.unwrap_or(0.0));
+        }
+        for (name, index) in &self.queues {
+            shares.queues.push((name.clone(), cells.real(*index)?.unwrap_or(0.0)));
+        }
+        Ok(shares)
+    }
+}
+
+/// Names and columns of the queues.
+fn queues(names: &StringRecord) -> Vec<(String, usize)> {
+    let queue = |(index, name): (usize, &str)| Some((name.strip_prefix("share.waiting_queue.")?.to_owned(), index));
+    names.iter().enumerate().filter_map(queue).collect()
+}
+
+/// A line of the file.
+struct Cells<'a> {
+    file: &'a str,
+    line: u32,
+    record: &'a StringRecord,
+    names: &'a StringRecord,
+}
+
+impl Cells<'_> {
+    fn text(&self, index: usize) -> &str {
+        self.record.get(index).unwrap_or_default()
+    }
+
+    fn wrong(&self, index: usize, expected: &str) -> Problem {
+        let path = self.names.get(index).unwrap_or_default();
+        let shown: String = self.text(index).chars().take(40).collect();
+        Problem::new("wrong-type", self.file, self.line, path, format!("{shown:?}"), expected)
+    }
+
+    fn whole(&self, index: usize) -> Result<usize, Problem> {
+        let value = self.text(index).parse::<u32>().map(|value| value as usize);
+        value.map_err(|_| self.wrong(index, "a whole number"))
+    }
+
+    /// Reads a number; none for an empty cell.
+    fn real(&self, index: usize) -> Result<Option<f64>, Problem> {
+        let text = self.text(index);
+        if text.is_empty() {
+            return Ok(None);
+        }
+        let value = text.parse::<f64>().ok().filter(|value| value.is_finite());
+        value.map(Some).ok_or_else(|| self.wrong(index, "a number or an empty cell"))
+    }
+
+    /// Half-width from a mean to the upper end of its interval; infinite without one.
+    fn half_width(&self, mean: f64, high: usize) -> Result<f64, Problem> {
+        Ok(self.real(high)?.map_or(f64::INFINITY, |high| (high - mean).max(0.0)))
+    }
+
+    fn summary(&self, indices: [usize; 7], n: usize) -> Result<Option<Summary>, Problem> {
+        let [mean, sd, _, high, p10, p50, p90] = indices;
+        let Some(mean) = self.real(mean)? else { return Ok(None) };
+        let known = |index| Ok(self.real(index)?.unwrap_or(f64::NAN));
+        Ok(Some(Summary {
+            n,
+            mean,
+            sd: known(sd)?,
+            half_width: self.half_width(mean, high)?,
+            min: f64::NAN,
+            p10: known(p10)?,
+            p50: known(p50)?,
+            p90: known(p90)?,
+            max: f64::NAN,
+        }))
+    }
+
+    fn digest(&self, index: usize) -> Result<Digest, Problem> {
+        let value = u64::from_str_radix(self.text(index), 16).ok().filter(|_| self.text(index).len() == 16);
+        value.map(Digest::from_value).ok_or_else(|| self.wrong(index, "sixteen hexadecimal digits"))
+    }
+}

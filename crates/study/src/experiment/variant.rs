@@ -1,0 +1,115 @@
+//! Variants that a question compares: architectures, or any settings of a scenario.
+
+use crate::experiment::sweep::label;
+use crate::problem::{Problem, Problems};
+use crate::scenario::{Node, ScenarioFile};
+
+/// One side of a comparison.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Variant {
+    /// Name in tables: `self_claim`, `consistency=lock`.
+    pub label: String,
+    /// Paths and values that are set in the scenario.
+    pub settings: Vec<(String, Node)>,
+    /// Profiles of the team, if the variant is a mix of them: `2 strong + 4 quick`.
+    pub mix: Option<String>,
+}
+
+impl Variant {
+    /// An architecture, with its parameters if it has any.
+    pub fn of_architecture(architecture: Node) -> Variant {
+        let label = label(&architecture);
+        Variant { label, settings: vec![("architecture".to_owned(), architecture)], mix: None }
+    }
+
+    /// Parses settings: `PATH=VALUE`, several joined by `+`.
+    ///
+    /// # Errors
+    ///
+    /// Reports parts that are no settings, and values that are no YAML.
+    pub fn parse(text: &str) -> Result<Variant, Problems> {
+        let (mut settings, mut problems) = (Vec::new(), Problems::default());
+        for part in parts(text, '+', |rest| rest.split_once('=').is_some_and(|(path, _)| is_path(path))) {
+            let Some((path, value)) = part.split_once('=') else {
+                let (message, expected) = (format!("{part:?} is no setting"), "PATH=VALUE, such as consistency=lock");
+                problems.push(Problem::new("path", "--between", 0, "", message, expected));
+                continue;
+            };
+            match ScenarioFile::setting(path.trim(), value) {
+                Ok(setting) => settings.push(setting),
+                Err(wrong) => problems.append(wrong),
+            }
+        }
+        // An architecture is named as everywhere else.
+        let label = match settings.as_slice() {
+            [(path, architecture)] if path == "architecture" => label(architecture),
+            _ => text.trim().to_owned(),
+        };
+        problems.or(Variant { label, settings, mix: None })
+    }
+
+    /// Settings of the variant alone.
+    pub fn point(&self) -> Vec<(&str, &Node)> {
+        self.at(&[])
+    }
+
+    /// Settings of the variant, after those of a point.
+    #[doc(hidden)]
+    pub fn at<'v>(&'v self, point: &[(&'v str, &'v Node)]) -> Vec<(&'v str, &'v Node)> {
+        point.iter().copied().chain(self.settings.iter().map(|(path, value)| (path.as_str(), value))).collect()
+    }
+
+    /// Team size that the variant sets itself, if it does.
+    pub fn agents(&self) -> Option<u32> {
+        let own = self.settings.iter().rfind(|(path, _)| path == "team.agents");
+        own.and_then(|(_, value)| value.whole()).and_then(|agents| u32::try_from(agents).ok())
+    }
+}
+
+/// Splits a list of variants at its commas; those inside of brackets belong to a value.
+pub fn split(list: &str) -> Vec<&str> {
+    parts(list, ',', |_| true)
+}
+
+/// Splits a text at a mark outside of brackets where the rest passes a test.
+fn parts(text: &str, mark: char, is_start: impl Fn(&str) -> bool) -> Vec<&str> {
+    let (mut parts, mut begin, mut depth) = (Vec::new(), 0, 0_i32);
+    for (at, character) in text.char_indices() {
+        match character {
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth -= 1,
+            _ if character == mark && depth == 0 && is_start(&text[at + 1..]) => {
+                parts.push(&text[begin..at]);
+                begin = at + 1;
+            }
+            _ => {}
+        }
+    }
+    parts.push(&text[begin..]);
+    parts
+}
+
+fn is_path(text: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "_.[]".contains(c))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lists_are_split_outside_of_brackets() {
+        assert_eq!(split("self_claim,preassigned"), ["self_claim", "preassigned"]);
+        assert_eq!(split("a={ lease: 30s, renew: true },b=[1, 2]"), ["a={ lease: 30s, renew: true }", "b=[1, 2]"]);
+    }
+
+    #[test]
+    fn settings_are_joined_by_a_plus_that_a_number_may_have_too() {
+        let variant = Variant::parse("agents=8+limits.tokens=1e+6").expect("settings");
+        let paths: Vec<&str> = variant.settings.iter().map(|(path, _)| path.as_str()).collect();
+        assert_eq!(paths, ["team.agents", "limits.tokens"]);
+        assert_eq!((variant.agents(), variant.settings[1].1.number()), (Some(8), Some(1e6)));
+        let problem = Variant::parse("lock").expect_err("no setting").to_string();
+        assert!(problem.contains("PATH=VALUE"), "{problem}");
+    }
+}

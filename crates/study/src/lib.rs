@@ -1,0 +1,19 @@
+//! Scenario files and the experiments that brooks runs on them: sweeps, causes, baselines and predictions.
+//!
+//! Start with [`scenario::ScenarioFile`], which turns YAML into runs, and then [`experiment::Sweep`].
+//!
+//! This crate is a part of `brooks`. Items that are hidden from these pages are not promised to stay compatible.
+
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
+#![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "some items serve only the command line"))]
+
+mod compat;
+pub mod corpus;
+pub mod experiment;
+pub mod prediction;
+pub mod scenario;
+
+use brooks_base::{engine, problem};
+use brooks_formats::{plan, table, trace};
+use brooks_laws::scaling;
+use brooks_sim::{architecture, record, simulation, spec, team, workload};

@@ -1,0 +1,97 @@
+//! The advised rows of a sweep, as plain data. The headline and JSON read them from here.
+//!
+//! This is not the only caller of the advice rule: `optimal` and `forecast` apply it to their own teams, and some tables and
+//! pages apply it to other groups of rows.
+
+use crate::experiment::SweepResult;
+use crate::experiment::advice::{Contest, Policy, SweepAdvice, group_rows};
+use crate::experiment::result::is_agents;
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::summary::ranking::{ConditionAdvice, Ruling};
+
+/// Most combinations of settings whose teams are listed one by one.
+const MOST_LISTED: usize = 12;
+
+/// The result of the one policy that applies to a sweep. Indices refer to its rows.
+#[doc(hidden)]
+pub struct Decision {
+    pub policy: Policy,
+    /// The figure in question.
+    pub metric: String,
+    /// The advice under each combination of conditions that has any. It is empty if advice is refused.
+    pub advised: Vec<AdvisedRow>,
+    /// The advice on size and architecture alone, for each combination of the other axes.
+    pub by_settings: Vec<Contest>,
+    /// The advised row, if there is only one contest.
+    pub only: Option<usize>,
+}
+
+#[doc(hidden)]
+pub struct AdvisedRow {
+    pub row: usize,
+    pub(crate) ties: Vec<usize>,
+    /// False if more runs could change the advice.
+    pub(crate) is_settled: bool,
+}
+
+impl Decision {
+    /// Applies a policy, and summarises the sweep with the same advice.
+    pub(super) fn new(
+        sweep: &SweepResult,
+        policy: Policy,
+        teams: &SweepAdvice,
+        summarise: impl FnOnce(Option<&Ruling>) -> SweepSummary,
+    ) -> (Decision, SweepSummary) {
+        let choose = |choose: &dyn Fn(&[usize]) -> Option<usize>| -> Vec<Contest> {
+            same_settings(sweep).into_iter().map(|rows| (rows.clone(), choose(&rows))).collect()
+        };
+        let (metric, by_settings) = match &policy {
+            Policy::Teams => return Decision::for_teams(sweep, teams, summarise(None)),
+            Policy::OneAgent => {
+                (&*teams.metric, choose(&|rows| rows.iter().copied().find(|&row| sweep.rows[row].agents == 1)))
+            }
+            Policy::Unreproduced(_) => (&*teams.metric, choose(&|_| None)),
+            Policy::Concurrency { metric, curves } => (*metric, curves.clone()),
+        };
+        let rows = || by_settings.iter().filter_map(|(_, row)| *row);
+        let is_on_size_only = matches!(policy, Policy::Concurrency { .. });
+        let summary = summarise(Some(&Ruling { advised: rows().collect(), is_on_size_only }));
+        let advised = rows().map(|row| AdvisedRow { row, ties: Vec::new(), is_settled: true }).collect();
+        let only = rows().next().filter(|_| by_settings.len() == 1);
+        (Decision { policy, metric: metric.to_owned(), advised, by_settings, only }, summary)
+    }
+
+    fn for_teams(sweep: &SweepResult, teams: &SweepAdvice, summary: SweepSummary) -> (Decision, SweepSummary) {
+        let advised = if summary.needs_overview {
+            let row = |own: &ConditionAdvice| AdvisedRow {
+                row: own.point,
+                ties: own.ties.clone(),
+                is_settled: own.is_settled,
+            };
+            summary.advised().into_iter().map(row).collect()
+        } else {
+            let contests = teams.groups.iter().zip(&teams.decisions).filter(|((rows, _), _)| rows.len() > 1);
+            let decided = contests.filter_map(|(_, decision)| decision.as_ref());
+            decided
+                .map(|own| AdvisedRow { row: own.choice.team, ties: own.ties.clone(), is_settled: own.is_settled })
+                .collect()
+        };
+        let groups = Some(same_settings(sweep)).filter(|groups| !sweep.scaled && groups.len() <= MOST_LISTED);
+        let fixed = groups.into_iter().flatten().filter(|rows| !sweep.is_scaled(&sweep.rows[rows[0]]));
+        let by_settings = fixed.map(|rows| (rows.clone(), teams.choose(&rows).map(|choice| choice.team))).collect();
+        let only = if let [(_, choice)] = teams.groups[..] { choice.map(|choice| choice.team) } else { None };
+        (Decision { policy: Policy::Teams, metric: teams.metric.clone(), advised, by_settings, only }, summary)
+    }
+
+    /// Returns the size of an advised row. One agent can be advised although only teams were simulated.
+    #[doc(hidden)]
+    pub fn size(&self, sweep: &SweepResult, row: Option<usize>) -> Option<u32> {
+        if self.policy == Policy::OneAgent { Some(1) } else { row.map(|row| sweep.rows[row].agents) }
+    }
+}
+
+/// Groups the rows that differ only in size and architecture.
+fn same_settings(sweep: &SweepResult) -> Vec<Vec<usize>> {
+    let is_setting = |axis: &usize| sweep.axes[*axis] != "architecture" && !is_agents(&sweep.axes[*axis]);
+    group_rows(sweep, &(0..sweep.axes.len()).filter(is_setting).collect::<Vec<_>>())
+}

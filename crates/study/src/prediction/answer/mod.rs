@@ -1,0 +1,117 @@
+//! What the rows of a sweep say: one decision, the summary, and the diagnosis of the advised team.
+
+mod decision;
+
+use std::sync::{Arc, OnceLock};
+
+use crate::experiment::SweepResult;
+use crate::experiment::advice::{Contest, Focus, Policy, SweepAdvice};
+use crate::experiment::causes::Diagnosis;
+use crate::experiment::doubts::{self, FigureDoubt};
+use crate::experiment::summary::SweepSummary;
+use crate::experiment::sweep::settings_of;
+use crate::prediction::what_if::WorkflowAnswer;
+
+#[doc(hidden)]
+pub use decision::AdvisedRow;
+pub(crate) use decision::Decision;
+
+/// Everything that reports show besides the rows. They only read it: `commands` has it studied first.
+#[doc(hidden)]
+pub struct Findings {
+    pub focus: Focus,
+    pub decision: Decision,
+    /// The figures of every row, and how the rule for teams weighs them.
+    pub teams: Arc<SweepAdvice>,
+    pub summary: SweepSummary,
+    /// What the model leaves out of these teams, where it matters.
+    pub doubts: Vec<FigureDoubt>,
+    /// The row whose bottleneck is of interest, and its values on the axes.
+    studied: Option<(usize, Vec<String>)>,
+    axes: Vec<String>,
+    runs: u64,
+    diagnosis: OnceLock<Option<Diagnosis>>,
+}
+
+impl Findings {
+    /// Decides on teams of agents.
+    #[doc(hidden)]
+    pub fn of_teams(sweep: &SweepResult, focus: &Focus) -> Arc<Findings> {
+        let speedups = sweep.rows.iter().filter(|row| row.agents > 1).filter_map(|row| Some(row.speedup?.estimate));
+        Findings::new(sweep, focus, Policy::for_teams(focus.subject, speedups))
+    }
+
+    /// Takes the decision of a workflow's own rule.
+    #[doc(hidden)]
+    pub fn of_workflow(answer: &WorkflowAnswer, focus: &Focus) -> Arc<Findings> {
+        Findings::new(&answer.result, focus, workflow_policy(answer, answer.curves.clone()))
+    }
+
+    #[doc(hidden)]
+    pub fn new(sweep: &SweepResult, focus: &Focus, policy: Policy) -> Arc<Findings> {
+        let teams = SweepAdvice::new(sweep, focus);
+        // A workflow's answer has its own diagnosis.
+        let studied = studied_row(sweep, &teams).filter(|_| !matches!(policy, Policy::Concurrency { .. }));
+        let (decision, summary) =
+            Decision::new(sweep, policy, &teams, |ruling| SweepSummary::new(sweep, focus, ruling));
+        let doubts = focus.source.study((&[], &[]), 0, |subject| {
+            let point = |row: usize| settings_of(subject.file, &sweep.axes, &sweep.rows[row].axes);
+            Some(doubts::of_teams(subject.file, (sweep.rows.len(), &point), decision.only, false))
+        });
+        let of_teams = doubts.filter(|_| focus.doubts.is_empty()).unwrap_or_else(|| doubts::restored(&focus.doubts));
+        let largest = sweep.rows.iter().map(|row| row.agents).max().unwrap_or(1);
+        Arc::new(Findings {
+            doubts: doubts::of_task_order(focus.subject, largest).into_iter().chain(of_teams).collect(),
+            focus: focus.clone(),
+            decision,
+            teams: Arc::new(teams),
+            summary,
+            studied: studied.map(|row| (row, sweep.rows[row].axes.clone())),
+            axes: sweep.axes.clone(),
+            runs: sweep.rows.iter().map(|row| row.runs as u64).sum(),
+            diagnosis: OnceLock::new(),
+        })
+    }
+
+    /// Simulates what holds the advised team back, once.
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+    #[doc(hidden)]
+    pub fn study_bottleneck(&self) {
+        self.diagnosis.get_or_init(|| {
+            let (_, labels) = self.studied.as_ref()?;
+            self.focus.source.study((&self.axes, labels), self.runs, |team| team.diagnose())
+        });
+    }
+
+    /// Simulates the bottleneck, and the causes of the gaps to the laws: for the largest teams, or for every size.
+    #[doc(hidden)]
+    pub fn study(&self, every_size: bool) {
+        self.study_bottleneck();
+        self.summary.study_gaps(every_size);
+    }
+
+    /// Returns the row that was studied, and its diagnosis.
+    #[doc(hidden)]
+    pub fn diagnosis(&self) -> Option<(usize, &Diagnosis)> {
+        Some((self.studied.as_ref()?.0, self.diagnosis.get()?.as_ref()?))
+    }
+}
+
+/// Returns the policy that stands for these choices of a workflow's own rule.
+#[doc(hidden)]
+pub fn workflow_policy(answer: &WorkflowAnswer, curves: Vec<Contest>) -> Policy {
+    let has_percentiles = answer.rows.iter().any(|row| row.has_percentiles);
+    Policy::Concurrency { metric: if has_percentiles { "request_p95_s" } else { "makespan_s" }, curves }
+}
+
+/// Returns the advised team under the median conditions. If that is one agent, or if there is none, the question is why
+/// more agents do not help, and the fastest of the largest teams is taken.
+fn studied_row(sweep: &SweepResult, teams: &SweepAdvice) -> Option<usize> {
+    let (all, groups) = (&sweep.rows, &teams.groups);
+    let fixed: Vec<_> = groups.iter().filter(|(rows, _)| !sweep.is_scaled(&all[rows[0]])).collect();
+    let (rows, choice) = fixed.get(fixed.len() / 2).copied().or(groups.get(groups.len() / 2))?;
+    let time = |row: usize| all[row].metric("makespan_s").map_or(f64::INFINITY, |time| time.mean);
+    let largest =
+        || rows.iter().copied().min_by(|&a, &b| all[b].agents.cmp(&all[a].agents).then(time(a).total_cmp(&time(b))));
+    choice.map(|choice| choice.team).filter(|&row| all[row].agents > 1).or_else(largest)
+}

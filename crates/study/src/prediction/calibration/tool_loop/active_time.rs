@@ -1,0 +1,139 @@
+//! The time in which the agents of a log worked, without waits for a person and other breaks.
+//!
+//! Logs mark the wait for a prompt, but not the wait for a permission, which looks like a slow tool.
+
+use crate::engine::Time;
+use crate::scaling::outliers::BreakRule;
+use crate::trace::{AgentActivity, AgentLifetime, Operation, Trace, TraceStep, time_split};
+
+/// An edit is assumed to have waited for a permission beyond this many seconds, or three times the log's fastest edit.
+const LONGEST_EDIT_S: f64 = 5.0;
+/// Claude Code stops commands after ten minutes by default, so a longer tool call includes a wait.
+const CLAUDE_CODE_TIMEOUT_S: f64 = 600.0;
+/// After a longer gap in a log, the session was resumed.
+const LONGEST_GAP_S: f64 = 300.0;
+/// For each kind of step, the seconds up to which it never includes a break, such as a hung request or a closed laptop.
+const BREAK_FLOORS: [(AgentActivity, f64); 4] = [
+    (AgentActivity::FailedCall, 300.0),
+    (AgentActivity::Model, 900.0),
+    (AgentActivity::Compaction, 900.0),
+    (AgentActivity::Tool, 3600.0),
+];
+/// Parts of the names of tools that edit files.
+const EDIT_TOOLS: [&str; 4] = ["edit", "write_file", "patch", "replace"];
+
+/// Seconds by use, summed over the agents. The time that one agent waits for another is in none of them.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct ActiveTime {
+    /// Model calls, including failed ones.
+    pub(super) model: f64,
+    /// Tools, and the harness between steps.
+    pub(super) tools: f64,
+    pub(super) compaction: f64,
+    /// Number of compactions whose time is known.
+    pub(super) timed_compactions: u32,
+    /// Waits for a person that the log shows.
+    pub(super) recorded_waits: f64,
+    /// Waits for a person that the limits above imply.
+    pub(super) assumed_waits: f64,
+    /// What steps with a break took beyond the typical time.
+    pub(super) breaks: f64,
+}
+
+/// The rule for breaks in each kind of step of one log.
+pub(super) struct Breaks([(AgentActivity, BreakRule); 4]);
+
+impl Breaks {
+    pub(super) fn of(trace: &Trace) -> Breaks {
+        Breaks(BREAK_FLOORS.map(|(activity, floor)| {
+            // Several requests may hang in a row, so failed calls are compared with those that succeeded.
+            let peers = if activity == AgentActivity::FailedCall { AgentActivity::Model } else { activity };
+            let steps = trace.steps.iter().filter(|step| step.end > step.start && step.activity(&trace.names) == peers);
+            (activity, BreakRule::new(floor, steps.map(|step| (step.end - step.start).as_secs())))
+        }))
+    }
+
+    /// Returns the part of a step that is a break: all but the typical time, if the step is too long.
+    pub(super) fn within(&self, trace: &Trace, step: &TraceStep) -> Option<(Time, Time, AgentActivity)> {
+        let own = step.activity(&trace.names);
+        let (_, rule) = self.0.iter().find(|(activity, _)| *activity == own)?;
+        let is_too_long = (step.end - step.start).as_secs() > rule.limit;
+        is_too_long.then(|| (step.start, step.end - Time::from_secs(rule.typical), own))
+    }
+}
+
+impl ActiveTime {
+    pub(super) fn of(trace: &Trace, breaks: &Breaks) -> ActiveTime {
+        let mut time = ActiveTime::default();
+        // Older logs mark only the end of a compaction, which took the gap before it.
+        let is_mark =
+            |step: &&TraceStep| step.start == step.end && step.activity(&trace.names) == AgentActivity::Compaction;
+        let marks: Vec<&TraceStep> = trace.steps.iter().filter(is_mark).collect();
+        let mut pauses = permission_waits(trace);
+        for step in &trace.steps {
+            if let Some(own) = pauses.get_mut(step.agent.index()) {
+                own.extend(breaks.within(trace, step));
+            }
+        }
+        for (index, (agent, pauses)) in time_split(trace).iter().zip(pauses).enumerate() {
+            let pauses = AgentLifetime::from_intervals(&pauses).spans;
+            for &(start, end, activity) in &agent.spans {
+                let overlap = |kind: AgentActivity| {
+                    let within = pauses.iter().filter(|pause| pause.2 == kind && pause.0 < end && start < pause.1);
+                    within.map(|pause| pause.1.min(end) - pause.0.max(start)).sum::<Time>().as_secs()
+                };
+                let is_step = BREAK_FLOORS.iter().any(|(kind, _)| *kind == activity);
+                let paused = if is_step { overlap(activity) } else { 0.0 };
+                time.breaks += paused;
+                let seconds = (end - start).as_secs() - paused;
+                let is_marked =
+                    || marks.iter().any(|mark| mark.agent.index() == index && start < mark.end && mark.end <= end);
+                let is_compaction = activity == AgentActivity::Other && seconds <= LONGEST_GAP_S && is_marked();
+                match if is_compaction { AgentActivity::Compaction } else { activity } {
+                    AgentActivity::Model | AgentActivity::FailedCall => time.model += seconds,
+                    AgentActivity::Compaction => {
+                        time.compaction += seconds;
+                        time.timed_compactions += u32::from(seconds > 0.0);
+                    }
+                    AgentActivity::Person => time.recorded_waits += seconds,
+                    AgentActivity::Agent => {}
+                    AgentActivity::Other if seconds > LONGEST_GAP_S => time.assumed_waits += seconds,
+                    // Tools, and short gaps of any other kind.
+                    _ => {
+                        let waited = overlap(AgentActivity::Person);
+                        time.assumed_waits += waited;
+                        time.tools += seconds - waited;
+                    }
+                }
+            }
+        }
+        time
+    }
+
+    pub(super) fn total(&self) -> f64 {
+        self.model + self.tools + self.compaction
+    }
+}
+
+/// Returns, for each agent, the intervals by which its tools exceed their limits.
+fn permission_waits(trace: &Trace) -> Vec<Vec<(Time, Time, AgentActivity)>> {
+    let tools = || trace.steps.iter().filter(|step| step.operation == Operation::ExecuteTool);
+    let is_edit = |step: &TraceStep| {
+        let name = step.more().tool.map(|tool| trace.name(tool).to_ascii_lowercase()).unwrap_or_default();
+        name == "write"
+            || name.ends_with("_to_file")
+            || EDIT_TOOLS.iter().any(|part| name.contains(part)) && !name.contains("dispatch")
+    };
+    let seconds = |step: &TraceStep| (step.end - step.start).as_secs();
+    let fastest_edit = tools().filter(|step| is_edit(step)).map(seconds).fold(f64::INFINITY, f64::min);
+    let edit_limit = (3.0 * fastest_edit).clamp(LONGEST_EDIT_S, 60.0);
+    let tool_limit = if trace.header.source.format == "claude-code" { CLAUDE_CODE_TIMEOUT_S } else { f64::INFINITY };
+    let mut waits = vec![Vec::new(); trace.header.agents.len()];
+    for step in tools() {
+        let excess = seconds(step) - if is_edit(step) { edit_limit } else { tool_limit };
+        if let Some(own) = waits.get_mut(step.agent.index()).filter(|_| excess > 0.0) {
+            own.push((step.start, step.start + Time::from_secs(excess), AgentActivity::Person));
+        }
+    }
+    waits
+}

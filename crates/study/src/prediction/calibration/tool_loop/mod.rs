@@ -1,0 +1,242 @@
+//! Learns a tool-loop profile from the logs of coding agents. See docs/calibration.md.
+
+mod active_time;
+mod fit;
+mod profile_text;
+mod quota_size;
+mod self_check;
+mod session;
+
+pub(crate) use self_check::CheckedFigure;
+#[doc(hidden)]
+pub use self_check::{Figure, TOLERANCE};
+pub use session::LoggedSession;
+
+use crate::engine::Time;
+use crate::problem::{one_line, plural};
+use crate::scenario::{PlanSettings, PriceFile};
+use crate::team::Prices;
+use crate::team::tool_loop::ToolLoop;
+use crate::trace::{Bill, TokenUsage};
+use quota_size::QuotaSize;
+use session::{TaskMeans, total};
+
+/// A profile learned from logs, with the result of its self-check.
+#[derive(Clone, Debug)]
+pub struct LoopCalibration {
+    #[doc(hidden)]
+    pub agent: ToolLoop,
+    #[doc(hidden)]
+    pub checks: Vec<CheckedFigure>,
+    /// Calls in all logs.
+    #[doc(hidden)]
+    pub calls: u64,
+    sessions: usize,
+    model: Option<String>,
+    prices: Option<Prices>,
+    hour_share: f64,
+    quotas: Vec<QuotaSize>,
+    notes: Vec<String>,
+}
+
+/// Learns a profile in which a task is as large as one of these logs. Check [`LoopCalibration::passes`] before using it.
+///
+/// # Errors
+///
+/// There is no session, or their figures are beyond the limits of a profile.
+pub fn calibrate(sessions: &[LoggedSession], table: &PriceFile) -> Result<LoopCalibration, String> {
+    if sessions.is_empty() {
+        return Err("no log has a timed model call".to_owned());
+    }
+    let (prior, recorded) = (profile_text::built_in()?, TaskMeans::of(sessions));
+    let hour_writes = total(sessions, |session| session.tokens.cache_write_1h as f64);
+    let writes = hour_writes + total(sessions, |session| session.tokens.cache_write as f64);
+    let hour_share = hour_writes / writes.max(1.0);
+    let mut agent = fit::fit(sessions, &recorded, &prior);
+    if writes > 0.0 {
+        agent.cache_lifetime = if hour_share > 0.5 { 3_600.0 } else { 300.0 };
+    }
+
+    let model = session::main_model(sessions);
+    let mut notes = notes(sessions, &recorded);
+    let firsts = || sessions.iter().filter_map(|session| session.first).map(TokenUsage::input);
+    if agent.context * firsts().count() as f64 > 1.25 * firsts().sum::<u64>() as f64 {
+        notes.push(
+            "contexts grow unevenly in these logs: costs of much shorter or longer tasks are less certain".to_owned(),
+        );
+    }
+    let listed = model.and_then(|model| table.of(model));
+    let prices = listed.map(|listed| effective_prices(sessions, table, listed, &mut notes));
+    if prices.is_none() {
+        let why = model
+            .map_or_else(|| "the logs name no model".to_owned(), |model| format!("no price for {}", one_line(model)));
+        notes.push(format!("{why}; the self-check uses the prices of {}", PriceFile::DEFAULT_MODEL));
+    }
+    let checked_at = prices.or_else(|| PriceFile::built_in().of(PriceFile::DEFAULT_MODEL)).unwrap_or_default();
+    // Pooling moves the profile away from the logs on purpose, so the check comes first.
+    let checks = self_check::run(&agent, &recorded, checked_at)?;
+    if sessions.len() < fit::ENOUGH_LOGS {
+        agent = fit::pooled(&agent, sessions.len(), &prior);
+    }
+    let quotas = QuotaSize::all(sessions, table);
+    notes.extend(quotas.iter().map(|quota| quota.note()));
+    let calls = sessions.iter().map(|session| u64::from(session.calls)).sum();
+    let (sessions, model) = (sessions.len(), model.map(str::to_owned));
+    Ok(LoopCalibration { agent, checks, calls, sessions, model, prices, hour_share, quotas, notes })
+}
+
+impl LoopCalibration {
+    /// Makes a forecast use this profile, and the logs' prices unless a model is set. Returns the assumption that says so.
+    ///
+    /// # Errors
+    ///
+    /// The profile failed its self-check.
+    pub fn apply_to(&self, settings: &mut PlanSettings) -> Result<String, String> {
+        let logs = plural(self.sessions(), "log");
+        if !self.passes() {
+            let failures = self.failures();
+            return Err(format!(
+                "the profile learned from {logs} does not reproduce them ({failures}); brooks calibrate shows the details, and --task-time works without logs"
+            ));
+        }
+        settings.profile = Some(self.profile_yaml());
+        if settings.model.is_none() {
+            settings.model = self.model().map(str::to_owned);
+            settings.recorded_prices = self.prices();
+        }
+        let pooled = if self.is_pooled() { ", pooled with the built-in agent" } else { "" };
+        let options: Vec<String> = self.quotas.iter().filter_map(|quota| quota.option()).collect();
+        let is_news = !options.is_empty() && settings.quotas.is_empty();
+        let quotas =
+            if is_news { format!("; for your subscription, add {}", options.join(" ")) } else { String::new() };
+        Ok(format!("speed and token use as recorded in {logs}{pooled}{quotas}"))
+    }
+
+    /// Returns the profile as a YAML mapping in block style.
+    pub fn profile_yaml(&self) -> String {
+        profile_text::to_yaml(&self.agent)
+    }
+
+    /// Returns the model that processed the most tokens.
+    pub fn model(&self) -> Option<&str> {
+        self.model.as_deref()
+    }
+
+    /// Returns the number of logs.
+    pub fn sessions(&self) -> usize {
+        self.sessions
+    }
+
+    /// Returns true if there were so few logs that the built-in profile was blended in.
+    pub fn is_pooled(&self) -> bool {
+        self.sessions < fit::ENOUGH_LOGS
+    }
+
+    /// Returns true if a simulation reproduces the logs' mean time, calls, tokens and cost within 10 %.
+    pub fn passes(&self) -> bool {
+        self.checks.iter().all(CheckedFigure::passes)
+    }
+
+    /// Lists the figures that fail the self-check, such as `cost +23 %`.
+    pub fn failures(&self) -> String {
+        let failed = self.checks.iter().filter(|check| !check.passes());
+        failed
+            .map(|check| format!("{} {:+.0} %", check.figure.names().1, check.error() * 100.0))
+            .collect::<Vec<_>>()
+            .join(", ")
+    }
+
+    /// Returns the mean prices of the logs' tokens over their models, cache lifetimes and long-context tiers; `None` if the
+    /// main model has no price.
+    pub fn prices(&self) -> Option<Prices> {
+        self.prices
+    }
+
+    /// Returns the share of cache writes that have a lifetime of one hour.
+    pub fn hour_share(&self) -> f64 {
+        self.hour_share
+    }
+
+    /// Returns what was assumed, estimated or left out.
+    pub fn notes(&self) -> &[String] {
+        &self.notes
+    }
+
+    /// Returns the learned numbers by key, with times in seconds.
+    #[doc(hidden)]
+    pub fn parameters(&self) -> Vec<(&'static str, f64)> {
+        let size = [("mean_calls", self.agent.calls.mean()), ("task_spread", fit::task_spread(&self.agent))];
+        let others = profile_text::parameters(&self.agent).into_iter().map(|(key, value, _)| (key, value));
+        size.into_iter().map(|(key, value)| (key, profile_text::rounded(value))).chain(others).collect()
+    }
+}
+
+/// Divides the bill of each kind of token by its count. A kind that the logs lack keeps its `listed` price.
+fn effective_prices(sessions: &[LoggedSession], table: &PriceFile, listed: Prices, notes: &mut Vec<String>) -> Prices {
+    let (mut bill, mut priced) = (Bill::default(), TokenUsage::default());
+    for (model, calls) in sessions.iter().flat_map(|session| &session.billed) {
+        let prices = table.find(model).map(|found| found.prices);
+        notes.extend(
+            table.prefix_note(model).map(|note| one_line(&note).into_owned()).filter(|note| !notes.contains(note)),
+        );
+        for &call in calls {
+            bill.charge(model, prices, call);
+            if prices.is_some() {
+                priced += call;
+            }
+        }
+    }
+    if bill.unpriced > 0 {
+        let (calls, models) = (plural(bill.unpriced, "call"), bill.unknown_models());
+        notes.push(format!("no price for {models}; the mean prices of the other models are assumed for {calls}"));
+    }
+    let mean = |cost: f64, tokens: u64, listed| {
+        if tokens > 0 { profile_text::rounded(cost * 1e6 / tokens as f64) } else { listed }
+    };
+    let [input, written, read, output] = bill.parts;
+    Prices {
+        input: mean(input, priced.fresh_input, listed.input),
+        cache_write: mean(written, priced.cache_write + priced.cache_write_1h, listed.cache_write),
+        cached_input: mean(read, priced.cache_read, listed.cached_input),
+        output: mean(output, priced.output, listed.output),
+    }
+}
+
+fn notes(sessions: &[LoggedSession], recorded: &TaskMeans) -> Vec<String> {
+    let logs = |has: fn(&&LoggedSession) -> bool| sessions.iter().filter(has).count();
+    let mut notes = Vec::new();
+    if sessions.len() < fit::ENOUGH_LOGS {
+        let (few, enough) = (plural(sessions.len(), "log"), fit::ENOUGH_LOGS);
+        notes.push(format!("only {few}: pooled with the built-in profile ({enough} logs stand on their own)"));
+    }
+    let waits = [
+        (total(sessions, |session| session.time.recorded_waits), "waiting for a person"),
+        (total(sessions, |session| session.time.assumed_waits), "assumed to be permission prompts or pauses"),
+        (total(sessions, |session| session.time.breaks), "in calls or tools that hung or were suspended"),
+    ];
+    let waits = waits.iter().filter(|(seconds, _)| *seconds >= 1.0);
+    let waits: Vec<String> = waits.map(|(seconds, what)| format!("{} {what}", Time::from_secs(*seconds))).collect();
+    if !waits.is_empty() {
+        notes.push(format!("left out: {}", waits.join(", and ")));
+    }
+    let delegated = total(sessions, |session| f64::from(session.subagent_calls)) as usize;
+    if delegated > 0 {
+        notes.push(format!("the work of subagents ({}) counts as if one agent had done it", plural(delegated, "call")));
+    }
+    let estimated = logs(|session| session.has_estimated_output);
+    if estimated > 0 {
+        notes.push(format!("output tokens are partly estimated in {}", plural(estimated, "log")));
+    }
+    let lacking = [
+        ("input", logs(|session| session.tokens.input() == 0)),
+        ("output", logs(|session| session.tokens.output == 0)),
+    ];
+    for (kind, count) in lacking.into_iter().filter(|(_, count)| *count > 0) {
+        let source = if count == sessions.len() { "built-in profile" } else { "other logs" };
+        notes.push(format!("no {kind} tokens in {}: assumed as in the {source}", plural(count, "log")));
+    }
+    if recorded.input.is_some() && logs(|session| !session.compactions.is_empty()) == 0 {
+        notes.push("no log has a compaction: its size and time are assumed".to_owned());
+    }
+    notes
+}

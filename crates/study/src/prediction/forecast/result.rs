@@ -1,0 +1,398 @@
+//! The forecast of one job.
+
+use std::sync::OnceLock;
+
+use crate::architecture::Registry;
+use crate::experiment::advice::{AdviceGoal, Focus, TeamChoice, TimeMetric, choose};
+use crate::experiment::causes::{Diagnosis, Subject};
+use crate::experiment::oversized_calls;
+use crate::plan::{Plan, Reading, RepoHistory};
+use crate::prediction::forecast::handover::Handover;
+use crate::prediction::forecast::schedule::TaskSchedule;
+use crate::prediction::forecast::stalls::Stalls;
+use crate::prediction::forecast::teams::{self, TeamForecast};
+use crate::problem::{Problem, Problems, plural};
+use crate::scenario::library::no_files;
+use crate::scenario::{CI, Node, PlanScenario, PlanSettings, REVIEW, ScenarioFile, SharedFiles, TEAM_SIZE, rewrite};
+use crate::spec::Spec;
+
+/// The review time per task at which the advice is checked if the user gives none.
+#[doc(hidden)]
+pub const SHORT_REVIEW_MINUTES: u32 = 5;
+/// Replications per team that choose the team for a side question. All teams meet the same jobs, so few suffice.
+const SCREENING_RUNS: u64 = 24;
+/// Tasks times replications for the figures of that team, which need less precision than the forecast.
+const SIDE_TASK_RUNS: u64 = 1_600;
+/// The ratio of two times from which another assumption is worth reporting.
+const MATERIAL: f64 = 1.25;
+/// The largest team in the recordings from which the overheads were fitted.
+const LARGEST_RECORDED_TEAM: u32 = 5;
+
+/// The time and cost of a job for each team, and the advised team.
+#[derive(Clone)]
+pub struct Forecast {
+    pub(crate) file: ScenarioFile,
+    #[doc(hidden)]
+    pub goal: AdviceGoal,
+    #[doc(hidden)]
+    pub time: TimeMetric,
+    #[doc(hidden)]
+    pub choice: TeamChoice,
+    #[doc(hidden)]
+    pub history: Option<RepoHistory>,
+    /// How quotas hold up the advised team, if there are any.
+    #[doc(hidden)]
+    pub stalls: Option<Stalls>,
+    /// The advice with a short review of each task, if that is a smaller team.
+    #[doc(hidden)]
+    pub with_review: Option<TeamForecast>,
+    /// The advice at each end of what tasks may do in a shared file, where it differs.
+    #[doc(hidden)]
+    pub by_coupling: Vec<(SharedFiles, TeamForecast)>,
+    /// The advice if another list of the plan were its tasks, where that is plausible and far more or less work.
+    #[doc(hidden)]
+    pub with_other_tasks: Option<TeamForecast>,
+    #[doc(hidden)]
+    pub handover: Handover,
+    teams: Vec<TeamForecast>,
+    schedule: TaskSchedule,
+    assumptions: Vec<String>,
+    alternative: Option<(Reading, TeamForecast)>,
+    yaml: Option<String>,
+    diagnosis: OnceLock<Option<Diagnosis>>,
+}
+
+impl Forecast {
+    /// Forecasts a plan.
+    ///
+    /// # Errors
+    ///
+    /// A setting or a task size is out of range, or as for [`Forecast::of_scenario`].
+    pub fn new(plan: &Plan, settings: &PlanSettings, goal: AdviceGoal) -> Result<Forecast, Problems> {
+        let (file, PlanScenario { yaml, mut assumptions }) = scenario_of(plan, settings)?;
+        assumptions.push(absent_limits(&file));
+        let mut forecast = Forecast::simulate(file, settings, goal, assumptions)?;
+        (forecast.yaml, forecast.history) = (Some(yaml), settings.history.clone());
+        let advise =
+            |plan: &Plan, settings: &PlanSettings| forecast.side_advice(&scenario_of(plan, settings)?.0, u32::MAX);
+        let own = forecast.advice();
+        let is_other = |team: &TeamForecast| (team.agents, &team.architecture) != (own.agents, &own.architecture);
+
+        let alternative = match plan.alternative() {
+            // A chain needs no simulation, since only one agent can work on it, unless each task waits in a queue.
+            Some(other)
+                if other.reading() == Reading::Sequential && forecast.file.root().key("resources").is_none() =>
+            {
+                Some((other.reading(), forecast.teams[0].clone()))
+            }
+            Some(other) => advise(other, settings)?.map(|team| (other.reading(), team)),
+            None => None,
+        };
+        let alternative = alternative.filter(|(_, team)| is_other(team));
+        let mut by_coupling = Vec::new();
+        if settings.shared_files.is_none() && forecast.teams.len() > 1 && PlanScenario::shares_files(plan) {
+            for end in [SharedFiles::SameLines, SharedFiles::Separate] {
+                let team = advise(plan, &PlanSettings { shared_files: Some(end), ..settings.clone() })?;
+                let differs = |team: &TeamForecast| {
+                    let ratio = team.time_s.mean / own.time_s.mean;
+                    (team.agents == 1) != (own.agents == 1) || !(1.0 / MATERIAL..=MATERIAL).contains(&ratio)
+                };
+                by_coupling.extend(team.filter(differs).map(|team| (end, team)));
+            }
+        }
+        let other_tasks = plan.other_tasks.as_ref();
+        let with_other_tasks = other_tasks.and_then(|other| advise(other, settings).ok()?);
+        Ok(Forecast { by_coupling, with_other_tasks, alternative, ..forecast })
+    }
+
+    /// Forecasts a scenario, such as a saved and edited forecast, for the team sizes and architectures of its sweep.
+    ///
+    /// # Errors
+    ///
+    /// A team is invalid, one agent does not finish the job, or the goal is in dollars and there are no prices.
+    pub fn of_scenario(file: ScenarioFile, goal: AdviceGoal) -> Result<Forecast, Problems> {
+        Forecast::of_scenario_with(file, &PlanSettings::default(), goal)
+    }
+
+    /// Forecasts a scenario under those of the settings that need no plan.
+    #[doc(hidden)]
+    pub fn of_scenario_with(
+        file: ScenarioFile,
+        settings: &PlanSettings,
+        goal: AdviceGoal,
+    ) -> Result<Forecast, Problems> {
+        let mut file = with_keys(file, &settings.scenario_keys())?;
+        let mut assumptions: Vec<String> = file.plan().map(Plan::summary).into_iter().collect();
+        assumptions.push(format!("tasks, agents and prices as in the scenario \"{}\"", file.name()));
+        let others = file.axes().iter().filter(|axis| axis.path != TEAM_SIZE && axis.path != "architecture");
+        assumptions.extend(others.map(|axis| format!("{} is not varied (brooks sweep varies it)", axis.label)));
+        if file.root().get("workload.tasks").is_some()
+            && file.root().key("order").is_none()
+            && let Ok(ordered) = file.with(&[("order".to_owned(), "critical_path_first".to_owned())])
+        {
+            assumptions.push("the longest chain starts first (order: critical_path_first)".to_owned());
+            file = ordered;
+        }
+        Forecast::simulate(file, settings, goal, assumptions)
+    }
+
+    fn simulate(
+        file: ScenarioFile,
+        settings: &PlanSettings,
+        goal: AdviceGoal,
+        mut assumptions: Vec<String>,
+    ) -> Result<Forecast, Problems> {
+        let scenario = file.scenario()?;
+        if file.is_scaled() {
+            return Err(refusal(
+                &file,
+                "the work grows with the team, so there is no one job to forecast",
+                "scaling: fixed",
+            ));
+        }
+        if goal.budget.or(goal.value_of_hour).is_some() && !scenario.has_prices() {
+            let message = "a budget or a value of time needs prices";
+            return Err(refusal(&file, message, "a known --model, or --prices"));
+        }
+        assumptions.extend(given_limits(settings));
+        let candidates: Vec<(u32, Node)> = teams::candidates(&file, &scenario);
+        let is_stream = file.plan().is_none() && Focus::new(&file, None).time() == TimeMetric::Response;
+        let time = if is_stream { TimeMetric::Response } else { TimeMetric::Makespan };
+        let time = time.with_limits(goal.deadline.or(goal.value_of_hour).is_some());
+        let mut teams = teams::simulate(&file, &candidates, file.replications(), time)?;
+        for team in &mut teams {
+            team.candidate.is_eligible = teams::may_be_advised(&file, &team.setup);
+        }
+        let has_peers = !teams.iter().all(TeamForecast::is_eligible);
+        if time == TimeMetric::Response {
+            teams::rule_out_overloads(&file, &mut teams)
+                .map_err(|needed| refusal(&file, "no team keeps up with the arrivals", &needed))?;
+        }
+        if teams.iter().any(|team| team.is_overloaded) {
+            assumptions.push("overloaded teams are not advised: their queues grow without end".to_owned());
+        }
+        let Some(choice) = best(&teams, &goal).filter(|_| teams[0].agents == 1) else {
+            return Err(refusal(
+                &file,
+                "one agent does not finish the job",
+                "limits that allow it; brooks run names the cause",
+            ));
+        };
+        if teams.len() < candidates.len() {
+            assumptions.push(format!("{} left out for not finishing", plural(candidates.len() - teams.len(), "team")));
+        }
+        let spec = Spec::of(&scenario);
+        let has_loops = spec.has_tool_loops();
+        if teams[choice.team].agents > LARGEST_RECORDED_TEAM && has_loops {
+            assumptions.push(format!("overheads recorded for up to {LARGEST_RECORDED_TEAM} agents also hold for more"));
+        }
+        assumptions.extend(oversized_calls::note(&spec));
+        let advice = &teams[choice.team];
+        let stalls = if spec.rules.provider.quotas.is_empty() {
+            None
+        } else {
+            let team = file.at(&[(TEAM_SIZE, &Node::from(advice.agents)), ("architecture", &advice.setup)])?;
+            Some(Stalls::new(&team, file.replications()))
+        };
+        let mut forecast = Forecast {
+            schedule: TaskSchedule::new(&scenario, file.plan()),
+            handover: Handover::new(&file, advice)?,
+            file,
+            goal,
+            time,
+            choice,
+            history: None,
+            stalls,
+            with_review: None,
+            with_other_tasks: None,
+            by_coupling: Vec::new(),
+            teams,
+            assumptions,
+            alternative: None,
+            yaml: None,
+            diagnosis: OnceLock::new(),
+        };
+        if !forecast.is_plain_chain() && has_peers {
+            forecast.assume("peers are not advised: recorded ones were slower than one agent".to_owned());
+        }
+        forecast.with_review = if has_loops { forecast.advice_with_review() } else { None };
+        Ok(forecast)
+    }
+
+    /// Returns the advice for a variant of the scenario. Only teams of up to `max_agents` compete.
+    fn side_advice(&self, file: &ScenarioFile, max_agents: u32) -> Result<Option<TeamForecast>, Problems> {
+        let scenario = file.scenario()?;
+        let mut candidates = teams::candidates(file, &scenario);
+        candidates.retain(|(agents, setup)| *agents <= max_agents && teams::may_be_advised(file, setup));
+        let replications =
+            (SIDE_TASK_RUNS / scenario.graph.len().max(1) as u64).max(SCREENING_RUNS).min(file.replications());
+        let mut teams = teams::simulate(file, &candidates, replications.min(SCREENING_RUNS), self.time)?;
+        let Some(team) = best(&teams, &self.goal).map(|choice| teams.swap_remove(choice.team)) else { return Ok(None) };
+        if replications <= SCREENING_RUNS {
+            return Ok(Some(team));
+        }
+        let precise = teams::simulate(file, &[(team.agents, team.setup)], replications, self.time)?.pop();
+        Ok(precise.map(|precise| TeamForecast { architecture: team.architecture, ..precise }))
+    }
+
+    fn advice_with_review(&self) -> Option<TeamForecast> {
+        let (own, seconds) = (self.advice(), f64::from(SHORT_REVIEW_MINUTES) * 60.0);
+        let is_short = seconds * (self.schedule.graph.len() as f64) < own.time_s.p10 / 2.0;
+        if own.agents == 1 || is_short || has_resource(&self.file, REVIEW) {
+            return None;
+        }
+        let settings = PlanSettings { review_seconds: Some(seconds), ..PlanSettings::default() };
+        let file = self.file.with(&settings.scenario_keys()).ok()?;
+        self.side_advice(&file, own.agents).ok()?.filter(|team| team.agents < own.agents)
+    }
+
+    /// Returns the advised team.
+    pub fn advice(&self) -> &TeamForecast {
+        &self.teams[self.choice.team]
+    }
+
+    /// Returns the advised team or, if that is one agent and the plan is no plain chain, the fastest of the largest teams.
+    #[doc(hidden)]
+    pub fn diagnosed_team(&self) -> &TeamForecast {
+        let has_rivals = self.advice().agents == 1 && !self.is_plain_chain();
+        let rivals = self.teams.iter().filter(|team| has_rivals && team.is_eligible());
+        let largest = rivals.max_by(|a, b| a.agents.cmp(&b.agents).then(b.time_s.mean.total_cmp(&a.time_s.mean)));
+        largest.unwrap_or(self.advice())
+    }
+
+    /// Returns what holds that team back. It is simulated when it is first needed.
+    #[doc(hidden)]
+    pub fn diagnosis(&self) -> Option<&Diagnosis> {
+        let diagnose = || {
+            let (team, runs) = (self.diagnosed_team(), self.file.replications() * self.teams.len() as u64);
+            let point = [(TEAM_SIZE, &Node::from(team.agents)), ("architecture", &team.setup)];
+            Subject { file: &self.file, point: &point, compared: &[TEAM_SIZE, "architecture"], runs }.diagnose()
+        };
+        self.diagnosis.get_or_init(diagnose).as_ref()
+    }
+
+    /// Returns true if each task waits for the one before, and no team has anything to offer.
+    #[doc(hidden)]
+    pub fn is_plain_chain(&self) -> bool {
+        let alone = &self.teams[0];
+        let is_no_faster =
+            |team: &TeamForecast| team.time_s.mean * (1.0 + self.goal.time_tolerance) >= alone.time_s.mean;
+        self.schedule.measure.width.value() == 1 && self.choice.team == 0 && self.teams.iter().all(is_no_faster)
+    }
+
+    /// Returns all teams; the first is one agent.
+    pub fn teams(&self) -> &[TeamForecast] {
+        &self.teams
+    }
+
+    /// Returns the task graph and its critical path.
+    pub fn schedule(&self) -> &TaskSchedule {
+        &self.schedule
+    }
+
+    /// Returns what the figures rest on.
+    pub fn assumptions(&self) -> &[String] {
+        &self.assumptions
+    }
+
+    /// Adds an assumption that only the caller knows, such as the origin of a profile.
+    pub fn assume(&mut self, assumption: String) {
+        self.assumptions.push(assumption);
+    }
+
+    /// Returns the plan's other plausible reading and its advice, if that is a different team.
+    pub fn alternative(&self) -> Option<(Reading, &TeamForecast)> {
+        self.alternative.as_ref().map(|(reading, team)| (*reading, team))
+    }
+
+    /// Returns the scenario that was simulated.
+    pub fn scenario(&self) -> &ScenarioFile {
+        &self.file
+    }
+
+    /// Returns the scenario of a plan as self-contained YAML, set to the advised team. None if the input was a scenario.
+    pub fn to_yaml(&self) -> Option<String> {
+        let team = self.advice();
+        self.yaml.as_ref().map(|yaml| rewrite::with_team(yaml, team.agents, &team.architecture))
+    }
+}
+
+fn best(teams: &[TeamForecast], goal: &AdviceGoal) -> Option<TeamChoice> {
+    choose(&teams.iter().map(|team| team.candidate).collect::<Vec<_>>(), goal)
+}
+
+/// Returns the scenario of a plan under all settings, and its text.
+fn scenario_of(plan: &Plan, settings: &PlanSettings) -> Result<(ScenarioFile, PlanScenario), Problems> {
+    let mut written = PlanScenario::new(plan, settings);
+    let plain = ScenarioFile::of_plan(plan, &written.yaml, &no_files(), Registry::default())?;
+    let keys = settings.scenario_keys();
+    if keys.is_empty() {
+        return Ok((plain, written));
+    }
+    if !settings.quotas.is_empty() && settings.overrides.is_empty() && !plain.scenario()?.has_prices() {
+        return Err(refusal(&plain, "a quota needs prices", "a known --model, or --prices"));
+    }
+    let before = plain.root().clone();
+    let file = with_keys(plain, &keys)?;
+    written.yaml = rewrite::with_changes(&written.yaml, &before, file.root());
+    Ok((file, written))
+}
+
+/// Sets scenario keys. A value also replaces the axis of its key, which would override it.
+fn with_keys(file: ScenarioFile, keys: &[(String, String)]) -> Result<ScenarioFile, Problems> {
+    let mut file = if keys.is_empty() { file } else { file.with(keys)? };
+    for (path, value) in keys {
+        let (full, _) = ScenarioFile::setting(path, value)?;
+        if full == TEAM_SIZE || full == "architecture" || file.axes().iter().any(|axis| axis.path == full) {
+            file = file.with_axis(path, value)?;
+        }
+    }
+    Ok(file)
+}
+
+fn has_resource(file: &ScenarioFile, name: &str) -> bool {
+    file.root().key("resources").is_some_and(|resources| resources.key(name).is_some())
+}
+
+/// Says what the forecast of a plan leaves out.
+fn absent_limits(file: &ScenarioFile) -> String {
+    let limits = [
+        ("rate limit", file.root().key("rate_limits").is_some()),
+        ("quota", file.root().key("quotas").is_some()),
+        ("human review", has_resource(file, REVIEW)),
+        ("tests at merges", has_resource(file, CI) || has_resource(file, "merging")),
+    ];
+    let absent = limits.iter().filter(|(_, is_given)| !is_given).map(|(name, _)| format!("no {name}"));
+    let absent = absent.collect::<Vec<_>>().join(", ");
+    format!("a plan that is ready to hand out{}{absent}", if absent.is_empty() { "" } else { "; " })
+}
+
+fn given_limits(settings: &PlanSettings) -> Vec<String> {
+    let time = |seconds: f64| {
+        if seconds < 60.0 { format!("{seconds} s") } else { format!("{} min", (seconds / 6.0).round() / 10.0) }
+    };
+    let reviewers = plural(settings.reviewers.unwrap_or(1), "reviewer");
+    let review = settings.review_seconds.map(|seconds| format!("{} of review per task by {reviewers}", time(seconds)));
+    let ci = settings.ci_seconds.map(|seconds| format!("{} of tests per merge, one merge at a time", time(seconds)));
+    let queues = [review, ci].into_iter().flatten().collect::<Vec<_>>().join("; ");
+    let set = settings.overrides.iter().map(|(path, value)| format!("{path}={value}")).collect::<Vec<_>>().join(", ");
+    let resets = if settings.quotas.iter().any(|quota| quota.resets_late()) {
+        ", and it resets only after a full window (resets= for an earlier time)"
+    } else {
+        ""
+    };
+    let lines = [
+        (!queues.is_empty()).then(|| format!("{queues}; agents keep working meanwhile")),
+        settings
+            .error_rate
+            .map(|rate| format!("{} % of attempts are wrong and redone", (rate * 1000.0).round() / 10.0)),
+        (!settings.quotas.is_empty()).then(|| format!("nothing else uses the quota during the job{resets}")),
+        (!set.is_empty()).then(|| format!("these keys override the above: {set}")),
+    ];
+    lines.into_iter().flatten().collect()
+}
+
+fn refusal(file: &ScenarioFile, message: &str, expected: &str) -> Problems {
+    let file = file.plan().map_or(file.name(), Plan::path);
+    Problems::one(Problem::new("combination", file, 0, "", message, expected))
+}

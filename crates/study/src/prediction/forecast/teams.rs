@@ -1,0 +1,215 @@
+//! Simulates the candidate teams of a forecast.
+
+use serde::Serialize;
+
+use crate::experiment::Replications;
+use crate::experiment::advice::{COMPLETING, Candidate, TimeMetric};
+use crate::experiment::causes::Subject;
+use crate::experiment::replication::runner;
+use crate::problem::{Problems, plural};
+use crate::record::Ending;
+use crate::scaling::stats::quantile;
+use crate::scenario::{Node, SETUPS, ScenarioFile, TEAM_SIZE, team_sizes};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+use crate::workload::Measure;
+
+/// Shown for comparison, but advised only if a scenario asks for it: recorded teams of peers were slower than one agent,
+/// so a simulated gain has no evidence behind it.
+const PEERS: &str = "peers";
+
+/// The distribution of a figure over single jobs: 8 in 10 fall between `p10` and `p90`.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Outlook {
+    /// The mean.
+    pub mean: f64,
+    /// The 10th percentile.
+    pub p10: f64,
+    /// The median.
+    pub p50: f64,
+    /// The 80th percentile.
+    pub p80: f64,
+    /// The 90th percentile.
+    pub p90: f64,
+}
+
+impl Outlook {
+    fn new(mut values: Vec<f64>) -> Outlook {
+        let mean = values.iter().sum::<f64>() / values.len() as f64;
+        values.sort_by(f64::total_cmp);
+        let [p10, p50, p80, p90] = [0.1, 0.5, 0.8, 0.9].map(|share| quantile(&values, share));
+        Outlook { mean, p10, p50, p80, p90 }
+    }
+}
+
+/// What one team needs for the job.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct TeamForecast {
+    /// The team size, a lead included.
+    pub agents: u32,
+    /// The architecture, such as `solo` or `worktrees`.
+    pub architecture: String,
+    /// The wall-clock time in seconds.
+    pub time_s: Outlook,
+    /// For a stream of tasks, which is judged by it: the mean time from the arrival of a task to its completion.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub response_s: Option<Outlook>,
+    /// The cost in dollars; none if the price is unknown.
+    pub cost: Option<Outlook>,
+    /// The model calls of all agents.
+    pub calls: Outlook,
+    /// The input tokens, cached ones included.
+    pub input_tokens: Outlook,
+    /// The output tokens.
+    pub output_tokens: Outlook,
+    /// The agents that take tasks.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub workers: usize,
+    /// The mean number of tasks that go to a stronger profile or to a person.
+    pub escalated_tasks: f64,
+    /// True if the team cannot keep up with a stream, so that its response time depends on the length of the run.
+    #[serde(rename = "overloaded", skip_serializing_if = "std::ops::Not::not")]
+    #[doc(hidden)]
+    pub is_overloaded: bool,
+    /// The value of `architecture` in the scenario.
+    #[serde(skip)]
+    pub(super) setup: Node,
+    #[serde(skip)]
+    pub(super) candidate: Candidate,
+}
+
+impl TeamForecast {
+    #[doc(hidden)]
+    pub fn is_eligible(&self) -> bool {
+        self.candidate.is_eligible
+    }
+
+    /// Returns the time by which the team is judged.
+    #[doc(hidden)]
+    pub fn judged(&self) -> Outlook {
+        self.response_s.unwrap_or(self.time_s)
+    }
+
+    /// Returns none if too few runs finish: their figures would lack the longest ones.
+    fn new(
+        architecture: String,
+        setup: &Node,
+        scenario: &Scenario,
+        runs: &Replications,
+        time: TimeMetric,
+    ) -> Option<TeamForecast> {
+        if (runs.count(Ending::Completed) as f64) < COMPLETING * runs.endings.len().max(1) as f64 {
+            return None;
+        }
+        let [time_s, cost, calls, input_tokens, output_tokens, quality, escalated] =
+            ["makespan_s", "cost", "llm_calls", "input_tokens", "output_tokens", "quality", "escalated_tasks"]
+                .map(|metric| Outlook::new(runs.completed(metric)));
+        let cost = scenario.has_prices().then_some(cost);
+        let spend = cost.map_or(input_tokens.mean + output_tokens.mean, |cost| cost.mean);
+        let response_s = (time == TimeMetric::Response).then(|| Outlook::new(runs.completed(time.name())));
+        let judged = response_s.unwrap_or(time_s);
+        Some(TeamForecast {
+            agents: runs.agents,
+            architecture,
+            time_s,
+            response_s,
+            cost,
+            calls,
+            input_tokens,
+            output_tokens,
+            workers: (scenario.team.len() - usize::from(scenario.architecture.spec().has_lead)).max(1),
+            escalated_tasks: escalated.mean,
+            is_overloaded: false,
+            setup: setup.clone(),
+            candidate: Candidate {
+                quality: quality.mean,
+                ..Candidate::new(runs.agents, judged.mean, judged.p90, spend)
+            },
+        })
+    }
+}
+
+/// Returns one agent, then by size the teams on the scenario's axes, or the usual ones if it has none.
+pub(super) fn candidates(file: &ScenarioFile, scenario: &Scenario) -> Vec<(u32, Node)> {
+    let axis = |path: &str| file.axes().iter().find(|axis| axis.path == path).map(|axis| axis.values.clone());
+    let sizes = match axis(TEAM_SIZE) {
+        Some(values) => values.iter().filter_map(|value| u32::try_from(value.whole()?).ok()).collect(),
+        None => team_sizes(Measure::by_size(&scenario.graph).width.value(), None),
+    };
+    let mut architectures = axis("architecture").unwrap_or_else(|| {
+        if Spec::of(scenario).has_tool_loops() {
+            return SETUPS.map(Node::from).to_vec();
+        }
+        vec![file.root().key("architecture").cloned().unwrap_or(scenario.architecture_name.as_str().into())]
+    });
+    if architectures.iter().map(Node::text).eq(SETUPS.map(Some)) {
+        architectures.insert(0, PEERS.into());
+    }
+    let mut teams = vec![(1, Node::from("solo"))];
+    for agents in sizes.into_iter().filter(|&agents| agents > 1) {
+        teams
+            .extend(architectures.iter().filter(|name| name.text() != Some("solo")).map(|name| (agents, name.clone())));
+    }
+    teams
+}
+
+/// Returns false for peers, unless the scenario names them.
+pub(super) fn may_be_advised(file: &ScenarioFile, setup: &Node) -> bool {
+    let mut named = file.axes().iter().flat_map(|axis| &axis.values).chain(file.root().key("architecture"));
+    setup.text() != Some(PEERS) || named.any(|value| value.text() == Some(PEERS))
+}
+
+/// Marks the teams that cannot keep up with a stream, which are never advised.
+///
+/// # Errors
+///
+/// No team keeps up: what would be needed instead.
+pub(super) fn rule_out_overloads(file: &ScenarioFile, teams: &mut [TeamForecast]) -> Result<(), String> {
+    let loads = runner::map(teams, |team| {
+        Subject::of(file, &[(TEAM_SIZE, &Node::from(team.agents)), ("architecture", &team.setup)]).overload()
+    });
+    for (team, load) in teams.iter_mut().zip(&loads) {
+        team.is_overloaded = load.is_some();
+        team.candidate.is_eligible &= load.is_none();
+    }
+    let overloaded = teams.iter().zip(loads).filter_map(|(team, load)| Some((team, load?)));
+    let nearest = overloaded.min_by(|a, b| a.1.total_cmp(&b.1));
+    let Some((team, load)) = nearest.filter(|_| !teams.iter().any(TeamForecast::is_eligible)) else { return Ok(()) };
+    let size = Node::from(team.agents);
+    // One agent alone cannot grow, so the scenario's own architecture does.
+    let point = [(TEAM_SIZE, &size), ("architecture", &team.setup)];
+    let enough = Subject::of(file, &point[..if team.agents == 1 { 1 } else { 2 }]).enough_agents(load);
+    Err(match enough {
+        Some(Ok(size)) => format!("a larger team: {} would keep up", plural(size, "agent")),
+        _ => "fewer arrivals or shorter tasks; no larger team that was tried keeps up either".to_owned(),
+    })
+}
+
+/// Simulates these teams, and leaves out those that do not finish reliably.
+pub(super) fn simulate(
+    file: &ScenarioFile,
+    teams: &[(u32, Node)],
+    replications: u64,
+    time: TimeMetric,
+) -> Result<Vec<TeamForecast>, Problems> {
+    let at = |(agents, architecture): &(u32, Node)| {
+        file.at(&[(TEAM_SIZE, &Node::from(*agents)), ("architecture", architecture)])
+    };
+    let scenarios = teams.iter().map(at).collect::<Result<Vec<_>, _>>()?;
+    let runs = runner::run(&scenarios.iter().collect::<Vec<_>>(), replications, &|_| ());
+    // Parameters are spelt out only where they tell two setups apart.
+    let kind = |node: &Node| node.entries().first().map_or_else(|| node.to_string(), |(key, _)| key.name.clone());
+    let name = |node: &Node| {
+        let (short, full) = (kind(node), node.to_string());
+        let mut namesakes = teams.iter().filter(|(_, other)| kind(other) == short).map(|(_, other)| other.to_string());
+        if namesakes.all(|other| other == full) { short } else { full }
+    };
+    let all = teams.iter().zip(&scenarios).zip(&runs);
+    Ok(all
+        .filter_map(|((team, scenario), runs)| TeamForecast::new(name(&team.1), &team.1, scenario, runs, time))
+        .collect())
+}

@@ -1,0 +1,232 @@
+//! Scores a tool-loop profile and the team overheads on logs of coding agents.
+//!
+//! Subagents are in the log of their lead. Peers each write a log of their own, so they are matched by file name:
+//! `JOB-RUN-agent1`, `JOB-RUN-agent2`, and `JOB-RUN-solo` for one agent on the same job.
+
+use serde_json::{Value, json};
+
+use crate::engine::{SortedMap, Time};
+use crate::experiment::replication::runner;
+use crate::problem::Problems;
+use crate::scaling::stats::quantile;
+use crate::scenario::ScenarioFile;
+use crate::scenario::library::Files;
+use crate::trace::{TokenUsage, Trace, TraceStep, time_for_persons, time_split};
+
+/// The compared metrics, and their names in a table.
+#[doc(hidden)]
+pub const COMPARED: [(&str, &str); 3] =
+    [("makespan_s", "time"), ("llm_calls", "calls"), ("input_tokens", "input tokens")];
+
+/// Values of [`COMPARED`]; 0 if not recorded.
+type Totals = [f64; 3];
+
+/// What validation needs of one log.
+#[doc(hidden)]
+pub struct TeamMemberLog {
+    /// Its folder, and its file name without extensions.
+    place: (String, String),
+    totals: Totals,
+    /// Agents that nobody spawned.
+    peers: usize,
+    /// Start and end of each subagent, in order.
+    subagents: Vec<(Time, Time)>,
+}
+
+impl TeamMemberLog {
+    #[doc(hidden)]
+    pub fn of(trace: &Trace) -> TeamMemberLog {
+        let path = trace.header.source.files.first().map_or(&trace.header.trace, |(path, _)| path);
+        let (folder, file) = path.rsplit_once(['/', '\\']).unwrap_or(("", path));
+        let name = file.split(".json").next().unwrap_or(file);
+        let start = trace.steps.iter().map(|step| step.start).min().unwrap_or_default();
+        let end = trace.steps.iter().map(|step| step.end).max().unwrap_or_default();
+        let calls = trace.steps.iter().filter(|step| step.is_call() && !step.is_side_call()).count();
+        let input: u64 = trace.steps.iter().filter_map(TraceStep::tokens).map(TokenUsage::input).sum();
+        let agents = trace.header.agents.iter().zip(time_split(trace));
+        let spawned = agents.filter(|(agent, time)| agent.spawned_by.is_some() && time.start < time.end);
+        let mut subagents: Vec<_> = spawned.map(|(_, time)| (time.start, time.end)).collect();
+        subagents.sort_unstable();
+        TeamMemberLog {
+            place: (folder.to_owned(), name.to_owned()),
+            totals: [(end - start - time_for_persons(trace)).as_secs(), calls as f64, input as f64],
+            peers: trace.header.agents.iter().filter(|agent| agent.spawned_by.is_none()).count().max(1),
+            subagents,
+        }
+    }
+
+    /// Returns the run, if the name ends in this role and an optional number.
+    fn run_as(&self, role: &str) -> Option<&str> {
+        self.place.1.trim_end_matches(|c: char| c.is_ascii_digit()).strip_suffix(role)?.strip_suffix(['-', '_'])
+    }
+
+    /// Returns each group of two or more subagents that ran at the same time.
+    fn fan_outs(&self) -> Vec<RecordedTeam> {
+        let mut groups: Vec<(Time, Time, Vec<f64>)> = Vec::new();
+        for &(start, end) in &self.subagents {
+            let seconds = (end - start).as_secs();
+            match groups.last_mut().filter(|(_, until, _)| start < *until) {
+                Some((_, until, parts)) => {
+                    *until = end.max(*until);
+                    parts.push(seconds);
+                }
+                None => groups.push((start, end, vec![seconds])),
+            }
+        }
+        let team = |(start, end, parts): (Time, Time, Vec<f64>)| RecordedTeam {
+            name: format!("{} at {start}", self.place.1),
+            setup: "subagents",
+            agents: parts.len() + 1,
+            recorded: [(end - start).as_secs(), 0.0, 0.0],
+            alone: Some([parts.iter().sum(), 0.0, 0.0]),
+        };
+        groups.into_iter().filter(|(_, _, parts)| parts.len() > 1).map(team).collect()
+    }
+}
+
+/// One recorded run of a team, or of one agent.
+#[doc(hidden)]
+pub struct RecordedTeam {
+    pub name: String,
+    /// Name of the architecture.
+    pub setup: &'static str,
+    pub agents: usize,
+    pub recorded: Totals,
+    /// The same job by one agent. Without it, the job is one task of the profile.
+    pub alone: Option<Totals>,
+}
+
+/// Finds the teams in logs.
+#[doc(hidden)]
+pub fn recorded_teams(logs: &[TeamMemberLog]) -> Vec<RecordedTeam> {
+    let (mut runs, mut solos) = (SortedMap::<_, Vec<Totals>>::new(), SortedMap::<_, Vec<Totals>>::new());
+    let mut teams = Vec::new();
+    for log in logs {
+        teams.extend(log.fan_outs());
+        if let Some(run) = log.run_as("agent") {
+            runs.entry((&log.place.0, run)).or_default().push(log.totals);
+            continue;
+        }
+        if let Some(run) = log.run_as("solo") {
+            solos.entry(job_of(run)).or_default().push(log.totals);
+        }
+        teams.push(RecordedTeam::of_peers(&log.place.1, log.peers, log.totals, None));
+    }
+    let sum = |logs: &[Totals]| -> Totals { std::array::from_fn(|index| logs.iter().map(|log| log[index]).sum()) };
+    for ((_, run), members) in runs {
+        let [_, calls, input] = sum(&members);
+        let seconds = members.iter().map(|member| member[0]).fold(0.0, f64::max);
+        let alone = solos.get(job_of(run)).map(|logs| sum(logs).map(|total| total / logs.len() as f64));
+        teams.push(RecordedTeam::of_peers(run, members.len(), [seconds, calls, input], alone));
+    }
+    teams
+}
+
+/// Strips the number of the repeat from the name of a run.
+fn job_of(run: &str) -> &str {
+    run.rsplit_once(['-', '_']).filter(|(_, repeat)| repeat.parse::<u32>().is_ok()).map_or(run, |(job, _)| job)
+}
+
+impl RecordedTeam {
+    fn of_peers(name: &str, agents: usize, recorded: Totals, alone: Option<Totals>) -> RecordedTeam {
+        let setup = if agents > 1 { "peers" } else { "solo" };
+        RecordedTeam { name: name.to_owned(), setup, agents, recorded, alone }
+    }
+
+    /// The job in equal parts: on one file for peers, on separate files for subagents.
+    fn scenario(&self, profile: &str, seed: u64) -> Value {
+        let is_fan_out = self.setup == "subagents";
+        let parts = self.agents - usize::from(is_fan_out);
+        let task = |index| json!({ "id": format!("t{index}"), "writes": [format!("f{}", if is_fan_out { index } else { 0 })] });
+        let mut workload = json!({ "tasks": (0..parts).map(task).collect::<Vec<_>>(), "scale": 1.0 / parts as f64 });
+        let [seconds, calls, _] = self.alone.unwrap_or_default();
+        if seconds > 0.0 {
+            workload["time"] = format!("{seconds}s").into();
+        }
+        if calls > 0.0 {
+            workload["calls"] = calls.into();
+        } else if is_fan_out {
+            // Only the time is compared, and it can include hours of waiting for a person.
+            workload["calls"] = parts.into();
+        }
+        json!({
+            "workload": workload, "team": { "agents": self.agents, "profile": profile }, "architecture": self.setup,
+            // A fan-out is measured from its first subagent to its last result.
+            "teamwork": { "spawn": "0s", "synthesis": "0s" }, "seed": seed,
+        })
+    }
+}
+
+/// The 10th, 50th and 90th percentile of each compared metric.
+#[doc(hidden)]
+pub type Predicted = [[f64; 3]; 3];
+
+/// Simulates each team. Teams with the same scenario share their runs.
+#[doc(hidden)]
+pub fn predict(
+    teams: &[RecordedTeam],
+    (profile, files): (&str, &Files),
+    replications: u64,
+    seed: u64,
+) -> Result<Vec<Predicted>, Problems> {
+    let mut known = SortedMap::new();
+    let mut predict = |team: &RecordedTeam| {
+        let text = team.scenario(profile, seed).to_string();
+        if let Some(predicted) = known.get(&text) {
+            return Ok(*predicted);
+        }
+        let scenario = ScenarioFile::parse(&team.name, text.as_bytes(), files)?.scenario()?;
+        let runs = runner::run(&[&scenario], replications, &|_| ());
+        let predicted = COMPARED.map(|(metric, _)| {
+            let mut values = runs[0].all(metric).to_vec();
+            values.sort_by(f64::total_cmp);
+            [0.1, 0.5, 0.9].map(|level| quantile(&values, level))
+        });
+        known.insert(text, predicted);
+        Ok(predicted)
+    };
+    teams.iter().map(&mut predict).collect()
+}
+
+/// Accuracy of one metric for one setup.
+#[doc(hidden)]
+pub struct TeamScore {
+    pub setup: &'static str,
+    pub figure: &'static str,
+    pub runs: usize,
+    /// Median relative error of the predicted median, without and with its sign.
+    pub error: f64,
+    pub bias: f64,
+    /// Median error of predicting that the team takes what one agent took.
+    pub no_change: Option<f64>,
+    /// Share of the runs in the 80 % range.
+    pub covered: f64,
+}
+
+/// Scores every recorded metric of every setup.
+#[doc(hidden)]
+pub fn scores(teams: &[RecordedTeam], predicted: &[Predicted]) -> Vec<TeamScore> {
+    let score = |setup, index: usize| {
+        let runs = teams.iter().zip(predicted).filter(|(team, _)| team.setup == setup && team.recorded[index] > 0.0);
+        let runs: Vec<_> = runs.map(|(team, ranges)| (team.recorded[index], ranges[index], team.alone)).collect();
+        let errors = runs.iter().map(|(recorded, [_, middle, _], _)| middle / recorded - 1.0);
+        let unchanged = runs.iter().filter_map(|&(recorded, _, alone)| Some((alone?[index] / recorded - 1.0).abs()));
+        let inside = runs.iter().filter(|(recorded, [low, _, high], _)| (low..=high).contains(&recorded)).count();
+        Some(TeamScore {
+            setup,
+            figure: COMPARED[index].1,
+            runs: runs.len(),
+            error: median(errors.clone().map(f64::abs).collect())?,
+            bias: median(errors.collect())?,
+            no_change: median(unchanged.collect()),
+            covered: inside as f64 / runs.len() as f64,
+        })
+    };
+    let setups = ["peers", "subagents", "solo"].into_iter();
+    setups.flat_map(|setup| (0..COMPARED.len()).filter_map(move |index| score(setup, index))).collect()
+}
+
+fn median(mut values: Vec<f64>) -> Option<f64> {
+    values.sort_by(f64::total_cmp);
+    (!values.is_empty()).then(|| quantile(&values, 0.5))
+}

@@ -1,0 +1,238 @@
+//! A recording as an ordinary scenario: how closely it repeats the recording, and the files that store it.
+
+use crate::engine::{Samplers, Time};
+use crate::experiment::Replications;
+use crate::experiment::advice::Mismatch;
+use crate::prediction::what_if::coding_session::{CodingSession, is_delegated};
+use crate::prediction::what_if::recorded_scenario::mean;
+use crate::prediction::what_if::{Basis, WhatIf};
+use crate::problem::Problems;
+use crate::scenario::{Node, ScenarioFile, TEAM_SIZE, to_yaml};
+use crate::trace::replay::replay;
+use crate::trace::{Bill, Trace};
+
+/// The most and the fewest replications of a point. The noise of single tasks averages out in a long recording, so each
+/// multiple of `TASKS_FOR_ALL_RUNS` divides them.
+const RUNS: (usize, usize) = (400, 40);
+const TASKS_FOR_ALL_RUNS: usize = 200;
+/// Largest relative error of time or cost at which a simulation counts as repeating its recording.
+const TOLERANCE: f64 = 0.1;
+/// Relative error of time beyond which a simulation says nothing reliable about other teams.
+const UNRELIABLE: f64 = 1.0 / 3.0;
+/// Two predictions that differ by this share are shown as a range.
+pub(super) const MISS: f64 = 0.25;
+/// What the steps of recorded subagents and their lead contain already. Each list is left out of the simulation if that
+/// is too slow with it: first the cost of starting, then that of integrating.
+const DELEGATION_COSTS: [&[(&str, &str)]; 2] = [
+    &[
+        ("teamwork.spawn", "0s"),
+        ("teamwork.spawn_next", "0s"),
+        ("teamwork.synthesis", "0s"),
+        ("team.profile.tool_loop.orientation", "0"),
+    ],
+    &[("teamwork.plan", "0"), ("teamwork.talk", "0"), ("teamwork.integrate", "0"), ("teamwork.resolve", "0")],
+];
+/// The keys that can name a second file, and the ending of that file when it is saved.
+const COMPANIONS: [(&str, &str); 3] = [
+    ("workload.trace", "work.steps.jsonl"),
+    ("workload.workflow", "work.steps.jsonl"),
+    ("team.profile.base", "profile.yaml"),
+];
+
+/// A recording beside the simulation of its own team.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct Reproduction {
+    pub agents: u32,
+    /// Recorded and simulated seconds.
+    pub seconds: (f64, f64),
+    /// Recorded and simulated cost, if every call has a price.
+    pub cost: Option<(f64, f64)>,
+}
+
+impl Reproduction {
+    #[doc(hidden)]
+    pub fn is_close(&self) -> bool {
+        std::iter::once(self.seconds).chain(self.cost).all(|pair| error(pair) <= TOLERANCE)
+    }
+
+    #[doc(hidden)]
+    pub fn misses(&self) -> bool {
+        error(self.seconds) > UNRELIABLE
+    }
+
+    #[doc(hidden)]
+    pub fn as_mismatch(&self) -> Mismatch {
+        Mismatch { agents: self.agents, recorded_s: self.seconds.0, simulated_s: self.seconds.1 }
+    }
+}
+
+pub(super) fn error((recorded, simulated): (f64, f64)) -> f64 {
+    (simulated - recorded).abs() / recorded.max(f64::MIN_POSITIVE)
+}
+
+fn time_error(check: Option<Reproduction>) -> f64 {
+    check.map_or(f64::INFINITY, |it| error(it.seconds))
+}
+
+impl WhatIf {
+    /// Returns a recording whose [`WhatIf::file`] suits any command, and how closely it repeats the recording. The recorded
+    /// times replace a learned policy that misses them.
+    pub(crate) fn as_workload(trace: &Trace, bill: &Bill) -> Result<(WhatIf, Option<Reproduction>), Problems> {
+        let mut first = WhatIf::from_trace(trace, None)?;
+        let is_delegated = first.is_delegated(trace);
+        let own = first.match_overheads(trace, bill, is_delegated)?;
+        let first = first.in_recorded_order(trace, bill, own)?.unwrap_or((first, own));
+        if !matches!(first.0.basis, Basis::LearnedPolicy(_)) || first.1.is_some_and(|it| it.is_close()) {
+            return Ok(first);
+        }
+        let mut second = WhatIf::new(trace, None, Err("it does not repeat the recording".to_owned()))?;
+        second.set_prices(trace, bill)?;
+        let check = second.settle(trace, bill.total())?;
+        Ok(if time_error(check) < time_error(first.1) { (second, check) } else { first })
+    }
+
+    /// Sets the prices, and leaves out the overheads that the recorded steps evidently contain already.
+    fn match_overheads(
+        &mut self,
+        trace: &Trace,
+        bill: &Bill,
+        has_subagents: bool,
+    ) -> Result<Option<Reproduction>, Problems> {
+        let leave_out = |what_if: &mut WhatIf, costs: &[(&str, &str)]| {
+            let free: Vec<_> = costs.iter().map(|&(path, value)| (path.to_owned(), value.to_owned())).collect();
+            what_if.file = what_if.file.with(&free)?;
+            what_if.settle(trace, bill.total())
+        };
+        self.set_prices(trace, bill)?;
+        let mut own = self.settle(trace, bill.total())?;
+        if self.has_tool_loops() && own.is_some_and(|it| it.agents > 1 && it.seconds.1 > (1.0 + MISS) * it.seconds.0) {
+            own = leave_out(self, &[("teamwork.dispatch", "0s"), ("teamwork.join", "0")])?;
+        }
+        for costs in DELEGATION_COSTS.into_iter().filter(|_| has_subagents) {
+            if self.as_subagents(own).is_some_and(|it| it.seconds.1 > (1.0 + TOLERANCE) * it.seconds.0) {
+                own = leave_out(self, costs)?;
+            }
+        }
+        Ok(own)
+    }
+
+    fn as_subagents(&self, own: Option<Reproduction>) -> Option<Reproduction> {
+        self.reproduce(&Node::from("subagents"), own?)
+    }
+
+    /// Returns a session with parallel subagents in its recorded order, if that repeats it better than the order of its files.
+    fn in_recorded_order(
+        &self,
+        trace: &Trace,
+        bill: &Bill,
+        own: Option<Reproduction>,
+    ) -> Result<Option<(WhatIf, Option<Reproduction>)>, Problems> {
+        let applies = self.has_tool_loops()
+            && self.work.has_inferred_order()
+            && own.is_some_and(|it| it.agents > 1)
+            && trace.header.agents.iter().any(|agent| agent.spawned_by.is_some());
+        let before = applies.then(|| time_error(self.as_subagents(own))).filter(|error| *error > TOLERANCE);
+        let Some((before, session)) = before.zip(CodingSession::of(trace)) else { return Ok(None) };
+        let mut ordered = WhatIf::from_trace(trace, None)?;
+        ordered.work.keep_recorded_order(trace);
+        ordered.file = session.scenario(&ordered.work, 0.0, None)?;
+        let check = ordered.match_overheads(trace, bill, true)?;
+        let is_better = time_error(ordered.as_subagents(check)) < before.min(UNRELIABLE)
+            && time_error(check) <= time_error(own).max(UNRELIABLE);
+        Ok(is_better.then_some((ordered, check)))
+    }
+
+    /// Returns true if subagents did most of the work of a coding session.
+    pub(super) fn is_delegated(&self, trace: &Trace) -> bool {
+        self.has_tool_loops() && is_delegated(trace, &self.work)
+    }
+
+    /// Repeats the check `own` under another architecture. A lead comes in addition to the agents that worked at once.
+    pub(super) fn reproduce(&self, architecture: &Node, own: Reproduction) -> Option<Reproduction> {
+        let with = |agents: u32| self.file.at(&[("architecture", architecture), (TEAM_SIZE, &Node::from(agents))]).ok();
+        let agents = own.agents + u32::from(with(own.agents + 1)?.architecture.spec().has_lead);
+        let runs = Replications::run(&with(agents)?, 0..self.replications(), &Samplers::default());
+        let cost = own.cost.map(|cost| cost.0).zip(mean(&runs, "cost"));
+        Some(Reproduction { agents, seconds: (own.seconds.0, mean(&runs, "makespan_s")?), cost })
+    }
+
+    pub(super) fn replications(&self) -> u64 {
+        (RUNS.0 / self.data.tasks.div_ceil(TASKS_FOR_ALL_RUNS).max(1)).max(RUNS.1) as u64
+    }
+
+    /// Sets the replications and the recorded team size. Returns how close that team comes to the recording, unless none
+    /// of its runs completes.
+    fn settle(&mut self, trace: &Trace, cost: Option<f64>) -> Result<Option<Reproduction>, Problems> {
+        let (seconds, agents) = if trace.header.barrier || trace.header.source.format == "simulation" {
+            (replay(trace, &mut ()).replayed.as_secs(), self.data.agents.max(1) as u32)
+        } else {
+            // Subagents that run one after another are a team of one.
+            let (active, peak) = self.activity(trace);
+            (active.as_secs(), peak.max(1))
+        };
+        let settings = [("replications", self.replications()), (TEAM_SIZE, agents.into())];
+        self.file = self.file.with(&settings.map(|(path, value)| (path.to_owned(), value.to_string())))?;
+        let runs = Replications::run(&self.file.scenario()?, 0..self.replications(), &Samplers::default());
+        let cost = cost.zip(mean(&runs, "cost"));
+        Ok(mean(&runs, "makespan_s").map(|simulated| Reproduction { agents, seconds: (seconds, simulated), cost }))
+    }
+
+    /// Returns the time during which any agent works, and the most agents that work at once.
+    fn activity(&self, trace: &Trace) -> (Time, u32) {
+        let steps = self.work.steps.iter().flatten().filter_map(|(index, _)| trace.steps.get(*index));
+        let steps = steps.filter(|step| step.end > step.start);
+        let mut changes: Vec<(Time, bool, usize)> = steps
+            .flat_map(|step| [(step.start, true, step.agent.index()), (step.end, false, step.agent.index())])
+            .collect();
+        changes.sort_unstable();
+        let mut open = vec![0_usize; changes.iter().map(|change| change.2 + 1).max().unwrap_or(0)];
+        let (mut active, mut last, mut busy, mut peak) = (Time::ZERO, Time::ZERO, 0, 0);
+        for (at, starts, agent) in changes {
+            if busy > 0 {
+                active += at - last;
+            }
+            if starts {
+                busy += u32::from(open[agent] == 0);
+                open[agent] += 1;
+            } else {
+                open[agent] -= 1;
+                busy -= u32::from(open[agent] == 0);
+            }
+            (last, peak) = (at, peak.max(busy));
+        }
+        (active, peak)
+    }
+}
+
+/// The text of a recording's scenario, and the file that has to be beside it.
+#[doc(hidden)]
+pub struct SavedScenario {
+    pub yaml: String,
+    /// Name and contents.
+    pub companion: Option<(String, Vec<u8>)>,
+}
+
+impl SavedScenario {
+    /// Returns the key that names a second file, the ending for that file, and its contents.
+    #[doc(hidden)]
+    pub fn companion_of(file: &ScenarioFile) -> Option<(&'static str, &'static str, Vec<u8>)> {
+        let read = |&(key, ending)| Some((key, ending, (file.files())(file.root().get(key)?.text()?).ok()?));
+        COMPANIONS.iter().find_map(read)
+    }
+
+    /// `stem` is the name of the scenario file without its extension.
+    #[doc(hidden)]
+    pub fn new(file: &ScenarioFile, stem: &str) -> Result<SavedScenario, Problems> {
+        let Some((key, ending, contents)) = SavedScenario::companion_of(file) else {
+            return Ok(SavedScenario { yaml: to_yaml(file.root()), companion: None });
+        };
+        let name = format!("{stem}.{ending}");
+        let (own, bytes) = (name.clone(), contents.clone());
+        let renamed = file.with_more_files(std::sync::Arc::new(move |name: &str| {
+            if name == own { Ok(bytes.clone()) } else { Err("there is no other file".to_owned()) }
+        }));
+        let renamed = renamed.with(&[(key.to_owned(), serde_json::Value::from(name.as_str()).to_string())])?;
+        Ok(SavedScenario { yaml: to_yaml(renamed.root()), companion: Some((name, contents)) })
+    }
+}

@@ -1,0 +1,149 @@
+//! Simulation of what-if questions: the work of a recorded run under another team.
+//!
+//! The agents are simulated with what the recording shows of them:
+//! - If it records the outcome of its tasks, a policy is learned from it: recorded calls, by what the agent observed.
+//! - If not, its steps are cut into segments of work that take their recorded time. The segments of a coding agent
+//!   are tool loops, and teams pay the overheads of `teamwork`.
+//!
+//! A workflow is simulated call by call instead (`workflow.rs`). `recording.rs` chooses between these, and
+//! `uncertainty.rs` adds prediction intervals. See docs/mechanisms/replay.md.
+
+mod as_workload;
+mod coding_session;
+mod learned_policy;
+mod recorded_scenario;
+mod recording;
+mod uncertainty;
+mod work_segments;
+mod workflow;
+
+#[doc(hidden)]
+pub use as_workload::{Reproduction, SavedScenario};
+pub use recorded_scenario::scenario;
+#[doc(hidden)]
+pub use recording::{RecordedSession, Recording, RunPicker};
+#[doc(hidden)]
+pub use uncertainty::TEAMWORK_LOG_SD;
+pub use uncertainty::{BETWEEN_RUNS, PREDICTION_LOG_SD, PredictionInterval, RESAMPLES, WhatIfAnswer};
+#[doc(hidden)]
+pub use workflow::{
+    Capacity, Doubt, FEWEST_FOR_INTERVAL, LimitUse, LoadTrial, NARROW, RANGED, RecordedWorkflow, RequestFigures,
+    SlowRequests, SlowStep, Suggestion, Suggestions, TOLERATED_FAILURES, TimeRanges, WorkflowAnswer, WorkflowChange,
+    WorkflowRow, is_same,
+};
+
+use crate::experiment::advice::{Mismatch, Subject};
+use crate::prediction::calibration::Demonstration;
+use crate::problem::Problems;
+use crate::scenario::ScenarioFile;
+use crate::trace::{Bill, RecordedWork, Trace, TraceSummary, work_of};
+
+/// A recorded run, ready for other teams.
+pub struct WhatIf {
+    /// The scenario; axes can be added to it.
+    pub file: ScenarioFile,
+    /// Basis of the simulated agents.
+    pub basis: Basis,
+    /// Amount of data in the recording.
+    pub data: SampleSizes,
+    /// The recorded work.
+    pub work: RecordedWork,
+}
+
+/// Basis of the simulated agents.
+pub enum Basis {
+    /// A policy learned from the recorded agents.
+    LearnedPolicy(Box<Demonstration>),
+    /// Recorded times of segments of work, and the reason why no policy was learned.
+    WorkSegments(work_segments::WorkSegments, String),
+}
+
+/// Amount of data in one recorded run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SampleSizes {
+    /// Agents in the run.
+    pub agents: usize,
+    /// Model calls.
+    pub calls: usize,
+    /// All steps, tools included.
+    pub steps: usize,
+    /// Tasks, or segments of work.
+    pub tasks: usize,
+    /// Residuals from which variation is estimated; 0 if it is assumed.
+    pub portions: usize,
+}
+
+impl WhatIf {
+    /// Learns from a recorded run and builds the scenario of its team.
+    ///
+    /// # Errors
+    ///
+    /// If the recording contains no work.
+    pub fn from_trace(trace: &Trace, seed: Option<u64>) -> Result<WhatIf, Problems> {
+        WhatIf::new(trace, seed, learned_policy::learn(trace, seed))
+    }
+
+    /// Uses a learned policy with its scenario, or the recorded times if `learned` says why there is none.
+    fn new(
+        trace: &Trace,
+        seed: Option<u64>,
+        learned: Result<(Demonstration, ScenarioFile), String>,
+    ) -> Result<WhatIf, Problems> {
+        let work = work_of(trace);
+        let (basis, file) = match learned {
+            Ok((demonstration, file)) => (Basis::LearnedPolicy(Box::new(demonstration)), file),
+            Err(why) => {
+                let segments = work_segments::WorkSegments::new(trace, &work);
+                let spread = segments.log_sd;
+                let file = match coding_session::CodingSession::of(trace) {
+                    Some(session) => session.scenario(&work, spread, seed)?,
+                    None => recorded_scenario::of_segments(trace, spread, seed)?,
+                };
+                (Basis::WorkSegments(segments, why), file)
+            }
+        };
+        let (portions, tasks) = match &basis {
+            Basis::LearnedPolicy(demonstration) => {
+                (learned_policy::portions(demonstration), demonstration.metadata.tasks as usize)
+            }
+            Basis::WorkSegments(segments, _) => (segments.observed, work.tasks.len()),
+        };
+        let calls = TraceSummary::of(trace).llm_calls;
+        let data = SampleSizes { agents: trace.header.agents.len(), calls, steps: trace.steps.len(), tasks, portions };
+        Ok(WhatIf { file, basis, data, work })
+    }
+
+    /// Returns true if the agents are simulated as tool loops, with the overheads of a team.
+    #[doc(hidden)]
+    pub fn has_tool_loops(&self) -> bool {
+        self.file.root().get("team.profile.tool_loop").is_some()
+    }
+
+    /// Returns the subject of a question about this recording.
+    #[doc(hidden)]
+    pub fn subject(&self, mismatch: Option<Mismatch>) -> Subject {
+        let proven_agents = self.work.has_inferred_order().then_some(self.data.agents.max(1) as u32);
+        Subject::Session { is_coding: self.has_tool_loops(), mismatch, proven_agents }
+    }
+
+    /// Bills the simulated teams at the mean prices of the recording, if its `bill` is complete.
+    ///
+    /// # Errors
+    ///
+    /// If a price is out of the range that scenarios accept.
+    pub fn set_prices(&mut self, trace: &Trace, bill: &Bill) -> Result<(), Problems> {
+        let Some(total) = bill.total() else { return Ok(()) };
+        let used = coding_session::total_tokens(trace);
+        let counts = [used.fresh_input, used.cache_write + used.cache_write_1h, used.cache_read, used.output];
+        let price = |cost: f64, tokens: u64| 1e6 * cost / tokens.max(1) as f64;
+        let mut prices: [f64; 4] = std::array::from_fn(|kind| price(bill.parts[kind], counts[kind]));
+        if !self.has_tool_loops() {
+            // The other models do not reproduce the recorded use of the cache.
+            prices[..3].fill(price(total - bill.parts[3], used.input()));
+        }
+        let keys = ["input", "cache_write", "cached_input", "output"];
+        let settings = keys.iter().zip(prices).map(|(key, price)| (format!("prices.{key}"), format!("{price:.6}")));
+        self.file = self.file.with(&settings.collect::<Vec<_>>())?;
+        Ok(())
+    }
+}

@@ -1,0 +1,189 @@
+//! From the runs in a recording to the one scenario that every what-if question starts from.
+
+use std::sync::Arc;
+
+use crate::engine::{SortedSet, Time};
+use crate::experiment::advice::Subject;
+use crate::prediction::what_if::as_workload::error;
+use crate::prediction::what_if::{Reproduction, WhatIf};
+use crate::problem::{Problem, Problems, one_line, plural};
+use crate::scenario::library::Files;
+use crate::scenario::{Node, PriceFile, RecordedRuns, ScenarioFile, TEAM_SIZE};
+use crate::trace::read::{RunCounts, RunKind, require_durations};
+use crate::trace::{Trace, TraceStep, native, work_of};
+
+/// The name of a workflow's runs in its scenario.
+const FILE: &str = "recorded.steps.jsonl";
+/// A sweep of a session goes up to this team size, and includes the recorded one.
+const LARGEST_TEAM: u32 = 8;
+/// A sweep of a workflow doubles the concurrency up to here, or until more cannot help.
+const HIGHEST_CONCURRENCY: u32 = 128;
+
+/// The scenario of a recording, with the team as it was recorded.
+#[doc(hidden)]
+pub struct Recording {
+    pub file: ScenarioFile,
+    /// `None` for a workflow, whose scenario holds its runs.
+    pub session: Option<Arc<RecordedSession>>,
+    pub notes: Vec<String>,
+}
+
+/// A recording that is no workflow: a coding session or a task board.
+#[doc(hidden)]
+pub struct RecordedSession {
+    pub(crate) trace: Trace,
+    pub what_if: WhatIf,
+    /// `None` if no simulated run of the recorded team completes.
+    pub reproduction: Option<Reproduction>,
+}
+
+impl RecordedSession {
+    /// Compares the recording with its own team under the `architectures` that a question names, and returns the closest.
+    /// One agent that worked alone is the same under all of them, but one that started a subagent is checked under `subagents`.
+    #[doc(hidden)]
+    pub fn reproduction_under<'a>(&self, architectures: impl Iterator<Item = &'a Node>) -> Option<Reproduction> {
+        let (own, what_if) = (self.reproduction?, &self.what_if);
+        if !what_if.has_tool_loops() {
+            return Some(own);
+        }
+        let is_team = own.agents > 1 || what_if.is_delegated(&self.trace);
+        let has_subagents = self.trace.header.agents.iter().any(|agent| agent.spawned_by.is_some());
+        let is_own = |architecture: &Node| {
+            !(is_team || has_subagents && architecture.text() == Some("subagents"))
+                || what_if
+                    .file
+                    .root()
+                    .key("architecture")
+                    .is_some_and(|own| own.to_string() == architecture.to_string())
+        };
+        let checks = architectures.filter_map(|it| if is_own(it) { Some(own) } else { what_if.reproduce(it, own) });
+        checks.min_by(|a, b| error(a.seconds).total_cmp(&error(b.seconds))).or(Some(own))
+    }
+
+    /// Returns the check under the architectures that a scenario sets or sweeps.
+    #[doc(hidden)]
+    pub fn reproduction_in(&self, file: &ScenarioFile) -> Option<Reproduction> {
+        let swept = file.axes().iter().find(|axis| axis.path == "architecture").map(|axis| &axis.values[..]);
+        let architectures = swept.or(file.root().key("architecture").map(std::slice::from_ref)).unwrap_or_default();
+        self.reproduction_under(architectures.iter())
+    }
+
+    #[doc(hidden)]
+    pub fn subject(&self, reproduction: Option<Reproduction>) -> Subject {
+        self.what_if.subject(reproduction.filter(Reproduction::misses).map(|missed| missed.as_mismatch()))
+    }
+}
+
+/// Takes the runs of a recording one by one. It keeps all runs of a workflow, and the session with the most work.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct RunPicker {
+    workflows: Vec<Trace>,
+    /// Its work and its number, from 1.
+    session: Option<(Time, usize, Trace)>,
+    counts: RunCounts,
+}
+
+impl RunPicker {
+    #[doc(hidden)]
+    pub fn add(&mut self, trace: Trace) {
+        if self.counts.add(&trace) == RunKind::Request {
+            return self.workflows.push(trace);
+        }
+        let work: Time = work_of(&trace).tasks.iter().filter_map(|task| task.recorded).map(|cost| cost.time).sum();
+        if work > self.session.as_ref().map_or(Time::ZERO, |best| best.0) {
+            self.session = Some((work, self.counts.all, trace));
+        }
+    }
+
+    /// Returns the runs that [`RunPicker::recording`] will use.
+    #[doc(hidden)]
+    pub fn picked(&self) -> &[Trace] {
+        match &self.session {
+            Some((.., trace)) if !self.counts.is_application() => std::slice::from_ref(trace),
+            _ => &self.workflows,
+        }
+    }
+
+    /// Builds the scenario. `prices` replace the built-in list prices.
+    #[doc(hidden)]
+    pub fn recording(self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+        require_durations(name, self.picked())?;
+        let (mut notes, count) = (Vec::new(), self.counts.all);
+        let is_of_workflows = self.counts.is_application() || self.session.is_none() && !self.workflows.is_empty();
+        if let Some(runs) = is_of_workflows.then(|| RecordedRuns::new(FILE, &self.workflows)).flatten() {
+            if self.workflows.len() < count {
+                let others = plural(count - self.workflows.len(), "run");
+                notes.push(format!("left out {others} of {count} with no model call, or of a coding agent"));
+            }
+            let file = of_workflow(name, &Arc::new(runs), self.workflows, prices)?;
+            return Ok(Recording { file, session: None, notes });
+        }
+        let Some((_, number, trace)) = self.session else {
+            let untimed = "no step has a recorded duration, so there is no work to simulate";
+            let (message, expected) =
+                if is_of_workflows && !self.workflows.iter().flat_map(|it| &it.steps).any(TraceStep::is_call) {
+                    ("every model call failed", "at least one reply")
+                } else if self.counts.has_calls() {
+                    (untimed, "the times of calls; `brooks replay` counts and prices them without")
+                } else {
+                    (untimed, "an export with the model calls inside each trace")
+                };
+            return Err(Problems::one(Problem::new("trace", name, 0, "", message, expected)));
+        };
+        if count > 1 {
+            let run = one_line(&trace.header.trace);
+            notes.push(format!(
+                "using run {number} of {count}, the one with the most work ({run}); pass FILE#N for another"
+            ));
+        }
+        let bill = prices.unwrap_or(PriceFile::built_in()).bill(&trace);
+        let (what_if, reproduction) = WhatIf::as_workload(&trace, &bill)?;
+        Ok(Recording {
+            file: what_if.file.clone(),
+            session: Some(Arc::new(RecordedSession { trace, what_if, reproduction })),
+            notes,
+        })
+    }
+}
+
+/// Returns the scenario of a workflow. Its runs become text only if somebody asks for the file.
+fn of_workflow(
+    name: &str,
+    runs: &Arc<RecordedRuns>,
+    traces: Vec<Trace>,
+    prices: Option<&PriceFile>,
+) -> Result<ScenarioFile, Problems> {
+    let models = traces.iter().flat_map(|trace| trace.steps.iter().filter_map(|step| trace.model_of(step)));
+    let embedders = runs.all().flat_map(|run| &run.embeddings).map(|(model, _)| model.as_str());
+    let prices = prices.map(|table| table.excerpt(models.chain(embedders).collect::<SortedSet<_>>().into_iter()));
+    let files: Files = Arc::new(move |wanted: &str| {
+        let text = || traces.iter().map(native::write).collect::<String>().into_bytes();
+        (wanted == FILE).then(text).ok_or_else(|| "there is no other file".to_owned())
+    });
+    let file = ScenarioFile::of_workflow(name, runs, &files)?;
+    match prices {
+        Some(prices) => file.with(&[("workload.prices".to_owned(), prices)]),
+        None => Ok(file),
+    }
+}
+
+impl Recording {
+    /// Returns the scenario with an axis of team sizes that includes the recorded one.
+    #[doc(hidden)]
+    pub fn with_sizes(&self) -> Result<ScenarioFile, Problems> {
+        let mut sizes: Vec<u32> = match self.file.workflow() {
+            None => (1..=LARGEST_TEAM).collect(),
+            Some(workflow) => {
+                // Steps that ran in sequence get a range, unless they are a conversation.
+                let least = workflow.recording().map_or(1, |runs| runs.widest().min(2));
+                let most = (workflow.widest.max(least) as u32).min(HIGHEST_CONCURRENCY);
+                (0..=most.ilog2()).map(|power| 1 << power).chain([most]).collect()
+            }
+        };
+        sizes.extend(self.file.root().get(TEAM_SIZE).and_then(Node::whole).map(|size| size as u32));
+        sizes.sort_unstable();
+        sizes.dedup();
+        self.file.with_axis("agents", &sizes.iter().map(u32::to_string).collect::<Vec<_>>().join(","))
+    }
+}

@@ -1,0 +1,120 @@
+//! Prediction intervals for the teams of a what-if question.
+//!
+//! One session cannot show two things, which are far larger than the noise of its own steps. Both are lognormal factors:
+//! - the variation between sessions ([`BETWEEN_RUNS`]), which affects times but not speedups;
+//! - the error of such predictions ([`PREDICTION_LOG_SD`]), which moves all teams together against one agent.
+
+use crate::engine::{Dist, math};
+use crate::experiment::{PointResult, Sweep, SweepResult, WorkBounds};
+use crate::prediction::what_if::{Basis, WhatIf};
+use crate::problem::Problems;
+use crate::record::METRICS;
+use crate::scenario::ScenarioFile;
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+
+/// Number of equally likely values of the prediction error in [`WhatIfAnswer::changes`].
+pub const RESAMPLES: u64 = 200;
+
+/// Log standard deviation of makespan between runs of one agent on the same work, which a single run cannot show.
+/// Measured over the recorded runs of one agent (arXiv 2603.12229), within a model, a suite, a parallel fraction and an
+/// architecture. A test repeats the measurement.
+pub const BETWEEN_RUNS: f64 = 0.42;
+
+/// Prediction error of the speedup: log standard deviation over cells, less the noise of the recordings. The first value
+/// is for teams that claim tasks, the second for teams with preassigned tasks. Measured by `brooks validate`
+/// ((docs/mechanisms/replay.md)).
+pub const PREDICTION_LOG_SD: [f64; 2] = [0.38, 0.50];
+
+/// Log standard deviation of the error of a team of tool loops, from the pairs in docs/accuracy.md.
+#[doc(hidden)]
+pub const TEAMWORK_LOG_SD: f64 = 0.3;
+
+/// The 97.5th percentile of the standard normal distribution.
+const Z_95: f64 = 1.96;
+
+/// A 95 % prediction interval: low and high.
+pub type PredictionInterval = (f64, f64);
+
+/// Simulated teams with their prediction intervals.
+pub struct WhatIfAnswer {
+    /// Results of the teams.
+    pub result: SweepResult,
+    /// Bounds from the recorded work alone.
+    pub plan: WorkBounds,
+    /// By row: the interval of each metric's mean, in the order of [`METRICS`].
+    pub metrics: Vec<Vec<Option<PredictionInterval>>>,
+    /// By row: the interval of the speedup.
+    pub speedups: Vec<Option<PredictionInterval>>,
+    /// By row: the probability that the team is faster than its baseline.
+    pub faster: Vec<Option<f64>>,
+    /// By row: equally likely factors by which the prediction of its time is off.
+    pub changes: Vec<Vec<Option<f64>>>,
+}
+
+impl WhatIf {
+    /// Simulates every team. Calls `done` with the number of finished runs.
+    ///
+    /// # Errors
+    ///
+    /// All problems of all teams.
+    pub fn run(&self, done: &(dyn Fn(u64) + Sync)) -> Result<WhatIfAnswer, Problems> {
+        let sweep = Sweep::new(&self.file, self.replications());
+        self.answer(&self.file, &sweep, sweep.run(done)?)
+    }
+
+    /// Adds prediction intervals to the result of a sweep of `file`, which is this recording with any changes.
+    #[doc(hidden)]
+    pub fn answer(
+        &self,
+        file: &ScenarioFile,
+        sweep: &Sweep<'_>,
+        result: SweepResult,
+    ) -> Result<WhatIfAnswer, Problems> {
+        let (mut metrics, mut speedups, mut faster, mut changes) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        for (number, row) in result.rows.iter().enumerate() {
+            let scenario = file.at(&sweep.point(number))?;
+            let (log_sd, loops) = (error_log_sd(&scenario), Spec::of(&scenario).has_tool_loops());
+            metrics.push((0..METRICS.len()).map(|metric| interval(row, metric, log_sd, loops)).collect());
+            let error = Dist::Lognormal { mu: 0.0, sigma: log_sd };
+            let factor = |index: u64| error.quantile((index as f64 + 0.5) / RESAMPLES as f64);
+            let factors: Vec<f64> = (0..RESAMPLES).map(factor).collect();
+            let bound = if matches!(self.basis, Basis::WorkSegments(..)) { row.laws.work_span } else { f64::INFINITY };
+            // A team as the baseline has the same error.
+            let speedup = |factor: f64| {
+                let estimate = row.speedup?.estimate;
+                Some(if row.over_one_agent { (estimate / factor).min(bound.max(estimate)) } else { estimate })
+            };
+            speedups.push(speedup(math::exp(Z_95 * log_sd)).zip(speedup(math::exp(-Z_95 * log_sd))));
+            let above_one = factors.iter().filter(|&&factor| speedup(factor) > Some(1.0)).count();
+            faster.push(row.speedup.map(|_| above_one as f64 / RESAMPLES as f64));
+            changes.push(factors.into_iter().map(Some).collect());
+        }
+        let plan = WorkBounds::expected(&self.file.scenario()?);
+        Ok(WhatIfAnswer { result, plan, metrics, speedups, faster, changes })
+    }
+}
+
+/// Returns the log standard deviation of the prediction error of a team.
+fn error_log_sd(scenario: &Scenario) -> f64 {
+    let terms = scenario.architecture.spec();
+    if scenario.team.len() == 1 {
+        0.0
+    } else if Spec::of(scenario).has_tool_loops() {
+        TEAMWORK_LOG_SD
+    } else {
+        PREDICTION_LOG_SD[usize::from(terms.assigned.is_some() || terms.has_lead)]
+    }
+}
+
+/// Returns the interval of a metric's mean. In a tool loop, calls, tokens and cost vary with the time. Other counts have
+/// only the error of the simulation.
+fn interval(row: &PointResult, metric: usize, error_log_sd: f64, loops: bool) -> Option<PredictionInterval> {
+    let (summary, name) = (row.metrics.get(metric).copied().flatten()?, METRICS[metric].name);
+    let is_usage = matches!(name, "cost" | "llm_calls") || name.ends_with("tokens");
+    if METRICS[metric].unit == "s" || loops && is_usage {
+        let factor = math::exp(Z_95 * (BETWEEN_RUNS * BETWEEN_RUNS + error_log_sd * error_log_sd).sqrt());
+        return Some((summary.mean / factor, summary.mean * factor));
+    }
+    Some((summary.mean - summary.half_width, summary.mean + summary.half_width))
+}

@@ -1,0 +1,326 @@
+//! The highest load that the rate limits and the servers of a workflow allow.
+
+use crate::engine::{Samplers, SortedMap, Time};
+use crate::prediction::what_if::as_workload::MISS;
+use crate::prediction::what_if::workflow::limits::LimitUse;
+use crate::prediction::what_if::workflow::question::requests_in;
+use crate::prediction::what_if::workflow::recorded::RecordedWorkflow;
+use crate::prediction::what_if::workflow::sampling::{CapacityInterval, Demand, FEWEST_FOR_INTERVAL};
+use crate::prediction::what_if::workflow::servers;
+use crate::problem::{Problem, Problems};
+use crate::record::{Ending, Incident, IncidentKind, Observer, Step, WorkflowTotals};
+use crate::scaling::tails::betainc;
+use crate::scenario::{ModelSharing, Node, ScenarioFile, TEAM_SIZE};
+use crate::simulation::{Scenario, Simulator};
+use crate::spec::{ServerSpec, Spec};
+use crate::workload::Script;
+
+/// The share of the requests that the limits may fail.
+#[doc(hidden)]
+pub const TOLERATED_FAILURES: f64 = 0.01;
+/// The requests of a trial, unless the scenario states their number or they have very many steps.
+const REQUESTS: usize = 4_000;
+const FEWEST_REQUESTS: usize = 200;
+const MOST_STEPS: usize = 200_000;
+/// The search ends when its bounds differ by this share.
+const PRECISION: f64 = 0.011;
+/// At this share of what the tightest limit sustains, requests hardly meet.
+const LIGHT_LOAD: f64 = 0.001;
+/// Without a rate limit, the search starts at the first of these requests per minute, and gives up at the second.
+const FIRST_RATE: f64 = 10.0;
+const HIGHEST_RATE: f64 = 1e5;
+
+/// The answer to `optimal --objective load`.
+#[expect(clippy::struct_excessive_bools, reason = "independent findings")]
+#[doc(hidden)]
+pub struct Capacity {
+    pub name: String,
+    pub seed: u64,
+    /// The most seconds that 95 % of the requests may take.
+    pub deadline: Option<f64>,
+    /// The highest load that passed. `None` if even a light one fails, or if the recording is not reproduced.
+    pub passed: Option<LoadTrial>,
+    /// The lowest load that did not pass. `None` if all passed, up to what the tightest limit sustains.
+    pub failed: Option<LoadTrial>,
+    pub limits: Vec<LimitUse>,
+    pub recorded: Option<RecordedWorkflow>,
+    /// The requests of each trial.
+    pub requests: usize,
+    pub concurrency: u32,
+    /// The attempts of a call, and whether the scenario states them.
+    pub(crate) attempts: (u32, bool),
+    /// True if the scenario states times between arrivals, which the search replaces.
+    pub replaces_arrivals: bool,
+    /// True if calls share a server or a resource, so that load slows them down.
+    pub has_queues: bool,
+    /// True if a model server sustains fewer requests than any rate limit.
+    pub is_server_tightest: bool,
+    /// Where the capacity may lie, given that the recorded requests are a sample.
+    pub interval: Option<CapacityInterval>,
+    /// The models that may share a server, and the capacity if they do. Set only if that is much lower.
+    pub if_shared: Option<(Vec<ModelSharing>, f64)>,
+    /// The models whose speed is unknown, as in [`WorkflowAnswer`](super::WorkflowAnswer).
+    pub unknown_speeds: Vec<String>,
+    pub servers: Vec<ServerSpec>,
+    /// True if those are the servers that the recording shows.
+    pub has_fitted_servers: bool,
+}
+
+/// A simulation of requests that arrive at random.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct LoadTrial {
+    /// Requests per minute.
+    pub rate: f64,
+    pub p50: f64,
+    pub p95: f64,
+    /// The share of the requests in which a rate limit refused the last attempt of a call.
+    pub failed_share: f64,
+    /// The share of the requests that missed the deadline.
+    late_share: f64,
+    /// False if the run stopped at one of the scenario's `limits`.
+    pub is_complete: bool,
+    /// The allowance that stopped the most calls, unless those are too few to matter.
+    limit: Option<(usize, usize)>,
+}
+
+impl Capacity {
+    /// Finds the capacity, and finds it again on the slowest servers that the recording allows.
+    #[doc(hidden)]
+    pub fn search(file: &ScenarioFile, deadline: Option<f64>) -> Result<Capacity, Problems> {
+        let mut capacity = Capacity::bisect(file, deadline)?;
+        if let Some(passed) = capacity.passed
+            && let Some((models, shared)) = servers::on_slowest_servers(file, &capacity.servers, true)
+        {
+            let slowest = Capacity::bisect(&shared, deadline)?;
+            let rate = slowest.passed.map_or(0.0, |it| it.rate);
+            if let Some(interval) = &mut capacity.interval {
+                interval.low = interval.low.min(slowest.interval.map_or(rate, |it| it.low));
+            }
+            capacity.if_shared = (passed.rate > (1.0 + MISS) * rate).then_some((models, rate));
+        }
+        Ok(capacity)
+    }
+
+    /// Bisects the load between zero and what the tightest limit or server sustains. All trials have the same requests.
+    fn bisect(file: &ScenarioFile, deadline: Option<f64>) -> Result<Capacity, Problems> {
+        let refuse = |path: &str, message: &str, expected: &str| {
+            Problems::one(Problem::new("combination", file.name(), 0, path, message, expected))
+        };
+        let Some(workflow) = file.workflow() else {
+            let message = "only a workflow has a capacity in requests";
+            return Err(refuse("--objective load", message, "a file of spans, or workload.workflow"));
+        };
+        let sizes = file.axes().iter().find(|axis| axis.path == TEAM_SIZE && axis.values.len() == 1);
+        let at = |requests: usize, rate: f64| {
+            let count = Node::from(requests as u32);
+            let gaps = Node::from(&*format!("exponential(mean={:.6}s)", 60.0 / rate));
+            let load = [("workload.requests.count", &count), ("workload.requests.interarrival", &gaps)];
+            file.at(&load.into_iter().chain(sizes.map(|axis| (TEAM_SIZE, &axis.values[0]))).collect::<Vec<_>>())
+        };
+        let (requests, first) = if let Some(stated) = file.root().get("workload.requests.count").and_then(Node::whole) {
+            (stated as usize, at(stated as usize, 1.0)?)
+        } else {
+            largest_load(&|requests| at(requests, 1.0))?
+        };
+        let limits = LimitUse::all(&first, 1);
+        let by_limits = LimitUse::tightest(&limits).map(LimitUse::sustained);
+        let is_used = |node: &Node| !node.items().is_empty() || !node.entries().is_empty();
+        let has_queues = ["servers", "resources", "quotas"].iter().any(|key| file.root().key(key).is_some_and(is_used));
+        if by_limits.is_none() && !(has_queues && deadline.is_some()) {
+            let expected = "your account's limits, such as --set 'rate_limits=[{requests_per_minute: 500}]', or a \
+                            --deadline and servers";
+            return Err(refuse("rate_limits", "no rate limit that all requests share bounds the load", expected));
+        }
+        let demands: Vec<Demand> = limits.iter().map(|it| it.demand(&first)).chain(servers::demands(&first)).collect();
+        let most = demands.iter().map(|it| it.sustained).reduce(f64::min);
+        let recorded = workflow.recording().map(|runs| RecordedWorkflow::new(file.name(), runs, runs.likely().len()));
+        let mut capacity = Capacity {
+            name: file.name().to_owned(),
+            seed: file.seed(),
+            deadline,
+            passed: None,
+            failed: None,
+            limits,
+            recorded: recorded.transpose()?,
+            requests,
+            concurrency: first.team.len() as u32,
+            attempts: (Spec::of(&first).rules.provider.retry.attempts, file.root().get("retry.attempts").is_some()),
+            replaces_arrivals: file.root().get("workload.requests.interarrival").is_some(),
+            has_queues,
+            is_server_tightest: most.is_some_and(|most| by_limits.is_none_or(|limits| most < limits)),
+            interval: None,
+            if_shared: None,
+            unknown_speeds: workflow.unknown_speeds(file.root(), &[]),
+            servers: Spec::of(&first).rules.servers.clone(),
+            has_fitted_servers: workflow
+                .recording()
+                .is_some_and(|it| it.sharing.fitted() == Spec::of(&first).rules.servers),
+        };
+        // Every trial has the same draws, whose rate is a percent or two off the one asked for.
+        let last = Spec::of(&first).graph.script().and_then(|script| script.requests.last()).map(|it| it.arrival);
+        let drawn_rate =
+            last.filter(|_| requests > 1).map_or(1.0, |last| 60.0 * (requests - 1) as f64 / last.as_secs());
+        let run = |rate: f64| at(requests, rate / drawn_rate).map(|scenario| LoadTrial::run(&scenario, rate, deadline));
+        while let Some(rate) = capacity.next_rate(most).filter(|_| !capacity.is_unreliable()) {
+            let trial = run(rate)?;
+            let passes = trial.is_complete && trial.failed_share <= TOLERATED_FAILURES && !capacity.is_late(&trial);
+            *(if passes { &mut capacity.passed } else { &mut capacity.failed }) = Some(trial);
+        }
+        if most.is_none() && capacity.is_found() && capacity.failed.is_none() {
+            let message = format!("{requests} requests meet the deadline even if they arrive all but together");
+            return Err(refuse(
+                "--deadline",
+                &message,
+                "a shorter one, rate_limits, or a higher workload.requests.count",
+            ));
+        }
+        capacity.interval = capacity.resample(&demands, &run)?;
+        Ok(capacity)
+    }
+
+    fn resample(
+        &self,
+        demands: &[Demand],
+        run: &dyn Fn(f64) -> Result<LoadTrial, Problems>,
+    ) -> Result<Option<CapacityInterval>, Problems> {
+        let recorded = self.recorded.as_ref().map(RecordedWorkflow::requests).filter(|it| *it >= FEWEST_FOR_INTERVAL);
+        let Some((passed, recorded)) = self.passed.zip(recorded) else { return Ok(None) };
+        let interval = CapacityInterval::new(passed.rate, demands, recorded, self.seed);
+        // No load is possible in a resample in which more than one request in twenty is late even when it runs alone.
+        let (late, all) = ((recorded / 20 + 1) as f64, recorded as f64);
+        let may_fail = |share: f64| share > 0.0 && betainc(late, all - late + 1.0, share, 1.0 - share) > 0.05;
+        let is_close = may_fail(passed.late_share) && may_fail(run(LIGHT_LOAD * passed.rate)?.late_share);
+        Ok(interval.map(|it| if is_close { CapacityInterval { low: 0.0, ..it } } else { it }))
+    }
+
+    /// Returns the rate to try next, in three significant digits, until the search is over.
+    fn next_rate(&self, most: Option<f64>) -> Option<f64> {
+        let Some(high) = self.failed.map(|trial| trial.rate).or(most) else {
+            return Some(self.passed.map_or(FIRST_RATE, |low| 10.0 * low.rate)).filter(|rate| *rate <= HIGHEST_RATE);
+        };
+        let most = most.unwrap_or(FIRST_RATE);
+        let rate = match self.passed {
+            Some(low) if high - low.rate <= PRECISION * high => return None,
+            Some(low) => (low.rate * high).sqrt(),
+            None if high > most / 3.0 => high / 2.0,
+            None if high > 2.0 * LIGHT_LOAD * most => high / 16.0,
+            None => return None,
+        };
+        format!("{rate:.2e}").parse().ok()
+    }
+
+    #[doc(hidden)]
+    pub fn is_found(&self) -> bool {
+        self.passed.is_some()
+    }
+
+    #[doc(hidden)]
+    pub fn is_late(&self, trial: &LoadTrial) -> bool {
+        self.deadline.is_some_and(|deadline| trial.p95 > deadline)
+    }
+
+    /// Returns true if nothing bounds the load but a queue that may not have filled up by the end of a trial.
+    #[doc(hidden)]
+    pub fn is_trial_short(&self) -> bool {
+        let is_short = |(trial, deadline): (LoadTrial, f64)| 60.0 * self.requests as f64 / trial.rate < 10.0 * deadline;
+        let has_limit = self.binding().is_some() || self.is_server_tightest && self.failed.is_none();
+        !has_limit && self.passed.zip(self.deadline).is_some_and(is_short)
+    }
+
+    /// Returns true if the simulation misses the recorded time at the recorded concurrency.
+    #[doc(hidden)]
+    pub fn is_unreliable(&self) -> bool {
+        self.recorded.as_ref().is_some_and(|recorded| recorded.reproduction.misses())
+    }
+
+    /// Returns the limit that stopped the most calls just above the capacity, or else the tightest. Returns `None` if
+    /// requests are late there although no limit holds them up, or if a server is full first.
+    #[doc(hidden)]
+    pub fn binding(&self) -> Option<&LimitUse> {
+        let Some(failed) = self.failed else {
+            return LimitUse::tightest(&self.limits).filter(|_| self.is_found() && !self.is_server_tightest);
+        };
+        self.limits.iter().find(|limit| Some(limit.index) == failed.limit)
+    }
+}
+
+/// Returns the number of requests for a trial, and a scenario that has them.
+fn largest_load(with: &dyn Fn(usize) -> Result<Scenario, Problems>) -> Result<(usize, Scenario), Problems> {
+    let fewest = with(FEWEST_REQUESTS)?;
+    let mut requests = (MOST_STEPS * FEWEST_REQUESTS / fewest.graph.len()).min(REQUESTS);
+    while requests > FEWEST_REQUESTS {
+        // The scenario refuses too many steps.
+        if let Ok(scenario) = with(requests) {
+            return Ok((requests, scenario));
+        }
+        requests /= 2;
+    }
+    Ok((FEWEST_REQUESTS, fewest))
+}
+
+impl LoadTrial {
+    fn run(scenario: &Scenario, rate: f64, deadline: Option<f64>) -> LoadTrial {
+        let (spec, requests) = (Spec::of(scenario), requests_in(scenario));
+        let (script, has_failed) = (spec.graph.script(), vec![false; requests]);
+        let (deadline, is_late) = (deadline.map(Time::from_secs), has_failed.clone());
+        let mut seen = LimitObserver { script, has_failed, is_late, deadline, ..LimitObserver::default() };
+        let ending = Simulator::compile(spec.clone(), &Samplers::default()).run(spec.architecture, 0, &mut seen);
+        // The first requests meet full buckets.
+        let settled = &seen.has_failed[requests / 20..];
+        let most_stops = seen.stops.into_iter().max_by_key(|(_, calls)| *calls);
+        let is_notable = |(_, calls): &(_, u64)| *calls as f64 > TOLERATED_FAILURES * requests as f64 / 2.0;
+        LoadTrial {
+            rate,
+            p50: seen.totals.p50.as_secs(),
+            p95: seen.totals.p95.as_secs(),
+            failed_share: settled.iter().filter(|failed| **failed).count() as f64 / settled.len() as f64,
+            late_share: seen.is_late.iter().filter(|late| **late).count() as f64 / requests as f64,
+            is_complete: ending == Ending::Completed,
+            limit: most_stops.filter(is_notable).map(|(limit, _)| limit),
+        }
+    }
+}
+
+/// Notes what the rate limits do to the requests of a run.
+#[derive(Default)]
+struct LimitObserver<'a> {
+    script: Option<&'a Script>,
+    /// By request.
+    has_failed: Vec<bool>,
+    is_late: Vec<bool>,
+    deadline: Option<Time>,
+    /// True if the latest call that failed was refused.
+    was_refused: bool,
+    /// The calls that each allowance refused or held back.
+    stops: SortedMap<(usize, usize), u64>,
+    totals: WorkflowTotals,
+}
+
+impl Observer for LimitObserver<'_> {
+    fn step(&mut self, step: &Step) {
+        if let (Some(script), Some(task), Some(deadline)) = (self.script, step.task, self.deadline) {
+            let request = script.steps[task.index()].request as usize;
+            self.is_late[request] |= step.end - script.requests[request].arrival > deadline;
+        }
+    }
+
+    fn incident(&mut self, incident: &Incident) {
+        match (incident.kind, incident.task.zip(self.script)) {
+            (IncidentKind::CallRefused, _) => self.was_refused = true,
+            (IncidentKind::CallFailed, _) => self.was_refused = false,
+            (IncidentKind::RetriesExhausted, Some((task, script))) if self.was_refused => {
+                self.has_failed[script.steps[task.index()].request as usize] = true;
+            }
+            _ => {}
+        }
+    }
+
+    fn rate_limited(&mut self, limit: usize, allowance: usize) {
+        *self.stops.entry((limit, allowance)).or_default() += 1;
+    }
+
+    fn workflow(&mut self, totals: &WorkflowTotals) {
+        self.totals = *totals;
+    }
+}

@@ -1,0 +1,283 @@
+//! What the sweep of a workflow means: the concurrency to use, what else to try, what the recording cannot tell, and
+//! the limits of load.
+
+mod capacity;
+mod limits;
+mod question;
+mod ranges;
+mod reading;
+mod recorded;
+mod row;
+mod sampling;
+mod servers;
+mod slow_requests;
+mod suggestions;
+
+#[doc(hidden)]
+pub use capacity::{Capacity, LoadTrial, TOLERATED_FAILURES};
+#[doc(hidden)]
+pub use limits::LimitUse;
+#[doc(hidden)]
+pub use question::{RANGED, RequestFigures};
+#[doc(hidden)]
+pub use ranges::{Doubt, TimeRanges};
+#[doc(hidden)]
+pub use recorded::RecordedWorkflow;
+#[doc(hidden)]
+pub use row::WorkflowRow;
+#[doc(hidden)]
+pub use sampling::{FEWEST_FOR_INTERVAL, NARROW};
+#[doc(hidden)]
+pub use slow_requests::{SlowRequests, SlowStep};
+#[doc(hidden)]
+pub use suggestions::{Suggestion, Suggestions, WorkflowChange};
+
+use self::question::Question;
+use self::reading::GraphReading;
+use self::servers::ServerFindings;
+use crate::experiment::advice::AdviceGoal;
+use crate::experiment::causes::Diagnosis;
+use crate::experiment::replication::runner;
+use crate::experiment::result::is_agents;
+use crate::experiment::{PointResult, Sweep, SweepResult};
+use crate::problem::Problems;
+use crate::scenario::{Baseline, Node, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
+use crate::trace::workflow::Workflow;
+
+/// A difference in the share of failed requests that counts as a tie.
+const SAME_FAILURES: f64 = 0.02;
+/// Relative differences below this read as "the same".
+const SAME: f64 = 0.005;
+
+/// The answer to a sweep of a workflow.
+#[doc(hidden)]
+pub struct WorkflowAnswer {
+    pub result: SweepResult,
+    /// In the order of the result's rows.
+    pub rows: Vec<WorkflowRow>,
+    /// The rows that differ only in concurrency, lowest first, and the advised one of each such curve. Every output
+    /// takes its advice from here.
+    pub curves: Vec<(Vec<usize>, Option<usize>)>,
+    /// The best row of each curve, even if it is not advised. `None` if no run of the curve completed.
+    pub best: Vec<Option<usize>>,
+    pub recorded: Option<RecordedWorkflow>,
+    pub workflow: ResolvedWorkflow,
+    pub roles: Vec<String>,
+    /// The most steps that can run at once at any point.
+    pub widest: usize,
+    pub gustafson: Option<GustafsonCheck>,
+    /// Why the advised row was chosen, if that was for the user's own goal.
+    pub reason: Option<String>,
+    /// True if the scenario changes roles, tools or prices, so that no row is the recording.
+    pub is_changed: bool,
+    /// True if it changes a model or cuts a loop short, which can change the answers.
+    pub affects_quality: bool,
+    /// The models that a role is moved to or from, and of which no call was recorded.
+    pub unknown_speeds: Vec<String>,
+    /// The causes of the [`WorkflowAnswer::focus_row`].
+    pub diagnosis: Option<Diagnosis>,
+    /// What to try on the [`WorkflowAnswer::current_row`].
+    pub suggestions: Option<Suggestions>,
+    pub slow_requests: Option<SlowRequests>,
+    /// The time and cost of each step, if only the concurrency varies.
+    pub steps: Option<StepTotals>,
+    pub reading: GraphReading,
+    pub servers: ServerFindings,
+    /// True for each row whose cost is unknown, because some of its calls have no price.
+    pub is_unpriced: Vec<bool>,
+}
+
+/// The time for two numbers of items, each with as many slots. Gustafson's law assumes that it stays the same.
+#[doc(hidden)]
+pub struct GustafsonCheck {
+    pub items: [u32; 2],
+    pub seconds: [f64; 2],
+}
+
+impl WorkflowAnswer {
+    /// Interprets the result of a sweep, with a few more simulations. Returns `None` if it is not of a workflow.
+    #[doc(hidden)]
+    pub fn new(
+        file: &ScenarioFile,
+        sweep: &Sweep<'_>,
+        result: &SweepResult,
+    ) -> Result<Option<WorkflowAnswer>, Problems> {
+        let Some(workflow) = file.workflow() else { return Ok(None) };
+        let (question, runs) = (Question { file, sweep }, workflow.recording());
+        let result = &question.with_percentiles(result);
+        let numbers: Vec<usize> = (0..result.rows.len()).collect();
+        let row = |&number: &usize| WorkflowRow::new(question, number, &result.rows[number], runs.map(|it| &**it));
+        let width = runs.map_or(1, |runs| runs.width());
+        let mut rows = runner::map(&numbers, row).into_iter().collect::<Result<Vec<_>, _>>()?;
+        let servers = ServerFindings::new(question, runs.map(|it| &**it), &mut rows);
+        let index_of = |row: &PointResult| result.rows.iter().position(|other| std::ptr::eq(other, row));
+        let curves = result.curves().into_iter().map(|curve| {
+            let indices: Vec<usize> = curve.rows.into_iter().filter_map(index_of).collect();
+            let best = best_row(&indices, &rows, |row| result.rows[row].agents >= width);
+            ((indices, best.filter(|&row| !rows[row].is_overloaded())), best)
+        });
+        let (curves, best) = curves.unzip();
+        let items = sweep.axes().iter().filter(|axis| axis.path == "workload.items").flat_map(|axis| &axis.values);
+        let widest = items.filter_map(Node::whole).map(|count| count as usize).fold(workflow.widest, usize::max);
+        let is_set =
+            |key: &str| file.root().key(key).is_some() || sweep.axes().iter().any(|it| it.path.starts_with(key));
+        let varies_prices =
+            result.axes.iter().any(|path| path.contains("prices") || path.rsplit('.').next() == Some("model"));
+        let is_unpriced = |row: &PointResult| {
+            workflow.has_partial_cost && !(varies_prices && row.metric("cost").is_some_and(|cost| cost.mean > 0.0))
+        };
+        let replications = result.rows.iter().map(|row| row.runs).min().unwrap_or(1);
+        let mut answer = WorkflowAnswer {
+            result: result.clone(),
+            rows,
+            curves,
+            best,
+            recorded: runs.map(|runs| RecordedWorkflow::new(file.name(), runs, replications)).transpose()?,
+            workflow: workflow.clone(),
+            roles: workflow.roles(),
+            widest,
+            gustafson: GustafsonCheck::new(question, runs.and_then(|runs| runs.likely().find_map(Workflow::items))),
+            reason: None,
+            is_unpriced: result.rows.iter().map(is_unpriced).collect(),
+            is_changed: ["roles", "tools", "prices"].into_iter().any(is_set),
+            affects_quality: question.changes_roles(&["model", "max_rounds"]),
+            unknown_speeds: workflow.unknown_speeds(file.root(), sweep.axes()),
+            diagnosis: None,
+            suggestions: None,
+            steps: result.axes.iter().all(|path| is_agents(path)).then(|| workflow.totals()).flatten(),
+            reading: runs.map(|runs| GraphReading::new(question, runs)).unwrap_or_default(),
+            servers,
+            slow_requests: runs.and_then(|runs| SlowRequests::of(runs)),
+        };
+        if file.baseline() == Baseline::Own {
+            "self: a concurrency of 1".clone_into(&mut answer.result.baseline);
+        }
+        if answer.is_unreliable() || answer.servers.open.is_some() {
+            answer.withhold();
+        }
+        if !answer.is_unreliable() {
+            (answer.diagnosis, answer.suggestions) = (answer.diagnose(sweep), answer.suggest(question));
+        }
+        Ok(Some(answer))
+    }
+
+    #[expect(clippy::redundant_closure_for_method_calls, reason = "the method alone has too narrow a lifetime")]
+    fn diagnose(&self, sweep: &Sweep<'_>) -> Option<Diagnosis> {
+        let (result, runs) = (&self.result, self.result.rows.iter().map(|row| row.runs as u64).sum());
+        sweep.focus().source.study((&result.axes, &result.rows[self.focus_row()?].axes), runs, |team| team.diagnose())
+    }
+
+    fn suggest(&self, question: Question<'_>) -> Option<Suggestions> {
+        let row = self.current_row()?;
+        let slots = |row: usize| self.result.rows[row].agents;
+        let is_sure = self.rows.iter().all(|row| row.range().is_none());
+        let higher = self.best_rows().map(slots).chain([self.widest as u32]).find(|&other| other > slots(row));
+        Suggestions::new(question, (row, &self.rows[row]), higher.filter(|_| is_sure))
+    }
+
+    /// Removes the advice from every output.
+    pub(crate) fn withhold(&mut self) {
+        self.curves.iter_mut().for_each(|(_, advised)| *advised = None);
+    }
+
+    /// Advises this concurrency instead, unless the advice is withheld. Returns false under load, where a row's time is
+    /// not that of the whole run.
+    #[doc(hidden)]
+    pub fn choose(&mut self, concurrency: u32, reason: String) -> bool {
+        let [(curve, advised)] = &mut self.curves[..] else { return false };
+        let row = curve.iter().copied().find(|&row| self.result.rows[row].agents == concurrency);
+        let Some(row) = row.filter(|&row| self.rows[row].rate.is_none()) else { return false };
+        (*advised, self.best[0], self.reason) = (advised.map(|_| row), Some(row), Some(reason));
+        true
+    }
+
+    /// Returns the advised row of each curve that has one.
+    #[doc(hidden)]
+    pub fn advised(&self) -> impl Iterator<Item = usize> + Clone {
+        self.curves.iter().filter_map(|(_, advised)| *advised)
+    }
+
+    /// Returns the best row of each curve that has one, advised or not.
+    #[doc(hidden)]
+    pub fn best_rows(&self) -> impl Iterator<Item = usize> + Clone {
+        self.best.iter().flatten().copied()
+    }
+
+    /// Returns the row whose causes are studied: the best one under the median conditions.
+    #[doc(hidden)]
+    pub fn focus_row(&self) -> Option<usize> {
+        self.best_rows().nth(self.best_rows().count() / 2)
+    }
+
+    /// Returns the row of a single curve that stands for the workflow as it runs today: that of the recorded
+    /// concurrency, or else the best.
+    #[doc(hidden)]
+    pub fn current_row(&self) -> Option<usize> {
+        let [(curve, _)] = &self.curves[..] else { return None };
+        let width = self.recorded.as_ref().map(|it| it.reproduction.agents);
+        let is_recorded =
+            |&row: &usize| Some(self.result.rows[row].agents) == width && self.rows[row].seconds.is_some();
+        curve.iter().copied().find(is_recorded).or(self.best[0])
+    }
+
+    /// Returns the recorded figures to show beside a row. If the row changes nothing, any difference from them is an
+    /// error of the simulation and no effect, so there are none.
+    #[doc(hidden)]
+    pub fn recorded_beside(&self, row: usize) -> Option<RequestFigures> {
+        let (recorded, own) = (self.recorded.as_ref()?, &self.rows[row]);
+        let judged = if own.has_percentiles { 1..3 } else { 0..1 };
+        let equals = |other: &RequestFigures| {
+            let times = judged.clone().map(|time| (own.figures.times[time], other.times[time]));
+            times
+                .chain([(own.figures.cost, other.cost)])
+                .all(|(own, other)| is_same(own.unwrap_or(0.0), other.unwrap_or(0.0)))
+        };
+        (equals(&recorded.compared) || !equals(&recorded.unchanged)).then_some(recorded.compared)
+    }
+
+    /// Returns true if the simulation misses the recorded time at the recorded concurrency.
+    #[doc(hidden)]
+    pub fn is_unreliable(&self) -> bool {
+        self.recorded.as_ref().is_some_and(|recorded| recorded.reproduction.misses())
+    }
+}
+
+#[doc(hidden)]
+pub fn is_same(one: f64, other: f64) -> bool {
+    (one - other).abs() <= SAME * one.max(other)
+}
+
+/// Returns the lowest concurrency that fails no more often than the others, is nearly as fast as the fastest, and is no
+/// slower than the recorded one. That is the first row that `reaches_recorded`, or else the last.
+///
+/// The 95th percentile can belong to a path without parallel steps, so the other requests must be fast enough too.
+fn best_row(curve: &[usize], rows: &[WorkflowRow], reaches_recorded: impl Fn(usize) -> bool) -> Option<usize> {
+    let timed = || curve.iter().copied().filter(|&row| rows[row].seconds.is_some());
+    let failed = |row: usize| rows[row].figures.failed_share;
+    let fewest = timed().map(failed).reduce(f64::min)?;
+    let eligible = || timed().filter(|&row| failed(row) <= fewest + SAME_FAILURES);
+    let today = eligible().find(|&row| reaches_recorded(row)).or_else(|| eligible().next_back())?;
+    let lowest = |time: fn(&WorkflowRow) -> Option<f64>| {
+        let fastest = eligible().filter_map(|row| time(&rows[row])).reduce(f64::min)?;
+        let enough = (fastest * (1.0 + AdviceGoal::default().time_tolerance)).min(time(&rows[today])? * (1.0 + SAME));
+        eligible().position(|row| time(&rows[row]).is_some_and(|seconds| seconds <= enough))
+    };
+    eligible().nth(lowest(|row| row.seconds).max(lowest(|row| row.figures.mean().filter(|_| row.rate.is_none())))?)
+}
+
+impl GustafsonCheck {
+    /// Compares the most items of the sweep with the fewest, or with the `recorded` ones.
+    fn new(question: Question<'_>, recorded: Option<usize>) -> Option<GustafsonCheck> {
+        let sweep = question.sweep;
+        let items_at = |number| question.value(&sweep.point(number), "workload.items")?.whole().map(|it| it as u32);
+        let counts: Vec<u32> = (0..sweep.points()).filter_map(items_at).collect();
+        let most = *counts.iter().max()?;
+        let fewest = counts.into_iter().chain(recorded.map(|count| count as u32)).min().filter(|&it| it < most)?;
+        let time = |items: u32| {
+            let settings = [("workload.items", Node::from(items)), (TEAM_SIZE, Node::from(items))];
+            let figures = question.simulate(&sweep.point(0), &settings)?;
+            if question.has_load() { figures.p50() } else { figures.mean() }
+        };
+        Some(GustafsonCheck { items: [fewest, most], seconds: [time(fewest)?, time(most)?] })
+    }
+}

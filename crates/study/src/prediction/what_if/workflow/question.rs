@@ -1,0 +1,182 @@
+//! A sweep of a workflow, whose points can be simulated again with other settings.
+
+use crate::engine::Samplers;
+use crate::experiment::{PointResult, Replications, Sweep, SweepResult};
+use crate::record::METRICS;
+use crate::scenario::{Node, ScenarioFile};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+
+/// The times that describe a request.
+#[doc(hidden)]
+pub const RANGED: [&str; 3] = ["makespan_s", "request_p50_s", "request_p95_s"];
+/// The most replications of a point that is simulated again.
+const MOST_RUNS: u64 = 1_000;
+
+pub(super) type AxisValues<'a> = [(&'a str, &'a Node)];
+
+/// A sweep and its scenario.
+#[derive(Clone, Copy)]
+pub(super) struct Question<'a> {
+    pub(super) file: &'a ScenarioFile,
+    pub(super) sweep: &'a Sweep<'a>,
+}
+
+impl<'a> Question<'a> {
+    /// Returns the scenario of a point with some of its values replaced, unless it refuses them.
+    pub(super) fn scenario(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<Scenario> {
+        let kept = point.iter().copied().filter(|(path, _)| settings.iter().all(|(other, _)| other != path));
+        self.file.at(&kept.chain(settings.iter().map(|(path, value)| (*path, value))).collect::<Vec<_>>()).ok()
+    }
+
+    /// Simulates a point with some of its values replaced.
+    pub(super) fn simulate(self, point: &AxisValues<'_>, settings: &[(&str, Node)]) -> Option<RequestFigures> {
+        Some(self.figures(&self.scenario(point, settings)?, self.sweep.replications().min(MOST_RUNS)))
+    }
+
+    /// Returns the number of recorded requests that the replications take in turn. It is 1 under load.
+    fn recorded_in_turn(self, scenario: &Scenario) -> u64 {
+        let recording = self.file.workflow().and_then(|workflow| workflow.recording());
+        recording.filter(|_| Spec::of(scenario).rules.requests.is_none()).map_or(1, |runs| runs.likely().len() as u64)
+    }
+
+    /// Simulates up to so many replications. Repeating the recorded requests does not move their percentiles.
+    pub(super) fn figures(self, scenario: &Scenario, replications: u64) -> RequestFigures {
+        let recorded = self.recorded_in_turn(scenario);
+        if recorded == 1 || replications <= recorded {
+            return RequestFigures::simulate(scenario, replications);
+        }
+        let runs = Replications::run(scenario, 0..replications / recorded * recorded, &Samplers::default());
+        let (mut figures, mut times) = (RequestFigures::of_runs(scenario, &runs), runs.completed("makespan_s"));
+        times.sort_unstable_by(f64::total_cmp);
+        for (time, share) in figures.times[1..].iter_mut().zip([0.5, 0.95]) {
+            *time = time.map(|_| percentile_of_repeats(&times, recorded as f64, share));
+        }
+        figures
+    }
+
+    /// Returns the rows of the sweep with the percentiles of [`Question::figures`].
+    pub(super) fn with_percentiles(self, result: &SweepResult) -> SweepResult {
+        let mut result = result.clone();
+        if self.file.workflow().and_then(|workflow| workflow.recording()).is_none_or(|runs| runs.likely().len() == 1) {
+            return result;
+        }
+        for (number, row) in result.rows.iter_mut().enumerate() {
+            let Some(scenario) = self.scenario(&self.sweep.point(number), &[]) else { continue };
+            let (recorded, runs) = (self.recorded_in_turn(&scenario), row.runs as u64);
+            if recorded == 1 || runs <= recorded {
+                continue;
+            }
+            let figures = self.figures(&scenario, runs.min(MOST_RUNS.max(recorded)));
+            for (name, time) in RANGED.into_iter().zip(figures.times).skip(1) {
+                let place = METRICS.iter().position(|metric| metric.name == name);
+                if let Some((Some(Some(it)), time)) =
+                    time.map(|time| (place.and_then(|at| row.metrics.get_mut(at)), time))
+                {
+                    (it.mean, it.p10, it.p50, it.p90) = (time, time, time, time);
+                }
+            }
+        }
+        result
+    }
+
+    /// Returns a value of a point, from its axis or else from the scenario.
+    pub(super) fn value(self, point: &AxisValues<'a>, path: &str) -> Option<&'a Node> {
+        point.iter().find(|(axis, _)| *axis == path).map(|(_, value)| *value).or_else(|| self.file.root().get(path))
+    }
+
+    pub(super) fn has_load(self) -> bool {
+        const KEY: &str = "workload.requests";
+        self.file.root().get(KEY).is_some() || self.sweep.axes().iter().any(|axis| axis.path.starts_with(KEY))
+    }
+
+    /// Returns true if the scenario or an axis sets one of these keys of any role.
+    pub(super) fn changes_roles(self, keys: &[&str]) -> bool {
+        let roles = self.file.root().key("roles").map_or(&[][..], Node::entries);
+        let on_axis =
+            |path: &str| matches!(path.split('.').collect::<Vec<_>>()[..], ["roles", _, key] if keys.contains(&key));
+        roles.iter().any(|(_, role)| keys.iter().any(|key| role.key(key).is_some()))
+            || self.sweep.axes().iter().any(|axis| on_axis(&axis.path))
+    }
+}
+
+/// The time, cost and failures of the requests of a point.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct RequestFigures {
+    /// In the order of [`RANGED`]; `None` if no run completed. Under load, the first is the time of all requests.
+    pub(crate) times: [Option<f64>; 3],
+    /// The mean cost of a request, if the calls have prices.
+    pub cost: Option<f64>,
+    /// The share of the requests in which a call ran out of retries.
+    pub failed_share: f64,
+}
+
+impl RequestFigures {
+    /// `requests` is their number in one run.
+    pub(super) fn of(row: &PointResult, requests: usize) -> RequestFigures {
+        let mean = |metric: &str| row.metric(metric).map(|summary| summary.mean);
+        let completed = row.completed as f64 / row.runs.max(1) as f64;
+        RequestFigures {
+            times: RANGED.map(mean),
+            cost: mean("request_cost").filter(|cost| *cost > 0.0),
+            failed_share: 1.0 - completed * (1.0 - mean("failed_requests").unwrap_or(0.0) / requests as f64),
+        }
+    }
+
+    pub(super) fn simulate(scenario: &Scenario, replications: u64) -> RequestFigures {
+        RequestFigures::of_runs(scenario, &Replications::run(scenario, 0..replications, &Samplers::default()))
+    }
+
+    fn of_runs(scenario: &Scenario, runs: &Replications) -> RequestFigures {
+        let row = PointResult::from_sample(Vec::new(), "", runs, None, &runs.work_of(scenario));
+        RequestFigures::of(&row, requests_in(scenario))
+    }
+
+    /// Applies the change from `before` to these figures to `base`, which comes from a larger sample.
+    pub(super) fn scaled(self, before: &RequestFigures, base: &RequestFigures) -> RequestFigures {
+        let scaled = |own: Option<f64>, before: Option<f64>, base: Option<f64>| Some(own? * (base? / before?));
+        let answered = (1.0 - self.failed_share) * ((1.0 - base.failed_share) / (1.0 - before.failed_share));
+        RequestFigures {
+            times: std::array::from_fn(|time| scaled(self.times[time], before.times[time], base.times[time])),
+            cost: scaled(self.cost, before.cost, base.cost),
+            failed_share: if self.failed_share > 0.0 { (1.0 - answered).max(0.0) } else { 0.0 },
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn mean(&self) -> Option<f64> {
+        self.times[0]
+    }
+
+    #[doc(hidden)]
+    pub fn p50(&self) -> Option<f64> {
+        self.times[1]
+    }
+
+    #[doc(hidden)]
+    pub fn p95(&self) -> Option<f64> {
+        self.times[2]
+    }
+
+    /// Returns true if so many requests fail that the answered ones have no 95th percentile. Failed requests end early
+    /// and cost little, so the times and the cost would pass for an improvement.
+    #[doc(hidden)]
+    pub fn fails_too_often(&self) -> bool {
+        self.failed_share > 0.05
+    }
+}
+
+/// Returns the number of requests in one run.
+pub(super) fn requests_in(scenario: &Scenario) -> usize {
+    Spec::of(scenario).graph.script().map_or(1, |script| script.requests.len())
+}
+
+/// Returns a percentile of times that are `recorded` requests, each simulated several times. It is the mean over one
+/// request's share of the sorted times, so that exact repeats give the interpolated percentile of the recording.
+fn percentile_of_repeats(sorted: &[f64], recorded: f64, share: f64) -> f64 {
+    let width = sorted.len() as f64 / recorded;
+    let start = share * (recorded - 1.0) * width;
+    let overlap = |rank: f64| ((rank + 1.0).min(start + width) - rank.max(start)).max(0.0);
+    sorted.iter().enumerate().map(|(rank, time)| time * overlap(rank as f64)).sum::<f64>() / width
+}

@@ -1,0 +1,93 @@
+//! The recorded requests of a workflow, beside their simulation.
+
+use std::sync::Arc;
+
+use crate::experiment::WorkBounds;
+use crate::prediction::what_if::Reproduction;
+use crate::prediction::what_if::workflow::question::RequestFigures;
+use crate::problem::Problems;
+use crate::scaling::stats::quantile;
+use crate::scenario::library::no_files;
+use crate::scenario::{RecordedRuns, ScenarioFile};
+use crate::trace::workflow::Workflow;
+
+/// The runs that were recorded, beside their simulation.
+#[doc(hidden)]
+pub struct RecordedWorkflow {
+    /// The runs that are simulated without load.
+    pub runs: usize,
+    pub failed: usize,
+    pub has_only_failed: bool,
+    pub without_calls: usize,
+    /// The recorded times and the cost of those runs, and the share of all runs that failed.
+    pub figures: RequestFigures,
+    /// The same for the runs that a point simulates, which may be only the first ones.
+    pub(crate) compared: RequestFigures,
+    /// The simulation of those runs without any change.
+    pub(super) unchanged: RequestFigures,
+    /// Means over the runs.
+    pub calls: f64,
+    /// Branches of an average run.
+    pub tasks: u64,
+    pub work: WorkBounds,
+    pub is_sequential: bool,
+    pub reproduction: Reproduction,
+}
+
+impl RecordedWorkflow {
+    /// `replications` are those of each point.
+    pub(super) fn new(name: &str, runs: &Arc<RecordedRuns>, replications: usize) -> Result<RecordedWorkflow, Problems> {
+        let (count, is_shared) = (runs.likely().len(), runs.sharing.shown().next().is_some());
+        let file = ScenarioFile::of_workflow(name, runs, &no_files())?;
+        // The recorded times include the waits for other requests.
+        let scenario = if is_shared {
+            file.with(&[("servers".to_owned(), "[]".to_owned())])?.scenario()?
+        } else {
+            file.scenario()?
+        };
+        let simulated = RequestFigures::simulate(&scenario, count as u64);
+        let first = replications.clamp(1, count);
+        let mut unchanged = if is_shared || first < count {
+            RequestFigures::simulate(&file.scenario()?, first as u64)
+        } else {
+            simulated
+        };
+        if replications > count && !replications.is_multiple_of(count) {
+            // Some requests are repeated more often than others, which moves the means.
+            let all = RequestFigures::simulate(&file.scenario()?, replications as u64);
+            (unchanged.times[0], unchanged.cost) = (all.mean(), all.cost);
+        }
+        let figures = |count: usize, cost: Option<f64>| {
+            let mut times: Vec<f64> = runs.likely().take(count).map(|run| run.recorded.as_secs()).collect();
+            let mean = times.iter().sum::<f64>() / count as f64;
+            times.sort_unstable_by(f64::total_cmp);
+            let failed_share = runs.failed as f64 / runs.all().count() as f64;
+            RequestFigures {
+                times: [mean, quantile(&times, 0.5), quantile(&times, 0.95)].map(Some),
+                cost,
+                failed_share,
+            }
+        };
+        let seconds = (runs.mean(|run| run.recorded.as_secs()), simulated.mean().unwrap_or(0.0));
+        Ok(RecordedWorkflow {
+            runs: count,
+            failed: runs.failed,
+            has_only_failed: runs.likely().all(|run| run.failed),
+            without_calls: runs.without_calls,
+            figures: figures(count, simulated.cost),
+            compared: figures(first, unchanged.cost),
+            unchanged,
+            calls: runs.mean(|run| run.calls().count() as f64),
+            tasks: runs.mean(|run| run.tasks.len() as f64).round() as u64,
+            work: WorkBounds::new(&scenario),
+            is_sequential: runs.likely().all(Workflow::is_sequential),
+            reproduction: Reproduction { agents: runs.width(), seconds, cost: simulated.cost.zip(simulated.cost) },
+        })
+    }
+
+    /// Returns the number of requests with a model call, including those that failed.
+    #[doc(hidden)]
+    pub fn requests(&self) -> usize {
+        self.runs + if self.has_only_failed { 0 } else { self.failed }
+    }
+}

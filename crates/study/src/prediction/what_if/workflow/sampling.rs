@@ -1,0 +1,102 @@
+//! How far a capacity would move with another recording of as many requests.
+//!
+//! A search for each resample would take too long, so the capacity is taken to be `1 / (a E[x] + b E[x²])`, where `x` is
+//! what a request uses of a limit or a server. The first term is the mean use, and the second is the room that uneven
+//! requests need, as in the waiting time of a queue. The search gives `b`. The interval is a studentised bootstrap,
+//! because the percentile one is too narrow for a few skewed values (Efron and Tibshirani 1993, chapter 12).
+//! No resample has a request heavier than the recorded ones, so the low end also allows for one that the recording missed.
+
+use crate::engine::{Keys, Purpose, key_of, math};
+use crate::scaling::stats::quantile;
+
+/// Fewer recorded requests give no interval.
+#[doc(hidden)]
+pub const FEWEST_FOR_INTERVAL: usize = 5;
+/// The relative half-width for which further requests are suggested.
+#[doc(hidden)]
+pub const NARROW: f64 = 0.1;
+const RESAMPLES: u64 = 1_000;
+/// The missed request exceeds the mean this many times as much as the heaviest recorded one does.
+const MISSED_EXCESS: f64 = 3.0;
+/// The noise of the search itself, at the same confidence.
+const SEARCH_NOISE: f64 = 0.04;
+/// The 95th percentile of the standard normal distribution.
+const Z_90: f64 = 1.645;
+
+/// A rate limit or a server.
+pub(super) struct Demand {
+    /// The requests per minute that use it up.
+    pub(super) sustained: f64,
+    /// What each simulated request uses of it.
+    pub(super) by_request: Vec<f64>,
+}
+
+/// The 90 % interval of a capacity, in requests per minute.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct CapacityInterval {
+    pub low: f64,
+    pub high: f64,
+    /// The further requests to record for an interval of [`NARROW`]; 0 if it is that narrow.
+    pub more_requests: u64,
+}
+
+impl CapacityInterval {
+    /// `rate` is the capacity that was found from so many `recorded` requests.
+    pub(super) fn new(rate: f64, demands: &[Demand], recorded: usize, seed: u64) -> Option<CapacityInterval> {
+        let tightest = demands.iter().map(|it| it.sustained).reduce(f64::min)?;
+        let used = (rate / tightest).min(1.0);
+        let (mut low, mut high, mut variation) = (f64::INFINITY, f64::INFINITY, 0.0);
+        for demand in demands {
+            let (weights, missed) = weights(&demand.by_request, used);
+            let (own, [least, most]) = (rate * demand.sustained / tightest, mean_interval(&weights, recorded, seed));
+            let most = most + (missed - 1.0) / (recorded + 1) as f64;
+            if own / most < low {
+                (low, variation) = (own / most, moments(weights.iter().copied()).1);
+            }
+            high = high.min(own / least);
+        }
+        let noisy = |end: f64| math::exp((square(math::ln(end / rate)) + square(SEARCH_NOISE)).sqrt());
+        let (low, high) = (rate / noisy(low.min(rate)), rate * noisy(high.max(rate)));
+        let needed = square(Z_90 * variation) / (square(NARROW) - square(SEARCH_NOISE));
+        let is_wide = high - low > 2.0 * NARROW * rate;
+        let more = if is_wide { (needed - recorded as f64).max(recorded as f64 / 2.0) } else { 0.0 };
+        let step = if more > 200.0 { 100.0 } else { 10.0 };
+        Some(CapacityInterval { low, high, more_requests: ((more / step).ceil() * step) as u64 })
+    }
+}
+
+fn square(value: f64) -> f64 {
+    value * value
+}
+
+/// Returns the mean and the standard deviation.
+fn moments(values: impl ExactSizeIterator<Item = f64>) -> (f64, f64) {
+    let count = values.len() as f64;
+    let (sum, squares) = values.fold((0.0, 0.0), |(sum, squares), value| (sum + value, squares + square(value)));
+    (sum / count, (squares / count - square(sum / count)).max(0.0).sqrt())
+}
+
+/// Returns the burden of each request, with a mean of 1, and that of a missed one. The capacity is the share `used` of
+/// what is sustained.
+fn weights(uses: &[f64], used: f64) -> (Vec<f64>, f64) {
+    let (mean, sd) = moments(uses.iter().copied());
+    let weight = |own: f64| used * own / mean + (1.0 - used) * square(own) / (square(mean) + square(sd));
+    let weight = |own: f64| if mean > 0.0 { weight(own) } else { 1.0 };
+    let heaviest = uses.iter().copied().fold(mean, f64::max);
+    (uses.iter().copied().map(weight).collect(), weight(mean + MISSED_EXCESS * (heaviest - mean)))
+}
+
+/// Returns the 90 % interval of the mean of `count` weights. It stays within the weights that were seen.
+fn mean_interval(weights: &[f64], count: usize, seed: u64) -> [f64; 2] {
+    let sd = moments(weights.iter().copied()).1;
+    let studentised = |number: u64| {
+        let mut draws = Keys::new(seed, number).stream(Purpose::Choice, key_of("recorded requests"));
+        let (mean, sd) = moments((0..count).map(|_| weights[draws.below(weights.len() as u32) as usize]));
+        (mean - 1.0) / sd.max(1e-6)
+    };
+    let mut pivots: Vec<f64> = (0..RESAMPLES).map(studentised).collect();
+    pivots.sort_unstable_by(f64::total_cmp);
+    let (least, most) = weights.iter().fold((1.0, 1.0), |(least, most), it| (it.min(least), it.max(most)));
+    [0.95, 0.05].map(|share| (1.0 - quantile(&pivots, share) * sd).clamp(least.max(1.0 / count as f64), most))
+}

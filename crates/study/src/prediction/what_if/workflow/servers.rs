@@ -1,0 +1,124 @@
+//! The model servers behind a workflow: what its recording shows of them, and what it leaves open.
+
+use crate::experiment::replication::runner;
+use crate::prediction::what_if::as_workload::MISS;
+use crate::prediction::what_if::workflow::question::Question;
+use crate::prediction::what_if::workflow::ranges::TimeRanges;
+use crate::prediction::what_if::workflow::row::{WorkflowRow, main_time};
+use crate::prediction::what_if::workflow::sampling::Demand;
+use crate::scaling::sharing::Sharing;
+use crate::scenario::{ModelSharing, RecordedRuns, ScenarioFile, servers_text};
+use crate::simulation::Scenario;
+use crate::spec::{ServerSpec, Spec};
+
+#[derive(Default)]
+#[doc(hidden)]
+pub struct ServerFindings {
+    /// The servers of the scenario, before its axes change them.
+    pub servers: Vec<ServerSpec>,
+    /// What the recording shows of them; empty if they are stated.
+    pub fitted: Vec<ModelSharing>,
+    pub is_on_axis: bool,
+    /// True if the recording cannot have been made on the stated servers.
+    pub is_of_other_server: bool,
+    /// The servers that it shows instead, whose delays are removed from the recorded times.
+    pub replaced: Vec<ServerSpec>,
+    /// The recorded models, and one more if the scenario moves calls to another.
+    pub model_count: usize,
+    pub has_tools: bool,
+    /// The models that may share a server, and the row whose time depends most on that. Set only if it matters.
+    pub open: Option<(Vec<ModelSharing>, usize)>,
+    /// For each row under load, the most requests per minute that its servers can answer.
+    pub sustained: Vec<Option<f64>>,
+}
+
+impl ServerFindings {
+    /// Also widens the range of each row whose time depends on sharing that the recording cannot rule out.
+    pub(super) fn new(question: Question<'_>, runs: Option<&RecordedRuns>, rows: &mut [WorkflowRow]) -> ServerFindings {
+        let axes = || question.sweep.axes().iter().map(|axis| axis.path.as_str());
+        let sustained = |(number, row): (usize, &WorkflowRow)| {
+            let scenario = row.rate.and_then(|_| question.scenario(&question.sweep.point(number), &[]))?;
+            demands(&scenario).iter().map(|it| it.sustained).reduce(f64::min)
+        };
+        let mut findings = ServerFindings {
+            servers: question.file.scenario().map(|it| Spec::of(&it).rules.servers.clone()).unwrap_or_default(),
+            is_on_axis: axes().any(|path| path.starts_with("servers")),
+            sustained: rows.iter().enumerate().map(sustained).collect(),
+            ..ServerFindings::default()
+        };
+        let Some(runs) = runs else { return findings };
+        let (sharing, servers) = (&runs.sharing, &findings.servers);
+        if *servers == sharing.fitted() {
+            findings.fitted = sharing.shown().cloned().collect();
+        }
+        findings.is_of_other_server = sharing.is_of_other_server;
+        findings.replaced.clone_from(&sharing.replaced);
+        findings.model_count = runs.models().len() + usize::from(question.changes_roles(&["model"]));
+        findings.has_tools = runs.likely().flat_map(|run| &run.tasks).flat_map(|it| &it.steps).any(|it| it.tools > 0);
+        if axes().all(|path| path != "servers")
+            && let Some((open, file)) =
+                on_slowest_servers(question.file, servers, rows.iter().any(|row| row.rate.is_some()))
+        {
+            findings.open = widen(Question { file: &file, ..question }, rows).map(|row| (open, row));
+        }
+        findings
+    }
+}
+
+/// Returns the models that may share a server besides the `known` ones, and the scenario with those models on the slowest
+/// servers that the recording allows. Calls that did not slow each other down prove nothing about a higher load.
+pub(super) fn on_slowest_servers(
+    file: &ScenarioFile,
+    known: &[ServerSpec],
+    has_load: bool,
+) -> Option<(Vec<ModelSharing>, ScenarioFile)> {
+    // An empty list says that nothing is shared.
+    let is_settled = known.is_empty() && file.root().key("servers").is_some();
+    let is_open = |it: &&ModelSharing| {
+        (matches!(it.sharing, Sharing::Open(_)) || has_load && it.sharing == Sharing::RuledOut)
+            && ServerSpec::serving(known, it.model.as_deref()).is_none()
+    };
+    let open: Vec<ModelSharing> =
+        file.workflow()?.recording()?.sharing.models.iter().filter(is_open).cloned().collect();
+    open.first().filter(|_| !is_settled)?;
+    let servers: Vec<ServerSpec> = known.iter().cloned().chain(open.iter().map(ModelSharing::server)).collect();
+    Some((open, file.with(&[("servers".to_owned(), servers_text(&servers))]).ok()?))
+}
+
+/// Simulates the rows again on `shared` servers. Returns the row with the widest range.
+fn widen(shared: Question<'_>, rows: &mut [WorkflowRow]) -> Option<usize> {
+    let numbers: Vec<usize> = (0..rows.len()).collect();
+    let others = runner::map(&numbers, |&number| shared.simulate(&shared.sweep.point(number), &[]));
+    let mut widest = (1.0 + MISS, None);
+    for (number, (row, other)) in rows.iter_mut().zip(others).enumerate() {
+        let ranges: TimeRanges = std::array::from_fn(|time| {
+            let (own, other) = (row.figures.times[time]?, other?.times[time]?);
+            Some((own.min(other), own.max(other)))
+        });
+        let width = ranges[main_time(row.has_percentiles)].map_or(1.0, |(low, high)| high / low);
+        if width > 1.0 + MISS {
+            row.widen(ranges);
+        }
+        if width > widest.0 {
+            widest = (width, Some(number));
+        }
+    }
+    widest.1
+}
+
+/// Returns the seconds of work that the requests give each server, and the requests per minute that keep it full.
+pub(super) fn demands(scenario: &Scenario) -> Vec<Demand> {
+    let Spec { rules, graph, .. } = Spec::of(scenario);
+    let Some(script) = graph.script().filter(|_| !rules.servers.is_empty()) else { return Vec::new() };
+    let mut work = vec![vec![0.0; script.requests.len()]; rules.servers.len()];
+    for (task, step) in graph.tasks().iter().zip(&script.steps).filter(|(_, step)| step.is_call) {
+        if let Some(server) = ServerSpec::serving(&rules.servers, step.model.map(|it| &*script.models[it as usize])) {
+            work[server][step.request as usize] += (task.recorded.unwrap_or_default().time - step.gap).as_secs();
+        }
+    }
+    let demand = |(spec, by_request): (&ServerSpec, Vec<f64>)| {
+        let seconds = by_request.iter().sum::<f64>() / by_request.len() as f64;
+        Demand { sustained: 60.0 * spec.server.greatest_speedup() / seconds, by_request }
+    };
+    rules.servers.iter().zip(work).map(demand).filter(|it| it.sustained.is_finite()).collect()
+}

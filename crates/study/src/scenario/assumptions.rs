@@ -1,0 +1,139 @@
+//! The numbers that a scenario assumes about its agents and their surroundings: rates, times, sizes and limits.
+
+use crate::problem::quantity;
+use crate::scenario::file::ScenarioFile;
+use crate::scenario::keys::{Expects, expected_at};
+use crate::scenario::library::{self, PROFILES};
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::path::canonical;
+use crate::scenario::syntax::read::read;
+
+/// Sections that describe the question or its prices instead of the simulated world.
+const OTHER_SECTIONS: &str = "name about question metric architecture limits prices baseline sweep replications \
+                              adaptive diagnosis seed check assert";
+/// Keys that give the structure of the job or of the team, or were learned from recordings.
+const STRUCTURE: &str = "agents count tasks parallel_fraction stages width layers depth branching workflow pace of \
+                         quorum topology partitions cuts crashes board behaviour prices name about origin model";
+/// Most profiles that are followed through `base`.
+const MOST_BASES: usize = 8;
+
+/// A number that the scenario states.
+pub(crate) struct Assumption {
+    /// The path, as `--set` takes it.
+    pub(crate) path: String,
+    pub(crate) stated: Node,
+}
+
+impl Assumption {
+    /// Returns the value times a factor; none if that changes nothing. The scenario may still refuse it.
+    pub(crate) fn times(&self, factor: f64) -> Option<Node> {
+        let kind = match self.stated.number() {
+            Some(value) => {
+                let scaled =
+                    if takes_counts(expected_at(&self.path)?) { (value * factor).ceil() } else { value * factor };
+                if scaled.fract() == 0.0 { NodeKind::Int(scaled as i128) } else { NodeKind::Float(scaled) }
+            }
+            None => NodeKind::Text(scaled_text(self.stated.text()?, factor)?),
+        };
+        Some(Node::new(kind)).filter(|scaled| scaled.to_string() != self.stated.to_string())
+    }
+}
+
+/// Returns the assumptions of a point, without those that overlap the `varied` paths. A named profile counts as stated.
+pub(crate) fn assumptions(file: &ScenarioFile, point: &[(&str, &Node)], varied: &[&str]) -> Vec<Assumption> {
+    let mut found = Collector { file, all: Vec::new() };
+    // Earlier values hide later ones.
+    for (path, value) in point {
+        found.add(&canonical(path), value, 0);
+    }
+    for (key, value) in file.root().entries() {
+        found.add(&key.name, value, 0);
+    }
+    if file.root().get("team.profile").is_none() {
+        found.add("team.profile", &Node::from("plain"), 0);
+    }
+    let is_varied = |own: &Assumption| varied.iter().any(|path| overlap(&canonical(path), &own.path));
+    found.all.retain(|own| !is_varied(own) && own.times(2.0).is_some());
+    found.all
+}
+
+struct Collector<'a> {
+    file: &'a ScenarioFile,
+    all: Vec<Assumption>,
+}
+
+impl Collector<'_> {
+    fn add(&mut self, path: &str, value: &Node, bases: usize) {
+        let is_in = |list: &str, name: Option<&str>| list.split_whitespace().any(|own| Some(own) == name);
+        let key = path.rsplit('.').next();
+        if is_in(OTHER_SECTIONS, path.split('.').next()) || is_in(STRUCTURE, key) {
+            return;
+        }
+        match &value.kind {
+            NodeKind::Map(entries) => {
+                for (key, inner) in entries.iter().filter(|(key, _)| key.name != "base") {
+                    self.add(&format!("{path}.{}", key.name), inner, bases);
+                }
+                if let Some(base) = value.key("base") {
+                    self.add(path, base, bases);
+                }
+            }
+            NodeKind::List(items) => {
+                for (index, item) in items.iter().enumerate().filter(|(_, item)| !item.entries().is_empty()) {
+                    self.add(&format!("{path}[{index}]"), item, bases);
+                }
+            }
+            NodeKind::Text(name) if key == Some("profile") => {
+                // A learned policy replaces the other parameters of its profile.
+                let profile = self.profile(name).filter(|profile| profile.key("behaviour").is_none());
+                if let Some(profile) = profile.filter(|_| bases < MOST_BASES) {
+                    self.add(path, &profile, bases + 1);
+                }
+            }
+            _ if self.all.iter().any(|earlier| overlap(&earlier.path, path)) => {}
+            _ => self.all.push(Assumption { path: path.to_owned(), stated: value.clone() }),
+        }
+    }
+
+    fn profile(&self, name: &str) -> Option<Node> {
+        match library::find(PROFILES, name) {
+            Some(built_in) => read(name, built_in.text.as_bytes()).ok(),
+            None => read(name, &self.file.files()(name).ok()?).ok(),
+        }
+    }
+}
+
+/// Returns true if one path is the other, or leads to it.
+fn overlap(one: &str, other: &str) -> bool {
+    let leads_to = |outer: &str, inner: &str| {
+        inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    };
+    leads_to(one, other) || leads_to(other, one)
+}
+
+fn takes_counts(expects: &Expects) -> bool {
+    match expects {
+        Expects::Count(..) | Expects::Tokens => true,
+        Expects::Either(options) => options.iter().any(takes_counts),
+        _ => false,
+    }
+}
+
+/// Scales a quantity such as `4m`, or a distribution by the parameters that have its unit.
+fn scaled_text(text: &str, factor: f64) -> Option<String> {
+    let Some((family, parameters)) = text.trim().strip_suffix(')').and_then(|call| call.split_once('(')) else {
+        if let Some((value, unit)) = Node::from(text.trim()).quantity() {
+            return Some(format!("{}{unit}", value * factor));
+        }
+        let plain = text.trim().parse::<f64>().ok().map(|value| (value * factor).to_string());
+        return plain.or_else(|| Some(format!("{}s", quantity::duration(text).ok()? * factor)));
+    };
+    let parameter = |text: &str| match text.split_once('=') {
+        Some((name, value)) if ["mean", "median", "scale"].contains(&name.trim()) => {
+            Some(format!("{name}={}", scaled_text(value, factor)?))
+        }
+        Some(_) => Some(text.to_owned()),
+        None => Some(text.split("..").map(|end| scaled_text(end, factor)).collect::<Option<Vec<_>>>()?.join("..")),
+    };
+    Some(format!("{family}({})", parameters.split(',').map(parameter).collect::<Option<Vec<_>>>()?.join(",")))
+}

@@ -1,0 +1,121 @@
+//! Axes of a sweep: expanded ranges and lists.
+
+use crate::architecture::Registry;
+use crate::engine::SortedMap;
+use crate::problem::quantity::Unit;
+use crate::problem::{Problem, Problems};
+use crate::scenario::axis_values::values;
+use crate::scenario::keys::{Expects, SCENARIO, distribution_at, expected_at};
+use crate::scenario::resolver::file_at;
+use crate::scenario::syntax::node::{Node, quoted};
+use crate::scenario::syntax::path::{TEAM_SIZE, base_of_point, canonical, put};
+use crate::scenario::{checks::check, syntax::typed_numbers};
+
+/// Most points of a sweep.
+pub const MAX_POINTS: usize = 10_000_000;
+/// Most axes of a sweep.
+const MAX_AXES: usize = 64;
+/// Values of a list that are checked when the file is read; further ones are checked when their point is made.
+const CHECKED_AT_ONCE: usize = 100;
+
+/// Axis of a sweep.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Axis {
+    /// Path of the value that varies.
+    pub path: String,
+    /// Name of its column: `agents` for the team size, else the path as written.
+    pub label: String,
+    /// Values, in the order given.
+    pub values: Vec<Node>,
+}
+
+/// Expands the axes of a document that has passed [`check`](super::checks::check).
+pub(super) fn axes(file: &str, root: &Node, registry: &Registry) -> Result<Vec<Axis>, Problems> {
+    let mut problems = Problems::default();
+    let mut axes: Vec<Axis> = Vec::new();
+    let given = root.key("sweep").map_or(&[][..], Node::entries);
+    if let Some((key, _)) = given.get(MAX_AXES) {
+        let message = format!("{} axes", given.len());
+        let expected = format!("at most {MAX_AXES}; a value that does not vary belongs at its own place");
+        return Err(Problems::one(Problem::new("sweep", file, key.line, "sweep", message, &expected)));
+    }
+    for (key, node) in given {
+        let mut report = |line: u32, code, message: String, expected: &str| {
+            let path = format!("sweep.{}", key.name);
+            problems.push(Problem::new(code, file_at(file, line), line, &path, message, expected));
+        };
+        let (path, mut values) = (canonical(&key.name), values(node).unwrap_or_default());
+        for value in values.iter_mut().filter(|value| value.number().is_none()) {
+            typed_numbers::convert_at(value, &SCENARIO, &path);
+        }
+        if node.text().is_none() {
+            spell_alike(&path, &mut values);
+        }
+        if axes.iter().any(|axis| axis.path == path) {
+            report(key.line, "sweep", format!("the axis {path} is given twice"), "");
+            continue;
+        }
+        if path == "sweep" || path.starts_with("sweep.") {
+            report(key.line, "path", "a sweep can't vary itself".to_owned(), "");
+            continue;
+        }
+        let base = base_of_point(root, path.starts_with("workload"));
+        let mut value_problems = Problems::default();
+        for value in checked(node, &values) {
+            let mut point = base.clone();
+            match put(&mut point, &path, value.clone()) {
+                // The rest is checked with the point: an organisation may bring what is missing there.
+                Ok(()) => {
+                    let found = check::check_with(file, &point, &SCENARIO, registry);
+                    let of_value = found.list().iter().filter(|problem| is_on_way(&problem.path, &path));
+                    of_value.for_each(|problem| value_problems.push(problem.clone()));
+                }
+                Err((at, why)) => {
+                    report(key.line, "path", format!("{} {why}", quoted(&at)), "the path of a value");
+                    break;
+                }
+            }
+        }
+        problems.append(value_problems);
+        let label = if path == TEAM_SIZE { "agents".to_owned() } else { key.name.clone() };
+        axes.push(Axis { path, label, values });
+    }
+    let points = axes.iter().fold(1usize, |points, axis| points.saturating_mul(axis.values.len()));
+    if points > MAX_POINTS {
+        let line = root.key("sweep").map_or(0, |sweep| sweep.line);
+        let (message, expected) = (format!("{points} points"), format!("at most {MAX_POINTS}"));
+        problems.push(Problem::new("sweep", file, line, "sweep", message, &expected));
+    }
+    problems.or(axes)
+}
+
+/// Gives equal quantities, such as `60s` and `1m`, the spelling of the first, so that they are seen as one value.
+fn spell_alike(path: &str, values: &mut [Node]) {
+    let unit = match expected_at(path) {
+        Some(Expects::Duration) => Some(Unit::Seconds),
+        Some(Expects::Tokens) => Some(Unit::Tokens),
+        _ => distribution_at(path),
+    };
+    let mut first = SortedMap::new();
+    for value in values {
+        if let Some(amount) = unit.and_then(|unit| unit.read(&value.to_string()).ok()) {
+            let kind = first.entry(amount.to_bits()).or_insert_with(|| value.kind.clone());
+            value.kind.clone_from(kind);
+        }
+    }
+}
+
+/// Tells whether a problem's path leads to the value of an axis, or on from it.
+fn is_on_way(problem: &str, axis: &str) -> bool {
+    problem.starts_with(axis) || axis.starts_with(problem)
+}
+
+/// Selects the values to check: both ends of a range, which are its extremes, or the start of a list.
+fn checked<'a>(node: &Node, values: &'a [Node]) -> Vec<&'a Node> {
+    if node.text().is_some() {
+        let last = if values.len() > 1 { values.last() } else { None };
+        values.first().into_iter().chain(last).collect()
+    } else {
+        values.iter().take(CHECKED_AT_ONCE).collect()
+    }
+}

@@ -1,0 +1,82 @@
+//! Notes on axes and settings that do something other than what they seem to say.
+
+use crate::engine::SortedSet;
+use crate::scenario::axes::Axis;
+use crate::scenario::axis_values;
+use crate::scenario::checks::unused_keys::is_given;
+use crate::scenario::file::ScenarioFile;
+use crate::scenario::keys::distribution_at;
+use crate::scenario::syntax::distribution::{self, Written};
+use crate::scenario::syntax::node::Node;
+use crate::scenario::syntax::path::canonical;
+use crate::team::Latency;
+
+const LATENCIES: [&str; 2] = ["team.profile.latency", "team.profile.latency.task"];
+
+impl ScenarioFile {
+    /// Returns notes on the axes: a range that stops short of its end, repeated values, and distributions that lose their spread.
+    #[doc(hidden)]
+    pub fn axis_notes(&self) -> Vec<String> {
+        let written = self.root().key("sweep").map_or(&[][..], Node::entries);
+        let of_axis = |(axis, (_, node)): (&Axis, &(_, Node))| {
+            let of_values = node.text().map_or_else(|| repeated(axis), |range| short_range(axis, range));
+            let values = distribution_at(&axis.path).map_or(&[][..], |_| &axis.values[..]);
+            let constant = values.iter().find(|value| is_plain_value(&axis.path, value));
+            of_values.into_iter().chain(constant.and_then(|value| self.lost_spread(&axis.path, value)))
+        };
+        self.axes().iter().zip(written).flat_map(of_axis).collect()
+    }
+
+    /// Returns a note for each of these settings that replaces a distribution by a constant.
+    #[doc(hidden)]
+    pub fn setting_notes(&self, settings: &[(&str, &str)]) -> Vec<String> {
+        let setting = |(path, text): &(&str, &str)| (canonical(&self.full_path(path.trim())), Node::from(text.trim()));
+        let settings: Vec<(String, Node)> = settings.iter().map(setting).collect();
+        let has_spread = |path: &str| settings.iter().any(|(other, _)| *other == spread_of(path));
+        let constants = settings.iter().filter(|(path, value)| is_plain_value(path, value) && !has_spread(path));
+        constants.filter_map(|(path, value)| self.lost_spread(path, value)).collect()
+    }
+
+    fn lost_spread(&self, path: &str, value: &Node) -> Option<String> {
+        let (is_random, what, key) = if LATENCIES.contains(&path) {
+            let scenario = self.scenario().ok()?;
+            let Latency::PerTask { task, .. } = &scenario.team.last()?.profile.latency else { return None };
+            (!task.is_constant(), "task times lose", "latency")
+        } else {
+            let given = distribution::read(self.root().get(path)?, distribution_at(path)?).ok()?;
+            (!matches!(given, Written::Here(dist) if dist.is_constant()), "the values lose", path)
+        };
+        (is_random && !is_given(self.root(), &spread_of(path))).then(|| {
+            format!(
+                "{path}: {value} is a constant, so {what} their spread; {key}.mean={value} keeps it, and \
+                 constant({value}) confirms that you want none"
+            )
+        })
+    }
+}
+
+fn spread_of(path: &str) -> String {
+    format!("{}.cv", path.trim_end_matches(".task"))
+}
+
+/// Returns true for a bare quantity where a distribution may stand. Zero switches a delay off, so no spread is expected.
+fn is_plain_value(path: &str, value: &Node) -> bool {
+    distribution_at(path).is_some_and(|unit| unit.read(&value.to_string()).is_ok_and(|amount| amount > 0.0))
+}
+
+fn short_range(axis: &Axis, range: &str) -> Option<String> {
+    let (step, last) = (axis_values::missing_step(range)?, axis.values.last()?);
+    Some(format!(
+        "warning: {}: {range} goes in steps of 1, so it ends at {last}; write '{range} by {step}'",
+        axis.label
+    ))
+}
+
+fn repeated(axis: &Axis) -> Option<String> {
+    let mut seen = SortedSet::new();
+    let value = axis.values.iter().find(|value| !seen.insert(value.to_string()))?;
+    Some(format!(
+        "{}: {value} is listed more than once; it has a row each time, but counts once in the advice",
+        axis.label
+    ))
+}

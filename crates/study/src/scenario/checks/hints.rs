@@ -1,0 +1,115 @@
+//! Fixes for the keys and forms that people guess without the reference.
+
+use crate::problem::suggest::{nearest, suggestion};
+use crate::scenario::keys::{self, Expects};
+use crate::scenario::syntax::node::{Node, NodeKind};
+
+/// Guessed names, and the keys that they may mean, the likeliest first.
+const SYNONYMS: [(&str, &str); 21] = [
+    ("size team_size n n_agents num_agents workers", "agents"),
+    ("runs reps repeats repetitions replicates trials iterations samples", "replications"),
+    ("duration task_time service_time response_time time delay", "time latency"),
+    ("after deps dependencies depends needs requires", "depends_on"),
+    ("name", "id"),
+    ("count n n_tasks num_tasks", "tasks"),
+    ("p parallel parallelism", "parallel_fraction"),
+    ("parallel independent", "amdahl"),
+    ("serial sequential", "chain"),
+    ("rate arrival arrivals arrival_rate interval", "interarrival"),
+    ("errors error failure_rate error_probability accuracy", "error_rate"),
+    ("conflicts conflict_rate", "conflict_probability"),
+    ("sd std stddev sigma spread variance", "cv"),
+    ("distribution dist", "task"),
+    ("rpm", "requests_per_minute"),
+    ("tpm", "tokens_per_minute"),
+    ("topology protocol coordination", "architecture"),
+    ("axes grid vary parameters", "sweep"),
+    ("description", "about"),
+    ("cost pricing", "prices"),
+    ("tokens output_tokens tokens_per_task", "size"),
+];
+
+/// The sections whose keys are most often put somewhere else, in order of preference.
+const SECTIONS: [&str; 5] = ["", "team.", "workload.", "prices.", "team.profile."];
+
+/// What is expected at the keys whose form is most often guessed wrong.
+const FORMS: [(&str, &str); 5] = [
+    (
+        "workload.tasks",
+        "a list such as [{ id: a }, { id: b, depends_on: [a] }]; the number of generated tasks is workload.amdahl.tasks",
+    ),
+    ("rate_limits", "a list such as [{ requests_per_minute: 60 }]; the axis is requests_per_minute=6,60"),
+    ("prices", "a map such as { model: gpt-4.1 }, or { input: 3, output: 15 } in dollars per million tokens"),
+    ("team.profile.tokens", "a map such as { system: 2000 }; the output of a task is workload.size"),
+    ("workload.time", "a duration such as \"4s\"; team.profile.latency.cv gives task times a spread"),
+];
+
+/// Returns what follows "no such key" for an unknown key beside `siblings`, such as `; did you mean "x"?`.
+pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], is_top_level: bool) -> String {
+    let rows = SYNONYMS.iter().filter(|(guesses, _)| guesses.split(' ').any(|guess| guess == name));
+    let meant: Vec<&str> = rows.flat_map(|(_, keys)| keys.split(' ')).collect();
+    let ask = |key: &str| format!("; did you mean \"{key}\"?");
+    if let Some(sibling) = meant.iter().copied().find(|key| siblings.iter().any(|sibling| sibling == key)) {
+        return ask(sibling);
+    }
+    let near = suggestion(name, siblings.iter().copied());
+    if !near.is_empty() {
+        return near;
+    }
+    let all = keys::all();
+    let place = |name: &str| {
+        let mut paths = SECTIONS.iter().map(|section| format!("{section}{name}"));
+        paths.find(|path| all.iter().any(|(known, _)| known == path))
+    };
+    let anywhere = || {
+        let further_down = || all.iter().filter(|(path, _)| is_top_level && !path.contains(['[', '*']));
+        let near = nearest(name, meant.iter().copied().chain(further_down().map(|(_, key)| key.name)));
+        let wanted = near.or(meant.first().copied())?;
+        further_down().find(|(_, key)| key.name == wanted).map(|(path, _)| path.clone())
+    };
+    let limit = meant.first().filter(|key| key.ends_with("_per_minute")).copied().unwrap_or(name);
+    if keys::expected_at(&format!("rate_limits[0].{limit}")).is_some() && limit.ends_with("_per_minute") {
+        return format!("; did you mean rate_limits: [{{ {limit}: .. }}]?");
+    }
+    let placed = std::iter::once(name).chain(meant.iter().copied()).find_map(place);
+    match placed.or_else(anywhere) {
+        Some(path) if path == name => " here, only at the top level".to_owned(),
+        path => path.map_or_else(String::new, |path| ask(&path)),
+    }
+}
+
+/// Describes what is expected at `path`, with the correct form of the invalid `node` where that is clear.
+pub(in crate::scenario) fn form(path: &str, node: &Node, expects: &Expects) -> String {
+    if let Some((_, form)) = FORMS.iter().find(|(key, _)| *key == path) {
+        return (*form).to_owned();
+    }
+    let is_plain = |item: &Node| item.text().is_some() || item.number().is_some();
+    let fix = match (expects, &node.kind) {
+        (Expects::Axis, NodeKind::Map(_)) => Some("a step is written 0..0.3 by 0.1".to_owned()),
+        (Expects::Axis, NodeKind::Text(text)) if text.contains("..") => None,
+        (Expects::Axis, _) if is_plain(node) => {
+            Some(format!("write {}", range(&node.to_string()).unwrap_or_else(|| format!("[{node}]"))))
+        }
+        (Expects::ListOf(Expects::Text), NodeKind::Text(_)) => Some(format!("write [{node}]")),
+        (Expects::Axis | Expects::ListOf(_) | Expects::MapOf(..) | Expects::Section(_), _) => None,
+        // Values of the command line have no line.
+        (_, NodeKind::List(items)) if node.line > 0 && items.len() > 1 && items.iter().all(is_plain) => {
+            keys::expected_at(path).map(|_| format!("to try several, write sweep: {{ {path}: {node} }}"))
+        }
+        _ => None,
+    };
+    match fix.filter(|fix| fix.len() < 120) {
+        Some(fix) => format!("{}; {fix}", expects.describe()),
+        None => expects.describe(),
+    }
+}
+
+/// Rewrites `0:0.3:0.1` and `0:0.1:0.3` as `0..0.3 by 0.1`, and `1:8` as `1..8`.
+pub(in crate::scenario) fn range(text: &str) -> Option<String> {
+    let numbers: Vec<f64> = text.split(':').map(|part| part.trim().parse().ok()).collect::<Option<_>>()?;
+    match numbers[..] {
+        [low, high] => Some(format!("{low}..{high}")),
+        [low, second, third] => Some(format!("{low}..{} by {}", second.max(third), second.min(third))),
+        _ => None,
+    }
+}

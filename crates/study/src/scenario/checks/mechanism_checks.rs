@@ -1,0 +1,192 @@
+//! Checks of mechanisms against the team and the architecture of a point.
+
+use crate::architecture::Architecture;
+use crate::architecture::agreement::participant::MOST_MEMBERS;
+use crate::problem::Problems;
+use crate::scenario::resolver::ScenarioDocument;
+use crate::scenario::{sections::agreement, sections::quality};
+use crate::spec::{BoardPlacement, NetworkSpec, Pacing, Rules};
+use crate::team::quality::{VerifiedAt, Verifier};
+use crate::team::{
+    Agent, Consistency, Fallibility, Knowledge, LockHeld, Locking, Profile, Reports, RunBy, SpreadOf, Topology,
+};
+
+/// Most agents of a network that is not perfect: something is kept for each pair of them.
+const MAX_LINKED: usize = 1_000;
+
+/// Most tasks times agents, if each agent hears of each task by a message of its own or keeps a copy of the board.
+const MAX_ANNOUNCED: u64 = 10_000_000;
+
+/// Checks that the messages about all tasks can be simulated one by one.
+pub(in crate::scenario) fn announcements(
+    rules: &Rules,
+    (tasks, agents): (usize, usize),
+    (architecture, name): (&dyn Architecture, &str),
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
+    let path = if architecture.spec().handlers.is_some() {
+        "architecture"
+    } else if rules.knowledge != Knowledge::Shared {
+        "knowledge"
+    } else {
+        return Ok(());
+    };
+    if tasks as u64 * agents as u64 <= MAX_ANNOUNCED {
+        return Ok(());
+    }
+    let message = format!("under {name} messages tell each of {agents} agents of each of {tasks} tasks");
+    let expected =
+        format!("at most {MAX_ANNOUNCED} tasks times agents: fewer of them, or lead_dynamic with shared knowledge");
+    Err(Problems::one(source.problem("workload-limit", path, message, &expected)))
+}
+
+/// Checks that link cuts and the board name agents of the team. A single agent needs no network.
+pub(in crate::scenario) fn network_members(
+    network: &NetworkSpec,
+    agents: usize,
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
+    let mut problems = Problems::default();
+    let mut check = |path: String, agent: u32| {
+        let (message, expected) = if agents > MAX_LINKED {
+            (format!("{agents} agents"), format!("at most {MAX_LINKED} agents"))
+        } else if agents > 1 && agent as usize >= agents {
+            (format!("there is no agent {agent} in a team of {agents}"), "agents counted from 0".to_owned())
+        } else {
+            return;
+        };
+        problems.push(source.problem("combination", &path, message, &expected));
+    };
+    for (index, (_, [one, other])) in network.cuts().enumerate() {
+        check(format!("network.cuts[{index}].between"), one.max(other));
+    }
+    if let BoardPlacement::With(agent) = network.board {
+        check("network.board.with".to_owned(), agent);
+    }
+    problems.or(())
+}
+
+/// Checks the mechanisms of a point; reports all problems.
+pub(in crate::scenario) fn check(
+    rules: &Rules,
+    calls: (Pacing, Consistency),
+    team: &[Agent],
+    (architecture, name): (&dyn Architecture, &str),
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
+    let mut problems = Problems::default();
+    let mut report = |path: &str, message: String, expected: &str| {
+        problems.push(source.problem("combination", path, message, expected));
+    };
+    let network = &rules.network;
+    // One agent alone, such as the baseline of a speedup, needs no network.
+    let is_member = |agent: u32| (agent as usize) < team.len() || team.len() == 1;
+    for (index, (_, groups)) in network.partitions().enumerate() {
+        let path = format!("network.partitions[{index}].groups");
+        if let Some(agent) = groups.iter().flatten().find(|&&agent| !is_member(agent)) {
+            let message = format!("there is no agent {agent} in a team of {}", team.len());
+            report(&path, message, "agents counted from 0");
+        } else if groups.iter().any(|group| group.len() == team.len()) && team.len() > 1 {
+            report(
+                &path,
+                "all agents are in one group, and nobody is cut off".to_owned(),
+                "groups such as [[0], [1, 2]]",
+            );
+        }
+    }
+    if let Topology::Explicit(links) = &network.topology
+        && let Some((a, b)) = links.iter().find(|(a, b)| !is_member(*a) || !is_member(*b))
+    {
+        let message = format!("the link [{a}, {b}] leads out of a team of {}", team.len());
+        report("network.topology", message, "agents counted from 0, or a topology for any size such as ring");
+    }
+    if network.is_described() && team.len() > MAX_LINKED {
+        let message = format!("{} agents", team.len());
+        report("network", message, &format!("the perfect network, or at most {MAX_LINKED} agents"));
+    }
+    let spec = architecture.spec();
+    let learns = spec.informs || spec.reports == Reports::Team || team.len() == 1;
+    if rules.knowledge == Knowledge::MessagesOnly && !learns {
+        let message = format!("under {name} no message reports finished tasks, so agents would wait forever");
+        report("knowledge", message, "self_claim with announce: everybody, lead_dynamic, or another knowledge");
+    }
+    if rules.knowledge != Knowledge::Shared && team.iter().any(|agent| agent.profile.learned_policy.is_some()) {
+        let message = "a learned policy decides on what was recorded, not on a copy of the board".to_owned();
+        report("knowledge", message, "shared, or a profile without behaviour");
+    }
+    if rules.failure.hedge.is_some()
+        && rules.failure.crashes.is_empty()
+        && !team.iter().any(|agent| can_be_late(&agent.profile))
+    {
+        let message =
+            "a second attempt on a task takes as long as the first: the calls of this team have no noise".to_owned();
+        report("failure.hedge", message, "variation.call, per: attempt, stall_rate or crash_rate in the profile");
+    }
+    check_calls(rules, calls, &mut report);
+    agreement::check(rules, team, (architecture, name), &mut report);
+    quality::check(rules, team, (architecture, name), &mut report);
+    check_messages(rules, team, (architecture, name), &mut report);
+    problems.or(())
+}
+
+/// Checks that agents are free for the calls that the mechanisms ask of them.
+fn check_calls(
+    rules: &Rules,
+    (pacing, consistency): (Pacing, Consistency),
+    report: &mut impl FnMut(&str, String, &str),
+) {
+    if rules.failure.hedge.is_some() && pacing != Pacing::Async {
+        let message = "in rounds all calls begin together, and nobody is free for a second attempt".to_owned();
+        report("failure.hedge", message, "pacing: async");
+    }
+    let waits_in_call = matches!(consistency, Consistency::Lock(Locking { held: LockHeld::Incremental { .. }, .. }));
+    let is_reviewed = rules.quality.verification.is_some_and(|verification| {
+        verification.at == VerifiedAt::Each && matches!(verification.by, Verifier::Peer | Verifier::Panel(_))
+    });
+    if waits_in_call && is_reviewed {
+        let message = "a reply keeps its locks during its review, and the reviewers may wait for them".to_owned();
+        report("verification.by", message, "author or lead, or a lock without \"acquire\"");
+    }
+}
+
+/// Checks that faults of messages have messages, and that all members can take part in an agreement.
+fn check_messages(
+    rules: &Rules,
+    team: &[Agent],
+    (architecture, name): (&dyn Architecture, &str),
+    report: &mut impl FnMut(&str, String, &str),
+) {
+    let spec = architecture.spec();
+    let greatest =
+        |rate: fn(&Fallibility) -> f64| team.iter().map(|agent| rate(&agent.profile.fallibility)).fold(0.0, f64::max);
+    let (omission, equivocation) = (greatest(|faults| faults.omission), greatest(|faults| faults.equivocation));
+    let has_handlers = spec.handlers.is_some();
+    let gossips = matches!(rules.knowledge, Knowledge::Gossip { .. });
+    if omission > 0.0 && !spec.sends_messages() && !gossips {
+        let message = format!("\"omission\" is {omission}, but under {name} agents send no messages");
+        report("team.profile.omission", message, "an architecture with messages, such as consensus, or 0");
+    }
+    if equivocation > 0.0 && !has_handlers {
+        let message = format!("\"equivocation\" is {equivocation}, but under {name} messages carry no values");
+        report("team.profile.equivocation", message, "an architecture with votes, such as consensus, or 0");
+    }
+    if name == "consensus" && team.len() > MOST_MEMBERS {
+        let message = format!("{} agents, and an agreement has at most {MOST_MEMBERS} members", team.len());
+        report("team.agents", message, "fewer agents, or another architecture");
+    }
+    let learned = team.iter().find(|agent| agent.profile.learned_policy.is_some());
+    if let (Some(agent), Some(RunBy::Agents)) = (learned, spec.handlers) {
+        let message = format!("\"{}\" follows recorded calls, and answers no messages of {name}", agent.name);
+        report("architecture", message, "run_by: harness, or a profile without behaviour");
+    }
+}
+
+/// Returns true if one attempt on a task can take longer than another.
+fn can_be_late(profile: &Profile) -> bool {
+    let faults = &profile.fallibility;
+    profile.variation.call > 0.0
+        || profile.spread == SpreadOf::Attempt
+        || faults.stall_rate > 0.0
+        || faults.crash_rate > 0.0
+        || profile.learned_policy.is_some()
+}

@@ -1,0 +1,676 @@
+//! Validated scenario file, and the scenarios of its points.
+
+use std::borrow::Cow;
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use crate::architecture::Registry;
+use crate::engine::OrderBy;
+use crate::plan::{self, Plan, ReadOptions};
+use crate::problem::suggest::suggestion;
+use crate::problem::{Problem, Problems};
+use crate::scenario::axes::{self, Axis};
+use crate::scenario::from_plan::workload_file::NamedPlan;
+use crate::scenario::from_plan::{PlanScenario, PlanSettings};
+use crate::scenario::keys::{Expects, SCENARIO, expected_at};
+use crate::scenario::library::{self, BuiltIn, Files, PUBLISHED, SCENARIOS};
+use crate::scenario::memo::Memo;
+use crate::scenario::pilot::{Pilot, PilotQuestion};
+use crate::scenario::resolve::{self, Keep, Parts};
+use crate::scenario::resolver::ScenarioDocument;
+use crate::scenario::sections::hard_tasks;
+use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
+use crate::scenario::syntax::path::{ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, put, reshaped_key};
+use crate::scenario::workflow::{self, RecordedRuns, ResolvedWorkflow};
+use crate::scenario::{
+    axis_values, checks::check, sections::architecture, sections::organisation, sections::prices, sections::team,
+    syntax::read, syntax::typed_numbers, work::task_times,
+};
+use crate::scenario::{
+    checks::hints, checks::unused_keys, syntax::commas, syntax::short_paths, syntax::shorthands, work::stated_times,
+};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+use crate::table::SourceFile;
+use crate::table::encoding::unmarked_file;
+use crate::trace::import::decompress::{MAX_UNPACKED_BYTES, unpacked};
+
+/// Reference of the speedup.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Baseline {
+    /// One agent under the same architecture.
+    Own,
+    /// One agent alone.
+    Solo,
+    /// Point with these settings, for [`ScenarioFile::at`].
+    Point(Vec<(&'static str, Node)>),
+}
+
+/// Validated scenario file.
+#[derive(Clone)]
+pub struct ScenarioFile {
+    file: String,
+    root: Node,
+    files: Files,
+    registry: Registry,
+    parts: Parts,
+    axes: Vec<Axis>,
+    plan: Option<Arc<Plan>>,
+    plan_options: ReadOptions,
+    pilot: Option<Arc<Pilot>>,
+    /// What earlier points have resolved, by the text of their settings: all settings, and those of the workload.
+    resolved: Memo<String, Arc<ResolvedSettings>>,
+    workloads: Memo<String, Arc<ResolvedSettings>>,
+}
+
+/// The document under some settings, for any team size and protocol.
+struct ResolvedSettings {
+    parts: Parts,
+    /// The whole document, if its workload differs from the file's.
+    root: Option<Node>,
+}
+
+/// The settings that the workload depends on.
+const OF_WORKLOAD: [&str; 7] = ["workload", "order", "seed", "scaling", "limits", "roles", "tools"];
+
+/// Returns a text that differs for different settings.
+fn settings_key<'a>(settings: impl Iterator<Item = &'a (String, &'a Node)>) -> String {
+    let mut key = String::new();
+    for (path, value) in settings {
+        key.push_str(path);
+        // Writing to a string does not fail.
+        let _ = write!(key, "={}:{:?};", value.line, value.kind);
+    }
+    key
+}
+
+impl ScenarioFile {
+    /// Opens the built-in scenario of this name, or else the scenario or plan at this path.
+    ///
+    /// # Errors
+    ///
+    /// Neither exists, or as for [`ScenarioFile::parse`].
+    pub fn open(name: &str, files: &Files) -> Result<ScenarioFile, Problems> {
+        ScenarioFile::open_with(name, files, Registry::default())
+    }
+
+    /// Opens a scenario whose text, settings and axes may name the architectures of `registry`.
+    ///
+    /// # Errors
+    ///
+    /// As for [`ScenarioFile::open`].
+    pub fn open_with(name: &str, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
+        ScenarioFile::open_as(name, files, registry, ReadOptions::default())
+    }
+
+    #[doc(hidden)]
+    pub fn open_as(
+        name: &str,
+        files: &Files,
+        registry: Registry,
+        options: ReadOptions,
+    ) -> Result<ScenarioFile, Problems> {
+        if let Some(built_in) = library::find_scenario(name) {
+            return ScenarioFile::parse_as(built_in.path, built_in.text.as_bytes(), files, registry, options);
+        }
+        let path = name.trim_end_matches('/');
+        let bytes = files(path);
+        if bytes.is_err() && !name.is_empty() && files(&format!("{path}/")).is_ok() {
+            return ScenarioFile::with_defaults(&Plan::open(name, &**files, options)?, files, registry);
+        }
+        let bytes = bytes.map_err(|why| {
+            let near = suggestion(name, SCENARIOS.iter().chain(PUBLISHED).map(|built_in| built_in.name));
+            let message = format!("can't be read: {why}{near}");
+            let expected = if near.is_empty() { "the path of a file, or the name of a built-in scenario" } else { "" };
+            Problems::one(Problem::new("missing-file", name, 0, "", message, expected))
+        })?;
+        let damaged =
+            |why| Problems::one(Problem::new("missing-file", name, 0, "", format!("can't be read: {why}"), ""));
+        let bytes = unpacked(bytes, MAX_UNPACKED_BYTES).map_err(damaged)?;
+        ScenarioFile::parse_as(name, &bytes, files, registry, options)
+    }
+
+    /// Parses a scenario or a plan. `file` is its name in messages; `files` reads the files that it refers to.
+    ///
+    /// # Errors
+    ///
+    /// All errors of the scenario.
+    pub fn parse(file: &str, bytes: &[u8], files: &Files) -> Result<ScenarioFile, Problems> {
+        ScenarioFile::parse_as(file, bytes, files, Registry::default(), ReadOptions::default())
+    }
+
+    #[doc(hidden)]
+    pub fn parse_as(
+        file: &str,
+        bytes: &[u8],
+        files: &Files,
+        registry: Registry,
+        options: ReadOptions,
+    ) -> Result<ScenarioFile, Problems> {
+        if options == ReadOptions::default() && Pilot::is_table(file, bytes) {
+            let table = SourceFile { path: file.to_owned(), bytes: unmarked_file(bytes.to_vec()) };
+            return ScenarioFile::of_pilot(Pilot::from_table(&table)?, files, registry);
+        }
+        if plan::is_plan(file, bytes) {
+            return ScenarioFile::with_defaults(&Plan::parse_beside(file, bytes, &**files, options)?, files, registry);
+        }
+        let root = shorthands::expanded(read::read(file, bytes)?);
+        let scenario = ScenarioFile::from_tree(file, root, files, registry, options, None, None)?;
+        if scenario.plan.is_none() && options != ReadOptions::default() {
+            return Err(Problems::one(Problem::new("combination", file, 0, "", plan::ONLY_FOR_PLANS, "")));
+        }
+        Ok(scenario)
+    }
+
+    fn with_defaults(plan: &Plan, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
+        ScenarioFile::of_plan(plan, &PlanScenario::new(plan, &PlanSettings::default()).yaml, files, registry)
+    }
+
+    /// Parses the scenario that was written for a plan.
+    pub(crate) fn of_plan(
+        plan: &Plan,
+        yaml: &str,
+        files: &Files,
+        registry: Registry,
+    ) -> Result<ScenarioFile, Problems> {
+        // The user never sees this text, so its line numbers would mislead.
+        let mut root = read::read_generated(plan.path(), yaml)?;
+        root.set_position(1, 1);
+        let file = ScenarioFile::from_tree(plan.path(), root, files, registry, ReadOptions::default(), None, None)?;
+        Ok(ScenarioFile { plan: Some(Arc::new(plan.clone())), ..file })
+    }
+
+    /// Returns the scenario of a recorded workflow as it was recorded. `files` must be able to read `runs` by its name.
+    #[doc(hidden)]
+    pub fn of_workflow(file: &str, runs: &Arc<RecordedRuns>, files: &Files) -> Result<ScenarioFile, Problems> {
+        let mut root = Node::new(NodeKind::Map(Vec::new()));
+        let set = root.set("workload.workflow", Node::from(runs.name.as_str()));
+        debug_assert!(set.is_ok(), "the document is an empty map");
+        ScenarioFile::from_tree(file, root, files, Registry::default(), ReadOptions::default(), Some(runs), None)
+    }
+
+    /// Returns the workflow, if the workload is one.
+    #[doc(hidden)]
+    pub fn workflow(&self) -> Option<&ResolvedWorkflow> {
+        self.parts.workflow()
+    }
+
+    fn runs(&self) -> Option<&Arc<RecordedRuns>> {
+        self.workflow()?.recording()
+    }
+
+    /// Returns the scenario of a pilot, in which `profile` names one of its models.
+    #[doc(hidden)]
+    pub fn of_pilot(pilot: Pilot, files: &Files, registry: Registry) -> Result<ScenarioFile, Problems> {
+        let (path, root) = (pilot.path.clone(), pilot.document()?);
+        ScenarioFile::from_tree(&path, root, files, registry, ReadOptions::default(), None, Some(Arc::new(pilot)))
+    }
+
+    /// Returns the pilot that this scenario was made from.
+    #[doc(hidden)]
+    pub fn pilot(&self) -> Option<&Pilot> {
+        self.pilot.as_deref()
+    }
+
+    /// Returns what the sweep asks of its pilot, or else the key that needs a simulation.
+    #[doc(hidden)]
+    pub fn question_to(&self, pilot: &Pilot) -> Result<Result<PilotQuestion, String>, Problems> {
+        pilot.question(&self.root, &self.axes)
+    }
+
+    /// Returns true if the work is taken from a recording, step by step.
+    #[doc(hidden)]
+    pub fn has_recorded_steps(&self) -> bool {
+        self.workflow().is_some_and(|workflow| workflow.recording().is_some())
+    }
+
+    /// Returns the plan that this scenario was made from, or that it names as `workload.file`.
+    pub fn plan(&self) -> Option<&Plan> {
+        self.plan.as_deref()
+    }
+
+    /// Returns a copy with other values: paths and values as in `--set`, such as `team.agents` and `8`.
+    ///
+    /// # Errors
+    ///
+    /// All errors of the paths, of the values, and of the resulting scenario.
+    pub fn with(&self, settings: &[(String, String)]) -> Result<ScenarioFile, Problems> {
+        let (mut root, mut problems) = (self.root.clone(), Problems::default());
+        for (path, text) in settings {
+            let full = short_paths::completed(&root, path, &self.file, 0);
+            let (place, value) = match full.and_then(|full| ScenarioFile::setting(&full, text)) {
+                Ok(setting) => setting,
+                Err(wrong) => {
+                    problems.append(wrong);
+                    continue;
+                }
+            };
+            if let Err((at, why)) = put(&mut root, &place, value) {
+                let expected = "the path of a value, such as team.agents";
+                problems.push(Problem::new("path", "--set", 0, path, format!("\"{at}\" {why}"), expected));
+            }
+        }
+        problems.or(())?;
+        self.with_root(root)
+    }
+
+    /// Completes a path such as `error_rate`. An unknown or ambiguous one stays as it is.
+    #[doc(hidden)]
+    pub fn full_path(&self, path: &str) -> String {
+        short_paths::completed(&self.root, path, &self.file, 0).unwrap_or_else(|_| path.to_owned())
+    }
+
+    /// Returns the architecture that a word of the paper, such as `centralized`, stands for. Any other name stays.
+    #[doc(hidden)]
+    pub fn architecture_meant<'a>(&self, name: &'a str) -> &'a str {
+        architecture::meant(name, &self.registry)
+    }
+
+    /// Parses a setting of the command line: its full path and its value.
+    ///
+    /// # Errors
+    ///
+    /// Reports a value that is no YAML.
+    pub fn setting(path: &str, text: &str) -> Result<(String, Node), Problems> {
+        Ok((canonical(path), read_argument(path, text)?))
+    }
+
+    /// Returns a copy whose sweep has these values on the axis `path`: a range such as `1..8`, or a list such as
+    /// `preassigned,self_claim`.
+    ///
+    /// # Errors
+    ///
+    /// As for [`ScenarioFile::with`].
+    pub fn with_axis(&self, path: &str, values: &str) -> Result<ScenarioFile, Problems> {
+        let path = &short_paths::completed(&self.root, path, &self.file, 0)?;
+        self.with_values(path, values).or_else(|wrong| {
+            // Brackets enclose the values, unless the key itself takes a list.
+            let inner = values.trim().strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+            if let Some(inner) = inner.filter(|_| !matches!(expected_at(&canonical(path)), Some(Expects::ListOf(_)))) {
+                return self.with_values(path, inner);
+            }
+            let Some(range) = hints::range(values) else { return Err(wrong) };
+            let message = format!("{values} is not a range; write '{range}'");
+            Err(Problems::one(Problem::new("sweep", "--set", 0, path, message, "")))
+        })
+    }
+
+    fn with_values(&self, path: &str, values: &str) -> Result<ScenarioFile, Problems> {
+        let axis = if axis_values::is_range(values) {
+            Node::from(values)
+        } else {
+            axis_values::with_whole_ranges(
+                read_argument(path, &commas::as_list(values))?,
+                expected_at(&canonical(path)),
+            )
+        };
+        let mut root = self.root.clone();
+        let NodeKind::Map(entries) = &mut root.kind else { return Ok(self.clone()) };
+        if !entries.iter().any(|(key, _)| key.name == "sweep") {
+            entries
+                .push((NodeKey { name: "sweep".to_owned(), line: 0, column: 0 }, Node::new(NodeKind::Map(Vec::new()))));
+        }
+        for (_, sweep) in entries.iter_mut().filter(|(key, _)| key.name == "sweep") {
+            let NodeKind::Map(axes) = &mut sweep.kind else { continue };
+            let axis = axis.clone();
+            match axes.iter_mut().find(|(key, _)| canonical(&key.name) == canonical(path)) {
+                Some((_, known)) => *known = axis,
+                None => axes.push((NodeKey { name: path.to_owned(), line: 0, column: 0 }, axis)),
+            }
+        }
+        self.with_root(root)
+    }
+
+    /// Returns the reader of the files that the scenario names.
+    #[doc(hidden)]
+    pub fn files(&self) -> &Files {
+        &self.files
+    }
+
+    /// Returns a copy that asks `more` for the files that its own reader lacks.
+    #[doc(hidden)]
+    pub fn with_more_files(&self, more: Files) -> ScenarioFile {
+        let own = self.files.clone();
+        ScenarioFile { files: Arc::new(move |name: &str| own(name).or_else(|_| more(name))), ..self.clone() }
+    }
+
+    /// Returns the document with the tasks of the plan that it names, if any.
+    pub(super) fn listed_root(&self) -> Option<Node> {
+        let Some(named) = NamedPlan::find(&self.root, &self.files, self.plan_options).ok()? else {
+            return Some(self.root.clone());
+        };
+        let organised = organisation::organised(&self.file, &self.root).ok()?;
+        let listed = with_tasks_of(Some(&named), self.source(&organised), &self.registry).ok()?;
+        let mut root = self.root.clone();
+        for (key, node) in listed.entries().iter().filter(|(key, _)| ["workload", "order"].contains(&key.name.as_str()))
+        {
+            root.set(&key.name, node.clone()).ok()?;
+        }
+        Some(root)
+    }
+
+    pub(super) fn with_root(&self, root: Node) -> Result<ScenarioFile, Problems> {
+        let mut file = ScenarioFile::from_tree(
+            &self.file,
+            root,
+            &self.files,
+            self.registry.clone(),
+            self.plan_options,
+            self.runs(),
+            self.pilot.clone(),
+        )?;
+        if file.root.get("workload.tasks").is_some() {
+            file.plan.clone_from(&self.plan);
+        }
+        Ok(file)
+    }
+
+    fn from_tree(
+        file: &str,
+        root: Node,
+        files: &Files,
+        registry: Registry,
+        plan_options: ReadOptions,
+        runs: Option<&Arc<RecordedRuns>>,
+        pilot: Option<Arc<Pilot>>,
+    ) -> Result<ScenarioFile, Problems> {
+        let mut root = typed_numbers::converted(root, &SCENARIO);
+        short_paths::complete_axes(file, &mut root)?;
+        architecture::translate(&mut root, false, &registry);
+        let runs = workflow::known_runs(&root, files, runs);
+        workflow::add_defaults(&mut root, runs.as_deref());
+        let named = NamedPlan::find(&root, files, plan_options)?;
+        if let Some(named) = &named {
+            named.add_default_team(&mut root);
+        }
+        let completed = completed_by(pilot.as_deref(), &root)?;
+        let organised = organisation::organised(file, &completed)?;
+        check::check_with(file, &organised, &SCENARIO, &registry).or(())?;
+        let listed = with_tasks_of(named.as_ref(), ScenarioDocument { file, root: &organised, files }, &registry)?;
+        let source = ScenarioDocument { file, root: &listed, files };
+        match (resolve::parts(source, &root, None, (&registry, runs.as_ref())), axes::axes(file, &root, &registry)) {
+            (Ok(parts), Ok(axes)) => {
+                // The file itself is a point. Building it finds errors of combinations of values.
+                parts.scenario(source, None, None)?;
+                let plan = named.map(|named| Arc::new(named.plan));
+                Ok(ScenarioFile {
+                    file: file.to_owned(),
+                    root,
+                    files: files.clone(),
+                    registry,
+                    parts,
+                    axes,
+                    plan,
+                    plan_options,
+                    pilot,
+                    resolved: Memo::default(),
+                    workloads: Memo::default(),
+                })
+            }
+            (parts, axes) => {
+                let mut problems = parts.err().unwrap_or_default();
+                problems.append(axes.err().unwrap_or_default());
+                Err(problems.sorted())
+            }
+        }
+    }
+
+    /// Returns a warning if the prices of a point are assumed, or matched only by a prefix.
+    pub fn price_note(&self, scenario: &Scenario) -> Option<String> {
+        prices::note(self.source(&self.root), scenario.prices)
+    }
+
+    /// Returns notes on keys that do not act on these points, or not as a reader might expect.
+    #[doc(hidden)]
+    pub fn key_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
+        let of_times = task_times::notes(self.source(&self.root), points);
+        let of_pilot = self.pilot().map(|pilot| pilot.simulation_notes(&self.root, points)).unwrap_or_default();
+        let of_roles = self.workflow().map(|workflow| workflow.notes(&self.root, self.axes())).unwrap_or_default();
+        [of_times, of_pilot, of_roles, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat()
+    }
+
+    /// Returns the name.
+    pub fn name(&self) -> &str {
+        &self.parts.name
+    }
+
+    /// Returns the description; may be empty.
+    pub fn about(&self) -> &str {
+        self.text("about")
+    }
+
+    /// Returns the question that the scenario answers; may be empty.
+    pub fn question(&self) -> &str {
+        self.text("question")
+    }
+
+    fn text(&self, key: &str) -> &str {
+        self.root.key(key).and_then(Node::text).unwrap_or_default()
+    }
+
+    /// Returns the document.
+    pub fn root(&self) -> &Node {
+        &self.root
+    }
+
+    /// Returns the expanded axes of the sweep; at most [`MAX_POINTS`](crate::scenario::MAX_POINTS) points in all.
+    pub fn axes(&self) -> &[Axis] {
+        &self.axes
+    }
+
+    /// Returns the number of runs of each point.
+    pub fn replications(&self) -> u64 {
+        let default =
+            || self.parts.workflow().map_or(100, |workflow| workflow.replications(&self.root, self.parts.tasks()));
+        self.root.key("replications").and_then(Node::whole).map_or_else(default, |value| value as u64)
+    }
+
+    /// Returns true if the scenario asks for adaptive runs in a sweep.
+    pub fn is_adaptive(&self) -> bool {
+        self.root.key("adaptive").is_some_and(|value| value.kind == NodeKind::Bool(true))
+    }
+
+    /// Returns the runs that every point of an adaptive sweep starts with: the stated replications, or else ten.
+    pub fn first_replications(&self) -> u64 {
+        if self.root.key("replications").is_some() { self.replications() } else { 10 }
+    }
+
+    /// Returns the seed of all random streams.
+    pub fn seed(&self) -> u64 {
+        self.parts.seed
+    }
+
+    /// Returns true if the workload grows with the team.
+    pub fn is_scaled(&self) -> bool {
+        self.text("scaling") == "scaled"
+    }
+
+    /// Returns true if all replications have one workload, whose random sizes and edges are drawn once.
+    pub fn is_drawn_once(&self) -> bool {
+        self.root.get("workload.draw").and_then(Node::text) == Some("once")
+    }
+
+    /// Returns the reference of the speedup.
+    pub fn baseline(&self) -> Baseline {
+        let Some(node) = self.root.key("baseline") else { return Baseline::Solo };
+        let setting = |key: &'static str, path| node.key(key).map(|value| (path, value.clone()));
+        match node.text() {
+            Some("solo") => Baseline::Solo,
+            Some(_) => Baseline::Own,
+            None => {
+                let settings = [setting("agents", TEAM_SIZE), setting("architecture", ARCHITECTURE)];
+                Baseline::Point(settings.into_iter().flatten().collect())
+            }
+        }
+    }
+
+    /// Returns the conditions on the curve: kind (`peak_agents`, `speedup`, `within_amdahl`, ..) and parameters.
+    pub fn asserts(&self) -> impl Iterator<Item = (&str, &Node)> {
+        let list = self.root.key("assert").map_or(&[][..], Node::items);
+        list.iter().flat_map(Node::entries).map(|(key, node)| (key.name.as_str(), node))
+    }
+
+    /// Returns the given tolerances of the comparison with a baseline: relative difference by metric.
+    pub fn tolerances(&self) -> impl Iterator<Item = (&str, f64)> {
+        let given = self.root.get("check.tolerance").map_or(&[][..], Node::entries);
+        given.iter().filter_map(|(key, node)| Some((key.name.as_str(), node.number()?)))
+    }
+
+    /// Returns the most runs of a point in a check, if given.
+    pub fn max_replications(&self) -> Option<u64> {
+        self.root.get("check.max_replications").and_then(Node::whole).map(|value| value as u64)
+    }
+
+    /// Returns the canonical text of the architecture at a point, with the values of all parameters:
+    /// `self_claim(claims=at_decision, pick=first)`.
+    pub fn protocol_at(&self, point: &[(&str, &Node)]) -> String {
+        let mut root = base_of_point(&self.root, false);
+        for (path, value) in point {
+            // `at` reports invalid paths.
+            let _ = put(&mut root, &canonical(path), (*value).clone());
+        }
+        architecture::canonical(root.key(ARCHITECTURE).unwrap_or(&Node::from("self_claim")))
+    }
+
+    /// Returns the scenario of the file, without its sweep.
+    ///
+    /// # Errors
+    ///
+    /// None for a validated file; the type is that of [`ScenarioFile::at`].
+    pub fn scenario(&self) -> Result<Scenario, Problems> {
+        self.parts.scenario(self.source(&self.root), None, None)
+    }
+
+    /// Returns the scenario at a point: with these values at these paths. Points share graphs and profiles if possible. If two
+    /// differ only in team size and architecture, nothing is parsed again.
+    ///
+    /// # Errors
+    ///
+    /// All errors of this point.
+    pub fn at(&self, point: &[(&str, &Node)]) -> Result<Scenario, Problems> {
+        let (mut agents, mut architecture, mut others) = (None, None, Vec::new());
+        // An organisation has settings of its own, which another architecture does not have.
+        let has_own_settings = self.root.key(ARCHITECTURE).and_then(organisation::of).is_some();
+        let is_protocol = |value: &Node| {
+            !has_own_settings
+                && organisation::of(value).is_none()
+                && architecture::known(value, &self.registry).is_some()
+        };
+        for &(path, value) in point {
+            let path = canonical(path);
+            match path.as_str() {
+                TEAM_SIZE if team::size_of(value).is_some() => agents = team::size_of(value),
+                // Its parameters are set on top of it.
+                ARCHITECTURE if architecture::is_refined(value, point) => others.insert(0, (path, value)),
+                ARCHITECTURE if is_protocol(value) => architecture = architecture::known(value, &self.registry),
+                _ => others.push((path, value)),
+            }
+        }
+        if others.is_empty() {
+            return self.parts.scenario(self.source(&self.root), agents, architecture);
+        }
+        // Members must fit the size in the file or that of the point. A smaller team takes the first members.
+        let touches_team = others.iter().any(|(path, _)| path.starts_with("team"));
+        let declared = self.root.get(TEAM_SIZE).and_then(team::size_of).filter(|_| touches_team);
+        let size = agents.zip(declared).map(|(agents, declared)| Node::from(agents.max(declared)));
+        others.splice(..0, size.iter().map(|size| (TEAM_SIZE.to_owned(), size)));
+        // What is switched off stays off, whatever else the point sets in it.
+        others.order_by_key(|(path, value)| (is_none(value), reshaped_key(path).is_some()));
+        let key = settings_key(others.iter());
+        let resolved = if let Some(known) = self.resolved.get(&key) {
+            known
+        } else {
+            let resolved = self.resolve(&others)?;
+            let tasks = if resolved.root.is_some() { resolved.parts.tasks() } else { 0 };
+            // Changes to the steps of a workflow are mostly tried once each, so few of them are kept.
+            let is_trial = others.iter().any(|(path, _)| path.starts_with("roles.") || path.starts_with("tools."));
+            self.resolved.keep(key, Arc::clone(&resolved), if is_trial { 20 * tasks } else { tasks });
+            resolved
+        };
+        resolved.parts.scenario(self.source(resolved.root.as_ref().unwrap_or(&self.root)), agents, architecture)
+    }
+
+    fn resolve(&self, settings: &[(String, &Node)]) -> Result<Arc<ResolvedSettings>, Problems> {
+        let of_workload = |(path, _): &&(String, &Node)| {
+            OF_WORKLOAD.iter().any(|part| path.starts_with(part))
+                || path.starts_with("prices") && self.workflow().is_some()
+        };
+        let workload_key = settings_key(settings.iter().filter(of_workload));
+        let same_graph = workload_key.is_empty();
+        let mut given = base_of_point(&self.root, !same_graph);
+        for (path, value) in settings {
+            if let Err((at, why)) = put(&mut given, path, (*value).clone()) {
+                let message = format!("\"{at}\" {why}");
+                return Err(Problems::one(Problem::new("path", &self.file, value.line, path, message, "")));
+            }
+        }
+        let completed = completed_by(self.pilot(), &given)?;
+        let root = organisation::organised(&self.file, &completed)?;
+        check::check_with(&self.file, &root, &SCENARIO, &self.registry).or(())?;
+        let named = NamedPlan::find(&root, &self.files, self.plan_options)?;
+        let root = with_tasks_of(named.as_ref(), self.source(&root), &self.registry)?;
+        // The tasks of a plan depend on the kind of agents.
+        let is_shareable = !same_graph && named.is_none();
+        let earlier = self.workloads.get(&workload_key).filter(|_| is_shareable);
+        let keep = Keep {
+            graph: if same_graph { Some(&self.parts) } else { earlier.as_ref().map(|earlier| &earlier.parts) },
+            team: (!settings.iter().any(|(path, _)| path.starts_with("team"))).then_some(&self.parts),
+        };
+        let parts = resolve::parts(self.source(&root), &given, Some(keep), (&self.registry, self.runs()))?;
+        let resolved = Arc::new(ResolvedSettings { parts, root: (!same_graph).then(|| root.into_owned()) });
+        if is_shareable && earlier.is_none() {
+            self.workloads.keep(workload_key, Arc::clone(&resolved), resolved.parts.tasks());
+        }
+        Ok(resolved)
+    }
+
+    fn source<'a>(&'a self, root: &'a Node) -> ScenarioDocument<'a> {
+        ScenarioDocument { file: &self.file, root, files: &self.files }
+    }
+}
+
+/// Parses the value that the command line gives for `path`. It has no position in a file.
+fn read_argument(path: &str, text: &str) -> Result<Node, Problems> {
+    let mut value = read::read("--set", text.as_bytes()).map_err(|mut wrong| {
+        wrong.relocate(path);
+        wrong
+    })?;
+    value.clear_position();
+    Ok(value)
+}
+
+/// Returns the document with the profiles and fitted values of its pilot, if it has one.
+fn completed_by<'a>(pilot: Option<&Pilot>, root: &'a Node) -> Result<Cow<'a, Node>, Problems> {
+    pilot.map_or(Ok(Cow::Borrowed(root)), |pilot| pilot.completed(root).map(Cow::Owned))
+}
+
+/// Returns the document with the tasks of the plan that it names, if any, or with a time for the tasks that lack one.
+fn with_tasks_of<'a>(
+    plan: Option<&NamedPlan>,
+    source: ScenarioDocument<'a>,
+    registry: &Registry,
+) -> Result<Cow<'a, Node>, Problems> {
+    let Some(plan) = plan else { return Ok(stated_times::with_default_time(source)) };
+    let team_only = ScenarioDocument { root: &base_of_point(source.root, false), ..source };
+    let probe = resolve::parts(team_only, team_only.root, None, (registry, None))
+        .and_then(|parts| parts.scenario(team_only, None, None));
+    let listed = plan.listed_in(source.root, probe.is_ok_and(|scenario| Spec::of(&scenario).has_tool_loops()));
+    check::check_with(source.file, &listed, &SCENARIO, registry).or(Cow::Owned(listed))
+}
+
+/// Sets the argument that invalid values came from: those at `path`, or all. [`ScenarioFile::with`] and
+/// [`ScenarioFile::with_axis`] report `--set` by default.
+pub fn given_by(argument: &str, path: Option<&str>, mut wrong: Problems) -> Problems {
+    let own = path.map(canonical);
+    wrong.set_argument(argument, |at| {
+        let rest = own.as_ref().map_or(Some(""), |own| at.strip_prefix(own.as_str()));
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    });
+    wrong
+}
+
+/// Returns the description of a built-in file: its `about`, or an empty text.
+pub fn about(built_in: &BuiltIn) -> String {
+    let tree = read::read(built_in.path, built_in.text.as_bytes());
+    tree.ok().and_then(|root| Some(root.key("about")?.text()?.trim().to_owned())).unwrap_or_default()
+}

@@ -1,0 +1,327 @@
+//! Writes the scenario of a plan as self-contained YAML, and records what it had to assume.
+
+use std::fmt::Write as _;
+
+use crate::engine::SortedSet;
+use crate::plan::{FinishedTasks, Plan, PlanFormat, PlanTask};
+use crate::problem::{plural, quantity};
+use crate::scenario::from_plan::rewrite::{printable, quoted};
+use crate::scenario::from_plan::settings::{PlanSettings, SharedFiles};
+use crate::scenario::from_plan::task_size::{TaskSize, median_share};
+use crate::scenario::library::{self, PROFILES};
+use crate::scenario::price_file::PriceFile;
+use crate::scenario::syntax::read::read;
+use crate::scenario::work::task_times::pace_of;
+use crate::team::tool_loop::{Teamwork, ToolLoop};
+use crate::workload::contention::contested;
+use crate::workload::{Measure, TaskGraph, TaskSpec};
+
+/// The architectures that a forecast may advise besides one agent.
+pub(crate) const SETUPS: [&str; 3] = ["worktrees", "subagents", "teammates"];
+const PROFILE: &str = "coding-agent";
+const MAX_AGENTS: u32 = 16;
+/// Tasks times replications per team. The luck of single tasks averages out in a long plan, so it needs fewer runs.
+const TASK_RUNS: u64 = 6_400;
+/// Longer plans get no titles as comments, to stay within the size limit of a scenario file.
+const MAX_TITLES: usize = 2_000;
+/// The assumed sigma of how many logged sessions make a task: in 8 of 10 projects, from half to twice the guess.
+const SESSION_SIGMA: f64 = 0.55;
+
+pub(crate) struct PlanScenario {
+    pub(crate) yaml: String,
+    pub(crate) assumptions: Vec<String>,
+}
+
+/// Returns the team sizes worth trying when `width` tasks can run at once. A lead makes it one more.
+pub(crate) fn team_sizes(width: u64, max_agents: Option<u32>) -> Vec<u32> {
+    let largest = (width as u32 + 1).max(5).min(max_agents.unwrap_or(MAX_AGENTS)).max(1);
+    let is_step = |n: u32| n <= 6 || n.is_power_of_two() || n.is_multiple_of(3) && (n / 3).is_power_of_two();
+    (1..=largest).filter(|&n| is_step(n) || n == largest || u64::from(n) == width).collect()
+}
+
+impl PlanScenario {
+    pub(crate) fn new(plan: &Plan, settings: &PlanSettings) -> PlanScenario {
+        let mut scenario = PlanScenario { yaml: String::new(), assumptions: vec![plan.summary()] };
+        scenario.assumptions.extend(plan.selection().map(|selection| format!("read as tasks: {selection}")));
+        let graph = graph(plan);
+        let width = graph.as_ref().map_or(1, |graph| Measure::by_size(graph).width.value());
+        let sizes = team_sizes(width, settings.max_agents);
+        let replications = settings.replications.unwrap_or((TASK_RUNS / plan.tasks().len() as u64).clamp(64, 200));
+        scenario.line(&format!("name: {}\nabout: {}", quoted(plan.name()), quoted(&plan.summary())));
+        let pace = settings.profile.as_deref().and_then(pace_of).unwrap_or_else(|| PROFILE.to_owned());
+        scenario.line(&format!("workload:\n  pace: {pace}"));
+        // Estimates in Beads are often a person's, and the file is not one that the user edits.
+        let uses_sizes = plan.format() != PlanFormat::Beads || settings.task_seconds.is_none();
+        let counts_sessions = scenario.default_size(plan, settings, uses_sizes);
+        let coupled = graph.filter(|_| settings.shared_files == Some(SharedFiles::SameLines));
+        scenario.tasks(plan, uses_sizes, &coupled.as_ref().map(shared_files).unwrap_or_default());
+        scenario.line("order: critical_path_first\narchitecture: worktrees");
+        scenario.team(settings, width.min(3), counts_sessions);
+        scenario.prices(settings);
+        scenario.teamwork(plan, settings, width);
+        scenario.rate_limit(settings);
+        scenario.line(&format!("sweep:\n  architecture: [{}]\n  agents: {sizes:?}", SETUPS.join(", ")));
+        scenario.line(&format!("replications: {replications}\nseed: {}", settings.seed.unwrap_or(1)));
+        scenario
+    }
+
+    /// Returns true if tasks that may run at the same time write the same file.
+    pub(crate) fn shares_files(plan: &Plan) -> bool {
+        graph(plan).is_some_and(|graph| !contested(&graph).is_empty())
+    }
+
+    fn line(&mut self, text: &str) {
+        let _ = writeln!(self.yaml, "{text}");
+    }
+
+    /// Sizes the tasks that state no size. Returns true if it has to guess how many logged sessions make a task.
+    fn default_size(&mut self, plan: &Plan, settings: &PlanSettings, uses_sizes: bool) -> bool {
+        let sized = plan.tasks().iter().filter(|task| uses_sizes && task.seconds.or(task.calls).is_some()).count();
+        let others = plan.tasks().len() - sized;
+        if sized > 0 {
+            let unused = if others == 0 && settings.task_seconds.is_some() {
+                "; --task-time has no effect"
+            } else if others == 0 && settings.finished.is_some() {
+                "; the times of finished tasks have no effect"
+            } else if plan.format() == PlanFormat::Beads {
+                " (--task-time replaces them)"
+            } else {
+                ""
+            };
+            let tasks = plural(sized, "task");
+            self.assumptions
+                .push(format!("stated sizes ({tasks}) are taken as an agent's time, not a person's{unused}"));
+        }
+        if others == 0 {
+            return false;
+        }
+        let each = if sized > 0 { "for each other task" } else { "per task" };
+        let share = others as f64 / plan.tasks().len() as f64;
+        if let Some(seconds) = settings.task_seconds {
+            self.line(&format!("  time: {}", duration(seconds)));
+            self.uncertainty(TaskSize::guessed(plan, seconds).for_share(share));
+            self.assumptions.push(format!("{} {each} on average, as given, with the usual spread", minutes(seconds)));
+            return false;
+        }
+        let recorded = settings.finished.as_ref().or(plan.pace.as_ref());
+        let finished = recorded.filter(|finished| finished.count() > 0);
+        let left_out = recorded.map(left_out).unwrap_or_default();
+        if settings.profile.is_some() && finished.is_none() {
+            // An issue is taken to be one session; the other formats keep their size relative to it.
+            let scale = (100.0 * plan.task_seconds() / PlanFormat::Beads.task_seconds()).round() / 100.0;
+            self.line(&format!("  scale: {scale}"));
+            let sessions = plural(scale, "logged session");
+            self.assumptions
+                .push(format!("{sessions} {each}, a guess that widens the range (--history to replace it){left_out}"));
+            return true;
+        }
+        let size = TaskSize::new(plan, finished).for_share(share);
+        let mean = size.seconds / median_share(size.job_sigma, size.task_sigma, plan.tasks().len());
+        let time = format!("{} {each}", minutes(size.seconds));
+        self.line(&format!("  time: {}  # the mean; {time} in the median job", duration(mean.round().max(1.0))));
+        self.uncertainty(size);
+        if let Some(finished) = finished {
+            self.pace(plan, finished, &time, &left_out);
+        } else {
+            let source = if plan.format().has_measured_size() { "as in public projects" } else { "a guess" };
+            self.assumptions.push(format!("{time}, {source} (--history or --task-time for your own){left_out}"));
+        }
+        false
+    }
+
+    fn uncertainty(&mut self, size: TaskSize) {
+        self.line(&format!("  uncertainty: {{ job: {:.3}, task: {:.3} }}", size.job_sigma, size.task_sigma));
+    }
+
+    /// Compares the finished tasks with the default.
+    fn pace(&mut self, plan: &Plan, finished: &FinishedTasks, time: &str, left_out: &str) {
+        let (mean, default) = (finished.mean_seconds(), plan.task_seconds());
+        let ratio = mean / default;
+        let digits = if ratio < 1.0 { 2 } else { 1 };
+        self.assumptions.push(format!(
+            "{time}, a blend of the default and {} ({}): {} on average, {ratio:.digits$} times the default of {}{left_out}",
+            plural(finished.count(), "finished task"),
+            finished.source(),
+            minutes(mean),
+            minutes(default)
+        ));
+        let open = plan.tasks().iter().filter(|task| finished.lists(&task.id)).count();
+        if open > 0 {
+            let tasks = plural(open, "task");
+            self.assumptions.push(format!("{tasks} of --history still to do, because the plan does not say finished"));
+        }
+    }
+
+    /// Overlap is the share of their files that two tasks have in common. A task that writes one of the `coupled` files
+    /// therefore lists only those.
+    fn tasks(&mut self, plan: &Plan, uses_sizes: bool, coupled: &SortedSet<&str>) {
+        self.line("  tasks:");
+        for task in plan.tasks() {
+            let mut keys = vec![format!("id: {}", quoted(&task.id))];
+            if uses_sizes {
+                keys.extend(task.seconds.map(|seconds| format!("time: {}", duration(seconds))));
+                keys.extend(task.calls.map(|calls| format!("calls: {calls}")));
+            }
+            let after: Vec<String> = task.depends_on.iter().map(|&index| quoted(&plan.tasks()[index].id)).collect();
+            let is_coupled = |file: &&String| coupled.contains(file.as_str());
+            let keeps_all = !task.files.iter().any(|file| is_coupled(&file));
+            let files = task.files.iter().filter(|file| keeps_all || is_coupled(file));
+            let files: Vec<String> = files.map(|file| quoted(file)).collect();
+            for (key, names) in [("depends_on", after), ("writes", files)] {
+                keys.extend((!names.is_empty()).then(|| format!("{key}: [{}]", names.join(", "))));
+            }
+            let length = if plan.tasks().len() > MAX_TITLES { 0 } else { 80 };
+            let title: String = printable(&task.title).chars().take(length).collect();
+            let comment = if title.is_empty() { title } else { format!("  # {title}") };
+            self.line(&format!("    - {{ {} }}{comment}", keys.join(", ")));
+        }
+    }
+
+    fn team(&mut self, settings: &PlanSettings, agents: u64, counts_sessions: bool) {
+        self.line(&format!("team:\n  agents: {agents}"));
+        let Some(profile) = &settings.profile else { return self.line(&format!("  profile: {PROFILE}")) };
+        self.line("  profile:");
+        // The profile's own prices would override those of the chosen model.
+        let mut is_price = false;
+        for line in profile.lines() {
+            is_price = line.starts_with("prices:") || is_price && line.starts_with(' ');
+            let spread = line.strip_prefix("  job_spread: ").and_then(|sigma| sigma.parse::<f64>().ok());
+            if let Some(sigma) = spread.filter(|_| counts_sessions) {
+                self.line(&format!("      job_spread: {:.4}", (sigma * sigma + SESSION_SIGMA * SESSION_SIGMA).sqrt()));
+            } else if !is_price {
+                self.line(&format!("    {line}"));
+            }
+        }
+    }
+
+    fn prices(&mut self, settings: &PlanSettings) {
+        let table = settings.prices.as_ref().unwrap_or_else(|| PriceFile::built_in());
+        let only = table.names().next().filter(|_| table.names().count() == 1);
+        let model = settings.model.as_deref().or(only).unwrap_or(PriceFile::DEFAULT_MODEL);
+        let Some(found) = table.find(model) else {
+            return self
+                .assumptions
+                .push(format!("cost unknown: {} (see --model and --prices)", table.unknown_model(model)));
+        };
+        // Only providers that charge for cache writes charge more for keeping them an hour.
+        let base = found.prices.at(0, 0.0);
+        let keeps_an_hour = base.cache_write > base.input && cache_lifetime(settings) >= 3600.0;
+        let prices = settings.recorded_prices.unwrap_or(found.prices.at(0, if keeps_an_hour { 1.0 } else { 0.0 }));
+        let source = if settings.prices.is_some() { "your prices" } else { "API list prices" };
+        let date = table.date().map(|date| format!(" of {date}")).unwrap_or_default();
+        let mix = if settings.recorded_prices.is_some() { "mainly " } else { "" };
+        let name = if PriceFile::is_alias(model) { found.name } else { model };
+        let about = printable(&format!("{mix}{name} at {source}{date}"));
+        self.line(&format!(
+            "prices: {{ input: {}, cache_write: {}, cached_input: {}, output: {} }}  # {about}",
+            prices.input, prices.cache_write, prices.cached_input, prices.output
+        ));
+        let is_borrowed = settings.profile.is_none() && model != PriceFile::DEFAULT_MODEL;
+        self.assumptions
+            .push(about + if is_borrowed { ", with the speed and token use of the built-in agent" } else { "" });
+        self.assumptions.extend(table.prefix_note(model));
+        if base.input > 0.0 && base.cached_input >= base.input {
+            self.assumptions.push(
+                "no cache price, so all input costs the full price; with caching it would cost far less".to_owned(),
+            );
+        }
+        if let Some(tokens) = found.prices.long_context_above().filter(|_| settings.recorded_prices.is_none()) {
+            self.assumptions.push(format!("the model's long-context prices, above {tokens} tokens, are not applied"));
+        }
+    }
+
+    fn teamwork(&mut self, plan: &Plan, settings: &PlanSettings, width: u64) {
+        let mut keys = Vec::new();
+        if width > 1 || settings.history.is_some() {
+            self.conflicts(plan, settings, &mut keys);
+        }
+        if let Some(shared) = settings.shared_files {
+            let is_separate = shared == SharedFiles::Separate;
+            keys.extend(is_separate.then(|| "integrate: 0, coupled_conflict: 0".to_owned()));
+            let edit = if is_separate { "separate parts of it" } else { "the same lines" };
+            self.assumptions.push(format!("tasks that share a file edit {edit}"));
+        }
+        if !keys.is_empty() {
+            self.line(&format!("teamwork: {{ {} }}", keys.join(", ")));
+        }
+    }
+
+    fn conflicts(&mut self, plan: &Plan, settings: &PlanSettings, keys: &mut Vec<String>) {
+        let named = plan.tasks().iter().filter(|task| !task.files.is_empty()).count();
+        if named == plan.tasks().len() {
+            let unused = if settings.history.is_some() { ", not as in --repo" } else { "" };
+            return self.assumptions.push(format!("merge conflicts only in the files that the plan names{unused}"));
+        }
+        let default = Teamwork::default().unknown_conflict;
+        let (conflict, source) = match settings.history.as_ref().map(|history| (history.contact(), history.commits())) {
+            Some((Some(contact), commits)) => {
+                let (conflict, overlap) = (contact.conflict, contact.overlap);
+                keys.push(format!("unknown_conflict: {conflict:.5}, unknown_overlap: {overlap:.5}"));
+                (conflict, format!("from {commits} commits"))
+            }
+            Some((None, commits)) => (default, format!("the default; --repo has only {}", plural(commits, "commit"))),
+            None => (default, "--repo to estimate it".to_owned()),
+        };
+        let percent = (conflict * 1000.0).round().max(1.0) / 10.0;
+        let unless = if named > 0 { ", unless both name their files" } else { "" };
+        self.assumptions.push(format!("two parallel tasks conflict {percent} % of the time{unless} ({source})"));
+    }
+
+    fn rate_limit(&mut self, settings: &PlanSettings) {
+        let Some(limit) = &settings.rate_limit else { return };
+        let mut keys: Vec<String> = limit.limits.iter().map(|(key, value)| format!("{key}: {value}")).collect();
+        keys.extend(limit.counts_cached.then(|| "counts_cached: true".to_owned()));
+        self.line(&format!("rate_limits: [{{ {}, when_limited: wait }}]", keys.join(", ")));
+        let cached = if limit.counts_cached { "counts" } else { "does not count" };
+        self.assumptions.push(format!("all agents share the rate limit, which {cached} cache reads"));
+    }
+}
+
+/// Returns a clause on the records of finished tasks that were not used; empty if all were.
+fn left_out(finished: &FinishedTasks) -> String {
+    let (breaks, source) = (finished.breaks(), finished.source());
+    let hours = |pick: fn(f64, f64) -> f64| breaks.iter().copied().reduce(pick).unwrap_or_default() / 3600.0;
+    let (least, most) = (hours(f64::min), hours(f64::max));
+    let of = if finished.count() == 0 { format!(" ({source})") } else { String::new() };
+    match breaks.len() {
+        0 if finished.count() == 0 => format!("; the {source} has too few ticks of this file to time its tasks"),
+        0 => String::new(),
+        1 => format!("; left out as a break: one time of {most:.1} h{of}"),
+        count if most - least < 0.1 => format!("; left out as breaks: {count} times of {most:.1} h{of}"),
+        count => format!("; left out as breaks: {count} times of {least:.1} to {most:.1} h{of}"),
+    }
+}
+
+fn cache_lifetime(settings: &PlanSettings) -> f64 {
+    let stated = |text: &str| {
+        quantity::duration(read(PROFILE, text.as_bytes()).ok()?.get("tool_loop.cache_lifetime")?.text()?).ok()
+    };
+    let profiles = [settings.profile.as_deref(), library::find(PROFILES, PROFILE).map(|profile| profile.text)];
+    profiles.into_iter().flatten().find_map(stated).unwrap_or(ToolLoop::default().cache_lifetime)
+}
+
+fn graph(plan: &Plan) -> Option<TaskGraph> {
+    let tasks = plan.tasks();
+    let spec = |task: &PlanTask| TaskSpec {
+        writes: task.files.clone(),
+        ..TaskSpec::new(&task.id, 1.0).after(task.depends_on.iter().map(|&index| &tasks[index].id))
+    };
+    TaskGraph::new(&tasks.iter().map(spec).collect::<Vec<_>>()).ok()
+}
+
+fn shared_files(graph: &TaskGraph) -> SortedSet<&str> {
+    contested(graph).iter().map(|file| graph.artifacts()[file.artifact.index()].as_str()).collect()
+}
+
+/// Formats a task time for a sentence: `75 s`, `6.5 min`, `24 min`.
+fn minutes(seconds: f64) -> String {
+    match seconds {
+        ..120.0 => format!("{} s", (seconds * 10.0).round() / 10.0),
+        120.0..600.0 => format!("{} min", (seconds / 6.0).round() / 10.0),
+        _ => format!("{} min", (seconds / 60.0).round()),
+    }
+}
+
+fn duration(seconds: f64) -> String {
+    if seconds % 60.0 == 0.0 { format!("{}m", seconds / 60.0) } else { format!("{seconds}s") }
+}

@@ -1,0 +1,75 @@
+//! A plan as the `workload.file` of a scenario.
+
+use crate::plan::{self, Plan, ReadOptions};
+use crate::problem::Problems;
+use crate::scenario::from_plan::document::PlanScenario;
+use crate::scenario::from_plan::settings::PlanSettings;
+use crate::scenario::library::Files;
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::read::read_generated;
+
+/// The plan that a scenario names, and the scenario that it would be by itself.
+pub(in crate::scenario) struct NamedPlan {
+    pub(in crate::scenario) plan: Plan,
+    alone: Node,
+}
+
+impl NamedPlan {
+    /// Reads `workload.file` if it is a plan. Missing files and the paper's task files are left to the resolver.
+    pub(in crate::scenario) fn find(
+        root: &Node,
+        files: &Files,
+        options: ReadOptions,
+    ) -> Result<Option<NamedPlan>, Problems> {
+        let Some((node, name)) = root.get("workload.file").and_then(|node| Some((node, node.text()?))) else {
+            return Ok(None);
+        };
+        let name = name.trim_end_matches('/');
+        let plan = match files(name) {
+            Ok(bytes) if !plan::is_paper_file(name, &bytes) => Plan::open(name, &**files, options)?,
+            Err(_) if files(&format!("{name}/")).is_ok() => Plan::open(name, &**files, options)?,
+            _ => return Ok(None),
+        };
+        let mut alone = read_generated(name, &PlanScenario::new(&plan, &PlanSettings::default()).yaml)?;
+        alone.set_position(node.line, node.column);
+        Ok(Some(NamedPlan { plan, alone }))
+    }
+
+    /// Gives the plan to coding agents, unless the scenario describes its agents or sizes its tasks in tokens.
+    pub(in crate::scenario) fn add_default_team(&self, root: &mut Node) {
+        let axes = root.key("sweep").map_or(&[][..], Node::entries);
+        let varies_agents =
+            axes.iter().any(|(axis, _)| axis.name.contains("profile") && !axis.name.contains("tool_loop"));
+        if !varies_agents
+            && ["team.profile", "team.members", "workload.size"].iter().all(|path| root.get(path).is_none())
+        {
+            self.fill(root, &["team.profile", "prices", "architecture"]);
+        }
+    }
+
+    /// Returns the scenario with the plan's tasks in place of the file name. Only agents that loop take a default time.
+    pub(in crate::scenario) fn listed_in(&self, root: &Node, agents_loop: bool) -> Node {
+        let mut listed = root.clone();
+        if let Some(workload) = root.key("workload") {
+            let others = workload.entries().iter().filter(|(key, _)| key.name != "file").cloned().collect();
+            let _ = listed.set("workload", Node { kind: NodeKind::Map(others), ..*workload });
+            self.fill(&mut listed, &["workload.tasks"]);
+            if agents_loop && ["time", "calls", "scale"].iter().all(|key| workload.key(key).is_none()) {
+                self.fill(&mut listed, &["workload.time", "workload.uncertainty"]);
+            }
+            if agents_loop && workload.key("discovery").is_none() {
+                self.fill(&mut listed, &["order"]);
+            }
+        }
+        listed
+    }
+
+    fn fill(&self, root: &mut Node, paths: &[&str]) {
+        for path in paths {
+            if let Some(value) = self.alone.get(path).filter(|_| root.get(path).is_none()) {
+                // This fails only for a value of the wrong type, which the check of the keys reports.
+                let _ = root.set(path, value.clone());
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+//! Built-in scenarios and profiles, and the reader of the user's files.
+
+use std::sync::Arc;
+
+pub use brooks_scenarios::{BuiltIn, LESSON_SCENARIOS, PROFILES, PUBLISHED, SCENARIOS};
+use brooks_scenarios::{FORMER, REPLACED};
+
+/// Reader of a file by the path in a scenario; its error is the reason of the failure. Layers below the command line do no
+/// input, so the caller provides it.
+pub type Files = Arc<dyn Fn(&str) -> Result<Vec<u8>, String> + Send + Sync>;
+
+/// Returns the file of this name.
+pub fn find(table: &'static [BuiltIn], name: &str) -> Option<&'static BuiltIn> {
+    table.iter().find(|built_in| built_in.name == name)
+}
+
+/// Returns the scenario of this name, a preset of a published figure included.
+pub fn find_scenario(name: &str) -> Option<&'static BuiltIn> {
+    [SCENARIOS, PUBLISHED, LESSON_SCENARIOS, FORMER].into_iter().find_map(|table| find(table, name))
+}
+
+/// Returns the name under which a scenario is kept as it was in an earlier `model`, if it has been replaced since.
+#[doc(hidden)]
+pub fn former_version(name: &str, model: u64) -> Option<&'static str> {
+    REPLACED.iter().find(|(_, own, last)| *own == name && model <= *last).map(|(former, ..)| *former)
+}
+
+/// Returns true if `former` is an earlier version of the scenario `name`.
+#[doc(hidden)]
+pub fn is_former_version(former: &str, name: &str) -> bool {
+    REPLACED.iter().any(|(own, of, _)| (*own, *of) == (former, name))
+}
+
+/// Returns a reader that refuses all files.
+pub fn no_files() -> Files {
+    Arc::new(|_| Err("no files can be read here".to_owned()))
+}

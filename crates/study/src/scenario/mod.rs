@@ -1,0 +1,47 @@
+//! L7: scenario files and profiles: from YAML to a [`Scenario`](crate::simulation::Scenario), with all errors at once.
+//!
+//! A file is parsed into a tree with line numbers ([`Node`]), validated against the table of [`keys`], and resolved into
+//! parts that runs share. [`ScenarioFile::at`] assembles the parts of one point.
+
+mod assumptions;
+mod axes;
+mod axis_values;
+mod checks;
+pub mod compatibility;
+pub mod extrapolation;
+mod file;
+mod from_plan;
+pub mod keys;
+pub mod learned_profile;
+pub mod library;
+mod memo;
+#[doc(hidden)]
+pub mod pilot;
+mod price_file;
+mod resolve;
+mod resolver;
+mod schema;
+mod sections;
+mod syntax;
+mod work;
+mod workflow;
+
+pub(crate) use assumptions::{Assumption, assumptions};
+pub use axes::{Axis, MAX_POINTS};
+pub use axis_values::MAX_VALUES;
+pub use file::{Baseline, ScenarioFile, about, given_by};
+pub(crate) use from_plan::{CI, PlanScenario, REVIEW, SETUPS, median_share, rewrite, team_sizes};
+pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};
+pub use price_file::{PriceFile, PriceMatch};
+pub use schema::schema;
+#[doc(hidden)]
+pub use sections::servers::servers_text;
+pub use syntax::distribution::{FAMILIES, Family, MAX_OBSERVED};
+pub use syntax::node::{Node, NodeKey, NodeKind};
+pub use syntax::path::TEAM_SIZE;
+pub use syntax::read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
+#[doc(hidden)]
+pub use syntax::write::to_yaml;
+pub(crate) use workflow::role_key;
+#[doc(hidden)]
+pub use workflow::{ModelSharing, NamedStep, PromptJump, RecordedRuns, ResolvedWorkflow, StepTotal, StepTotals};

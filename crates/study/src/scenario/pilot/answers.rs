@@ -1,0 +1,394 @@
+//! The answers of a pilot, by task and by model.
+
+use crate::engine::{Digest, OrderBy, SortedMap};
+use crate::problem::{Problems, one_line, plural};
+use crate::scenario::price_file::PriceFile;
+use crate::table::answers::{self, AnswerUsage, ColumnRoles, GradedAnswer, WARNING};
+use crate::table::{Head, ImportContext, SourceFile};
+use crate::team::Prices;
+use crate::trace::import::naming;
+
+/// More models suggest that the column holds something else.
+const MAX_MODELS: usize = 200;
+/// Fewer tasks with further answers do not show why they got them.
+const MIN_REPEATED: usize = 8;
+/// The fewest solved tasks that show a stop at the first success, if all tasks have equally many answers.
+const MIN_SOLVED: usize = 4;
+/// Later answers are clearly better than the first above this statistic of a sign test: three standard deviations.
+const CLEAR_TREND: usize = 9;
+/// Fewer pairs of right answers say little about how they differ.
+const MIN_PAIRS: u64 = 20;
+/// The part of a file that decides whether it is a pilot.
+const HEAD_BYTES: usize = 64 << 10;
+
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct Pilot {
+    pub(crate) path: String,
+    /// The most accurate model comes first; of equally accurate ones, that with fewer tokens.
+    pub models: Vec<PilotModel>,
+    /// The answers to each task.
+    pub(super) tasks: Vec<Vec<CodedAnswer>>,
+    /// The columns that were used; empty if the input is no table.
+    pub columns: ColumnRoles,
+    /// How the input was read. Doubts start with `warning: `.
+    pub notes: Vec<String>,
+}
+
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct PilotModel {
+    pub name: String,
+    pub(crate) answers: usize,
+    /// The mean over its tasks.
+    pub(crate) error_rate: f64,
+    /// The means of an answer. The cost is the recorded one, or else at list prices if the model has them.
+    pub(crate) usage: AnswerUsage,
+    pub has_list_price: bool,
+    /// If a task got more answers only after mistakes: the number that every task got. Later ones would bias a mean.
+    first_answers: Option<usize>,
+    /// Set if it retried each task until it was right.
+    pub retry_usage: Option<RetryUsage>,
+}
+
+/// What a retry uses, as recorded and then along a straight line. Prompts grow if they include the earlier attempts.
+#[derive(Debug)]
+#[doc(hidden)]
+pub struct RetryUsage {
+    /// The means of the first retry, the second, and so on.
+    recorded: Vec<AnswerUsage>,
+    /// The mean number of a retry, from 1, and the means of its usage.
+    centre: f64,
+    mean: AnswerUsage,
+    /// What each further retry adds.
+    pub growth: AnswerUsage,
+}
+
+impl RetryUsage {
+    fn new(numbers: &[f64], usages: &[AnswerUsage]) -> RetryUsage {
+        let slope = |values: Vec<Option<f64>>| {
+            let known: Vec<(f64, f64)> = numbers.iter().zip(values).filter_map(|(x, y)| Some((*x, y?))).collect();
+            let centre = mean(known.iter().map(|it| Some(it.0)).collect())?;
+            let spread: f64 = known.iter().map(|(x, _)| (x - centre) * (x - centre)).sum();
+            let rise: f64 = known.iter().map(|(x, y)| (x - centre) * (y - known[0].1)).sum();
+            Some(if spread > 0.0 { (rise / spread).max(0.0) } else { 0.0 })
+        };
+        let centre = numbers.iter().sum::<f64>() / numbers.len() as f64;
+        let mut by_number: SortedMap<u32, Vec<AnswerUsage>> = SortedMap::new();
+        for (&number, &usage) in numbers.iter().zip(usages) {
+            by_number.entry(number as u32).or_default().push(usage);
+        }
+        let recorded = by_number.values().map(|own| AnswerUsage::combined(own, mean)).collect();
+        RetryUsage {
+            recorded,
+            centre,
+            mean: AnswerUsage::combined(usages, mean),
+            growth: AnswerUsage::combined(usages, slope),
+        }
+    }
+
+    /// Returns the usage of a task whose `first` attempt is followed by retries with these probabilities.
+    pub(crate) fn total(&self, first: AnswerUsage, retries: &[f64]) -> AnswerUsage {
+        retries.iter().enumerate().fold(first, |total, (at, made)| {
+            let recorded = self.recorded.get(at).copied().unwrap_or_default();
+            AnswerUsage::combined(&[total, recorded, self.mean, self.growth, first], |all| {
+                let &[total, recorded, mean, growth, first] = &all[..] else { return None };
+                let on_line = mean.or(first)? + ((at + 1) as f64 - self.centre) * growth.unwrap_or(0.0);
+                Some(total? + made * recorded.unwrap_or(on_line).max(0.0))
+            })
+        })
+    }
+}
+
+fn mean(values: Vec<Option<f64>>) -> Option<f64> {
+    let known: Vec<f64> = values.into_iter().flatten().collect();
+    (!known.is_empty()).then(|| known.iter().sum::<f64>() / known.len() as f64)
+}
+
+#[derive(Debug)]
+pub(super) struct CodedAnswer {
+    pub(super) model: usize,
+    pub(super) is_right: bool,
+    /// False for an answer that was asked for because of earlier mistakes.
+    pub(super) is_planned: bool,
+    /// Equal texts have equal numbers.
+    pub(super) text: Option<usize>,
+}
+
+impl Pilot {
+    /// Returns true if a file is a table of graded answers.
+    pub(crate) fn is_table(path: &str, bytes: &[u8]) -> bool {
+        let is_archive = bytes.starts_with(b"PK");
+        let start = if is_archive { bytes } else { &bytes[..bytes.len().min(HEAD_BYTES)] };
+        answers::is_answer_table(&Head { path, start, end: &bytes[bytes.len().saturating_sub(HEAD_BYTES)..] })
+    }
+
+    /// Reads a table of graded answers.
+    pub(crate) fn from_table(file: &SourceFile) -> Result<Pilot, Problems> {
+        let mut reading = ImportContext::default();
+        let (answers, columns) = answers::read(file, &mut reading);
+        Ok(Pilot { columns, ..Pilot::new(&file.path, &answers, reading)? })
+    }
+
+    /// Collects the answers that a reader has found, unless it has reported problems.
+    #[doc(hidden)]
+    pub fn new(path: &str, answers: &[GradedAnswer], mut reading: ImportContext) -> Result<Pilot, Problems> {
+        let stem = naming::stem(path);
+        let mut by_model: SortedMap<String, Vec<&GradedAnswer>> = SortedMap::new();
+        for answer in answers {
+            let name = format!("{} {}", answer.model.as_deref().unwrap_or(&stem), answer.settings);
+            by_model.entry(one_line(&name).trim().to_owned()).or_default().push(answer);
+        }
+        for own in by_model.values_mut() {
+            own.order_by_key(|answer| answer.attempt);
+            if own[0].attempt.is_none() && has_implied_order(own) {
+                own.order_by_key(|answer| answer.is_right);
+            }
+        }
+        let mut models: Vec<PilotModel> = by_model.iter().map(|(name, own)| PilotModel::new(name, own)).collect();
+        let tokens = |model: &PilotModel| model.usage.tokens().unwrap_or(f64::INFINITY);
+        models.order_by(|a, b| a.error_rate.total_cmp(&b.error_rate).then(tokens(a).total_cmp(&tokens(b))));
+        let mut tasks: SortedMap<&str, Vec<CodedAnswer>> = SortedMap::new();
+        let mut texts: SortedMap<&str, usize> = SortedMap::new();
+        for (model, own) in models.iter().enumerate() {
+            for answer in &by_model[own.name.as_str()] {
+                let next = texts.len();
+                let text = answer.text.as_deref().map(|text| *texts.entry(text).or_insert(next));
+                let task = tasks.entry(&answer.task).or_default();
+                let earlier = task.len() - task.partition_point(|it| it.model < model);
+                let is_planned = own.first_answers.is_none_or(|first| earlier < first);
+                task.push(CodedAnswer { model, is_right: answer.is_right, is_planned, text });
+            }
+            if let Some(first) = own.first_answers.filter(|_| own.retry_usage.is_none()) {
+                reading.note(format!(
+                    "{} seems to have answered again only after mistakes, so its accuracy is that of the first {} to each task",
+                    own.name,
+                    plural(first, "answer")
+                ));
+            }
+        }
+        if reading.problems.is_empty() && tasks.len() < 2 {
+            let message = format!("graded answers to {}", plural(tasks.len(), "task"));
+            reading.bad(path, 0, "", message, "answers to at least 2 tasks, and better to 30 or more");
+        }
+        if models.len() > MAX_MODELS {
+            reading.bad(path, 0, "model", plural(models.len(), "model"), &format!("at most {MAX_MODELS}"));
+        }
+        reading.problems.set_code("table");
+        reading.problems.or(())?;
+        let (tasks, columns) = (tasks.into_values().collect(), ColumnRoles::new());
+        let mut pilot = Pilot { path: path.to_owned(), models, tasks, columns, notes: reading.notes };
+        pilot.forget_free_text();
+        pilot.note_missing_tasks();
+        pilot.warn_of_similar_names();
+        Ok(pilot)
+    }
+
+    #[doc(hidden)]
+    pub fn tasks(&self) -> usize {
+        self.tasks.len()
+    }
+
+    /// Returns the model of a team that has only one, if it retried each task until it was right.
+    #[doc(hidden)]
+    pub fn retrying_model(&self, team: &[usize]) -> Option<usize> {
+        let model = *team.first()?;
+        (team.iter().all(|&other| other == model) && self.models[model].retry_usage.is_some()).then_some(model)
+    }
+
+    #[doc(hidden)]
+    pub fn has_retries(&self) -> bool {
+        self.models.iter().any(|model| model.retry_usage.is_some())
+    }
+
+    #[doc(hidden)]
+    pub fn has_texts(&self) -> bool {
+        self.tasks.iter().flatten().any(|answer| answer.text.is_some())
+    }
+
+    /// Returns true if the whole pilot has two texts, and each is the right answer to some task.
+    pub(super) fn is_binary(&self) -> bool {
+        let answers = || self.tasks.iter().flatten();
+        answers().all(|it| it.text < Some(2))
+            && [0, 1].iter().all(|&text| answers().any(|it| it.is_right && it.text == Some(text)))
+    }
+
+    pub(super) fn has_texts_of(&self, team: &[usize]) -> bool {
+        self.tasks.iter().flatten().any(|answer| answer.text.is_some() && team.contains(&answer.model))
+    }
+
+    /// Returns the cost of some usage, if any of its tokens are known.
+    pub(crate) fn cost_of(usage: &AnswerUsage, prices: &Prices) -> Option<f64> {
+        usage.tokens()?;
+        let [input, read, written, output] =
+            [usage.input_tokens, usage.cache_read, usage.cache_write, usage.output_tokens].map(|it| it.unwrap_or(0.0));
+        let cached = read * prices.cached_input + written * prices.cache_write;
+        Some(((input - read - written).max(0.0) * prices.input + cached + output * prices.output) * 1e-6)
+    }
+
+    /// Says which column holds what, as in "task = dataset + id (40 tasks), grade = correct".
+    #[doc(hidden)]
+    pub fn columns_in_words(&self) -> Option<String> {
+        let part = |(role, names): &(&str, Vec<String>)| {
+            let count = if *role == "task" { format!(" ({})", plural(self.tasks(), "task")) } else { String::new() };
+            format!("{role} = {}{count}", one_line(&names.join(" + ")))
+        };
+        (!self.columns.is_empty()).then(|| self.columns.iter().map(part).collect::<Vec<_>>().join(", "))
+    }
+
+    /// Describes its size, as in "270 answers of 3 models to 30 tasks".
+    #[doc(hidden)]
+    pub fn summary(&self) -> String {
+        let answers = plural(self.models.iter().map(|model| model.answers).sum::<usize>(), "answer");
+        format!("{answers} of {} to {}", plural(self.models.len(), "model"), plural(self.tasks(), "task"))
+    }
+
+    /// Returns a digest of everything that results depend on.
+    pub(super) fn digest(&self) -> Digest {
+        let mut digest = Digest::default();
+        digest.add_text(&format!("{:?}", self.models));
+        for (task, answers) in self.tasks.iter().enumerate() {
+            for it in answers {
+                let text = it.text.map_or(0, |text| text as u64 + 1);
+                digest.add_all([task as u64, it.model as u64, u64::from(it.is_right), text]);
+            }
+        }
+        digest
+    }
+
+    /// Drops the texts if most right answers to a task differ, because they then say nothing about agreement.
+    fn forget_free_text(&mut self) {
+        let (mut pairs, mut equal) = (0, 0);
+        for answers in &self.tasks {
+            let texts: Vec<usize> = answers.iter().filter(|it| it.is_right).filter_map(|it| it.text).collect();
+            pairs += pairs_among(texts.len());
+            equal += equal_pairs(texts);
+        }
+        if pairs >= MIN_PAIRS && (pairs..4 * pairs).contains(&(5 * equal)) {
+            self.notes.push(format!(
+                "{WARNING}the right answers to a task often differ: either ids repeat across data sets (add a column \
+                 dataset), or equal answers are written differently, which would split their votes"
+            ));
+        }
+        if 2 * equal < pairs {
+            self.tasks.iter_mut().flatten().for_each(|answer| answer.text = None);
+            let note = "most right answers to a task differ in their text, so the texts are not used; a vote needs \
+                        answers that can be compared, such as a number or a choice";
+            self.notes.push(note.to_owned());
+        }
+    }
+
+    fn warn_of_similar_names(&mut self) {
+        let mut spellings = SortedMap::new();
+        for PilotModel { name, .. } in &self.models {
+            if let Some(other) = spellings.insert(name.to_lowercase().trim_end_matches('.').to_owned(), name) {
+                self.notes.push(format!(
+                    "{WARNING}{other} and {name} count as two models; if they are one, spell them alike"
+                ));
+            }
+        }
+    }
+
+    fn note_missing_tasks(&mut self) {
+        let mut answered = vec![0; self.models.len()];
+        for own in self.tasks.iter().flat_map(|answers| answers.chunk_by(|a, b| a.model == b.model)) {
+            answered[own[0].model] += 1;
+        }
+        let fewest = answered.iter().zip(&self.models).min_by_key(|(count, _)| **count);
+        if let Some((count, model)) = fewest.filter(|(count, _)| **count < self.tasks.len()) {
+            self.notes.push(format!(
+                "the models did not all answer the same tasks, which may distort their comparison: {} has {count} of {}",
+                model.name,
+                self.tasks.len()
+            ));
+        }
+    }
+}
+
+impl PilotModel {
+    fn new(name: &str, answers: &[&GradedAnswer]) -> PilotModel {
+        let mut by_task: SortedMap<&str, Vec<&GradedAnswer>> = SortedMap::new();
+        for &answer in answers {
+            by_task.entry(&answer.task).or_default().push(answer);
+        }
+        let grades: Vec<Vec<bool>> = by_task.values().map(|own| own.iter().map(|it| it.is_right).collect()).collect();
+        let is_retried = is_until_success(&grades, answers[0].attempt.is_some());
+        let first_answers = if is_retried { Some(1) } else { first_answers(&grades) };
+        let of_task = |own: &Vec<&GradedAnswer>| {
+            let own = &own[..first_answers.unwrap_or(own.len())];
+            let wrong = own.iter().filter(|it| !it.is_right).count() as f64 / own.len() as f64;
+            (wrong, AnswerUsage::combined(&own.iter().map(|it| it.usage).collect::<Vec<_>>(), mean))
+        };
+        let (wrong, usages): (Vec<f64>, Vec<AnswerUsage>) = by_task.values().map(of_task).unzip();
+        let mut usage = AnswerUsage::combined(&usages, mean);
+        let listed = PriceFile::built_in().find(answers[0].model.as_deref().unwrap_or(name));
+        let listed = listed.filter(|it| !it.by_prefix && usage.cost.is_none() && usage.output_tokens.is_some());
+        let prices = listed.map(|it| it.prices.at(0, 0.0));
+        usage.cost = usage.cost.or_else(|| Pilot::cost_of(&usage, &prices?));
+        let retry_usage = is_retried.then(|| {
+            let priced =
+                |own: AnswerUsage| AnswerUsage { cost: own.cost.or_else(|| Pilot::cost_of(&own, &prices?)), ..own };
+            let retries = by_task.values().flat_map(|own| (1..).zip(own.windows(2).take_while(|it| !it[0].is_right)));
+            let (numbers, usages): (Vec<f64>, Vec<AnswerUsage>) =
+                retries.map(|(number, it)| (f64::from(number), priced(it[1].usage))).unzip();
+            RetryUsage::new(&numbers, &usages)
+        });
+        // Rounding keeps the order of the tasks from breaking a tie between models.
+        let (name, error_rate) =
+            (name.to_owned(), (wrong.iter().sum::<f64>() / wrong.len() as f64 * 1e12).round() / 1e12);
+        let has_list_price = prices.is_some();
+        PilotModel { name, answers: answers.len(), error_rate, usage, has_list_price, first_answers, retry_usage }
+    }
+}
+
+/// Returns true if the answers are attempts until success, whatever their order: no task has two right answers, and
+/// those that stopped early have one.
+fn has_implied_order(answers: &[&GradedAnswer]) -> bool {
+    let mut tasks: SortedMap<&str, (usize, usize)> = SortedMap::new();
+    for answer in answers {
+        let (made, right) = tasks.entry(&answer.task).or_default();
+        (*made, *right) = (*made + 1, *right + usize::from(answer.is_right));
+    }
+    let longest = tasks.values().map(|it| it.0).max().unwrap_or(0);
+    let short = || tasks.values().filter(|it| it.0 < longest);
+    let solved = short().filter(|it| it.1 > 0).count();
+    let retried = tasks.values().filter(|it| it.0 > 1).count();
+    tasks.values().all(|it| it.1 <= 1) && solved.min(retried) >= MIN_SOLVED && 5 * solved >= 4 * short().count()
+}
+
+/// Returns the fewest answers to a task, if the grades show that tasks got more unless those first ones were right.
+fn first_answers(tasks: &[Vec<bool>]) -> Option<usize> {
+    let fewest = tasks.iter().map(Vec::len).min()?;
+    let (short, long): (Vec<&Vec<bool>>, Vec<&Vec<bool>>) = tasks.iter().partition(|own| own.len() == fewest);
+    let start_right = |tasks: &[&Vec<bool>]| tasks.iter().filter(|own| !own[..fewest].contains(&false)).count();
+    // Rows that are sorted by grade start with mistakes too.
+    let is_sorted = long.iter().all(|own| own.is_sorted()) && long.iter().any(|own| own.ends_with(&[true, true]));
+    let is_telling = long.iter().filter(|own| own.contains(&true)).count() >= MIN_REPEATED && !is_sorted;
+    (is_telling && start_right(&long) == 0 && 2 * start_right(&short) > short.len()).then_some(fewest)
+}
+
+/// Returns true if the grades of each task, in their order, are attempts until one is right. `is_numbered` says that
+/// the order is stated, and so is not that of rows sorted by grade.
+fn is_until_success(tasks: &[Vec<bool>], is_numbered: bool) -> bool {
+    let count = |is: fn(&[bool]) -> bool| tasks.iter().filter(|own| is(own)).count();
+    let (solved, went_on) = (count(|own| own.contains(&true)), count(|own| own[..own.len() - 1].contains(&true)));
+    let (failed, retried) = (count(|own| !own[0]), count(|own| !own[0] && own.len() > 1));
+    let is_uneven = tasks.iter().any(|own| own.len() != tasks[0].len());
+    let stops = if is_uneven { solved > 0 } else { is_numbered && solved >= MIN_SOLVED };
+    let is_common = 2 * retried >= failed || is_numbered && retried >= MIN_REPEATED;
+    // A log may go on after a success. Independent answers would then turn wrong as often as they turn right.
+    let (rose, fell) = (count(|own| !own[0] && own[own.len() - 1]), count(|own| own[0] && !own[own.len() - 1]));
+    let stays_right = 20 * count(|own| !own.is_sorted()) <= solved;
+    let improves =
+        is_numbered && (stays_right || !is_uneven) && rose.saturating_sub(fell).pow(2) > CLEAR_TREND * (rose + fell);
+    improves || stops && 20 * went_on <= solved && retried > 1 && is_common
+}
+
+pub(super) fn pairs_among(count: usize) -> u64 {
+    count as u64 * count.saturating_sub(1) as u64 / 2
+}
+
+pub(super) fn equal_pairs(mut texts: Vec<usize>) -> u64 {
+    texts.sort_unstable();
+    texts.chunk_by(|a, b| a == b).map(|equal| pairs_among(equal.len())).sum()
+}

@@ -1,0 +1,180 @@
+//! The scenario of a pilot. Its models are profiles, and each team gets the parameters that fit its own answers.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+
+use crate::problem::suggest::suggestion;
+use crate::problem::{Problem, Problems};
+use crate::scaling::votes::shared_difficulty::{MAX_VOTES, TYPICAL_CORRELATION, TYPICAL_OPTIONS};
+use crate::scenario::pilot::answers::{Pilot, PilotModel};
+use crate::scenario::pilot::fit::{TeamAnswers, TeamFit};
+use crate::scenario::pilot::retries::RetryLog;
+use crate::scenario::syntax::node::{Node, NodeKind, quoted};
+use crate::scenario::syntax::read::read_generated;
+use crate::spec::Spec;
+use crate::trace::import::naming;
+
+/// The most tasks in a simulated run.
+const MAX_TASKS: usize = 10_000;
+/// The default replications simulate about this many tasks in all.
+const SIMULATED_TASKS: usize = 10_000;
+/// The most model names in an error message.
+const MAX_LISTED: usize = 20;
+
+impl Pilot {
+    /// Returns the scenario: the pilot's tasks, answered by its most accurate model.
+    pub(in crate::scenario) fn document(&self) -> Result<Node, Problems> {
+        let tasks = self.tasks().min(MAX_TASKS);
+        let mut document = json!({
+            "name": naming::stem(&self.path),
+            // The digest keeps a sweep from being resumed after the answers have changed.
+            "about": format!("A pilot with {} (digest {}).", self.summary(), self.digest()),
+            "metric": "quality",
+            "workload": { "amdahl": { "tasks": tasks, "parallel_fraction": 1 } },
+            "team": { "profile": self.models[0].name },
+            "agreement": { "of": 5 },
+            "sweep": { "agreement.of": [1, 3, 5, 9, 15, 25] },
+            "replications": (SIMULATED_TASKS / tasks).clamp(10, 200),
+        });
+        // Whoever retries until success has a test that recognises it.
+        if let Some(log) = RetryLog::of(self, &[0]) {
+            let recorded = log.recorded.min(MAX_VOTES as usize / 2);
+            document["agreement"]["vote"] = "first_right".into();
+            document["sweep"]["agreement.of"] = json!(BTreeSet::from([1, 2, 3, 5, recorded, 2 * recorded]));
+        }
+        self.node(&document)
+    }
+
+    /// Converts a value. Its position is line 1, which tells it from the values of the command line.
+    fn node(&self, value: &Value) -> Result<Node, Problems> {
+        let mut node = read_generated(&self.path, &value.to_string())?;
+        node.set_position(1, 1);
+        Ok(node)
+    }
+
+    /// Returns a document with profiles in the place of model names, and with the fitted values of the keys it lacks.
+    pub(in crate::scenario) fn completed(&self, root: &Node) -> Result<Node, Problems> {
+        let mut done = root.clone();
+        let members = root.get("team.members").map_or(&[][..], Node::items);
+        let of_members = (0..members.len()).map(|index| format!("team.members[{index}].profile"));
+        for path in of_members.chain(["team.profile".to_owned(), "escalation.profile".to_owned()]) {
+            let has_base = root.get(&path).is_some_and(|profile| profile.key("base").is_some());
+            let path = if has_base { format!("{path}.base") } else { path };
+            if let Some(name) = root.get(&path).and_then(name_in) {
+                let model = &self.models[self.model_named(&name, &path)?];
+                // The path exists, so it can be set.
+                let _ = done.set(&path, self.node(&profile(model, root.key("prices").is_none()))?);
+            }
+        }
+        let model_of = |profile: &Node| self.find(&name_in(profile.key("base").unwrap_or(profile))?);
+        let has_others = members.is_empty() || root.get("team.agents").is_some();
+        let own = members.iter().map(|member| member.key("profile")).chain(has_others.then_some(None));
+        let team: Vec<usize> = own.filter_map(|own| model_of(own.or(root.get("team.profile"))?)).collect();
+        let fit = TeamAnswers::new(self, &team).fit();
+        let has_other_model = ["agreement.correlation", "agreement.difficulty"].iter().any(|it| root.get(it).is_some());
+        for (path, value) in [
+            ("error_correlation", NodeKind::Float(if has_other_model { 0.0 } else { fit.correlation() })),
+            ("agreement.options", NodeKind::Float(fit.options())),
+            ("agreement.vote", NodeKind::Text("plurality".to_owned())),
+        ] {
+            if root.get(path).is_none() {
+                // The check of the document reports an `agreement` that is not a map.
+                let _ = done.set(path, Node::new(value));
+            }
+        }
+        Ok(done)
+    }
+
+    /// Returns the notes for a simulation of these points: how the pilot was read, and what had to be chosen for it.
+    pub(in crate::scenario) fn simulation_notes(&self, root: &Node, points: &[Spec<'_>]) -> Vec<String> {
+        let best = &self.models[0].name;
+        let is_default = root.get("team.profile").is_some_and(|profile| profile.line > 0)
+            && points.iter().flat_map(|point| point.team).all(|agent| agent.profile.name == *best);
+        let choice = (is_default && self.models.len() > 1)
+            .then(|| format!("the agents are {best}, the most accurate model; --set profile=NAME picks another"));
+        let columns = self.columns_in_words().map(|columns| format!("columns: {columns}"));
+        let caveat = self.has_texts().then(|| {
+            "a simulation gives every task the same spread of wrong answers, so it overstates votes where a wrong \
+             answer is popular; a plain sweep of the pilot does not assume that"
+                .to_owned()
+        });
+        let retries = self.has_retries().then(|| {
+            "a simulation learns only from the first attempt at each task; a plain sweep of the log uses its retries too"
+                .to_owned()
+        });
+        self.notes
+            .iter()
+            .cloned()
+            .chain(columns)
+            .chain(caveat)
+            .chain(retries)
+            .chain(choice)
+            .chain(self.assumptions(root, points))
+            .collect()
+    }
+
+    fn assumptions(&self, root: &Node, points: &[Spec<'_>]) -> Option<String> {
+        let teams = points.iter().map(|point| point.team.iter().filter_map(|it| self.find(&it.profile.name)).collect());
+        let teams: BTreeSet<Vec<usize>> = teams.collect();
+        let fits: Vec<TeamFit> = teams.iter().map(|team| TeamAnswers::new(self, team).fit()).collect();
+        let usages = || teams.iter().flatten().map(|&model| self.models[model].usage);
+        let lacks = |key: &str, read: fn(&TeamFit) -> Option<f64>| {
+            root.get(key).is_none() && fits.iter().any(|fit| fit.can_differ() && read(fit).is_none())
+        };
+        let assumed = [
+            (
+                lacks("error_correlation", |it| it.learned_correlation),
+                format!("error_correlation {TYPICAL_CORRELATION}"),
+            ),
+            (lacks("agreement.options", |it| it.learned_options), format!("agreement.options {TYPICAL_OPTIONS}")),
+            (usages().any(|it| it.seconds.is_none()), "10 s per answer".to_owned()),
+            (usages().any(|it| it.tokens().is_none()), "0 tokens".to_owned()),
+        ];
+        let assumed: Vec<String> =
+            assumed.into_iter().filter_map(|(is_assumed, what)| is_assumed.then_some(what)).collect();
+        (!assumed.is_empty()).then(|| format!("assumed, because the pilot does not say: {}", assumed.join(", ")))
+    }
+
+    fn find(&self, name: &str) -> Option<usize> {
+        self.models.iter().position(|model| model.name == name)
+    }
+
+    pub(super) fn model_named(&self, name: &str, path: &str) -> Result<usize, Problems> {
+        self.find(name).ok_or_else(|| {
+            let names = || self.models.iter().map(|model| model.name.as_str());
+            let more = if self.models.len() > MAX_LISTED { ", .." } else { "" };
+            let message = format!("the pilot has no model {}{}", quoted(name), suggestion(name, names()));
+            let expected = format!("one of {}{more}", names().take(MAX_LISTED).collect::<Vec<_>>().join(", "));
+            Problems::one(Problem::new("unknown-name", &self.path, 0, path, message, &expected))
+        })
+    }
+}
+
+/// Returns the name that a value of `profile` gives. YAML reads a name such as `3.5` as a number.
+pub(super) fn name_in(profile: &Node) -> Option<String> {
+    match &profile.kind {
+        NodeKind::Text(name) => Some(name.clone()),
+        NodeKind::Int(_) | NodeKind::Float(_) | NodeKind::Bool(_) => Some(profile.to_string()),
+        NodeKind::Null | NodeKind::List(_) | NodeKind::Map(_) => None,
+    }
+}
+
+/// Returns the profile of a model. Nothing but the vote checks its answers.
+fn profile(model: &PilotModel, with_prices: bool) -> Value {
+    let (usage, whole) = (model.usage, |tokens: Option<f64>| tokens.unwrap_or(0.0).round() as u64);
+    let mut profile = json!({
+        "name": model.name,
+        "error_rate": model.error_rate,
+        "detection": 0,
+        "tokens": { "system": whole(usage.input_tokens), "overhead": whole(usage.output_tokens), "verbosity": 0 },
+    });
+    if let Some(seconds) = usage.seconds {
+        profile["latency"] = format!("{:.3}s", seconds.max(0.001)).into();
+    }
+    if let Some((cost, tokens)) = usage.cost.zip(usage.tokens()).filter(|it| with_prices && it.1 > 0.0) {
+        let per_million = 1e6 * cost / tokens;
+        profile["prices"] = json!({ "input": per_million, "output": per_million });
+    }
+    profile
+}

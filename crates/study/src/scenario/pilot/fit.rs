@@ -1,0 +1,142 @@
+//! Estimates the error rates, the error correlation and the number of wrong options of a team.
+//!
+//! All three match moments of the pilot: the share of wrong answers, how often two answers to a task are both wrong,
+//! and how often those two are equal. Every task weighs the same, however many answers it has.
+
+use crate::scaling::votes::shared_difficulty::{TYPICAL_CORRELATION, TYPICAL_OPTIONS, options_for};
+use crate::scenario::pilot::answers::{Pilot, equal_pairs, pairs_among};
+
+/// The parameters of a team.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct TeamFit {
+    /// The error rate of each seat.
+    pub error_rates: Vec<f64>,
+    /// `None` if no task has two answers.
+    pub learned_correlation: Option<f64>,
+    /// `None` without the texts of two wrong answers to a task.
+    pub learned_options: Option<f64>,
+}
+
+impl TeamFit {
+    /// Returns false if every model is always right or always wrong, so that the other parameters do not matter.
+    #[doc(hidden)]
+    pub fn can_differ(&self) -> bool {
+        self.error_rates.iter().any(|&rate| rate > 0.0 && rate < 1.0)
+    }
+
+    pub(crate) fn correlation(&self) -> f64 {
+        self.learned_correlation.unwrap_or(TYPICAL_CORRELATION)
+    }
+
+    pub(crate) fn options(&self) -> f64 {
+        self.learned_options.unwrap_or(TYPICAL_OPTIONS)
+    }
+}
+
+/// The answers of a team's models, counted by task.
+pub(crate) struct TeamAnswers {
+    /// The place of each seat's model among the distinct models.
+    seats: Vec<usize>,
+    /// The error rate of each distinct model in the whole pilot.
+    rates: Vec<f64>,
+    /// The tasks of the pilot, then one that every answer gets right, and one that every answer gets wrong.
+    tasks: Vec<TaskCounts>,
+    /// True if the answers are of the kind yes or no, so that all wrong ones agree.
+    is_binary: bool,
+}
+
+struct TaskCounts {
+    /// For each distinct model, the number of its answers and of its wrong answers.
+    by_model: Vec<(f64, f64)>,
+    /// The pairs of wrong answers.
+    both_wrong: f64,
+    /// Those pairs again if the team has texts, and how many of them are equal.
+    compared: (f64, f64),
+}
+
+impl TaskCounts {
+    /// Returns the number of pairs of answers.
+    fn pairs(&self) -> f64 {
+        let answers: f64 = self.by_model.iter().map(|counts| counts.0).sum();
+        answers * (answers - 1.0).max(0.0) / 2.0
+    }
+}
+
+impl TeamAnswers {
+    /// The number of artificial tasks after those of the pilot. Resampling them keeps a small pilot without a single
+    /// hard task from claiming that there are none.
+    pub(crate) const EXTREMES: usize = 2;
+
+    /// `team` has the model of each seat.
+    pub(crate) fn new(pilot: &Pilot, team: &[usize]) -> TeamAnswers {
+        let mut models = team.to_vec();
+        models.sort_unstable();
+        models.dedup();
+        let place = |model: usize| models.binary_search(&model).ok();
+        let has_texts = pilot.has_texts_of(team);
+        let mut tasks = Vec::new();
+        for answers in &pilot.tasks {
+            let (mut by_model, mut wrong) = (vec![(0.0, 0.0); models.len()], Vec::new());
+            for (own, answer) in answers.iter().filter(|it| it.is_planned).filter_map(|it| Some((place(it.model)?, it)))
+            {
+                by_model[own].0 += 1.0;
+                if !answer.is_right {
+                    by_model[own].1 += 1.0;
+                    wrong.push(answer.text);
+                }
+            }
+            let (both_wrong, equal) =
+                (pairs_among(wrong.len()) as f64, equal_pairs(wrong.into_iter().flatten().collect()));
+            let compared = if has_texts { (both_wrong, equal as f64) } else { (0.0, 0.0) };
+            tasks.push(TaskCounts { by_model, both_wrong, compared });
+        }
+        let usual: Vec<usize> = models.iter().map(|&it| (pilot.models[it].answers / pilot.tasks()).max(1)).collect();
+        for wrong in [0.0, 1.0] {
+            let by_model = usual.iter().map(|&answers| (answers as f64, answers as f64 * wrong)).collect();
+            let both_wrong = pairs_among(usual.iter().sum()) as f64 * wrong;
+            tasks.push(TaskCounts { by_model, both_wrong, compared: (0.0, 0.0) });
+        }
+        let rates = models.iter().map(|&model| pilot.models[model].error_rate).collect();
+        let is_binary = has_texts && pilot.is_binary();
+        TeamAnswers { seats: team.iter().filter_map(|&model| place(model)).collect(), rates, tasks, is_binary }
+    }
+
+    /// Fits the pilot as it is.
+    pub(crate) fn fit(&self) -> TeamFit {
+        self.fit_weighted(&vec![1.0; self.tasks.len() - TeamAnswers::EXTREMES])
+    }
+
+    /// Fits a resample in which each task counts as often as its weight says.
+    pub(crate) fn fit_weighted(&self, weights: &[f64]) -> TeamFit {
+        let tasks = || self.tasks.iter().zip(weights).filter(|(_, weight)| **weight > 0.0);
+        let total = |read: &dyn Fn(&TaskCounts) -> f64| tasks().map(|(task, weight)| weight * read(task)).sum::<f64>();
+        let rate = |(model, &overall): (usize, &f64)| {
+            let answered = total(&|task| task.by_model[model].0.min(1.0));
+            let wrong = total(&|task| task.by_model[model].1 / task.by_model[model].0.max(1.0));
+            if answered > 0.0 { wrong / answered } else { overall }
+        };
+        let rates: Vec<f64> = self.rates.iter().enumerate().map(rate).collect();
+        // From here on, each task counts as if it had the mean number of pairs.
+        let usual = total(&TaskCounts::pairs) / total(&|task| task.pairs().min(1.0)).max(1.0);
+        let total = |read: &dyn Fn(&TaskCounts) -> f64| total(&|task| read(task) * (usual / task.pairs().max(1.0)));
+        // Sums the products of the models' values over all pairs of answers to a task.
+        let over_pairs = |values: &[f64]| {
+            total(&|task| {
+                let terms = || task.by_model.iter().zip(values).map(|(counts, value)| (counts.0 * value, value));
+                let sum: f64 = terms().map(|term| term.0).sum();
+                (sum * sum - terms().map(|(term, value)| term * value).sum::<f64>()) / 2.0
+            })
+        };
+        let covariance = total(&|task| task.both_wrong) - over_pairs(&rates);
+        let scale = over_pairs(&rates.iter().map(|rate| (rate * (1.0 - rate)).sqrt()).collect::<Vec<_>>());
+        let (compared, equal) = (total(&|task| task.compared.0), total(&|task| task.compared.1));
+        TeamFit {
+            error_rates: self.seats.iter().map(|&model| rates[model]).collect(),
+            learned_correlation: (scale > 1e-9).then(|| (covariance / scale).clamp(0.01, 0.99)),
+            learned_options: (compared > 0.0)
+                .then(|| options_for(((equal + 0.5) / (compared + 1.0)).max(0.01)))
+                .or(self.is_binary.then_some(1.0)),
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The teams, rules and numbers of votes that a pilot's scenario asks about.
+
+use crate::problem::Problems;
+use crate::scaling::votes::shared_difficulty::MAX_VOTES;
+use crate::scenario::axes::Axis;
+use crate::scenario::pilot::answers::Pilot;
+use crate::scenario::pilot::document::name_in;
+use crate::scenario::syntax::node::Node;
+use crate::scenario::syntax::path::canonical;
+use crate::team::VoteRule;
+
+/// By default, mixes of this many of the most accurate models are compared with each model.
+const MIXES: [usize; 3] = [2, 3, 5];
+/// The keys that a question can change, and the axes that it can have.
+const KEYS: &str = "name about question metric seed replications prices sweep error_correlation team.profile team.members \
+                    agreement.of agreement.vote agreement.options";
+const AXES: [&str; 4] = ["team.profile", "team.members", "agreement.of", "agreement.vote"];
+
+/// A question that has an answer in closed form.
+#[doc(hidden)]
+pub struct PilotQuestion {
+    /// For each team, the model of each seat. Seats answer in turn.
+    pub teams: Vec<Vec<usize>>,
+    /// True if the teams are the default ones.
+    pub is_open: bool,
+    /// `Plurality` or `FirstRight`.
+    pub rules: Vec<VoteRule>,
+    /// Ascending.
+    pub(crate) votes: Vec<u32>,
+    /// Values that replace the fitted ones.
+    pub correlation: Option<f64>,
+    pub options: Option<f64>,
+}
+
+impl Pilot {
+    /// Returns the question of a scenario that was made from this pilot, or else the key that needs a simulation.
+    pub(in crate::scenario) fn question(
+        &self,
+        root: &Node,
+        axes: &[Axis],
+    ) -> Result<Result<PilotQuestion, String>, Problems> {
+        let other_axis = axes.iter().map(|axis| canonical(&axis.path)).find(|path| !AXES.contains(&path.as_str()));
+        if let Some(key) = other_axis.or(other_key(root, &self.document()?)) {
+            return Ok(Err(key));
+        }
+        let values = |path: &str| -> Vec<&Node> {
+            let axis = axes.iter().find(|axis| canonical(&axis.path) == path);
+            axis.map_or_else(|| root.get(path).into_iter().collect(), |axis| axis.values.iter().collect())
+        };
+        let rule = |node: &Node| match node.text()? {
+            "plurality" => Some(VoteRule::Plurality),
+            "first_right" => Some(VoteRule::FirstRight),
+            _ => None,
+        };
+        let Some(mut rules) = values("agreement.vote").into_iter().map(rule).collect::<Option<Vec<_>>>() else {
+            return Ok(Err("agreement.vote".to_owned()));
+        };
+        rules.extend(rules.is_empty().then_some(VoteRule::Plurality));
+        let count = |node: &Node| u32::try_from(node.whole()?).ok().filter(|votes| (1..=MAX_VOTES).contains(votes));
+        let Some(mut votes) = values("agreement.of").into_iter().map(count).collect::<Option<Vec<_>>>() else {
+            return Ok(Err(format!("agreement.of above {MAX_VOTES}")));
+        };
+        votes.sort_unstable();
+        votes.dedup();
+        let (profiles, members) = (values("team.profile"), values("team.members"));
+        let has_axis = axes.iter().any(|axis| canonical(&axis.path) == "team.profile");
+        let is_open = members.is_empty() && !has_axis && profiles.iter().all(|profile| profile.line > 0);
+        let teams = if is_open { Some(self.default_teams()) } else { self.teams(&profiles, &members)? };
+        let Some(teams) = teams else { return Ok(Err("team".to_owned())) };
+        let [correlation, options] = ["error_correlation", "agreement.options"].map(|path| root.get(path)?.number());
+        Ok(Ok(PilotQuestion { teams, is_open, rules, votes, correlation, options }))
+    }
+
+    fn default_teams(&self) -> Vec<Vec<usize>> {
+        let mixes = MIXES.into_iter().filter(|&size| size <= self.models.len()).map(|size| (0..size).collect());
+        (0..self.models.len()).map(|model| vec![model]).chain(mixes).collect()
+    }
+
+    /// Returns the teams, or `None` if they are more than models of the pilot.
+    fn teams(&self, profiles: &[&Node], members: &[&Node]) -> Result<Option<Vec<Vec<usize>>>, Problems> {
+        let lists: Vec<&[Node]> = members.iter().map(|list| list.items()).collect();
+        let mut teams = Vec::new();
+        for &profile in profiles {
+            for &list in lists.iter().chain(lists.is_empty().then_some(&&[][..])) {
+                let mut team = Vec::new();
+                for member in list.iter().map(Some).chain(list.is_empty().then_some(None)) {
+                    let keys = member.map_or(&[][..], Node::entries);
+                    let is_plain =
+                        keys.iter().all(|(key, _)| ["profile", "count", "name"].contains(&key.name.as_str()));
+                    let name = name_in(member.and_then(|it| it.key("profile")).unwrap_or(profile));
+                    let Some(name) = name.filter(|_| is_plain) else { return Ok(None) };
+                    let count = member.and_then(|it| it.key("count")?.whole()).unwrap_or(1);
+                    team.extend(std::iter::repeat_n(self.model_named(&name, "team")?, count as usize));
+                }
+                if team.len() > MAX_VOTES as usize {
+                    return Ok(None);
+                }
+                if !teams.contains(&team) {
+                    teams.push(team);
+                }
+            }
+        }
+        Ok(Some(teams))
+    }
+}
+
+/// Returns a key that differs from the pilot's own document and is not one of [`KEYS`].
+fn other_key(root: &Node, own: &Node) -> Option<String> {
+    let paths = root.entries().iter().flat_map(|(key, node)| match key.name.as_str() {
+        "team" | "agreement" => {
+            node.entries().iter().map(|(inner, _)| format!("{}.{}", key.name, inner.name)).collect()
+        }
+        _ => vec![key.name.clone()],
+    });
+    paths.into_iter().find(|path| !KEYS.split(' ').any(|key| key == path) && root.get(path) != own.get(path))
+}

@@ -1,0 +1,132 @@
+//! The answers of a pilot as the seats of a team would give them: pooled for a fit, or drawn for a vote.
+
+use crate::engine::{Keys, Purpose, key_of};
+use crate::scaling::votes::vote_mixture::AnswerTally;
+use crate::scenario::pilot::answers::{CodedAnswer, Pilot};
+use crate::team::VoteRule;
+
+/// A task with more ways to draw a vote gets this many random draws.
+const MAX_DRAWS: f64 = 256.0;
+
+/// Returns the models that give `votes` answers in turn, each with its number of answers.
+fn seats_by_model(team: &[usize], votes: usize) -> Vec<(usize, usize)> {
+    let mut seats: Vec<usize> = team.iter().copied().cycle().take(votes).collect();
+    seats.sort_unstable();
+    seats.chunk_by(|a, b| a == b).map(|same| (same[0], same.len())).collect()
+}
+
+/// Returns the answers to a task of each model that has some, with its number of seats.
+fn by_model<'a>(task: &'a [CodedAnswer], seats: &[(usize, usize)]) -> Vec<(&'a [CodedAnswer], usize)> {
+    let seated = |own: &'a [CodedAnswer]| Some((own, seats.iter().find(|it| it.0 == own[0].model)?.1));
+    task.chunk_by(|a, b| a.model == b.model).filter_map(seated).collect()
+}
+
+/// Like [`by_model`], without the answers that were asked for because of mistakes.
+fn planned<'a>(task: &'a [CodedAnswer], seats: &[(usize, usize)]) -> Vec<(&'a [CodedAnswer], usize)> {
+    let all = by_model(task, seats).into_iter();
+    all.map(|(own, seats)| (&own[..own.partition_point(|it| it.is_planned)], seats)).collect()
+}
+
+/// Counts answers. A wrong one without a text matches no other.
+fn tally(answers: &[&CodedAnswer]) -> AnswerTally {
+    let mut wrong: Vec<Option<usize>> = answers.iter().filter(|it| !it.is_right).map(|it| it.text).collect();
+    wrong.sort_unstable();
+    let mut repeats: Vec<u32> = wrong.chunk_by(|a, b| a == b && a.is_some()).map(|same| same.len() as u32).collect();
+    repeats.sort_unstable();
+    AnswerTally { right: (answers.len() - wrong.len()) as u32, wrong: wrong.len() as u32, repeats }
+}
+
+/// Returns the probability that a vote ends up right. Ties are drawn.
+fn outcome(tally: &AnswerTally, rule: VoteRule) -> f64 {
+    match tally.right {
+        0 => 0.0,
+        _ if rule == VoteRule::FirstRight => 1.0,
+        right if tally.repeats.last().is_some_and(|&most| most > right) => 0.0,
+        right => 1.0 / (1 + tally.repeats.iter().filter(|&&count| count == right).count()) as f64,
+    }
+}
+
+impl Pilot {
+    /// Pools the answers of a team's models to each task, in proportion to their seats.
+    ///
+    /// The two extreme tasks of [`TeamAnswers`](super::TeamAnswers) follow those of the pilot.
+    pub(crate) fn tallies(&self, team: &[usize]) -> Vec<AnswerTally> {
+        let (seats, has_texts) = (seats_by_model(team, team.len()), self.has_texts_of(team));
+        let pool = |task: &Vec<CodedAnswer>| {
+            let models = by_model(task, &seats);
+            let per_seat = models.iter().map(|(own, seats)| own.len() as f64 / *seats as f64).fold(f64::MAX, f64::min);
+            let mut pooled = Vec::new();
+            for (own, seats) in models {
+                let taken = ((per_seat * seats as f64).round() as usize).clamp(1, own.len());
+                pooled.extend((0..taken).map(|nth| &own[(2 * nth + 1) * own.len() / (2 * taken)]));
+            }
+            let tally = tally(&pooled);
+            if has_texts { tally } else { AnswerTally { repeats: Vec::new(), ..tally } }
+        };
+        let mut tallies: Vec<AnswerTally> = self.tasks.iter().map(pool).collect();
+        let usual = (tallies.iter().map(|it| it.right + it.wrong).sum::<u32>() / tallies.len() as u32).max(1);
+        tallies.extend([(usual, 0), (0, usual)].map(|(right, wrong)| AnswerTally {
+            right,
+            wrong,
+            repeats: Vec::new(),
+        }));
+        tallies
+    }
+
+    /// Returns the most votes, up to `limit`, for which nine in ten of the team's tasks have enough answers.
+    pub(crate) fn most_recorded_votes(&self, team: &[usize], limit: u32) -> u32 {
+        let all = seats_by_model(team, team.len());
+        let answered = self.tasks.iter().filter(|task| !by_model(task, &all).is_empty()).count();
+        let is_recorded = |votes: &u32| {
+            let seats = seats_by_model(team, *votes as usize);
+            let has_enough = |task: &&Vec<CodedAnswer>| {
+                planned(task, &seats).iter().filter(|(own, seats)| own.len() >= *seats).count() == seats.len()
+            };
+            10 * self.tasks.iter().filter(has_enough).count() >= 9 * answered
+        };
+        (1..=limit).take_while(is_recorded).last().unwrap_or(0)
+    }
+
+    /// Returns the accuracy of votes that are drawn from the recorded answers, without any model.
+    ///
+    /// A task with too few answers votes with those that it has. Returns `None` for a plurality without texts.
+    pub(crate) fn recorded_vote(&self, team: &[usize], rule: VoteRule, votes: u32) -> Option<f64> {
+        if rule == VoteRule::Plurality && votes > 1 && !self.has_texts_of(team) {
+            return None;
+        }
+        let seats = seats_by_model(team, votes as usize);
+        let mut random = Keys::new(1, 0).stream(Purpose::Choice, key_of("recorded votes"));
+        let (mut sum, mut tasks, mut drawn) = (0.0, 0.0, Vec::new());
+        for models in self.tasks.iter().map(|task| planned(task, &seats)).filter(|models| !models.is_empty()) {
+            let choices = |&(own, seats): &(&[CodedAnswer], usize)| {
+                (0..seats.min(own.len())).map(|nth| (own.len() - nth) as f64 / (nth + 1) as f64).product::<f64>()
+            };
+            let is_settled = models.iter().flat_map(|it| it.0).all(|it| it.is_right == models[0].0[0].is_right);
+            let ways = if is_settled { 1.0 } else { models.iter().map(choices).product::<f64>().round() };
+            let draws = ways.min(MAX_DRAWS);
+            for draw in 0..draws as u32 {
+                // Each choice narrows `position` down, so that evenly spaced ones give every subset once.
+                let mut position = (f64::from(draw) + 0.5) / draws;
+                drawn.clear();
+                for &(own, seats) in &models {
+                    let mut wanted = seats.min(own.len());
+                    for (index, answer) in own.iter().enumerate() {
+                        if ways > MAX_DRAWS {
+                            position = random.uniform();
+                        }
+                        let chance = wanted as f64 / (own.len() - index) as f64;
+                        if position < chance {
+                            drawn.push(answer);
+                            (wanted, position) = (wanted - 1, position / chance);
+                        } else {
+                            position = (position - chance) / (1.0 - chance);
+                        }
+                    }
+                }
+                sum += outcome(&tally(&drawn), rule) / draws;
+            }
+            tasks += 1.0;
+        }
+        Some(sum / tasks)
+    }
+}

@@ -1,0 +1,32 @@
+//! The built-in table. Most commands need it, and its generated lines are read much faster than general YAML.
+
+use brooks_scenarios::PRICES;
+
+use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms};
+
+/// Returns the date of the table and its models.
+pub(super) fn read() -> (Option<String>, Vec<(String, ModelPrices)>) {
+    let date = PRICES.lines().find_map(|line| line.strip_prefix("date: ")).map(str::to_owned);
+    let rows = PRICES.lines().filter_map(|line| line.strip_prefix("  ")?.split_once(": {"));
+    (date, rows.map(|(name, row)| (name.to_owned(), model_prices(row))).collect())
+}
+
+/// Reads a row such as `input: 1, output: 5, tiers: [{ above: 200k, input: 2 }] }`.
+fn model_prices(row: &str) -> ModelPrices {
+    let mut maps = row.split('{').map(numbers);
+    let base = maps.next().unwrap_or_default();
+    let listed = |map: &[(&str, f64)]| ListedPrices::from_keys(&|key| number(map, key));
+    let tiers = maps.filter_map(|tier| Some((number(&tier, "above")? as u64 * 1_000, listed(&tier))));
+    ModelPrices::new(listed(&base), tiers.collect()).with_terms(PriceTerms::from_keys(&|key| number(&base, key), true))
+}
+
+fn numbers(map: &str) -> Vec<(&str, f64)> {
+    let pairs = map.split(',').filter_map(|pair| pair.split_once(':'));
+    pairs
+        .filter_map(|(key, value)| Some((key.trim(), value.trim_matches([' ', '}', ']', 'k']).parse().ok()?)))
+        .collect()
+}
+
+fn number(map: &[(&str, f64)], key: &str) -> Option<f64> {
+    map.iter().find(|(name, _)| *name == key).map(|(_, number)| *number)
+}

@@ -1,0 +1,237 @@
+//! Price tables: the built-in one, a user's YAML file, and public catalogues.
+
+mod built_in;
+mod catalogues;
+mod notes;
+
+use std::sync::LazyLock;
+
+use crate::engine::SortedMap;
+use crate::problem::suggest::suggestion;
+use crate::problem::{Problem, Problems};
+use crate::scenario::keys::prices::PRICE_FILE;
+use crate::scenario::syntax::node::{Node, NodeKind, quoted};
+use crate::scenario::{checks::check, syntax::read, syntax::typed_numbers};
+use crate::table::encoding;
+use crate::team::model_name;
+use crate::team::prices::{ListedPrices, ModelPrices, PriceTerms, Prices};
+use crate::trace::{Bill, Trace, TraceStep};
+
+/// Most models of a table that a scenario includes whole.
+const MAX_INCLUDED: usize = 50;
+
+/// Prices by model.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct PriceFile {
+    models: Vec<(String, ModelPrices)>,
+    /// Index of `models` by every spelling that names a model exactly.
+    spellings: SortedMap<String, usize>,
+    date: Option<String>,
+    /// True for a user's YAML file, in which a name also covers longer names.
+    matches_prefixes: bool,
+    /// True for a public catalogue, in which several providers offer the same model.
+    has_offers: bool,
+}
+
+/// Entry of a price table that applies to a model.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct PriceMatch<'a> {
+    /// Name of the entry.
+    pub name: &'a str,
+    /// Its prices.
+    pub prices: &'a ModelPrices,
+    /// True if the name is only a prefix of the model's, so the entry may describe another model.
+    pub by_prefix: bool,
+}
+
+impl PriceFile {
+    /// Model whose built-in prices apply where a cost is needed and no model is named.
+    pub const DEFAULT_MODEL: &'static str = "claude-sonnet-5";
+    /// Largest catalogue, in bytes.
+    pub const MAX_BYTES: usize = 64_000_000;
+
+    /// Returns the list prices of the large makers that ship with brooks, in US dollars.
+    pub fn built_in() -> &'static PriceFile {
+        static TABLE: LazyLock<PriceFile> = LazyLock::new(|| {
+            let (date, models) = built_in::read();
+            PriceFile { date, ..PriceFile::new(models) }
+        });
+        &TABLE
+    }
+
+    /// Reads a price file: YAML, or the JSON of `LiteLLM` or models.dev. `file` is its name in errors.
+    ///
+    /// # Errors
+    ///
+    /// All errors of the file, each with its line.
+    pub fn parse(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
+        let fail = |code, line, message: String, expected: &str| {
+            Err(Problems::one(Problem::new(code, file, line, "", message, expected)))
+        };
+        if bytes.len() > PriceFile::MAX_BYTES {
+            return fail("too-large", 0, format!("more than {} bytes", PriceFile::MAX_BYTES), "");
+        }
+        let bytes = encoding::unmarked(bytes);
+        match serde_json::from_slice::<serde_json::Value>(&bytes) {
+            Ok(document) if document.get("models").is_none() => match catalogues::read(&document) {
+                models if models.is_empty() => {
+                    let expected = "the key \"models\", or a catalogue of LiteLLM or models.dev";
+                    fail("missing-key", 0, "no model has an input and an output price".to_owned(), expected)
+                }
+                models => Ok(PriceFile { has_offers: true, ..PriceFile::new(models) }),
+            },
+            Err(error) if bytes.windows(14).any(|window| window == b"cost_per_token") && bytes.starts_with(b"{") => {
+                fail("syntax", error.line() as u32, format!("invalid JSON: {error}"), "")
+            }
+            _ => PriceFile::from_yaml(file, &bytes),
+        }
+    }
+
+    fn from_yaml(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
+        let root = typed_numbers::converted(read::read(file, bytes)?, &PRICE_FILE);
+        check::check(file, &root, &PRICE_FILE).or(())?;
+        let models = root.key("models").map(PriceFile::of_models).unwrap_or_default();
+        let date = root.key("date").and_then(Node::text).map(str::to_owned);
+        Ok(PriceFile { date, matches_prefixes: true, ..models })
+    }
+
+    /// Returns the table in a validated map of models.
+    #[doc(hidden)]
+    pub fn of_models(models: &Node) -> PriceFile {
+        PriceFile::new(models.entries().iter().map(|(key, node)| (key.name.clone(), model_prices(node))).collect())
+    }
+
+    /// Returns the value of `workload.prices` for the recorded `models`. A short table is included whole, so that a role can
+    /// change to any of its models.
+    #[doc(hidden)]
+    pub fn excerpt<'a>(&'a self, models: impl Iterator<Item = &'a str>) -> String {
+        let own = self.names().filter(|_| self.models.len() <= MAX_INCLUDED);
+        let entries =
+            models.chain(own).filter_map(|model| Some((model.to_owned(), self.find(model)?.prices.to_json())));
+        serde_json::Value::Object(entries.collect()).to_string()
+    }
+
+    /// Indexes the models. A spelling belongs to the entry that has it literally, or else to the first that implies it.
+    fn new(models: Vec<(String, ModelPrices)>) -> PriceFile {
+        let names = || models.iter().enumerate().map(|(index, (name, _))| (name, index));
+        let mut spellings: SortedMap<String, usize> = names().map(|(name, index)| (name.clone(), index)).collect();
+        for (name, index) in names() {
+            for spelling in spellings_of(name) {
+                spellings.entry(spelling).or_insert(index);
+            }
+        }
+        PriceFile { models, spellings, date: None, matches_prefixes: false, has_offers: false }
+    }
+
+    /// Returns the day on which the prices were read, if the table states it.
+    pub fn date(&self) -> Option<&str> {
+        self.date.as_deref()
+    }
+
+    /// Finds a model by its name, ignoring provider prefixes and date suffixes. `opus`, `sonnet` and `haiku` are the
+    /// latest models of their families. A user's YAML file falls back to the longest
+    /// entry that the name starts with. A name such as `ollama/NAME` has no API price.
+    pub fn find(&self, model: &str) -> Option<PriceMatch<'_>> {
+        let applies =
+            |it: &PriceMatch<'_>| it.name == model || !(it.prices.terms.api_only && model_name::is_local(model));
+        self.entry(model).filter(applies)
+    }
+
+    fn entry(&self, model: &str) -> Option<PriceMatch<'_>> {
+        let exact = || spellings_of(model).iter().find_map(|spelling| self.spellings.get(spelling));
+        if let Some(&index) = self.spellings.get(model).or_else(exact) {
+            let (name, prices) = &self.models[index];
+            return Some(PriceMatch { name, prices, by_prefix: false });
+        }
+        if PriceFile::is_alias(model) {
+            return self.latest(&model_name::normalised(model));
+        }
+        if !self.matches_prefixes {
+            return None;
+        }
+        let bare = model_name::without_provider(model);
+        let prefixes = self.models.iter().filter(|(name, _)| model.starts_with(name) || bare.starts_with(name));
+        prefixes.max_by_key(|(name, _)| name.len()).map(|(name, prices)| PriceMatch { name, prices, by_prefix: true })
+    }
+
+    /// Returns true for the short names of Claude Code, which stand for the latest model of a family.
+    pub(super) fn is_alias(model: &str) -> bool {
+        matches!(model_name::normalised(model).as_str(), "opus" | "sonnet" | "haiku")
+    }
+
+    /// Finds the Claude model of a family that has the highest version.
+    fn latest(&self, family: &str) -> Option<PriceMatch<'_>> {
+        let prefix = format!("claude-{family}-");
+        let versions = self.spellings.iter().filter_map(|(spelling, &index)| {
+            let numbers = model_name::undated(spelling).strip_prefix(&prefix)?.split('-').map(|part| part.parse().ok());
+            Some((numbers.collect::<Option<Vec<u32>>>()?, std::cmp::Reverse(index)))
+        });
+        let (name, prices) = &self.models[versions.max()?.1.0];
+        Some(PriceMatch { name, prices, by_prefix: false })
+    }
+
+    /// Returns the base prices of the model that [`PriceFile::find`] finds.
+    pub fn of(&self, model: &str) -> Option<Prices> {
+        self.find(model).map(|found| found.prices.at(0, 0.0))
+    }
+
+    /// Returns the message for a model that the table lacks, with a suggestion if a name is similar.
+    pub fn unknown_model(&self, model: &str) -> String {
+        format!("no price for the model {}{}", quoted(model), suggestion(model, self.names()))
+    }
+
+    /// Names the entry that a model is billed as, if it is only a prefix of its name or one offer of a catalogue.
+    pub fn prefix_note(&self, model: &str) -> Option<String> {
+        let PriceMatch { name: entry, by_prefix, .. } = self.find(model)?;
+        if by_prefix {
+            return Some(format!(
+                "{model} is billed as {entry}, a prefix of its name; add it to the price file if its prices differ"
+            ));
+        }
+        if !self.has_offers || entry == model {
+            return None;
+        }
+        let offers = self.models.iter().filter(|(name, _)| model_name::is_same(name, entry));
+        let inputs: Vec<f64> = offers.map(|(_, prices)| prices.at(0, 0.0).input).collect();
+        let (low, high) = inputs.iter().fold((f64::INFINITY, 0.0_f64), |(low, high), &it| (low.min(it), high.max(it)));
+        if low < high {
+            let count = inputs.len();
+            return Some(format!(
+                "{model} is billed as {entry}, one of {count} offers from ${low} to ${high} per million input tokens"
+            ));
+        }
+        entry.contains('/').then(|| format!("{model} is billed as {entry}"))
+    }
+
+    /// Returns the bill of a recorded run.
+    pub fn bill(&self, trace: &Trace) -> Bill {
+        self.bill_steps(trace, &mut trace.steps.iter())
+    }
+
+    /// Returns the bill of some steps of a recorded run.
+    pub fn bill_steps(&self, trace: &Trace, steps: &mut dyn Iterator<Item = &TraceStep>) -> Bill {
+        Bill::of_steps(trace, steps, &|model| self.find(model).map(|found| found.prices.clone()))
+    }
+
+    pub(super) fn names(&self) -> impl Iterator<Item = &str> + Clone {
+        self.models.iter().map(|(name, _)| name.as_str())
+    }
+}
+
+/// Returns the normalised name with and without its date.
+fn spellings_of(name: &str) -> [String; 2] {
+    let normalised = model_name::normalised(name);
+    let undated = model_name::undated(&normalised).to_owned();
+    [normalised, undated]
+}
+
+/// Returns the prices in a validated map.
+pub(super) fn model_prices(node: &Node) -> ModelPrices {
+    let listed = |node: &Node| ListedPrices::from_keys(&|key| node.key(key)?.number());
+    let tiers = node.key("tiers").map_or(&[][..], Node::items).iter();
+    let tiers = tiers.filter_map(|tier| Some((tier.key("above")?.whole()? as u64, listed(tier))));
+    let api_only = node.key("api_only").is_some_and(|flag| flag.kind == NodeKind::Bool(true));
+    let terms = PriceTerms::from_keys(&|key| node.key(key)?.number(), api_only);
+    ModelPrices::new(listed(node), tiers.collect()).with_terms(terms)
+}

@@ -1,0 +1,334 @@
+//! Resolution of a validated document to a [`Scenario`]; checks combinations of values.
+
+use std::sync::Arc;
+
+use crate::architecture::{Architecture, Registry};
+use crate::engine::Time;
+use crate::problem::quantity::{self, Unit};
+use crate::problem::{Problem, Problems};
+use crate::scenario::checks::mechanism_checks;
+use crate::scenario::checks::team_checks;
+use crate::scenario::keys::MAX_RESOURCES;
+use crate::scenario::resolver::{Resolver, ScenarioDocument, stem};
+use crate::scenario::sections::architecture;
+use crate::scenario::sections::coding_team::CodingTeam;
+use crate::scenario::sections::consistency;
+use crate::scenario::sections::failure;
+use crate::scenario::sections::hard_tasks;
+use crate::scenario::sections::prices;
+use crate::scenario::sections::provider;
+use crate::scenario::sections::quotas;
+use crate::scenario::sections::servers;
+use crate::scenario::sections::team::TeamTemplate;
+use crate::scenario::syntax::node::{Node, NodeKey, NodeKind};
+use crate::scenario::work::workload::{self, Workload};
+use crate::scenario::workflow::{RecordedRuns, ResolvedWorkflow};
+use crate::simulation::Scenario;
+use crate::spec::{AgentModel, DependencyCheck, GraphSource, Limits, Pacing, Rules};
+use crate::team::{Blocks, Consistency, Mechanisms, Prices, Resource, TeamPrices};
+use crate::workload::TaskGraph;
+
+/// Parts that the points of a sweep share.
+#[derive(Clone)]
+pub(super) struct Parts {
+    pub(super) name: String,
+    pub(super) seed: u64,
+    workload: Workload,
+    team: TeamTemplate,
+    architecture: architecture::Named,
+    pacing: Pacing,
+    consistency: Consistency,
+    dependency_check: DependencyCheck,
+    resources: Vec<Resource>,
+    rules: Rules,
+    coding_team: CodingTeam,
+    limits: GivenLimits,
+    prices: Prices,
+}
+
+/// Given limits; the defaults of the others depend on the workload.
+#[derive(Clone, Copy, Default)]
+struct GivenLimits {
+    rounds: Option<u32>,
+    time: Option<Time>,
+    tokens: Option<u64>,
+    cost: Option<f64>,
+    calls: Option<u64>,
+}
+
+/// Work of a team size.
+struct Work {
+    graph: Arc<TaskGraph>,
+    graphs: Option<Arc<dyn GraphSource>>,
+    parallel_fraction: Option<f64>,
+}
+
+/// Parts that are reused.
+#[derive(Clone, Copy)]
+pub(super) struct Keep<'a> {
+    /// Parts with the same workload, and with the same team.
+    pub(super) graph: Option<&'a Parts>,
+    pub(super) team: Option<&'a Parts>,
+}
+
+/// Resolves the parts of a document. `given` is the document without the settings that its architecture brings. `runs`
+/// is the recording of its workflow, if that has been read.
+pub(super) fn parts(
+    source: ScenarioDocument<'_>,
+    given: &Node,
+    keep: Option<Keep<'_>>,
+    (registry, runs): (&Registry, Option<&Arc<RecordedRuns>>),
+) -> Result<Parts, Problems> {
+    let mut resolver = Resolver { runs, ..Resolver::new(source) };
+    let parts = resolver.parts(given, keep, registry);
+    let problems = resolver.problems.sorted();
+    match parts {
+        Some(parts) => problems.or(parts),
+        None => Err(problems),
+    }
+}
+
+impl Resolver<'_> {
+    fn parts(&mut self, given: &Node, keep: Option<Keep<'_>>, registry: &Registry) -> Option<Parts> {
+        let root = self.root;
+        let word = |key: &str| root.key(key).and_then(Node::text);
+        let name = word("name").map_or_else(|| stem(&self.file).to_owned(), ToOwned::to_owned);
+        let seed = root.key("seed").and_then(Node::whole).map_or(1, |seed| seed as u64);
+        let team = match keep.and_then(|keep| keep.team) {
+            Some(parts) => parts.team.clone(),
+            None => self.team(),
+        };
+        let same_scaling = |parts: &&Parts| parts.workload.grows.is_some() == (word("scaling") == Some("scaled"));
+        let workload = match keep.and_then(|keep| keep.graph).filter(same_scaling) {
+            Some(parts) => Some(parts.workload.clone()),
+            None => self.workload(seed),
+        };
+        let (mut resources, consistency) = (self.resources(), self.consistency());
+        resources.extend(self.merge_queue());
+        let rules = self.rules();
+        let prices = root.key("prices").map_or(Prices::default(), |node| self.prices(node, "prices"));
+        self.check_asserts();
+        let default = Node::new(NodeKind::Text("self_claim".to_owned()));
+        Some(Parts {
+            name,
+            seed,
+            team,
+            workload: workload?,
+            architecture: architecture::known(root.key("architecture").unwrap_or(&default), registry)?,
+            pacing: pacing(root),
+            consistency,
+            dependency_check: match word("dependency_check") {
+                Some("complete") => DependencyCheck::Complete,
+                Some("none") => DependencyCheck::None,
+                _ => DependencyCheck::Claim,
+            },
+            resources,
+            rules,
+            coding_team: CodingTeam::new(root, given),
+            limits: limits(root),
+            prices,
+        })
+    }
+
+    fn rules(&mut self) -> Rules {
+        Rules {
+            // It depends on the team of each point.
+            agent_model: AgentModel::default(),
+            network: self.network(),
+            knowledge: self.knowledge(),
+            failure: self.failure(),
+            provider: self.provider(),
+            quality: self.quality_control(),
+            agreement: self.agreement(),
+            hard_tasks: self.hard_tasks(),
+            requests: None,
+            servers: servers::read(self.root),
+            panel_correlation: self.panel_correlation(),
+        }
+    }
+
+    fn resources(&mut self) -> Vec<Resource> {
+        let node = self.root.key("resources");
+        let entries = node.map_or(&[][..], Node::entries);
+        if entries.len() > MAX_RESOURCES {
+            let (line, message) = (node.map_or(0, |node| node.line), format!("{} resources", entries.len()));
+            self.report("out-of-range", line, "resources", message, &format!("at most {MAX_RESOURCES}"));
+        }
+        let mut resources = Vec::with_capacity(entries.len());
+        for (key, node) in entries {
+            let service = node.key("service");
+            let path = format!("resources.{}.service", key.name);
+            resources.push(Resource {
+                name: key.name.clone(),
+                capacity: whole(node, "capacity").unwrap_or(1),
+                service: service.map(|service| self.dist(service, Unit::Seconds, &path)),
+                blocks: self.blocks(&key.name, node),
+                share: node.key("share").and_then(Node::number).unwrap_or(1.0),
+            });
+        }
+        resources
+    }
+
+    fn blocks(&mut self, name: &str, node: &Node) -> Blocks {
+        let Some(given) = node.key("blocks") else { return Blocks::User };
+        let blocks = match given.text() {
+            Some("everyone") => Blocks::Everyone,
+            Some("nobody") => Blocks::Nobody,
+            _ => Blocks::User,
+        };
+        if blocks != Blocks::User && node.key("service").is_none() {
+            let message = format!(
+                "\"blocks\" is {given}, but without \"service\" the resource is a rate limit, held by the call itself"
+            );
+            let path = format!("resources.{name}.blocks");
+            self.report("combination", given.line, &path, message, "a service, or blocks: user");
+        }
+        blocks
+    }
+
+    fn check_asserts(&mut self) {
+        let list = self.root.key("assert").map_or(&[][..], Node::items);
+        for (index, claim) in list.iter().enumerate() {
+            let Some((NodeKey { name: key, .. }, claim)) = claim.entries().first() else { continue };
+            let path = format!("assert[{index}].{key}");
+            if let Some(between) = claim.key("between") {
+                let ends: Vec<_> = between.items().iter().map(Node::whole).collect();
+                if ends.len() != 2 || ends[0] > ends[1] {
+                    let (path, message) = (format!("{path}.between"), format!("{between} is not an interval"));
+                    self.report("out-of-range", between.line, &path, message, "the least and the greatest team size");
+                }
+            } else if matches!(claim.kind, NodeKind::Map(_)) && claim.key("at_least").or(claim.key("at_most")).is_none()
+            {
+                let message = "no bound is given".to_owned();
+                self.report("missing-key", claim.line, &path, message, "at_least, at_most, or both");
+            }
+        }
+    }
+}
+
+impl Parts {
+    pub(super) fn tasks(&self) -> usize {
+        self.workload.graph.len()
+    }
+
+    pub(super) fn workflow(&self) -> Option<&ResolvedWorkflow> {
+        self.workload.workflow.as_ref()
+    }
+
+    /// Returns the scenario of a point: this team size and architecture, or those of the document.
+    pub(super) fn scenario(
+        &self,
+        source: ScenarioDocument<'_>,
+        agents: Option<u32>,
+        architecture: Option<architecture::Named>,
+    ) -> Result<Scenario, Problems> {
+        let size = agents.unwrap_or_else(|| self.team.size());
+        let Work { graph, graphs, parallel_fraction } = self.work_for(size, source)?;
+        let team = self.team.agents(size);
+        let (architecture, name): (Arc<dyn Architecture>, _) =
+            architecture.unwrap_or_else(|| self.architecture.clone());
+        let protocol = (&*architecture, name.as_str());
+        let whole = self.workload.whole.as_ref().unwrap_or(&graph);
+        if !whole.skills().is_empty() {
+            team_checks::skills(whole, &team, protocol, source)?;
+        }
+        team_checks::recorded(&graph, &team, source)?;
+        team_checks::learned(&self.team, &team, protocol)?;
+        consistency::check(self.consistency, &graph, &team, source)?;
+        let rules = &self.rules;
+        mechanism_checks::check(rules, (self.pacing, self.consistency), &team, protocol, source)?;
+        mechanism_checks::announcements(rules, (graph.len(), team.len()), protocol, source)?;
+        failure::check_crashes(&rules.failure.crashes, team.len(), source)?;
+        mechanism_checks::network_members(&rules.network, team.len(), source)?;
+        let workflow = self.workload.workflow.as_ref();
+        let recording = workflow.and_then(ResolvedWorkflow::recording).map(|runs| &**runs);
+        provider::check(&rules.provider, &team, (&graph, recording), source)?;
+        let mut prices = workflow.map_or(self.prices, ResolvedWorkflow::prices);
+        if self.limits.cost.is_some() {
+            let own = team.iter().map(|agent| agent.profile.prices);
+            let assumed = prices::assumed(source.root, &TeamPrices::new(prices, own.clone()));
+            prices = assumed.filter(|_| workflow.is_none()).unwrap_or(prices);
+            prices::check_limit(&TeamPrices::new(prices, own), source)?;
+        }
+        let generous = Limits::generous(graph.len());
+        let mut scenario = Scenario {
+            name: self.name.clone(),
+            team,
+            architecture,
+            architecture_name: name,
+            pacing: self.pacing,
+            consistency: self.consistency,
+            dependency_check: self.dependency_check,
+            resources: self.resources.clone(),
+            mechanisms: Mechanisms::default(),
+            limits: Limits {
+                rounds: self.limits.rounds.unwrap_or(generous.rounds),
+                time: self.limits.time.unwrap_or(generous.time).min(generous.time),
+                tokens: self.limits.tokens.unwrap_or(generous.tokens),
+                cost: self.limits.cost.unwrap_or(generous.cost),
+                calls: self.limits.calls.unwrap_or(generous.calls),
+            },
+            prices,
+            seed: self.seed,
+            graph,
+            graphs,
+            parallel_fraction,
+        };
+        let loops = self.team.tool_loops(size);
+        let agent_model = self.coding_team.apply(&mut scenario, (loops, &rules.hard_tasks), &self.workload, source)?;
+        let requests = workflow.map_or(Ok(None), |workflow| workflow.pool(&scenario, source))?;
+        let rules = Rules { agent_model, requests, ..rules.clone() };
+        hard_tasks::check(&rules, &scenario.team, source)?;
+        quotas::check(&rules.provider.quotas, &rules.team_prices(prices, &scenario.team), source)?;
+        servers::check(&rules, &scenario, workflow.and_then(|it| it.recording()).map(|it| &**it), source)?;
+        Ok(scenario.with_rules(rules))
+    }
+
+    fn work_for(&self, size: u32, source: ScenarioDocument<'_>) -> Result<Work, Problems> {
+        let grown = self.workload.grows.as_ref().and_then(|generator| generator.for_team(u64::from(size)));
+        let Some(generator) = grown.filter(|_| size > 1) else {
+            let Workload { graph, graphs, parallel_fraction, .. } = &self.workload;
+            return Ok(Work { graph: graph.clone(), graphs: graphs.clone(), parallel_fraction: *parallel_fraction });
+        };
+        let line = source.root.key("scaling").map_or(0, |node| node.line);
+        let problem = |message: String, expected: String| {
+            let message = format!("for {size} agents the workload has {message}");
+            Problems::one(Problem::new("workload-limit", source.file, line, "scaling", message, &expected))
+        };
+        if let Err(errors) = generator.check() {
+            let (_, message, expected) = workload::limit(errors[0]);
+            return Err(problem(message, expected));
+        }
+        let parallel_fraction = self.workload.rules.parallel_fraction(Some(&generator));
+        let grown = self.workload.grown(generator, size, self.seed);
+        let (graph, graphs) = grown.map_err(|errors| problem(errors[0].to_string(), String::new()))?;
+        Ok(Work { graph, graphs, parallel_fraction })
+    }
+}
+
+fn pacing(root: &Node) -> Pacing {
+    match root.key("pacing") {
+        None => Pacing::Async,
+        Some(node) if node.text() == Some("async") => Pacing::Async,
+        Some(node) => {
+            let idle_calls = node.get("rounds.idle_calls").map(|node| node.kind == NodeKind::Bool(true));
+            Pacing::Rounds { idle_calls: idle_calls.unwrap_or(true) }
+        }
+    }
+}
+
+fn limits(root: &Node) -> GivenLimits {
+    let Some(node) = root.key("limits") else { return GivenLimits::default() };
+    let time = node.key("time").and_then(Node::text).and_then(|text| quantity::duration(text).ok());
+    GivenLimits {
+        rounds: whole(node, "rounds"),
+        time: time.map(Time::from_secs),
+        tokens: whole(node, "tokens"),
+        cost: node.key("cost").and_then(Node::number),
+        calls: whole(node, "calls"),
+    }
+}
+
+fn whole<T: TryFrom<i128>>(node: &Node, key: &str) -> Option<T> {
+    node.key(key).and_then(Node::whole).and_then(|value| T::try_from(value).ok())
+}

@@ -1,0 +1,167 @@
+//! Fits tool loops, task sizes and teamwork to the team of one point, and rejects settings that would have no effect.
+
+use std::sync::Arc;
+
+use crate::architecture::{Solo, Waves, protocol};
+use crate::engine::Dist;
+use crate::problem::Problems;
+use crate::scenario::resolver::ScenarioDocument;
+use crate::scenario::sections::tool_loop::{self, EFFORT_KEYS};
+use crate::scenario::syntax::node::{Node, quoted};
+use crate::scenario::work::stated_times;
+use crate::scenario::work::workload::Workload;
+use crate::simulation::Scenario;
+use crate::spec::{AgentModel, HardTaskSpec};
+use crate::team::tool_loop::{Effort, Efforts, LoopSettings, Setup, Teamwork, ToolLoop};
+use crate::team::{Consistency, Profile};
+
+const MERGE_TIME: &str = "resources.merging.service";
+
+/// The settings that all points of a sweep share.
+#[derive(Clone)]
+pub(in crate::scenario) struct CodingTeam {
+    setup: Option<Setup>,
+    teamwork: Teamwork,
+    has_call_limit: bool,
+    has_consistency: bool,
+    /// The time of a merge comes from the architecture, not from the user.
+    is_merge_time_assumed: bool,
+}
+
+impl CodingTeam {
+    /// `root` includes the settings that the architecture brings, and `given` does not.
+    pub(in crate::scenario) fn new(root: &Node, given: &Node) -> CodingTeam {
+        let has_call_limit = root.get("limits.calls").is_some();
+        CodingTeam {
+            setup: tool_loop::setup(root),
+            teamwork: tool_loop::teamwork(root),
+            has_call_limit,
+            has_consistency: root.key("consistency").is_some(),
+            is_merge_time_assumed: root.get(MERGE_TIME).is_some() && given.get(MERGE_TIME).is_none(),
+        }
+    }
+
+    /// Adapts the scenario to its agents' `loops`, of which the last also describes all further agents.
+    /// Returns [`AgentModel::Call`] if no agent loops.
+    pub(in crate::scenario) fn apply(
+        &self,
+        scenario: &mut Scenario,
+        (loops, escalation): (Vec<Option<Arc<ToolLoop>>>, &HardTaskSpec),
+        workload: &Workload,
+        source: ScenarioDocument<'_>,
+    ) -> Result<AgentModel, Problems> {
+        self.check_protocol(scenario, source)?;
+        if self.setup == Some(Setup::Subagents) {
+            scenario.architecture = Arc::new(Waves(Arc::clone(&scenario.architecture)));
+        }
+        if loops.iter().all(Option::is_none) {
+            let is_plain = workload.workflow.is_none() && escalation.stronger.is_none();
+            let is_timed = is_plain && stated_times::has_only_times(&workload.efforts);
+            self.check_unused(workload, is_timed, source)?;
+            if is_timed {
+                stated_times::apply(scenario, &workload.efforts, source)?;
+            }
+            return Ok(AgentModel::Call);
+        }
+        let stronger = escalation.stronger_loop.as_ref();
+        let Some(agents) = loops.into_iter().collect::<Option<Vec<_>>>() else {
+            let message = "only some agents have a tool loop".to_owned();
+            return Err(problem(source, "team.members", message, "tool_loop in all profiles of a team, or in none"));
+        };
+        // A pace that all agents share changes nothing, not even the identity of the scenario.
+        let pace = workload
+            .pace
+            .filter(|pace| agents.iter().chain(stronger).any(|it| it.seconds_per_call().to_bits() != pace.to_bits()));
+        let efforts = Arc::clone(&workload.efforts);
+        let settings = LoopSettings { agents, efforts, setup: self.setup, teamwork: self.teamwork, pace };
+        let calls = expected_calls(scenario, &settings, source)?;
+        if !self.has_call_limit {
+            scenario.limits.calls += (100.0 * calls) as u64 * scenario.team.len().isqrt() as u64;
+        }
+        if !self.has_consistency {
+            // Branches are merged, so no write is lost. Teamwork charges for the conflicts.
+            scenario.consistency = Consistency::Crdt;
+        }
+        if scenario.team.len() == 1 && self.setup.is_some() {
+            // The setups differ in how agents work together, so one agent is the same under all of them.
+            scenario.architecture = Arc::new(Solo);
+        }
+        if scenario.team.len() == 1 && self.is_merge_time_assumed {
+            // One agent has no branches to merge, but it runs the same tests as a team.
+            scenario.resources.retain(|resource| resource.name != "merging");
+        }
+        set_expected_times(scenario, &settings);
+        Ok(AgentModel::ToolLoop(Arc::new(settings)))
+    }
+
+    fn check_protocol(&self, scenario: &Scenario, source: ScenarioDocument<'_>) -> Result<(), Problems> {
+        let (name, spec) = (&scenario.architecture_name, scenario.architecture.spec());
+        let expected = match self.setup {
+            _ if spec.alone => return Ok(()),
+            Some(Setup::Subagents) if protocol(name).is_none_or(|row| row.name != "lead_dynamic") => "lead_dynamic",
+            Some(Setup::Teammates) if !spec.has_lead => "an architecture with a lead",
+            Some(Setup::Peers) if spec.has_lead => "an architecture without a lead",
+            _ => return Ok(()),
+        };
+        Err(problem(source, "teamwork.setup", format!("this setup does not work with {name}"), expected))
+    }
+
+    fn check_unused(&self, workload: &Workload, is_timed: bool, source: ScenarioDocument<'_>) -> Result<(), Problems> {
+        let path = if !is_timed && *workload.efforts != Efforts::default() {
+            let tasks = source.root.get("workload.tasks").map_or(0, |tasks| tasks.items().len());
+            let places = (0..tasks).map(|index| format!("workload.tasks[{index}]")).chain(["workload".to_owned()]);
+            let paths = places.flat_map(|place| EFFORT_KEYS.map(|key| format!("{place}.{key}")));
+            let given = paths.chain(["workload.uncertainty".to_owned()]).filter(|path| source.root.get(path).is_some());
+            // Times alone are accepted, so another key is the more likely cause.
+            let first = given.min_by_key(|path| path.rsplit('.').next() == Some("time"));
+            first.unwrap_or_else(|| "workload.uncertainty".to_owned())
+        } else if workload.pace.is_some() {
+            "workload.pace".to_owned()
+        } else if self.teamwork != Teamwork::default() {
+            "teamwork".to_owned()
+        } else {
+            return Ok(());
+        };
+        let message = "this needs agents with a tool loop".to_owned();
+        Err(problem(source, &path, message, "team: { profile: coding-agent }, or another profile with tool_loop"))
+    }
+}
+
+/// Returns the mean calls of all tasks, or an error for a task that is too long for one step.
+fn expected_calls(scenario: &Scenario, settings: &LoopSettings, source: ScenarioDocument<'_>) -> Result<f64, Problems> {
+    let mut total = 0.0;
+    for task in scenario.graph.tasks() {
+        let calls = settings.agents.iter().map(|agent| settings.effort(task, &scenario.graph, agent).mean_calls(agent));
+        let calls = calls.fold(0.0, f64::max);
+        if calls > Effort::MAX_CALLS {
+            let message = format!("task {} would take about {calls:.0} calls", quoted(&task.id));
+            let expected = format!("at most {} (about a day of an agent's time); split the task", Effort::MAX_CALLS);
+            return Err(problem(source, "workload", message, &expected));
+        }
+        total += calls;
+    }
+    Ok(total)
+}
+
+/// Schedulers and bounds take the expected time of a task from a profile's latency, so it is set to match the loop.
+fn set_expected_times(scenario: &mut Scenario, settings: &LoopSettings) {
+    let graph = &scenario.graph;
+    let weight = graph.tasks().iter().map(|task| task.size).sum::<f64>() / graph.reference_size();
+    let mut previous: Option<(Arc<Profile>, Arc<Profile>)> = None;
+    for (index, agent) in scenario.team.iter_mut().enumerate() {
+        previous.take_if(|(given, _)| !Arc::ptr_eq(given, &agent.profile));
+        let (_, timed) = previous.get_or_insert_with(|| {
+            let efforts = graph.tasks().iter().map(|task| settings.effort(task, graph, settings.agent(index)));
+            let seconds: f64 = efforts.map(|effort| effort.mean_seconds(settings.agent(index))).sum();
+            let given = Arc::clone(&agent.profile);
+            let plain = Profile::with_latency(&given.name, Dist::Constant(seconds / weight));
+            let timed = Profile { prices: given.prices, fallibility: given.fallibility.clone(), ..plain };
+            (given, Arc::new(timed))
+        });
+        agent.profile = Arc::clone(timed);
+    }
+}
+
+fn problem(source: ScenarioDocument<'_>, path: &str, message: String, expected: &str) -> Problems {
+    Problems::one(source.problem("combination", path, message, expected))
+}

@@ -1,0 +1,117 @@
+//! The keys `error_correlation` and `escalation`, and their reader.
+
+use crate::engine::SortedSet;
+use crate::problem::Problems;
+use crate::problem::quantity::Unit;
+use crate::scenario::keys::profile::PROFILE_OR_NAME;
+use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, value_or_default};
+use crate::scenario::syntax::node::Node;
+use crate::spec::{HardTaskSpec, Rules, Spec};
+use crate::team::{Agent, Batching, CorrelatedBy, Latency, Profile};
+
+/// Two levels stay below the number of failures in a row that counts as a livelock.
+const MAX_FAILURES: u64 = 100;
+
+pub(in crate::scenario) static ESCALATION: Section = section(
+    "Who takes over a task that keeps failing: a stronger profile, a person, or first one and then the other.",
+    &[
+        needed("after", Expects::Count(1, MAX_FAILURES), "Failed attempts after which a task moves up one level."),
+        key("profile", PROFILE_OR_NAME, "(none)", "Profile whose speed, tokens, errors and prices then apply."),
+        key("person", Expects::Dist(Unit::Seconds), "(none)", "Time in which a person does the task correctly."),
+        key("people", Expects::Count(1, MAX_AGENTS), "1", "People who take such tasks, one at a time each."),
+    ],
+);
+
+impl Resolver<'_> {
+    /// Resolves `error_correlation` and `escalation`.
+    pub(in crate::scenario) fn hard_tasks(&mut self) -> HardTaskSpec {
+        let correlation = self.root.key("error_correlation").and_then(Node::number).unwrap_or_default();
+        let extra_option = self.root.get("agreement.options").and_then(Node::number).unwrap_or_default().fract();
+        let Some(node) = self.root.key("escalation") else {
+            return HardTaskSpec { correlation, extra_option, ..HardTaskSpec::default() };
+        };
+        let stronger = node.key("profile").map(|profile| self.profile(profile, "escalation.profile"));
+        let person = node.key("person").map(|time| self.dist(time, Unit::Seconds, "escalation.person"));
+        if stronger.is_none() && person.is_none() {
+            let (message, expected) = ("nobody takes the task over", "profile, person, or both");
+            self.report("missing-key", node.line, "escalation", message.to_owned(), expected);
+        } else if let Some(people) = node.key("people").filter(|_| person.is_none()) {
+            let (message, expected) = ("no task goes to a person", "the time of a person, such as person: 30m");
+            self.report("combination", people.line, "escalation.people", message.to_owned(), expected);
+        }
+        let count = |key: &str| value_or_default(&ESCALATION, node, key)?.whole().map(|count| count as u32);
+        HardTaskSpec {
+            correlation,
+            after: count("after").unwrap_or_default(),
+            stronger_loop: stronger.as_ref().and_then(|it| it.tool_loop.clone()),
+            stronger: stronger.map(|it| it.profile),
+            person,
+            people: count("people").unwrap_or_default(),
+            extra_option,
+        }
+    }
+}
+
+/// Checks that an attempt is one agent's work on one task, and that a stronger profile is of the agents' kind.
+pub(in crate::scenario) fn check(rules: &Rules, team: &[Agent], source: ScenarioDocument<'_>) -> Result<(), Problems> {
+    let (hard, mut problems) = (&rules.hard_tasks, Problems::default());
+    let mut refuse = |is_wrong: bool, path: &str, message: &str, expected: &str| {
+        if is_wrong {
+            problems.push(source.problem("combination", path, message, expected));
+        }
+    };
+    let (has_votes, escalates) = (rules.agreement.of > 1, hard.after > 0);
+    let is_beta = rules.agreement.correlation.is_some_and(|it| it.by == CorrelatedBy::Beta && it.rho > 0.0);
+    for (is_given, key) in [(rules.agreement.difficulty.is_some(), "difficulty"), (is_beta, "correlation.by: beta")] {
+        let message = format!("agreement.{key} also gives each task its own error rate");
+        refuse(is_given && hard.correlation > 0.0, "error_correlation", &message, "one of the two");
+    }
+    refuse(has_votes && escalates, "escalation", "a vote decides each task", "agreement or escalation, not both");
+    let takes_several = |profile: &Profile| profile.learned_policy.is_some() || profile.batching != Batching::default();
+    let expected = "profiles without batching or a learned policy";
+    let batches = escalates && team.iter().map(|it| &it.profile).chain(&hard.stronger).any(|it| takes_several(it));
+    refuse(batches, "escalation", "a call may take several tasks", expected);
+    if let Some(stronger) = &hard.stronger {
+        let path = "escalation.profile";
+        let differs = hard.stronger_loop.is_some() != rules.agent_model.tool_loops().is_some();
+        refuse(differs, path, "only some profiles have a tool loop", "tool_loop here and in the team, or in neither");
+        let is_recorded = stronger.latency == Latency::Recorded;
+        refuse(is_recorded, path, "recorded times belong to the agent that was recorded", "a latency of its own");
+    }
+    problems.or(())
+}
+
+/// Returns notes on settings that do not act on these points as a reader might expect.
+pub(in crate::scenario) fn notes(points: &[Spec<'_>]) -> Vec<String> {
+    points.iter().flat_map(notes_on).collect::<SortedSet<_>>().into_iter().map(str::to_owned).collect()
+}
+
+fn notes_on(point: &Spec<'_>) -> Vec<&'static str> {
+    let (hard, mut notes) = (&point.rules.hard_tasks, Vec::new());
+    let Some(own) = point.team.last().map(|agent| &agent.profile) else { return Vec::new() };
+    let profiles = || point.team.iter().map(|agent| &agent.profile).chain(&hard.stronger);
+    if hard.correlation > 0.0 && profiles().all(|it| it.fallibility.error_rate == 0.0) {
+        notes.push("error_correlation: no effect, because no profile has an error_rate");
+    }
+    // The success rate of a task is Beta(a, b), and the mean number of its attempts is infinite unless a > 1.
+    let last = &hard.stronger.as_ref().unwrap_or(own).fallibility;
+    let is_endless = (1.0 - last.error_rate) * (1.0 - hard.correlation) <= hard.correlation;
+    if hard.correlation > 0.0 && last.error_rate > 0.0 && last.detection >= 1.0 && is_endless && hard.person.is_none() {
+        notes.push(if point.rules.agreement.of > 1 {
+            "error_correlation: some tasks almost never succeed, so runs may stall; detection: 0 accepts every vote"
+        } else {
+            "error_correlation: some tasks almost never succeed, so runs may stall; see escalation.person"
+        });
+    }
+    let of_agent = |it: &Profile| {
+        let (faults, tokens) = (&it.fallibility, it.tokens);
+        let rates = [faults.crash_rate, faults.stall_rate, faults.no_progress, faults.duplicate_spawn];
+        let context = (tokens.briefing, tokens.history_limit, tokens.per_artifact, tokens.cache_lifetime);
+        (rates, context, it.variation, it.reading)
+    };
+    if hard.stronger.as_ref().is_some_and(|stronger| of_agent(stronger) != of_agent(own)) {
+        notes.push("escalation.profile: crashes, stalls, variation and reading remain those of the agent");
+    }
+    notes
+}

@@ -1,0 +1,326 @@
+//! The sections `network` and `knowledge`: their keys and their readers.
+
+use crate::engine::Time;
+use crate::problem::plural;
+use crate::problem::quantity::Unit;
+use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
+use crate::scenario::resolver::{Resolver, duration};
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::spec::{BoardPlacement, Disruption, NetworkSpec, Severed};
+use crate::team::{Delivery, Knowledge, MessageOrder, Topology};
+
+const AGENT: Expects = Expects::Count(0, MAX_AGENTS);
+const AGENTS_OF_GROUP: Expects = Expects::ListOf(&AGENT);
+
+/// Network between the agents.
+pub(in crate::scenario) static NETWORK: Section = section(
+    "Network between the agents.",
+    &[
+        key("topology", TOPOLOGY, "mesh", "Links between the agents."),
+        key("delay", Expects::Dist(Unit::Seconds), "0s", "Time that a message takes over one link."),
+        key("loss", Expects::Probability, "0", "Probability that a transmission is lost."),
+        key("duplicate", Expects::Probability, "0", "Probability that a message arrives a second time."),
+        key("reorder", Expects::Probability, "0", "Probability that a message takes a second delay."),
+        key("delivery", DELIVERY, "at_least_once", "Guarantee of delivery."),
+        key("order", ORDER, "fifo", "Order in which messages arrive."),
+        key("partitions", Expects::ListOf(&Expects::Section(&PARTITION)), "[]", "Times without a link between groups."),
+        key("cuts", Expects::ListOf(&Expects::Section(&CUT)), "[]", "Times without a link between two agents."),
+        key("board", BOARD, "everywhere", "Where the task board is, and who can use it during a partition."),
+        key("relays", Expects::Bool, "true", "With true, agents pass messages on between those without a link."),
+        key("resend", Expects::Duration, "2s", "Time after which a message without a receipt is sent again."),
+    ],
+);
+
+const TOPOLOGY: Expects = Expects::Either(&[
+    Expects::OneOf(&[
+        ("mesh", "every agent with every other"),
+        ("star", "agent 0 with every other"),
+        ("ring", "every agent with the next"),
+        ("tree", "every agent with two below it"),
+        ("hybrid", "star and ring together"),
+    ]),
+    Expects::Section(&TOPOLOGY_WITH),
+]);
+
+static TOPOLOGY_WITH: Section = Section {
+    about: "Topology with parameters.",
+    keys: &[
+        key("tree", Expects::Section(&TREE), "", "Every agent with those below it."),
+        key("small_world", Expects::Section(&SMALL_WORLD), "", "Ring of neighbours with a few far links."),
+        key("random", Expects::Section(&RANDOM), "", "Every pair with the same probability."),
+        key("links", Expects::ListOf(&Expects::ListOf(&AGENT)), "", "Pairs of agents, counted from 0."),
+    ],
+    exactly_one: &["tree", "small_world", "random", "links"],
+};
+
+static TREE: Section =
+    section("Tree of agents.", &[key("branching", Expects::Count(1, MAX_AGENTS), "2", "Number of agents below one.")]);
+
+static SMALL_WORLD: Section = section(
+    "Small world of Watts and Strogatz (1998).",
+    &[
+        key("neighbours", Expects::Count(1, MAX_AGENTS), "2", "Links to each side."),
+        key("rewire", Expects::Probability, "0.1", "Probability that a link leads to a random agent."),
+    ],
+);
+
+static RANDOM: Section = section(
+    "Random graph.",
+    &[key("probability", Expects::Probability, "0.5", "Probability of a link between two agents.")],
+);
+
+const DELIVERY: Expects = Expects::OneOf(&[
+    ("at_most_once", "sent once: a message may be lost"),
+    ("at_least_once", "sent again until a receipt arrives: a message may arrive several times"),
+    ("exactly_once", "the same, and the recipient drops repetitions"),
+]);
+
+const ORDER: Expects = Expects::OneOf(&[
+    ("none", "as the network delivers them"),
+    ("fifo", "messages from one agent to another in the order in which they were sent"),
+    ("causal", "a message after all those that its sender knew of"),
+    ("total", "all messages in one order at all recipients, set by a sequencer"),
+]);
+
+const BOARD: Expects = Expects::Either(&[
+    Expects::OneOf(&[
+        ("everywhere", "every agent reaches it at once, even during a partition"),
+        ("quorum", "replicated: a change needs a majority of the agents, so a minority stops"),
+        ("available", "replicated: each side of a partition goes on alone, and work is duplicated"),
+    ]),
+    Expects::Section(&BOARD_WITH),
+]);
+
+static BOARD_WITH: Section = section(
+    "Board on one side of the network.",
+    &[needed("with", AGENT, "Agent whose machine holds the board, counted from 0.")],
+);
+
+static CUT: Section = section(
+    "Time during which no message passes between two agents.",
+    &[
+        needed("between", AGENTS_OF_GROUP, "The two agents, counted from 0."),
+        needed("from", Expects::Duration, "Start."),
+        key("to", Expects::Duration, "(never)", "End."),
+    ],
+);
+
+static PARTITION: Section = section(
+    "Time during which groups of agents can't reach each other.",
+    &[
+        needed("from", Expects::Duration, "Start."),
+        key("to", Expects::Duration, "(never)", "End."),
+        needed(
+            "groups",
+            Expects::ListOf(&AGENTS_OF_GROUP),
+            "Groups of agents, counted from 0; all others form a group of their own.",
+        ),
+    ],
+);
+
+/// Knowledge of the board on which agents decide.
+pub(in crate::scenario) const KNOWLEDGE: Expects = Expects::Either(&[
+    Expects::OneOf(&[
+        ("shared", "every agent reads the true board at each decision"),
+        ("round", "all agents of a round decide on the board at its start"),
+        ("messages_only", "an agent learns what it did itself and what messages name"),
+    ]),
+    Expects::Section(&KNOWLEDGE_WITH),
+]);
+
+static KNOWLEDGE_WITH: Section = Section {
+    about: "Knowledge with parameters.",
+    keys: &[
+        key("stale", Expects::Section(&STALE), "", "Copies of the board that are renewed at intervals."),
+        key("gossip", Expects::Section(&GOSSIP), "", "Copies of the board that neighbours exchange."),
+    ],
+    exactly_one: &["stale", "gossip"],
+};
+
+static STALE: Section = section(
+    "Copies of the board that are renewed at intervals.",
+    &[needed("refresh", Expects::Duration, "Shortest time between two renewals of a copy.")],
+);
+
+static GOSSIP: Section = section(
+    "Copies of the board that neighbours exchange.",
+    &[needed("every", Expects::Duration, "Time between two exchanges of an agent.")],
+);
+
+impl Resolver<'_> {
+    pub(in crate::scenario) fn network(&mut self) -> NetworkSpec {
+        let perfect = NetworkSpec::default();
+        let Some(node) = self.root.key("network") else { return perfect };
+        let word = |key: &str| node.key(key).and_then(Node::text);
+        let rate = |key: &str| node.key(key).and_then(Node::number).unwrap_or(0.0);
+        let partitions = node.key("partitions").map_or(&[][..], Node::items).iter().enumerate();
+        let mut disruptions: Vec<Disruption> = partitions.map(|(index, node)| self.partition(index, node)).collect();
+        disruptions.extend(self.cuts());
+        NetworkSpec {
+            topology: node.key("topology").map_or(Topology::Mesh, |node| self.topology(node)),
+            delay: match node.key("delay") {
+                Some(delay) => self.dist(delay, Unit::Seconds, "network.delay"),
+                None => perfect.delay,
+            },
+            loss: rate("loss"),
+            duplicate: rate("duplicate"),
+            reorder: rate("reorder"),
+            delivery: match word("delivery") {
+                Some("at_most_once") => Delivery::AtMostOnce,
+                Some("exactly_once") => Delivery::ExactlyOnce,
+                _ => Delivery::AtLeastOnce,
+            },
+            order: match word("order") {
+                Some("none") => MessageOrder::None,
+                Some("causal") => MessageOrder::Causal,
+                Some("total") => MessageOrder::Total,
+                _ => MessageOrder::Fifo,
+            },
+            relays: node.key("relays").is_none_or(|node| node.kind == NodeKind::Bool(true)),
+            resend: node.key("resend").and_then(duration).unwrap_or(perfect.resend),
+            disruptions,
+            board: self.board(),
+        }
+    }
+
+    fn topology(&mut self, node: &Node) -> Topology {
+        let links = node.key("links").map_or(&[][..], Node::items).iter().enumerate();
+        for (index, link) in links {
+            let path = format!("network.topology.links[{index}]");
+            let ends: Vec<u32> = link.items().iter().filter_map(number).collect();
+            if ends.len() != 2 {
+                let message = plural(ends.len(), "agent");
+                self.report("out-of-range", link.line, &path, message, "the two agents of a link, such as [0, 1]");
+            } else if ends[0] == ends[1] {
+                let message = format!("agent {} is linked to itself", ends[0]);
+                self.report("out-of-range", link.line, &path, message, "two agents, such as [0, 1]");
+            }
+        }
+        topology(node)
+    }
+
+    fn partition(&mut self, index: usize, node: &Node) -> Disruption {
+        let (from, to) = interval(node);
+        let groups = node.key("groups").map_or(&[][..], Node::items).iter();
+        let groups: Vec<Vec<u32>> = groups.map(|group| group.items().iter().filter_map(number).collect()).collect();
+        let path = format!("network.partitions[{index}]");
+        let named: Vec<u32> = groups.concat();
+        let is_repeated = |(index, agent): &(usize, &u32)| named[..*index].contains(agent);
+        if let Some((_, agent)) = named.iter().enumerate().find(is_repeated) {
+            let message = format!("agent {agent} is named twice");
+            self.report(
+                "out-of-range",
+                node.line,
+                &format!("{path}.groups"),
+                message,
+                "each agent in one group at most",
+            );
+        }
+        if to <= from {
+            let message = format!("the partition ends at {to}, and starts at {from}");
+            self.report("out-of-range", node.line, &format!("{path}.to"), message, "a later time than \"from\"");
+        }
+        if groups.iter().all(Vec::is_empty) {
+            let message = "the partition names no agent".to_owned();
+            self.report("out-of-range", node.line, &format!("{path}.groups"), message, "groups such as [[0, 1], [2]]");
+        }
+        Disruption { from, to, severs: Severed::Groups(groups) }
+    }
+
+    /// Resolves `network.cuts`.
+    fn cuts(&mut self) -> Vec<Disruption> {
+        let mut cuts = Vec::new();
+        for (index, node) in self.root.get("network.cuts").map_or(&[][..], Node::items).iter().enumerate() {
+            let path = |key: &str| format!("network.cuts[{index}].{key}");
+            let (from, to) = interval(node);
+            if to <= from {
+                let message = format!("the cut ends at {to}, and starts at {from}");
+                self.report("out-of-range", node.line, &path("to"), message, "a later time than \"from\"");
+            }
+            let ends: Vec<u32> = node.key("between").map_or(&[][..], Node::items).iter().filter_map(number).collect();
+            match ends[..] {
+                [one, other] if one != other => cuts.push(Disruption { from, to, severs: Severed::Link([one, other]) }),
+                _ => {
+                    let (message, expected) = (format!("{ends:?} is not a link"), "two agents, such as [0, 1]");
+                    self.report("out-of-range", node.line, &path("between"), message, expected);
+                }
+            }
+        }
+        cuts
+    }
+
+    /// Resolves `network.board`.
+    fn board(&mut self) -> BoardPlacement {
+        match self.root.get("network.board").and_then(Node::text) {
+            Some("quorum") => BoardPlacement::Quorum,
+            Some("available") => {
+                if let Some(node) = self.root.key("knowledge").filter(|node| node.text() != Some("shared")) {
+                    let message = "with \"board: available\" agents decide on the replica of their side".to_owned();
+                    self.report("combination", node.line, "knowledge", message, "shared, or another network.board");
+                }
+                BoardPlacement::Available
+            }
+            _ => self
+                .root
+                .get("network.board.with")
+                .and_then(number)
+                .map_or(BoardPlacement::Everywhere, BoardPlacement::With),
+        }
+    }
+
+    pub(in crate::scenario) fn knowledge(&mut self) -> Knowledge {
+        let Some(node) = self.root.key("knowledge") else { return Knowledge::Shared };
+        let time = |path: &str| node.get(path).and_then(duration).unwrap_or_default();
+        let knowledge = match node.text() {
+            Some("round") => Knowledge::Round,
+            Some("messages_only") => Knowledge::MessagesOnly,
+            Some(_) => Knowledge::Shared,
+            None if node.key("gossip").is_some() => Knowledge::Gossip { every: time("gossip.every") },
+            // A copy that is renewed at once is the board.
+            None if time("stale.refresh") == Time::ZERO => Knowledge::Shared,
+            None => Knowledge::Stale { refresh: time("stale.refresh") },
+        };
+        if knowledge == Knowledge::Round && self.root.key("pacing").is_none_or(|node| node.text() == Some("async")) {
+            let message = "\"knowledge\" is round, but \"pacing\" is async: there are no rounds".to_owned();
+            self.report("combination", node.line, "knowledge", message, "pacing: rounds, or another knowledge");
+        }
+        if knowledge == (Knowledge::Gossip { every: Time::ZERO }) {
+            let message = "agents would exchange their boards without a pause".to_owned();
+            self.report("out-of-range", node.line, "knowledge.gossip.every", message, "a duration above 0s");
+        }
+        knowledge
+    }
+}
+
+fn topology(node: &Node) -> Topology {
+    let count = |path: &str, default: u32| node.get(path).and_then(Node::whole).map_or(default, |value| value as u32);
+    let rate = |path: &str, default: f64| node.get(path).and_then(Node::number).unwrap_or(default);
+    match node.text() {
+        Some("star") => Topology::Star,
+        Some("ring") => Topology::Ring,
+        Some("tree") => Topology::Tree { branching: 2 },
+        Some("hybrid") => Topology::Hybrid,
+        Some(_) => Topology::Mesh,
+        None if node.key("tree").is_some() => Topology::Tree { branching: count("tree.branching", 2) },
+        None if node.key("small_world").is_some() => Topology::SmallWorld {
+            neighbours: count("small_world.neighbours", 2),
+            rewire: rate("small_world.rewire", 0.1),
+        },
+        None if node.key("random").is_some() => Topology::Random { probability: rate("random.probability", 0.5) },
+        None => {
+            let links = node.key("links").map_or(&[][..], Node::items);
+            let ends = |link: &Node| Some((number(link.items().first()?)?, number(link.items().get(1)?)?));
+            Topology::Explicit(links.iter().filter_map(ends).collect())
+        }
+    }
+}
+
+/// Returns the start and the end of a partition or a cut.
+fn interval(node: &Node) -> (Time, Time) {
+    let time = |key: &str| node.key(key).and_then(duration);
+    (time("from").unwrap_or_default(), time("to").unwrap_or(Time::MAX))
+}
+
+fn number(node: &Node) -> Option<u32> {
+    node.whole().and_then(|value| u32::try_from(value).ok())
+}

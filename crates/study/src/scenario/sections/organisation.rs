@@ -1,0 +1,65 @@
+//! Settings of an organisation: `architecture: peer_review` is `self_claim` with `verification: { by: peer }`.
+
+use std::borrow::Cow;
+
+use crate::architecture::{Organisation, organisation};
+use crate::problem::{Problem, Problems};
+use crate::scenario::resolver::file_at;
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::path::ARCHITECTURE;
+use crate::scenario::syntax::read::read;
+
+/// Returns the organisation that a value of `architecture` names, if it is one.
+pub(in crate::scenario) fn of(architecture: &Node) -> Option<&'static Organisation> {
+    organisation(word(architecture)?)
+}
+
+/// Returns the document with the settings of its organisation.
+///
+/// # Errors
+///
+/// Settings of the document that contradict its organisation.
+pub(in crate::scenario) fn organised<'a>(file: &str, root: &'a Node) -> Result<Cow<'a, Node>, Problems> {
+    let Some(named) = root.key(ARCHITECTURE) else { return Ok(Cow::Borrowed(root)) };
+    let Some(organisation) = of(named) else { return Ok(Cow::Borrowed(root)) };
+    let (mut with_settings, mut problems) = (root.clone(), Problems::default());
+    for (path, text) in organisation.settings {
+        let mut value = read(organisation.name, text.as_bytes())?;
+        value.set_position(named.line, named.column);
+        let Some(given) = root.get(path) else {
+            // Fails for a value that the check of types refuses.
+            let _ = with_settings.set(path, value);
+            continue;
+        };
+        if word(&value).is_none() || word(given) == word(&value) {
+            let _ = with_settings.set(path, completed(given, &value));
+            continue;
+        }
+        let message = format!("{given} contradicts \"architecture\": {} has {text}", organisation.name);
+        let expected = format!("architecture: {}, or no {path}", organisation.protocol);
+        problems.push(Problem::new("combination", file_at(file, given.line), given.line, path, message, &expected));
+    }
+    problems.or(Cow::Owned(with_settings))
+}
+
+/// Returns a value of the document with the keys that only the organisation has.
+fn completed(given: &Node, brought: &Node) -> Node {
+    let (NodeKind::Map(own), NodeKind::Map(entries)) = (&given.kind, &brought.kind) else { return given.clone() };
+    let mut all = own.clone();
+    for (key, value) in entries {
+        match all.iter_mut().find(|(known, _)| known.name == key.name) {
+            Some((_, known)) => *known = completed(known, value),
+            None => all.push((key.clone(), value.clone())),
+        }
+    }
+    Node { kind: NodeKind::Map(all), ..*given }
+}
+
+/// Returns a word, or the only key of a map: the name of a variant.
+fn word(node: &Node) -> Option<&str> {
+    match &node.kind {
+        NodeKind::Text(word) => Some(word),
+        NodeKind::Map(entries) if entries.len() == 1 => Some(&entries[0].0.name),
+        _ => None,
+    }
+}

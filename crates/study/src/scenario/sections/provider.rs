@@ -1,0 +1,350 @@
+//! Provider of the models: `rate_limits`, `api_errors` and `retry`.
+
+use crate::engine::{Dist, SortedSet, Time};
+use crate::problem::quantity::{self, Unit};
+use crate::problem::suggest::suggestion;
+use crate::problem::{Problems, one_line};
+use crate::scenario::keys::{Expects, Section, key, needed, section};
+use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
+use crate::scenario::syntax::backoff;
+use crate::scenario::syntax::node::{Node, NodeKind, quoted};
+use crate::scenario::workflow::RecordedRuns;
+use crate::spec::ProviderSpec;
+use crate::team::model_name;
+use crate::team::provider::{CountedTokens, TokenCounting};
+use crate::team::{
+    Agent, Allowed, ApiErrors, CountedUse, Jitter, LimitScope, Outage, RateLimit, Renewal, RetryPolicy, WhenLimited,
+};
+use crate::workload::TaskGraph;
+
+/// Most attempts of a call.
+const MAX_ATTEMPTS: u64 = 1_000;
+
+pub(in crate::scenario) const RATE_LIMITS: Expects =
+    Expects::ListOf(&Expects::Either(&[Expects::Section(&RATE), Expects::Section(&QUOTA)]));
+
+static RATE: Section = section(
+    "Rate limit of the provider: a token bucket.",
+    &[
+        key("requests_per_minute", Expects::Count(1, u64::MAX), "(no limit)", "Calls a minute."),
+        key(
+            "tokens_per_minute",
+            Expects::Tokens,
+            "(no limit)",
+            "Input and output tokens per minute, counted together.",
+        ),
+        key(
+            "input_tokens_per_minute",
+            Expects::Tokens,
+            "(no limit)",
+            "Input tokens per minute, including cache writes.",
+        ),
+        key("output_tokens_per_minute", Expects::Tokens, "(no limit)", "Output tokens per minute."),
+        key("counts_cached", Expects::Bool, "false", COUNTS_CACHED),
+        key("counts_max_tokens", Expects::Bool, "false", COUNTS_MAX_TOKENS),
+        key("burst", Expects::Count(1, u64::MAX), "(those of a minute)", "Calls that may come at once."),
+        key("model", Expects::Text, MODEL.0, MODEL.1),
+        key("scope", SCOPE, "team", "Calls that share the limit."),
+        key("when_limited", WHEN_LIMITED, "error", "Reaction to a call over the limit."),
+    ],
+);
+
+static QUOTA: Section = section(
+    "Quota of a window, such as a five-hour limit. A window begins with the first call after the last one.",
+    &[
+        needed("tokens", Expects::Tokens, "Tokens of a window, counted as those a minute."),
+        needed("every", Expects::Duration, "Length of a window."),
+        key("counts_cached", Expects::Bool, "false", COUNTS_CACHED),
+        key("model", Expects::Text, MODEL.0, MODEL.1),
+        key("scope", SCOPE, "team", "Calls that share the quota."),
+        key("when_limited", WHEN_LIMITED, "wait", "Reaction to a call over the quota."),
+    ],
+);
+
+const COUNTS_CACHED: &str = "With true, input that is read from the prompt cache counts too, as at OpenAI.";
+const COUNTS_MAX_TOKENS: &str = "With true, a recorded call counts as at least its max_tokens, as at OpenAI.";
+const MODEL: (&str, &str) = ("any", "Profile whose calls are counted, a model of a recorded workflow, or any.");
+
+const SCOPE: Expects =
+    Expects::OneOf(&[("team", "those of the whole team: one account"), ("agent", "those of each agent")]);
+
+const WHEN_LIMITED: Expects = Expects::OneOf(&[
+    ("error", "the provider refuses the call (429), and the client retries"),
+    ("wait", "the client holds the call back until it passes, in order of arrival"),
+]);
+
+/// Failures of calls.
+pub(in crate::scenario) static API_ERRORS: Section = section(
+    "Failures of calls to the provider.",
+    &[
+        key("rate", Expects::Probability, "0", "Probability that a call fails at once."),
+        key("timeout_rate", Expects::Probability, "0", "Probability that a call is never answered."),
+        key("timeout", Expects::Duration, "60s", "Time after which a call without an answer is abandoned."),
+        key("outage", Expects::Section(&OUTAGE), "(none)", "Times at which every call of the team fails."),
+    ],
+);
+
+static OUTAGE: Section = section(
+    "Times at which every call of the team fails, also those under way at its start.",
+    &[
+        needed("every", Expects::Dist(Unit::Seconds), "Time from the end of an outage, or the start, to the next one."),
+        needed("lasts", Expects::Dist(Unit::Seconds), "Length of an outage."),
+    ],
+);
+
+/// Retries of failed calls.
+pub(in crate::scenario) static RETRY: Section = section(
+    "Retries of failed calls.",
+    &[
+        key("attempts", Expects::Count(1, MAX_ATTEMPTS), "3", "Attempts of a call, the first included."),
+        key("backoff", Expects::Backoff, "exponential(1s, 60s)", "Pause before each retry."),
+        key("jitter", JITTER, "full", "Random part of the pause."),
+        key("budget", Expects::Proportion, "1", "Most retries in proportion to the calls; no limit at 1."),
+    ],
+);
+
+const JITTER: Expects = Expects::OneOf(&[
+    ("full", "a uniform draw between 0 and the back-off"),
+    ("equal", "half of the back-off is drawn"),
+    ("none", "none: calls that failed together come back together"),
+]);
+
+/// Word for all models.
+const ANY: &str = "any";
+/// Shortest mean time between two outages, seconds.
+const SHORTEST_GAP: f64 = 1.0;
+
+impl Resolver<'_> {
+    /// Resolves the provider of the models.
+    pub(in crate::scenario) fn provider(&mut self) -> ProviderSpec {
+        let root = self.root;
+        let (limits, errors, retry) = (root.key("rate_limits"), root.key("api_errors"), root.key("retry"));
+        if let Some(retry) = retry.filter(|_| limits.is_none() && errors.is_none()) {
+            let message = "no call fails: neither \"api_errors\" nor \"rate_limits\" is given".to_owned();
+            self.report("combination", retry.line, "retry", message, "one of them, or no retry");
+        }
+        let items = limits.map_or(&[][..], Node::items).iter().enumerate();
+        ProviderSpec {
+            limits: items.map(|(index, node)| self.rate_limit(index, node)).collect(),
+            counting: token_counting(root),
+            errors: errors.map_or_else(ApiErrors::default, |node| self.api_errors(node)),
+            retry: retry.map_or_else(RetryPolicy::default, |node| self.retry(node)),
+            quotas: self.quotas(),
+        }
+    }
+
+    /// Resolves an item of `rate_limits`.
+    fn rate_limit(&mut self, index: usize, node: &Node) -> RateLimit {
+        let word = |key: &str| node.key(key).and_then(Node::text);
+        let is_agent = word("scope") == Some("agent");
+        let is_wait = word("when_limited").map_or(node.key("every").is_some(), |word| word == "wait");
+        RateLimit {
+            model: word("model").filter(|&model| model != ANY).map(ToOwned::to_owned),
+            allows: self.allowances(index, node),
+            scope: if is_agent { LimitScope::Agent } else { LimitScope::Team },
+            when_limited: if is_wait { WhenLimited::Wait } else { WhenLimited::Error },
+        }
+    }
+
+    fn allowances(&mut self, index: usize, node: &Node) -> Vec<Allowed> {
+        let whole = |key: &str| node.key(key).and_then(Node::whole).and_then(|value| u64::try_from(value).ok());
+        let is_recorded = self.root.get("workload.workflow").and_then(Node::text).is_some();
+        let (every, requests) = (node.key("every").and_then(duration), whole("requests_per_minute"));
+        let mut report = |key: &str, code, message: &str, expected: &str| {
+            let line = node.key(key).map_or(node.line, |node| node.line);
+            self.report(code, line, &format!("rate_limits[{index}].{key}"), message.to_owned(), expected);
+        };
+        if let Some(every) = every {
+            if every == Time::ZERO {
+                report("every", "out-of-range", "the window has no length", "a duration above 0s");
+            }
+            let quota = node.key("tokens").and_then(tokens).unwrap_or(u64::MAX);
+            return vec![Allowed { counts: CountedUse::Tokens, amount: quota, renewal: Renewal::Window { every } }];
+        }
+        let tokens: Vec<_> = token_limits(node).collect();
+        if is_on(node, "counts_cached") && !tokens.iter().any(|(_, counted)| counted.input) {
+            let message = "\"counts_cached\" applies to input tokens, but the limit counts none";
+            report("counts_cached", "combination", message, "tokens_per_minute or input_tokens_per_minute");
+        }
+        if is_on(node, "counts_max_tokens") && !(is_recorded && tokens.iter().any(|(_, counted)| counted.output)) {
+            let message = "\"counts_max_tokens\" applies to the output of the calls of a recorded workflow";
+            let expected = "a file of spans, and tokens_per_minute or output_tokens_per_minute";
+            report("counts_max_tokens", "combination", message, expected);
+        }
+        if requests.is_none() && tokens.is_empty() {
+            report(
+                "requests_per_minute",
+                "missing-key",
+                "the limit counts nothing",
+                "this, tokens_per_minute, input_tokens_per_minute or output_tokens_per_minute",
+            );
+        } else if requests.is_none() && node.key("burst").is_some() {
+            let message = "\"burst\" counts calls, but \"requests_per_minute\" is not given";
+            report("burst", "combination", message, "requests_per_minute, or no burst");
+        }
+        let allowed = |counts, amount, burst| Allowed { counts, amount, renewal: Renewal::Bucket { burst } };
+        let calls = requests.map(|amount| allowed(CountedUse::Requests, amount, whole("burst").unwrap_or(amount)));
+        let tokens = tokens.into_iter().map(|(amount, _)| allowed(CountedUse::Tokens, amount, amount));
+        calls.into_iter().chain(tokens).collect()
+    }
+
+    fn api_errors(&mut self, node: &Node) -> ApiErrors {
+        let rate = |key: &str| node.key(key).and_then(Node::number).unwrap_or(0.0);
+        let timeout = node.key("timeout");
+        if let Some(timeout) = timeout.filter(|_| node.key("timeout_rate").is_none()) {
+            let message =
+                "\"timeout\" applies to calls without an answer, but \"timeout_rate\" is not given".to_owned();
+            self.report("combination", timeout.line, "api_errors.timeout", message, "timeout_rate, or no timeout");
+        }
+        let outage = node
+            .key("outage")
+            .map(|outage| Outage { every: self.seconds(outage, "every"), lasts: self.seconds(outage, "lasts") });
+        if let Some(outage) = outage.as_ref().filter(|outage| outage.every.mean() < SHORTEST_GAP) {
+            let message = format!("a mean of {} between two outages", Time::from_secs(outage.every.mean()));
+            self.report("out-of-range", node.line, "api_errors.outage.every", message, "a mean of at least 1s");
+        }
+        let (rate, timeout_rate) = (rate("rate"), rate("timeout_rate"));
+        // Without such calls the time has no effect, and rates of 0 are the same as none.
+        let timeout = if timeout_rate > 0.0 {
+            timeout.and_then(duration).unwrap_or(Time::from_us(60_000_000))
+        } else {
+            Time::ZERO
+        };
+        ApiErrors { rate, timeout_rate, timeout, outage }
+    }
+
+    fn seconds(&mut self, outage: &Node, key: &str) -> Dist {
+        let path = format!("api_errors.outage.{key}");
+        outage.key(key).map_or(Dist::Constant(1.0), |node| self.dist(node, Unit::Seconds, &path))
+    }
+
+    fn retry(&mut self, node: &Node) -> RetryPolicy {
+        let usual = RetryPolicy::default();
+        let attempts = node.key("attempts").and_then(Node::whole);
+        let retry = RetryPolicy {
+            attempts: attempts.and_then(|value| u32::try_from(value).ok()).unwrap_or(usual.attempts),
+            backoff: node
+                .key("backoff")
+                .and_then(Node::text)
+                .and_then(|text| backoff::read(text).ok())
+                .unwrap_or(usual.backoff),
+            jitter: match node.key("jitter").and_then(Node::text) {
+                Some("none") => Jitter::None,
+                Some("equal") => Jitter::Equal,
+                _ => Jitter::Full,
+            },
+            budget: node.key("budget").and_then(Node::number).unwrap_or(usual.budget),
+        };
+        let unused = ["backoff", "jitter", "budget"].into_iter().find_map(|key| Some((key, node.key(key)?)));
+        if let Some((key, unused)) = unused.filter(|_| retry.attempts == 1) {
+            let message = format!("\"{key}\" is that of retries, but \"attempts\" is 1: there are none");
+            let expected = format!("attempts: 2 or more, or no {key}");
+            self.report("combination", unused.line, &format!("retry.{key}"), message, &expected);
+        }
+        retry
+    }
+}
+
+fn is_on(limit: &Node, key: &str) -> bool {
+    limit.key(key).is_some_and(|node| node.kind == NodeKind::Bool(true))
+}
+
+/// Returns the token allowances of an item of `rate_limits`, and what each counts.
+fn token_limits(limit: &Node) -> impl Iterator<Item = (u64, CountedTokens)> {
+    let (cached, max_tokens) = (is_on(limit, "counts_cached"), is_on(limit, "counts_max_tokens"));
+    let all = CountedTokens { cached, max_tokens, ..CountedTokens::DEFAULT };
+    let keys = [
+        ("tokens", all),
+        ("tokens_per_minute", all),
+        ("input_tokens_per_minute", CountedTokens { output: false, max_tokens: false, ..all }),
+        ("output_tokens_per_minute", CountedTokens { input: false, cached: false, ..all }),
+    ];
+    keys.into_iter().filter_map(|(key, counted)| Some((tokens(limit.key(key)?)?, counted)))
+}
+
+/// Resolves which tokens the allowances count. Within a limit they follow the allowance of requests.
+fn token_counting(root: &Node) -> TokenCounting {
+    let mut counting = TokenCounting::default();
+    for (index, limit) in root.key("rate_limits").map_or(&[][..], Node::items).iter().enumerate() {
+        let first = usize::from(limit.key("requests_per_minute").is_some());
+        for (allowance, (_, counted)) in (first..).zip(token_limits(limit)) {
+            counting.set(index, allowance, counted);
+        }
+    }
+    counting
+}
+
+/// Returns the fewest tokens that a call of an agent takes from an allowance that counts input.
+fn least_tokens(agent: &Agent, graph: &TaskGraph, counted: CountedTokens) -> Option<u64> {
+    let tokens = &agent.profile.tokens;
+    let whole = tokens.fixed_input(graph.len());
+    let share = if tokens.cache_lifetime.is_some() { 0.0 } else { 1.0 - tokens.cached_share };
+    let uncached = (f64::from(whole) * share) as u64;
+    let output = agent.profile.least_tokens(graph)?.saturating_sub(uncached);
+    Some(if counted.cached { u64::from(whole) } else { uncached } + if counted.output { output } else { 0 })
+}
+
+/// Returns a size in tokens.
+fn tokens(node: &Node) -> Option<u64> {
+    let size = node.text().map_or_else(|| node.number(), |text| quantity::size(text).ok())?;
+    Some(size.round() as u64)
+}
+
+/// Checks the limits of a provider against a team and its work: each has agents, and lets their smallest call pass.
+pub(in crate::scenario) fn check(
+    provider: &ProviderSpec,
+    team: &[Agent],
+    (graph, recording): (&TaskGraph, Option<&RecordedRuns>),
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
+    let recorded = recording.filter(|_| !provider.limits.is_empty()).into_iter().flat_map(RecordedRuns::all);
+    let called = graph.script().into_iter().flat_map(|script| script.models.iter());
+    let models: SortedSet<&str> = called.chain(recorded.flat_map(|run| &run.models)).map(String::as_str).collect();
+    let mut problems = Problems::default();
+    let mut report = |code, path: String, message: String, expected: String| {
+        problems.push(source.problem(code, &path, message, &expected));
+    };
+    for (index, limit) in provider.limits.iter().enumerate() {
+        // A role that moves to another model can leave a recorded one without calls.
+        if limit.model.as_ref().is_some_and(|name| models.iter().any(|model| model_name::is_same(name, model))) {
+            continue;
+        }
+        let is_counted = |agent: &&Agent| limit.covers(&agent.profile.name);
+        let mut counted = team.iter().filter(is_counted).peekable();
+        if let Some(model) = limit.model.as_ref().filter(|_| counted.peek().is_none()) {
+            let mut names: Vec<&str> = team.iter().map(|agent| &*agent.profile.name).collect();
+            let mut message = format!("no agent has the profile \"{model}\"");
+            if graph.script().is_some() {
+                names = models.iter().copied().collect();
+                message =
+                    format!("no call uses the model {}{}", quoted(model), suggestion(model, names.iter().copied()));
+            } else if source.root.get("prices.model").and_then(Node::text) == Some(model) {
+                message += " (prices.model only sets prices); leave this key out to limit all agents";
+            }
+            names.sort_unstable();
+            names.dedup();
+            names.insert(0, ANY);
+            report("combination", format!("rate_limits[{index}].model"), message, one_line(&names.join(", ")).into());
+        }
+        for (place, allowed) in limit.allows.iter().enumerate() {
+            let tokens = provider.counting.get(index, place);
+            let Some(least) = counted.clone().filter_map(|agent| least_tokens(agent, graph, tokens)).min() else {
+                continue;
+            };
+            // Output is metered while it is written, so a reply may be longer than a minute's allowance.
+            if allowed.counts == CountedUse::Tokens && tokens.input && allowed.amount < least {
+                let is_window = matches!(allowed.renewal, Renewal::Window { .. });
+                let key = if is_window {
+                    "tokens"
+                } else if tokens.output {
+                    "tokens_per_minute"
+                } else {
+                    "input_tokens_per_minute"
+                };
+                let message = format!("{} tokens, but the smallest call takes {least}: none can pass", allowed.amount);
+                report("out-of-range", format!("rate_limits[{index}].{key}"), message, format!("at least {least}"));
+            }
+        }
+    }
+    problems.or(())
+}

@@ -1,0 +1,111 @@
+//! The key `servers`, the model servers that calls share, and its reader.
+
+use crate::engine::SortedSet;
+use crate::problem::{Problems, one_line};
+use crate::scaling::shared_server::SharedServer;
+use crate::scenario::keys::{Expects, Section, key, section};
+use crate::scenario::resolver::ScenarioDocument;
+use crate::scenario::syntax::node::{Node, quoted};
+use crate::scenario::workflow::runs::RecordedRuns;
+use crate::simulation::Scenario;
+use crate::spec::{Rules, ServerSpec};
+use crate::team::{Consistency, LockHeld};
+
+pub(in crate::scenario) const SERVERS: Expects = Expects::ListOf(&Expects::Section(&SERVER));
+
+static SERVER: Section = section(
+    "Server of a model, such as Ollama, llama.cpp or vLLM. Its calls slow each other down.",
+    &[
+        key("model", Expects::Text, "any", "Profile, or in a workflow the model, whose calls it serves; or any."),
+        key("slots", Expects::Count(1, 1_000_000), "(no limit)", "Calls in service at once. Others wait their turn."),
+        key(
+            "contention",
+            Expects::Probability,
+            "0",
+            "With k calls in service, each runs 1 + contention * (k - 1) times slower.",
+        ),
+    ],
+);
+
+/// Returns the servers of a document. It need not have been validated: a value out of range counts as absent.
+pub(in crate::scenario) fn read(root: &Node) -> Vec<ServerSpec> {
+    let entry = |node: &Node| {
+        let slots = node.key("slots").and_then(Node::whole).and_then(|slots| u32::try_from(slots).ok());
+        let contention = node.key("contention").and_then(Node::number).filter(|it| (0.0..=1.0).contains(it));
+        ServerSpec {
+            model: node.key("model").and_then(Node::text).filter(|&model| model != "any").map(ToOwned::to_owned),
+            server: SharedServer { slots: slots.filter(|&slots| slots > 0), contention: contention.unwrap_or(0.0) },
+        }
+    };
+    root.key("servers").map_or(&[][..], Node::items).iter().map(entry).collect()
+}
+
+/// Returns the value of `servers` as YAML on one line.
+#[doc(hidden)]
+pub fn servers_text(servers: &[ServerSpec]) -> String {
+    let entry = |ServerSpec { model, server }: &ServerSpec| {
+        let model = model.as_deref().map(|model| format!("model: {}", serde_json::Value::from(model)));
+        let slots = server.slots.map(|slots| format!("slots: {slots}"));
+        let contention = (server.slots != Some(1)).then(|| format!("contention: {}", server.contention));
+        format!("{{{}}}", [model, slots, contention].into_iter().flatten().collect::<Vec<_>>().join(", "))
+    };
+    format!("[{}]", servers.iter().map(entry).collect::<Vec<_>>().join(", "))
+}
+
+/// Checks that each server has a model of its own, and that the calls of this scenario can go through it.
+pub(in crate::scenario) fn check(
+    rules: &Rules,
+    scenario: &Scenario,
+    recorded: Option<&RecordedRuns>,
+    source: ScenarioDocument<'_>,
+) -> Result<(), Problems> {
+    if rules.servers.is_empty() {
+        return Ok(());
+    }
+    let mut problems = Problems::default();
+    let profiles = scenario.team.iter().map(|agent| &agent.profile).chain(&rules.hard_tasks.stronger);
+    let (known, missing): (SortedSet<&str>, _) = match scenario.graph.script() {
+        Some(script) => {
+            // A fitted server stays when the scenario moves all its calls to another model.
+            let recorded = recorded.into_iter().flat_map(RecordedRuns::models);
+            (script.models.iter().map(String::as_str).chain(recorded).collect(), "no call uses the model")
+        }
+        None => (profiles.map(|profile| &*profile.name).collect(), "no agent has the profile"),
+    };
+    for (index, ServerSpec { model, .. }) in rules.servers.iter().enumerate() {
+        let (path, name) = (format!("servers[{index}]"), quoted(model.as_deref().unwrap_or("any")));
+        if rules.servers[..index].iter().any(|earlier| earlier.model == *model) {
+            let message = format!("an earlier server already takes the calls of {name}");
+            problems.push(source.problem("combination", &path, message, "one server for each model"));
+        } else if model.as_deref().is_some_and(|model| !known.contains(model)) {
+            let names = ["any"].iter().chain(known.iter().take(12)).copied().collect::<Vec<_>>().join(", ");
+            let (path, message) = (format!("{path}.model"), format!("{missing} {name}"));
+            problems.push(source.problem("combination", &path, message, &one_line(&names)));
+        }
+    }
+    if let Some((what, instead)) = unsupported(rules, scenario) {
+        let message = format!("a shared server cannot be simulated together with {what}");
+        problems.push(source.problem("combination", "servers", message, &format!("{instead}, or servers: []")));
+    }
+    problems.or(())
+}
+
+/// Returns a part of the scenario that splits a call or needs its duration in advance, and what to use instead.
+fn unsupported(rules: &Rules, scenario: &Scenario) -> Option<(&'static str, &'static str)> {
+    match scenario.consistency {
+        _ if rules.agent_model.tool_loops().is_some() => {
+            Some(("coding agents, whose calls are not simulated one by one", "a profile without tool_loop"))
+        }
+        _ if scenario.team.iter().any(|agent| agent.profile.learned_policy.is_some()) => {
+            Some(("learned agents, whose recorded times include any sharing", "a profile without behaviour"))
+        }
+        _ if scenario.resources.iter().any(|it| it.service.is_none()) => {
+            Some(("a resource that limits concurrent calls", "the slots of the server in its place"))
+        }
+        Consistency::Lock(locking) if locking.held != LockHeld::Call => {
+            Some(("locks that are taken during a call", "consistency: lock"))
+        }
+        Consistency::Advisory { .. } => Some(("repairs of a call", "consistency: optimistic")),
+        _ => None,
+    }
+}

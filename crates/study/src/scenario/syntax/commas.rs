@@ -1,0 +1,51 @@
+//! Commas inside a distribution, which YAML takes for separators within `[ ]` and `{ }`.
+
+use crate::scenario::syntax::distribution::FAMILIES;
+use crate::scenario::syntax::node::{Node, NodeKind};
+
+/// Joins the pieces of unquoted distributions. YAML reads `{ a: gamma(mean=4s, cv=1) }` as the value `gamma(mean=4s` and a key
+/// `cv=1)` without a value.
+pub(in crate::scenario) fn rejoin(node: &mut Node) {
+    match &mut node.kind {
+        NodeKind::List(items) => {
+            items.dedup_by(|next, open| append(open, || next.text().map(str::to_owned)));
+            items.iter_mut().for_each(rejoin);
+        }
+        NodeKind::Map(entries) => {
+            entries.dedup_by(|(key, next), (_, open)| {
+                append(open, || (next.kind == NodeKind::Null).then(|| key.name.clone()))
+            });
+            for (_, node) in &mut *entries {
+                rejoin(node);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Appends the next piece to a distribution that lacks its closing parenthesis. Returns true if it did.
+fn append(open: &mut Node, next: impl FnOnce() -> Option<String>) -> bool {
+    let NodeKind::Text(text) = &mut open.kind else { return false };
+    let Some(piece) = (is_distribution(text) && !text.ends_with(')')).then(next).flatten() else { return false };
+    text.push_str(", ");
+    text.push_str(&piece);
+    true
+}
+
+fn is_distribution(text: &str) -> bool {
+    FAMILIES.iter().any(|family| text.strip_prefix(family.name).is_some_and(|rest| rest.starts_with('(')))
+}
+
+/// Turns values that are separated by commas into a YAML list. Distributions are quoted, as they may contain brackets.
+pub(in crate::scenario) fn as_list(values: &str) -> String {
+    let mut depth = 0_i32;
+    let is_separator = |character: char| {
+        depth += i32::from("([{".contains(character)) - i32::from(")]}".contains(character));
+        character == ',' && depth == 0
+    };
+    let quoted = |item: &str| {
+        let is_whole = is_distribution(item.trim()) && item.trim().ends_with(')');
+        if is_whole { serde_json::Value::from(item.trim()).to_string() } else { item.to_owned() }
+    };
+    format!("[{}]", values.split(is_separator).map(quoted).collect::<Vec<_>>().join(","))
+}

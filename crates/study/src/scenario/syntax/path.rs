@@ -1,0 +1,116 @@
+//! Paths of values in a scenario document, such as `team.agents`.
+
+use crate::scenario::keys::{Expects, Key, SCENARIO, distribution_at};
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::{syntax::distribution, syntax::typed_numbers};
+
+/// Path of the team size.
+pub const TEAM_SIZE: &str = "team.agents";
+/// Path of the architecture.
+pub(in crate::scenario) const ARCHITECTURE: &str = "architecture";
+
+/// Keys that mean nothing without another key of their section, and so go with it.
+const COMPANIONS: [(&str, &[&str]); 4] = [
+    ("checkpoint", &["checkpoint_cost"]),
+    ("detector", &["reassign", "failover"]),
+    ("requests_per_minute", &["burst"]),
+    ("timeout_rate", &["timeout"]),
+];
+
+/// Returns the full path of a shorthand: `agents` is `team.agents`, `profile.latency` is `team.profile.latency`.
+pub(in crate::scenario) fn canonical(path: &str) -> String {
+    let first = path.split(['.', '[']).next().unwrap_or_default();
+    if matches!(first, "agents" | "profile" | "members") { format!("team.{path}") } else { path.to_owned() }
+}
+
+/// Sets a value. A missing profile is first set to its default, so that only this value changes. `none` removes
+/// a key that is off when it is left out.
+pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> Result<(), (String, String)> {
+    if is_none(&value) && !path.contains("profile.") && key_at(path).is_some_and(is_off_by_default) {
+        let (section, name) = path.rsplit_once('.').unwrap_or(("", path));
+        let companions = COMPANIONS.iter().find(|(key, _)| *key == name).map_or(&[][..], |(_, keys)| keys);
+        root.remove(section, &|key| key == name || companions.contains(&key));
+        return Ok(());
+    }
+    if is_none(&value) && path.starts_with("rate_limits[0].") && root.key("rate_limits").is_none() {
+        return Ok(());
+    }
+    typed_numbers::convert_at(&mut value, &SCENARIO, path);
+    // A latency has keys of its own for these, which also apply to that of a base profile.
+    if let Some((whole, part)) = reshaped_key(path).filter(|(whole, _)| !whole.ends_with("latency"))
+        && let Some(unit) = distribution_at(whole)
+    {
+        let example = unit.example();
+        let unset = || format!("is not set, so it has no {part}; set it too, such as to exponential(mean={example})");
+        let text = root.get(whole).ok_or_else(unset).and_then(|node| distribution::reshaped(node, unit, part, &value));
+        let text = text.map_err(|why| (whole.to_owned(), why))?;
+        return root.set(whole, Node { kind: NodeKind::Text(text), ..value });
+    }
+    if let Some(end) = path.find("profile.").map(|start| start + "profile".len())
+        && root.get(&path[..end]).is_none()
+    {
+        let plain = || Node::new(NodeKind::Text("plain".to_owned()));
+        let default = root.get("team.profile").cloned().unwrap_or_else(plain);
+        root.set(&path[..end], default)?;
+    }
+    if let Some((latency, "task" | "idle" | "per" | "mean" | "cv")) = path.rsplit_once('.')
+        && latency.ends_with("profile.latency")
+        && let Some(whole) = root.get(latency).filter(|it| it.text().is_some_and(|text| text != "recorded")).cloned()
+    {
+        // One value stands for both times.
+        root.set(latency, Node { kind: NodeKind::Map(Vec::new()), ..whole })?;
+        root.set(&format!("{latency}.task"), whole.clone())?;
+        root.set(&format!("{latency}.idle"), whole)?;
+    }
+    root.set(path, value)
+}
+
+/// Splits the path of a mean or a spread, which applies to whatever distribution is set, into the key and `mean` or `cv`.
+pub(in crate::scenario) fn reshaped_key(path: &str) -> Option<(&str, &str)> {
+    path.rsplit_once('.').filter(|(_, part)| matches!(*part, "mean" | "cv"))
+}
+
+pub(in crate::scenario) fn is_none(value: &Node) -> bool {
+    value.text() == Some("none")
+}
+
+/// Finds the row of a key by a path of names.
+fn key_at(path: &str) -> Option<&'static Key> {
+    fn inside(expects: &'static Expects, name: &str) -> Option<&'static Key> {
+        match expects {
+            Expects::Section(section) => section.find(name).filter(|_| !section.exactly_one.contains(&name)),
+            Expects::Either(options) => options.iter().find_map(|option| inside(option, name)),
+            _ => None,
+        }
+    }
+    let mut names = path.split('.');
+    let first = SCENARIO.find(names.next()?)?;
+    names.try_fold(first, |key, name| inside(&key.expects, name))
+}
+
+/// Returns true for an optional key that has no default value, and for which `none` is not a value of its own.
+fn is_off_by_default(key: &Key) -> bool {
+    fn takes_none(expects: &Expects) -> bool {
+        match expects {
+            Expects::Text | Expects::File | Expects::Recording => true,
+            Expects::OneOf(words) => words.iter().any(|(word, _)| *word == "none"),
+            Expects::Either(options) => options.iter().any(takes_none),
+            _ => false,
+        }
+    }
+    let has_no_value = |default: &str| matches!(default, "" | "[]") || default.starts_with('(');
+    key.default.is_some_and(has_no_value) && !takes_none(&key.expects)
+}
+
+/// Returns the document without its sweep. If the graph is known, the workload, which may be long, is replaced by a
+/// minimal one.
+pub(in crate::scenario) fn base_of_point(root: &Node, with_workload: bool) -> Node {
+    let kept = |name: &str| name != "sweep" && (with_workload || name != "workload");
+    let entries = root.entries().iter().filter(|(key, _)| kept(&key.name)).cloned().collect();
+    let mut base = Node { kind: NodeKind::Map(entries), ..*root };
+    if !with_workload {
+        let set = base.set("workload.chain.tasks", Node::new(NodeKind::Int(1)));
+        debug_assert!(set.is_ok(), "the document has no workload");
+    }
+    base
+}

@@ -1,0 +1,124 @@
+//! Paths as people type them: `error_rate` for `team.profile.error_rate`, and `servers.0.slots` for `servers[0].slots`.
+
+use crate::problem::{Problem, Problems};
+use crate::scenario::keys::{self, SCENARIO, distribution_at, expected_at};
+use crate::scenario::resolver::file_at;
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::path::{canonical, reshaped_key};
+
+/// Most keys that an error lists.
+const LISTED: usize = 6;
+
+/// Names that end one key, but that people more often type for another.
+const CONFUSED: [(&str, &str); 2] = [("runs", "replications"), ("conflict", "team.profile.conflict_probability")];
+
+/// Completes a path. One that is complete already, or that matches no key, stays as it is.
+///
+/// Of several keys with this ending, it takes the only one whose section `root` has, or else the only one that `root` sets.
+///
+/// # Errors
+///
+/// The path is ambiguous. `line` is where it stands in `file`, or 0 for the command line.
+pub(in crate::scenario) fn completed(root: &Node, path: &str, file: &str, line: u32) -> Result<String, Problems> {
+    let full = canonical(path);
+    if SCENARIO.find(full.split(['.', '[']).next().unwrap_or_default()).is_some() {
+        return Ok(with_brackets(root, path));
+    }
+    let all = keys_ending_in(root, path);
+    if let Some((key, part)) = reshaped_key(path).filter(|_| all.is_empty()) {
+        let key = completed(root, key, file, line)?;
+        return Ok(if distribution_at(&key).is_some() { format!("{key}.{part}") } else { path.to_owned() });
+    }
+    if all.is_empty() && (path.ends_with("_per_minute") || path == "slots") {
+        // A scenario without a rate limit or a server gets one.
+        let limit = format!("{}[0].{path}", if path == "slots" { "servers" } else { "rate_limits" });
+        return Ok(if expected_at(&limit).is_some() { limit } else { path.to_owned() });
+    }
+    if let Some((_, likelier)) = CONFUSED.iter().find(|(name, _)| *name == path)
+        && all.iter().all(|key| root.get(key).is_none())
+    {
+        let expected = format!("one of {likelier}, {}", all.join(", "));
+        return Err(Problems::one(Problem::new("path", file_at(file, line), line, path, "is ambiguous", &expected)));
+    }
+    let has_section = |key: &&String| {
+        key.rsplit_once('.').is_some_and(|(section, _)| section == "team.profile" || root.get(section).is_some())
+    };
+    let near: Vec<&String> = all.iter().filter(has_section).collect();
+    let set: Vec<&String> = all.iter().filter(|key| root.get(key).is_some()).collect();
+    match (&all[..], &near[..], &set[..]) {
+        ([], ..) => Ok(path.to_owned()),
+        ([only], ..) | (_, &[only], _) | (.., &[only]) => Ok(only.clone()),
+        _ => {
+            let keys = if near.is_empty() { all.iter().collect() } else { near };
+            let listed: Vec<&str> = keys.iter().take(LISTED).map(|key| key.as_str()).collect();
+            let expected = format!("one of {}{}", listed.join(", "), if keys.len() > LISTED { ", .." } else { "" });
+            let message = "several keys have this name";
+            Err(Problems::one(Problem::new("path", file_at(file, line), line, path, message, &expected)))
+        }
+    }
+}
+
+/// Completes the paths of the axes of a document.
+///
+/// # Errors
+///
+/// An ambiguous path.
+pub(in crate::scenario) fn complete_axes(file: &str, root: &mut Node) -> Result<(), Problems> {
+    let Some(sweep) = root.key("sweep").filter(|sweep| !sweep.entries().is_empty()) else { return Ok(()) };
+    let mut axes = sweep.entries().to_vec();
+    for (key, _) in &mut axes {
+        key.name = completed(root, &key.name, file, key.line)?;
+    }
+    let sweep = Node { kind: NodeKind::Map(axes), ..*sweep };
+    let set = root.set("sweep", sweep);
+    debug_assert!(set.is_ok(), "the document has this key");
+    Ok(())
+}
+
+/// Writes the positions in lists in brackets. A resource or a role may have a number as its name, which stays. A list of at
+/// most one element needs no position.
+fn with_brackets(root: &Node, path: &str) -> String {
+    let append = |above: String, part: &str| {
+        let element = format!("{above}[{part}]");
+        let is_position = part.parse::<usize>().is_ok() && expected_at(&canonical(&element)).is_some();
+        let of_first = format!("{above}[0].{part}");
+        let is_short = root.get(&canonical(&above)).is_none_or(|list| list.items().len() < 2);
+        if is_position {
+            element
+        } else if is_short && expected_at(&canonical(&of_first)).is_some() {
+            of_first
+        } else {
+            format!("{above}.{part}")
+        }
+    };
+    let mut parts = path.split('.');
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, append)
+}
+
+/// Returns the paths that end in `ending`, with the list elements and the names that `root` has.
+fn keys_ending_in(root: &Node, ending: &str) -> Vec<String> {
+    let dotted = |path: &str| format!(".{}", path.replace('[', ".").replace(']', ""));
+    let (ending, name) = (dotted(ending), ending.rsplit('.').next().unwrap_or_default());
+    // These describe results and learned profiles, and repeat the names of settings.
+    let is_setting =
+        |path: &str| !["assert", "baseline.", "team.profile.behaviour."].iter().any(|it| path.starts_with(it));
+    let patterns = keys::all().into_iter().filter(|(path, key)| key.name == name && is_setting(path));
+    patterns.flat_map(|(path, _)| expanded(root, &path)).filter(|path| dotted(path).ends_with(&ending)).collect()
+}
+
+/// Replaces each `[]` and `*` of a path by what `root` has there.
+fn expanded(root: &Node, pattern: &str) -> Vec<String> {
+    let Some(at) = ["[]", ".*"].iter().filter_map(|mark| pattern.find(mark)).min() else {
+        return vec![pattern.to_owned()];
+    };
+    let (above, rest) = (&pattern[..at], &pattern[at + 2..]);
+    let Some(node) = root.get(above) else { return Vec::new() };
+    let paths: Vec<String> = if pattern[at..].starts_with('[') {
+        (0..node.items().len()).map(|index| format!("{above}[{index}]{rest}")).collect()
+    } else {
+        let names = node.entries().iter().map(|(key, _)| &key.name).filter(|name| !name.contains(['*', '[']));
+        names.map(|name| format!("{above}.{name}{rest}")).collect()
+    };
+    paths.iter().flat_map(|path| expanded(root, path)).collect()
+}

@@ -1,0 +1,80 @@
+//! Forms that people write without the reference, and that can mean only one thing. Each is rewritten in its full form.
+//!
+//! If the full form is there too, nothing is rewritten, and the checker reports the shorthand.
+
+use crate::scenario::keys::SCENARIO;
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::typed_numbers;
+
+const PARALLEL: &str = "workload.amdahl.parallel_fraction";
+
+/// Where a single value may stand, and the key that it sets.
+const ALIASES: [(&str, &str); 11] = [
+    ("description", "about"),
+    ("runs", "replications"),
+    ("sweep.runs", "replications"),
+    ("sweep.replications", "replications"),
+    ("team.size", "team.agents"),
+    ("team.architecture", "architecture"),
+    ("team.latency", "team.profile.latency"),
+    ("team.error_rate", "team.profile.error_rate"),
+    ("team.conflict_probability", "team.profile.conflict_probability"),
+    ("workload.amdahl.time", "workload.time"),
+    ("workload.amdahl.serial_fraction", PARALLEL),
+];
+
+/// Returns a document without its shorthands.
+pub(in crate::scenario) fn expanded(mut root: Node) -> Node {
+    if let Some(count) = root.get("workload.tasks").filter(|tasks| tasks.whole().is_some()).cloned()
+        && root.get("workload.amdahl").is_none()
+    {
+        relocate(&mut root, "workload.tasks", "workload.amdahl.tasks");
+        let stated = ["workload.parallel_fraction", "workload.serial_fraction"];
+        if !stated.iter().any(|from| relocate(&mut root, from, PARALLEL).is_some()) {
+            let set = root.set(PARALLEL, Node { kind: NodeKind::Int(1), ..count });
+            debug_assert!(set.is_ok(), "the workload is a map");
+        }
+    }
+    for (from, to) in ALIASES {
+        relocate(&mut root, from, to);
+    }
+    child(&mut root, "sweep").and_then(|sweep| child(sweep, "architecture")).into_iter().for_each(name_as_list);
+    if let Some(Node { kind: NodeKind::List(tasks), .. }) =
+        child(&mut root, "workload").and_then(|it| child(it, "tasks"))
+    {
+        tasks.iter_mut().filter_map(|task| child(task, "depends_on")).for_each(name_as_list);
+    }
+    root
+}
+
+/// Moves a single value to a key that is not set. Returns none if it stays where it is.
+fn relocate(root: &mut Node, from: &str, to: &str) -> Option<()> {
+    let (section, name) = from.rsplit_once('.').unwrap_or(("", from));
+    let siblings = if section.is_empty() { root.entries() } else { root.get(section)?.entries() };
+    let is_unique = siblings.iter().filter(|(key, _)| key.name == name).count() == 1;
+    // A text in the sweep is a range.
+    let is_single = |value: &&Node| value.number().is_some() || value.text().is_some() && section != "sweep";
+    let mut value = root.get(from).filter(is_single).filter(|_| is_unique && root.get(to).is_none())?.clone();
+    if name == "serial_fraction" {
+        typed_numbers::convert_at(&mut value, &SCENARIO, to);
+        let serial = value.number().filter(|share| (0.0..=1.0).contains(share))?;
+        value.kind = NodeKind::Float(((1.0 - serial) * 1e12).round() / 1e12);
+    }
+    if let Some((above, _)) = to.rsplit_once('.').filter(|(above, _)| root.get(above).is_none()) {
+        root.set(above, Node { kind: NodeKind::Map(Vec::new()), ..value }).ok()?;
+    }
+    root.set(to, value).ok()?;
+    root.remove(section, &|key| key == name);
+    Some(())
+}
+
+fn child<'a>(map: &'a mut Node, name: &str) -> Option<&'a mut Node> {
+    let NodeKind::Map(entries) = &mut map.kind else { return None };
+    entries.iter_mut().find(|(key, _)| key.name == name).map(|(_, node)| node)
+}
+
+fn name_as_list(node: &mut Node) {
+    if node.text().is_some_and(|name| !name.contains(',')) {
+        node.kind = NodeKind::List(vec![node.clone()]);
+    }
+}

@@ -1,0 +1,68 @@
+//! Converts `10%`, `200k`, `1_000` and `$5`, which are text to YAML, to numbers where a key expects a number.
+
+use crate::problem::quantity;
+use crate::scenario::keys::{Expects, Section, below};
+use crate::scenario::syntax::node::{Node, NodeKind, PathStep, steps};
+
+/// Returns a document with its numbers converted. Anything invalid is left for the checker.
+pub(in crate::scenario) fn converted(mut root: Node, section: &'static Section) -> Node {
+    convert(&mut root, &Expects::Section(section), &[]);
+    root
+}
+
+/// Converts the numbers in a value that belongs at `path` of a document.
+pub(in crate::scenario) fn convert_at(value: &mut Node, section: &'static Section, path: &str) {
+    if let Some(path) = steps(path) {
+        convert(value, &Expects::Section(section), &path);
+    }
+}
+
+/// Converts `node`, which is `path` below a value of the kind `expects`.
+fn convert(node: &mut Node, expects: &Expects, path: &[PathStep<'_>]) {
+    if let Expects::Either(options) = expects {
+        let takes_text = |option: &Expects| matches!(option, Expects::Text | Expects::Tokens | Expects::Dist(_));
+        if !(path.is_empty() && node.text().is_some() && options.iter().any(takes_text)) {
+            options.iter().for_each(|option| convert(node, option, path));
+        }
+        return;
+    }
+    let descend = |node: &mut Node, step: PathStep<'_>, rest: &[PathStep<'_>]| {
+        if let Some(inner) = below(expects, step) {
+            convert(node, inner, rest);
+        }
+    };
+    if let [step, rest @ ..] = path {
+        return descend(node, *step, rest);
+    }
+    match &mut node.kind {
+        NodeKind::Map(entries) => {
+            for (key, node) in entries {
+                descend(node, PathStep::Key(&key.name), &[]);
+            }
+        }
+        NodeKind::List(items) => items.iter_mut().for_each(|node| descend(node, PathStep::Index(0), &[])),
+        NodeKind::Text(text) => match number(text, expects) {
+            Some(value) if value.fract() != 0.0 => node.kind = NodeKind::Float(value),
+            // Larger numbers, such as seeds, would be rounded.
+            Some(value) if value.abs() < quantity::MAX_EXACT => node.kind = NodeKind::Int(value as i128),
+            _ => {}
+        },
+        _ => {}
+    }
+}
+
+fn number(text: &str, expects: &Expects) -> Option<f64> {
+    match expects {
+        Expects::Count(..) | Expects::Integer => {
+            quantity::number(text).or_else(|_| quantity::size(text).map(without_rounding_error)).ok()
+        }
+        Expects::Probability | Expects::Proportion => quantity::ratio(text).ok(),
+        Expects::Number(..) | Expects::Positive => quantity::ratio(text).or_else(|_| quantity::money(text)).ok(),
+        _ => None,
+    }
+}
+
+/// `1.1k tokens` is a whole number, although the product in floating point is not.
+fn without_rounding_error(size: f64) -> f64 {
+    if (size - size.round()).abs() < 1e-6 { size.round() } else { size }
+}

@@ -1,0 +1,60 @@
+//! The names of listed tasks. A task draws its random numbers by its name, so a comparison gives renamed tasks their
+//! former names back.
+
+use crate::engine::{SortedMap, SortedSet};
+use crate::scenario::file::ScenarioFile;
+use crate::scenario::syntax::node::{Node, NodeKind};
+
+const TASKS: &str = "workload.tasks";
+/// Keys of a task that name tasks, or the artifact that a task writes by default.
+const REFERENCES: [&str; 7] = ["id", "depends_on", "discovered_by", "one_of", "found_late", "reads", "writes"];
+
+impl ScenarioFile {
+    /// Returns the names of the tasks that the scenario or its plan lists, in their order.
+    #[doc(hidden)]
+    pub fn task_names(&self) -> Vec<String> {
+        self.listed_root().map(|root| names(&root)).unwrap_or_default()
+    }
+
+    /// Returns the scenario with the `former` names of its tasks, and each change as former and present name. Names that
+    /// are gone are matched with new ones in order. Returns `None` if no task was renamed, or their number has changed.
+    #[doc(hidden)]
+    pub fn with_former_names(&self, former: &[String]) -> Option<(ScenarioFile, Vec<[String; 2]>)> {
+        let mut root = self.listed_root()?;
+        let present = names(&root);
+        let (old, new): (SortedSet<_>, SortedSet<_>) = (former.iter().collect(), present.iter().collect());
+        let gone = former.iter().filter(|name| !new.contains(name));
+        let renamed: Vec<[String; 2]> =
+            gone.zip(present.iter().filter(|name| !old.contains(name))).map(|(a, b)| [a.clone(), b.clone()]).collect();
+        if renamed.is_empty() || former.len() != present.len() {
+            return None;
+        }
+        // A swap cannot merge an artifact with another that has the former name.
+        let swaps = renamed.iter().flat_map(|[a, b]| [(a.as_str(), b.as_str()), (b.as_str(), a.as_str())]).collect();
+        let mut tasks = root.get(TASKS)?.clone();
+        swap(&mut tasks, &swaps);
+        root.set(TASKS, tasks).ok()?;
+        Some((self.with_root(root).ok()?, renamed))
+    }
+}
+
+fn names(root: &Node) -> Vec<String> {
+    let tasks = root.get(TASKS).map_or(&[][..], Node::items);
+    tasks.iter().filter_map(|task| task.key("id")?.text()).map(str::to_owned).collect()
+}
+
+fn swap(node: &mut Node, swaps: &SortedMap<&str, &str>) {
+    match &mut node.kind {
+        NodeKind::Text(name) => {
+            if let Some(other) = swaps.get(name.as_str()) {
+                (*other).clone_into(name);
+            }
+        }
+        NodeKind::List(items) => items.iter_mut().for_each(|item| swap(item, swaps)),
+        NodeKind::Map(entries) => {
+            let references = entries.iter_mut().filter(|(key, _)| REFERENCES.contains(&key.name.as_str()));
+            references.for_each(|(_, value)| swap(value, swaps));
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,111 @@
+//! `workload.pace`, and notes on task sizes that coding or learned agents treat differently than a reader might expect.
+
+use crate::scenario::checks::unused_keys::is_given;
+use crate::scenario::resolver::{Resolver, ScenarioDocument};
+use crate::scenario::syntax::node::Node;
+use crate::scenario::syntax::read::read;
+use crate::scenario::work::stated_times::default_time;
+use crate::spec::Spec;
+use crate::team::tool_loop::LoopSettings;
+
+/// The keys of a tool loop that make up its time per call.
+const PACE_KEYS: [&str; 4] = ["call_time", "tokens_per_second", "output", "tool_time"];
+
+impl Resolver<'_> {
+    /// Returns the seconds per call of the profile that `workload.pace` names.
+    pub(in crate::scenario) fn pace(&mut self, workload: &Node) -> Option<f64> {
+        let (node, before) = (workload.key("pace")?, self.problems.list().len());
+        let agent = self.profile(node, "workload.pace").tool_loop;
+        if agent.is_none() && self.problems.list().len() == before {
+            let (message, expected) =
+                ("this profile has no tool loop", "coding-agent, or another profile with tool_loop");
+            self.report("combination", node.line, "workload.pace", message.to_owned(), expected);
+        }
+        agent.map(|agent| agent.seconds_per_call())
+    }
+}
+
+/// Returns a one-line value for `workload.pace` that has the pace of a profile's text. `None` if it has no tool loop.
+pub(in crate::scenario) fn pace_of(profile: &str) -> Option<String> {
+    let root = read("profile", profile.as_bytes()).ok()?;
+    let entry = |node: &Node, key: &str| Some(format!("{key}: {}", flow(node.key(key)?)));
+    let own = root.key("tool_loop").map(|agent| {
+        let keys: Vec<String> = PACE_KEYS.iter().filter_map(|key| entry(agent, key)).collect();
+        format!("tool_loop: {{ {} }}", keys.join(", "))
+    });
+    let keys: Vec<String> = entry(&root, "base").into_iter().chain(own).collect();
+    (!keys.is_empty()).then(|| format!("{{ {} }}", keys.join(", ")))
+}
+
+/// Writes a scalar, or a map of such values, as YAML on one line.
+fn flow(node: &Node) -> String {
+    let quoted = |text: &str| serde_json::Value::from(text).to_string();
+    node.number().map(|number| number.to_string()).or_else(|| node.text().map(quoted)).unwrap_or_else(|| {
+        let entries = node.entries().iter().map(|(key, value)| format!("{}: {}", quoted(&key.name), flow(value)));
+        format!("{{ {} }}", entries.collect::<Vec<_>>().join(", "))
+    })
+}
+
+/// Returns the notes on a document, given some of its points.
+pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_>]) -> Vec<String> {
+    let root = source.root;
+    let loops = || points.iter().filter_map(|point| Some((point, &**point.rules.agent_model.tool_loops()?)));
+    let axes = || root.key("sweep").map_or(&[][..], Node::entries).iter().map(|(axis, _)| axis.name.as_str());
+    let mut notes = Vec::new();
+
+    let generators = root.key("workload").map_or(&[][..], Node::entries).iter();
+    let mut sizes =
+        generators.map(|(key, _)| format!("workload.{}.size", key.name)).chain(["workload.size".to_owned()]);
+    // Beside tasks that state a time or calls, the size of the others does count in tokens.
+    let is_relative =
+        |(point, it): (&Spec<'_>, &LoopSettings)| !(1..point.graph.len()).contains(&it.efforts.listed.len());
+    let size = sizes.find(|path| is_given(root, path));
+    if let Some(path) = size.as_ref().filter(|_| loops().any(is_relative)) {
+        notes.push(format!(
+            "{path}: for coding agents, sizes only weigh tasks against each other, so a common size has no effect; \
+             set workload.time or workload.calls"
+        ));
+    }
+    if let Some(path) = size.filter(|_| points.iter().any(Spec::is_all_learned)) {
+        notes.push(format!("{path}: learned agents take the time of their recordings, so a common size has no effect"));
+    }
+
+    let tasks = root.get("workload.tasks").map_or(&[][..], Node::items);
+    let has_times = is_given(root, "workload.time") || tasks.iter().any(|task| task.key("time").is_some());
+    let members = root.get("team.members").map_or(&[][..], Node::items);
+    let sets_speed = root.get("team.profile.latency").is_some_and(|it| it.text().is_some())
+        || ["task", "mean"].iter().any(|key| is_given(root, &format!("team.profile.latency.{key}")))
+        || axes().any(|axis| axis.ends_with("profile") || axis.ends_with("profile.latency"))
+        || members.iter().any(|member| member.key("profile").is_some());
+    if let Some(time) = default_time(source) {
+        notes.push(format!(
+            "tasks without a time take {time}, the mean latency of the team; workload.time sets another"
+        ));
+    } else if has_times && sets_speed && points.iter().any(|point| !point.has_tool_loops()) {
+        notes.push(
+            "stated task times hold for every agent, so a latency gives only their spread and the time of idle calls; \
+             to let the latency decide, give the tasks a size instead"
+                .to_owned(),
+        );
+    }
+
+    let is_timed =
+        |it: &LoopSettings| it.efforts.listed.values().chain([&it.efforts.common]).any(|it| it.seconds.is_some());
+    let timed = loops().map(|(_, settings)| settings).filter(|settings| is_timed(settings));
+    let mut paces = timed.flat_map(|settings| &settings.agents).map(|agent| agent.seconds_per_call().to_bits());
+    let is_pace = |axis: &str| PACE_KEYS.iter().any(|key| axis.ends_with(&format!("tool_loop.{key}")));
+    let first = paces.next().filter(|_| !is_given(root, "workload.pace"));
+    // A plan by itself states its times for the built-in agent.
+    let differs_from_plan = |first: u64| {
+        let built_in = || Resolver::new(source).built_in_profile("coding-agent").tool_loop;
+        root.get("workload.file").and_then(|_| built_in()).is_some_and(|it| it.seconds_per_call().to_bits() != first)
+    };
+    if first.is_some_and(|first| paces.any(|pace| pace != first) || axes().any(is_pace) || differs_from_plan(first)) {
+        notes.push(
+            "stated task times hold for every agent, so a slower model makes fewer calls instead of taking longer; \
+             set workload.pace to the profile that the times are for, such as coding-agent"
+                .to_owned(),
+        );
+    }
+    notes
+}

@@ -1,0 +1,165 @@
+//! Keys of work that unfolds during a run: tasks that are discovered, selected, split or repeated.
+
+use crate::engine::Dist;
+use crate::problem::quantity::Unit;
+use crate::scenario::resolver::Resolver;
+use crate::scenario::syntax::node::{Node, quoted};
+use crate::workload::{Discovery, ListedTask, MAX_TASKS, Repetition, Split};
+
+/// Keys of a listed task with which work unfolds.
+const DYNAMIC: [&str; 6] = ["discovered_by", "found_late", "one_of", "probability", "repeats", "splits"];
+/// Default of the most iterations of a task.
+const MOST_ITERATIONS: u32 = 10;
+
+/// Returns true if a listed task has a key with which work unfolds.
+pub(in crate::scenario) fn is_dynamic(task: &Node) -> bool {
+    DYNAMIC.iter().any(|key| task.key(key).is_some())
+}
+
+impl Resolver<'_> {
+    /// Resolves `discovery`. The size of a discovered task is `size` by default.
+    pub(in crate::scenario) fn discovery(&mut self, workload: &Node, size: &Dist, known: u64) -> Option<Discovery> {
+        let node = workload.key("discovery")?;
+        let number = |key: &str| node.key(key).and_then(Node::number);
+        let discovery = Discovery {
+            probability: number("probability")?,
+            children: count(node, "children").unwrap_or(1),
+            depth: count(node, "depth").unwrap_or(1),
+            size: match node.key("size") {
+                Some(size) => self.dist(size, Unit::Tokens, "workload.discovery.size"),
+                None => size.clone(),
+            },
+            late_edges: number("late_edges").unwrap_or(0.0),
+        };
+        let expected = discovery.expected_tasks() * known as f64;
+        if expected > MAX_TASKS as f64 {
+            let message = format!("about {expected:.0} tasks would be discovered");
+            let wanted = format!("at most {MAX_TASKS}: a smaller probability, depth or number of children");
+            self.report("workload-limit", node.line, "workload.discovery", message, &wanted);
+        }
+        if let Some(trace) = workload.key("trace") {
+            let message =
+                "\"discovery\" adds tasks, but \"trace\" gives the tasks and times of a recorded run".to_owned();
+            self.report("combination", trace.line, "workload.discovery", message, "a generator, or a list of tasks");
+        }
+        Some(discovery)
+    }
+
+    /// Checks that no listed task has a name that a discovered one could get.
+    pub(in crate::scenario) fn check_names_of_discovery(&mut self, workload: &Node, listed: &[ListedTask]) {
+        let Some(discovery) = workload.key("discovery") else { return };
+        if let Some(task) = listed.iter().find(|task| task.spec.id.contains('/')) {
+            let message = format!("{} could be the name of a discovered task", quoted(&task.spec.id));
+            let expected = "tasks without / in their names, or no workload.discovery";
+            self.report("combination", discovery.line, "workload.discovery", message, expected);
+        }
+    }
+
+    /// Resolves the most tasks of a run. Refused if no task can be discovered.
+    pub(in crate::scenario) fn most_tasks(&mut self, is_dynamic: bool) -> usize {
+        let Some(node) = self.root.get("limits.tasks") else { return MAX_TASKS as usize };
+        if !is_dynamic {
+            let message =
+                "\"tasks\" limits discoveries, but all tasks of \"workload\" are known from the start".to_owned();
+            let expected = "workload.discovery or tasks with discovered_by, or no limits.tasks";
+            self.report("combination", node.line, "limits.tasks", message, expected);
+        }
+        node.whole().and_then(|most| usize::try_from(most).ok()).unwrap_or(MAX_TASKS as usize)
+    }
+
+    /// Adds what may happen to the listed tasks.
+    pub(in crate::scenario) fn unfold(&mut self, items: &[Node], tasks: &mut [ListedTask]) {
+        for (index, (node, task)) in items.iter().zip(tasks.iter_mut()).enumerate() {
+            let number = |path: &str| node.get(path).and_then(Node::number);
+            task.probability = number("probability").unwrap_or(1.0);
+            task.one_of = names(node, "one_of");
+            task.spec.discovered_by = node.key("discovered_by").and_then(Node::text).map(ToOwned::to_owned);
+            task.spec.found_late = names(node, "found_late");
+            task.splits = node.key("splits").map(|splits| Split {
+                into: count(splits, "into").unwrap_or(2),
+                probability: number("splits.probability").unwrap_or(1.0),
+            });
+            task.repeats = node.key("repeats").map(|repeats| Repetition {
+                probability: number("repeats.probability").unwrap_or(0.0),
+                most: count(repeats, "most").unwrap_or(MOST_ITERATIONS),
+            });
+            self.check_alone(index, node);
+            self.check_names(index, node, items);
+        }
+    }
+
+    /// Checks the keys of a task against each other.
+    fn check_alone(&mut self, index: usize, node: &Node) {
+        let mut refuse = |key: &str, message: &str, expected: &str| {
+            if let Some(given) = node.get(key) {
+                let path = format!("workload.tasks[{index}].{key}");
+                self.report("combination", given.line, &path, message.to_owned(), expected);
+            }
+        };
+        if node.key("discovered_by").is_some() {
+            let message = "\"release\" is given with \"discovered_by\": a task becomes visible at its discovery";
+            refuse("release", message, "one of both");
+        } else {
+            let message = "\"probability\" is given without \"discovered_by\": nothing decides whether the task exists";
+            refuse("probability", message, "both keys, or neither");
+        }
+        if node.key("splits").is_some() {
+            refuse("repeats", "\"repeats\" is given with \"splits\"", "one of both");
+        }
+        let repeats = node.key("repeats");
+        let is_endless = repeats.is_some_and(|repeats| {
+            repeats.key("most").is_none() && repeats.key("probability").and_then(Node::number) >= Some(1.0)
+        });
+        if is_endless {
+            let message = "after every iteration there is another one, and \"most\" is not given: the loop never ends";
+            refuse("repeats.probability", message, "a probability below 1, or most");
+        }
+    }
+
+    /// Checks the tasks that a task names.
+    fn check_names(&mut self, index: usize, node: &Node, items: &[Node]) {
+        let id_of = |task: &Node| task.key("id").and_then(Node::text).map(ToOwned::to_owned);
+        let own = id_of(node).unwrap_or_default();
+        let by = node.key("discovered_by").into_iter().map(|by| ("discovered_by".to_owned(), by));
+        let list = |key: &'static str| {
+            let items = node.key(key).map_or(&[][..], Node::items).iter().enumerate();
+            items.map(move |(place, name)| (format!("{key}[{place}]"), name))
+        };
+        for (key, name) in by.chain(list("one_of")).chain(list("found_late")) {
+            let text = name.text().unwrap_or_default();
+            let named = items.iter().find(|task| id_of(task).as_deref() == Some(text));
+            let message = match named {
+                None => format!("task \"{own}\" names {}, which is not a task", quoted(text)),
+                Some(_) if text == own => format!("task \"{own}\" names itself"),
+                Some(task) if key.starts_with("one_of") => {
+                    let chooser = |other: &&Node| {
+                        let options = other.key("one_of").map_or(&[][..], Node::items);
+                        options.iter().filter(|option| option.text() == Some(text)).count() > 0
+                    };
+                    let given = ["discovered_by", "release"].into_iter().find(|key| task.key(key).is_some());
+                    match given {
+                        Some(given) => {
+                            format!("{} has \"{given}\", but \"one_of\" decides when it is known", quoted(text))
+                        }
+                        None if items.iter().filter(chooser).count() > 1 => {
+                            format!("{} is in the \"one_of\" of several tasks", quoted(text))
+                        }
+                        None => continue,
+                    }
+                }
+                Some(_) => continue,
+            };
+            let path = format!("workload.tasks[{index}].{key}");
+            self.report("task-graph", name.line, &path, message, "the id of another task that is free for it");
+        }
+    }
+}
+
+fn names(node: &Node, key: &str) -> Vec<String> {
+    let list = node.key(key).map_or(&[][..], Node::items);
+    list.iter().filter_map(Node::text).map(ToOwned::to_owned).collect()
+}
+
+fn count(node: &Node, key: &str) -> Option<u32> {
+    node.key(key).and_then(Node::whole).and_then(|value| u32::try_from(value).ok())
+}

@@ -1,0 +1,486 @@
+//! Key `workload`: a generator, a list of tasks, a task file or a recorded run, and the resulting graph.
+
+use std::sync::Arc;
+
+use crate::engine::{Dist, Keys, Sampler, SortedMap, Time, key_of};
+use crate::plan::paper_file::{self, PaperFileError};
+use crate::problem::Problem;
+use crate::problem::quantity::{self, Unit};
+use crate::scenario::keys::WORKLOAD;
+use crate::scenario::memo::Memo;
+use crate::scenario::resolver::Resolver;
+use crate::scenario::syntax::node::Node;
+use crate::scenario::work::unfolding::is_dynamic;
+use crate::scenario::workflow::ResolvedWorkflow;
+use crate::simulation::GraphSource;
+use crate::team::tool_loop::Efforts;
+use crate::workload::{
+    BaseWork, CompiledGenerator, Direction, Discovery, DrawnWork, Free, Generator, GeneratorError, GraphError,
+    ListedTask, MAX_TASKS, PotentialWork, Task, TaskGraph, TaskOrder, TaskSpec, Unfolding, UnfoldingWork, drawn_size,
+};
+
+/// Workload for any team.
+#[derive(Clone)]
+pub(in crate::scenario) struct Workload {
+    /// Task graph of the document: the work of replication 0, or of all.
+    pub(in crate::scenario) graph: Arc<TaskGraph>,
+    /// Source of the work of each replication, if it is random and drawn for each.
+    pub(in crate::scenario) graphs: Option<Arc<dyn GraphSource>>,
+    /// Parallel fraction of the generator, if it has one.
+    pub(in crate::scenario) parallel_fraction: Option<f64>,
+    /// Generator of larger workloads, if the workload grows with the team.
+    pub(in crate::scenario) grows: Option<Generator>,
+    /// Graph of all listed tasks, if some may not come to exist.
+    pub(in crate::scenario) whole: Option<Arc<TaskGraph>>,
+    pub(in crate::scenario) rules: DrawRules,
+    pub(in crate::scenario) efforts: Arc<Efforts>,
+    /// The seconds per call at which times are stated.
+    pub(in crate::scenario) pace: Option<f64>,
+    /// The larger workloads that were built, by team size.
+    by_size: Memo<u32, Graphs>,
+    pub(in crate::scenario) workflow: Option<ResolvedWorkflow>,
+}
+
+/// Rules by which the work of the replications is drawn.
+#[derive(Clone, Debug)]
+pub(in crate::scenario) struct DrawRules {
+    draw: WorkDraw,
+    /// Order of the tasks.
+    order: TaskOrder,
+    /// Discovery of further tasks, if there is any.
+    pub(in crate::scenario) discovery: Option<Discovery>,
+    /// Most tasks of a run.
+    most: usize,
+}
+
+/// Unit for which random work is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum WorkDraw {
+    /// Each replication has sizes, dependencies and release times of its own.
+    PerReplication,
+    /// All replications have the same work.
+    Once,
+}
+
+/// A task graph, and the source of those of the replications if they differ.
+type Graphs = (Arc<TaskGraph>, Option<Arc<dyn GraphSource>>);
+
+/// Tasks of the document, before they are a graph.
+enum Tasks {
+    /// Tasks with given sizes.
+    Fixed(Vec<TaskSpec>),
+    /// Tasks with the distribution of the size of each.
+    Sized(Vec<TaskSpec>, Vec<Sizes>),
+    /// Tasks of which some may not come to exist, or which discover others.
+    Unfolding(Vec<ListedTask>, Vec<Sizes>),
+    /// Tasks of a generator.
+    Generated(Generator),
+}
+
+impl Tasks {
+    /// Number of tasks that are known before a run.
+    fn len(&self) -> u64 {
+        match self {
+            Tasks::Fixed(specs) | Tasks::Sized(specs, _) => specs.len() as u64,
+            Tasks::Unfolding(listed, _) => listed.len() as u64,
+            Tasks::Generated(generator) => generator.tasks(),
+        }
+    }
+
+    /// Graph of all listed tasks, if some may not come to exist.
+    fn whole(&self) -> Option<Arc<TaskGraph>> {
+        let Tasks::Unfolding(listed, _) = self else { return None };
+        let specs: Vec<TaskSpec> = listed.iter().map(|task| task.spec.clone()).collect();
+        TaskGraph::new(&specs).ok().map(Arc::new)
+    }
+
+    /// Builds the graph with its reference size, and the source of others. Sizes that differ between replications are
+    /// unknown before the start: the order takes their means.
+    fn graphs(self, seed: u64, rules: &DrawRules) -> Result<Graphs, Vec<GraphError>> {
+        match self {
+            Tasks::Fixed(specs) => Ok((Arc::new(rules.order.arrange(TaskGraph::new(&specs)?, |task| task.size)), None)),
+            Tasks::Sized(specs, sizes) => {
+                let graph = TaskGraph::new(&specs)?.with_reference_size(mean_size(sizes.iter()));
+                if rules.draw == WorkDraw::Once || sizes.iter().all(|size| size.is_constant) {
+                    return Ok((Arc::new(rules.order.arrange(graph, |task| task.size)), None));
+                }
+                let by_name: SortedMap<&str, &Sizes> = specs.iter().map(|spec| spec.id.as_str()).zip(&sizes).collect();
+                let graph = Arc::new(rules.order.arrange(graph, |task| by_name[task.id.as_str()].mean));
+                let samplers = graph.tasks().iter().map(|task| by_name[task.id.as_str()].sampler.clone()).collect();
+                Ok((graph.clone(), Some(Arc::new(DrawnWork::listed(graph, samplers)))))
+            }
+            Tasks::Unfolding(listed, sizes) => {
+                let work = PotentialWork::new(&listed)?;
+                let known = sizes.iter().enumerate().filter(|(task, _)| !work.is_discovered(*task));
+                let reference_size = mean_size(known.map(|(_, size)| size));
+                let is_random = work.is_random() || sizes.iter().any(|size| !size.is_constant);
+                rules.unfold(BaseWork::Listed(work), is_random, reference_size, seed)
+            }
+            Tasks::Generated(generator) => {
+                let expected = possible_size(generator.expected_size());
+                rules.generated(generator, seed, expected)
+            }
+        }
+    }
+}
+
+impl DrawRules {
+    /// Parallel fraction that a generated workload was made to have. Discoveries change it.
+    pub(in crate::scenario) fn parallel_fraction(&self, generator: Option<&Generator>) -> Option<f64> {
+        generator.filter(|_| self.discovery.is_none()).and_then(Generator::parallel_fraction)
+    }
+
+    /// Builds the graph of a generator with this reference size, and the source of others.
+    fn generated(&self, generator: Generator, seed: u64, reference_size: f64) -> Result<Graphs, Vec<GraphError>> {
+        let is_random = generator.is_random();
+        let generator = CompiledGenerator::new(generator);
+        if self.discovery.is_some() {
+            return self.unfold(BaseWork::Generated(generator), is_random, reference_size, seed);
+        }
+        let is_drawn = self.draw == WorkDraw::PerReplication && is_random;
+        let size = |task: &Task| if is_drawn { generator.expected_size_of(&task.id) } else { task.size };
+        let graph = TaskGraph::new(&generator.draw(seed, 0))?.with_reference_size(reference_size);
+        let graph = Arc::new(self.order.arrange(graph, size));
+        let drawn = || Arc::new(DrawnWork::generated(graph.clone(), generator, self.order)) as Arc<dyn GraphSource>;
+        let graphs = is_drawn.then(drawn);
+        Ok((graph, graphs))
+    }
+
+    /// Builds the graph of work that unfolds, with this reference size, and the source of others.
+    fn unfold(
+        &self,
+        base: BaseWork,
+        is_random: bool,
+        reference_size: f64,
+        seed: u64,
+    ) -> Result<Graphs, Vec<GraphError>> {
+        let is_random = is_random || self.discovery.as_ref().is_some_and(Discovery::is_random);
+        let rules = Unfolding::new(base, self.discovery.clone(), self.most);
+        let work = UnfoldingWork::new(rules, reference_size, seed)?;
+        let graph = work.nominal().clone();
+        let is_drawn = self.draw == WorkDraw::PerReplication && is_random;
+        Ok((graph, is_drawn.then(|| Arc::new(work) as Arc<dyn GraphSource>)))
+    }
+}
+
+/// Mean of the expected sizes of tasks.
+fn mean_size<'a>(sizes: impl Iterator<Item = &'a Sizes>) -> f64 {
+    let (sum, count) = sizes.fold((0.0, 0.0), |(sum, count), size| (sum + size.mean, count + 1.0));
+    possible_size(sum / count)
+}
+
+/// Returns an expected size that latencies can be divided by: extreme distributions have a mean of 0 or none.
+fn possible_size(size: f64) -> f64 {
+    size.clamp(f64::MIN_POSITIVE, f64::MAX)
+}
+
+impl Workload {
+    fn of_workflow(workflow: ResolvedWorkflow, seed: u64) -> Workload {
+        let (graph, graphs) = workflow.graphs(seed);
+        let rules =
+            DrawRules { draw: WorkDraw::PerReplication, order: TaskOrder::List, discovery: None, most: graph.len() };
+        let (efforts, workflow) = (Arc::default(), Some(workflow));
+        Workload {
+            graph,
+            graphs,
+            parallel_fraction: None,
+            grows: None,
+            whole: None,
+            rules,
+            efforts,
+            pace: None,
+            by_size: Memo::default(),
+            workflow,
+        }
+    }
+
+    /// Returns the larger workload of `generator`, which is for so many `agents`. Its reference size is that of the document.
+    pub(in crate::scenario) fn grown(
+        &self,
+        generator: Generator,
+        agents: u32,
+        seed: u64,
+    ) -> Result<Graphs, Vec<GraphError>> {
+        if let Some(known) = self.by_size.get(&agents) {
+            return Ok(known);
+        }
+        let graphs = self.rules.generated(generator, seed, self.graph.reference_size())?;
+        self.by_size.keep(agents, graphs.clone(), graphs.0.len());
+        Ok(graphs)
+    }
+}
+
+impl Resolver<'_> {
+    /// Returns the order of the tasks. It is made before the start, when discoveries are unknown.
+    fn order(&mut self, is_dynamic: bool) -> TaskOrder {
+        let Some(node) = self.root.key("order") else { return TaskOrder::List };
+        let order = match node.text() {
+            Some("longest_first") => TaskOrder::LongestFirst,
+            Some("critical_path_first") => TaskOrder::CriticalPathFirst,
+            _ => TaskOrder::List,
+        };
+        if is_dynamic && order != TaskOrder::List {
+            let message = format!("\"order\" is {node}, but tasks are discovered during the run");
+            self.report(
+                "combination",
+                node.line,
+                "order",
+                message,
+                "order: list, or tasks that are known from the start",
+            );
+        }
+        order
+    }
+
+    /// Resolves the workload of the document; `None` if it is invalid.
+    pub(in crate::scenario) fn workload(&mut self, seed: u64) -> Option<Workload> {
+        let node = self.root.key("workload")?;
+        let scaled = self.root.key("scaling").filter(|scaling| scaling.text() == Some("scaled"));
+        let (key, inner) = node.entries().iter().find(|(key, _)| WORKLOAD.exactly_one.contains(&key.name.as_str()))?;
+        let before = self.problems.list().len();
+        let (efforts, pace) = (Arc::new(self.efforts(node)), self.pace(node));
+        if key.name == "workflow" {
+            if let Some(scaled) = scaled {
+                self.check_growth(scaled, None, &key.name);
+            }
+            let workflow = self.workflow(inner).filter(|_| self.problems.list().len() == before)?;
+            return Some(Workload { efforts, pace, ..Workload::of_workflow(workflow, seed) });
+        }
+        self.refuse_workflow_keys();
+        let size = match node.key("size") {
+            Some(size) => self.dist(size, Unit::Tokens, "workload.size"),
+            None if efforts.listed.is_empty() => Dist::Constant(100.0),
+            None => Dist::Constant(efforts.common.nominal_size()),
+        };
+        let draw = match node.key("draw").and_then(Node::text) {
+            Some("once") => WorkDraw::Once,
+            _ => WorkDraw::PerReplication,
+        };
+        let mut generator = None;
+        let mut tasks = match key.name.as_str() {
+            "tasks" => self.tasks(inner, &size, &efforts, seed),
+            "file" => self.task_file(inner, &size, seed)?,
+            "trace" => Tasks::Fixed(self.recorded_work(inner)?),
+            name => {
+                let made = self.generator(name, inner, &size)?;
+                self.check_generator(&made, name, inner)?;
+                generator = Some(made.clone());
+                Tasks::Generated(made)
+            }
+        };
+        if let Some(scaled) = scaled {
+            self.check_growth(scaled, generator.as_ref(), &key.name);
+        }
+        let of_a_task = generator.as_ref().map_or(&size, Generator::size);
+        let discovery = self.discovery(node, of_a_task, tasks.len());
+        let items = if key.name == "tasks" { inner.items() } else { &[] };
+        let is_dynamic = items.iter().any(is_dynamic);
+        if is_dynamic || discovery.is_some() {
+            tasks = self.unfolding(tasks, items, node);
+        }
+        let most = self.most_tasks(is_dynamic || discovery.is_some());
+        let order = self.order(is_dynamic || discovery.is_some());
+        if self.problems.list().len() > before {
+            return None;
+        }
+        let whole = tasks.whole();
+        let rules = DrawRules { draw, order, discovery, most };
+        match tasks.graphs(seed, &rules) {
+            Ok((graph, graphs)) => Some(Workload {
+                graph,
+                graphs,
+                whole,
+                parallel_fraction: rules.parallel_fraction(generator.as_ref()),
+                grows: generator.filter(|_| scaled.is_some()),
+                rules,
+                efforts,
+                pace,
+                by_size: Memo::default(),
+                workflow: None,
+            }),
+            Err(errors) => {
+                for error in &errors {
+                    self.graph_error(error);
+                }
+                None
+            }
+        }
+    }
+
+    /// Checks that a workload can grow with the team.
+    fn check_growth(&mut self, scaled: &Node, generator: Option<&Generator>, name: &str) {
+        if generator.and_then(|generator| generator.for_team(2)).is_none() {
+            let message = format!("\"{name}\" can't grow with the team");
+            let expected = "amdahl, chain, fork_join, layered or stream, or scaling: fixed";
+            self.report("scaling", scaled.line, "scaling", message, expected);
+        }
+    }
+
+    fn generator(&mut self, name: &str, node: &Node, size: &Dist) -> Option<Generator> {
+        let path = format!("workload.{name}");
+        let mut dist = |key: &str, unit, default: &Dist| match node.key(key) {
+            Some(value) => self.dist(value, unit, &format!("{path}.{key}")),
+            None => default.clone(),
+        };
+        let size = dist("size", Unit::Tokens, size);
+        let count = |key: &str| node.key(key).and_then(Node::whole).and_then(|value| u64::try_from(value).ok());
+        let number = |key: &str| node.key(key).and_then(Node::number);
+        let word = |key: &str| node.key(key).and_then(Node::text);
+        Some(match name {
+            "amdahl" => Generator::Amdahl {
+                tasks: count("tasks")?,
+                parallel_fraction: number("parallel_fraction")?,
+                free: if word("free") == Some("after") { Free::After } else { Free::Beside },
+                size,
+            },
+            "chain" => Generator::Chain { tasks: count("tasks")?, size },
+            "fork_join" => {
+                let join_size = dist("join_size", Unit::Tokens, &size);
+                Generator::ForkJoin { stages: count("stages")?, width: count("width")?, size, join_size }
+            }
+            "layered" => Generator::Layered {
+                layers: count("layers")?,
+                width: count("width")?,
+                edge_probability: number("edge_probability")?,
+                size,
+            },
+            "tree" => Generator::Tree {
+                depth: count("depth")?,
+                branching: count("branching")?,
+                direction: if word("direction") == Some("in") { Direction::In } else { Direction::Out },
+                size,
+            },
+            "random" => {
+                Generator::Random { tasks: count("tasks")?, edge_probability: number("edge_probability")?, size }
+            }
+            "lattice" => Generator::Lattice { tasks: count("tasks")?, width: count("width")?, size },
+            "stream" => {
+                let interarrival = dist("interarrival", Unit::Seconds, &Dist::Constant(0.0));
+                Generator::Stream { tasks: count("tasks")?, interarrival, size }
+            }
+            _ => return None,
+        })
+    }
+
+    /// Checks the limits of a generator; `None` if it exceeds one.
+    fn check_generator(&mut self, generator: &Generator, name: &str, node: &Node) -> Option<()> {
+        let Err(errors) = generator.check() else { return Some(()) };
+        for (field, message, expected) in errors.into_iter().map(limit) {
+            let path = format!("workload.{name}{}{field}", if field.is_empty() { "" } else { "." });
+            let line = node.key(field).unwrap_or(node).line;
+            self.report("workload-limit", line, &path, message, &expected);
+        }
+        None
+    }
+
+    fn tasks(&mut self, list: &Node, size: &Dist, efforts: &Efforts, seed: u64) -> Tasks {
+        let items = list.items();
+        if items.len() as u64 > MAX_TASKS {
+            let message = format!("{} tasks", items.len());
+            self.report("workload-limit", list.line, "workload.tasks", message, &format!("at most {MAX_TASKS}"));
+            return Tasks::Fixed(Vec::new());
+        }
+        let (keys, common) = (Keys::new(seed, 0), Sizes::new(size));
+        let mut specs = Vec::with_capacity(items.len());
+        let mut sizes = Vec::with_capacity(items.len());
+        for (index, node) in items.iter().enumerate() {
+            let names = |key: &str| {
+                let list = node.key(key).map_or(&[][..], Node::items);
+                list.iter().filter_map(Node::text).map(ToOwned::to_owned).collect::<Vec<_>>()
+            };
+            let id = node.key("id").and_then(Node::text).unwrap_or_default();
+            let size = match node.key("size") {
+                None => match efforts.listed.get(&key_of(id)) {
+                    Some(effort) => Sizes::new(&Dist::Constant(effort.nominal_size())),
+                    None => common.clone(),
+                },
+                Some(size) => Sizes::new(&self.dist(size, Unit::Tokens, &format!("workload.tasks[{index}].size"))),
+            };
+            let priority = node.key("priority").and_then(Node::whole);
+            let release = node.key("release").and_then(Node::text).and_then(|text| quantity::duration(text).ok());
+            specs.push(TaskSpec {
+                depends_on: names("depends_on"),
+                reads: names("reads"),
+                writes: names("writes"),
+                skill: node.key("skill").and_then(Node::text).map(ToOwned::to_owned),
+                priority: priority.and_then(|priority| i64::try_from(priority).ok()).unwrap_or(0),
+                release: Time::from_secs(release.unwrap_or(0.0)),
+                ..TaskSpec::new(id, size.sample(&keys, id))
+            });
+            sizes.push(size);
+        }
+        Tasks::Sized(specs, sizes)
+    }
+
+    /// Adds to listed tasks what may happen to them. Generated tasks stay as they are.
+    fn unfolding(&mut self, tasks: Tasks, items: &[Node], workload: &Node) -> Tasks {
+        let Tasks::Sized(specs, sizes) = tasks else { return tasks };
+        let listed = specs.into_iter().zip(&sizes).map(|(spec, size)| ListedTask::new(spec, size.sampler.clone()));
+        let mut listed: Vec<ListedTask> = listed.collect();
+        self.unfold(items, &mut listed);
+        self.check_names_of_discovery(workload, &listed);
+        Tasks::Unfolding(listed, sizes)
+    }
+
+    fn task_file(&mut self, node: &Node, size: &Dist, seed: u64) -> Option<Tasks> {
+        let name = node.text()?;
+        let bytes = self.read_file(name, node.line, "workload.file")?;
+        let Ok(text) = str::from_utf8(&bytes) else {
+            self.report("task-file", node.line, "workload.file", format!("{name} is not UTF-8 text"), "");
+            return None;
+        };
+        match paper_file::parse(text, 1.0) {
+            Ok(mut file) => {
+                let (keys, size) = (Keys::new(seed, 0), Sizes::new(size));
+                for task in &mut file.tasks {
+                    task.size = size.sample(&keys, &task.id);
+                }
+                let sizes = vec![size; file.tasks.len()];
+                Some(Tasks::Sized(file.tasks, sizes))
+            }
+            Err(errors) => {
+                for error in errors {
+                    let (line, path, message, expected) = match error {
+                        PaperFileError::Syntax { line, column, message } => {
+                            (line as u32, String::new(), format!("column {column}: {message}"), String::new())
+                        }
+                        PaperFileError::Unexpected { path, found, expected } => (0, path, found, expected),
+                        PaperFileError::Graph { path, error } => (0, path, error.to_string(), String::new()),
+                    };
+                    self.problems.push(Problem::new("task-file", name, line, &path, message, &expected));
+                }
+                None
+            }
+        }
+    }
+}
+
+/// Splits an error of a generator into field, message and expected value.
+pub(in crate::scenario) fn limit(error: GeneratorError) -> (&'static str, String, String) {
+    let field = match error {
+        GeneratorError::Zero { field } | GeneratorError::NotAFraction { field, .. } => field,
+        _ => "",
+    };
+    let text = error.to_string();
+    let text = text.strip_prefix(&format!("{field}: ")).unwrap_or(&text);
+    let (message, expected) = text.split_once("; expected ").unwrap_or((text, ""));
+    (field, message.to_owned(), expected.to_owned())
+}
+
+/// Distribution of the size of a task, ready for sampling. Draws are keyed by names of tasks, as in generators.
+#[derive(Clone)]
+struct Sizes {
+    sampler: Sampler,
+    mean: f64,
+    is_constant: bool,
+}
+
+impl Sizes {
+    fn new(size: &Dist) -> Sizes {
+        Sizes { sampler: Sampler::new(size), mean: size.mean(), is_constant: size.is_constant() }
+    }
+
+    fn sample(&self, keys: &Keys, id: &str) -> f64 {
+        drawn_size(keys, key_of(id), &self.sampler)
+    }
+}

@@ -1,0 +1,26 @@
+//! The keys `workload.workflow`, `roles` and `tools`: the calls and tools of an agent framework as tasks. See
+//! docs/mechanisms/workflows.md.
+
+mod changes;
+mod names;
+mod prices;
+mod reader;
+mod roles;
+pub(super) mod runs;
+mod sharing;
+mod source;
+mod steps;
+mod totals;
+
+pub(crate) use changes::role_key;
+#[doc(hidden)]
+pub use names::NamedStep;
+#[doc(hidden)]
+pub use reader::ResolvedWorkflow;
+pub(super) use reader::{add_defaults, known_runs};
+#[doc(hidden)]
+pub use runs::RecordedRuns;
+#[doc(hidden)]
+pub use sharing::ModelSharing;
+#[doc(hidden)]
+pub use totals::{PromptJump, StepTotal, StepTotals};

@@ -1,0 +1,116 @@
+//! Resolves and checks the keys `roles` and `tools`.
+
+use crate::engine::SortedMap;
+use crate::problem::one_line;
+use crate::problem::suggest::suggestion;
+use crate::scenario::resolver::Resolver;
+use crate::scenario::syntax::node::{Node, NodeKey, quoted};
+use crate::scenario::workflow::changes::{StepChanges, names_role, role_key, speeds, unrecorded_length};
+use crate::scenario::workflow::names::StepNames;
+use crate::scenario::workflow::source::RoleChange;
+
+/// The most names in a message.
+const MOST_NAMES: usize = 12;
+
+fn one_of(mut names: Vec<String>) -> String {
+    if names.len() > MOST_NAMES {
+        names.splice(MOST_NAMES.., ["..".to_owned()]);
+    }
+    if names.is_empty() { String::new() } else { format!("one of {}", one_line(&names.join(", "))) }
+}
+
+impl Resolver<'_> {
+    fn unknown_step(&mut self, section: &str, key: &NodeKey, what: &str, names: Vec<String>) {
+        let near = suggestion(&role_key(&key.name), names.iter().map(String::as_str));
+        let (path, message) = (format!("{section}.{}", key.name), format!("{what} {}{near}", quoted(&key.name)));
+        self.report("unknown-name", key.line, &path, message, &one_of(names));
+    }
+
+    /// Resolves the prices of roles.
+    pub(super) fn role_prices(&mut self) -> SortedMap<String, RoleChange> {
+        let mut changes = SortedMap::new();
+        for (key, node) in self.root.key("roles").map_or(&[][..], Node::entries) {
+            let prices = node.key("prices").map(|node| {
+                let it = self.prices(node, &format!("roles.{}.prices", key.name));
+                let is_given = |keys: &[&str]| keys.iter().chain(&["model", "file"]).any(|key| node.key(key).is_some());
+                // The prices of the cache follow a new price of input.
+                let inputs = [("input", it.input), ("cache_write", it.cache_write), ("cached_input", it.cached_input)];
+                let [input, write, read] = inputs.map(|(key, price)| is_given(&[key, "input"]).then_some(price));
+                [input, write, read, is_given(&["output"]).then_some(it.output)]
+            });
+            changes.insert(role_key(&key.name), RoleChange { prices });
+        }
+        changes
+    }
+
+    /// Resolves the other changes to roles, and those to tools. Their names must be `known`.
+    pub(super) fn step_changes(&mut self, known: StepNames<'_>, is_recorded: bool) -> StepChanges {
+        let mut changes = StepChanges::default();
+        let factor = |name: &String, node: &Node| Some((name.clone(), node.key("time_factor")?.number()?));
+        let mut roles = None;
+        for (key, node) in self.root.key("roles").map_or(&[][..], Node::entries) {
+            let (name, roles) = (role_key(&key.name), roles.get_or_insert_with(|| known.roles()));
+            if !roles.iter().any(|role| names_role(&name, role)) {
+                self.unknown_step("roles", key, "no call has the role", roles.iter().map(|it| role_key(it)).collect());
+            }
+            changes.role_factors.extend(factor(&name, node));
+            if let Some(model) = self.role_model(key, node, known) {
+                let is_known = unrecorded_length(known.0, &name, &model).is_none();
+                changes.models.insert(name.clone(), (model, is_known));
+            }
+            let Some(rounds) = node.key("max_rounds") else { continue };
+            if !is_recorded {
+                let (path, message) = (format!("roles.{}.max_rounds", key.name), "the workflow is no recording");
+                self.report("combination", rounds.line, &path, message.to_owned(), "fewer steps in workload.workflow");
+            }
+            let unit = known.rounds(&name).0;
+            changes.rounds.extend(rounds.whole().map(|most| (name, (unit, most as usize))));
+        }
+        for (key, node) in self.root.key("tools").map_or(&[][..], Node::entries) {
+            let name = role_key(&key.name);
+            if !known.tools().iter().any(|(tool, _)| tool.name == name) {
+                self.unknown_step(
+                    "tools",
+                    key,
+                    "the workflow has no tool",
+                    known.notable_tools().map(|it| it.name).collect(),
+                );
+            }
+            changes.tool_factors.extend(factor(&name, node));
+        }
+        if !changes.models.is_empty() {
+            changes.speeds = speeds(known.0.iter().copied());
+        }
+        changes
+    }
+
+    /// Returns the new model of a role, which must have been recorded or have prices.
+    fn role_model(&mut self, key: &NodeKey, role: &Node, known: StepNames<'_>) -> Option<String> {
+        let (node, table) = (role.key("model")?, self.price_table());
+        let name = node.text()?;
+        let model = known.model(name);
+        if model.is_none() && table.find(name).is_none() && role.key("prices").is_none() {
+            let expected = format!("a recorded model, one of the price table, or roles.{}.prices as well", key.name);
+            let path = format!("roles.{}.model", key.name);
+            self.report("unknown-name", node.line, &path, table.unknown_model(name), &expected);
+        }
+        Some(model.unwrap_or(name).to_owned())
+    }
+}
+
+/// Returns a note if a setting of a role does less than it may seem to.
+pub(super) fn note(known: StepNames<'_>, path: &str, _: &Node) -> Option<String> {
+    let role = path.strip_prefix("roles.")?.strip_suffix(".max_rounds")?;
+    let text = format!("{path}: {role} never runs twice in a row, so nothing changes");
+    (known.rounds(&role_key(role)).1 <= 1).then(|| one_line(&text).into_owned())
+}
+
+/// Names the model whose speed is unknown, if a setting moves a role to or from one that made no such call.
+pub(super) fn unknown_speed(known: StepNames<'_>, path: &str, value: &Node) -> Option<String> {
+    let (role, model) = (path.strip_prefix("roles.")?.strip_suffix(".model")?, value.text()?);
+    let Some(recorded) = known.model(model) else { return Some(model.to_owned()) };
+    if known.models(Some(&role_key(role))).is_empty() {
+        return Some(format!("the model of {role}"));
+    }
+    Some(format!("{model} {}", unrecorded_length(known.0, &role_key(role), recorded)?))
+}

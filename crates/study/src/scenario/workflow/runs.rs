@@ -1,0 +1,156 @@
+//! The recorded runs of a workflow. They are read once, and all points of a sweep share them.
+
+use std::sync::Arc;
+
+use crate::engine::{Digest, SortedSet};
+use crate::problem::Problems;
+use crate::scenario::library::Files;
+use crate::scenario::workflow::sharing::RecordedSharing;
+use crate::spec::ServerSpec;
+use crate::trace::read::{self, CallerFiles};
+use crate::trace::workflow::{OrderReading, Workflow, WorkflowStep};
+use crate::trace::{BilledCalls, Trace};
+
+/// The runs of a recording that are simulated.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct RecordedRuns {
+    /// The value of `workload.workflow`.
+    pub(in crate::scenario) name: String,
+    /// Each run in its readings: likely, as recorded and independent. Equal readings are shared.
+    runs: Vec<[Arc<Workflow>; 3]>,
+    /// Runs that ended in an error, if others did not. Only a load includes them.
+    broken: Vec<[Arc<Workflow>; 3]>,
+    /// The number of runs that ended in an error.
+    pub(crate) failed: usize,
+    /// Runs that are left out because they have no model call.
+    pub(crate) without_calls: usize,
+    pub(crate) sharing: RecordedSharing,
+    /// The notes on a recording that the scenario has read itself.
+    pub(in crate::scenario) notes: Vec<String>,
+    pub(in crate::scenario) billed: BilledCalls,
+}
+
+/// If the program overlapped calls in some runs, it had a free slot in the others too. Their calls in sequence are then
+/// a chain, unless the same roles ran side by side elsewhere.
+fn drop_refuted_guesses(runs: &mut [[Arc<Workflow>; 3]]) {
+    let parallel = runs.iter().filter(|[likely, ..]| !likely.is_sequential());
+    let roles: SortedSet<String> = parallel.flat_map(|[likely, ..]| likely.branch_roles()).map(str::to_owned).collect();
+    for [likely, as_recorded, independent] in runs.iter_mut().filter(|_| !roles.is_empty()) {
+        if !likely.guesses().iter().flat_map(|guess| &guess.roles).any(|role| roles.contains(role)) {
+            (*likely, *independent) = (Arc::clone(as_recorded), Arc::clone(as_recorded));
+        }
+    }
+}
+
+fn read_as([likely, as_recorded, independent]: &[Arc<Workflow>; 3], reading: OrderReading) -> &Workflow {
+    match reading {
+        OrderReading::Likely => likely,
+        OrderReading::AsRecorded => as_recorded,
+        OrderReading::Independent => independent,
+    }
+}
+
+impl RecordedRuns {
+    /// Reads the recording that a scenario names. Returns `None` if no run has a model call.
+    pub(super) fn read(name: &str, files: &Files) -> Result<Option<RecordedRuns>, Problems> {
+        let read::Runs { traces, notes } = read::runs(&CallerFiles::new(&**files), name)?;
+        read::require_durations(name, &traces).map_err(|problems| problems.map_advice(read::with_import_hint))?;
+        Ok(RecordedRuns::new(name, &traces).map(|runs| RecordedRuns {
+            notes,
+            billed: BilledCalls::of(&traces),
+            ..runs
+        }))
+    }
+
+    /// Returns `None` if no run has a model call.
+    #[doc(hidden)]
+    pub fn new(name: &str, traces: &[Trace]) -> Option<RecordedRuns> {
+        let readings = |trace: &Trace| {
+            let likely = Arc::new(Workflow::of(trace, OrderReading::Likely)?);
+            let other = |reading| {
+                let differs = Workflow::of(trace, reading).filter(|other| !other.same_graph(&likely));
+                differs.map_or_else(|| Arc::clone(&likely), Arc::new)
+            };
+            let independent =
+                if likely.is_sequential() { other(OrderReading::Independent) } else { Arc::clone(&likely) };
+            let as_recorded =
+                if likely.guesses().is_empty() { Arc::clone(&likely) } else { other(OrderReading::AsRecorded) };
+            Some([Arc::clone(&likely), as_recorded, independent])
+        };
+        let mut runs: Vec<[Arc<Workflow>; 3]> = traces.iter().filter_map(readings).collect();
+        drop_refuted_guesses(&mut runs);
+        let (failed, without_calls) = (runs.iter().filter(|run| run[0].failed).count(), traces.len() - runs.len());
+        let has_completed = failed < runs.len();
+        let broken: Vec<_> = runs.extract_if(.., |run| has_completed && run[0].failed).collect();
+        let sharing = RecordedSharing::of(&runs.iter().chain(&broken).collect::<Vec<_>>());
+        let (name, notes, billed) = (name.to_owned(), Vec::new(), BilledCalls::default());
+        (!runs.is_empty()).then_some(RecordedRuns { name, runs, broken, failed, without_calls, sharing, notes, billed })
+    }
+
+    /// Returns the runs for a scenario with these servers.
+    pub(super) fn on_servers(self: Arc<Self>, servers: Vec<ServerSpec>) -> Arc<RecordedRuns> {
+        if self.sharing.servers == servers {
+            return self;
+        }
+        let sharing = self.sharing.on(&self.runs.iter().chain(&self.broken).collect::<Vec<_>>(), servers);
+        Arc::new(RecordedRuns { sharing, ..Arc::unwrap_or_clone(self) })
+    }
+
+    /// Returns the names of the recorded models.
+    pub(crate) fn models(&self) -> SortedSet<&str> {
+        self.all().flat_map(|run| &run.models).map(String::as_str).collect()
+    }
+
+    /// Returns a run by its index in [`RecordedRuns::all`].
+    pub(super) fn get(&self, index: usize, reading: OrderReading) -> &Workflow {
+        read_as(self.runs.get(index).unwrap_or_else(|| &self.broken[index - self.runs.len()]), reading)
+    }
+
+    /// Returns that run without the time that its calls lost to each other on the servers of the scenario.
+    pub(super) fn alone(&self, index: usize, reading: OrderReading) -> &Workflow {
+        self.sharing.alone.get(index).map_or_else(|| self.get(index, reading), |run| read_as(run, reading))
+    }
+
+    pub(crate) fn likely(&self) -> impl ExactSizeIterator<Item = &Workflow> + Clone {
+        self.runs.iter().map(|[likely, ..]| &**likely)
+    }
+
+    /// Returns the [likely](Self::likely) runs, and then those that ended in an error.
+    #[doc(hidden)]
+    pub fn all(&self) -> impl Iterator<Item = &Workflow> + Clone {
+        self.runs.iter().chain(&self.broken).map(|[likely, ..]| &**likely)
+    }
+
+    pub(crate) fn mean(&self, of: fn(&Workflow) -> f64) -> f64 {
+        self.likely().map(of).sum::<f64>() / self.runs.len() as f64
+    }
+
+    /// Returns a fingerprint of the steps of all runs.
+    pub(super) fn digest(&self) -> u64 {
+        let mut digest = Digest::default();
+        for task in self.likely().flat_map(|run| &run.tasks) {
+            task.after.iter().for_each(|&before| digest.add(before as u64));
+            for WorkflowStep { role, gap, time, usage, .. } in &task.steps {
+                let [input, output] = [usage.input, usage.output].map(|tokens| u64::from(tokens.unwrap_or(0)));
+                digest.add_all([*role as u64, gap.as_us(), time.as_us(), input, output]);
+            }
+        }
+        digest.value()
+    }
+
+    /// Returns true if this reading differs from the likely one in any run.
+    pub(crate) fn differs(&self, reading: OrderReading) -> bool {
+        self.likely().enumerate().any(|(index, likely)| !std::ptr::eq(likely, self.get(index, reading)))
+    }
+
+    /// Returns the most steps that can run at once in any reading.
+    pub(crate) fn widest(&self) -> usize {
+        self.runs.iter().flatten().map(|run| run.widest()).max().unwrap_or(1)
+    }
+
+    /// Returns the recorded concurrency.
+    pub(crate) fn width(&self) -> u32 {
+        self.likely().map(|run| run.width).max().unwrap_or(1) as u32
+    }
+}
