@@ -10,20 +10,16 @@ use brooks::scenario::ScenarioFile;
 use brooks::scenario::library::no_files;
 use brooks::simulation::{Pacing, Scenario, Simulator};
 use brooks::team::{Agreement, CorrelatedBy, Difficulty, ErrorCorrelation, Profile, SpreadOf, VoteRule};
-use brooks::workload::{Generator, TaskSpec};
+use brooks::workload::Generator;
 
 use crate::invariants::check;
-use crate::quality::{assert_is, mean};
-use crate::worlds::{ASYNC, PACINGS, Variant, is_slow, metrics, replicate, scenario, variants};
+use crate::quality::{assert_is, mean, refused};
+use crate::worlds::{ASYNC, PACINGS, Variant, free_tasks as free, is_slow, metrics, replicate, scenario, variants};
 
 fn steady(seconds: f64) -> Profile {
     let mut profile = Profile::with_latency("steady", Dist::Constant(seconds));
     profile.fallibility.detection = 0.0;
     profile
-}
-
-fn free(tasks: usize) -> Vec<TaskSpec> {
-    (0..tasks).map(|task| TaskSpec::new(format!("task-{task}"), 100.0)).collect()
 }
 
 fn vote(vote: VoteRule, of: u32) -> Agreement {
@@ -192,15 +188,6 @@ fn wrong_answers_that_differ_lose_against_a_plurality() {
         mean(&world, 20, |metrics| metrics.quality).0
     };
     assert!(quality(1) < 0.4 && quality(100) > 0.9, "{} {}", quality(1), quality(100));
-}
-
-/// Returns the errors of a scenario.
-fn refused(text: &str) -> String {
-    let text = format!("workload: {{ chain: {{ tasks: 3 }} }}\n{text}");
-    match ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files()) {
-        Ok(_) => panic!("{text} is valid"),
-        Err(problems) => problems.to_string(),
-    }
 }
 
 #[test]

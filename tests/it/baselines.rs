@@ -9,9 +9,7 @@ use brooks::scenario::library::SCENARIOS;
 use brooks::scenario::library::no_files;
 use proptest::prelude::*;
 
-fn open(text: &str) -> ScenarioFile {
-    ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files()).unwrap_or_else(|problems| panic!("{problems}"))
-}
+use crate::discovery::parse as open;
 
 fn grid(file: &ScenarioFile) -> Grid {
     Grid::new(file).unwrap_or_else(|problems| panic!("{problems}"))

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use serde_json::Value;
+use tempfile::TempDir;
 
 /// Arguments of a command line: a text split at blanks, or a list of words.
 pub(crate) trait Words {
@@ -136,4 +137,31 @@ impl Ran {
         assert!(ran.stderr.contains(expected), "{}\nexpected {expected}\n     got {}", ran.line, ran.stderr);
         ran
     }
+}
+
+/// Runs the binary in a folder with `--no-progress`.
+pub(crate) fn run_quietly(folder: &Path, args: &[&str]) -> Ran {
+    brooks(&[args, &["--no-progress"]].concat()[..]).within(folder).run()
+}
+
+/// Runs the binary in a folder with `CI` empty.
+pub(crate) fn run_outside_ci(folder: &TempDir, line: &str) -> Ran {
+    brooks(line).within(folder).env("CI", "").run()
+}
+
+/// Returns stdout of a command line that succeeds.
+#[track_caller]
+pub(crate) fn done(line: &str) -> String {
+    brooks(line).run().done()
+}
+
+/// Asserts the exit code of a command line and a part of its stderr.
+#[track_caller]
+pub(crate) fn fails(line: &str, code: i32, expected: &str) {
+    brooks(line).run().fails(code, expected);
+}
+
+/// Returns the path of a file in a folder, as an argument.
+pub(crate) fn path(folder: &TempDir, name: &str) -> String {
+    folder.path().join(name).display().to_string()
 }

@@ -6,6 +6,8 @@ use brooks::experiment::baseline::{self, Grid, Overall, ScenarioSource, Settings
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::library::no_files;
 
+use crate::worlds::is_thorough;
+
 /// How often a check passed, could not tell, and failed.
 #[derive(Debug, Default)]
 struct Told {
@@ -50,10 +52,6 @@ fn told(name: &str, agents: Option<&str>, set: &[(&str, &str)], replications: u6
         );
     }
     told
-}
-
-fn is_thorough() -> bool {
-    std::env::var_os("BROOKS_COVERAGE").is_some()
 }
 
 fn seeds() -> u64 {

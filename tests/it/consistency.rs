@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use brooks::engine::{Dist, Time};
-use brooks::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, Metrics, TaskEventKind, WaitCause};
+use brooks::record::{Ending, Entry, Facts, Incident, IncidentKind, Log, TaskEventKind, WaitCause};
 use brooks::report::witness::Witness;
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::library::no_files;
@@ -14,15 +14,11 @@ use brooks::team::{
 };
 use brooks::workload::TaskSpec;
 
-use crate::invariants::{check, count};
+use crate::invariants::{check, count, run};
 use crate::random_worlds::{self, Draws, further_policy};
-use crate::worlds::{self, ASYNC, PACINGS, Variant, variants};
+use crate::worlds::{self, ASYNC, PACINGS, Variant, secs, steady, variants};
 
 const ROUND_ROBIN: &str = "preassigned round_robin";
-
-fn steady(seconds: f64) -> Profile {
-    Profile::with_latency("steady", Dist::Constant(seconds))
-}
 
 /// Tasks that write these files, separated by spaces.
 fn tasks(files: &[&str]) -> Vec<TaskSpec> {
@@ -39,10 +35,6 @@ fn world(files: &[&str], profiles: &[Profile], consistency: Consistency) -> Scen
     let with = |(agent, profile): (Agent, &Profile)| Agent { profile: Arc::new(profile.clone()), ..agent };
     world.team = world.team.into_iter().zip(profiles).map(with).collect();
     Scenario { consistency, ..world }
-}
-
-fn run(scenario: &Scenario) -> (Log, Metrics) {
-    check(scenario, &mut Simulator::new(scenario), 0)
 }
 
 fn incidents(log: &Log, kind: IncidentKind) -> Vec<Incident> {
@@ -64,10 +56,6 @@ fn ring(agents: usize, consistency: Consistency) -> Scenario {
     let files: Vec<String> = (0..agents).map(|agent| format!("f{agent} f{}", (agent + 1) % agents)).collect();
     let files: Vec<&str> = files.iter().map(String::as_str).collect();
     world(&files, &vec![steady(10.0); agents], consistency)
-}
-
-fn secs(seconds: f64) -> Time {
-    Time::from_secs(seconds)
 }
 
 /// Two agents write one file, one after 10 s and one after 15 s. Under `advisory` the second takes 22 % more; it is not

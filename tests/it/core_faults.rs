@@ -4,29 +4,23 @@ use std::sync::Arc;
 
 use brooks::engine::{Dist, Time};
 use brooks::record::{Ending, Entry, Log, Metrics, Service, TaskEventKind, WaitCause};
-use brooks::simulation::{Pacing, Scenario, Simulator};
+use brooks::simulation::{Pacing, Scenario};
 use brooks::team::{
     Agent, BatchSize, Batching, Blocks, Consistency, Latency, LockHeld, Locking, Profile, Resource, Tokens, Variation,
     WhenLocked,
 };
 use brooks::workload::{Direction, Free, Generator, RecordedCost, TaskSpec};
 
-use crate::invariants::{check, count};
-use crate::worlds::{self, ASYNC, PACINGS, ROUNDS, Variant, a_token_a_second, metrics, scenario, variants};
+use crate::invariants::{count, run};
+use crate::worlds::{
+    self, ASYNC, PACINGS, ROUNDS, Variant, a_token_a_second, metrics, scenario, secs, steady, variants,
+};
 use crate::{learned_worlds, promises};
-
-fn steady(seconds: f64) -> Profile {
-    Profile::with_latency("steady", Dist::Constant(seconds))
-}
 
 /// Tasks of one file.
 fn on_one_file(tasks: usize) -> Vec<TaskSpec> {
     let spec = |task| TaskSpec { writes: vec!["file".to_owned()], ..TaskSpec::new(format!("task-{task}"), 100.0) };
     (0..tasks).map(spec).collect()
-}
-
-fn run(scenario: &Scenario) -> (Log, Metrics) {
-    check(scenario, &mut Simulator::new(scenario), 0)
 }
 
 fn accepted(log: &Log) -> usize {
@@ -36,10 +30,6 @@ fn accepted(log: &Log) -> usize {
 /// Returns true if all outputs are right.
 fn is_right(metrics: &Metrics) -> bool {
     (metrics.quality - 1.0).abs() < 1e-12
-}
-
-fn secs(seconds: f64) -> Time {
-    Time::from_secs(seconds)
 }
 
 /// A team whose members have profiles of their own.

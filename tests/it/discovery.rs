@@ -20,7 +20,7 @@ use crate::worlds::{ASYNC, PACINGS, ROUNDS, is_slow, metrics, variants};
 /// One agent writes a token a second, and nothing else takes time.
 const STEADY: &str = "{ latency: { ttft: 0s, tokens_per_second: 1 } }";
 
-fn parse(text: &str) -> ScenarioFile {
+pub(crate) fn parse(text: &str) -> ScenarioFile {
     ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files()).unwrap_or_else(|problems| panic!("{text}\n{problems}"))
 }
 

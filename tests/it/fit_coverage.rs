@@ -8,12 +8,9 @@ use brooks::scaling::study::StudyOptions;
 use brooks::scaling::verdict::judge_means;
 use brooks::scaling::{Fit, MeasurementKind, Sample, Study, Verdict, fit, law};
 
-const SIZES: [f64; 8] = [1.0, 2.0, 3.0, 4.0, 6.0, 8.0, 12.0, 16.0];
+use crate::worlds::is_thorough;
 
-/// With `BROOKS_COVERAGE` the figures of docs/accuracy.md are measured; else a few seeds stand for them.
-fn is_thorough() -> bool {
-    std::env::var_os("BROOKS_COVERAGE").is_some()
-}
+const SIZES: [f64; 8] = [1.0, 2.0, 3.0, 4.0, 6.0, 8.0, 12.0, 16.0];
 
 fn seeds() -> u64 {
     if is_thorough() { 1000 } else { 40 }

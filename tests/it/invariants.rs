@@ -294,3 +294,8 @@ fn the_ending_has_a_reason(scenario: &Scenario, log: &Log, metrics: &Metrics, wo
         }
     }
 }
+
+/// Runs the first replication and checks its invariants.
+pub(crate) fn run(scenario: &Scenario) -> (Log, Metrics) {
+    check(scenario, &mut Simulator::new(scenario), 0)
+}

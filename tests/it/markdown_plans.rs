@@ -6,7 +6,7 @@ use std::process::Command;
 use brooks::plan::{Plan, ReadOptions, Reading};
 
 use crate::binary::brooks;
-use crate::plans::project;
+use crate::plans::{project, shape};
 
 fn read_as(text: &str, reading: Reading) -> Plan {
     Plan::parse("p.md", text.as_bytes(), ReadOptions::new(false, reading)).unwrap_or_else(|error| panic!("{error}"))
@@ -14,15 +14,6 @@ fn read_as(text: &str, reading: Reading) -> Plan {
 
 fn read(text: &str) -> Plan {
     read_as(text, Reading::Default)
-}
-
-/// `a b<a c<a,b`: each task, and what it waits for.
-fn shape(plan: &Plan) -> String {
-    let tasks = plan.tasks().iter().map(|task| {
-        let before: Vec<&str> = task.depends_on.iter().map(|&index| plan.tasks()[index].id.as_str()).collect();
-        format!("{}<{}", task.id, before.join(",")).trim_end_matches('<').to_owned()
-    });
-    tasks.collect::<Vec<_>>().join(" ")
 }
 
 fn titles(text: &str) -> String {

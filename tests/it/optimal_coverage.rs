@@ -15,9 +15,7 @@ use brooks::scenario::Node;
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::library;
 
-fn is_thorough() -> bool {
-    std::env::var_os("BROOKS_COVERAGE").is_some()
-}
+use crate::worlds::is_thorough;
 
 /// What is promised, less what a few instances may miss by luck.
 fn least() -> f64 {

@@ -6,7 +6,7 @@ use brooks::simulation::{Scenario, Simulator};
 use brooks::team::{Blocks, Profile, Resource, SpreadOf};
 use brooks::workload::{Free, Generator, TaskSpec};
 
-use crate::worlds::{self, ASYNC, ROUNDS, Variant};
+use crate::worlds::{self, ASYNC, ROUNDS, Variant, free_tasks};
 
 /// Mean and its standard error over independent values.
 fn mean_and_error(values: &[f64]) -> (f64, f64) {
@@ -153,10 +153,6 @@ fn little_s_law_holds_exactly() {
     // And what the budget calls work is the servers' busy time.
     let metrics = worlds::metrics(&scenario, 0);
     assert_eq!(metrics.budget.work, log.steps().map(|step| step.latency).sum());
-}
-
-fn free_tasks(tasks: usize) -> Vec<TaskSpec> {
-    (0..tasks).map(|task| TaskSpec::new(format!("task-{task}"), 100.0)).collect()
 }
 
 /// The slowest of n exponential replies takes 1 + 1/2 + .. + 1/n times the mean.

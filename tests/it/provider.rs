@@ -7,14 +7,14 @@ use brooks::engine::{Dist, Time};
 use brooks::record::{Ending, Entry, Incident, IncidentKind, Log, Metrics};
 use brooks::scenario::ScenarioFile;
 use brooks::scenario::library::no_files;
-use brooks::simulation::{Pacing, Scenario, Simulator};
+use brooks::simulation::{Pacing, Scenario};
 use brooks::team::{
     Allowed, ApiErrors, Backoff, CountedUse, Jitter, LimitScope, Outage, Profile, Provider, RateLimit, Renewal,
     RetryPolicy, WhenLimited,
 };
 use brooks::workload::{TaskGraph, TaskId, TaskSpec};
 
-use crate::invariants;
+use crate::invariants::run;
 use crate::worlds::{self, ASYNC, ROUNDS, Variant};
 
 fn seconds(seconds: u64) -> Time {
@@ -40,10 +40,6 @@ fn limited(counts: CountedUse, amount: u64, renewal: Renewal, when_limited: When
 fn steady(attempts: u32, pause: u64) -> RetryPolicy {
     let backoff = Backoff { first: seconds(pause), longest: seconds(pause) };
     RetryPolicy { attempts, backoff, jitter: Jitter::None, budget: 1.0 }
-}
-
-fn run(world: &Scenario) -> (Log, Metrics) {
-    invariants::check(world, &mut Simulator::new(world), 0)
 }
 
 fn incidents(log: &Log) -> impl Iterator<Item = &Incident> + Clone {

@@ -11,7 +11,7 @@ use brooks::team::{Profile, QualityControl, Verification, VerifiedAt, Verifier};
 use brooks::workload::{Generator, TaskSpec};
 
 use crate::invariants::check;
-use crate::worlds::{ASYNC, PACINGS, Variant, is_slow, replicate, scenario};
+use crate::worlds::{ASYNC, PACINGS, Variant, free_tasks as free, is_slow, replicate, scenario};
 
 const CHECKED: Verification = Verification {
     by: Verifier::Peer,
@@ -32,10 +32,6 @@ fn careless(error_rate: f64) -> Profile {
 
 fn chain(tasks: u64) -> Vec<TaskSpec> {
     Generator::Chain { tasks, size: Dist::Constant(100.0) }.generate(1)
-}
-
-fn free(tasks: usize) -> Vec<TaskSpec> {
-    (0..tasks).map(|task| TaskSpec::new(format!("task-{task}"), 100.0)).collect()
 }
 
 fn world(specs: &[TaskSpec], agents: usize, error_rate: f64, quality: QualityControl) -> Scenario {
@@ -215,7 +211,7 @@ fn outputs_that_are_sent_back_are_counted() {
 }
 
 /// Returns the errors of a scenario.
-fn refused(text: &str) -> String {
+pub(crate) fn refused(text: &str) -> String {
     let text = format!("workload: {{ chain: {{ tasks: 3 }} }}\n{text}");
     match ScenarioFile::parse("f.yaml", text.as_bytes(), &no_files()) {
         Ok(_) => panic!("{text} is valid"),

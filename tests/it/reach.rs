@@ -7,11 +7,7 @@ use brooks::scenario::learned_profile::LearnedProfile;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
-
-fn run(folder: &Path, args: &[&str]) -> Ran {
-    brooks(&[args, &["--no-progress"]].concat()[..]).within(folder).run()
-}
+use crate::binary::{brooks, run_quietly as run};
 
 #[track_caller]
 fn done(folder: &Path, args: &[&str]) -> (String, String) {

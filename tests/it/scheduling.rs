@@ -10,6 +10,7 @@ use brooks::workload::{TaskGraph, TaskOrder, TaskSpec};
 use proptest::prelude::*;
 
 use crate::exhaustive::graphs;
+use crate::quotas::scenario;
 use crate::worlds::{self, ASYNC, Variant, a_token_a_second};
 
 /// Makespan of a list schedule: a free agent takes the first ready task of the list. A task takes as long as its size.
@@ -151,11 +152,6 @@ fn graham_s_anomalies() {
         list_schedule(&arranged(&usual, TaskOrder::CriticalPathFirst), 4),
     ];
     assert_eq!(times.map(|seconds| seconds.round() as u32), [12, 15, 13, 16, 14, 12, 12]);
-}
-
-fn scenario(text: &str) -> Scenario {
-    let file = ScenarioFile::parse("s.yaml", text.as_bytes(), &no_files());
-    file.and_then(|file| file.scenario()).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
 fn mean_time(scenario: &Scenario, replications: u64) -> f64 {

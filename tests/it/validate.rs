@@ -18,7 +18,7 @@ use brooks::trace::{RunFacts, Trace, native};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
+use crate::binary::run_quietly as run;
 
 const SUITES: [&str; 3] = ["0.2", "0.5", "0.9"];
 
@@ -218,10 +218,6 @@ fn slow_a_holdout_never_sees_what_it_predicts() {
             }
         }
     }
-}
-
-fn run(folder: &Path, args: &[&str]) -> Ran {
-    brooks(&[args, &["--no-progress"]].concat()[..]).within(folder).run()
 }
 
 #[track_caller]

@@ -14,9 +14,7 @@ use brooks::scenario::library::no_files;
 use brooks::simulation::{Scenario, Simulator};
 use brooks::trace::{RunFacts, Trace};
 
-fn is_thorough() -> bool {
-    std::env::var_os("BROOKS_COVERAGE").is_some()
-}
+use crate::worlds::is_thorough;
 
 fn parsed(text: &str) -> ScenarioFile {
     ScenarioFile::parse("world", text.as_bytes(), &no_files()).unwrap_or_else(|problems| panic!("{problems}"))

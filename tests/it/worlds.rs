@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use brooks::architecture::{ARCHITECTURES, Architecture, ArchitectureEntry, Choices};
-use brooks::engine::Dist;
+use brooks::engine::{Dist, Time};
 use brooks::record::{Metrics, Stats};
 use brooks::simulation::{DependencyCheck, Limits, Pacing, Scenario, Simulator};
 use brooks::team::{Agent, Consistency, Latency, Mechanisms, Prices, Profile, Role};
@@ -134,4 +134,23 @@ pub(crate) fn is_slow() -> bool {
 /// Returns the size of a sample: `quick` in `cargo test`, and `full` with `BROOKS_SLOW=1`.
 pub(crate) fn sample<T>(quick: T, full: T) -> T {
     if is_slow() { full } else { quick }
+}
+
+/// With `BROOKS_COVERAGE` the figures of the docs are measured; else a few seeds stand for them.
+pub(crate) fn is_thorough() -> bool {
+    std::env::var_os("BROOKS_COVERAGE").is_some()
+}
+
+/// A profile whose calls all take the same time.
+pub(crate) fn steady(seconds: f64) -> Profile {
+    Profile::with_latency("steady", Dist::Constant(seconds))
+}
+
+pub(crate) fn secs(seconds: f64) -> Time {
+    Time::from_secs(seconds)
+}
+
+/// Equal tasks without dependencies.
+pub(crate) fn free_tasks(tasks: usize) -> Vec<TaskSpec> {
+    (0..tasks).map(|task| TaskSpec::new(format!("task-{task}"), 100.0)).collect()
 }

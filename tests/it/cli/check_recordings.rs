@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
+use crate::binary::{Ran, brooks, run_outside_ci as run};
 
 /// A router, three researchers side by side with a search each, and a writer. Fields are changes to it.
 #[derive(Clone, Copy)]
@@ -166,10 +166,6 @@ fn recorded(old: App) -> TempDir {
     old.write(&folder, "app.jsonl");
     run(&folder, "baseline record app.jsonl -n 1,3").done();
     folder
-}
-
-fn run(folder: &TempDir, line: &str) -> Ran {
-    brooks(line).within(folder).env("CI", "").run()
 }
 
 fn check(folder: &TempDir, new: App, flags: &str) -> Ran {

@@ -6,7 +6,7 @@ use std::path::Path;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
+use crate::binary::{brooks, run_outside_ci as run};
 
 const STREAM: &str = "name: mine\nworkload: { stream: { tasks: 150, interarrival: \"exponential(mean=12s)\" } }\n\
     team: { agents: 8, profile: { latency: \"exponential(mean=20s)\" } }\n\
@@ -26,10 +26,6 @@ fn recorded(scenario: &str) -> TempDir {
     write(&folder, scenario);
     run(&folder, "baseline record mine.yaml").done();
     folder
-}
-
-fn run(folder: &TempDir, line: &str) -> Ran {
-    brooks(line).within(folder).env("CI", "").run()
 }
 
 fn first_line(text: &str) -> &str {

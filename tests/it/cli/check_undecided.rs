@@ -4,7 +4,7 @@ use std::fs;
 
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
+use crate::binary::run_outside_ci as run;
 
 /// Writes a scenario whose first task is `first`, with random sizes and latencies.
 fn write(folder: &TempDir, first: &str, more: &str, seconds: u32) {
@@ -21,10 +21,6 @@ fn recorded() -> TempDir {
     write(&folder, "a", "", 30);
     run(&folder, "baseline record job.yaml").done();
     folder
-}
-
-fn run(folder: &TempDir, line: &str) -> Ran {
-    brooks(line).within(folder).env("CI", "").run()
 }
 
 /// Makes the baseline look as brooks 0.4.0 wrote it.

@@ -5,33 +5,18 @@ use std::path::Path;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
+use crate::binary::{Ran, brooks, done as said, fails, path};
 
 const FORMATS: [&str; 4] = ["table", "json", "csv", "markdown"];
-
-/// Stdout of a command line that succeeds.
-#[track_caller]
-fn said(line: &str) -> String {
-    brooks(line).run().done()
-}
 
 #[track_caller]
 fn json(line: &str) -> Value {
     brooks(line).run().json()
 }
 
-#[track_caller]
-fn fails(line: &str, code: i32, expected: &str) {
-    brooks(line).run().fails(code, expected);
-}
-
 /// What a result names as the command that repeats it.
 fn repeat(output: &str) -> &str {
     output.split("repeat: brooks ").nth(1).expect("how to repeat it").trim_end()
-}
-
-fn path(folder: &TempDir, name: &str) -> String {
-    folder.path().join(name).display().to_string()
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
+use crate::binary::{Ran, brooks, path};
 
 const SELF_CLAIM: &str = "traces/self-claim.steps.jsonl";
 const PREASSIGNED: &str = "traces/preassigned.steps.jsonl";
@@ -29,10 +29,6 @@ fn json(args: &[&str]) -> Value {
 fn fails(args: &[&str], code: i32, expected: &str) {
     let ran = run(args).fails(code, expected);
     assert!(ran.stdout.is_empty(), "{args:?}\n{}", ran.stdout);
-}
-
-fn path(folder: &TempDir, name: &str) -> String {
-    folder.path().join(name).display().to_string()
 }
 
 fn names(folder: &Path) -> Vec<String> {

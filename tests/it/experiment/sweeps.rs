@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tempfile::TempDir;
 
-use crate::binary::{Ran, brooks};
+use crate::binary::{Ran, brooks, done, fails};
 
 /// A sweep of `hello` with an error rate as a third axis, as a file in this folder.
 fn scenario(folder: &TempDir, rates: &str) -> String {
@@ -22,16 +22,6 @@ fn scenario(folder: &TempDir, rates: &str) -> String {
 fn small(folder: &TempDir) -> String {
     let scenario = scenario(folder, "[0, 0.1, 0.2]");
     format!("sweep {scenario} -n 1..6 --reps 40 --per-run --no-progress")
-}
-
-#[track_caller]
-fn done(line: &str) -> String {
-    brooks(line).run().done()
-}
-
-#[track_caller]
-fn fails(line: &str, code: i32, expected: &str) {
-    brooks(line).run().fails(code, expected);
 }
 
 /// A folder for results and its path as text.

@@ -3,13 +3,7 @@
 use brooks::plan::{Plan, ReadOptions};
 use serde_json::{Value, json};
 
-use crate::plans::shape;
-
-/// Returns the shape of a plan and its warnings.
-fn read(path: &str, text: &str) -> (String, String) {
-    let plan = Plan::parse(path, text.as_bytes(), ReadOptions::default()).unwrap_or_else(|error| panic!("{error}"));
-    (shape(&plan), plan.warnings().iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))
-}
+use super::trackers::read;
 
 /// Returns a search result with the issues, of which the third has this field.
 fn jira(key: &str, value: Value) -> String {

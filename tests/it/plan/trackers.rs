@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::plans::shape;
 
 /// Returns the shape of a plan and its warnings.
-fn read(path: &str, text: &str) -> (String, String) {
+pub(crate) fn read(path: &str, text: &str) -> (String, String) {
     let plan = Plan::parse(path, text.as_bytes(), ReadOptions::default()).unwrap_or_else(|error| panic!("{error}"));
     (shape(&plan), plan.warnings().iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))
 }

@@ -8,14 +8,11 @@ use brooks::experiment::replication::runner;
 use brooks::experiment::work_bounds::{PLANNED, WorkBounds};
 use brooks::experiment::{Replications, Sweep, compare, solo_baseline};
 use brooks::record::Log;
-use brooks::scenario::{Node, ScenarioFile, library};
+use brooks::scenario::{Node, ScenarioFile};
 use brooks::simulation::{Scenario, Simulator, simulate};
 use brooks::workload::{Count, Measure, TaskGraph, TaskSpec, paper_file};
 
-fn parse(text: &str) -> ScenarioFile {
-    let file = ScenarioFile::parse("f.yaml", text.as_bytes(), &library::no_files());
-    file.unwrap_or_else(|problems| panic!("{text}\n{problems}"))
-}
+use crate::discovery::parse;
 
 fn at(file: &ScenarioFile, agents: u32, architecture: &str) -> Scenario {
     let point = [("team.agents", Node::from(agents)), ("architecture", Node::from(architecture))];

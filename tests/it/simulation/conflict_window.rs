@@ -5,7 +5,7 @@ use brooks::simulation::simulate;
 
 use crate::quotas::scenario;
 
-fn run(text: &str) -> Metrics {
+pub(crate) fn run(text: &str) -> Metrics {
     let run = simulate(&scenario(text), 0);
     assert_eq!(run.ending, Ending::Completed, "{text}");
     run

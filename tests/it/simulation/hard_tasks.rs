@@ -1,11 +1,9 @@
 //! The scenario keys `error_correlation` and `escalation`, for one call per task and for tool loops.
 
-use brooks::record::{Ending, Metrics};
-use brooks::simulation::simulate;
-
+use super::conflict_window::run;
 use crate::binary::brooks;
 use crate::plans::project;
-use crate::quotas::{metric, scenario};
+use crate::quotas::metric;
 
 const CALL: &str = "latency: 1m, tokens: {overhead: 0, per_message: 0}";
 const LOOP: &str = "tool_loop: {calls: 2, call_time: 20s, tool_time: 0s, output: 500, tokens_per_second: 50, \
@@ -18,12 +16,6 @@ fn text(agent: &str, tasks: u32, error_rate: f64, more: &str) -> String {
         "workload: {{amdahl: {{tasks: {tasks}, parallel_fraction: 1}}{size}}}\nprices: {{output: 1000}}\n\
          team: {{profile: {{{agent}, error_rate: {error_rate}}}}}\n{more}"
     )
-}
-
-fn run(text: &str) -> Metrics {
-    let run = simulate(&scenario(text), 0);
-    assert_eq!(run.ending, Ending::Completed);
-    run
 }
 
 /// Returns the minutes, the cost, and the escalated tasks and those done by a person.
