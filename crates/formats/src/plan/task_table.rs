@@ -8,9 +8,8 @@ use crate::plan::issue_text::IssueAddress;
 use crate::plan::tree::{Tree, TreeField, key_of};
 use crate::plan::{fields, issue_body};
 use crate::problem::one_line;
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 
-/// Keys under which logs record the work of models, or of the nodes of n8n.
-const USAGE: [&str; 5] = ["prompttokens", "inputtokens", "completiontokens", "tokenusage", "rundata"];
 /// Most keys in a message.
 const MAX_KEYS: usize = 8;
 
@@ -36,8 +35,11 @@ pub(super) fn matches(input: &PlanInput<'_>) -> bool {
 /// Returns true for records that are no tasks, such as the executions of another program: none has a dependency, and they
 /// have no names, or hold the usage of models, or nested data without a title.
 fn is_other_data(records: &[Tree]) -> bool {
+    fn is_usage_key(key: &str) -> bool {
+        ColumnRole::USAGE.iter().any(|&role| column_vocabulary::names(role, NameScope::LogKey).contains(&key))
+    }
     fn has_usage(tree: &Tree) -> bool {
-        let is_usage = |field: &TreeField| USAGE.contains(&field.key.as_str()) || has_usage(&field.value);
+        let is_usage = |field: &TreeField| is_usage_key(&field.key) || has_usage(&field.value);
         tree.fields().iter().any(is_usage) || tree.items().iter().any(has_usage)
     }
     let mut all = records.iter().flat_map(Tree::fields);

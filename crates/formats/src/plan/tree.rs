@@ -7,6 +7,7 @@ use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visi
 use serde_yaml::granit_parser::{Event, Parser};
 
 use crate::plan::limits::MAX_VALUES;
+use crate::table::column_vocabulary::fold_keeping;
 use crate::table::json::repair;
 
 /// The deepest nesting of a YAML value.
@@ -50,7 +51,7 @@ impl TreeField {
 
 /// Normalises a name, so that `depends_on`, `dependsOn` and `Depends on` are one key.
 pub(super) fn key_of(name: &str) -> String {
-    name.chars().filter(|c| c.is_alphanumeric() || *c == '#').flat_map(char::to_lowercase).collect()
+    fold_keeping(name, |c| c == '#').collect()
 }
 
 impl Tree {

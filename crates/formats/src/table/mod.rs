@@ -7,6 +7,7 @@
 pub mod answers;
 mod cells;
 mod column_name;
+pub(crate) mod column_vocabulary;
 pub mod commas;
 mod containers;
 pub mod csv_cell;

@@ -1,11 +1,8 @@
 //! Tells logs from lists of tasks by the names of their columns. Plans and recordings share this rule, so that no command
 //! takes a log for a plan.
 
-/// Endings of columns with the token counts of a call.
-const TOKENS: &str = "inputtokens outputtokens prompttokens completiontokens totaltokens tokensin tokensout tokensprompt \
-    tokenscompletion tokenusage usagedetails tokencount tokencountprompt";
-/// Endings of columns with the model of a call.
-const MODELS: &str = "model modelname modelid";
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope, fold};
+
 /// Columns that time a call, and no task.
 const LATENCIES: &str = "latency latencyms latencys latencyseconds durationms durationus durationns durationmillis elapsedms \
     responsetime responsetimems ttft timetofirsttoken";
@@ -38,21 +35,22 @@ pub(crate) enum RowSubject {
 impl RowSubject {
     /// Returns `None` if the columns do not show that the table is a log. Nested keys have dots in their names.
     pub(crate) fn of(columns: &[String]) -> Option<RowSubject> {
-        let keys: Vec<String> = columns.iter().map(|name| key(name)).collect();
+        let keys: Vec<String> = columns.iter().map(|name| fold(name)).collect();
         let find =
             |matches: &dyn Fn(&str) -> bool| keys.iter().position(|it| matches(it)).map(|at| columns[at].clone());
         let named = |words: &str| find(&|key| words.split(' ').any(|word| word == key));
         let is_limit = |key: &str| ["max", "estimated", "expected", "budget"].iter().any(|word| key.contains(word));
-        let ending = |words: &str| find(&|key| words.split(' ').any(|word| key.ends_with(word)) && !is_limit(key));
+        let ending = |roles: &[ColumnRole]| find(&|key| has_suffix(key, roles) && !is_limit(key));
         if named(DEPENDENCIES).is_some() {
             return None;
         }
-        let model = ending(MODELS);
+        let model = ending(&[ColumnRole::Model]);
         if let (Some(column), None) = (named(TRACE_LISTS), &model) {
             return Some(RowSubject::Traces(column));
         }
         let is_event = named(MOMENTS).is_some() && named(TASKS).is_none();
-        let calls = ending(TOKENS).or(model.filter(|_| is_event || named(LATENCIES).or(named(TRACE_IDS)).is_some()));
+        let calls =
+            ending(ColumnRole::USAGE).or(model.filter(|_| is_event || named(LATENCIES).or(named(TRACE_IDS)).is_some()));
         let exchange = named("input inputs").and(named("output outputs"));
         let traces = || named(TRACE_IDS).or(named(SESSIONS).or(exchange).filter(|_| is_event));
         let timed = || named(LATENCIES).filter(|_| named(TASKS).is_none()).map(RowSubject::Calls);
@@ -63,7 +61,7 @@ impl RowSubject {
 
     /// Returns true for a list of whole traces, even if its times and token counts would pass for those of calls.
     pub(crate) fn is_trace_list(&self) -> bool {
-        matches!(self, RowSubject::Traces(column) if TRACE_LISTS.split(' ').any(|word| word == key(column)))
+        matches!(self, RowSubject::Traces(column) if TRACE_LISTS.split(' ').any(|word| word == fold(column)))
     }
 
     /// Says what the rows are, for a file that no importer reads, and what to do about it.
@@ -85,6 +83,8 @@ impl RowSubject {
     }
 }
 
-fn key(name: &str) -> String {
-    name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
+/// Returns true if a folded name ends with a name of one of the roles.
+fn has_suffix(key: &str, roles: &[ColumnRole]) -> bool {
+    let mut suffixes = roles.iter().flat_map(|&role| column_vocabulary::names(role, NameScope::LogSuffix));
+    suffixes.any(|&suffix| key.ends_with(suffix))
 }

@@ -3,6 +3,7 @@
 use crate::engine::SortedSet;
 use crate::table::answers::graded::{grade, outcome};
 use crate::table::cells::CellValue;
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::table::format;
 use crate::table::source::{Head, ImportContext, SourceFile, inner_extension};
 use crate::table::survey::plain;
@@ -58,12 +59,8 @@ pub(super) const ATTEMPTS: KnownNames = "attempt|attempt number|attempt no|attem
 pub(super) const ATTEMPT_COUNTS: KnownNames = "attempts|num attempts|n attempts|attempt count|attempts used|total attempts|\
     tries|num tries|retries|num retries|n retries|retry count|attempt|attempt number";
 /// Input tokens, output tokens, seconds and cost.
-pub(super) const AMOUNTS: [KnownNames; 4] = [
-    "input tokens|prompt tokens|tokens in|usage input tokens|usage prompt tokens",
-    "output tokens|completion tokens|tokens out|usage output tokens|usage completion tokens|tokens",
-    "seconds|time s|latency s|duration s|elapsed s|working time|total time|duration|latency|elapsed",
-    "cost|cost usd|usd|total cost",
-];
+const AMOUNTS: [ColumnRole; 4] =
+    [ColumnRole::InputTokens, ColumnRole::OutputTokens, ColumnRole::Duration, ColumnRole::Cost];
 /// Columns of recorded runs and of plans.
 const OF_OTHER_TABLES: KnownNames =
     "start|started|start time|started at|start us|timestamp|ts|end|end time|agent|span id|depends on|dependencies";
@@ -71,7 +68,8 @@ const TABLE_EXTENSIONS: &[&str] = &["csv", "tsv", "txt", "xlsx", "json", "jsonl"
 
 /// Returns a name without its case and separators: `is_correct` and `isCorrect` are the same.
 fn bare(name: &str) -> String {
-    plain(name).replace([' ', '(', ')', '?'], "")
+    // Other signs matter: `% correct` is not a grade.
+    column_vocabulary::fold_keeping(name, |c| !c.is_whitespace() && !"_-.[]()?".contains(c)).collect()
 }
 
 /// Returns the places of the columns that have one of the `known` names, the best first.
@@ -98,13 +96,18 @@ fn named_grades(names: &[String]) -> Vec<usize> {
     named(names, &[GRADES]).into_iter().chain(scores).collect()
 }
 
+/// Returns the places of the columns with input tokens, output tokens, seconds and cost, each with the best first.
+pub(super) fn amounts(names: &[String]) -> [Vec<usize>; 4] {
+    AMOUNTS.map(|role| named(names, column_vocabulary::names(role, NameScope::AnswerTable)))
+}
+
 /// Returns the places of all columns with a known name.
 pub(super) fn all_known(names: &[String]) -> Vec<usize> {
     let lists = [TASKS, OTHER_TASKS, TASK_SETS, MODELS, SETTINGS, ANSWERS, OTHER_ANSWERS, REFERENCES, FILTERS, REPEATS];
     [
         named(names, &lists),
         named(names, &[OTHER_MODELS, VERDICTS, ATTEMPTS, ATTEMPT_COUNTS]),
-        named(names, &AMOUNTS),
+        amounts(names).concat(),
         grades(names),
     ]
     .concat()

@@ -7,7 +7,7 @@ use crate::table::answers::attempts;
 use crate::table::answers::graded::{AnswerUsage, GradedAnswer, grade, outcome};
 use crate::table::answers::layout::{AnswerLayout, text_of};
 use crate::table::answers::names::{
-    self, AMOUNTS, ATTEMPT_COUNTS, ATTEMPTS, MODELS, OTHER_MODELS, OTHER_TASKS, REPEATS, TASKS, named,
+    self, ATTEMPT_COUNTS, ATTEMPTS, MODELS, OTHER_MODELS, OTHER_TASKS, REPEATS, TASKS, named,
 };
 use crate::table::cells::{CellValue, DataTable};
 use crate::table::commas::Commas;
@@ -39,7 +39,7 @@ pub fn read(file: &SourceFile, reading: &mut ImportContext) -> (Vec<GradedAnswer
         reading.note(totals::left_out(&totals));
         table.remove_lines(&totals);
     }
-    let amounts = AMOUNTS.map(|known| named(&names, &[known]).first().copied());
+    let amounts = names::amounts(&names).map(|places| places.first().copied());
     if !named(&names, &[ATTEMPTS, ATTEMPT_COUNTS]).is_empty() {
         let graded = |cell: &CellValue| Some(CellValue::Int(outcome(&cell.text()?)?.into()));
         table.replace(names::grades(&names)[0], |cell| graded(cell).unwrap_or_else(|| cell.clone()));
@@ -120,7 +120,7 @@ struct AnswerRows<'a> {
     table: &'a DataTable,
     names: &'a [String],
     layout: &'a AnswerLayout,
-    /// The places of the columns of [`AMOUNTS`].
+    /// The places of the columns of [`names::amounts`].
     amounts: [Option<usize>; 4],
     attempt: Option<usize>,
 }

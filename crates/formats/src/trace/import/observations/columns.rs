@@ -3,6 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::durations;
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::table::json;
 use crate::trace::import::spans::dialects::{ATTRIBUTE_TABLE, COLUMN_TABLE, SpanField, folded};
 use crate::trace::import::spans::facts::{SpanAttributes, inside};
@@ -115,11 +116,8 @@ fn metadata(value: &Value, facts: &mut SpanAttributes) {
 /// Sums the tokens of a call over models, as Weave counts by model.
 fn usage_by_model(value: &Value, facts: &mut SpanAttributes) {
     let mut sums = [(SpanField::Input, None::<u64>), (SpanField::Output, None), (SpanField::CacheRead, None)];
-    let keys: [&[&str]; 3] = [
-        &["input_tokens", "prompt_tokens", "inputTokens"],
-        &["output_tokens", "completion_tokens", "outputTokens"],
-        &["cache_read_input_tokens", "cacheReadInputTokens"],
-    ];
+    let keys = [ColumnRole::InputTokens, ColumnRole::OutputTokens, ColumnRole::CacheReadTokens]
+        .map(|role| column_vocabulary::names(role, NameScope::Weave));
     inside(value, |model, usage| {
         facts.put(SpanField::Model, 500, &json!(model));
         for ((_, sum), keys) in sums.iter_mut().zip(keys) {

@@ -2,12 +2,11 @@
 
 use memchr::{memchr2, memmem};
 
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::trace::import::spans::dialects::{COLUMN_TABLE, SpanField, folded};
 
 /// Objects at most this deep can hold a span as JSON text. Deeper text is a transcript, which may quote anything.
 const MAX_TEXT_DEPTH: usize = 3;
-/// Keys that show tokens.
-const TOKENS: [&str; 4] = ["prompt_tokens", "input_tokens", "promptTokens", "inputToken"];
 /// Parts of keys that show nested spans or their attributes.
 const TRACING: [&str; 7] = ["\"parent", "Parent", "\"child", "ttributes\"", "\"gen_ai.", "\"llm.", "\"references"];
 
@@ -60,7 +59,7 @@ pub(super) fn has_span(bytes: &[u8]) -> bool {
         return false;
     }
     let mentions = |text: &[u8], words: &[&str]| words.iter().any(|word| memmem::find(text, word.as_bytes()).is_some());
-    let has_tokens = mentions(bytes, &TOKENS);
+    let has_tokens = mentions(bytes, column_vocabulary::names(ColumnRole::InputTokens, NameScope::RawText));
     // In a flat log of calls a time stamp is often the end, which only the importer of tables finds out.
     let is_flat = mentions(bytes, &["\"model"]) && !mentions(bytes, &TRACING);
     let (mut open, mut at, mut is_first) = (Vec::<SpanKeys>::new(), 0, true);

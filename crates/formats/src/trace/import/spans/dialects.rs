@@ -1,11 +1,12 @@
 //! Fields of a span, and their keys: one table for the attributes of all dialects, one for the columns of tables of spans.
-//! Other keys are left to `discovery`.
+//! The keys of token counts come from [`column_vocabulary`]. Other keys are left to `discovery`.
 
 use std::sync::LazyLock;
 
 use compact_str::{CompactString, format_compact};
 
 use crate::engine::SortedMap;
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 
 /// A field of a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -221,73 +222,6 @@ const ATTRIBUTES: KeyList = &[
     ("langfuse.observation.output", SpanField::Reply),
     ("gen_ai.response.id", SpanField::ResponseId),
     ("ai.response.id", SpanField::ResponseId),
-    ("gen_ai.usage.input_tokens", SpanField::Input),
-    ("gen_ai.usage.prompt_tokens", SpanField::Input),
-    ("llm.token_count.prompt", SpanField::Input),
-    ("llm.usage.prompt_tokens", SpanField::Input),
-    ("ai.usage.inputTokens", SpanField::Input),
-    ("ai.usage.promptTokens", SpanField::Input),
-    ("mlflow.chat.tokenUsage.input_tokens", SpanField::Input),
-    ("langfuse.observation.usage_details.input", SpanField::Input),
-    ("langfuse.observation.usage_details.input_tokens", SpanField::Input),
-    ("event.metadata.prompt_tokens", SpanField::Input),
-    ("event.metadata.input_tokens", SpanField::Input),
-    ("llm.usage.input_tokens", SpanField::Input),
-    ("usage.input_tokens", SpanField::Input),
-    ("usage.prompt_tokens", SpanField::Input),
-    ("prompt_tokens", SpanField::Input),
-    ("gen_ai.usage.output_tokens", SpanField::Output),
-    ("gen_ai.usage.completion_tokens", SpanField::Output),
-    ("llm.token_count.completion", SpanField::Output),
-    ("llm.usage.completion_tokens", SpanField::Output),
-    ("ai.usage.outputTokens", SpanField::Output),
-    ("ai.usage.completionTokens", SpanField::Output),
-    ("mlflow.chat.tokenUsage.output_tokens", SpanField::Output),
-    ("langfuse.observation.usage_details.output", SpanField::Output),
-    ("langfuse.observation.usage_details.output_tokens", SpanField::Output),
-    ("event.metadata.completion_tokens", SpanField::Output),
-    ("event.metadata.output_tokens", SpanField::Output),
-    ("llm.usage.output_tokens", SpanField::Output),
-    ("usage.output_tokens", SpanField::Output),
-    ("usage.completion_tokens", SpanField::Output),
-    ("completion_tokens", SpanField::Output),
-    ("gen_ai.usage.total_tokens", SpanField::Total),
-    ("llm.usage.total_tokens", SpanField::Total),
-    ("llm.token_count.total", SpanField::Total),
-    ("ai.usage.totalTokens", SpanField::Total),
-    ("mlflow.chat.tokenUsage.total_tokens", SpanField::Total),
-    ("langfuse.observation.usage_details.total", SpanField::Total),
-    ("event.metadata.total_tokens", SpanField::Total),
-    ("gen_ai.usage.cache_read.input_tokens", SpanField::CacheRead),
-    ("gen_ai.usage.cache_read_input_tokens", SpanField::CacheRead),
-    ("gen_ai.usage.details.cache_read_tokens", SpanField::CacheRead),
-    ("gen_ai.usage.input_tokens.cached", SpanField::CacheRead),
-    ("llm.token_count.prompt_details.cache_read", SpanField::CacheRead),
-    ("ai.usage.cachedInputTokens", SpanField::CacheRead),
-    ("mlflow.chat.tokenUsage.cache_read_input_tokens", SpanField::CacheRead),
-    ("langfuse.observation.usage_details.cache_read_input_tokens", SpanField::CacheRead),
-    ("langfuse.observation.usage_details.input_cache_read", SpanField::CacheRead),
-    ("gen_ai.usage.cache_write.input_tokens", SpanField::CacheWrite),
-    ("gen_ai.usage.cache_creation.input_tokens", SpanField::CacheWrite),
-    ("gen_ai.usage.cache_creation_input_tokens", SpanField::CacheWrite),
-    ("gen_ai.usage.cache_creation.ephemeral_1h_input_tokens", SpanField::CacheWriteHour),
-    ("gen_ai.usage.cache_write_input_tokens", SpanField::CacheWrite),
-    ("gen_ai.usage.details.cache_write_tokens", SpanField::CacheWrite),
-    ("gen_ai.usage.input_tokens.cache_write", SpanField::CacheWrite),
-    ("llm.token_count.prompt_details.cache_write", SpanField::CacheWrite),
-    ("mlflow.chat.tokenUsage.cache_creation_input_tokens", SpanField::CacheWrite),
-    ("langfuse.observation.usage_details.cache_creation_input_tokens", SpanField::CacheWrite),
-    ("langfuse.observation.usage_details.input_cache_creation", SpanField::CacheWrite),
-    ("gen_ai.usage.reasoning.output_tokens", SpanField::Reasoning),
-    ("gen_ai.usage.reasoning_tokens", SpanField::Reasoning),
-    ("llm.token_count.completion_details.reasoning", SpanField::Reasoning),
-    ("ai.usage.reasoningTokens", SpanField::Reasoning),
-    ("gen_ai.usage.audio.input_tokens", SpanField::AudioInput),
-    ("gen_ai.usage.details.input_audio_tokens", SpanField::AudioInput),
-    ("llm.token_count.prompt_details.audio", SpanField::AudioInput),
-    ("gen_ai.usage.audio.output_tokens", SpanField::AudioOutput),
-    ("gen_ai.usage.details.output_audio_tokens", SpanField::AudioOutput),
-    ("llm.token_count.completion_details.audio", SpanField::AudioOutput),
     ("openai.response.service_tier", SpanField::Tier),
     ("gen_ai.openai.response.service_tier", SpanField::Tier),
     ("gen_ai.response.service_tier", SpanField::Tier),
@@ -324,10 +258,6 @@ const ATTRIBUTES: KeyList = &[
     ("resourceAttributes.service.name", SpanField::Process),
     // Claude Code.
     ("tool_name", SpanField::Tool),
-    ("input_tokens", SpanField::Input),
-    ("output_tokens", SpanField::Output),
-    ("cache_read_tokens", SpanField::CacheRead),
-    ("cache_creation_tokens", SpanField::CacheWrite),
     ("ttft_ms", SpanField::FirstChunkMillis),
     ("error_class", SpanField::ErrorType),
 ];
@@ -420,45 +350,6 @@ const COLUMNS: KeyList = &[
     ("model_parameters.service_tier", SpanField::RequestedTier),
     ("extra.invocation_params.service_tier", SpanField::RequestedTier),
     ("provider", SpanField::Provider),
-    ("usage_details.input", SpanField::Input),
-    ("usage_details.input_tokens", SpanField::Input),
-    ("usage.input", SpanField::Input),
-    ("usage.prompt_tokens", SpanField::Input),
-    ("usage.input_tokens", SpanField::Input),
-    ("prompt_tokens", SpanField::Input),
-    ("input_tokens", SpanField::Input),
-    ("input_token_count", SpanField::Input),
-    ("metrics.prompt_tokens", SpanField::Input),
-    ("metrics.input_tokens", SpanField::Input),
-    ("span_data.usage.input_tokens", SpanField::Input),
-    ("usage_details.output", SpanField::Output),
-    ("usage_details.output_tokens", SpanField::Output),
-    ("usage.output", SpanField::Output),
-    ("usage.completion_tokens", SpanField::Output),
-    ("usage.output_tokens", SpanField::Output),
-    ("completion_tokens", SpanField::Output),
-    ("output_tokens", SpanField::Output),
-    ("output_token_count", SpanField::Output),
-    ("metrics.completion_tokens", SpanField::Output),
-    ("metrics.output_tokens", SpanField::Output),
-    ("span_data.usage.output_tokens", SpanField::Output),
-    ("usage_details.total", SpanField::Total),
-    ("usage.total", SpanField::Total),
-    ("usage.total_tokens", SpanField::Total),
-    ("total_tokens", SpanField::Total),
-    ("usage_details.cache_read_input_tokens", SpanField::CacheRead),
-    ("usage_details.input_cache_read", SpanField::CacheRead),
-    ("usage_details.input_cached_tokens", SpanField::CacheRead),
-    ("usage_details.prompt_details.cache_read", SpanField::CacheRead),
-    ("usage.cache_read_input_tokens", SpanField::CacheRead),
-    ("prompt_token_details.cache_read", SpanField::CacheRead),
-    ("cache_read_tokens", SpanField::CacheRead),
-    ("usage_details.cache_creation_input_tokens", SpanField::CacheWrite),
-    ("usage_details.input_cache_creation", SpanField::CacheWrite),
-    ("usage.cache_creation_input_tokens", SpanField::CacheWrite),
-    ("usage.cache_creation.ephemeral_1h_input_tokens", SpanField::CacheWriteHour),
-    ("prompt_token_details.cache_creation", SpanField::CacheWrite),
-    ("cache_write_tokens", SpanField::CacheWrite),
     ("completion_start_time", SpanField::FirstChunkAt),
     ("first_token_time", SpanField::FirstChunkAt),
     ("time_to_first_token", SpanField::FirstChunk),
@@ -477,30 +368,29 @@ const COLUMNS: KeyList = &[
     ("resource.attributes.service.name", SpanField::Service),
 ];
 
-/// Keys of the object in which a provider's or a framework's reply counts tokens, matched like columns.
-const REPLY_USAGE: KeyList = &[
-    ("input_tokens", SpanField::Input),
-    ("prompt_tokens", SpanField::Input),
-    ("prompt_token_count", SpanField::Input),
-    ("output_tokens", SpanField::Output),
-    ("completion_tokens", SpanField::Output),
-    ("candidates_token_count", SpanField::Output),
-    ("total_tokens", SpanField::Total),
-    ("total_token_count", SpanField::Total),
-    ("cache_read_input_tokens", SpanField::CacheRead),
-    ("input_token_details.cache_read", SpanField::CacheRead),
-    ("prompt_tokens_details.cached_tokens", SpanField::CacheRead),
-    ("input_tokens_details.cached_tokens", SpanField::CacheRead),
-    ("cached_content_token_count", SpanField::CacheRead),
-    ("cache_creation_input_tokens", SpanField::CacheWrite),
-    ("input_token_details.cache_creation", SpanField::CacheWrite),
-    ("cache_creation.ephemeral_1h_input_tokens", SpanField::CacheWriteHour),
-    ("thoughts_token_count", SpanField::Reasoning),
-    ("prompt_tokens_details.audio_tokens", SpanField::AudioInput),
-    ("input_token_details.audio", SpanField::AudioInput),
-    ("completion_tokens_details.audio_tokens", SpanField::AudioOutput),
-    ("output_token_details.audio", SpanField::AudioOutput),
+/// Fields whose keys are in [`column_vocabulary`].
+const TOKEN_FIELDS: [(ColumnRole, SpanField); 9] = [
+    (ColumnRole::InputTokens, SpanField::Input),
+    (ColumnRole::OutputTokens, SpanField::Output),
+    (ColumnRole::TotalTokens, SpanField::Total),
+    (ColumnRole::CacheReadTokens, SpanField::CacheRead),
+    (ColumnRole::CacheWriteTokens, SpanField::CacheWrite),
+    (ColumnRole::CacheWriteHourTokens, SpanField::CacheWriteHour),
+    (ColumnRole::ReasoningTokens, SpanField::Reasoning),
+    (ColumnRole::AudioInputTokens, SpanField::AudioInput),
+    (ColumnRole::AudioOutputTokens, SpanField::AudioOutput),
 ];
+
+/// Returns the keys of a list, followed by those of the token counts in a scope.
+fn with_tokens(list: KeyList, scope: NameScope) -> Vec<(&'static str, SpanField)> {
+    let mut keys = list.to_vec();
+    for (role, field) in TOKEN_FIELDS {
+        for &name in column_vocabulary::names(role, scope) {
+            keys.push((name, field));
+        }
+    }
+    keys
+}
 
 /// Beginnings of the keys of single messages.
 const MESSAGES: KeyList = &[
@@ -544,17 +434,18 @@ pub(in crate::trace) struct KeyTable {
 
 /// [`ATTRIBUTES`], which rank behind columns.
 pub(in crate::trace) static ATTRIBUTE_TABLE: LazyLock<KeyTable> =
-    LazyLock::new(|| KeyTable::new(ATTRIBUTES, FIRST_ATTRIBUTE, true));
+    LazyLock::new(|| KeyTable::new(ATTRIBUTES, FIRST_ATTRIBUTE, NameScope::SpanAttribute));
 /// [`COLUMNS`].
 pub(in crate::trace) static COLUMN_TABLE: LazyLock<KeyTable> =
-    LazyLock::new(|| KeyTable::new(COLUMNS, 1, false).with_units());
-/// [`REPLY_USAGE`], which ranks last.
-pub(super) static REPLY_USAGE_TABLE: LazyLock<KeyTable> = LazyLock::new(|| KeyTable::new(REPLY_USAGE, 3000, false));
+    LazyLock::new(|| KeyTable::new(COLUMNS, 1, NameScope::SpanColumn).with_units());
+/// Keys of the token counts in a reply, which are matched like columns and rank last.
+pub(super) static REPLY_USAGE_TABLE: LazyLock<KeyTable> = LazyLock::new(|| KeyTable::new(&[], 3000, NameScope::Reply));
 
 impl KeyTable {
-    fn new(list: KeyList, first: u32, is_of_attributes: bool) -> KeyTable {
+    fn new(list: KeyList, first: u32, scope: NameScope) -> KeyTable {
+        let is_of_attributes = scope == NameScope::SpanAttribute;
         let mut table = KeyTable { keys: SortedMap::new(), is_of_attributes };
-        for (rank, &(key, field)) in (first..).zip(list) {
+        for (rank, (key, field)) in (first..).zip(with_tokens(list, scope)) {
             table.add(if is_of_attributes { key.into() } else { folded(key) }, field, rank);
         }
         table
@@ -614,7 +505,7 @@ impl KeyTable {
     }
 }
 
-/// Returns the key with a rank, if it is in a table.
+/// Returns the key with a rank, if it is in [`COLUMNS`] or [`ATTRIBUTES`].
 pub(super) fn key_of(rank: u32) -> Option<&'static str> {
     let (list, first) = if rank < FIRST_ATTRIBUTE { (COLUMNS, 1) } else { (ATTRIBUTES, FIRST_ATTRIBUTE) };
     Some(list.get(rank.checked_sub(first)? as usize)?.0)
@@ -627,7 +518,8 @@ pub(super) fn respelled(key: &str) -> Option<(SpanField, u32)> {
         key.chars().filter(char::is_ascii_alphanumeric).collect()
     }
     static KEYS: LazyLock<SortedMap<String, (SpanField, u32)>> = LazyLock::new(|| {
-        (FIRST_ATTRIBUTE..).zip(ATTRIBUTES).map(|(rank, (key, field))| (letters(key), (*field, rank))).collect()
+        let keys = with_tokens(ATTRIBUTES, NameScope::SpanAttribute);
+        (FIRST_ATTRIBUTE..).zip(keys).map(|(rank, (key, field))| (letters(key), (field, rank))).collect()
     });
     let key = letters(key);
     STANDARDS.iter().find_map(|standard| KEYS.get(&key[key.rfind(standard)?..]).copied())
@@ -635,6 +527,5 @@ pub(super) fn respelled(key: &str) -> Option<(SpanField, u32)> {
 
 /// Returns the name of a column in lower case, without underscores, spaces, brackets and the like.
 pub(in crate::trace) fn folded(key: &str) -> CompactString {
-    let is_kept = |letter: &char| !matches!(letter, '_' | ' ' | '-' | '@' | '[' | ']' | '(' | ')');
-    key.chars().filter(is_kept).map(|letter| letter.to_ascii_lowercase()).collect()
+    column_vocabulary::fold_keeping(key, |c| !matches!(c, '_' | ' ' | '-' | '@' | '[' | ']' | '(' | ')')).collect()
 }

@@ -5,6 +5,7 @@ use super::group::SpanGroup;
 use super::kind::SpanKind;
 use super::span::Span;
 use crate::engine::{OrderBy, SortedMap, Time};
+use crate::table::column_vocabulary::fold;
 
 /// Allowance for the clocks of two machines.
 const SLACK: Time = Time::from_us(20_000);
@@ -91,7 +92,7 @@ fn service(span: &Span) -> Option<&str> {
 
 /// Returns true if a tool is named after the first agent or the service of a trace, as `ask_booking` is after `booking`.
 fn has_name(group: &SpanGroup, tool: &Span) -> bool {
-    let plain = |name: &str| name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "").replace("agent", "");
+    let plain = |name: &str| fold(name).replace("agent", "");
     let mut outer_first = group.tree.order.iter().map(|&at| &group.spans[at]);
     let agent = outer_first.find(|span| span.kind == SpanKind::Agent);
     let agent = agent.and_then(|span| span.facts.name(SpanField::Agent).or_else(|| span.agent()));

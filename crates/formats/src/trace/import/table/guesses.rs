@@ -2,7 +2,7 @@
 
 use super::cells::{is_blank, is_filled};
 use super::events::EventName;
-use super::map::{self, FIELDS, Map, MappedColumn, StepField, TimeUnit};
+use super::map::{self, Map, MappedColumn, StepField, TimeUnit};
 use crate::engine::{SortedMap, SortedSet};
 use crate::table::{CellValue, DataTable};
 use crate::team::model_name;
@@ -202,7 +202,7 @@ fn meanings(name: &str) -> Vec<(StepField, usize, TimeUnit)> {
     let plain = map::plain(last.strip_prefix("$ai_").unwrap_or(last));
     let mut meanings = Vec::new();
     for (field, more) in NAMES {
-        let common = FIELDS.iter().filter(|(own, ..)| *own == field).flat_map(|(.., names)| names.split(' '));
+        let common = field.column_names().iter().copied();
         let is_too_deep = name.contains('.')
             && matches!(field, StepField::Success | StepField::Agent | StepField::Model)
             && plain.len() < 5;

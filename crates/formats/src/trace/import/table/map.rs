@@ -1,6 +1,7 @@
 //! Map from fields to columns: by the user, by a known format, or by common names.
 
 use crate::engine::SortedMap;
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::table::local_time::DateOrder;
 
 /// A field of a step that a column can provide.
@@ -88,78 +89,37 @@ pub(super) struct MappedColumn {
 /// Columns by field.
 pub(super) type Map = SortedMap<StepField, MappedColumn>;
 
-/// Fields with their names, and common names of their columns in lower-case letters and digits.
-pub(super) static FIELDS: &[(StepField, &str, &str)] = &[
-    (Id, "id", "id spanid callid requestid stepid eventid uuid observationid"),
-    (Run, "run", "run runid runname traceid trace experiment experimentid sessionid session"),
-    (Agent, "agent", "agent agentname agentid genaiagentname genaiagentid worker workerid actor"),
-    (
-        Start,
-        "start",
-        "start starttime startedat starttimestamp begin beginat timestamp ts time arrival arrivaltime \
-         arrivedat createdat requesttime requestedat datetime t",
-    ),
-    (
-        End,
-        "end",
-        "end endtime endedat endtimestamp finish finishtime finishedat completed completedat completiontime \
-         stoptime te responsetime",
-    ),
-    (
-        Duration,
-        "duration",
-        "duration latency elapsed elapsedtime totaltime apitime e2elatency e2el requestlatency totallatency \
-         durationtime took",
-    ),
-    (
-        FirstChunk,
-        "first_chunk",
-        "ttft timetofirsttoken timetofirstchunk firsttokenlatency firstchunk genairesponsetimetofirstchunk \
-         prefilltime",
-    ),
-    (
-        InputTokens,
-        "input_tokens",
-        "inputtokens prompttokens tokensin intokens requesttokens contexttokens inputlength promptlength \
-         promptlen inputlen genaiusageinputtokens usageinputtokens usageprompttokens numprompttokens \
-         numinputtokens numprefilltokens",
-    ),
-    (
-        OutputTokens,
-        "output_tokens",
-        "outputtokens completiontokens tokensout outtokens responsetokens generatedtokens outputlength \
-         outputlen genaiusageoutputtokens usageoutputtokens usagecompletiontokens numoutputtokens \
-         numdecodetokens numcompletiontokens",
-    ),
-    (
-        CachedTokens,
-        "cached_tokens",
-        "cachedtokens cachereadtokens cachereadinputtokens cachedinputtokens genaiusagecachereadinputtokens \
-         usagecachereadinputtokens inputcachedtokens",
-    ),
-    (Model, "model", "model modelname modelid genairequestmodel genairesponsemodel requestmodel"),
-    (Task, "task", "task taskid taskname sampleid issueid instanceid"),
-    (Round, "round", "round roundid roundnumber"),
-    (Parent, "parent", "parent parentid parentspanid parentstepid parentobservationid"),
-    (Tool, "tool", "tool toolname genaitoolname functionname"),
-    (Error, "error", "error errortype errorcode errorname exceptiontype"),
-    (
-        Status,
-        "status",
-        "status statuscode httpstatus httpstatuscode httpcode httpresponsestatuscode responsestatus responsecode",
-    ),
-    (Date, "date", "date startdate"),
+/// Fields with their names, and their roles in the vocabulary of columns.
+pub(super) static FIELDS: &[(StepField, &str, Option<ColumnRole>)] = &[
+    (Id, "id", Some(ColumnRole::Id)),
+    (Run, "run", Some(ColumnRole::Run)),
+    (Agent, "agent", Some(ColumnRole::Agent)),
+    (Start, "start", Some(ColumnRole::Start)),
+    (End, "end", Some(ColumnRole::End)),
+    (Duration, "duration", Some(ColumnRole::Duration)),
+    (FirstChunk, "first_chunk", Some(ColumnRole::FirstChunk)),
+    (InputTokens, "input_tokens", Some(ColumnRole::InputTokens)),
+    (OutputTokens, "output_tokens", Some(ColumnRole::OutputTokens)),
+    (CachedTokens, "cached_tokens", Some(ColumnRole::CacheReadTokens)),
+    (Model, "model", Some(ColumnRole::Model)),
+    (Task, "task", Some(ColumnRole::Task)),
+    (Round, "round", Some(ColumnRole::Round)),
+    (Parent, "parent", Some(ColumnRole::Parent)),
+    (Tool, "tool", Some(ColumnRole::Tool)),
+    (Error, "error", Some(ColumnRole::Error)),
+    (Status, "status", Some(ColumnRole::Status)),
+    (Date, "date", Some(ColumnRole::Date)),
     // Only `guesses` matches these.
-    (StepField::Kind, "kind", ""),
-    (StepField::Success, "success", ""),
-    (StepField::CacheWriteTokens, "cache_write_tokens", ""),
-    (StepField::ReasoningTokens, "reasoning_tokens", ""),
-    (StepField::TotalTokens, "total_tokens", ""),
-    (StepField::AudioInputTokens, "audio_input_tokens", ""),
-    (StepField::AudioOutputTokens, "audio_output_tokens", ""),
-    (StepField::Tier, "service_tier", ""),
-    (StepField::Provider, "provider", ""),
-    (StepField::CacheHit, "cache_hit", ""),
+    (StepField::Kind, "kind", None),
+    (StepField::Success, "success", None),
+    (StepField::CacheWriteTokens, "cache_write_tokens", None),
+    (StepField::ReasoningTokens, "reasoning_tokens", None),
+    (StepField::TotalTokens, "total_tokens", None),
+    (StepField::AudioInputTokens, "audio_input_tokens", None),
+    (StepField::AudioOutputTokens, "audio_output_tokens", None),
+    (StepField::Tier, "service_tier", None),
+    (StepField::Provider, "provider", None),
+    (StepField::CacheHit, "cache_hit", None),
 ];
 
 /// Suffixes of column names that define a unit, the longest first.
@@ -257,8 +217,8 @@ impl TablePreset {
 pub(super) fn match_names(columns: &[String]) -> Map {
     let plain: Vec<String> = columns.iter().map(|name| plain(name)).collect();
     let mut map = Map::new();
-    for &(field, _, names) in FIELDS {
-        let matched = names.split_ascii_whitespace().find_map(|wanted| {
+    for &(field, ..) in FIELDS {
+        let matched = field.column_names().iter().find_map(|&wanted| {
             let mapped = |(name, plain): (&String, &String)| {
                 let unit = unit_of(field, wanted, plain)?;
                 let is_used = map.values().any(|column: &MappedColumn| column.name == *name);
@@ -298,12 +258,20 @@ pub(super) fn unit_in(words: &[String]) -> Option<TimeUnit> {
 pub(super) fn plain(name: &str) -> String {
     // Without parentheses, `latency_min` may be a minimum.
     let name = name.replace("(min)", "minutes").replace("(h)", "hours");
-    name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
+    column_vocabulary::fold(&name)
 }
 
 impl StepField {
     pub(super) fn name(self) -> &'static str {
         FIELDS.iter().find(|(field, ..)| *field == self).map_or("", |(_, name, _)| name)
+    }
+
+    /// Returns the common names of the field's column, folded, the best first.
+    pub(super) fn column_names(self) -> &'static [&'static str] {
+        match FIELDS.iter().find(|(field, ..)| *field == self) {
+            Some(&(_, _, Some(role))) => column_vocabulary::names(role, NameScope::CallTable),
+            _ => &[],
+        }
     }
 
     /// Returns true for times and counts.
