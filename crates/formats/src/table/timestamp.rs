@@ -18,6 +18,37 @@ pub struct Instant {
     pub has_zone: bool,
 }
 
+/// Unit of a numeric time since 1970.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum EpochUnit {
+    Seconds,
+    Millis,
+    Micros,
+    Nanos,
+}
+
+impl EpochUnit {
+    /// Infers the unit from the size of the number. This is correct for every time from 1974 to [`LATEST`].
+    pub(crate) fn of(number: f64) -> EpochUnit {
+        match number {
+            1e17.. => EpochUnit::Nanos,
+            1e14.. => EpochUnit::Micros,
+            1e11.. => EpochUnit::Millis,
+            _ => EpochUnit::Seconds,
+        }
+    }
+
+    /// Converts a number in this unit to microseconds.
+    pub(crate) fn to_micros(self, number: f64) -> f64 {
+        match self {
+            EpochUnit::Seconds => number * 1e6,
+            EpochUnit::Millis => number * 1e3,
+            EpochUnit::Micros => number,
+            EpochUnit::Nanos => number / 1e3,
+        }
+    }
+}
+
 /// Parses `2026-02-25T10:00:00.123Z`, also with an offset, with a space instead of the T, or without a zone. Returns none
 /// if the text is not a time, or the time is before 1970 or after [`LATEST`].
 ///

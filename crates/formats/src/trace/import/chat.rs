@@ -6,6 +6,7 @@ use serde_json::Value;
 use crate::engine::{SortedMap, SortedSet, Time};
 use crate::problem::plural;
 use crate::table::json::{number, text};
+use crate::table::timestamp::EpochUnit;
 use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::team::AgentId;
 use crate::trace::builder::Builder;
@@ -229,13 +230,13 @@ impl ChatRun {
     }
 }
 
-/// Returns the time at a path: RFC 3339, or a number of seconds or milliseconds since 1970.
+/// Returns the time at a path: RFC 3339, or a number since 1970 in any [`EpochUnit`].
 pub(super) fn time(value: &Value, path: &str) -> Option<Time> {
     if let Some(instant) = text(value, path).and_then(timestamp::parse) {
         return Some(instant.at);
     }
     let number = number(value, path).filter(|number| *number > 0.0)?;
-    let us = if number < 1e11 { number * 1e6 } else { number * 1e3 };
+    let us = EpochUnit::of(number).to_micros(number);
     (us <= timestamp::LATEST.as_us() as f64).then(|| Time::from_us_f64(us))
 }
 
@@ -255,5 +256,21 @@ pub(super) fn note_missing(run: &mut ChatRun, subagents: usize, reading: &mut Im
     if subagents > 0 {
         let (name, subagents) = (&run.builder.header().trace, plural(subagents, "subagent"));
         reading.note(format!("{name}: the session of {subagents} is missing, and its calls are not counted"));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn reads_epoch_times_in_every_unit() {
+        let expected = Time::from_us(1_772_000_018_000_000);
+        for per_second in [1_u64, 1000, 1_000_000, 1_000_000_000] {
+            let record = json!({ "at": 1_772_000_018 * per_second });
+            assert_eq!(time(&record, "at"), Some(expected), "{record}");
+        }
+        assert_eq!(time(&json!({ "at": 1e300 }), "at"), None);
     }
 }

@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 use crate::engine::{SortedMap, Time};
 use crate::problem::{plural, quantity};
 use crate::table::json;
+use crate::table::timestamp::EpochUnit;
 use crate::trace::import::drift::WARNING;
 use crate::trace::import::spans::Span;
 use crate::trace::import::spans::dialects::{COLUMN_TABLE, DURATIONS, SpanField};
@@ -35,10 +36,7 @@ pub(super) fn of(facts: &SpanAttributes, row: &Map<String, Value>) -> RowDuratio
     }
     // Other stores use the unit of the start: Zipkin microseconds, Datadog nanoseconds.
     match number(SpanField::Start).or(number(SpanField::Timestamp)) {
-        Some(1e17..) => known(duration / 1e3),
-        Some(1e14..) => known(duration),
-        Some(1e11..) => known(duration * 1e3),
-        Some(_) => known(duration * 1e6),
+        Some(start) => known(EpochUnit::of(start).to_micros(duration)),
         None => RowDuration::Bare(duration),
     }
 }

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::table::timestamp;
+use crate::table::timestamp::{self, EpochUnit};
 
 /// Unit of a number since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,6 +14,16 @@ pub(in crate::trace) enum NumberUnit {
     Micros,
     /// Nanoseconds.
     Nanos,
+}
+
+impl NumberUnit {
+    fn resolve(self, number: f64) -> EpochUnit {
+        match self {
+            NumberUnit::BySize => EpochUnit::of(number),
+            NumberUnit::Micros => EpochUnit::Micros,
+            NumberUnit::Nanos => EpochUnit::Nanos,
+        }
+    }
 }
 
 /// An instant, with flags for its inferred parts.
@@ -62,15 +72,11 @@ pub(in crate::trace) fn read(value: &Value, unit: NumberUnit) -> Option<Moment> 
 }
 
 fn whole_number(number: u64, unit: NumberUnit) -> Time {
-    let scaled = match unit {
-        NumberUnit::Nanos => return Time::from_us(number / 1000 + u64::from(number % 1000 >= 500)),
-        NumberUnit::Micros => Some(number),
-        NumberUnit::BySize => match number {
-            0..100_000_000_000 => number.checked_mul(1_000_000),
-            100_000_000_000..100_000_000_000_000 => number.checked_mul(1000),
-            100_000_000_000_000..100_000_000_000_000_000 => Some(number),
-            _ => return whole_number(number, NumberUnit::Nanos),
-        },
+    let scaled = match unit.resolve(number as f64) {
+        EpochUnit::Seconds => number.checked_mul(1_000_000),
+        EpochUnit::Millis => number.checked_mul(1000),
+        EpochUnit::Micros => Some(number),
+        EpochUnit::Nanos => Some(number / 1000 + u64::from(number % 1000 >= 500)),
     };
     scaled.map_or(Time::MAX, Time::from_us)
 }
@@ -79,13 +85,7 @@ fn real_number(number: f64, unit: NumberUnit) -> Option<Moment> {
     if !number.is_finite() || number < 0.0 {
         return None;
     }
-    let us = match unit {
-        NumberUnit::BySize if number < 1e11 => number * 1e6,
-        NumberUnit::BySize if number < 1e14 => number * 1e3,
-        NumberUnit::BySize if number >= 1e17 => number / 1e3,
-        NumberUnit::BySize | NumberUnit::Micros => number,
-        NumberUnit::Nanos => number / 1e3,
-    };
+    let us = unit.resolve(number).to_micros(number);
     let is_inexact = number > LATEST as f64;
     Some(Moment { at: Time::from_us_f64(us), lacks_zone: false, is_inexact })
 }

@@ -3,6 +3,7 @@
 use crate::engine::SortedMap;
 use crate::table::column_vocabulary::{self, ColumnRole, NameScope};
 use crate::table::local_time::DateOrder;
+use crate::table::timestamp::EpochUnit;
 
 /// A field of a step that a column can provide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -316,12 +317,12 @@ impl TimeUnit {
 
     /// Returns the unit of a number of this size since 1970; none if the number is too small.
     pub(super) fn since_1970(number: f64) -> Option<TimeUnit> {
-        match number {
-            n if n >= 1e17 => Some(TimeUnit::Ns),
-            n if n >= 1e14 => Some(TimeUnit::Us),
-            n if n >= 1e11 => Some(TimeUnit::Ms),
-            n if n >= 1e8 => Some(TimeUnit::S),
-            _ => None,
+        match EpochUnit::of(number) {
+            EpochUnit::Nanos => Some(TimeUnit::Ns),
+            EpochUnit::Micros => Some(TimeUnit::Us),
+            EpochUnit::Millis => Some(TimeUnit::Ms),
+            EpochUnit::Seconds if number >= 1e8 => Some(TimeUnit::S),
+            EpochUnit::Seconds => None,
         }
     }
 
