@@ -1,5 +1,6 @@
 //! Numbers, tables, charts and pages: the drawing that all reports share. Values in, text out.
 
+mod canvas;
 pub(crate) mod chart;
 pub(crate) mod html;
 pub mod number;

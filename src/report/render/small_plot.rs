@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::report::render::canvas::{Canvas, MARKS};
 use crate::report::render::chart::Chart;
 use crate::report::render::chart::axis::{AxisRange, AxisScale};
 use crate::report::render::chart::svg::cut;
 
-const MARKS: [char; 6] = ['●', '○', '▲', '△', '■', '□'];
 const ADVISED: char = '★';
 const ROWS: usize = 7;
 const COLUMNS: usize = 42;
@@ -31,13 +31,13 @@ pub(in crate::report) fn to_text(chart: &Chart) -> Option<String> {
     let y = AxisScale { range: AxisRange { low, high, is_log: false }, from: (ROWS - 1) as f64, to: 0.0 };
     // Marks that fall on one cell stand side by side.
     let room = chart.series.len();
-    let mut grid = vec![vec![' '; COLUMNS + room]; ROWS];
-    for (series, symbol) in chart.series.iter().zip(MARKS) {
+    let mut canvas = Canvas::new(ROWS, COLUMNS + room);
+    for (index, series) in chart.series.iter().enumerate() {
         for mark in &series.marks {
-            let cells = &mut grid[y.at(mark.y).round() as usize][x.at(mark.x).round() as usize..][..room];
-            match cells.iter().position(|cell| *cell == ' ') {
-                free if mark.is_advised => cells[free.unwrap_or(0)] = ADVISED,
-                Some(free) => cells[free] = symbol,
+            let (row, column) = (y.at(mark.y).round() as usize, x.at(mark.x).round() as usize);
+            match canvas.free_column(row, column, room) {
+                free if mark.is_advised => canvas.put(row, free.unwrap_or(column), ADVISED, Some(index)),
+                Some(free) => canvas.put(row, free, MARKS[index], Some(index)),
                 None => {}
             }
         }
@@ -49,8 +49,8 @@ pub(in crate::report) fn to_text(chart: &Chart) -> Option<String> {
     (labels[0], labels[ROWS / 2], labels[ROWS - 1]) = (chart.y.label(high), chart.y.title.clone(), chart.y.label(low));
     let margin = 2 + labels.iter().map(|label| label.width()).max()?;
     let mut text = String::new();
-    for (label, cells) in labels.iter().zip(grid) {
-        let line = format!("{label:>margin$} │ {}  {}", String::from_iter(cells), legend.next().unwrap_or_default());
+    for (row, label) in labels.iter().enumerate() {
+        let line = format!("{label:>margin$} │ {}  {}", canvas.line(row, false), legend.next().unwrap_or_default());
         let _ = writeln!(text, "{}", line.trim_end());
     }
     let mut axis = "─".to_owned();

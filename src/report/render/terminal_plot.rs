@@ -5,11 +5,8 @@ use std::fmt::Write as _;
 use unicode_width::UnicodeWidthStr;
 
 use crate::experiment::{Curve, SweepResult};
+use crate::report::render::canvas::{COLORS, Canvas, MARKS, painted};
 
-/// Marks of the curves in turn; distinct without colour.
-const MARKS: [char; 6] = ['●', '○', '▲', '△', '■', '□'];
-/// ANSI colours of the curves, in turn.
-const COLORS: [&str; 6] = ["\x1b[34m", "\x1b[33m", "\x1b[32m", "\x1b[35m", "\x1b[36m", "\x1b[31m"];
 /// Rows of the drawing.
 const HEIGHT: usize = 14;
 /// Columns of the drawing, at most.
@@ -26,21 +23,21 @@ pub fn to_text(sweep: &SweepResult, color: bool) -> String {
     let known = curves.iter().flat_map(|curve| curve.rows.iter().filter_map(|row| row.speedup));
     // Bounds may leave the picture, which is scaled to the measurements.
     let top = known.map(|speedup| speedup.estimate).fold(1.0, f64::max) * 1.25;
-    let mut canvas = Canvas::new(least, largest, top);
+    let mut plot = SpeedupPlot::new(least, largest, top);
     for curve in &curves {
         for row in curve.rows.iter().filter(|row| row.over_one_agent) {
-            canvas.mark(row.agents, row.laws.amdahl, '·', None);
+            plot.mark(row.agents, row.laws.amdahl, '·', None);
         }
     }
     for (index, curve) in curves.iter().enumerate() {
         for row in &curve.rows {
             if let Some(speedup) = row.speedup {
-                canvas.mark(row.agents, speedup.estimate, MARKS[index % MARKS.len()], Some(index % COLORS.len()));
+                plot.mark(row.agents, speedup.estimate, MARKS[index % MARKS.len()], Some(index % COLORS.len()));
             }
         }
     }
     let title = format!("speedup over {}", sweep.baseline);
-    format!("{}{}", canvas.to_text(&title, "agents", color), legend(sweep, &curves, color))
+    format!("{}{}", plot.to_text(&title, "agents", color), legend(sweep, &curves, color))
 }
 
 /// Plots points and the fitted curve as dots over team sizes; empty with fewer than two sizes.
@@ -52,24 +49,24 @@ pub(crate) fn fitted(points: &[(f64, f64)], curve: impl Fn(f64) -> f64, words: [
         return String::new();
     }
     let top = points.iter().map(|point| point.1).fold(0.0, f64::max) * 1.2;
-    let mut canvas = Canvas::new(least, largest, top);
+    let mut plot = SpeedupPlot::new(least, largest, top);
     // A dot a column of the drawing.
-    let columns = (canvas.width - canvas.pitch).max(1);
+    let columns = (plot.width - plot.pitch).max(1);
     for column in 0..=columns {
         let n = first.0 + (last.0 - first.0) * column as f64 / columns as f64;
-        if let Some(row) = canvas.row(curve(n)) {
-            canvas.cells[row][column] = ('·', None);
+        if let Some(row) = plot.row(curve(n)) {
+            plot.canvas.put(row, column, '·', None);
         }
     }
     for &(n, value) in points {
-        if let Some(row) = canvas.row(value) {
-            let column = canvas.column(whole(n));
-            canvas.cells[row][column] = (MARKS[0], Some(0));
+        if let Some(row) = plot.row(value) {
+            let column = plot.column(whole(n));
+            plot.canvas.put(row, column, MARKS[0], Some(0));
         }
     }
     let [title, unit, law] = words;
     let mark = painted(MARKS[0], Some(0), color);
-    format!("{}  {mark} data  · {law}\n", canvas.to_text(title, unit, color))
+    format!("{}  {mark} data  · {law}\n", plot.to_text(title, unit, color))
 }
 
 fn legend(sweep: &SweepResult, curves: &[Curve<'_>], color: bool) -> String {
@@ -96,24 +93,23 @@ const STEPS: [f64; 12] = [0.25, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200
 /// Most steps of the scale.
 const MAX_TICKS: usize = 7;
 
-/// A grid of characters with a scale on each side.
-struct Canvas {
+/// A canvas with a scale on each side.
+struct SpeedupPlot {
     least: u32,
     largest: u32,
     top: f64,
     width: usize,
     /// Columns between two team sizes.
     pitch: usize,
-    /// Character and colour number by row from the top, then column.
-    cells: Vec<Vec<(char, Option<usize>)>>,
+    canvas: Canvas,
 }
 
-impl Canvas {
-    fn new(least: u32, largest: u32, top: f64) -> Canvas {
+impl SpeedupPlot {
+    fn new(least: u32, largest: u32, top: f64) -> SpeedupPlot {
         let sizes = (largest - least) as usize;
         let pitch = (MAX_WIDTH / sizes.max(1)).clamp(1, 8);
         let width = (sizes * pitch).min(MAX_WIDTH) + pitch;
-        Canvas { least, largest, top, width, pitch, cells: vec![vec![(' ', None); width]; HEIGHT] }
+        SpeedupPlot { least, largest, top, width, pitch, canvas: Canvas::new(HEIGHT, width) }
     }
 
     fn column(&self, agents: u32) -> usize {
@@ -131,18 +127,17 @@ impl Canvas {
     fn mark(&mut self, agents: u32, speedup: f64, mark: char, color: Option<usize>) {
         let Some(row) = self.row(speedup) else { return };
         let column = self.column(agents);
-        let is_free = |column: &usize| color.is_none() || self.cells[row][*column].1.is_none();
-        let free = (column..(column + self.pitch).min(self.width)).find(is_free);
-        self.cells[row][free.unwrap_or(column)] = (mark, color);
+        let free = if color.is_some() { self.canvas.free_column(row, column, self.pitch) } else { None };
+        self.canvas.put(row, free.unwrap_or(column), mark, color);
     }
 
     fn to_text(&self, title: &str, unit: &str, color: bool) -> String {
         let mut text = format!("  {title}\n");
         let step = STEPS.into_iter().find(|step| self.top / step <= MAX_TICKS as f64).unwrap_or(self.top);
-        for (row, cells) in self.cells.iter().enumerate() {
+        for row in 0..HEIGHT {
             let tick = (0..=MAX_TICKS).map(|tick| tick as f64 * step).find(|&tick| self.row(tick) == Some(row));
             let scale = tick.map_or("│".to_owned(), |tick| format!("{tick} ┤"));
-            let line: String = cells.iter().map(|&(mark, tint)| painted(mark, tint, color)).collect();
+            let line = self.canvas.line(row, color);
             text.push_str(format!("  {}{scale}{line}", " ".repeat(8_usize.saturating_sub(scale.width()))).trim_end());
             text.push('\n');
         }
@@ -165,13 +160,6 @@ impl Canvas {
             }
         }
         text
-    }
-}
-
-fn painted(mark: char, tint: Option<usize>, color: bool) -> String {
-    match tint.filter(|_| color) {
-        Some(tint) => format!("{}{mark}\x1b[0m", COLORS[tint]),
-        None => mark.to_string(),
     }
 }
 
