@@ -85,7 +85,7 @@ pub struct CurveContext {
 #[doc(hidden)]
 pub struct Unread {
     pub problems: Problems,
-    pub(crate) suggestion: Suggestion,
+    pub suggestion: Suggestion,
 }
 
 /// With this many valid rows, a row without a result is left out instead of being an error.

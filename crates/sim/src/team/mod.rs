@@ -26,7 +26,8 @@ pub(crate) mod protocol_memory;
 pub mod provider;
 pub mod quality;
 pub mod resource;
-pub(crate) mod settings;
+#[doc(hidden)]
+pub mod settings;
 pub mod task_entry;
 #[doc(hidden)]
 pub mod tool_loop;

@@ -3,11 +3,13 @@
 use std::fmt::Debug;
 
 /// The name and the value of a field that differs from its default.
-pub(crate) type ChangedField<'a> = (&'static str, &'a dyn Debug);
+pub type ChangedField<'a> = (&'static str, &'a dyn Debug);
 
 /// Declares a struct of settings, which must implement `Default`. Its `Debug` text omits the fields that have their
 /// defaults. Baselines store a hash of that text, so a field can be added, but not renamed or reordered.
-macro_rules! settings {
+#[doc(hidden)]
+#[macro_export]
+macro_rules! declare_settings {
     ($(#[$meta:meta])* $vis:vis struct $name:ident { $($(#[$about:meta])* $shown:vis $field:ident: $type:ty,)* }) => {
         $(#[$meta])*
         $vis struct $name {
@@ -35,10 +37,10 @@ macro_rules! settings {
     };
 }
 
-pub(crate) use settings;
+pub use declare_settings as settings;
 
 /// Returns a field unless it has its default.
-pub(crate) fn changed<'a, T>(name: &'static str, value: &'a T, default: &T) -> Option<ChangedField<'a>>
+pub fn changed<'a, T>(name: &'static str, value: &'a T, default: &T) -> Option<ChangedField<'a>>
 where
     T: Debug + PartialEq,
 {

@@ -29,7 +29,7 @@ pub struct FigureDoubt {
     /// Its name in JSON.
     pub kind: &'static str,
     /// `time`, `quality` or `capacity`.
-    pub(crate) affects: &'static str,
+    pub affects: &'static str,
     pub text: String,
 }
 

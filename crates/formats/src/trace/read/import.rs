@@ -22,13 +22,13 @@ const BUFFER: usize = 1 << 16;
 #[doc(hidden)]
 pub struct ImportOptions {
     /// The format of all files; `None` to detect it.
-    pub(crate) importer: Option<&'static Importer>,
-    pub(crate) columns: ColumnMap,
-    pub(crate) decimal: Option<DecimalMark>,
+    pub importer: Option<&'static Importer>,
+    pub columns: ColumnMap,
+    pub decimal: Option<DecimalMark>,
     /// Computes the checksums of source files. They take longer than the import, so only traces that are written have them.
-    pub(crate) checksum: Option<fn(&[u8]) -> String>,
+    pub checksum: Option<fn(&[u8]) -> String>,
     /// True to name every file that is skipped.
-    pub(crate) is_verbose: bool,
+    pub is_verbose: bool,
 }
 
 /// The checked traces of a unit of files, with its problems and notes.

@@ -14,12 +14,12 @@ const FREE_EVENTS: u64 = 600_000;
 #[derive(Clone, Copy)]
 #[doc(hidden)]
 pub struct Subject<'a> {
-    pub(crate) file: &'a ScenarioFile,
+    pub file: &'a ScenarioFile,
     pub point: &'a [(&'a str, &'a Node)],
     /// Settings that the command has already compared, so that no remedy may change them.
-    pub(crate) compared: &'a [&'a str],
+    pub compared: &'a [&'a str],
     /// The runs that the command has simulated. The study of a large team may add a small share.
-    pub(crate) runs: u64,
+    pub runs: u64,
 }
 
 impl<'a> Subject<'a> {

@@ -62,10 +62,10 @@ pub struct TeamRecord {
 /// A kind of team that is the best under some conditions.
 #[doc(hidden)]
 pub struct WinningTeam {
-    pub(crate) kind: TeamKind,
+    pub kind: TeamKind,
     /// Smallest and largest advised size.
     pub agents: (u32, u32),
-    pub(crate) wins: usize,
+    pub wins: usize,
 }
 
 /// The values of a condition at which the mean of the yardstick is lowest and highest, in the order of the axis.

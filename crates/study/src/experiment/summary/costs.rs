@@ -18,8 +18,8 @@ pub struct AdviceCost {
 /// The best bargain among the teams that are much cheaper than the advised one.
 #[doc(hidden)]
 pub struct CheaperTeam {
-    pub(crate) advised: PricedTeam,
-    pub(crate) team: PricedTeam,
+    pub advised: PricedTeam,
+    pub team: PricedTeam,
 }
 
 /// All reliable teams under one combination of conditions.

@@ -68,8 +68,8 @@ pub struct CurveAxis {
 #[doc(hidden)]
 pub struct LawLine {
     /// One less the serial share.
-    pub(crate) parallel_fraction: f64,
-    pub(crate) speedups: Vec<(f64, f64)>,
+    pub parallel_fraction: f64,
+    pub speedups: Vec<(f64, f64)>,
 }
 
 impl LawLine {

@@ -29,9 +29,9 @@ pub struct Decision {
 #[doc(hidden)]
 pub struct AdvisedRow {
     pub row: usize,
-    pub(crate) ties: Vec<usize>,
+    pub ties: Vec<usize>,
     /// False if more runs could change the advice.
-    pub(crate) is_settled: bool,
+    pub is_settled: bool,
 }
 
 impl Decision {

@@ -31,7 +31,7 @@ pub struct Recording {
 /// A recording that is no workflow: a coding session or a task board.
 #[doc(hidden)]
 pub struct RecordedSession {
-    pub(crate) trace: Trace,
+    pub trace: Trace,
     pub what_if: WhatIf,
     /// `None` if no simulated run of the recorded team completes.
     pub reproduction: Option<Reproduction>,

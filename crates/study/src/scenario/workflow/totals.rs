@@ -39,11 +39,11 @@ impl StepTotal {
 #[doc(hidden)]
 pub struct PromptJump {
     /// The tools between the two calls, or else the role of the first.
-    pub(crate) after: Vec<String>,
+    pub after: Vec<String>,
     /// The inputs of the largest such jump.
-    pub(crate) tokens: (u64, u64),
+    pub tokens: (u64, u64),
     /// The share of the cost, or without prices of the tokens, that goes to the added input in this and later calls.
-    pub(crate) share: f64,
+    pub share: f64,
 }
 
 /// The steps of a recording.

@@ -48,7 +48,7 @@ pub struct Capacity {
     pub requests: usize,
     pub concurrency: u32,
     /// The attempts of a call, and whether the scenario states them.
-    pub(crate) attempts: (u32, bool),
+    pub attempts: (u32, bool),
     /// True if the scenario states times between arrivals, which the search replaces.
     pub replaces_arrivals: bool,
     /// True if calls share a server or a resource, so that load slows them down.

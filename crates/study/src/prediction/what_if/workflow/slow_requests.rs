@@ -21,10 +21,10 @@ pub struct SlowRequests {
 
 #[doc(hidden)]
 pub struct SlowStep {
-    pub(crate) step: NamedStep,
-    pub(crate) extra_seconds: f64,
+    pub step: NamedStep,
+    pub extra_seconds: f64,
     /// Its mean calls in a slow request, and in another.
-    pub(crate) calls: [f64; 2],
+    pub calls: [f64; 2],
 }
 
 impl SlowRequests {

@@ -63,17 +63,17 @@ pub struct Suggestion {
     pub change: WorkflowChange,
     pub figures: RequestFigures,
     /// True if only the cost is predicted, because the recording lacks the speed of the new model.
-    pub(crate) has_unknown_speed: bool,
+    pub has_unknown_speed: bool,
 }
 
 /// The changes that help, best first.
 #[doc(hidden)]
 pub struct Suggestions {
     /// The row that they change.
-    pub(crate) row: usize,
-    pub(crate) list: Vec<Suggestion>,
+    pub row: usize,
+    pub list: Vec<Suggestion>,
     /// True if a smaller sample was simulated, and its relative effects were applied to the row.
-    pub(crate) is_sampled: bool,
+    pub is_sampled: bool,
 }
 
 impl Suggestions {
