@@ -4,7 +4,7 @@ use crate::cli::sweep::plan::PlanFile;
 use crate::experiment::sweep::table_reader::PAIRING_COLUMNS;
 use crate::experiment::sweep::{model1, model1_part};
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{Metrics, is_appended, is_of_requests};
+use crate::record::{Metrics, is_appended, is_of_requests, is_of_stream_tail};
 use crate::report::parquet;
 use crate::report::rows::{self, Series};
 
@@ -38,6 +38,7 @@ pub(in crate::cli) fn to_json(mut document: serde_json::Value, sweep: &SweepResu
 fn is_recorded(column: &str, head: &SweepResult, model: u32) -> bool {
     // Rows of models before 5 have no batch means and no requests.
     let is_newer = model < 5 && (PAIRING_COLUMNS.contains(&column) || is_of_requests(column))
+        || model < 8 && is_of_stream_tail(column)
         || model < 4 && is_appended(column)
         || model == 1 && model1::lacks(column);
     !is_newer || head.axes.iter().any(|axis| axis == column)

@@ -10,7 +10,7 @@ use crate::experiment::sweep::model1;
 use crate::experiment::sweep::table_reader::{NO_BATCH_MEANS, PAIRING_COLUMNS};
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget};
+use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget, is_of_stream_tail};
 use crate::report::json_number;
 use crate::report::render::table;
 use crate::scaling::{Interval, Summary};
@@ -151,7 +151,14 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
     let (batches, [dropped, means]) = (|| rows().map(PointResult::batch_means), PAIRING_COLUMNS);
     all.push(Series::whole(dropped, batches().map(|own| own.is_some_and(|own| own.is_dropped).into())));
     all.push(Series::text(means, batches().map(|own| own.map_or(NO_BATCH_MEANS.to_owned(), |own| own.to_string()))));
-    all
+    newest_last(all)
+}
+
+/// Moves the columns of the newest metric behind those that a table appends to the metrics, whose positions programs rely on.
+pub(crate) fn newest_last(all: Vec<Series>) -> Vec<Series> {
+    let (newest, mut older): (Vec<_>, Vec<_>) = all.into_iter().partition(|series| is_of_stream_tail(&series.name));
+    older.extend(newest);
+    older
 }
 
 /// Returns the columns of the team's time: the parts of the budget, the causes of waiting, the named queues.

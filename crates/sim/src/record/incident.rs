@@ -339,6 +339,7 @@ pub enum AddedFigure {
     FailedRequests,
     RequestP50Ms,
     RequestP95Ms,
+    ResponseP95Ms,
 }
 
 impl IncidentKind {
@@ -410,7 +411,7 @@ mod tests {
 
     #[test]
     fn the_table_has_the_order_of_the_kinds() {
-        assert!(INCIDENTS.len() + (AddedFigure::RequestP95Ms as usize) < MAX_INCIDENTS);
+        assert!(INCIDENTS.len() + (AddedFigure::ResponseP95Ms as usize) < MAX_INCIDENTS);
         for (index, row) in INCIDENTS.iter().enumerate() {
             assert_eq!(row.kind as usize, index, "{}", row.name);
         }

@@ -372,6 +372,12 @@ pub static METRICS: &[Metric] = &[
         about: "requests of a workflow in which a call ran out of retries",
         of: |m| f64::from(m.incidents.added(AddedFigure::FailedRequests)),
     },
+    Metric {
+        name: "response_p95_s",
+        unit: "s",
+        about: "95th percentile of the response times of a run's tasks; 0 unless tasks arrive over time and the run is completed",
+        of: Metrics::response_p95_s,
+    },
 ];
 
 /// The number of [`METRICS`] whose columns are in the middle of a table. Programs rely on the positions of columns, so
@@ -391,7 +397,18 @@ pub fn is_of_requests(column: &str) -> bool {
     is_appended(column) && (column.starts_with("request_") || column.starts_with("failed_requests"))
 }
 
+/// Returns true for a column of the 95th percentile of the response time. Models before 8 did not record it.
+#[doc(hidden)]
+pub fn is_of_stream_tail(column: &str) -> bool {
+    column.split('.').next() == Some("response_p95_s")
+}
+
 impl Metrics {
+    /// Returns the 95th percentile of the response times of a stream's tasks, in seconds; 0 for other work.
+    pub fn response_p95_s(&self) -> f64 {
+        f64::from(self.incidents.added(AddedFigure::ResponseP95Ms)) / 1e3
+    }
+
     /// Wrong outputs at the end over those with an error of their own; 1 if there is none.
     fn amplification(&self) -> f64 {
         let [made, inherited] =
@@ -399,8 +416,8 @@ impl Metrics {
         if made > 0.0 { (made + inherited) / made } else { 1.0 + inherited }
     }
 
-    /// A fingerprint of every figure: equal runs have equal digests on every platform. The response time is left out, as
-    /// baselines contain digests from before it was measured.
+    /// A fingerprint of every figure: equal runs have equal digests on every platform. Response times are left out, as
+    /// baselines contain digests from before they were measured.
     pub fn digest(&self) -> Digest {
         let pair = |high: u32, low: u32| u64::from(high) << 32 | u64::from(low);
         let mut digest = Digest::default();
@@ -438,7 +455,9 @@ impl Metrics {
                 digest.add(u64::from(count));
             }
             for (place, &count) in (0..).zip(self.incidents.rest().iter().rev()).filter(|(_, count)| **count > 0) {
-                digest.add(pair(place, count));
+                if place != AddedFigure::ResponseP95Ms as u32 {
+                    digest.add(pair(place, count));
+                }
             }
         }
         if self.staleness_s > 0.0 || self.convergence_s > 0.0 {

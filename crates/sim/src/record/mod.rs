@@ -14,6 +14,7 @@ pub mod metrics;
 pub mod observer;
 mod outage;
 mod quota_stalls;
+mod response_times;
 mod sink;
 pub mod snapshot;
 pub mod stats;
@@ -38,7 +39,7 @@ pub use incident::AddedFigure;
 pub use incident::{INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
 #[doc(hidden)]
-pub use metrics::{INNER_METRICS, is_appended, is_of_requests};
+pub use metrics::{INNER_METRICS, is_appended, is_of_requests, is_of_stream_tail};
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use outage::NetworkOutage;

@@ -1,4 +1,4 @@
-//! Figures of a run, gathered as it goes: nothing is kept but sums, and nothing is allocated after the first run.
+//! Figures of a run, gathered as it goes: mostly sums. Nothing is allocated after the first run.
 
 #![expect(clippy::inline_always, reason = "told once a step or more, from one place")]
 #![expect(clippy::needless_bitwise_bool, reason = "a branch on what cannot be foreseen costs more")]
@@ -14,6 +14,7 @@ use crate::record::entry::{
 use crate::record::incident::{AddedFigure, Incident, IncidentKind};
 use crate::record::metrics::Metrics;
 use crate::record::observer::Observer;
+use crate::record::response_times::ResponseTimes;
 use crate::record::workflow_totals::WorkflowTotals;
 use crate::team::{AgentId, BilledTokens, TeamPrices};
 use crate::workload::ArtifactId;
@@ -44,6 +45,7 @@ pub struct Stats {
     unseen_ms: u64,
     /// Microseconds for which tasks were open: ends less beginnings, so that it may wrap in between.
     open: u64,
+    responses: ResponseTimes,
     round: RoundSums,
     /// Over rounds with two replies or more: how many, sum of gaps (seconds), sum of wastes.
     gaps: (u32, f64, f64),
@@ -135,6 +137,12 @@ impl Stats {
         metrics
     }
 
+    /// Returns how many tasks of a stream were done within `limit` of their arrival; 0 unless the run completed.
+    #[doc(hidden)]
+    pub fn tasks_within(&self, limit: Time) -> usize {
+        self.responses.count_within(limit)
+    }
+
     fn cost(&self) -> f64 {
         if !self.prices.by_agent.is_empty() {
             return self.cost_by_agent;
@@ -189,6 +197,7 @@ impl Observer for Stats {
         self.right = 0;
         self.unseen_ms = 0;
         self.open = 0;
+        self.responses.begin(tasks);
         self.round = RoundSums::default();
         self.gaps = (0, 0.0, 0.0);
         self.artifacts.fill(artifacts, UNTOUCHED);
@@ -201,6 +210,7 @@ impl Observer for Stats {
         match event.kind {
             TaskEventKind::Completed { right } => {
                 self.open = self.open.wrapping_add(event.at.as_us());
+                self.responses.complete(event.task, event.at);
                 metrics.attempts += 1;
                 self.right += i64::from(right);
                 self.round.completed += 1;
@@ -213,7 +223,10 @@ impl Observer for Stats {
             TaskEventKind::LostClaim => metrics.lost_claims += 1,
             TaskEventKind::BlockedClaim => metrics.temporal_violations += 1,
             TaskEventKind::Rejected | TaskEventKind::Orphaned => metrics.attempts += 1,
-            TaskEventKind::Released { arrival } => self.open = self.open.wrapping_sub(arrival.as_us()),
+            TaskEventKind::Released { arrival } => {
+                self.open = self.open.wrapping_sub(arrival.as_us());
+                self.responses.arrive(event.task, arrival);
+            }
             TaskEventKind::Reopened { spent, right } => {
                 self.open = self.open.wrapping_sub(event.at.as_us());
                 self.undone += spent;
@@ -371,18 +384,28 @@ impl Observer for Stats {
 
     fn workflow(&mut self, totals: &WorkflowTotals) {
         self.workflow_cost = Some(f64::from_bits(totals.cost_bits));
-        let ms = |time: Time| u32::try_from((time.as_us() + 500) / 1000).unwrap_or(u32::MAX);
         let counts = &mut self.metrics.incidents;
         counts.increase(AddedFigure::Requests, totals.requests);
         counts.increase(AddedFigure::FailedRequests, totals.failed);
-        counts.increase(AddedFigure::RequestP50Ms, ms(totals.p50));
-        counts.increase(AddedFigure::RequestP95Ms, ms(totals.p95));
+        counts.increase(AddedFigure::RequestP50Ms, milliseconds(totals.p50));
+        counts.increase(AddedFigure::RequestP95Ms, milliseconds(totals.p95));
     }
 
     fn end(&mut self, ending: Ending, at: Time) {
         self.metrics.ending = ending;
         self.metrics.makespan = at;
+        // A workflow has the percentiles of its requests instead.
+        if ending == Ending::Completed
+            && self.workflow_cost.is_none()
+            && let Some(p95) = self.responses.finish()
+        {
+            self.metrics.incidents.increase(AddedFigure::ResponseP95Ms, milliseconds(p95));
+        }
     }
+}
+
+fn milliseconds(time: Time) -> u32 {
+    u32::try_from(time.as_us().saturating_add(500) / 1000).unwrap_or(u32::MAX)
 }
 
 #[cfg(test)]

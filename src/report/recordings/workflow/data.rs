@@ -62,6 +62,7 @@ pub(super) fn csv(answer: &WorkflowAnswer) -> String {
         .extend([flags("order_unknown", &|row| row.doubt.is_some()), flags("unreliable", &|_| answer.is_unreliable())]);
     series.extend(later_columns(answer));
     series.push(flags("overloaded", &WorkflowRow::is_overloaded));
+    let series = rows::newest_last(series);
     rows::csv_head(&series) + &rows::csv_rows(&series)
 }
 
