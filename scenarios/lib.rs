@@ -109,9 +109,69 @@ pub static PROFILES: &[BuiltIn] = &[
 
 /// The table of list prices.
 pub static PRICES: &str = include_str!("prices/built-in.yaml");
-/// The template of a list of tasks.
-pub const TASKS_TEMPLATE: &str = include_str!("plans/template.yaml");
-/// The template of a study.
-pub const STUDY_TEMPLATE: &str = include_str!("starters/study.yaml");
+/// A scenario that is made to be edited.
+pub struct Starter {
+    /// Name after `brooks new --from`.
+    pub name: &'static str,
+    /// The question that it answers.
+    pub question: &'static str,
+    /// The commands to try on it, with `FILE` for its path.
+    pub next: &'static str,
+    /// Content.
+    pub text: &'static str,
+}
+
+/// Starters; the first is the default.
+pub static STARTERS: &[Starter] = &[
+    Starter {
+        name: "tasks",
+        question: "How many coding agents should work on my list of tasks?",
+        next: "brooks forecast FILE, brooks plan FILE, brooks sweep FILE",
+        text: include_str!("plans/template.yaml"),
+    },
+    Starter {
+        name: "study",
+        question: "Which team is best under which latency, errors and conflicts?",
+        next: "brooks sweep FILE, or with -o DIR to keep the tables",
+        text: include_str!("starters/study.yaml"),
+    },
+    Starter {
+        name: "unreliable",
+        question: "How much does one unreliable member slow down a team with a lead?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/unreliable.yaml"),
+    },
+    Starter {
+        name: "debate",
+        question: "What does a debate cost in time and money?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/debate.yaml"),
+    },
+    Starter {
+        name: "token-limit",
+        question: "How fast can map and reduce go under a token limit?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/token-limit.yaml"),
+    },
+    Starter {
+        name: "review",
+        question: "What does an expensive reviewer add to cheap workers?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/review.yaml"),
+    },
+    Starter {
+        name: "growing",
+        question: "How much more gets done if the job grows with the team?",
+        next: "brooks sweep FILE",
+        text: include_str!("starters/growing.yaml"),
+    },
+    Starter {
+        name: "stream",
+        question: "How many agents answer a stream of tasks within a deadline?",
+        next: "brooks optimal FILE --response-time 2m",
+        text: include_str!("starters/stream.yaml"),
+    },
+];
+
 /// The plan that the help uses as its example.
 pub const WEB_SHOP_PLAN: &str = include_str!("plans/web-shop.md");

@@ -30,5 +30,11 @@ args::with_released_commands! {
 
 /// Returns the definition of all commands and options, for parsing, help, completions and man pages.
 pub(super) fn definition() -> clap::Command {
-    help::grouped(CommandLine::command())
+    // The released types require these arguments. Without them, the commands list their choices.
+    let root = CommandLine::command()
+        .mut_subcommand("list", |list| list.mut_arg("table", |table| table.required(false)))
+        .mut_subcommand("new", |new| {
+            new.mut_arg("path", |path| path.required(false)).mut_arg("from", |from| from.requires("path"))
+        });
+    help::grouped(root)
 }

@@ -23,7 +23,7 @@ pub(super) struct CompareCommand {
 
 pub(super) fn compare(console: &Console, CompareCommand { args, plan, prices }: &CompareCommand) -> CommandResult {
     let input = Input::open_priced(&args.scenario.scenario, &plan.options(), prices)?;
-    let job = input.job(input.scenario(console, &args.scenario)?);
+    let job = input.job(input.scenario_among(console, &args.scenario, &args.architectures, args.between.as_deref())?);
     job.refuse_pilot("compare")?;
     let file = job.scenario();
     let variants = input::variants(file, &args.architectures, args.between.as_deref())?;
@@ -47,7 +47,7 @@ pub(super) fn compare(console: &Console, CompareCommand { args, plan, prices }: 
     console.verbose(&format!("{} runs in {:.2} s", 2 * points * replications, took.as_secs_f64()));
     console.emit_answer(&answer, args.page.html.as_deref())?;
     let ask = |given: &ScenarioArgs| {
-        let job = input.job(input.scenario(console, given)?);
+        let job = input.job(input.scenario_among(console, given, &args.architectures, args.between.as_deref())?);
         let variants = input::variants(job.scenario(), &args.architectures, args.between.as_deref())?;
         Ok(Question::of_teams(job.scenario(), &variants, &sizes_of(&job, args)?))
     };

@@ -14,7 +14,8 @@ use crate::report::incidents::{plural_name, singular_name};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::time_uses;
 use crate::scaling::LAWS;
-use crate::scenario::keys;
+use crate::scenario::concept_hint;
+use crate::scenario::keys::{self, Expects};
 
 /// Kind of the entries of incidents.
 const INCIDENT: &str = "incident";
@@ -34,7 +35,11 @@ impl Meaning {
         let plain = |text: &str| text.replace(" [95 %]", "").to_lowercase().replace(['-', '_'], " ");
         let is_short = match self.kind {
             INCIDENT => INCIDENTS.iter().any(|row| row.name == self.name && singular_name(row) == plain(wanted)),
-            "scenario key" => self.name.rsplit('.').next().is_some_and(|last| plain(last) == plain(wanted)),
+            "scenario key" => {
+                self.name.rsplit('.').next().is_some_and(|last| plain(last) == plain(wanted))
+                    || without_positions(&self.name)
+                        == without_positions(wanted).replace("members.profile.", "profile.")
+            }
             "word" => {
                 plain(wanted).replace('’', "'").replace("ised", "ized").trim_end_matches(" law").trim_end_matches("'s")
                     == self.name
@@ -57,7 +62,8 @@ pub(super) fn explain(console: &Console, wanted: &str) -> CommandResult {
     let all = meanings();
     let matches: Vec<&Meaning> = all.iter().filter(|meaning| meaning.is_called(wanted)).collect();
     if matches.is_empty() {
-        let near = suggestion(wanted, all.iter().map(|meaning| meaning.name.as_str()));
+        let near =
+            concept_hint(wanted).unwrap_or_else(|| suggestion(wanted, all.iter().map(|meaning| meaning.name.as_str())));
         let hint = if near.is_empty() { "; brooks explain lists all terms" } else { &near };
         return Err(Failure::Usage(format!("\"{wanted}\" is not a known term{hint}")));
     }
@@ -81,6 +87,29 @@ pub(super) fn explain(console: &Console, wanted: &str) -> CommandResult {
     }
     console.show(&document);
     Ok(())
+}
+
+/// Returns `team.members.count` for `team.members[0].count` and `team.members[].count`.
+fn without_positions(path: &str) -> String {
+    path.split(['[', ']']).step_by(2).collect()
+}
+
+/// Returns a line for each key of the elements of a list, or of a map whose names the user chooses.
+fn element_keys(expects: &Expects) -> String {
+    let forms = match expects {
+        Expects::Either(options) => return options.iter().map(element_keys).collect(),
+        Expects::ListOf(Expects::Either(forms)) => *forms,
+        Expects::ListOf(element) | Expects::MapOf(_, element) => std::slice::from_ref(*element),
+        _ => &[],
+    };
+    let mut lines = Vec::new();
+    for form in forms {
+        if let Expects::Section(section) = form {
+            lines.push(if lines.is_empty() { "\nkeys of each element:" } else { "\nor:" }.to_owned());
+            lines.extend(section.keys.iter().map(|key| format!("\n  {}: {}", key.name, key.about)));
+        }
+    }
+    lines.concat()
 }
 
 fn meanings() -> Vec<Meaning> {
@@ -119,7 +148,7 @@ fn meanings() -> Vec<Meaning> {
     let keys = keys::all().into_iter().map(|(path, key)| {
         let default = key.default.filter(|default| !default.is_empty());
         let default = default.map_or(String::new(), |default| format!("; default: {default}"));
-        let text = format!("{}\nexpects {}{default}", key.about, key.expects.describe());
+        let text = format!("{}\nexpects {}{default}{}", key.about, key.expects.describe(), element_keys(&key.expects));
         Meaning { kind: "scenario key", name: path, text }
     });
     let errors = ERRORS.iter().map(|error| Meaning {

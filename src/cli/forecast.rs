@@ -15,6 +15,7 @@ use crate::cli::threads::on_threads;
 use crate::cli::{git_history, prices};
 use crate::commands::Job;
 use crate::experiment::advice::AdviceGoal;
+use crate::experiment::{doubts, optimal};
 use crate::plan::{self, FinishedTasks, Plan};
 use crate::prediction::forecast::Forecast;
 use crate::problem::{Problems, quantity};
@@ -273,6 +274,9 @@ fn of_scenario(
     goal: AdviceGoal,
 ) -> Result<Forecast, Failure> {
     Job::from(file.clone()).refuse_unless_teams("forecast")?;
+    if args.deadline.is_some() && optimal::is_stream(file) {
+        console.note(&doubts::of_stream_deadline().text);
+    }
     let for_plans = [
         ("--task-time", args.task_time.is_some()),
         ("--sessions", !args.sessions.is_empty()),

@@ -1,8 +1,40 @@
-//! `brooks --help`: the commands, grouped by task.
+//! The short help of `brooks` and `brooks -h`, and `brooks --help` with all commands, grouped by task.
 
 use std::fmt::Write as _;
 
 use clap::Command;
+
+/// Each of these runs in any folder.
+const EXAMPLES: &str = "  \
+  brooks sweep teams                            Which team is best, and when?
+  brooks sweep traces/research.steps.jsonl      What speeds up this workflow?
+  brooks forecast scenarios/plans/web-shop.md   How many agents for this plan?
+";
+
+/// The commands that most people need.
+const COMMON: &str = "  \
+  new        Start a scenario from a common question
+  run        Simulate one run, and show where the time went
+  sweep      Compare team sizes and architectures over many runs
+  optimal    Find the best team under a deadline or a budget
+  forecast   Forecast the time and cost of a plan for coding agents
+  replay     Show where the time and money of a recorded run went
+  fit        Fit Amdahl's, Gustafson's and Gunther's laws to measurements
+  check      Fail CI when a result gets worse
+  lesson     Take a short lesson on agent teams
+  explain    Explain a term, a metric or a scenario key
+";
+
+/// Returns the help that fits a terminal of 80 columns and 25 lines.
+pub(super) fn short() -> String {
+    format!(
+        "brooks simulates teams of LLM agents: how many, organised how, at what cost.\n\n\
+         Usage: brooks [OPTIONS] [COMMAND]\n\n\
+         Start here (the example files are built in):\n{EXAMPLES}\n\
+         Common commands:\n{COMMON}\n\
+         `brooks --help` lists all commands, and `brooks COMMAND -h` the options of one.\n"
+    )
+}
 
 /// Headings with their commands. Commands that are not named here go under the last heading.
 const GROUPS: [(&str, &[&str]); 7] = [
@@ -23,7 +55,7 @@ const WIDTH: usize = 100;
 pub(super) fn grouped(root: Command) -> Command {
     let (header, literal) = (*root.get_styles().get_header(), *root.get_styles().get_literal());
     let is_ungrouped = |command: &&Command| GROUPS.iter().all(|(_, names)| !names.contains(&command.get_name()));
-    let mut list = format!("{header}Start here:{header:#}\n{}\n", crate::cli::tour::WAYS_IN);
+    let mut list = format!("{header}Start here:{header:#}\n{EXAMPLES}\n");
     for (heading, names) in GROUPS {
         let _ = writeln!(list, "{header}{heading}:{header:#}");
         let rest = root.get_subcommands().filter(is_ungrouped).filter(|_| names.is_empty());

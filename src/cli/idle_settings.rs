@@ -149,7 +149,8 @@ fn idle_network(question: &Question) -> Option<String> {
         }
     }
     if is_perfect {
-        let why = "without delay and loss every message arrives at once, whatever its order and delivery";
+        let why =
+            "without delay and loss every message arrives at once, whatever its order and delivery; set network.delay";
         return Some(format!("network: no effect: {why}"));
     }
     let names = listed(&silent);
@@ -162,7 +163,9 @@ fn model_limits(question: &Question) -> Vec<String> {
     let scenarios: Vec<Scenario> = question.scenarios().flatten().collect();
     let specs: Vec<Spec<'_>> = scenarios.iter().map(Spec::of).collect();
     if !specs.iter().any(Spec::can_crash) && specs.iter().any(|it| it.rules.failure.checkpoint.every.is_some()) {
-        notes.push("failure.checkpoint: saves nothing, because no agent crashes".to_owned());
+        notes.push(
+            "failure.checkpoint: saves nothing, because no agent crashes; set crash_rate in the profile".to_owned(),
+        );
     }
     let has_victim = |it: &Spec<'_>| it.is_team() || it.rules.failure.crashes.iter().all(|crash| crash.agent == 0);
     if !specs.is_empty() && !specs.iter().any(has_victim) {

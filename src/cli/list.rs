@@ -1,5 +1,6 @@
 //! `brooks list`: tables of architectures, scenarios, published figures, profiles, metrics, importers, laws and anomalies.
 
+use clap::ValueEnum;
 use serde_json::json;
 
 use crate::architecture::{ARCHITECTURES, ORGANISATIONS};
@@ -38,6 +39,30 @@ pub(super) fn list(console: &Console, listed: Listed) -> CommandResult {
         console.status(&format!("\nusage: {usage}"));
     }
     Ok(())
+}
+
+/// Lists what can be listed.
+pub(super) fn tables(console: &Console) {
+    let mut table = Table::new(vec![Column::text("name", "table"), Column::text("about", "contents")]);
+    for listed in Listed::value_variants() {
+        let about = match listed {
+            Listed::Architectures => "ways to organise a team",
+            Listed::Mechanisms => "which protocols, knowledge and consistency go together",
+            Listed::Scenarios => "built-in scenarios, by their question",
+            Listed::Published => "scenarios that repeat published experiments",
+            Listed::Profiles => "built-in kinds of agents",
+            Listed::Metrics => "the figures of a run",
+            Listed::Importers => "formats of recordings",
+            Listed::Laws => "scaling laws and their equations",
+            Listed::Anomalies => "faults that brooks finds in a run",
+        };
+        let name = listed.to_possible_value().unwrap_or_default();
+        table.push(vec![Cell::text(name.get_name()), Cell::text(about)]);
+    }
+    console.print_table("tables", &table, json!({}));
+    if console.format == Format::Table {
+        console.status("\nusage: brooks list TABLE");
+    }
 }
 
 fn architectures() -> Table {

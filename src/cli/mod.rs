@@ -48,7 +48,6 @@ mod safe_output;
 mod step;
 mod sweep;
 mod threads;
-mod tour;
 mod trace_format;
 mod traces;
 mod validate;
@@ -83,8 +82,7 @@ pub fn main_with(arguments: Vec<std::ffi::OsString>) -> u8 {
 }
 
 fn execute() -> u8 {
-    let matches = command_line::definition().try_get_matches_from(arguments::all());
-    let (cli, matches) = match matches.and_then(|matches| Ok((CommandLine::from_arg_matches(&matches)?, matches))) {
+    let (cli, matches) = match parse() {
         Ok(parsed) => parsed,
         Err(error) => {
             return match console::usage(&error) {
@@ -96,7 +94,10 @@ fn execute() -> u8 {
     };
     let console = Console::new(&cli.global);
     let result = match &cli.command {
-        None => tour::tour(&console),
+        None => {
+            print_choices(&console, &matches);
+            Ok(())
+        }
         Some(command) => dispatch(&console, command, &matches),
     };
     match result.and_then(|()| console.check_stdout()) {
@@ -105,6 +106,34 @@ fn execute() -> u8 {
             console.error(&failure);
             exit_code::from_failure(&failure)
         }
+    }
+}
+
+/// Parses the arguments. There is no command to run if they only ask what can be chosen.
+fn parse() -> Result<(CommandLine, ArgMatches), clap::Error> {
+    let mut definition = command_line::definition();
+    if !arguments::all().any(|word| word == "--help") {
+        definition = definition.override_help(help::short());
+    }
+    let matches = definition.try_get_matches_from(arguments::all())?;
+    let lacks_choice = match matches.subcommand() {
+        Some(("list", given)) => !given.contains_id("table"),
+        Some(("new", given)) => !given.contains_id("path"),
+        _ => false,
+    };
+    let cli = if lacks_choice {
+        CommandLine { global: args::Global::from_arg_matches(&matches)?, command: None }
+    } else {
+        CommandLine::from_arg_matches(&matches)?
+    };
+    Ok((cli, matches))
+}
+
+fn print_choices(console: &Console, matches: &ArgMatches) {
+    match matches.subcommand_name() {
+        Some("list") => list::tables(console),
+        Some("new") => new::starters(console),
+        _ => console.print(&help::short()),
     }
 }
 

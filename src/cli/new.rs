@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
+use brooks_scenarios::STARTERS;
+
 use crate::cli::console::{CommandResult, Console, Failure};
+use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::{self, SCENARIOS};
 
@@ -25,15 +28,26 @@ const MORE: &str = r#"
 #   profile: { base: plain, error_rate: 0.1, crash_rate: 0.01, orphan_rate: 0.01 }
 "#;
 
-/// Files that are made to be edited. The first is the default.
-const STARTERS: [(&str, &str); 2] =
-    [("tasks", brooks_scenarios::TASKS_TEMPLATE), ("study", brooks_scenarios::STUDY_TEMPLATE)];
+/// Lists the starters by their question.
+pub(super) fn starters(console: &Console) {
+    let mut table = Table::new(vec![Column::text("question", "question"), Column::text("name", "starter")]);
+    for starter in STARTERS {
+        table.push(vec![Cell::text(starter.question), Cell::text(starter.name)]);
+    }
+    console.print_table("starters", &table, serde_json::json!({}));
+    if console.is_prose() {
+        console.status(
+            "
+usage: brooks new mine.yaml --from STARTER, or any scenario of `brooks list scenarios`",
+        );
+    }
+}
 
 pub(super) fn new(console: &Console, path: &Path, from: &str) -> CommandResult {
     let built_in = library::find_scenario(from).map(|built_in| (built_in.text, MORE));
-    let starter = STARTERS.iter().find(|(name, _)| *name == from).map(|(_, text)| (*text, ""));
-    let Some((text, more)) = built_in.or(starter) else {
-        let starters = STARTERS.iter().map(|(name, _)| *name);
+    let starter = STARTERS.iter().find(|starter| starter.name == from);
+    let Some((text, more)) = built_in.or(starter.map(|starter| (starter.text, ""))) else {
+        let starters = STARTERS.iter().map(|starter| starter.name);
         let names: Vec<&str> = starters.chain(SCENARIOS.iter().map(|built_in| built_in.name)).collect();
         return Err(Failure::Usage(format!("--from {from}: unknown scenario; expected one of {}", names.join(", "))));
     };
@@ -45,11 +59,10 @@ pub(super) fn new(console: &Console, path: &Path, from: &str) -> CommandResult {
         return Err(Failure::Usage(format!("{} already exists; nothing was written", path.display())));
     }
     console.write(path, (named(text, path) + more).as_bytes())?;
-    if from == "study" {
-        console.status(&format!("next: brooks sweep {}, or with -o DIR to keep the tables", path.display()));
-    } else {
-        console.status(&format!("next: brooks forecast {0}, brooks plan {0}, brooks sweep {0}", path.display()));
-        console.status("to study latency, errors and conflicts instead: brooks new FILE --from study");
+    let next = starter.unwrap_or(&STARTERS[0]).next;
+    console.status(&format!("next: {}", next.replace("FILE", &path.to_string_lossy())));
+    if from == STARTERS[0].name {
+        console.status("for other questions, `brooks new` lists more starters, such as --from study");
     }
     console.status("help on a key: brooks explain KEY; schema for an editor: brooks schema > brooks.schema.json");
     Ok(())

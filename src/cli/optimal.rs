@@ -10,7 +10,8 @@ use crate::cli::threads;
 use crate::commands::{Selected, SelectionEnd};
 use crate::experiment::mixed_teams;
 use crate::experiment::optimal::{
-    FIRST, LEAST_PILOT, MOST_TEAMS, Objective, OptimalProgress, OptimalQuestion, Pays, default_pilot,
+    DeadlineOf, FIRST, LEAST_PILOT, MOST_TEAMS, Objective, OptimalProgress, OptimalQuestion, Pays, default_pilot,
+    is_stream,
 };
 use crate::experiment::variant::Variant;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
@@ -23,6 +24,9 @@ const DEFAULT_MAX_AGENTS: u32 = 8;
 pub(super) struct OptimalCommand {
     #[command(flatten)]
     args: WithLoad,
+    /// For a stream: maximum time from the arrival of a task to its completion, for the share --on-time of the tasks
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["deadline", "value_of_time"])]
+    response_time: Option<String>,
     #[command(flatten)]
     plan: InputFlags,
     #[command(flatten)]
@@ -30,21 +34,24 @@ pub(super) struct OptimalCommand {
 }
 
 pub(super) fn optimal(console: &Console, command: &OptimalCommand) -> CommandResult {
-    let OptimalCommand { args: WithLoad { args, is_load }, plan, prices } = command;
+    let OptimalCommand { args: WithLoad { args, is_load }, response_time, plan, prices } = command;
     let input = Input::open_priced(&args.scenario.scenario, &plan.options(), prices)?;
-    let job = input.job(input.scenario(console, &args.scenario)?);
+    let job = input.job(input.scenario_among(console, &args.scenario, &args.architectures, args.between.as_deref())?);
     job.refuse_pilot("optimal")?;
+    let response_limit = response_time.as_deref().map(|text| response_limit(job.scenario(), text)).transpose()?;
     if *is_load {
         return capacity(console, &input, args);
     }
     let file = job.scenario();
-    let question = question(file, args)?;
+    let mut question = question(file, args)?;
+    question.deadline = question.deadline.or(response_limit);
+    let deadline_of = if response_limit.is_some() { DeadlineOf::Task } else { DeadlineOf::Run };
     let fixed = input::fixed_axes(file, &question.variants, "team.agents");
     let replications = args.reps.unwrap_or_else(|| file.replications());
     let progress = Progress::new(console, 0);
     let (ahead, done) = (|runs| progress.expect(runs), |runs| progress.add(runs));
     let Selected { answer, end, runs } = threads::on_threads(args.threads, || {
-        job.optimal(question, replications, fixed, OptimalProgress { ahead: &ahead, done: &done })
+        job.optimal(question, deadline_of, replications, fixed, OptimalProgress { ahead: &ahead, done: &done })
     })??;
     let took = progress.finish().as_secs_f64();
     console.verbose(&format!("{runs} runs in {took:.2} s"));
@@ -87,10 +94,20 @@ fn deadline(args: &OptimalArgs) -> Result<Option<f64>, Failure> {
     args.deadline.as_deref().map(|text| limit("--deadline", text, &duration, "45s or 19m")).transpose()
 }
 
+fn response_limit(file: &ScenarioFile, text: &str) -> Result<f64, Failure> {
+    if !is_stream(file) {
+        let other = if file.workflow().is_some() { "a workflow's requests" } else { "the whole job" };
+        return Err(Failure::Usage(format!(
+            "--response-time needs tasks that arrive over time (workload.stream); --deadline limits the time of {other}"
+        )));
+    }
+    limit("--response-time", text, &duration, "45s or 2m")
+}
+
 /// Tells which settings make no difference to the smallest and the largest team of every variant.
 fn tell_idle_settings(console: &Console, input: &Input, args: &OptimalArgs) {
     let ask = |given: &ScenarioArgs| {
-        let file = input.scenario(console, given)?;
+        let file = input.scenario_among(console, given, &args.architectures, args.between.as_deref())?;
         let sizes = sizes(&file, args)?;
         let ends: Vec<Node> = [sizes.first(), sizes.last()].into_iter().flatten().map(|&size| size.into()).collect();
         Ok(Question::of_teams(&file, &variants(&file, args, &sizes)?, &ends))
@@ -148,7 +165,11 @@ fn question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQuestion, 
 
 /// Returns the architectures or other variants of the search, or the mixes of two profiles under each architecture.
 fn variants(file: &ScenarioFile, args: &OptimalArgs, sizes: &[u32]) -> Result<Vec<Variant>, Failure> {
-    let variants = input::variants(file, &args.architectures, args.between.as_deref())?;
+    let is_open = args.architectures.is_empty() && args.between.is_none() && file.workflow().is_none();
+    let variants = match file.axes().iter().find(|axis| axis.path == "architecture") {
+        Some(axis) if is_open => axis.values.iter().cloned().map(Variant::of_architecture).collect(),
+        _ => input::variants(file, &args.architectures, args.between.as_deref())?,
+    };
     let Some(mix) = &args.mix else { return Ok(variants) };
     match mix.split(',').map(str::trim).collect::<Vec<_>>()[..] {
         [first, second] if !first.is_empty() && !second.is_empty() => {

@@ -5,7 +5,8 @@ use crate::commands::job::Job;
 use crate::experiment::advice::{Focus, Mismatch, Policy};
 use crate::experiment::compare::{self, Comparison};
 use crate::experiment::optimal::{
-    CandidateTeam, Objective, OptimalProgress, OptimalQuestion, OptimalResult, TeamStanding, optimal_with_rows,
+    CandidateTeam, DeadlineOf, Objective, OptimalProgress, OptimalQuestion, OptimalResult, TeamStanding, is_stream,
+    optimal_with_rows,
 };
 use crate::experiment::sweep::describe;
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant, doubts};
@@ -115,12 +116,13 @@ impl Job {
     pub(crate) fn optimal(
         &self,
         question: OptimalQuestion,
+        deadline_of: DeadlineOf,
         replications: u64,
         fixed: Option<String>,
         progress: OptimalProgress<'_>,
     ) -> Result<Selected<'_>, Problems> {
         let first = if self.subject.is_workflow() { replications } else { 0 };
-        let (result, rows) = optimal_with_rows(&self.file, question, progress, first)?;
+        let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, first)?;
         let (mut workflow, is_plain) = self.workflow_among(&result.question.variants, &rows, replications)?;
         let by_rule = result.advised().map(|(advice, _)| advice.team);
         let is_answer = is_plain && workflow.as_mut().zip(by_rule).is_some_and(|(it, team)| adopt(it, &result, team));
@@ -156,6 +158,9 @@ impl Job {
         let is_about_quality = result.question.objective == Objective::Quality;
         let mut doubts = doubts::of_teams(&self.file, (variants.len(), &point), chosen, is_about_quality);
         doubts.extend(team.and_then(|team| doubts::of_task_order(subject, team.agents)));
+        if deadline_of == DeadlineOf::Run && result.question.deadline.is_some() && is_stream(&self.file) {
+            doubts.push(doubts::of_stream_deadline());
+        }
         let report = OptimalReport {
             doubts,
             advised,

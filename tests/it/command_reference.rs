@@ -43,10 +43,10 @@ fn add_section(page: &mut String, command: &str, global: &[String]) {
 
 #[test]
 fn command_reference_is_current() {
-    let top = help("");
+    let top = brooks("--help").env("COLUMNS", "100").run().done();
     let global: Vec<String> = entries(&top).into_iter().filter(|entry| entry.trim_start().starts_with('-')).collect();
     let mut page = format!(
-        "# Commands\n\nGenerated from `brooks -h`. The options in this first block apply to every command.\n\n```text\n{}\n```\n",
+        "# Commands\n\nGenerated from `brooks --help`. The options in this first block apply to every command.\n\n```text\n{}\n```\n",
         top.trim_end()
     );
     assert!(subcommands(&top).len() >= 27, "{top}");
@@ -60,7 +60,13 @@ fn command_reference_is_current() {
 fn slow_ways_in_run_in_an_empty_folder() {
     let (bare, top) = (brooks("").run().done(), help(""));
     let ways: Vec<&str> = top.lines().filter_map(|line| line.strip_prefix("  brooks ")?.split("  ").next()).collect();
-    assert_eq!(ways.len(), 4, "{top}");
+    assert_eq!(ways.len(), 3, "{top}");
+    assert_eq!(bare, top);
+    assert!(top.lines().count() <= 25 && top.lines().all(|line| line.len() <= 80), "{top}");
+    assert_eq!(subcommands(&top).len(), 10);
+    for name in subcommands(&top) {
+        assert!(help(name).contains(&format!("Usage: brooks {name}")));
+    }
     let folder = tempfile::TempDir::new().unwrap();
     for line in ways {
         assert!(bare.contains(line), "{line}");

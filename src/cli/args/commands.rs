@@ -42,7 +42,7 @@ macro_rules! with_released_commands {
             Validate(args::ValidateArgs),
             /// Learn a profile from recorded runs, to predict other teams
             Calibrate(args::CalibrateArgs),
-            /// Fit scaling laws (Amdahl, Gustafson, USL) to measurements: parameters, intervals, tests
+            /// Fit scaling laws (Amdahl, Gustafson, Gunther's USL) to measurements, with intervals
             Fit(args::FitArgs),
             /// Compute the serial fraction from two times (Karp-Flatt)
             InferP(args::InferPArgs),
@@ -55,7 +55,7 @@ macro_rules! with_released_commands {
             },
             /// List architectures, scenarios, profiles, metrics, importers, laws or anomalies
             List {
-                /// Table to print
+                /// Table to print [default: list the tables]
                 #[arg(value_enum)]
                 table: args::Listed,
             },
@@ -70,9 +70,9 @@ macro_rules! with_released_commands {
             Schema,
             /// Write a commented scenario to start from
             New {
-                /// Scenario file to write; `-` for stdout
+                /// Scenario file to write; `-` for stdout [default: list the starters]
                 path: PathBuf,
-                /// Built-in scenario to copy, `tasks` for a task list for coding agents, or `study` for a sweep over teams and conditions
+                /// Starter (see `brooks new`) or built-in scenario to copy
                 #[arg(long, default_value = "tasks")]
                 from: String,
             },

@@ -215,7 +215,7 @@ pub struct ReportArgs {
 pub struct CompareArgs {
     #[command(flatten)]
     pub scenario: ScenarioArgs,
-    /// Architectures, separated by commas [default: those that the scenario sweeps, or all]
+    /// Architectures, separated by commas [default: those that the scenario sweeps if several, or all]
     #[arg(short, long, value_delimiter = ',', alias = "architecture")]
     pub architectures: Vec<String>,
     /// Settings to compare instead of architectures: consistency=lock,consistency=optimistic. Use + to combine several
@@ -259,10 +259,10 @@ pub struct OptimalArgs {
     /// Try every mix of agents with these two profiles: strong,quick
     #[arg(long, value_name = "PROFILE,PROFILE", conflicts_with = "between")]
     pub mix: Option<String>,
-    /// Maximum time of a run: 45s, 19m
+    /// Maximum time of a run, which for a stream includes all arrivals: 45s, 19m
     #[arg(long, value_name = "TIME")]
     pub deadline: Option<String>,
-    /// Minimum fraction of runs within the deadline
+    /// Minimum fraction of runs within the deadline, or of tasks within --response-time
     #[arg(long, value_name = "FRACTION", default_value = "95%", value_parser = share)]
     pub on_time: f64,
     /// Maximum mean cost of a run: 0.50usd, or without prices 200ktokens

@@ -120,6 +120,35 @@ impl Input {
         Ok(file)
     }
 
+    /// Like [`scenario`](Self::scenario), but the settings need only fit one of the architectures that `names` or `between` list.
+    pub(super) fn scenario_among(
+        &self,
+        console: &Console,
+        args: &ScenarioArgs,
+        names: &[String],
+        between: Option<&str>,
+    ) -> Result<ScenarioFile, Failure> {
+        let own = self.scenario(console, args);
+        if own.is_ok() {
+            return own;
+        }
+        let is_swept = self.file.axes().iter().any(|axis| axis.path == "architecture");
+        if names.is_empty() && between.is_none() && !is_swept {
+            return own;
+        }
+        let mut outcome = own;
+        for variant in variants(&self.file, names, between)? {
+            let Some((_, architecture)) = variant.settings.iter().find(|(path, _)| path == "architecture") else {
+                continue;
+            };
+            // It comes first, so that the settings can change its parameters.
+            let mut set = vec![format!("architecture={architecture}")];
+            set.extend_from_slice(&args.set);
+            outcome = outcome.or_else(|_| self.changed(console, &set, &[]));
+        }
+        outcome
+    }
+
     /// Like [`scenario`](Self::scenario), for one team: also with the size and the architecture of the command line.
     pub(super) fn point(
         &self,

@@ -122,7 +122,7 @@ impl ValidateReport<'_> {
             Column::number("log_error", "log error"),
             Column::number("log_bias", "log bias"),
         ];
-        let titles = ["Amdahl", "fitted", "USL", "no change", "last value"];
+        let titles = ["Amdahl", "fitted", "Gunther", "no change", "last value"];
         columns.extend(LAW_NAMES.iter().zip(titles).map(|(law, title)| Column::number(law, title)));
         columns.extend([Column::number("cells", "of"), Column::number("left_out", "left out")]);
         let mut table = Table::new(columns);
@@ -155,7 +155,7 @@ impl ValidateReport<'_> {
         let mut notes = vec![
             "errors compare the means of completed runs; a log bias above 0 means that predictions are too high".to_owned(),
             "the noise floor is the error that a perfect model would show against so few recorded runs".to_owned(),
-            "the simple predictors start from one agent's recorded makespan; \"fitted\" and USL are fitted to other teams"
+            "the simple predictors start from one agent's recorded makespan; \"fitted\" and Gunther's law are fitted to other teams"
                 .to_owned(),
             "\"last value\" repeats the result of the next smaller recorded team".to_owned(),
         ];

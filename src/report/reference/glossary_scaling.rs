@@ -85,9 +85,17 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
         "X(n) = lambda n / (1 + sigma(n-1) + kappa n(n-1)): Gunther's universal scalability law. Contention flattens the curve; coherency makes it decrease.",
         &["sigma", "kappa", "peak_agents"],
     ),
-    ("sigma", "Contention in the USL: the fraction of the work that waits for shared resources.", &["usl"]),
-    ("kappa", "Coherency in the USL: the synchronization cost of each pair of agents.", &["usl", "peak_agents"]),
-    ("lambda", "Throughput of one agent in the USL.", &["usl"]),
+    (
+        "sigma",
+        "Contention in Gunther's law (the USL): the fraction of the work that waits for shared resources.",
+        &["usl"],
+    ),
+    (
+        "kappa",
+        "Coherency in Gunther's law (the USL): the synchronization cost of each pair of agents.",
+        &["usl", "peak_agents"],
+    ),
+    ("lambda", "Throughput of one agent in Gunther's law (the USL).", &["usl"]),
     (
         "peak_agents",
         "Team size of maximum throughput: sqrt((1-sigma)/kappa), evaluated at its floor and ceiling.",

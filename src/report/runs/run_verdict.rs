@@ -47,8 +47,10 @@ impl RunReport {
             .filter(|alone| run.agents > 1 && alone.agents == 1 && alone.ending == Ending::Completed);
         let alone = alone.map_or(String::new(), |alone| format!(" (one agent: {})", number::seconds(alone.response_s)));
         let (team, response) = (plural(run.agents, "agent"), number::seconds(run.response_s));
+        let p95 = run.response_p95_s();
+        let tail = if p95 > 0.0 { format!(", and a p95 of {}", number::seconds(p95)) } else { String::new() };
         Some(format!(
-            "done in {} with {team}{with}: in this run, a mean response time of {response}{alone}",
+            "done in {} with {team}{with}: in this run, a mean response time of {response}{alone}{tail}",
             run.makespan
         ))
     }
@@ -57,10 +59,14 @@ impl RunReport {
     pub(in crate::report) fn comparison(&self) -> Option<String> {
         let (speedup, alone) = (self.speedup().filter(|_| self.run.agents > 1)?, self.alone.as_ref()?);
         let (law, p) = (self.laws().amdahl, number::plain(self.work.parallel_fraction));
-        let law = if alone.agents == 1 {
-            format!("; Amdahl's law (p = {p}) predicts a speedup of {law:.2}")
-        } else {
+        let bound = self.laws().work_span;
+        let law = if alone.agents > 1 {
             String::new()
+        } else if law > bound + 0.005 {
+            // The law assumes that the parallel work can be divided among any number of agents.
+            format!("; too few tasks for Amdahl's law: they allow a speedup of {bound:.2} (work / span)")
+        } else {
+            format!("; Amdahl's law (p = {p}) predicts a speedup of {law:.2}")
         };
         let excess = above_amdahl(speedup, &self.laws()).filter(|_| alone.agents == 1);
         let excess = excess.map_or(String::new(), |why| format!("\n{why}"));

@@ -125,6 +125,9 @@ fn reason(answer: &OptimalResult) -> String {
         return format!("It is the {which} team within {zone} of the best {}.", question.objective.name());
     };
     let value_of_hour = (question.objective == Objective::CostWithTime).then(|| 3600.0 * question.pays.second());
+    if let Some(goal) = response_goal(answer) {
+        return format!("It is the cheapest team that answers {goal} of their arrival.");
+    }
     if question.deadline.is_some() && value_of_hour.is_none() {
         return "It is the cheapest team that meets the deadline.".to_owned();
     }
@@ -138,6 +141,12 @@ fn reason(answer: &OptimalResult) -> String {
     let reason = advice::reason_with_rival(&goal, &choice, &describe);
     let has_limits = question.budget.is_some() || question.deadline.is_some();
     if has_limits { reason + " Only teams within the limits count." } else { reason }
+}
+
+/// Returns `95 % of tasks within 1m 00s`, if the question limits the response time.
+fn response_goal(answer: &OptimalResult) -> Option<String> {
+    let limit = number::seconds(answer.response_limit()?);
+    Some(format!("{} of tasks within {limit}", number::percent_of(answer.question.on_time)))
 }
 
 /// Returns true for one agent that does not work as one alone does, as it reviews its own work.
@@ -156,10 +165,11 @@ pub(super) fn nothing(answer: &OptimalResult, what: &str) -> String {
     if of(answer, is_out).is_empty() {
         return format!("no {what} completes 99 % of its runs");
     }
+    let deadline = response_goal(answer).map_or("the deadline".to_owned(), |goal| format!("the goal of {goal}"));
     let limits = match (answer.question.deadline, answer.question.budget) {
-        (Some(_), Some(_)) => "the deadline and the budget",
-        (Some(_), None) => "the deadline",
-        _ => "the budget",
+        (Some(_), Some(_)) => format!("{deadline} and the budget"),
+        (Some(_), None) => deadline,
+        _ => "the budget".to_owned(),
     };
     match runs_to_be_sure(answer) {
         Some(runs) => format!(
@@ -195,7 +205,7 @@ fn edge(answer: &OptimalResult) -> Option<String> {
     let (team, is_last, gain) = match answer.best.and_then(|best| answer.team(best)) {
         Some(team) => {
             let gain = if answer.question.objective == Objective::CostWithTime { "better" } else { "faster" };
-            (team, answer.question.objective != Objective::Cost, gain)
+            (team, answer.question.objective != Objective::Cost && answer.response_limit().is_none(), gain)
         }
         None => (closest(answer)?, answer.question.deadline.is_some(), "fast enough"),
     };
@@ -210,6 +220,10 @@ fn edge(answer: &OptimalResult) -> Option<String> {
 
 /// Returns the team whose runs come closest to the deadline.
 pub(super) fn closest(answer: &OptimalResult) -> Option<&CandidateTeam> {
+    if answer.response_limit().is_some() {
+        let late = |team: &CandidateTeam| 1.0 - team.on_time.map_or(0.0, |share| share.estimate());
+        return kept(answer).into_iter().min_by(|a, b| late(a).total_cmp(&late(b)));
+    }
     let takes = |team: &CandidateTeam| team.runs.quantile(Objective::Time, answer.question.on_time);
     kept(answer).into_iter().min_by(|a, b| takes(a).total_cmp(&takes(b)))
 }
@@ -275,22 +289,29 @@ fn bargain(step: &SizeStep, why: &str, is_one: bool, has_prices: bool) -> String
 fn deadline(answer: &OptimalResult) -> Option<String> {
     let deadline = number::seconds(answer.question.deadline?);
     let share = number::percent_of(answer.question.on_time);
+    let counted = if answer.response_limit().is_some() { "tasks" } else { "runs" };
     let is_unsure = runs_to_be_sure(answer).is_some();
     let described = |team: &CandidateTeam| {
         let on_time = team.on_time.map_or(0.0, |share| share.estimate());
         let interval = team.on_time.filter(|_| is_unsure).map_or(String::new(), |share| {
             format!(", 95 % interval {} to {}", number::percent_of(share.low), number::percent_of(share.high))
         });
-        format!("{} ({} of runs{interval})", name(team), number::percent_of(on_time))
+        format!("{} ({} of {counted}{interval})", name(team), number::percent_of(on_time))
     };
     let inside = |team: &CandidateTeam| team.on_time.is_some_and(|share| share.low >= answer.question.on_time);
     let sentence = within(answer, inside, described).unwrap_or_else(|| {
         let closest = closest(answer).map(|team| {
+            if answer.response_limit().is_some() {
+                return format!("; closest is {}", described(team));
+            }
             let takes = number::seconds(team.runs.quantile(Objective::Time, answer.question.on_time));
             format!("; closest is {}, {share} of whose runs take up to {takes}", described(team))
         });
         format!("{}{}", no_team(is_unsure), closest.unwrap_or_default())
     });
+    if let Some(goal) = response_goal(answer) {
+        return Some(format!("at least {goal}: {sentence}"));
+    }
     Some(format!("within {deadline} in at least {share} of runs: {sentence}"))
 }
 

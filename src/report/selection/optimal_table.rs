@@ -83,8 +83,9 @@ pub(super) fn summary_with(answer: &OptimalResult, advised: Option<usize>) -> Ta
     const MOST_ON_FRONT: usize = 10;
     let front: Vec<usize> = (0..answer.teams.len()).filter(|&index| answer.teams[index].on_front).collect();
     let sample = front.iter().copied().step_by(front.len().div_ceil(MOST_ON_FRONT).max(1));
+    let smaller = advised.filter(|_| answer.response_limit().is_some()).and_then(|team| next_smaller(answer, team));
     let fastest = answer.rule_choice().map(|choice| choice.fastest);
-    let shown: SortedSet<usize> = sample.chain(advised).chain(answer.best).chain(fastest).collect();
+    let shown: SortedSet<usize> = sample.chain(smaller).chain(advised).chain(answer.best).chain(fastest).collect();
     let more = vec![Column::number("on_time", "on time"), Column::text("note", "note")];
     let mut table = Table::new([outcome::columns(), more].concat());
     for index in shown {
@@ -101,6 +102,11 @@ pub(super) fn summary_with(answer: &OptimalResult, advised: Option<usize>) -> Ta
     }
     outcome::drop_uninformative(&mut table);
     table
+}
+
+/// Returns the next smaller team with the same architecture.
+fn next_smaller(answer: &OptimalResult, team: usize) -> Option<usize> {
+    answer.teams[..team].iter().rposition(|other| other.architecture == answer.teams[team].architecture)
 }
 
 /// Builds the table of all teams.
@@ -145,6 +151,7 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
     let latency = Some(answer.time()).filter(|time| *time != TimeMetric::Makespan);
     let title = |time: TimeMetric| format!("{} [95 %]", time_name(time));
     columns.extend(latency.map(|time| Column::number(&format!("{}.mean", time.name()), &title(time))));
+    columns.push(Column::number("response_p95_s.mean", "p95"));
     let mut table = Table::new(columns);
     for team in teams {
         let value = |objective| {
@@ -172,11 +179,13 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam]) -> Table {
             Cell::count(team.runs.completed() as u64),
         ];
         cells.extend(latency.map(|_| value(Objective::Time)));
+        cells.push(Cell::shown(team.runs.response_p95().map(|p95| p95.mean), number::seconds));
         table.push(cells);
     }
     let all_complete = teams.iter().all(|team| team.runs.completed() == team.runs.len());
     let has_deadline = answer.question.deadline.is_some();
     table.retain(|column, cells| match column.key.as_str() {
+        "response_p95_s.mean" => latency == Some(TimeMetric::Response),
         "on_time" => has_deadline,
         "completed" => !all_complete,
         "quality.mean" => cells.iter().any(|cell| !matches!(cell.raw.as_str(), "1" | "")),
@@ -233,6 +242,7 @@ pub(super) fn json_with(answer: &OptimalResult, advised: Option<&CandidateTeam>)
             },
         })
     });
+    let limit = |seconds: f64| json!({ "seconds": seconds, "on_time": question.on_time });
     json!({
         "objective": question.objective.name(),
         "cost_unit": if answer.has_prices { "$" } else { "tokens" },
@@ -240,7 +250,8 @@ pub(super) fn json_with(answer: &OptimalResult, advised: Option<&CandidateTeam>)
         "advised": advised.map(|team| of_team(team, answer)),
         "indistinguishable": alike,
         "selection": selection,
-        "deadline": question.deadline.map(|seconds| json!({ "seconds": seconds, "on_time": question.on_time })),
+        "deadline": question.deadline.filter(|_| answer.response_limit().is_none()).map(limit),
+        "response_time": answer.response_limit().map(limit),
         "budget": question.budget,
         "value_of_time_per_hour": rate,
         "stops_paying": stops(&answer.steps).map(of_step),
@@ -285,5 +296,8 @@ fn of_team(team: &CandidateTeam, answer: &OptimalResult) -> Value {
         "completed": team.runs.completed(),
     });
     json[answer.time().name()] = time.into();
+    if let Some(p95) = team.runs.response_p95() {
+        json["response_p95_s"] = json_interval(p95.interval());
+    }
     json
 }

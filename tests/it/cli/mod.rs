@@ -9,3 +9,4 @@ mod manual;
 mod recorded;
 mod releases;
 mod report;
+mod starters;

@@ -3,9 +3,11 @@
 mod causes;
 mod decisions;
 mod grounds;
+mod named_teams;
 mod optimal;
 mod pilots;
 mod remedies;
+mod response_time;
 mod retries;
 mod serial_share;
 mod streams;

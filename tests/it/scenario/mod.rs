@@ -3,6 +3,8 @@
 mod compressed;
 mod every_key;
 mod files;
+mod hints;
+mod idle_mechanisms;
 mod keys;
 mod studies;
 mod workload;

@@ -133,6 +133,14 @@ pub fn of_reproduction(subject: Subject) -> Option<FigureDoubt> {
     })
 }
 
+/// Returns the doubt about a deadline on a stream, which is often meant for each task.
+#[doc(hidden)]
+pub fn of_stream_deadline() -> FigureDoubt {
+    let text = "--deadline times the whole stream, up to its last task. To limit the time of each task, use brooks optimal \
+                --response-time.";
+    FigureDoubt { kind: "whole_stream", affects: "time", text: text.to_owned() }
+}
+
 fn has_fallible_panel(spec: &Spec<'_>) -> bool {
     let is_random = |rate: f64| rate > 0.0 && rate < 1.0;
     let verification = spec.rules.quality.verification;

@@ -10,6 +10,7 @@ use crate::plan::{self, Plan, ReadOptions};
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axes::{self, Axis};
+use crate::scenario::checks::{idle_mechanisms, member_notes};
 use crate::scenario::from_plan::workload_file::NamedPlan;
 use crate::scenario::from_plan::{PlanScenario, PlanSettings};
 use crate::scenario::keys::{Expects, SCENARIO, expected_at};
@@ -426,7 +427,13 @@ impl ScenarioFile {
         let of_times = task_times::notes(self.source(&self.root), points);
         let of_pilot = self.pilot().map(|pilot| pilot.simulation_notes(&self.root, points)).unwrap_or_default();
         let of_roles = self.workflow().map(|workflow| workflow.notes(&self.root, self.axes())).unwrap_or_default();
-        [of_times, of_pilot, of_roles, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat()
+        let mut notes =
+            [of_times, of_pilot, of_roles, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat();
+        if self.pilot.is_none() {
+            notes.extend(idle_mechanisms::notes(&self.root, points));
+            notes.extend(member_notes::note(&self.root));
+        }
+        notes
     }
 
     /// Returns the name.

@@ -29,6 +29,8 @@ mod workflow;
 pub(crate) use assumptions::{Assumption, assumptions};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
+#[doc(hidden)]
+pub use checks::concepts::concept_hint;
 pub use file::{Baseline, ScenarioFile, about, given_by};
 pub(crate) use from_plan::{CI, PlanScenario, REVIEW, SETUPS, median_share, rewrite, team_sizes};
 pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};

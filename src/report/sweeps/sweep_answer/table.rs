@@ -11,8 +11,19 @@ use crate::report::wording::outcome;
 pub(super) const MOST_ROWS: usize = 12;
 
 /// Columns by importance, for tables that have to be narrow.
-pub(super) const IMPORTANT: [&str; 10] =
-    ["team", "time", "metric", "completed", "quality", "cost", "tokens", "simulated", "range", "speedup"];
+pub(super) const IMPORTANT: [&str; 11] = [
+    "team",
+    "time",
+    "metric",
+    "completed",
+    "quality",
+    "cost",
+    "tokens",
+    "response_p95",
+    "simulated",
+    "range",
+    "speedup",
+];
 
 /// Builds the table with about `most` rows.
 pub(super) fn table(view: &SweepView<'_>, most: usize) -> Table {

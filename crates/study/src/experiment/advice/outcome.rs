@@ -16,6 +16,8 @@ pub struct TeamOutcome {
     pub time: Summary,
     /// The time by which the team is judged, if that is not the time of the whole job.
     pub latency: Option<(TimeMetric, Summary)>,
+    /// For a stream, the mean over the runs of the 95th percentile of their response times.
+    pub response_p95: Option<f64>,
     /// None without prices.
     pub cost: Option<Summary>,
     pub tokens: f64,
@@ -30,10 +32,12 @@ impl TeamOutcome {
     #[doc(hidden)]
     pub fn from_point(row: &PointResult, focus: &Focus) -> Option<TeamOutcome> {
         let metric = Some(focus.time()).filter(|metric| *metric != TimeMetric::Makespan);
+        let tail = row.metric("response_p95_s").filter(|p95| metric == Some(TimeMetric::Response) && p95.mean > 0.0);
         let outcome = TeamOutcome {
             agents: row.agents,
             time: *row.metric("makespan_s")?,
             latency: metric.and_then(|metric| Some((metric, *row.metric(metric.name())?))),
+            response_p95: tail.map(|p95| p95.mean),
             cost: row.metric("cost").copied().filter(|cost| cost.mean > 0.0),
             tokens: row.metric("input_tokens")?.mean + row.metric("output_tokens")?.mean,
             quality: *row.metric("quality")?,

@@ -9,10 +9,11 @@
 mod front;
 mod runs;
 mod steps;
+mod tasks_on_time;
 
 use std::ops::Range;
 
-use crate::engine::OrderBy;
+use crate::engine::{OrderBy, Time};
 use crate::experiment::advice::{
     AdviceGoal, Contender, Focus, TeamAdvice, TeamChoice, TeamDecision, TeamOutcome, TeamRace, TimeMetric, TriedTeam,
     advise,
@@ -81,6 +82,21 @@ pub struct OptimalQuestion {
     pub pilot: u64,
     /// Greatest number of replications of a team, pilot included.
     pub most: u64,
+}
+
+/// What the deadline of a question limits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum DeadlineOf {
+    Run,
+    /// The response time of each task of a stream. `on_time` is then a share of the tasks.
+    Task,
+}
+
+/// Returns true if most tasks of a scenario arrive over time, other than as the requests of a workflow.
+#[doc(hidden)]
+pub fn is_stream(file: &ScenarioFile) -> bool {
+    file.workflow().is_none() && Focus::new(file, None).has_arrivals
 }
 
 /// Standing of a team.
@@ -184,7 +200,7 @@ pub fn optimal(
     question: OptimalQuestion,
     progress: OptimalProgress<'_>,
 ) -> Result<OptimalResult, Problems> {
-    Ok(optimal_with_rows(file, question, progress, 0)?.0)
+    Ok(optimal_with_rows(file, question, DeadlineOf::Run, progress, 0)?.0)
 }
 
 /// Like [`optimal`], and returns the `first` replications of each team as the rows of a sweep, unless that is 0.
@@ -192,11 +208,16 @@ pub fn optimal(
 pub fn optimal_with_rows(
     file: &ScenarioFile,
     question: OptimalQuestion,
+    deadline_of: DeadlineOf,
     progress: OptimalProgress<'_>,
     first: u64,
 ) -> Result<(OptimalResult, Vec<PointResult>), Problems> {
     let sizes: Vec<Node> = question.sizes.iter().map(|&agents| Node::from(agents)).collect();
-    let time = Focus::new(file, None).time().with_limits(question.deadline.is_some() || question.pays.second() > 0.0);
+    let has_limits = question.deadline.is_some() || question.pays.second() > 0.0;
+    let time = match deadline_of {
+        DeadlineOf::Run => Focus::new(file, None).time().with_limits(has_limits),
+        DeadlineOf::Task => TimeMetric::Response,
+    };
     let mut searched = refused::teams(file, &sizes, &question.variants)?;
     if time == TimeMetric::Response {
         searched = searched.that_keep_up(file, &sizes, &question.variants)?;
@@ -217,6 +238,9 @@ pub fn optimal_with_rows(
     let rows = if first > 0 { trial.first_rows(first, &mut teams) } else { Vec::new() };
     trial.run(&all, first..question.pilot, &mut teams);
     correct(file, &question, &mut teams);
+    if deadline_of == DeadlineOf::Task {
+        trial.count_tasks_on_time(&question, &mut teams);
+    }
     judge(&question, &mut teams);
     if file.workflow().is_some() && question.deadline.is_some() {
         let close = indices(&teams, |team| is_close_to_limit(&question, team));
@@ -303,7 +327,10 @@ fn judge(question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
         let Some(team) = from_here.first_mut() else { continue };
         let runs = &team.runs;
         let share = |deadline| Proportion::new(runs.within(Objective::Time, deadline) as u64, runs.len() as u64);
-        team.on_time = question.deadline.map(share);
+        // A limit on the response time is about tasks, which have already been counted.
+        if runs.time != TimeMetric::Response {
+            team.on_time = question.deadline.map(share);
+        }
         let cost = runs.summary(Objective::Cost).map(|cost| cost.interval());
         team.in_budget = question.budget.map(|budget| cost.is_some_and(|cost| cost.high() <= budget));
         let twin = before.iter().position(|other| other.runs.is_twin(runs));
@@ -381,6 +408,21 @@ impl Trial<'_> {
                 .with_serial_share(scenario, is_scaled)
         };
         teams.iter_mut().zip(&samples).zip(self.scenarios).map(row).collect()
+    }
+
+    /// Finds the share of the tasks that each team answers within the deadline.
+    fn count_tasks_on_time(&self, question: &OptimalQuestion, teams: &mut [CandidateTeam]) {
+        let Some(limit) = question.deadline.map(Time::from_secs) else { return };
+        let goal = tasks_on_time::ResponseGoal {
+            limit,
+            share: question.on_time,
+            batch: question.pilot,
+            most_runs: question.most,
+        };
+        let shares = runner::map(self.scenarios, |scenario| tasks_on_time::measure(scenario, &goal));
+        for (team, share) in teams.iter_mut().zip(shares) {
+            team.on_time = Some(share);
+        }
     }
 
     /// Adds runs until the advice for the least time is settled.
@@ -570,6 +612,7 @@ impl OptimalResult {
                 .summary(Objective::Time)
                 .map(|time| (runs.time, time))
                 .filter(|_| runs.time != TimeMetric::Makespan),
+            response_p95: runs.response_p95().map(|p95| p95.mean),
             cost: self.has_prices.then_some(cost),
             tokens: if self.has_prices { 0.0 } else { cost.mean },
             quality: runs.summary(Objective::Quality)?,
@@ -599,6 +642,12 @@ impl OptimalResult {
     #[doc(hidden)]
     pub fn time(&self) -> TimeMetric {
         self.teams.first().map(|team| team.runs.time).unwrap_or_default()
+    }
+
+    /// Returns the deadline if it limits the response time of each task, and not the time of a run.
+    #[doc(hidden)]
+    pub fn response_limit(&self) -> Option<f64> {
+        self.question.deadline.filter(|_| self.time() == TimeMetric::Response)
     }
 
     /// Returns the team of an index.

@@ -49,6 +49,8 @@ pub struct Runs {
     pub(crate) time: TimeMetric,
     /// The makespans, if that is another time.
     makespans: Vec<f64>,
+    /// The 95th percentile of the response times in each run, if the team is judged by its response time.
+    tails: Vec<f64>,
     /// Correction of the times by recorded teams, for the advice.
     pub(super) correction: Option<Correction>,
     /// The replications that the advice uses, if a close decision has needed more than the pilot.
@@ -64,6 +66,9 @@ impl Runs {
         makespan.extend(sample.all(self.time.name()));
         if self.time != TimeMetric::Makespan {
             self.makespans.extend(sample.all("makespan_s"));
+        }
+        if self.time == TimeMetric::Response {
+            self.tails.extend(sample.all("response_p95_s"));
         }
         quality.extend(sample.all("quality"));
         if has_prices {
@@ -84,6 +89,7 @@ impl Runs {
         }
         self.completed.truncate(replications);
         self.makespans.truncate(replications);
+        self.tails.truncate(replications);
     }
 
     /// Returns the first `replications`.
@@ -97,6 +103,16 @@ impl Runs {
     #[doc(hidden)]
     pub fn makespan(&self) -> Option<Summary> {
         let all = if self.time == TimeMetric::Makespan { &self.columns[0] } else { &self.makespans };
+        self.summary_of_completed(all)
+    }
+
+    /// Summary of the 95th percentiles of the response time in completed runs; none unless the work is a stream.
+    #[doc(hidden)]
+    pub fn response_p95(&self) -> Option<Summary> {
+        self.summary_of_completed(&self.tails).filter(|p95| p95.mean > 0.0)
+    }
+
+    fn summary_of_completed(&self, all: &[f64]) -> Option<Summary> {
         let done = all.iter().zip(&self.completed).filter(|(_, completed)| **completed);
         Summary::from_sample(&mut done.map(|(time, _)| *time).collect::<Vec<_>>())
     }

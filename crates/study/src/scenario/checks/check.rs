@@ -6,12 +6,14 @@ use crate::problem::quantity;
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axis_values;
-use crate::scenario::checks::hints;
-use crate::scenario::keys::{Expects, Section};
+use crate::scenario::checks::concepts::concept_hint;
+use crate::scenario::checks::hints::{self, Parent};
+use crate::scenario::keys::{Expects, Key, Section};
 use crate::scenario::sections::architecture::registered;
 use crate::scenario::syntax::backoff;
 use crate::scenario::syntax::distribution;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind, PathStep, quoted, shown};
+use crate::scenario::syntax::path::is_lifted_limit;
 
 /// Returns all violations of `section` in `node`.
 pub(in crate::scenario) fn check(file: &str, node: &Node, section: &'static Section) -> Problems {
@@ -99,13 +101,15 @@ impl<'a> Checker<'a> {
         };
         self.repeated(entries);
         let mut unknown = false;
-        for (key, node) in entries {
+        for (key, value) in entries {
             self.path.push(PathStep::Key(&key.name));
             if let Some(known) = section.find(&key.name) {
-                self.value(node, &known.expects);
+                if !is_lifted_limit(&key.name, value) {
+                    self.value(value, &known.expects);
+                }
             } else {
                 unknown = true;
-                self.unknown(key, section.keys.iter().map(|key| key.name));
+                self.unknown(key, section.keys.iter().map(|key| key.name), node, section.keys);
             }
             self.path.pop();
         }
@@ -149,12 +153,14 @@ impl<'a> Checker<'a> {
         }
     }
 
-    fn unknown(&mut self, key: &NodeKey, names: impl Iterator<Item = &'static str>) {
+    /// Reports a key of the map `node`, which takes these `names`. `keys` are their rows, if they have any.
+    fn unknown(&mut self, key: &NodeKey, names: impl Iterator<Item = &'static str>, node: &Node, keys: &'static [Key]) {
         if self.problems.is_full() {
             return self.report(key.line, "unknown-key", String::new(), String::new());
         }
         let names: Vec<&str> = names.collect();
-        let near = hints::key(&key.name, &names, self.path.len() == 1);
+        let path = shown(&self.path[..self.path.len() - 1]);
+        let near = hints::key(&key.name, &names, Parent { path: &path, node, keys });
         let expected = format!("one of {}", names.join(", "));
         self.report(key.line, "unknown-key", format!("no such key{near}"), expected);
     }
@@ -168,13 +174,15 @@ impl<'a> Checker<'a> {
         };
         self.path.push(PathStep::Key(&key.name));
         match (architecture::protocol(&key.name), &parameters.kind) {
-            (None, _) => self.unknown(key, architecture::names().into_iter()),
+            (None, _) => self.unknown(key, architecture::names().into_iter(), node, &[]),
             (Some(row), NodeKind::Map(given)) => {
                 self.repeated(given);
                 for (key, node) in given {
                     self.path.push(PathStep::Key(&key.name));
                     match row.parameters.iter().find(|parameter| parameter.name == key.name) {
-                        None => self.unknown(key, row.parameters.iter().map(|parameter| parameter.name)),
+                        None => {
+                            self.unknown(key, row.parameters.iter().map(|parameter| parameter.name), parameters, &[])
+                        }
                         Some(parameter) if node.text().is_some_and(|text| parameter.accepts(text)) => {}
                         Some(parameter) => {
                             let checked = if parameter.is_count() {
@@ -292,10 +300,10 @@ fn choice(node: &Node, words: &[&str]) -> Result<(), ValueError> {
     if words.contains(&text) {
         return Ok(());
     }
-    Err((
-        "not-a-choice",
-        format!("{} is not an allowed value{}", quoted(text), suggestion(text, words.iter().copied())),
-    ))
+    // An architecture or a role is often named after what another key does.
+    let concept = concept_hint(text).filter(|_| words.contains(&"self_claim") || words.contains(&"worker"));
+    let hint = concept.unwrap_or_else(|| suggestion(text, words.iter().copied()));
+    Err(("not-a-choice", format!("{} is not an allowed value{hint}", quoted(text))))
 }
 
 fn whole(node: &Node, low: i128, high: i128) -> Result<(), ValueError> {

@@ -1,12 +1,13 @@
 //! Fixes for the keys and forms that people guess without the reference.
 
 use crate::problem::suggest::{nearest, suggestion};
-use crate::scenario::keys::{self, Expects};
+use crate::scenario::checks::concepts::concept_hint;
+use crate::scenario::keys::{self, Expects, Key};
 use crate::scenario::syntax::node::{Node, NodeKind};
 
 /// Guessed names, and the keys that they may mean, the likeliest first.
 const SYNONYMS: [(&str, &str); 21] = [
-    ("size team_size n n_agents num_agents workers", "agents"),
+    ("size team_size n n_agents num_agents workers agents", "agents count"),
     ("runs reps repeats repetitions replicates trials iterations samples", "replications"),
     ("duration task_time service_time response_time time delay", "time latency"),
     ("after deps dependencies depends needs requires", "depends_on"),
@@ -32,6 +33,54 @@ const SYNONYMS: [(&str, &str); 21] = [
 /// The sections whose keys are most often put somewhere else, in order of preference.
 const SECTIONS: [&str; 5] = ["", "team.", "workload.", "prices.", "team.profile."];
 
+/// Sections that repeat the names of common keys with another meaning.
+const UNLIKELY: [&str; 2] = ["pace", "behaviour"];
+
+/// The map in which an unknown key stands.
+#[derive(Clone, Copy)]
+pub(in crate::scenario) struct Parent<'a> {
+    /// Empty at the top level.
+    pub(in crate::scenario) path: &'a str,
+    pub(in crate::scenario) node: &'a Node,
+    pub(in crate::scenario) keys: &'static [Key],
+}
+
+impl Parent<'_> {
+    /// Returns the keys up to two maps further down, with their relative paths. Those in maps that are given come first.
+    fn keys_below(self) -> Vec<(String, &'static Key)> {
+        let (given, absent): (Vec<&Key>, Vec<&Key>) =
+            self.keys.iter().partition(|key| self.node.key(key.name).is_some());
+        let near: Vec<_> = given.into_iter().chain(absent).flat_map(|key| children(key.name, key)).collect();
+        let far: Vec<_> = near.iter().flat_map(|(path, key)| children(path, key)).collect();
+        [near, far].concat()
+    }
+}
+
+fn children(path: &str, key: &'static Key) -> Vec<(String, &'static Key)> {
+    let forms = match &key.expects {
+        _ if UNLIKELY.contains(&key.name) => &[],
+        Expects::Either(forms) => *forms,
+        form => std::slice::from_ref(form),
+    };
+    let mut children = Vec::new();
+    for form in forms {
+        if let Expects::Section(section) = form {
+            children.extend(section.keys.iter().map(|child| (format!("{path}.{}", child.name), child)));
+        }
+    }
+    children
+}
+
+/// Returns the path of the key below `parent` that has this name, one of those `meant` by it, or nearly this name.
+fn below(name: &str, meant: &[&str], parent: Parent<'_>) -> Option<String> {
+    let keys = parent.keys_below();
+    let is_known = keys::all().iter().any(|(_, key)| key.name == name);
+    let respelt = nearest(name, keys.iter().map(|(_, key)| key.name)).filter(|_| !is_known);
+    let mut wanted = std::iter::once(name).chain(meant.iter().copied()).chain(respelt);
+    let (path, _) = wanted.find_map(|wanted| keys.iter().find(|(_, key)| key.name == wanted))?;
+    Some(format!("{}.{path}", parent.path))
+}
+
 /// What is expected at the keys whose form is most often guessed wrong.
 const FORMS: [(&str, &str); 5] = [
     (
@@ -45,16 +94,23 @@ const FORMS: [(&str, &str); 5] = [
 ];
 
 /// Returns what follows "no such key" for an unknown key beside `siblings`, such as `; did you mean "x"?`.
-pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], is_top_level: bool) -> String {
+pub(in crate::scenario) fn key(name: &str, siblings: &[&'static str], parent: Parent<'_>) -> String {
+    let is_top_level = parent.path.is_empty();
     let rows = SYNONYMS.iter().filter(|(guesses, _)| guesses.split(' ').any(|guess| guess == name));
     let meant: Vec<&str> = rows.flat_map(|(_, keys)| keys.split(' ')).collect();
     let ask = |key: &str| format!("; did you mean \"{key}\"?");
     if let Some(sibling) = meant.iter().copied().find(|key| siblings.iter().any(|sibling| sibling == key)) {
         return ask(sibling);
     }
+    if let Some(hint) = concept_hint(name) {
+        return hint;
+    }
     let near = suggestion(name, siblings.iter().copied());
     if !near.is_empty() {
         return near;
+    }
+    if !is_top_level && let Some(path) = below(name, &meant, parent) {
+        return ask(&path);
     }
     let all = keys::all();
     let place = |name: &str| {

@@ -2,8 +2,11 @@
 
 pub(super) mod axis_notes;
 pub(super) mod check;
+pub(super) mod concepts;
 pub(super) mod hints;
+pub(super) mod idle_mechanisms;
 pub(super) mod mechanism_checks;
+pub(super) mod member_notes;
 pub(super) mod recording_notes;
 pub(super) mod team_checks;
 pub(super) mod unused_keys;

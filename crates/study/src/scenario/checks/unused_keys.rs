@@ -84,7 +84,7 @@ pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String
 }
 
 /// Returns the paths that a path of the table stands for.
-fn places(root: &Node, path: &str) -> Vec<String> {
+pub(super) fn places(root: &Node, path: &str) -> Vec<String> {
     let indices = |list: &str| 0..root.get(list).map_or(0, |node| node.items().len());
     if path.starts_with("profile.") {
         let members = indices("team.members").map(|index| format!("team.members[{index}].{path}"));

@@ -8,6 +8,7 @@ use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::scenario::syntax::backoff;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
+use crate::scenario::syntax::path::is_lifted_limit;
 use crate::scenario::workflow::RecordedRuns;
 use crate::spec::ProviderSpec;
 use crate::team::model_name;
@@ -162,6 +163,14 @@ impl Resolver<'_> {
             return vec![Allowed { counts: CountedUse::Tokens, amount: quota, renewal: Renewal::Window { every } }];
         }
         let tokens: Vec<_> = token_limits(node).collect();
+        let allowed = |counts, amount, burst| Allowed { counts, amount, renewal: Renewal::Bucket { burst } };
+        let calls = requests.map(|amount| allowed(CountedUse::Requests, amount, whole("burst").unwrap_or(amount)));
+        let of_tokens = tokens.iter().map(|&(amount, _)| allowed(CountedUse::Tokens, amount, amount));
+        let allowances = calls.into_iter().chain(of_tokens).collect();
+        // The keys that go with a lifted limit stay valid.
+        if node.entries().iter().any(|(key, value)| is_lifted_limit(&key.name, value)) {
+            return allowances;
+        }
         if is_on(node, "counts_cached") && !tokens.iter().any(|(_, counted)| counted.input) {
             let message = "\"counts_cached\" applies to input tokens, but the limit counts none";
             report("counts_cached", "combination", message, "tokens_per_minute or input_tokens_per_minute");
@@ -182,10 +191,7 @@ impl Resolver<'_> {
             let message = "\"burst\" counts calls, but \"requests_per_minute\" is not given";
             report("burst", "combination", message, "requests_per_minute, or no burst");
         }
-        let allowed = |counts, amount, burst| Allowed { counts, amount, renewal: Renewal::Bucket { burst } };
-        let calls = requests.map(|amount| allowed(CountedUse::Requests, amount, whole("burst").unwrap_or(amount)));
-        let tokens = tokens.into_iter().map(|(amount, _)| allowed(CountedUse::Tokens, amount, amount));
-        calls.into_iter().chain(tokens).collect()
+        allowances
     }
 
     fn api_errors(&mut self, node: &Node) -> ApiErrors {
@@ -266,7 +272,7 @@ fn token_limits(limit: &Node) -> impl Iterator<Item = (u64, CountedTokens)> {
 fn token_counting(root: &Node) -> TokenCounting {
     let mut counting = TokenCounting::default();
     for (index, limit) in root.key("rate_limits").map_or(&[][..], Node::items).iter().enumerate() {
-        let first = usize::from(limit.key("requests_per_minute").is_some());
+        let first = usize::from(limit.key("requests_per_minute").and_then(Node::whole).is_some());
         for (allowance, (_, counted)) in (first..).zip(token_limits(limit)) {
             counting.set(index, allowance, counted);
         }

@@ -1,0 +1,35 @@
+//! Words for things that brooks models under another name, or outside the scenario.
+
+/// Guessed words, what they stand for, and the starter that shows it.
+const CONCEPTS: [(&str, &str, &str); 6] = [
+    (
+        "review reviews reviewer reviewers reviewed_by verify verifier critic",
+        "verification: { by: lead } or { by: peer }, at the top level",
+        "review",
+    ),
+    (
+        "arrivals arrival arrival_rate poisson queue",
+        "workload.stream: { tasks: 100, interarrival: exponential(mean=20s) }",
+        "stream",
+    ),
+    (
+        "deadline deadlines sla slo due",
+        "brooks optimal --deadline TIME for the whole job, or --response-time TIME for each task of a stream",
+        "stream",
+    ),
+    (
+        "map_reduce mapreduce map reduce fan_out fanout",
+        "workload.fork_join: { stages: 1, width: 10 }, or the steps of workload.workflow",
+        "token-limit",
+    ),
+    ("debate debate_rounds", "architecture: { debate: { rounds: 3 } }", "debate"),
+    ("tasks_per_agent weak_scaling grows", "scaling: scaled, at the top level", "growing"),
+];
+
+/// Returns `; did you mean ..?` if `word` names one of these things.
+#[doc(hidden)]
+pub fn concept_hint(word: &str) -> Option<String> {
+    let word = word.to_lowercase().replace(['-', ' '], "_");
+    let (_, meaning, starter) = CONCEPTS.iter().find(|(words, ..)| words.split(' ').any(|known| known == word))?;
+    Some(format!("; did you mean {meaning}? Example: brooks new - --from {starter}"))
+}

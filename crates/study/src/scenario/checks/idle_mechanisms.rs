@@ -1,0 +1,366 @@
+//! Notes on mechanisms that a default makes free or useless, each with the key that changes that.
+
+use crate::engine::SortedSet;
+use crate::scenario::checks::unused_keys::{is_given, places};
+use crate::scenario::syntax::node::Node;
+use crate::scenario::syntax::path::canonical;
+use crate::spec::Spec;
+use crate::team::{Consistency, Fallibility, Knowledge, Latency, Profile, Role, RunBy};
+
+/// A question about more architectures than this is a survey, in which the user has chosen none of them.
+const MOST_CHOSEN: usize = 4;
+
+/// How a scenario asks for a mechanism.
+enum Asked {
+    /// It gives one of these keys. `profile.` stands for the profile of the team or of any member.
+    Keys(&'static [&'static str]),
+    /// It names one of these architectures.
+    Architectures(&'static [&'static str]),
+    /// Some of its points are like this.
+    Points(fn(&Spec<'_>) -> bool),
+}
+
+struct IdleMechanism {
+    asked: Asked,
+    /// Must hold at every point that has the mechanism.
+    is_idle: fn(&Spec<'_>) -> bool,
+    /// A scenario that states one of these keys does not rely on the default, and gets no note.
+    unless: &'static [&'static str],
+    /// `{}` stands for the keys or the architectures that asked.
+    note: &'static str,
+}
+
+const IDLE_MECHANISMS: &[IdleMechanism] = &[
+    // Quality.
+    IdleMechanism {
+        asked: Asked::Points(has_review),
+        is_idle: never_errs,
+        unless: &["profile.error_rate", "profile.conflict_probability"],
+        note: "verification: a review has nothing to find, because no agent makes errors; set error_rate, and a detection \
+               below 1, in the workers' profile",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| has_review(spec) && !never_errs(spec)),
+        is_idle: leaves_no_errors,
+        unless: &["profile.detection"],
+        note: "verification: a review has nothing to find, because workers catch all their own errors; set detection \
+               below 1 in their profile",
+    },
+    IdleMechanism {
+        asked: Asked::Points(has_vote),
+        is_idle: never_errs,
+        unless: &["profile.error_rate"],
+        note: "agreement: a vote corrects nothing, because no agent makes errors; set error_rate and detection: 0 in the \
+               profile",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| has_vote(spec) && !never_errs(spec)),
+        is_idle: leaves_no_errors,
+        unless: &["profile.detection"],
+        note: "agreement: a vote cannot raise the quality, because agents catch and redo every wrong result anyway; set \
+               detection: 0 in the profile",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| spec.rules.quality.propagation > 0.0),
+        is_idle: leaves_no_errors,
+        unless: &["profile.detection"],
+        note: "propagation: no effect, because no wrong output gets past its author; the profile needs an error_rate and \
+               a detection below 1",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| spec.rules.quality.propagation > 0.0),
+        is_idle: has_independent_tasks,
+        unless: &[],
+        note: "propagation: no effect, because no task depends on another; use workload.chain, or depends_on",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["escalation", "failure.breaker", "profile.detection"]),
+        is_idle: never_fails,
+        unless: &["profile.error_rate", "api_errors", "rate_limits", "consistency"],
+        note: "{}: no effect, because no attempt fails; set error_rate in the profile",
+    },
+    // Coordination.
+    IdleMechanism {
+        asked: Asked::Points(has_peer_messages),
+        is_idle: |spec| profiles(spec).all(|it| it.tokens.per_message == 0),
+        unless: &["profile.tokens.per_message"],
+        note: "{}: messages cost no tokens; set team.profile.tokens.per_message to their length",
+    },
+    IdleMechanism {
+        asked: Asked::Points(has_lead_calls),
+        is_idle: |spec| has_no_prompt(&spec.team[0].profile) && spec.team[0].profile.tokens.overhead == 0,
+        unless: &["profile.tokens.system", "profile.tokens.per_message"],
+        note: "{}: the lead assigns and monitors tasks for no tokens; set tokens.system and tokens.per_message in its \
+               profile",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| spec.is_team() && spec.team[0].role == Role::Lead),
+        is_idle: |spec| !spec.architecture.spec().has_lead,
+        unless: &["architecture"],
+        note: "role: the lead is an ordinary worker under {}; set architecture to lead_assigned or lead_dynamic",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["team.members[].skills"]),
+        is_idle: |spec| spec.graphs.is_none() && spec.graph.skills().is_empty(),
+        unless: &[],
+        note: "{}: no effect, because no task needs a skill; set workload.tasks[].skill",
+    },
+    IdleMechanism {
+        asked: Asked::Architectures(&["pipeline"]),
+        is_idle: has_independent_tasks,
+        unless: &[],
+        note: "pipeline: one agent does everything, because independent tasks are all one stage; use workload.layered, or \
+               depends_on",
+    },
+    IdleMechanism {
+        asked: Asked::Architectures(&["worktrees", "peers", "subagents", "teammates"]),
+        is_idle: |spec| !spec.has_tool_loops(),
+        unless: &[],
+        note: "{}: starting agents and integrating their work cost no tokens, because these are not coding agents; set \
+               team.profile to coding-agent",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["network.topology", "network.reorder"]),
+        is_idle: |spec| spec.architecture.spec().sends_messages() && spec.rules.knowledge == Knowledge::Shared,
+        unless: &["network.delay", "network.loss", "network.relays", "network.partitions", "network.cuts"],
+        note: "{}: a message takes no time, whatever its route; set network.delay",
+    },
+    // Shared artifacts.
+    IdleMechanism {
+        asked: Asked::Architectures(&["single_writer"]),
+        is_idle: shares_no_artifact,
+        unless: &[],
+        note: "single_writer: any agent may do any task, because each writes its own file; list shared ones in \
+               workload.tasks[].writes",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| spec.consistency != Consistency::default() && !spec.has_tool_loops()),
+        is_idle: shares_no_artifact,
+        unless: &[],
+        note: "consistency: no writes collide, because each task writes its own file; list shared ones in \
+               workload.tasks[].writes",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| matches!(spec.consistency, Consistency::Worktree { .. }) && !spec.has_tool_loops()),
+        is_idle: |spec| {
+            spec.resources.last().and_then(|queue| queue.service.as_ref()).is_none_or(|it| it.mean() <= 0.0)
+        },
+        unless: &["consistency.worktree.merge"],
+        note: "consistency.worktree: a merge takes no time; set consistency.worktree.merge",
+    },
+    // Failures.
+    IdleMechanism {
+        asked: Asked::Points(|spec| spec.rules.failure.detector.is_some_and(|it| it.run_by == RunBy::Harness)),
+        is_idle: |spec| !spec.can_crash() && !has_fault(spec, |it| it.stall_rate + it.omission),
+        unless: &["profile.crash_rate", "profile.stall_rate", "network"],
+        note: "failure.detector: nothing to detect, because no agent crashes; set crash_rate in the profile",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| spec.rules.failure.detector.is_some() && spec.can_crash()),
+        is_idle: |spec| !spec.rules.failure.reassign && spec.architecture.spec().handlers.is_none(),
+        unless: &["failure.reassign", "failure.failover"],
+        note: "failure.detector: a suspected agent keeps its tasks; set failure.reassign to true",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| spec.rules.failure.checkpoint.every.is_some() && spec.can_crash()),
+        is_idle: |spec| spec.rules.failure.checkpoint.cost.as_us() == 0,
+        unless: &["failure.checkpoint_cost"],
+        note: "failure.checkpoint: checkpoints are free; set failure.checkpoint_cost",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["profile.recovery", "profile.half_crash"]),
+        is_idle: |spec| !spec.can_crash(),
+        unless: &["profile.crash_rate"],
+        note: "{}: no effect, because no agent crashes; set crash_rate in the profile",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["profile.stall"]),
+        is_idle: |spec| !has_fault(spec, |it| it.stall_rate),
+        unless: &["profile.stall_rate"],
+        note: "{}: no effect, because no step stalls; set stall_rate in the profile",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["profile.lease"]),
+        is_idle: |spec| !spec.can_crash() && !has_fault(spec, |it| it.orphan_rate),
+        unless: &["profile.orphan_rate"],
+        note: "{}: no effect, because no claim is forgotten; set orphan_rate in the profile",
+    },
+    // The provider.
+    IdleMechanism {
+        asked: Asked::Keys(&[
+            "prices.input",
+            "prices.model",
+            "profile.prices.input",
+            "profile.prices.model",
+            "rate_limits[].tokens_per_minute",
+            "rate_limits[].input_tokens_per_minute",
+            "profile.input_tokens_per_second",
+            "profile.tokens.cached_share",
+            "profile.tokens.cache_lifetime",
+        ]),
+        is_idle: reads_nothing,
+        unless: &["profile.tokens.system"],
+        note: "{}: calls have no input tokens to count; set tokens.system in the profile to the length of the prompt",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["profile.tokens.cached_share", "profile.tokens.cache_lifetime"]),
+        is_idle: has_no_cache_discount,
+        unless: &["prices.cached_input", "profile.prices.cached_input"],
+        note: "{}: the cache saves no money, because cached input costs as much as other input; set prices.cached_input",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| !spec.rules.servers.is_empty()),
+        is_idle: |spec| spec.rules.servers.iter().all(|it| it.server.slots.is_none() && it.server.contention <= 0.0),
+        unless: &["servers[].slots", "servers[].contention"],
+        note: "servers: no effect, because any number of calls run at full speed; set slots or contention",
+    },
+];
+
+/// Returns a note for each mechanism of the document `root` that is free or useless at all these points.
+pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
+    // Recordings supply their own tokens and faults.
+    let is_recorded = |profile: &Profile| profile.learned_policy.is_some() || profile.latency == Latency::Recorded;
+    if points.iter().any(|spec| spec.graph.script().is_some() || profiles(spec).any(is_recorded)) {
+        return Vec::new();
+    }
+    IDLE_MECHANISMS.iter().filter_map(|mechanism| mechanism.note(root, points)).collect()
+}
+
+impl IdleMechanism {
+    fn note(&self, root: &Node, points: &[Spec<'_>]) -> Option<String> {
+        let mut concerned: Vec<&Spec<'_>> = points.iter().collect();
+        let subjects: Vec<String> = match self.asked {
+            Asked::Keys(paths) => paths.iter().filter_map(|path| first_given(root, path)).collect(),
+            Asked::Architectures(names) => {
+                names.iter().filter(|name| is_chosen(name, root, points)).map(ToString::to_string).collect()
+            }
+            Asked::Points(has_mechanism) => {
+                concerned.retain(|spec| has_mechanism(spec));
+                let names: SortedSet<&str> = concerned.iter().map(|spec| spec.architecture_name).collect();
+                names.into_iter().map(str::to_owned).collect()
+            }
+        };
+        if subjects.is_empty() || concerned.is_empty() || self.unless.iter().any(|path| is_stated(root, path)) {
+            return None;
+        }
+        concerned.into_iter().all(self.is_idle).then(|| self.note.replace("{}", &subjects.join(", ")))
+    }
+}
+
+fn first_given(root: &Node, path: &str) -> Option<String> {
+    places(root, path).into_iter().find(|place| is_given(root, place))
+}
+
+/// Returns true if the document sweeps a key or sets it. A key of a profile must be set in every profile of workers.
+fn is_stated(root: &Node, path: &str) -> bool {
+    let places = places(root, path);
+    let axes = root.key("sweep").map_or(&[][..], Node::entries);
+    if axes.iter().any(|(axis, _)| places.contains(&canonical(&axis.name))) {
+        return true;
+    }
+    let Some(key) = path.strip_prefix("profile.") else {
+        return places.iter().any(|place| root.get(place).is_some());
+    };
+    let members = root.get("team.members").map_or(&[][..], Node::items);
+    let workers = members.iter().filter(|member| member.key("role").and_then(Node::text) != Some("lead"));
+    let given: Vec<&Node> = workers.chain(root.key("team")).filter_map(|owner| owner.key("profile")).collect();
+    !given.is_empty() && given.iter().all(|profile| profile.get(key).is_some())
+}
+
+fn is_chosen(name: &str, root: &Node, points: &[Spec<'_>]) -> bool {
+    let tried: SortedSet<&str> = points.iter().map(|spec| spec.architecture_name).collect();
+    let swept = root.get("sweep.architecture").map_or(&[][..], Node::items);
+    let is_named = swept.iter().chain(root.key("architecture")).any(|node| node.text() == Some(name));
+    is_named || tried.len() <= MOST_CHOSEN && points.iter().any(|spec| spec.architecture_name == name)
+}
+
+fn profiles<'a>(spec: &Spec<'a>) -> impl Iterator<Item = &'a Profile> + use<'a> {
+    spec.team.iter().map(|agent| &*agent.profile)
+}
+
+/// Returns the faults of all who do tasks.
+fn worker_faults<'a>(spec: &'a Spec<'a>) -> impl Iterator<Item = &'a Fallibility> {
+    let leads = usize::from(spec.is_team() && spec.architecture.spec().has_lead);
+    profiles(spec).skip(leads).chain(spec.rules.hard_tasks.stronger.as_deref()).map(|profile| &profile.fallibility)
+}
+
+fn has_fault(spec: &Spec<'_>, rate: fn(&Fallibility) -> f64) -> bool {
+    profiles(spec).any(|profile| rate(&profile.fallibility) > 0.0)
+}
+
+fn has_review(spec: &Spec<'_>) -> bool {
+    spec.rules.quality.verification.is_some()
+}
+
+fn has_vote(spec: &Spec<'_>) -> bool {
+    spec.rules.agreement.of > 1
+}
+
+fn can_err(spec: &Spec<'_>, faults: &Fallibility) -> bool {
+    faults.error_rate > 0.0 || faults.conflict_probability > 0.0 || spec.rules.agreement.difficulty.is_some()
+}
+
+fn never_errs(spec: &Spec<'_>) -> bool {
+    !worker_faults(spec).any(|faults| can_err(spec, faults))
+}
+
+fn leaves_no_errors(spec: &Spec<'_>) -> bool {
+    worker_faults(spec).all(|faults| !can_err(spec, faults) || faults.detection >= 1.0)
+}
+
+fn never_fails(spec: &Spec<'_>) -> bool {
+    let has_other_faults = spec.can_crash() || has_fault(spec, |it| it.premature_completion + it.no_progress);
+    never_errs(spec) && !has_other_faults && !has_review(spec) && shares_no_artifact(spec)
+}
+
+fn has_independent_tasks(spec: &Spec<'_>) -> bool {
+    spec.graph.edges() == 0
+}
+
+/// Returns true if no task reads or writes what another one writes.
+fn shares_no_artifact(spec: &Spec<'_>) -> bool {
+    let mut users = vec![0_u32; spec.graph.artifacts().len()];
+    for task in spec.graph.tasks() {
+        for artifact in task.writes.iter().chain(task.reads.iter().filter(|read| !task.writes.contains(read))) {
+            users[artifact.index()] += 1;
+        }
+    }
+    spec.graph.tasks().iter().flat_map(|task| &task.writes).all(|artifact| users[artifact.index()] == 1)
+}
+
+/// Returns true if the agents themselves write messages other than assignments and reports to a lead.
+fn has_peer_messages(spec: &Spec<'_>) -> bool {
+    let protocol = spec.architecture.spec();
+    let talks = match protocol.handlers {
+        Some(run_by) => run_by == RunBy::Agents,
+        None => protocol.sends_messages() && !protocol.has_lead,
+    };
+    talks && spec.is_team() && !spec.has_tool_loops()
+}
+
+fn has_lead_calls(spec: &Spec<'_>) -> bool {
+    let protocol = spec.architecture.spec();
+    protocol.has_lead && protocol.handlers.is_none() && spec.is_team() && !spec.has_tool_loops()
+}
+
+fn has_no_prompt(profile: &Profile) -> bool {
+    let tokens = &profile.tokens;
+    [
+        tokens.system,
+        tokens.board_per_task,
+        tokens.per_message,
+        tokens.briefing,
+        tokens.per_artifact,
+        tokens.history_limit,
+    ] == [0; 6]
+}
+
+fn reads_nothing(spec: &Spec<'_>) -> bool {
+    let reads_outputs = profiles(spec).any(|it| it.tokens.reads_dependencies) && !has_independent_tasks(spec);
+    !spec.has_tool_loops() && !reads_outputs && profiles(spec).all(has_no_prompt)
+}
+
+fn has_no_cache_discount(spec: &Spec<'_>) -> bool {
+    let mut prices = profiles(spec).map(|profile| profile.prices.unwrap_or(spec.prices));
+    prices.all(|it| it.input > 0.0 && it.cached_input >= it.input)
+}

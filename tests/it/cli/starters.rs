@@ -1,0 +1,90 @@
+//! Each starter of `brooks new` gives the result of its hand calculation.
+
+use serde_json::Value;
+
+use crate::binary::{Ran, brooks, done};
+
+fn ask(starter: &str, line: &str) -> Ran {
+    let text = done(&format!("new - --from {starter}"));
+    brooks(&format!("{line} - --set diagnosis.runs=0 --format json")).stdin(text.as_bytes()).run()
+}
+
+fn rows(starter: &str, options: &str) -> Value {
+    ask(starter, &format!("sweep {options}")).json()["rows"].take()
+}
+
+#[track_caller]
+fn assert_near(value: &Value, expected: f64, tolerance: f64) {
+    assert!((value.as_f64().unwrap() / expected - 1.0).abs() <= tolerance, "{value}, expected {expected}");
+}
+
+#[test]
+fn listed_starters_are_short_and_rely_on_no_hidden_default() {
+    let listed = brooks("new --format json").run().json();
+    let starters = listed["starters"].as_array().unwrap();
+    assert_eq!(starters.len(), 8);
+    for name in starters[2..].iter().map(|starter| starter["name"].as_str().unwrap()) {
+        assert!(done(&format!("new - --from {name}")).lines().count() <= 16, "{name}");
+        let notes = ask(name, "run --set replications=2").exits(0).stderr;
+        // Any debate and any workflow has one note on its model.
+        assert_eq!(notes.lines().count(), usize::from(matches!(name, "debate" | "token-limit")), "{notes}");
+    }
+    brooks("new --from debate").run().fails(2, "PATH");
+}
+
+#[test]
+fn list_without_a_table_names_valid_ones() {
+    let listed = brooks("list --format json").run().json();
+    assert_eq!(listed["tables"].as_array().unwrap().len(), 9);
+    assert!(done(&format!("list {}", listed["tables"][0]["name"].as_str().unwrap())).contains("self_claim"));
+}
+
+#[test]
+fn unreliable_member_needs_two_attempts_a_task() {
+    let rows = rows("unreliable", "-a lead_assigned -r 1000");
+    assert_near(&rows[0]["makespan_s.mean"], 5.0 + 10.0 * 2.0 * 30.0, 0.025);
+    assert_near(&rows[0]["speedup.mean"], 900.0 / 605.0, 0.025);
+}
+
+#[test]
+fn debate_pays_for_every_proposal_and_reader() {
+    let rows = rows("debate", "-n 5 -r 1");
+    let (input, output) = (21.0 * 1000.0 + 15.0 * 4.0 * 300.0, 15.0 * 300.0 + 400.0);
+    assert_near(&rows[0]["makespan_s.mean"], 5.0 * 15.0, 1e-9);
+    assert_near(&rows[0]["cost.mean"], (3.0 * input + 15.0 * output) / 1e6, 1e-9);
+}
+
+#[test]
+fn token_limit_delays_the_reduce() {
+    let rows = rows("token-limit", "-n 1,16 -r 1");
+    assert_near(&rows[0]["makespan_s.mean"], 40.0 * 5.0 + 20.0, 1e-6);
+    assert_near(&rows[1]["makespan_s.mean"], (129_000.0 - 60_000.0) / 1000.0 + 20.0, 1e-6);
+}
+
+#[test]
+fn reviewer_passes_a_tenth_of_the_errors() {
+    let rows = rows("review", "-r 500");
+    assert_near(&rows[0]["quality.mean"], 0.7, 0.02);
+    assert_near(&rows[1]["quality.mean"], 70.0 / 73.0, 0.01);
+    assert_near(&rows[1]["attempts.mean"], 20.0 * 100.0 / 73.0, 0.02);
+}
+
+#[test]
+fn growing_job_follows_gustafson() {
+    let rows = rows("growing", "-n 8 -r 1");
+    assert_near(&rows[0]["makespan_s.mean"], 300.0, 1e-9);
+    assert_near(&rows[0]["speedup.mean"], 8.0 - 0.2 * 7.0, 1e-9);
+}
+
+#[test]
+fn slow_stream_follows_the_erlang_formula() {
+    let answer = ask("stream", "optimal -n 2,3 --response-time 2m").json();
+    assert_eq!(answer["advised"]["agents"], 3);
+    // With Erlang's probability of waiting at a load of 1.5. Time is in task times, so the limit is 4.
+    for (agents, waits) in [(2, 9.0 / 14.0), (3, 9.0 / 38.0)] {
+        let (drain, long_task) = (f64::from(agents) - 1.5, (-4.0_f64).exp());
+        let late = long_task + waits / (drain - 1.0) * (long_task - (-4.0 * drain).exp());
+        let team = answer["teams"].as_array().unwrap().iter().find(|team| team["agents"] == agents).unwrap();
+        assert_near(&team["on_time"]["share"], 1.0 - late, 0.2 * late);
+    }
+}

@@ -1,0 +1,47 @@
+//! The tail of a stream's response times, and `optimal --response-time`.
+
+use crate::binary::{Ran, brooks};
+
+/// Twenty tasks of 10 s arrive together after a minute, so n agents answer n of them every 10 s.
+fn ask_burst(line: &str) -> Ran {
+    let tasks: Vec<String> = (0..20).map(|id| format!("{{ id: t{id}, release: 1m }}")).collect();
+    let text = format!(
+        "workload: {{ tasks: [{}] }}\nteam: {{ profile: {{ latency: 10s }} }}\nsweep: {{ agents: 1..6, architecture: [self_claim] }}",
+        tasks.join(", ")
+    );
+    brooks(line).stdin(text.as_bytes()).run()
+}
+
+#[test]
+fn p95_is_the_nineteenth_of_twenty_response_times() {
+    assert_eq!(ask_burst("run - --format json").json()["metrics"]["response_p95_s"], 190.0);
+    assert_eq!(ask_burst("sweep - -r 2 --format json").json()["rows"][1]["response_p95_s.mean"], 100.0);
+    assert!(ask_burst("run -").done().contains("p95 of 3m 10s"));
+    assert!(ask_burst("sweep - -r 2").done().contains("3m 10s"));
+}
+
+#[test]
+fn advises_the_smallest_team_with_enough_tasks_on_time() {
+    for (share, agents, reached) in [("95%", 5, 1.0), ("80%", 4, 0.8), ("50%", 3, 0.6)] {
+        let answer = ask_burst(&format!("optimal - --response-time 40s --on-time {share} --format json")).json();
+        assert_eq!(answer["advised"]["agents"], agents);
+        assert_eq!(answer["advised"]["on_time"]["share"], reached);
+        assert_eq!(answer["response_time"]["seconds"], 40.0);
+        assert!(answer["deadline"].is_null());
+    }
+    assert!(ask_burst("optimal - --response-time 10s").exits(1).stdout.contains("30 % of tasks"));
+}
+
+#[test]
+fn deadline_times_the_whole_stream_and_says_so() {
+    let answer = ask_burst("optimal - --deadline 110s -r 100 --format json").json();
+    assert_eq!(answer["advised"]["agents"], 4);
+    assert_eq!(answer["doubts"][0]["kind"], "whole_stream");
+}
+
+#[test]
+fn response_time_needs_a_stream_and_no_deadline() {
+    brooks("optimal hello --response-time 1m").run().fails(2, "workload.stream");
+    ask_burst("optimal - --response-time 1m --deadline 1h").fails(2, "--deadline");
+    ask_burst("optimal - --response-time 0s").fails(2, "not above 0");
+}

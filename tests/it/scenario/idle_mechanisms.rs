@@ -1,0 +1,82 @@
+//! A mechanism that a default makes free or useless gets a note. The key that it names ends the note and changes the run.
+
+use serde_json::Value;
+
+use crate::binary::brooks;
+
+const MINIMAL: &str =
+    "workload: { tasks: 40 }\nteam: { agents: 4, profile: { latency: 10s } }\nreplications: 1\ndiagnosis: { runs: 0 }";
+const SHARED: &str = "workload={tasks: [{id: a, writes: [f]}, {id: b, writes: [f]}]}";
+const CHAIN: &str = "workload={chain: {tasks: 9}}";
+
+/// Settings, the key that their note names, and a setting of that key.
+const CASES: &[(&[&str], &str, &str)] = &[
+    (&["architecture=peer_review"], "error_rate", "error_rate=0.3"),
+    (&["verification.by=peer", "error_rate=0.3"], "detection", "detection=0"),
+    (&["architecture=independent"], "error_rate", "error_rate=0.3"),
+    (&["agreement.of=3", "error_rate=0.3"], "detection", "detection=0"),
+    (&[CHAIN, "propagation=1", "error_rate=0.5"], "detection", "detection=0"),
+    (&["propagation=1"], "workload.chain", CHAIN),
+    (&["escalation={after: 1, person: 1m}"], "error_rate", "error_rate=0.3"),
+    (&["failure.breaker={failures: 1, pause: 1m}"], "error_rate", "error_rate=0.3"),
+    (&["architecture=debate"], "per_message", "per_message=100"),
+    (&["architecture=consensus"], "per_message", "per_message=100"),
+    (&["architecture=contract_net"], "per_message", "per_message=100"),
+    (&["architecture=hierarchical"], "per_message", "per_message=100"),
+    (&["architecture=lead_dynamic"], "tokens.system", "tokens.system=100"),
+    (&["team.members=[{role: lead}]"], "set architecture", "architecture=lead_assigned"),
+    (&["team.members=[{skills: [a]}]"], "tasks[].skill", "workload={tasks: [{id: t, skill: a}]}"),
+    (&["team.members=[{profile: {error_rate: 0.1}}]"], "latency", "team.members[0].profile.latency=20s"),
+    (&["architecture=pipeline"], "depends_on", CHAIN),
+    (&["architecture=worktrees"], "coding-agent", "team.profile=coding-agent"),
+    (&["architecture=debate", "network.topology=ring"], "network.delay", "network.delay=1s"),
+    (&["architecture=single_writer"], "writes", SHARED),
+    (&["consistency=lock"], "writes", SHARED),
+    (&["consistency={worktree: {}}"], "worktree.merge", "consistency.worktree.merge=5s"),
+    (&["failure.detector={}"], "crash_rate", "crash_rate=0.2"),
+    (&["failure.detector={}", "crash_rate=0.2", "profile.recovery=1h"], "reassign", "failure.reassign=true"),
+    (&["failure.checkpoint=2s", "crash_rate=0.2"], "checkpoint_cost", "checkpoint_cost=1s"),
+    (&["profile.recovery=1m"], "crash_rate", "crash_rate=0.2"),
+    (&["profile.stall=1m"], "stall_rate", "stall_rate=0.2"),
+    (&["profile.lease=1m"], "orphan_rate", "orphan_rate=0.2"),
+    (&["input_tokens_per_minute=10k"], "tokens.system", "tokens.system=100"),
+    (&["prices.input=3", "tokens.system=900", "cached_share=0.5"], "cached_input", "prices.cached_input=1"),
+    (&["servers=[{}]"], "slots", "slots=1"),
+];
+
+/// Returns the metrics of a run, and its notes other than those on `--set`.
+fn run(settings: &[&str]) -> (Value, String) {
+    let mut words = vec!["run", "-", "--format", "json"];
+    words.extend(settings.iter().flat_map(|setting| ["--set", setting]));
+    let ran = brooks(&words[..]).stdin(MINIMAL.as_bytes()).run();
+    let notes = ran.stderr.lines().filter(|line| !line.starts_with("note: --set")).collect();
+    (ran.json()["metrics"].take(), notes)
+}
+
+#[test]
+fn slow_each_note_names_a_key_that_changes_the_run() {
+    for &(settings, key, fix) in CASES {
+        let (before, notes) = run(settings);
+        assert!(notes.contains(key), "{settings:?}: {notes}");
+        let (after, notes) = run(&[settings, &[fix]].concat());
+        assert!(!notes.contains(key), "{settings:?}, {fix}: {notes}");
+        assert_ne!(before, after, "{settings:?}, {fix}");
+    }
+}
+
+#[test]
+fn stated_values_get_no_note() {
+    for settings in [
+        &[][..],
+        &["architecture=consensus", "per_message=0"],
+        &["verification.by=peer", "error_rate=0.3", "detection=1"],
+    ] {
+        assert_eq!(run(settings).1, "", "{settings:?}");
+    }
+}
+
+#[test]
+fn detection_of_the_reviewer_does_not_count_for_the_workers() {
+    let lead = "team.members=[{role: lead, profile: {latency: 10s, detection: 0.5}}]";
+    assert!(run(&["architecture=planner_worker_judge", "error_rate=0.3", lead]).1.contains("detection"));
+}
