@@ -1,6 +1,6 @@
 # Ask `brooks optimal FILE --response-time 2m`; --on-time 99% changes the share of tasks from 95 %.
-# By hand (an M/M/c queue): the tasks keep 30 / 20 = 1.5 agents busy. Two agents answer 83 % of them
-# within 2 minutes of their arrival, and three answer 97 %.
+# By hand (an M/M/c queue): the tasks keep 30 / 20 = 1.5 agents busy. In the long run, two agents answer
+# 83 % of them within 2 minutes of their arrival, and three answer 97 %.
 name: stream
 workload:
   stream: { tasks: 1000, interarrival: exponential(mean=20s) }   # random arrivals; 20s spaces them evenly

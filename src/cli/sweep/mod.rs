@@ -137,7 +137,9 @@ fn tell_idle_settings(console: &Console, input: &Input, args: &SweepArgs) {
         let job = prepare::with_axes(&input.job(file), &args)?;
         let sweep = prepare::with_design(prepare::sweep(&job, &args)?, job.scenario(), &args)?;
         let tried = TRIED.min(sweep.points());
-        let points: Vec<_> = (0..tried).map(|place| sweep.point(place * sweep.points() / tried)).collect();
+        // Even steps alone could meet the same value of the last axis every time.
+        let number = |place: usize| place * sweep.points() / tried + place % (sweep.points() / tried);
+        let points: Vec<_> = (0..tried).map(|place| sweep.point(number(place))).collect();
         Ok(Question::new(job.scenario(), &points))
     };
     for note in idle_settings::notes(&args.scenario, &ask) {

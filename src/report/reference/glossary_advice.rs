@@ -6,7 +6,11 @@ pub(in crate::report) static ADVICE: &[(&str, &str, &[&str])] = &[
     ("median", "The middle value: half of the runs or requests lie below it.", &["p50", "mean"]),
     ("p50", "The median.", &["median", "p95"]),
     ("p90", "The value that 9 in 10 runs stay below.", &["percentile"]),
-    ("p95", "The time that 19 in 20 requests stay below. It describes the slow requests.", &["percentile", "p50"]),
+    (
+        "p95",
+        "The time that 19 in 20 requests, or tasks of a stream, stay below. It describes the slow ones.",
+        &["percentile", "p50"],
+    ),
     (
         "condition",
         "An axis of a sweep that you cannot choose, such as the error rate. Advice is given under each.",

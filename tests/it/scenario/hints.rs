@@ -12,6 +12,7 @@ fn hints_lead_to_the_intended_key() {
         ("team: { members: [{ agents: 2 }] }", "\"count\""),
         ("team: { profile: { per_message: 9 } }", "\"team.profile.tokens.per_message\""),
         ("escalation: { after: 1, error_rate: 0 }", "\"escalation.profile.error_rate\""),
+        ("team: { members: [{ model: gpt-4.1 }] }", "\"team.members[0].profile.prices.model\""),
         ("review: true", "verification"),
         ("team: { members: [{ role: reviewer }] }", "verification"),
         ("arrivals: 20s", "workload.stream"),

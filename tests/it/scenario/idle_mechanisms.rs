@@ -41,6 +41,14 @@ const CASES: &[(&[&str], &str, &str)] = &[
     (&["profile.lease=1m"], "orphan_rate", "orphan_rate=0.2"),
     (&["input_tokens_per_minute=10k"], "tokens.system", "tokens.system=100"),
     (&["prices.input=3", "tokens.system=900", "cached_share=0.5"], "cached_input", "prices.cached_input=1"),
+    (&["metric=quality", "error_rate=0.3"], "detection", "detection=0"),
+    (&["order=longest_first"], "workload.size", "workload.size=uniform(10..900)"),
+    (&["per_message=100"], "set architecture", "architecture=debate"),
+    (
+        &["architecture=lead_assigned", "team.members=[{role: lead, profile: {latency: 1s}}]"],
+        "idle",
+        "team.members[0].profile.latency={task: 10s, idle: 2s}",
+    ),
     (&["servers=[{}]"], "slots", "slots=1"),
 ];
 

@@ -9,7 +9,7 @@ use crate::scenario::syntax::node::{Node, NodeKind};
 const SYNONYMS: [(&str, &str); 21] = [
     ("size team_size n n_agents num_agents workers agents", "agents count"),
     ("runs reps repeats repetitions replicates trials iterations samples", "replications"),
-    ("duration task_time service_time response_time time delay", "time latency"),
+    ("duration task_time service_time response_time time delay speed", "time latency"),
     ("after deps dependencies depends needs requires", "depends_on"),
     ("name", "id"),
     ("count n n_tasks num_tasks", "tasks"),
@@ -73,7 +73,9 @@ fn children(path: &str, key: &'static Key) -> Vec<(String, &'static Key)> {
 
 /// Returns the path of the key below `parent` that has this name, one of those `meant` by it, or nearly this name.
 fn below(name: &str, meant: &[&str], parent: Parent<'_>) -> Option<String> {
-    let keys = parent.keys_below();
+    let mut keys = parent.keys_below();
+    // This key is only for learned profiles; people mean `prices.model`.
+    keys.retain(|(path, _)| path != "profile.model");
     let is_known = keys::all().iter().any(|(_, key)| key.name == name);
     let respelt = nearest(name, keys.iter().map(|(_, key)| key.name)).filter(|_| !is_known);
     let mut wanted = std::iter::once(name).chain(meant.iter().copied()).chain(respelt);

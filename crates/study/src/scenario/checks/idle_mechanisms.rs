@@ -14,6 +14,8 @@ const MOST_CHOSEN: usize = 4;
 enum Asked {
     /// It gives one of these keys. `profile.` stands for the profile of the team or of any member.
     Keys(&'static [&'static str]),
+    /// It gives this key one of these values.
+    Values(&'static str, &'static [&'static str]),
     /// It names one of these architectures.
     Architectures(&'static [&'static str]),
     /// Some of its points are like this.
@@ -79,12 +81,39 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         unless: &["profile.error_rate", "api_errors", "rate_limits", "consistency"],
         note: "{}: no effect, because no attempt fails; set error_rate in the profile",
     },
+    IdleMechanism {
+        asked: Asked::Values("metric", &["quality", "all_right"]),
+        is_idle: |spec| {
+            profiles(spec).all(|it| it.fallibility.detection >= 1.0) && !has_review(spec) && !has_vote(spec)
+        },
+        unless: &["profile.detection"],
+        note: "{}: every team reaches 100 %, because agents catch all their own errors; set detection below 1 in the profile",
+    },
     // Coordination.
+    IdleMechanism {
+        asked: Asked::Values("order", &["longest_first", "critical_path_first"]),
+        is_idle: |spec| has_independent_tasks(spec) && has_equal_tasks(spec) && !spec.has_tool_loops(),
+        unless: &[],
+        note: "{}: no effect, because all tasks have the same size; give workload.size a distribution",
+    },
+    IdleMechanism {
+        asked: Asked::Points(|spec| has_lead_calls(spec) && spec.team[0].role == Role::Lead),
+        is_idle: lead_outruns_team,
+        unless: &["baseline"],
+        note: "one agent alone is the lead, whose latency makes it faster than all workers together; if that is only its time \
+               to assign tasks, write latency: { task: .., idle: .. }",
+    },
+    IdleMechanism {
+        asked: Asked::Keys(&["profile.tokens.per_message"]),
+        is_idle: |spec| spec.architecture_name == "self_claim" && !spec.architecture.spec().sends_messages(),
+        unless: &["architecture", "knowledge", "failure"],
+        note: "{}: no effect, because agents that claim tasks send no messages; set architecture, such as to debate",
+    },
     IdleMechanism {
         asked: Asked::Points(has_peer_messages),
         is_idle: |spec| profiles(spec).all(|it| it.tokens.per_message == 0),
         unless: &["profile.tokens.per_message"],
-        note: "{}: messages cost no tokens; set team.profile.tokens.per_message to their length",
+        note: "{}: messages cost no tokens; set tokens.per_message in the profile to their length",
     },
     IdleMechanism {
         asked: Asked::Points(has_lead_calls),
@@ -231,6 +260,10 @@ impl IdleMechanism {
         let mut concerned: Vec<&Spec<'_>> = points.iter().collect();
         let subjects: Vec<String> = match self.asked {
             Asked::Keys(paths) => paths.iter().filter_map(|path| first_given(root, path)).collect(),
+            Asked::Values(path, values) => {
+                let value = root.get(path).and_then(Node::text).filter(|value| values.contains(value))?;
+                vec![format!("{path} {value}")]
+            }
             Asked::Architectures(names) => {
                 names.iter().filter(|name| is_chosen(name, root, points)).map(ToString::to_string).collect()
             }
@@ -271,7 +304,7 @@ fn is_chosen(name: &str, root: &Node, points: &[Spec<'_>]) -> bool {
     let tried: SortedSet<&str> = points.iter().map(|spec| spec.architecture_name).collect();
     let swept = root.get("sweep.architecture").map_or(&[][..], Node::items);
     let is_named = swept.iter().chain(root.key("architecture")).any(|node| node.text() == Some(name));
-    is_named || tried.len() <= MOST_CHOSEN && points.iter().any(|spec| spec.architecture_name == name)
+    (is_named || tried.len() <= MOST_CHOSEN) && points.iter().any(|spec| spec.architecture_name == name)
 }
 
 fn profiles<'a>(spec: &Spec<'a>) -> impl Iterator<Item = &'a Profile> + use<'a> {
@@ -315,6 +348,18 @@ fn never_fails(spec: &Spec<'_>) -> bool {
 
 fn has_independent_tasks(spec: &Spec<'_>) -> bool {
     spec.graph.edges() == 0
+}
+
+fn has_equal_tasks(spec: &Spec<'_>) -> bool {
+    spec.graphs.is_none() && spec.graph.tasks().windows(2).all(|pair| pair[0].size.total_cmp(&pair[1].size).is_eq())
+}
+
+/// Returns true if the lead has one latency for all calls, at which it would do more tasks than all its workers.
+fn lead_outruns_team(spec: &Spec<'_>) -> bool {
+    let (lead, Some(task)) = (&spec.team[0].profile, spec.graph.tasks().first()) else { return false };
+    let rate = |profile: &Profile| 1.0 / profile.expected_seconds(task, spec.graph.reference_size());
+    let has_one_latency = matches!(&lead.latency, Latency::PerTask { task, idle } if task == idle);
+    has_one_latency && rate(lead) > profiles(spec).skip(1).map(rate).sum::<f64>()
 }
 
 /// Returns true if no task reads or writes what another one writes.
