@@ -442,7 +442,7 @@ fn what_cannot_be_learned_from_says_why() {
     let text = calibration.to_yaml("p", "o").replace("manner: 0", "manner: 9");
     let problems = LearnedProfile::parse("p.yaml", text.as_bytes()).expect_err("no such manner");
     assert!(problems.to_string().contains("there is no manner 9; expected below 1"), "{problems}");
-    let text = learned(&[&batch()], SamplingMethod::Parametric).to_yaml("p", "o").replace("{ manner: 0", "{ manner: 9");
+    let text = include_str!("../releases/ad496efb/parametric.yaml").replace("{ manner: 0", "{ manner: 9");
     let problems = LearnedProfile::parse("p.yaml", text.as_bytes()).expect_err("no such manner");
     assert!(problems.to_string().contains("styles[0].manner: there is no manner 9"), "{problems}");
     let text = calibration.to_yaml("p", "o").replace(",12,0,0,1200,0]", ",12,0]");
@@ -454,8 +454,8 @@ fn what_cannot_be_learned_from_says_why() {
 #[test]
 fn a_profile_that_is_cut_off_is_refused() {
     for (method, lists) in [
-        (SamplingMethod::Parametric, ["  models:", "    manners:", "    styles:"]),
-        (SamplingMethod::Resampled, ["  models:", "    manners:", "    scripts:"]),
+        (SamplingMethod::Parametric, &["  models:", "    habits:"][..]),
+        (SamplingMethod::Resampled, &["  models:", "    manners:", "    scripts:"][..]),
     ] {
         let text = learned(&[&batch()], method).to_yaml("p", "o");
         for list in lists {

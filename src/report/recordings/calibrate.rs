@@ -256,7 +256,7 @@ impl Report for CalibrateReport<'_> {
             plural(models.len(), "model"),
             match self.calibration.method {
                 SamplingMethod::Resampled => "It replays recorded calls from similar situations.",
-                SamplingMethod::Parametric => "It stores fitted parameters for work style, latency and tokens.",
+                SamplingMethod::Parametric => "It stores counted habits, latency and tokens.",
             }
         );
         let mut document = Document::default();

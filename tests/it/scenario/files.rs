@@ -155,9 +155,10 @@ impl Maker {
             // Keys of tool loops exclude many others, and have a test of their own below.
             // Quotas need prices, and hard tasks exclude votes; see tests/it/quotas.rs and simulation/hard_tasks.rs.
             // Servers exclude learned agents and limits on concurrent calls; see tests/it/simulation/servers.rs.
-            "servers" | "quotas" | "error_correlation" | "escalation" | "tool_loop" | "teamwork" | "uncertainty"
-            | "pace" | "scale" | "model" | "knowledge" | "omission" | "equivocation" | "repeats" | "discovered_by"
-            | "one_of" | "found_late" | "renew" | "release_after" => true,
+            // Habits exclude recorded calls; see tests/it/simulation/habits.rs.
+            "habits" | "servers" | "quotas" | "error_correlation" | "escalation" | "tool_loop" | "teamwork"
+            | "uncertainty" | "pace" | "scale" | "model" | "knowledge" | "omission" | "equivocation" | "repeats"
+            | "discovered_by" | "one_of" | "found_late" | "renew" | "release_after" => true,
             _ => false,
         }
     }

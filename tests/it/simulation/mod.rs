@@ -1,6 +1,7 @@
 //! Tests of `crates/sim/src/simulation`.
 
 mod conflict_window;
+mod habits;
 mod hard_tasks;
 mod loads;
 mod panels;

@@ -141,7 +141,7 @@ fn judge(cx: &mut Context<'_>, m: &mut Mechanisms, part: Part) -> AttemptVerdict
     }
     let (draws, odds) = (cx.commit_draws(task), cx.faults_in(id));
     cx.world.tasks[task].attempts += 1;
-    if odds.orphan.sample_at(draws, draw::ORPHAN) && faults::forget_claim(cx, task, agent) {
+    if odds.orphan.sample_at(draws, draw::ORPHAN) && cx.forget_claim(task, agent) {
         return AttemptVerdict::Lost;
     }
     let notices = |draw| odds.detection.sample_at(draws, draw);

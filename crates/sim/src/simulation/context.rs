@@ -8,7 +8,7 @@ use crate::simulation::compiled_profile::AttemptFaults;
 use crate::simulation::event::{Activity, AttemptId, Event, Handle, Timer};
 use crate::simulation::model::Model;
 use crate::simulation::world::{KernelEffect, World};
-use crate::team::{AgentId, BilledTokens};
+use crate::team::{AgentId, BilledTokens, Status};
 use crate::workload::{ArtifactId, TaskGraph, TaskId};
 
 /// Indices into the stream of [`Context::commit_draws`].
@@ -160,6 +160,30 @@ impl<'a> Context<'a> {
         self.world.wait_sets.ready_signalled = true;
         self.emit(task, owner.unwrap_or_default(), event);
         self.defer(KernelEffect::Reopened(task));
+    }
+
+    /// Forgets a claim, so the task looks taken until its lease expires. Returns false for an assigned task, which is safe.
+    #[cold]
+    pub(crate) fn forget_claim(&mut self, task: TaskId, agent: AgentId) -> bool {
+        let board = &mut self.world.team.board;
+        if board.status(task) != Status::Claimed(agent) || board.is_owned(task, agent) {
+            return false;
+        }
+        board.orphan(task, agent);
+        if let Some(lease) = self.model.source(agent).fallibility.lease {
+            self.schedule(self.now() + lease, Event::Reclaim(task));
+        }
+        self.emit(task, agent, TaskEventKind::Orphaned);
+        true
+    }
+
+    /// Frees a task whose claim was forgotten.
+    pub(crate) fn reclaim(&mut self, task: TaskId) {
+        let owner = self.world.home_of(task);
+        if self.world.team.board.reclaim(task, owner) {
+            self.world.wait_sets.signal_all();
+            self.emit(task, owner.unwrap_or_default(), TaskEventKind::Reclaimed);
+        }
     }
 
     /// Returns draws that belong to a task. `salt` separates the uses of one purpose.

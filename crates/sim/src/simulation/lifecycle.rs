@@ -44,7 +44,7 @@ fn fire_other(cx: &mut Context<'_>, m: &mut Mechanisms, event: Event) {
             }
         }
         Event::Release(task) => m.dispatch.release(cx, task),
-        Event::Reclaim(task) => faults::reclaim(cx, task),
+        Event::Reclaim(task) => cx.reclaim(task),
         Event::Crash { agent, kept } => crash(cx, m, agent, Some(kept.into()), None),
         Event::Recover(agent) => recover(cx, m, agent),
         Event::Coordination(event) => m.coordination.fire(cx, event),

@@ -236,7 +236,8 @@ pub struct LearnedPolicy {
     pub call_models: Vec<CallModel>,
     /// Name of the language model of each call model, empty where it is not known.
     pub models: Vec<String>,
-    /// Files of the work of each call model, as sorted keys of their names: see [`file_keys`].
+    /// Files of the work of each call model, as sorted keys of their names: see [`file_keys`]. Opaque in a
+    /// parametric policy without trajectories.
     pub names: Vec<Vec<u32>>,
     /// Probability that an agent follows the trajectory of its team, and not one of its own in the same style.
     pub shared: f64,
@@ -257,6 +258,10 @@ impl LearnedPolicy {
 
     /// Returns the trajectories of a language model; all if none of them is known to be of it.
     pub fn only(mut self, model: &str) -> LearnedPolicy {
+        let habits = self.habits().zip(&self.models).find(|(_, name)| *name == model);
+        if let Some((habits, _)) = habits {
+            return LearnedPolicy::of_habits(model, &habits);
+        }
         let is_of =
             |trajectory: &Trajectory| self.models.get(trajectory.call_model as usize).is_some_and(|name| name == model);
         if self.trajectories.iter().any(is_of) {

@@ -10,6 +10,7 @@ mod draw;
 pub mod envelope;
 mod expected_times;
 pub mod failure;
+mod habits;
 pub mod knowledge;
 pub mod learned_policy;
 pub mod local_state;
@@ -44,6 +45,8 @@ pub use draw::RandomDraw;
 pub use envelope::{Accuracy, Envelope, Learned};
 pub(crate) use expected_times::ExpectedTimes;
 pub use failure::FailureHandling;
+#[doc(hidden)]
+pub use habits::Habits;
 pub use knowledge::Knowledge;
 pub use learned_policy::{
     CallModel, ContextWindow, LearnedPolicy, Observation, RecordedCall, TASK_CLASSES, TaskClass, Trajectory, WorkKey,

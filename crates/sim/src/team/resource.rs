@@ -32,3 +32,11 @@ pub enum Blocks {
     /// Everyone: no reply commits meanwhile, as in a single-threaded test harness that runs its tests in the event loop.
     Everyone,
 }
+
+impl Resource {
+    /// Returns true if it takes the place of the test time of agents with habits.
+    #[doc(hidden)]
+    pub fn is_test_runner(&self) -> bool {
+        self.name == "tests" && self.service.is_some()
+    }
+}

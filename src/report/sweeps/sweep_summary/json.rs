@@ -20,9 +20,12 @@ const LOSSES: [(&str, &[&str]); 9] = [
     ("waiting_for_lead", &["lead", "group_leads"]),
     ("coordination", &["messages", "message_loss", "consensus", "voting", "verification", "dispatch", "partition"]),
     ("conflicts", &["conflicts", "locks"]),
-    ("rework", &["errors", "crashes", "escalation", "late_claims", "stale_board", "wasted_calls", "forgotten_claims"]),
+    (
+        "rework",
+        &["errors", "crashes", "escalation", "late_claims", "stale_board", "wasted_calls", "forgotten_claims", "fixes"],
+    ),
     ("queues", &["rate_limit", "quota", "provider_errors"]),
-    ("slower_calls", &["reading", "context_growth", "cache_expiry"]),
+    ("slower_calls", &["reading", "context_growth", "cache_expiry", "helper_files"]),
     ("other_waiting", &[]),
 ];
 

@@ -1,8 +1,8 @@
-//! Faults of agents: stalls, crashes, empty replies, forgotten claims and premature completions. Every draw is keyed
+//! Faults of agents: stalls, crashes, empty replies and premature completions. Every draw is keyed
 //! by the attempt or the task.
 
 use crate::engine::{Purpose, Time, rng};
-use crate::record::{IncidentKind, StepKind, TaskEventKind};
+use crate::record::{IncidentKind, StepKind};
 use crate::simulation::api::{AttemptId, Context, Event, Outcome, draw, step_entity};
 use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
@@ -73,30 +73,6 @@ pub(crate) fn effects_kept(cx: &Context<'_>, id: AttemptId) -> usize {
         rng::Bernoulli::new(cx.model.source(attempt.agent).fallibility.half_crash).sample_at(draws, IS_HALF_CRASH);
     let effects: u64 = attempt.tasks.iter().map(|planned| cx.graph()[planned.task].writes.len() as u64 + 1).sum();
     if is_half && attempt.kind == StepKind::Work { (draws.nth(EFFECTS_KEPT) % (effects + 1)) as usize } else { 0 }
-}
-
-/// Forgets a claim, so the task looks taken until its lease expires. Returns false for an assigned task, which is safe.
-#[cold]
-pub(crate) fn forget_claim(cx: &mut Context<'_>, task: TaskId, agent: AgentId) -> bool {
-    let board = &mut cx.world.team.board;
-    if board.status(task) != Status::Claimed(agent) || board.is_owned(task, agent) {
-        return false;
-    }
-    board.orphan(task, agent);
-    if let Some(lease) = cx.model.source(agent).fallibility.lease {
-        cx.schedule(cx.now() + lease, Event::Reclaim(task));
-    }
-    cx.emit(task, agent, TaskEventKind::Orphaned);
-    true
-}
-
-/// Frees a task whose claim was forgotten.
-pub(crate) fn reclaim(cx: &mut Context<'_>, task: TaskId) {
-    let owner = cx.world.home_of(task);
-    if cx.world.team.board.reclaim(task, owner) {
-        cx.world.wait_sets.signal_all();
-        cx.emit(task, owner.unwrap_or_default(), TaskEventKind::Reclaimed);
-    }
 }
 
 /// Reopens the dependencies of a task that were completed prematurely. Returns false if there are none.

@@ -167,7 +167,10 @@ impl Mechanisms {
             Chore::Discuss(_) => cx.world.attempts[id].kind = StepKind::Discuss,
             Chore::Merge => cx.world.attempts[id].kind = StepKind::Merge,
             Chore::Panel(panel) => each!(self: panels.join(cx, panel, id)),
-            Chore::Recorded => each!(self: learned.plan(cx, id), locks => return locks.admit(cx, id).then_some(0)),
+            Chore::Recorded => each!(self:
+                learned => learned.plan(cx, id)?,
+                locks => return locks.admit(cx, id).then_some(0),
+            ),
         }
         Some(if let Chore::Discuss(answers) = chore { answers } else { 0 })
     }

@@ -49,10 +49,17 @@ static KINDS: &[CauseKind] = &[
     kind("stalls", "stalls", "without them", |trial| trial.edit_profiles(|it| it.fallibility.stall_rate = 0.0)),
     kind("forgotten_claims", "forgotten claims", "without them", |trial| {
         trial.edit_profiles(|profile| profile.fallibility.orphan_rate = 0.0);
+        trial.edit_habits(|habits| (habits.orphan, habits.confusion) = (0.0, 0.0));
     }),
+    kind("unfinished_claims", "claims that wait for the next reply", "without them", finish_remembered_claims),
+    kind("fixes", "fixes after failed tests", "without them", |trial| trial.edit_habits(|habits| habits.fixes = 0.0)),
+    kind("small_steps", "three calls per task", "without such small steps", |it| it.edit_habits(|it| it.micro = 0.0)),
+    kind("reply_limit", "the limit on a reply", "without it", |it| it.edit_habits(|it| it.call.longest_s = 0.0)),
+    kind("helper_files", "helper files", "without them", |trial| trial.edit_habits(|habits| habits.helpers = 0.0)),
     kind("wasted_calls", "calls without effect", "without them", |trial| {
         trial.edit_profiles(|it| (it.fallibility.no_progress, it.fallibility.duplicate_spawn) = (0.0, 0.0));
         trial.edit_profiles(|profile| profile.batching.ahead = 0.0);
+        trial.edit_habits(|habits| habits.ahead = 0.0);
     }),
     kind("provider_errors", "provider errors", "without them", |it| it.rules.provider.errors = ApiErrors::default()),
     kind("rate_limit", "the rate limit", "without it", |trial| remove_limits(trial, false)),
@@ -113,6 +120,7 @@ static KINDS: &[CauseKind] = &[
     kind("rounds", "waiting for the slowest agent of a round", "without rounds", rounds),
     kind("batching", "several tasks per call", "with one task per call", |trial| {
         trial.edit_profiles(|it| it.batching = Batching { ahead: it.batching.ahead, ..Batching::default() });
+        trial.edit_habits(|it| (it.batch_assigned, it.batch_claiming, it.widens) = (0.0, 0.0, 0.0));
     }),
     kind("dispatch", "starting agents", "if they started at once", |trial| {
         if trial.workers().len() > 1 {
@@ -307,6 +315,17 @@ fn errors(trial: &mut Trial) {
     trial.rules.agreement.difficulty = None;
 }
 
+/// Leaves a claim unfinished only if it is forgotten too. That is another cause, and stays as frequent as it was.
+fn finish_remembered_claims(trial: &mut Trial) {
+    let workers = trial.workers().len();
+    trial.edit_habits(|habits| {
+        habits.unfinished *= habits.forgets(workers).min(1.0);
+        if habits.unfinished > 0.0 {
+            (habits.orphan, habits.confusion) = (1.0, 0.0);
+        }
+    });
+}
+
 fn escalation(trial: &mut Trial) {
     let (usual, worker) = (Arc::clone(&trial.scenario.team[trial.workers().start].profile), trial.workers().start);
     let usual_loop = trial.rules.agent_model.tool_loops().map(|settings| Arc::new(settings.agent(worker).clone()));
@@ -439,6 +458,7 @@ fn variance(trial: &mut Trial) {
             steady(task);
         }
     });
+    trial.edit_habits(|habits| (habits.call.spread_small, habits.call.spread_large) = (0.0, 0.0));
     trial.edit_loops(|agent| {
         agent.pace_spread = 0.0;
         steady(&mut agent.calls);

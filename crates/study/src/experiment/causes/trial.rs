@@ -10,7 +10,7 @@ use crate::scaling::stats::{paired_difference, paired_ratio};
 use crate::simulation::{Scenario, Simulator};
 use crate::spec::{AgentModel, GraphSource, Rules, Spec};
 use crate::team::tool_loop::{LoopSettings, ToolLoop};
-use crate::team::{Agent, Profile};
+use crate::team::{Agent, Habits, Profile};
 use crate::workload::TaskGraph;
 
 /// A scenario with its rules in editable form.
@@ -94,6 +94,10 @@ impl Trial {
 
     pub(super) fn edit_profiles_of(&mut self, agents: Range<usize>, edit: impl Fn(&mut Profile)) {
         edit_shared(self.scenario.team[agents].iter_mut().map(profile_of), edit);
+    }
+
+    pub(super) fn edit_habits(&mut self, edit: impl Fn(&mut Habits)) {
+        self.edit_profiles(|profile| profile.edit_habits(&edit));
     }
 
     /// Edits the settings of coding agents, if the team has them.

@@ -12,7 +12,7 @@
 use crate::engine::SortedMap;
 use crate::prediction::calibration::{Demonstration, first_token};
 use crate::scenario::learned_profile::run_effect::SHORTEST_S;
-use crate::team::RecordedCall;
+use crate::team::{CallModel, RecordedCall};
 
 /// Fewest calls for a fit.
 const MIN_CALLS: usize = 8;
@@ -63,6 +63,17 @@ impl Curves {
         let (base_s, per_file_s) = self.of_work(work, is_dealt);
         if files > 0.0 { base_s + per_file_s * files } else { self.idle_s }
     }
+}
+
+/// Returns a call model with one curve for all kinds of work, and nothing else.
+pub(super) fn pooled(demonstrations: &[&Demonstration]) -> CallModel {
+    let calls = demonstrations.iter().flat_map(|demonstration| demonstration.calls());
+    let (idle_s, initial_per_file_s) = initial_estimate(&calls);
+    let writing = calls.filter(|call| call.files > 0 && !call.is_truncated);
+    let points: Vec<_> = writing.map(|call| (0, f64::from(call.files), call.latency_s)).collect();
+    let curve = LatencyCurve::fit(&points, None, (idle_s, initial_per_file_s));
+    let per_file_s = curve.per_file.get(&0).copied().unwrap_or(curve.others);
+    CallModel { idle_s, base_s: curve.base_s, per_file_s, ..CallModel::default() }
 }
 
 impl LatencyCurve {

@@ -8,6 +8,7 @@ mod call_model;
 mod common_files;
 mod demonstration;
 mod first_token;
+mod habits;
 mod harness_limits;
 mod input_tokens;
 mod latency_curve;
@@ -17,7 +18,6 @@ mod run_metadata;
 mod run_spread;
 mod task_files;
 pub mod tool_loop;
-mod work_styles;
 
 use std::ops::RangeInclusive;
 
@@ -28,10 +28,8 @@ pub use run_metadata::RunMetadata;
 use crate::engine::SortedMap;
 use crate::prediction::calibration::common_files::CommonFiles;
 use crate::problem::{Problem, Problems};
-use crate::scenario::learned_profile::{
-    LearnedProfile, ModelPart, SHARED, SamplingMethod, fingerprint, parametric, run_effect,
-};
-use crate::team::{LearnedPolicy, RecordedCall, Trajectory};
+use crate::scenario::learned_profile::{LearnedProfile, ModelPart, SHARED, SamplingMethod, fingerprint, run_effect};
+use crate::team::{CallModel, LearnedPolicy, RecordedCall, Trajectory};
 use crate::trace::Trace;
 
 /// Selection of recordings, and the sampling method of the learned profile.
@@ -117,24 +115,11 @@ pub fn calibrate_demonstrations<'l>(
 
 fn learn(method: SamplingMethod, model: Option<String>, demonstrations: &[&Demonstration]) -> ModelPart {
     let (call_models, indices, fit) = call_model::learn(demonstrations);
-    let mut names = vec![Vec::new(); call_models.len()];
-    for (demonstration, &index) in demonstrations.iter().zip(&indices) {
-        if let Some(names) = names.get_mut(index as usize) {
-            names.clone_from(&demonstration.names);
-        }
-    }
-    let models = vec![model.clone().unwrap_or_default(); call_models.len()];
-    let mut learned_policy = LearnedPolicy { call_models, models, names, shared: SHARED, ..LearnedPolicy::default() };
-    add_calls(&mut learned_policy, demonstrations, &indices);
-    run_effect::left_some(&mut learned_policy);
-    let styles = match method {
-        SamplingMethod::Parametric => work_styles::styles(demonstrations, &learned_policy),
-        SamplingMethod::Resampled => Vec::new(),
+    let name = model.as_deref().unwrap_or_default();
+    let learned_policy = match method {
+        SamplingMethod::Parametric => LearnedPolicy::of_habits(name, &habits::count(demonstrations)),
+        SamplingMethod::Resampled => table_of_calls(name, demonstrations, call_models, &indices),
     };
-    if method == SamplingMethod::Parametric {
-        parametric::enact(&mut learned_policy, &styles);
-    }
-    run_effect::log_residual(&mut learned_policy);
     let completed = || demonstrations.iter().filter(|demonstration| demonstration.completed);
     let failed = demonstrations.iter().filter(|demonstration| !demonstration.completed);
     // A failed run that is shorter than a completed one did not reach the limit on rounds.
@@ -148,9 +133,30 @@ fn learn(method: SamplingMethod, model: Option<String>, demonstrations: &[&Demon
         in_rounds: demonstrations.iter().any(|demonstration| demonstration.rounds > 0),
         envelope: provenance::envelope(demonstrations),
         fit,
-        styles,
+        styles: Vec::new(),
         learned_policy,
     }
+}
+
+/// Returns the policy that repeats the recorded calls. `indices` are those of each demonstration's call model.
+fn table_of_calls(
+    model: &str,
+    demonstrations: &[&Demonstration],
+    call_models: Vec<CallModel>,
+    indices: &[u32],
+) -> LearnedPolicy {
+    let mut names = vec![Vec::new(); call_models.len()];
+    for (demonstration, &index) in demonstrations.iter().zip(indices) {
+        if let Some(names) = names.get_mut(index as usize) {
+            names.clone_from(&demonstration.names);
+        }
+    }
+    let models = vec![model.to_owned(); call_models.len()];
+    let mut learned_policy = LearnedPolicy { call_models, models, names, shared: SHARED, ..LearnedPolicy::default() };
+    add_calls(&mut learned_policy, demonstrations, indices);
+    run_effect::left_some(&mut learned_policy);
+    run_effect::log_residual(&mut learned_policy);
+    learned_policy
 }
 
 /// Adds the recorded calls, with the call model of each demonstration.

@@ -2,6 +2,7 @@
 
 use crate::scenario::syntax::node::Node;
 use crate::spec::{Pacing, Spec};
+use crate::team::Resource;
 
 /// Keys that some scenarios have no use for.
 struct Unused {
@@ -11,7 +12,12 @@ struct Unused {
     because: &'static str,
 }
 
-const UNUSED: [Unused; 9] = [
+const UNUSED: [Unused; 10] = [
+    Unused {
+        paths: &["profile.habits.test_s"],
+        when: |spec| spec.resources.iter().any(Resource::is_test_runner),
+        because: "resources.tests gives the time of a test run",
+    },
     Unused {
         paths: &["verification.correlation"],
         when: |spec| spec.rules.quality.verification.is_none_or(|it| it.calls() < 2),

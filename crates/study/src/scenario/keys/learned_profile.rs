@@ -1,7 +1,7 @@
 //! Keys of `behaviour`, which `brooks calibrate` writes into a learned profile.
 
+use crate::scenario::keys::habits::{HABITS, INPUT};
 use crate::scenario::keys::key::{Expects, Section, key, needed, section};
-use crate::team::ContextWindow;
 
 pub(super) static BEHAVIOUR: Section = section(
     "Learned policy: actions by observation. Written by brooks calibrate.",
@@ -69,13 +69,15 @@ static LEARNED: Section = section(
             "Range of teams and workloads of the calibration runs.",
         ),
         key("fit", Expects::Section(&FIT), "{}", "Fit of the latency model."),
-        needed(
+        key("habits", Expects::Section(&HABITS), "(none)", "As team.profile.habits; replaces the three keys below."),
+        key(
             "manners",
             Expects::ListOf(&Expects::Section(&MANNER)),
+            "(required without habits)",
             "Call models: latency and tokens of calls on one kind of work.",
         ),
         key("scripts", Expects::ListOf(&Expects::Section(&SCRIPT)), "[]", "Trajectory of each recorded agent."),
-        key("styles", Expects::ListOf(&Expects::Section(&STYLE)), "[]", "Work styles of the runs."),
+        key("styles", Expects::ListOf(&Expects::Section(&STYLE)), "[]", "Work styles, as written up to 0.6.0."),
     ],
 );
 
@@ -153,24 +155,6 @@ static MANNER: Section = section(
         key("files_a_reply", Expects::Number(0.01, 1e9), "(unlimited)", "Most files of one reply."),
         key("tokens_per_second", AMOUNT, "0", "Output tokens per second."),
         key("input", Expects::Section(&INPUT), "{}", "Input tokens."),
-    ],
-);
-
-const WINDOW: Expects = Expects::Either(&[
-    Expects::Count(0, ContextWindow::MAX_MESSAGES as u64),
-    Expects::OneOf(&[
-        ("all", "every earlier message"),
-        ("mean", "none: prompt is the mean input of the recorded calls"),
-    ]),
-]);
-
-static INPUT: Section = section(
-    "Input tokens of a call.",
-    &[
-        key("prompt", ANY, "0", "Tokens of the prompt."),
-        key("board", ANY, "0", "Tokens of the board."),
-        key("test", ANY, "0", "Tokens of the result of a test run."),
-        key("window", WINDOW, "0", "Earlier messages in the context."),
     ],
 );
 

@@ -3,6 +3,7 @@
 //! The keys of a mechanism are declared beside their reader, such as `scenario/failure.rs`.
 
 mod check;
+mod habits;
 mod key;
 mod learned_profile;
 pub mod prices;
@@ -319,6 +320,15 @@ pub fn all() -> Vec<(String, &'static Key)> {
     list
 }
 
+/// Paths whose keys are those of another section.
+const LISTED_ELSEWHERE: [&str; 5] = [
+    "team.members[].profile",
+    "workload.pace",
+    "escalation.profile",
+    "roles.*.prices",
+    "team.profile.behaviour.models[].habits",
+];
+
 fn gather(above: &str, section: &'static Section, list: &mut Vec<(String, &'static Key)>) {
     for key in section.keys {
         let path = if above.is_empty() { key.name.to_owned() } else { format!("{above}.{}", key.name) };
@@ -327,8 +337,7 @@ fn gather(above: &str, section: &'static Section, list: &mut Vec<(String, &'stat
             continue;
         }
         list.push((path.clone(), key));
-        if !["team.members[].profile", "workload.pace", "escalation.profile", "roles.*.prices"].contains(&path.as_str())
-        {
+        if !LISTED_ELSEWHERE.contains(&path.as_str()) {
             gather_below(&path, &key.expects, list);
         }
     }

@@ -1,6 +1,7 @@
 //! Keys of a profile: latency, tokens, batching and faults of one kind of agent.
 
 use crate::problem::quantity::Unit;
+use crate::scenario::keys::habits::HABITS;
 use crate::scenario::keys::key::{Expects, Key, Section, key, section};
 use crate::scenario::keys::learned_profile::BEHAVIOUR;
 use crate::scenario::keys::prices::PRICES;
@@ -118,6 +119,12 @@ pub static PROFILE: Section = section(
             Expects::Section(&BEHAVIOUR),
             "(none)",
             "Learned policy, written by brooks calibrate; replaces the parameters above.",
+        ),
+        key(
+            "habits",
+            Expects::Section(&HABITS),
+            "(those of the base)",
+            "How the agent works at a task board; replaces latency, tokens and batching.",
         ),
     ],
 );

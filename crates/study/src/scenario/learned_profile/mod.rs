@@ -1,8 +1,9 @@
 //! Learned profiles: the file that `brooks calibrate` writes, and scenarios of its agents.
 
 mod condition;
+pub(crate) mod habits;
 mod model;
-pub(crate) mod parametric;
+mod parametric;
 mod read;
 pub(crate) mod run_effect;
 mod teams;

@@ -24,7 +24,7 @@ pub(crate) const FILES_A_REPLY: f64 = 16.0;
 /// Sampling method of calls.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum SamplingMethod {
-    /// From fitted parameters: work styles, latency with its variance, tokens.
+    /// From fitted parameters: habits, latency with its variance, tokens.
     Parametric,
     /// From recorded calls by observation; the profile contains them as an anonymous table.
     #[default]
@@ -81,7 +81,7 @@ pub struct ModelPart {
     pub envelope: Option<Envelope>,
     /// Fit of the latency model.
     pub fit: LatencyFit,
-    /// Work styles of the parametric method; else empty.
+    /// Work styles of a parametric profile that was written by 0.6.0 or earlier; else empty.
     pub styles: Vec<WorkStyle>,
     /// Learned policy of the agents.
     pub learned_policy: LearnedPolicy,

@@ -1,4 +1,4 @@
-//! Parametric profiles: typical trajectories from the parameters of three work styles.
+//! Parametric profiles up to 0.6.0, which are still read: typical trajectories from the parameters of three work styles.
 //!
 //! Agents follow typical trajectories like recorded ones. A parametric profile contains no recorded call, so it can be
 //! published.

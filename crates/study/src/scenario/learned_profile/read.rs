@@ -2,6 +2,7 @@
 
 use crate::problem::{Problem, Problems};
 use crate::scenario::keys::profile::PROFILE;
+use crate::scenario::learned_profile::habits;
 use crate::scenario::learned_profile::model::{COMMON, LatencyFit, LearnedProfile, ModelPart, SHARED, SamplingMethod};
 use crate::scenario::learned_profile::parametric::{self, StyleKind, WorkStyle};
 use crate::scenario::learned_profile::run_effect;
@@ -9,8 +10,8 @@ use crate::scenario::learned_profile::teams;
 use crate::scenario::learned_profile::write::WIDTH;
 use crate::scenario::{Node, NodeKind, checks::check, syntax::read};
 use crate::team::{
-    Accuracy, CallModel, ContextWindow, Envelope, LearnedPolicy, Observation, RecordedCall, TASK_CLASSES, TaskClass,
-    Trajectory, WorkKey,
+    Accuracy, CallModel, Envelope, LearnedPolicy, Observation, RecordedCall, TASK_CLASSES, TaskClass, Trajectory,
+    WorkKey,
 };
 
 impl LearnedProfile {
@@ -62,6 +63,11 @@ pub(crate) fn calibration(file: &str, node: &Node) -> Result<LearnedProfile, Pro
     if models.is_empty() {
         problems.push(Problem::new("calibration", file, node.line, "behaviour.models", "missing", CUT_OFF));
     }
+    let with_habits = items.iter().filter(|part| part.key("habits").is_some()).count();
+    if (1..items.len()).contains(&with_habits) {
+        let (message, expected) = ("only some models have habits", "habits for all of them or for none");
+        problems.push(Problem::new("calibration", file, node.line, "behaviour.models", message, expected));
+    }
     let unused = node.key("unused").map_or(&[][..], Node::entries);
     let unused = unused.iter().map(|(key, node)| (key.name.clone(), node.whole().unwrap_or(0) as u32)).collect();
     let size = |index: usize| node.key("sizes").and_then(|s| u32::try_from(s.items().get(index)?.whole()?).ok());
@@ -91,11 +97,54 @@ fn read_part(
     report: &mut ReportProblem<'_>,
 ) -> ModelPart {
     let model = node.key("model").and_then(Node::text).filter(|model| *model != "unknown").map(ToOwned::to_owned);
+    let name = model.as_deref().unwrap_or_default();
+    let (learned_policy, styles) = match node.key("habits") {
+        Some(habits) => (read_habits(node, habits, name, report), Vec::new()),
+        None => read_calls(node, name, (method, shared, common), report),
+    };
+    ModelPart {
+        model,
+        runs: whole(node, "runs"),
+        completed: whole(node, "completed"),
+        max_rounds: node.key("max_rounds").and_then(Node::whole).and_then(|rounds| u32::try_from(rounds).ok()),
+        in_rounds: flag(node, "in_rounds"),
+        envelope: node.key("envelope").map(read_envelope),
+        fit: read_fit(node),
+        styles,
+        learned_policy,
+    }
+}
+
+/// Reads the policy of a `part` that has habits.
+fn read_habits(part: &Node, node: &Node, model: &str, report: &mut ReportProblem<'_>) -> LearnedPolicy {
+    for key in ["manners", "scripts", "styles"] {
+        if let Some(other) = part.key(key) {
+            report(other.line, key, "has no effect beside habits".to_owned(), "only one of the two");
+        }
+    }
+    let Some(habits) = habits::read(node) else {
+        report(node.line, "habits.base_s", "missing".to_owned(), "seconds; the file may be cut off");
+        return LearnedPolicy::default();
+    };
+    LearnedPolicy::of_habits(model, &habits)
+}
+
+/// Reads the policy of a part that has recorded calls or work styles.
+fn read_calls(
+    node: &Node,
+    model: &str,
+    (method, shared, common): (SamplingMethod, f64, Option<f64>),
+    report: &mut ReportProblem<'_>,
+) -> (LearnedPolicy, Vec<WorkStyle>) {
     let items = node.key("manners").map_or(&[][..], Node::items);
+    if node.key("manners").is_none() {
+        report(node.line, "manners", "missing".to_owned(), "habits or manners; the file may be cut off");
+        return Default::default();
+    }
     let call_models: Vec<ReadCallModel> = items.iter().map(|node| read_call_model(node, common)).collect();
     let mut learned_policy = LearnedPolicy {
         call_models: call_models.iter().map(|(call_model, ..)| *call_model).collect(),
-        models: vec![model.clone().unwrap_or_default(); call_models.len()],
+        models: vec![model.to_owned(); call_models.len()],
         names: items.iter().map(read_names).collect(),
         shared,
         ..LearnedPolicy::default()
@@ -113,17 +162,7 @@ fn read_part(
         parametric::enact(&mut learned_policy, &styles);
     }
     run_effect::log_residual(&mut learned_policy);
-    ModelPart {
-        model,
-        runs: whole(node, "runs"),
-        completed: whole(node, "completed"),
-        max_rounds: node.key("max_rounds").and_then(Node::whole).and_then(|rounds| u32::try_from(rounds).ok()),
-        in_rounds: flag(node, "in_rounds"),
-        envelope: node.key("envelope").map(read_envelope),
-        fit: read_fit(node),
-        styles,
-        learned_policy,
-    }
+    (learned_policy, styles)
 }
 
 /// Reads the trajectories of a part and their calls into `learned_policy`.
@@ -233,9 +272,8 @@ fn whole_ends((least, most): (f64, f64)) -> (u32, u32) {
 
 fn read_call_model(node: &Node, common: Option<f64>) -> ReadCallModel {
     let of = |key: &str| number(node, key).unwrap_or(0.0);
-    let input = |key: &str| node.key("input").and_then(|input| number(input, key)).unwrap_or(0.0);
     let spread = |index: usize| node.key("spread").and_then(|s| s.items().get(index)?.number()).unwrap_or(0.0);
-    let call_model = CallModel {
+    let mut call_model = CallModel {
         idle_s: number(node, "idle_s").unwrap_or(of("base_s")),
         base_s: of("base_s"),
         longest_s: of("longest_s"),
@@ -246,20 +284,10 @@ fn read_call_model(node: &Node, common: Option<f64>) -> ReadCallModel {
         run_effect_sd: spread(2),
         files_a_reply: number(node, "files_a_reply").unwrap_or(f64::INFINITY),
         tokens_per_second: of("tokens_per_second"),
-        prompt_tokens: input("prompt"),
-        board_tokens: input("board"),
-        test_tokens: input("test"),
-        window: read_window(node.key("input").and_then(|input| input.key("window"))),
+        ..CallModel::default()
     };
+    habits::overlay_input(&mut call_model, node);
     (call_model, hex(node, "files"), flag(node, "dealt"))
-}
-
-fn read_window(node: Option<&Node>) -> ContextWindow {
-    match node.and_then(Node::text) {
-        Some("all") => ContextWindow::WholeHistory,
-        Some(_) => ContextWindow::Mean,
-        None => ContextWindow::Messages(node.and_then(Node::number).unwrap_or(0.0) as u16),
-    }
 }
 
 /// Reads the digests of the file names of a manner's workload, sorted.

@@ -3,10 +3,11 @@
 use std::fmt::Write;
 
 use crate::problem::plural;
+use crate::scenario::learned_profile::habits;
 use crate::scenario::learned_profile::model::{LearnedProfile, ModelPart, SamplingMethod, VERSION};
 use crate::scenario::learned_profile::parametric::WorkStyle;
 use crate::scenario::learned_profile::teams;
-use crate::team::{Accuracy, CallModel, ContextWindow, Envelope, RecordedCall, TASK_CLASSES, TaskClass, Trajectory};
+use crate::team::{Accuracy, CallModel, Envelope, RecordedCall, TASK_CLASSES, TaskClass, Trajectory};
 
 /// Comment in the file that defines the numbers of a call, in order.
 pub(super) const COLUMNS: &str = "\
@@ -66,7 +67,7 @@ impl LearnedProfile {
             self.accuracy.iter().try_for_each(|accuracy| write_accuracy(text, accuracy))?;
         }
         teams::write(text, &self.teams)?;
-        if let Some(part) = self.models.first() {
+        if let Some(part) = self.models.first().filter(|part| part.learned_policy.habits().next().is_none()) {
             writeln!(text, "  shared: {}", part.learned_policy.shared)?;
         }
         if !self.unused.is_empty() {
@@ -102,6 +103,9 @@ impl ModelPart {
             "    fit: {{ calls: {}, sigma: {}, sigma_left: {}, sigma_runs: {}, lag1: {} }}",
             fit.calls, fit.sigma, fit.sigma_left, fit.sigma_runs, fit.lag1
         )?;
+        if let Some(habits) = self.learned_policy.habits().next() {
+            return habits::write(text, habits);
+        }
         writeln!(text, "    manners:")?;
         for (index, call_model) in self.learned_policy.call_models.iter().enumerate() {
             let trajectory =
@@ -186,16 +190,7 @@ fn write_call_model(
         writeln!(text, "      files_a_reply: {}", call_model.files_a_reply)?;
     }
     writeln!(text, "      tokens_per_second: {}", call_model.tokens_per_second)?;
-    let window = match call_model.window {
-        ContextWindow::Messages(messages) => messages.to_string(),
-        ContextWindow::WholeHistory => "all".to_owned(),
-        ContextWindow::Mean => "mean".to_owned(),
-    };
-    writeln!(
-        text,
-        "      input: {{ prompt: {}, board: {}, test: {}, window: {window} }}",
-        call_model.prompt_tokens, call_model.board_tokens, call_model.test_tokens
-    )
+    habits::write_input(text, call_model)
 }
 
 fn write_style(text: &mut String, style: &WorkStyle) -> std::fmt::Result {

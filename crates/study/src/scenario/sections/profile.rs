@@ -7,7 +7,7 @@ use crate::problem::quantity::{self, Unit};
 use crate::problem::suggest::suggestion;
 use crate::scenario::checks::check;
 use crate::scenario::keys::profile::PROFILE;
-use crate::scenario::learned_profile::calibration;
+use crate::scenario::learned_profile::{calibration, habits};
 use crate::scenario::library::{self, PROFILES};
 use crate::scenario::resolver::{GivenKey, Resolver, stem};
 use crate::scenario::syntax::distribution::{with_cv, with_mean};
@@ -163,6 +163,10 @@ impl Resolver<'_> {
         if let Some(prices) = node.key("prices") {
             profile.prices = Some(self.prices(prices, &inside("prices")));
         }
+        if node.key("habits").is_some() && !profile.has_habits() {
+            // New habits replace the keys of the base.
+            self.of_a_lead.clear();
+        }
         self.note_keys_of_a_lead(node, path);
         if let Some(learned) = node.key("behaviour") {
             match calibration(&self.file, learned) {
@@ -175,6 +179,24 @@ impl Resolver<'_> {
         }
         if let Some(model) = node.key("model") {
             self.select_model(profile, model, &inside("model"));
+        }
+        if let Some(habits) = node.key("habits") {
+            self.overlay_habits(profile, habits, &inside("habits"));
+        }
+    }
+
+    /// Changes the habits of a profile, or gives it new ones.
+    fn overlay_habits(&mut self, profile: &mut Profile, node: &Node, path: &str) {
+        if profile.has_habits() {
+            profile.edit_habits(|own| habits::overlay(own, node));
+        } else if let Some(habits) = habits::read(node) {
+            profile.learned_policy = Some(Arc::new(LearnedPolicy::of_habits("", &habits)));
+            profile.learned = None;
+        } else {
+            let message = format!("the profile {} has no habits to change", quoted(&profile.name));
+            let expected = "claude-sonnet-4.6, gemini-3-flash, gpt-5.2, a profile from calibrate --method parametric, \
+                            or new habits with base_s";
+            self.report("combination", node.line, path, message, expected);
         }
     }
 

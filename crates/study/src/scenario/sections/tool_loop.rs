@@ -93,7 +93,7 @@ pub(in crate::scenario) static TEAMWORK: Section = section(
 );
 
 /// Profile keys of the one-call model, which a tool loop replaces.
-const ONE_CALL_KEYS: [&str; 8] = [
+const ONE_CALL_KEYS: [&str; 9] = [
     "latency",
     "variation",
     "tool",
@@ -102,6 +102,7 @@ const ONE_CALL_KEYS: [&str; 8] = [
     "input_tokens_per_second",
     "cached_tokens_per_second",
     "behaviour",
+    "habits",
 ];
 
 /// Keys that state the size of a task.

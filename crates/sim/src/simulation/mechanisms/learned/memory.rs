@@ -9,7 +9,7 @@ const REMEMBERED: usize = 64;
 
 /// Memory of an agent with a learned policy.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Memory {
+pub(crate) struct Memory {
     /// Tasks whose files it has written, that it has asked for, that it has finished.
     pub(super) begun: IdSet<TaskId>,
     pub(super) asked: IdSet<TaskId>,

@@ -1,6 +1,9 @@
 //! Agents that follow a policy learned from recorded runs ([`LearnedPolicy`](crate::team::LearnedPolicy)). The policy
 //! plans and sizes a call. It is committed like any other, so claims, consistency, resources and faults all apply.
+//!
+//! A policy either repeats recorded calls (`policy.rs`) or draws replies from habits (`habits/`).
 
+mod habits;
 mod memory;
 mod plan;
 mod policy;
@@ -14,8 +17,9 @@ use crate::simulation::api::{
     AttemptId, AttemptVerdict, Conflict, Context, Gate, Hold, Intent, Model, Outcome, PlannedTask,
 };
 use crate::spec::AgentModel;
-use crate::team::{AgentId, CallModel, Observation, RecordedCall, Status, TASK_CLASSES, TaskClass};
+use crate::team::{AgentId, CallModel, Habits, Observation, RecordedCall, Status, TASK_CLASSES, TaskClass};
 use crate::workload::{ArtifactId, TaskId};
+use habits::HabitAgent;
 use memory::Memory;
 use plan::{PlannedCall, completes_truncated, sum};
 use policy::CompiledPolicy;
@@ -33,6 +37,11 @@ const OTHER_RESIDUAL: u64 = 2;
 pub(crate) struct LearnedAgents {
     /// By profile.
     policies: Arc<[Option<CompiledPolicy>]>,
+    /// By profile, the habits of each of its models.
+    habits: Arc<[Vec<Habits>]>,
+    habit_agents: IdVec<AgentId, Option<HabitAgent>>,
+    /// The tasks of the latest reply that was drawn from habits.
+    planned: IdSet<TaskId>,
     memories: IdVec<AgentId, Memory>,
     plans: IdVec<AttemptId, CallPlan>,
     /// No reply is processed while tests run.
@@ -53,6 +62,8 @@ struct CallPlan {
     is_idle: bool,
     /// The number of its tasks that the agent held before the commit.
     held: u32,
+    /// Set if it was granted a claim when it started.
+    has_claimed: bool,
 }
 
 impl LearnedAgents {
@@ -63,7 +74,13 @@ impl LearnedAgents {
         let graph = model.graph();
         let compile = |it| CompiledPolicy::new(it, graph, model.assigns_tasks(), model.agents());
         let policies: Vec<_> = model.sources().map(|it| it.learned_policy.as_deref().and_then(compile)).collect();
-        policies.iter().any(Option::is_some).then(|| LearnedAgents {
+        let habits: Arc<[Vec<Habits>]> =
+            model.sources().map(|it| it.learned_policy.iter().flat_map(|policy| policy.habits()).collect()).collect();
+        let is_used = policies.iter().any(Option::is_some) || habits.iter().any(|models| !models.is_empty());
+        is_used.then(|| LearnedAgents {
+            habits,
+            habit_agents: IdVec::new(model.agents()),
+            planned: IdSet::empty(graph.len()),
             policies: policies.into(),
             memories: (0..model.agents()).map(|_| Memory::new(graph.len())).collect(),
             written: IdSet::empty(graph.artifacts().len()),
@@ -73,15 +90,20 @@ impl LearnedAgents {
         })
     }
 
-    /// Selects the trajectory that each agent follows in this run.
+    /// Selects the style or the trajectory that each agent follows in this run.
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
         self.tests_until = Time::ZERO;
         self.written.clear();
         self.plans.fill(CallPlan::default());
         let team = cx.world.keys.stream(Purpose::RandomEffect, TEAM_TRAJECTORY);
         for agent in cx.agents() {
-            let Some(policy) = &self.policies[cx.model.profile_index(agent)] else { continue };
             let own = cx.world.keys.stream(Purpose::RandomEffect, TRAJECTORY_ENTITY + u64::from(agent));
+            let profile = cx.model.profile_index(agent);
+            let Some(policy) = &self.policies[profile] else {
+                self.habit_agents[agent] = HabitAgent::draw(cx, &self.habits[profile], team, own);
+                self.memories[agent].clear(0);
+                continue;
+            };
             let (of_team, members) = policy.member(team.nth(0), agent.get());
             // A recorded team is followed as a team. Of solo runs each agent follows one, in the style of the first.
             let follows_team = agent.get() == 0 || members > 1 || rng::unit(own.nth(1)) < policy.shared;
@@ -97,7 +119,8 @@ impl LearnedAgents {
 
     /// Returns true if an agent follows a learned policy. A lead follows its protocol.
     pub(crate) fn controls(&self, cx: &Context<'_>, agent: AgentId) -> bool {
-        cx.world.team.lead != Some(agent) && self.policies[cx.model.profile_index(agent)].is_some()
+        let has_policy = self.habit_agents[agent].is_some() || self.policies[cx.model.profile_index(agent)].is_some();
+        has_policy && cx.world.team.lead != Some(agent)
     }
 
     pub(crate) fn has_planned(&self, cx: &Context<'_>, id: AttemptId) -> bool {
@@ -138,11 +161,30 @@ impl LearnedAgents {
         Observation { tasks, done_begun, total, is_first: calls == 0, idle, finished }
     }
 
+    /// Plans a call. Returns `None` if the agent waits instead.
+    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<()> {
+        let agent = cx.world.attempts[id].agent;
+        let plan = if let Some(habit_agent) = &self.habit_agents[agent] {
+            let call = habits::plan_reply(cx, id, habit_agent, &self.memories[agent], &mut self.planned)?;
+            CallPlan { call, ..CallPlan::default() }
+        } else {
+            self.plan_recorded(cx, id)?
+        };
+        let attempt = &mut cx.world.attempts[id];
+        attempt.tasks.iter_mut().for_each(|planned| planned.seen = cx.world.team.board.version(planned.task));
+        let first = attempt.acted_on().next();
+        if let Some(task) = first {
+            (attempt.kind, attempt.task) = (StepKind::Work, task);
+        }
+        *self.plans.entry(id) = CallPlan { owner: Some((attempt.entity, attempt.kind)), ..plan };
+        Some(())
+    }
+
     /// Selects the recorded call that fits best, and maps it to the tasks at hand.
-    pub(crate) fn plan(&mut self, cx: &mut Context<'_>, id: AttemptId) {
+    fn plan_recorded(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<CallPlan> {
         let (agent, draws) = (cx.world.attempts[id].agent, cx.attempt_draws(Purpose::Choice, id));
         let observation = self.observe(cx, agent);
-        let Some(policy) = &self.policies[cx.model.profile_index(agent)] else { return };
+        let policy = self.policies[cx.model.profile_index(agent)].as_ref()?;
         let memory = &self.memories[agent];
         let row = policy.select(&observation, (memory.trajectory, memory.last), cx.model.assigns_tasks(), draws);
         let recorded = &policy.rows[row].recorded_call;
@@ -172,16 +214,23 @@ impl LearnedAgents {
                 call.is_completed = true;
             }
         }
-        attempt.tasks.iter_mut().for_each(|planned| planned.seen = cx.world.team.board.version(planned.task));
-        let first = attempt.acted_on().next();
-        if let Some(task) = first {
-            (attempt.kind, attempt.task) = (StepKind::Work, task);
-        }
-        *self.plans.entry(id) = CallPlan { owner: Some((attempt.entity, attempt.kind)), call, row, is_idle, held: 0 };
+        Some(CallPlan { call, row, is_idle, ..CallPlan::default() })
     }
 
     /// Bills the tokens of a call that the policy has planned, and returns its latency in microseconds.
     pub(crate) fn size(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<f64> {
+        let agent = cx.world.attempts[id].agent;
+        let Some(habit_agent) = &self.habit_agents[agent] else { return self.size_recorded(cx, id) };
+        if self.has_planned(cx, id) {
+            self.plans[id].has_claimed = habits::claim_at_decision(cx, id);
+            return Some(habit_agent.size(cx, id, &self.plans[id].call, &mut self.memories[agent]));
+        }
+        // An agent that a lock has refused is still called in each round.
+        let is_idle = cx.world.attempts[id].kind == StepKind::Idle;
+        is_idle.then(|| habit_agent.size(cx, id, &PlannedCall::default(), &mut self.memories[agent]))
+    }
+
+    fn size_recorded(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<f64> {
         let (agent, draws, graph) = (cx.world.attempts[id].agent, cx.attempt_draws(Purpose::Choice, id), cx.graph());
         let policy = self.policies[cx.model.profile_index(agent)].as_ref().filter(|_| self.has_planned(cx, id))?;
         let (attempt, plan, memory) = (&mut cx.world.attempts[id], &self.plans[id], &mut self.memories[agent]);
@@ -233,6 +282,9 @@ impl LearnedAgents {
     /// Adapts the planned claims and completions to who holds each task now.
     pub(crate) fn before_commit(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let agent = cx.world.attempts[id].agent;
+        if self.habit_agents[agent].is_some() {
+            habits::recall_claims(cx, id);
+        }
         for index in 0..cx.world.attempts[id].tasks.len() {
             let PlannedTask { task, ref mut intent, .. } = cx.world.attempts[id].tasks[index];
             if intent.claims {
@@ -263,11 +315,17 @@ impl LearnedAgents {
     /// Remembers what a call has achieved, and books its `busy` time accordingly.
     pub(crate) fn after_commit(&mut self, cx: &mut Context<'_>, id: AttemptId, accepted: u32, busy: Time) -> TimeSplit {
         let (agent, call, now) = (cx.world.attempts[id].agent, &self.plans[id].call, cx.now());
-        let is_granted = held(cx, id) + accepted > self.plans[id].held;
+        let is_granted = held(cx, id) + accepted > self.plans[id].held || self.plans[id].has_claimed;
+        if let Some(habit_agent) = &mut self.habit_agents[agent] {
+            habit_agent.after_reply(call, cx.attempt_draws(Purpose::Choice, id));
+        }
+        if call.forgets {
+            habits::forget_claims(cx, id);
+        }
         for file in (0..u16::BITS).filter(|file| call.common_files >> file & 1 == 1) {
             cx.emit_write(id, ArtifactId::new(cx.graph().artifacts().len() as u32 + file));
         }
-        if call.tests > Time::ZERO {
+        if call.is_tested || call.tests > Time::ZERO {
             let start = call.taken_up.unwrap_or(now);
             cx.observer.test(&TestRun { agent, start, end: now, has_failed: call.has_failed });
         }

@@ -7,12 +7,19 @@ use crate::workload::TaskId;
 
 /// Plan of the call in flight besides its tasks.
 #[derive(Clone, Debug, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct PlannedCall {
     /// True if the recorded call was truncated and this one is not.
     pub(crate) is_completed: bool,
     pub(crate) other_files: u16,
     /// Those of the other files that several agents may write, as bits.
     pub(crate) common_files: u16,
+    /// With habits: what the reply writes, in files of mean size.
+    pub(crate) files: f64,
+    /// With habits: true if the agent forgets the claims that the reply leaves unfinished.
+    pub(crate) forgets: bool,
+    /// With habits: true if the reply runs tests, even if they take no time.
+    pub(crate) is_tested: bool,
     pub(crate) tests: Time,
     pub(crate) has_failed: bool,
     /// Time at which the reply was processed and its tests began.
@@ -25,7 +32,7 @@ impl PlannedCall {
         let (other_files, common_files) =
             if is_completed { (0, 0) } else { (recorded.other_files, recorded.common_files) };
         let (tests, has_failed) = (Time::from_secs(recorded.tests_s), recorded.has_failed);
-        PlannedCall { is_completed, other_files, common_files, tests, has_failed, taken_up: None }
+        PlannedCall { is_completed, other_files, common_files, tests, has_failed, ..PlannedCall::default() }
     }
 
     /// Plans effects on the tasks at hand. For each class all tasks are taken if all were, else the recorded number.

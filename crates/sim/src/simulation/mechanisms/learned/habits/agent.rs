@@ -1,0 +1,108 @@
+//! The style of an agent with habits in one run, and the time and tokens of its calls.
+
+use crate::engine::{Purpose, Stream, math, rng};
+use crate::simulation::api::{AttemptId, Context};
+use crate::simulation::mechanisms::learned::memory::Memory;
+use crate::simulation::mechanisms::learned::plan::PlannedCall;
+use crate::team::{Habits, Resource};
+
+/// The random choices of a run, an agent or a call. Each has a draw of its own, so switching one habit off leaves the
+/// others as they were.
+#[derive(Clone, Copy)]
+pub(super) enum Draw {
+    Model,
+    Micro,
+    Size,
+    Batch,
+    Widens,
+    Ahead,
+    Fixes,
+    FixOnly,
+    FixedFiles,
+    Unfinished,
+    Forgets,
+    Recalls,
+    Tested,
+    TestFails,
+    Noise,
+}
+
+impl Draw {
+    pub(super) fn uniform(self, draws: Stream) -> f64 {
+        rng::unit(draws.nth(self as u64))
+    }
+
+    pub(super) fn happens(self, draws: Stream, probability: f64) -> bool {
+        self.uniform(draws) < probability
+    }
+
+    /// Returns a lognormal factor with mean 1.
+    fn factor(self, draws: Stream, sigma: f64) -> f64 {
+        math::exp(sigma * math::normal_quantile(rng::open_unit(draws.nth(self as u64))) - 0.5 * sigma * sigma)
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Style {
+    /// Claims, writes and completes a task in three calls.
+    Micro,
+    /// Takes one task per call.
+    One,
+    /// Takes all the tasks that it can.
+    Batch,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct HabitAgent {
+    /// Its habits, with the time per file of this run.
+    pub(super) habits: Habits,
+    pub(super) style: Style,
+    /// True if its last reply ran tests that failed.
+    pub(super) has_failed: bool,
+}
+
+impl HabitAgent {
+    /// Draws an agent of one of these `models`, if there is any. Teammates share the draws of the `team`.
+    pub(crate) fn draw(cx: &Context<'_>, models: &[Habits], team: Stream, own: Stream) -> Option<HabitAgent> {
+        let mut habits = *models.get((Draw::Model.uniform(team) * models.len() as f64) as usize)?;
+        habits.call.per_file_s *= Draw::Size.factor(team, habits.call.run_effect_sd);
+        if cx.model.scenario().resources.iter().any(Resource::is_test_runner) {
+            habits.test_s = 0.0;
+        }
+        let batch = if cx.model.assigns_tasks() { habits.batch_assigned } else { habits.batch_claiming };
+        let style = if Draw::Micro.happens(team, habits.micro) {
+            Style::Micro
+        } else if Draw::Batch.happens(own, batch) {
+            Style::Batch
+        } else {
+            Style::One
+        };
+        Some(HabitAgent { habits, style, has_failed: false })
+    }
+
+    /// Bills the tokens of a call that starts, and returns its latency in microseconds.
+    pub(crate) fn size(&self, cx: &mut Context<'_>, id: AttemptId, call: &PlannedCall, memory: &mut Memory) -> f64 {
+        let model = &self.habits.call;
+        let sigma = if call.files > 1.0 { model.spread_large } else { model.spread_small };
+        let seconds = model.typical_s(call.files) * Draw::Noise.factor(cx.attempt_draws(Purpose::Choice, id), sigma);
+        let output = seconds * model.tokens_per_second;
+
+        let attempt = &mut cx.world.attempts[id];
+        attempt.ordinal = attempt.work().map_or(0, |task| cx.world.team.board.start(task).1);
+        attempt.bill.input_tokens = memory.input_tokens(model).round() as u32;
+        attempt.bill.output_tokens = output.round() as u32;
+        attempt.bill.cached_tokens = cx.model.profile(attempt.agent).cached(attempt.bill.input_tokens);
+
+        let tests = u16::from(call.is_tested);
+        memory.remember(model.board_tokens + output + f64::from(tests) * model.test_tokens, 2 + tests);
+        seconds * 1e6
+    }
+
+    /// Takes in the test result of a committed reply, and may change the style.
+    pub(crate) fn after_reply(&mut self, call: &PlannedCall, draws: Stream) {
+        self.has_failed = call.has_failed;
+        if self.style == Style::One && Draw::Widens.happens(draws, self.habits.widens) {
+            self.style = Style::Batch;
+        }
+    }
+}

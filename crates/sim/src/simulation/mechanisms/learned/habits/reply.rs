@@ -1,0 +1,223 @@
+//! Draws what one reply writes, claims and completes.
+
+use crate::engine::{IdSet, Purpose, Stream, Time};
+use crate::simulation::api::{AttemptId, Context, Intent, PlannedTask};
+use crate::simulation::mechanisms::learned::habits::agent::{Draw, HabitAgent, Style};
+use crate::simulation::mechanisms::learned::memory::Memory;
+use crate::simulation::mechanisms::learned::plan::PlannedCall;
+use crate::team::{AgentId, Board, Habits, Status};
+use crate::workload::TaskId;
+
+const WRITE: Intent = Intent { writes: true, claims: false, completes: false };
+const CLAIM: Intent = Intent { writes: false, claims: true, completes: false };
+const COMPLETE: Intent = Intent { writes: false, claims: false, completes: true };
+
+/// Plans the tasks of an attempt, and returns the rest of its plan; `None` if the agent waits instead. The agent does not
+/// change, as a lock may still refuse the attempt. `planned` is scratch space.
+pub(crate) fn plan_reply(
+    cx: &mut Context<'_>,
+    id: AttemptId,
+    agent: &HabitAgent,
+    memory: &Memory,
+    planned: &mut IdSet<TaskId>,
+) -> Option<PlannedCall> {
+    let mut tasks = std::mem::take(&mut cx.world.attempts[id].tasks);
+    planned.clear();
+    let mut reply = Reply {
+        cx,
+        board: &cx.world.team.board,
+        agent: cx.world.attempts[id].agent,
+        habits: &agent.habits,
+        draws: cx.attempt_draws(Purpose::Choice, id),
+        memory,
+        tasks: &mut tasks,
+        planned,
+        call: PlannedCall::default(),
+    };
+    if agent.style == Style::Micro {
+        reply.take_small_step();
+    } else {
+        reply.work_and_fix(agent);
+    }
+    reply.run_tests();
+    let is_called = !reply.tasks.is_empty() || cx.model.has_rounds() || reply.may_yet_recall();
+    let call = reply.call;
+    cx.world.attempts[id].tasks = tasks;
+    is_called.then_some(call)
+}
+
+/// A reply that is being planned.
+struct Reply<'r, 'c> {
+    cx: &'r Context<'c>,
+    board: &'r Board,
+    agent: AgentId,
+    habits: &'r Habits,
+    draws: Stream,
+    memory: &'r Memory,
+    tasks: &'r mut Vec<PlannedTask>,
+    /// The same tasks, as a set.
+    planned: &'r mut IdSet<TaskId>,
+    call: PlannedCall,
+}
+
+impl Reply<'_, '_> {
+    fn work_and_fix(&mut self, agent: &HabitAgent) {
+        let fixes = agent.has_failed && Draw::Fixes.happens(self.draws, self.habits.fixes);
+        if !(fixes && Draw::FixOnly.happens(self.draws, self.habits.fix_only)) {
+            self.finish_held_tasks();
+            self.take_new_tasks(agent.style);
+        }
+        if fixes {
+            self.fix_files();
+        }
+    }
+
+    /// Writes or completes the task that the agent has asked for, or else claims one.
+    fn take_small_step(&mut self) {
+        if self.may_yet_recall() && Draw::Recalls.happens(self.draws, self.habits.recall) {
+            return self.finish_held_tasks();
+        }
+        let held = TaskId::all(self.board.len()).find(|&task| self.seems_held(task));
+        match (held, self.first_ready()) {
+            (Some(task), _) if !self.memory.begun.contains(task) => self.add(task, WRITE),
+            (Some(task), _) => self.add(task, Intent { writes: self.needs_writing(task), ..COMPLETE }),
+            (None, Some(task)) => self.add(task, CLAIM),
+            (None, None) => return,
+        };
+    }
+
+    /// An agent is not told who holds a task, so it also writes one whose claim it has lost.
+    fn seems_held(&self, task: TaskId) -> bool {
+        let Status::Claimed(owner) = self.board.status(task) else { return false };
+        let is_mistaken = self.memory.asked.contains(task) && !self.memory.begun.contains(task);
+        (owner == self.agent || is_mistaken) && self.is_shown(task)
+    }
+
+    /// Completes the claims of earlier replies, and the forgotten ones if the agent remembers them.
+    fn finish_held_tasks(&mut self) {
+        let recalls = Draw::Recalls.happens(self.draws, self.habits.recall);
+        for &task in self.cx.graph().topological() {
+            let status = self.board.status(task);
+            let is_recalled = recalls && status == Status::Orphaned(self.agent);
+            if (is_recalled || status == Status::Claimed(self.agent)) && self.is_shown(task) {
+                self.add(task, Intent { writes: self.needs_writing(task), claims: is_recalled, completes: true });
+            }
+        }
+    }
+
+    fn take_new_tasks(&mut self, style: Style) {
+        let Some(first) = self.first_ready() else { return };
+        let is_assigned = self.cx.model.assigns_tasks();
+        let completes = is_assigned || !Draw::Unfinished.happens(self.draws, self.habits.unfinished);
+        self.call.forgets = !completes && Draw::Forgets.happens(self.draws, self.habits.forgets(self.workers()));
+        if style == Style::One {
+            self.take(first, completes);
+            return;
+        }
+        let looks_ahead = Draw::Ahead.happens(self.draws, self.habits.ahead);
+        for &task in self.cx.graph().topological() {
+            if !self.is_open(task) {
+                continue;
+            }
+            let is_wanted =
+                self.board.is_startable(task) || if is_assigned { self.unblocks(task) } else { looks_ahead };
+            if is_wanted && !self.take(task, completes) {
+                break;
+            }
+        }
+    }
+
+    /// Rewrites a share of the agent's files. All agents go through them in one order, so their fixes collide.
+    fn fix_files(&mut self) {
+        let share = self.habits.fix_share * self.memory.begun.len() as f64;
+        let count = (share + Draw::FixedFiles.uniform(self.draws)) as usize;
+        for task in self.memory.begun.iter().take(count.max(1)) {
+            if self.is_shown(task) && !self.rewrite(task) {
+                break;
+            }
+        }
+    }
+
+    fn run_tests(&mut self) {
+        if self.call.files > 0.0 && Draw::Tested.happens(self.draws, self.habits.tested) {
+            self.call.is_tested = true;
+            self.call.tests = Time::from_secs(self.habits.test_s);
+            self.call.has_failed = Draw::TestFails.happens(self.draws, self.habits.test_fails);
+        }
+    }
+
+    /// Claims a task and writes it if necessary. Returns false if it does not fit.
+    fn take(&mut self, task: TaskId, completes: bool) -> bool {
+        self.add(task, Intent { writes: self.needs_writing(task), claims: true, completes })
+    }
+
+    /// Writes a task again, which the reply may also claim or complete. Returns false if it does not fit.
+    fn rewrite(&mut self, task: TaskId) -> bool {
+        if !self.planned.contains(task) {
+            return self.add(task, WRITE);
+        }
+        let Some(index) = self.tasks.iter().position(|it| it.task == task && !it.intent.writes) else { return true };
+        let fits = self.make_room(task);
+        self.tasks[index].intent.writes = fits;
+        fits
+    }
+
+    /// Adds a task. Returns false if it does not fit.
+    fn add(&mut self, task: TaskId, intent: Intent) -> bool {
+        if intent.writes && !self.make_room(task) {
+            return false;
+        }
+        self.planned.insert(task);
+        self.tasks.push(PlannedTask { task, intent, ..PlannedTask::default() });
+        true
+    }
+
+    /// Counts the files of a task, unless they exceed the limit of a reply. The first task always fits.
+    fn make_room(&mut self, task: TaskId) -> bool {
+        let graph = self.cx.graph();
+        let mut files = graph[task].size / graph.reference_size();
+        if self.cx.model.assigns_tasks() && self.workers() > 1 && !self.board.is_startable(task) {
+            files += self.habits.helpers;
+        }
+        let fits = self.call.files <= 0.0 || self.call.files + files <= self.habits.files_per_reply();
+        if fits {
+            self.call.files += files;
+        }
+        fits
+    }
+
+    fn workers(&self) -> usize {
+        self.cx.model.agents() - usize::from(self.cx.world.team.lead.is_some())
+    }
+
+    fn first_ready(&self) -> Option<TaskId> {
+        TaskId::all(self.board.len()).find(|&task| self.board.is_startable(task) && self.is_open(task))
+    }
+
+    /// Returns true if the agent may take a task, now or when its dependencies are done.
+    fn is_open(&self, task: TaskId) -> bool {
+        let status = self.board.status(task);
+        let is_free = status == Status::Pending && !self.cx.model.assigns_tasks();
+        (is_free || status == Status::Assigned(self.agent)) && self.is_shown(task)
+    }
+
+    fn is_shown(&self, task: TaskId) -> bool {
+        self.board.is_visible(task) && !self.board.is_barred(task) && self.cx.world.team.able.contains(self.agent, task)
+    }
+
+    /// Returns true if a task waits only for tasks of this reply.
+    fn unblocks(&self, task: TaskId) -> bool {
+        let inputs = self.cx.graph()[task].depends_on.iter();
+        inputs.filter(|&&input| self.planned.contains(input)).count() == self.board.waits_for(task) as usize
+    }
+
+    /// Returns true unless the agent has written a task that has been neither rejected nor reopened.
+    fn needs_writing(&self, task: TaskId) -> bool {
+        !self.memory.begun.contains(task) || self.memory.rejected.contains(task) || self.memory.finished.contains(task)
+    }
+
+    fn may_yet_recall(&self) -> bool {
+        self.habits.recall > 0.0
+            && self.memory.asked.iter().any(|task| self.board.status(task) == Status::Orphaned(self.agent))
+    }
+}

@@ -1,0 +1,74 @@
+//! Counts how many tasks the replies take on.
+
+use crate::prediction::calibration::Demonstration;
+use crate::prediction::calibration::habits::tally::{OPEN, READY, Tally, UNWRITTEN, WAITING, among};
+use crate::team::{Habits, RecordedCall, TaskClass};
+
+/// Fewest tasks of a reply that counts as a batch.
+const BATCH: u32 = 3;
+
+/// Returns true if most replies that claim a new task do nothing else.
+pub(super) fn is_micro(run: &Demonstration) -> bool {
+    let mut bare = Tally::default();
+    for call in run.calls().filter(|call| call.claims[TaskClass::Ready as usize] > 0) {
+        bare.note(call.files == 0 && among(&call.completes, OPEN) == 0 && tasks_taken(call) < BATCH);
+    }
+    bare.share() > 0.5
+}
+
+pub(super) fn count(habits: &mut Habits, runs: &[&Demonstration]) {
+    let [mut assigned, mut claiming, mut widens, mut ahead] = [Tally::default(); 4];
+    for run in runs {
+        for calls in &run.trajectories {
+            let mut choices = calls.iter().filter(|call| shows_style(call, run.is_dealt));
+            let Some(first) = choices.next() else { continue };
+            let mut is_batch = tasks_taken(first) >= BATCH;
+            if run.is_dealt { &mut assigned } else { &mut claiming }.note(is_batch);
+            while !is_batch && let Some(call) = choices.next() {
+                is_batch = tasks_taken(call) >= BATCH;
+                widens.note(is_batch);
+            }
+            if !run.is_dealt {
+                count_ahead(&mut ahead, calls);
+            }
+        }
+    }
+    // If only one way of dividing the work was recorded, the other is assumed to be like it.
+    habits.batch_assigned = assigned.ratio().unwrap_or(claiming.share());
+    habits.batch_claiming = claiming.ratio().unwrap_or(assigned.share());
+    habits.widens = widens.share();
+    habits.ahead = ahead.share();
+    habits.helpers = helper_files(runs).clamp(0.0, 100.0);
+}
+
+/// Returns the number of new tasks of a reply. Lost claims are not recorded, but their files are.
+fn tasks_taken(call: &RecordedCall) -> u32 {
+    among(&call.writes, UNWRITTEN).max(among(&call.claims, OPEN)).max(among(&call.completes, OPEN))
+}
+
+/// Returns true if a reply takes tasks, and could have taken a batch.
+fn shows_style(call: &RecordedCall, is_assigned: bool) -> bool {
+    let available = among(&call.observation.tasks, if is_assigned { OPEN } else { READY });
+    tasks_taken(call) > 0 && available.max(tasks_taken(call)) >= BATCH
+}
+
+/// Counts the replies that take waiting tasks, from an agent's first batch on.
+fn count_ahead(ahead: &mut Tally, calls: &[RecordedCall]) {
+    for call in calls.iter().skip_while(|call| tasks_taken(call) < BATCH) {
+        if tasks_taken(call) > 0 && among(&call.observation.tasks, WAITING) > 0 {
+            ahead.note(among(&call.claims, WAITING) > 0 || call.writes[TaskClass::Waiting as usize] > 0);
+        }
+    }
+}
+
+/// Returns how many more extra files per waiting task assigned teams write than single agents.
+fn helper_files(runs: &[&Demonstration]) -> f64 {
+    let [mut alone, mut teams] = [Tally::default(); 2];
+    for run in runs.iter().filter(|run| run.is_dealt) {
+        let tally = if run.agents == 1 { &mut alone } else { &mut teams };
+        for call in run.calls().filter(|call| among(&call.writes, WAITING) > 0) {
+            tally.add(call.other_files, among(&call.writes, WAITING));
+        }
+    }
+    teams.ratio().unwrap_or(0.0) - alone.ratio().unwrap_or(0.0)
+}
