@@ -35,7 +35,7 @@ HABIT = re.compile(r"^      (\w+): ([\d.]+).*$", re.MULTILINE)
 
 # The tuned keys. Probabilities move on the logit scale, and amounts on the log scale.
 PROBABILITIES = [
-    *("fixes", "fix_share", "fix_only", "unfinished", "orphan", "confusion", "recall"),
+    *("test_fails", "fixes", "fix_share", "fix_only", "unfinished", "orphan", "confusion", "recall"),
     *("micro", "batch_assigned", "batch_claiming", "widens", "ahead"),
 ]
 AMOUNTS = ["helpers", "cap_s", "idle_s", "base_s", "per_file_s", "sigma_small", "sigma_large"]
@@ -43,9 +43,9 @@ AMOUNTS = ["helpers", "cap_s", "idle_s", "base_s", "per_file_s", "sigma_small", 
 LOG_UNIT = 0.4
 # The weight of a squared unit of distance from the counts, against the squared log errors of the findings.
 PULL = 0.01
-STEPS = 4
+STEPS = 3
 PROBE = 0.7
-PROBE_RUNS, SCORE_RUNS = 60, 400
+PROBE_RUNS, MOVE_RUNS, SCORE_RUNS = 60, 300, 400
 # Tuning must not use the seed of the scenario, with which the profiles are scored.
 TUNING_SEED, SCORE_SEED = 1000, 42
 
@@ -153,7 +153,7 @@ def tune(paper: Paper, model: str, text: str, agents: int) -> Habits:
 
     axes = np.eye(len(keys))
     place: Vector = np.zeros(len(keys))
-    errors = errors_at(place, SCORE_RUNS, TUNING_SEED)
+    errors = errors_at(place, MOVE_RUNS, TUNING_SEED)
     for step in range(STEPS):
         probe, seed = PROBE * (-1) ** step, TUNING_SEED + 1 + step
         here = errors_at(place, PROBE_RUNS, seed)
@@ -161,7 +161,7 @@ def tune(paper: Paper, model: str, text: str, agents: int) -> Habits:
         # The slopes are the expensive part, so each set serves several moves.
         for damping in (PULL, 2 * PULL, 8 * PULL):
             move = np.linalg.solve(slopes @ slopes.T + (PULL + damping) * axes, slopes @ errors + PULL * place)
-            new_errors = errors_at(place - move, SCORE_RUNS, TUNING_SEED)
+            new_errors = errors_at(place - move, MOVE_RUNS, TUNING_SEED)
             if loss(place - move, new_errors) < loss(place, errors):
                 place, errors = place - move, new_errors
         print(f"{model}: step {step + 1}, loss {loss(place, errors):.3f}", flush=True)

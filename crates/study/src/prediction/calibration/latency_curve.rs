@@ -65,15 +65,28 @@ impl Curves {
     }
 }
 
-/// Returns a call model with one curve for all kinds of work, and nothing else.
+/// Returns a call model with one line for all kinds of work, and nothing else. The line is fitted without weights, because
+/// it must hold for the few long replies that decide the time of a run.
 pub(super) fn pooled(demonstrations: &[&Demonstration]) -> CallModel {
     let calls = demonstrations.iter().flat_map(|demonstration| demonstration.calls());
-    let (idle_s, initial_per_file_s) = initial_estimate(&calls);
+    let (idle_s, per_file_s) = initial_estimate(&calls);
     let writing = calls.filter(|call| call.files > 0 && !call.is_truncated);
-    let points: Vec<_> = writing.map(|call| (0, f64::from(call.files), call.latency_s)).collect();
-    let curve = LatencyCurve::fit(&points, None, (idle_s, initial_per_file_s));
-    let per_file_s = curve.per_file.get(&0).copied().unwrap_or(curve.others);
-    CallModel { idle_s, base_s: curve.base_s, per_file_s, ..CallModel::default() }
+    let points: Vec<_> = writing.map(|call| (f64::from(call.files), call.latency_s)).collect();
+    let (base_s, per_file_s) = rising_line(&points).unwrap_or((idle_s, per_file_s));
+    CallModel { idle_s, base_s, per_file_s, ..CallModel::default() }
+}
+
+/// Returns the positive intercept and the slope of a line through the mean of the points, if they determine one.
+fn rising_line(points: &[(f64, f64)]) -> Option<(f64, f64)> {
+    let mean_x = points.iter().map(|(x, _)| x).sum::<f64>() / points.len() as f64;
+    let mean_y = points.iter().map(|(_, y)| y).sum::<f64>() / points.len() as f64;
+    let squares: f64 = points.iter().map(|(x, _)| (x - mean_x) * (x - mean_x)).sum();
+    if points.len() < MIN_CALLS || squares <= 0.0 {
+        return None;
+    }
+    let products: f64 = points.iter().map(|(x, y)| (x - mean_x) * (y - mean_y)).sum();
+    let intercept = (mean_y - (products / squares).max(0.0) * mean_x).max(SHORTEST_S);
+    Some((intercept, ((mean_y - intercept) / mean_x).max(0.0)))
 }
 
 impl LatencyCurve {

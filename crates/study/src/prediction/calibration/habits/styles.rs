@@ -1,5 +1,6 @@
 //! Counts how many tasks the replies take on.
 
+use crate::engine::SortedSet;
 use crate::prediction::calibration::Demonstration;
 use crate::prediction::calibration::habits::tally::{OPEN, READY, Tally, UNWRITTEN, WAITING, among};
 use crate::team::{Habits, RecordedCall, TaskClass};
@@ -66,9 +67,10 @@ fn helper_files(runs: &[&Demonstration]) -> f64 {
     let [mut alone, mut teams] = [Tally::default(); 2];
     for run in runs.iter().filter(|run| run.is_dealt) {
         let tally = if run.agents == 1 { &mut alone } else { &mut teams };
-        for call in run.calls().filter(|call| among(&call.writes, WAITING) > 0) {
-            tally.add(call.other_files, among(&call.writes, WAITING));
-        }
+        let paths: SortedSet<u64> = run.others.iter().flatten().flatten().copied().collect();
+        let first_calls = run.trajectories.iter().filter_map(|calls| calls.first());
+        let waiting: u32 = first_calls.map(|call| among(&call.observation.tasks, WAITING)).sum();
+        tally.add(paths.len() as f64, waiting);
     }
     teams.ratio().unwrap_or(0.0) - alone.ratio().unwrap_or(0.0)
 }

@@ -20,7 +20,6 @@ pub(super) enum Draw {
     FixOnly,
     FixedFiles,
     Unfinished,
-    Forgets,
     Recalls,
     Tested,
     TestFails,

@@ -109,7 +109,9 @@ impl Reply<'_, '_> {
         let Some(first) = self.first_ready() else { return };
         let is_assigned = self.cx.model.assigns_tasks();
         let completes = is_assigned || !Draw::Unfinished.happens(self.draws, self.habits.unfinished);
-        self.call.forgets = !completes && Draw::Forgets.happens(self.draws, self.habits.forgets(self.workers()));
+        // One draw decides both, so the same claims are forgotten when only the other unfinished ones are switched off.
+        let forgotten = self.habits.unfinished * self.habits.forgets(self.workers());
+        self.call.forgets = !completes && Draw::Unfinished.happens(self.draws, forgotten);
         if style == Style::One {
             self.take(first, completes);
             return;
