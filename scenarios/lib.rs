@@ -89,9 +89,10 @@ pub static LESSON_SCENARIOS: &[BuiltIn] = &[
 ];
 
 /// Former versions of scenarios, for the baselines that were recorded of them.
-pub static FORMER: &[BuiltIn] = &[built_in!("teams-0.4"), built_in!("teams-0.5")];
+pub static FORMER: &[BuiltIn] = &[built_in!("teams-0.4"), built_in!("teams-0.5"), built_in!("paper-0.6")];
 /// For each of them, the scenario that it was, and the last model version in which it had that name.
-pub const REPLACED: [(&str, &str, u64); 2] = [("teams-0.4", "teams", 5), ("teams-0.5", "teams", 6)];
+pub const REPLACED: [(&str, &str, u64); 3] =
+    [("teams-0.4", "teams", 5), ("teams-0.5", "teams", 6), ("paper-0.6", "paper", 7)];
 
 /// Profiles.
 pub static PROFILES: &[BuiltIn] = &[
@@ -107,6 +108,10 @@ pub static PROFILES: &[BuiltIn] = &[
     built_in!("profiles/", "coding-agent"),
 ];
 
+/// Means of 982 runs of arXiv 2603.12229: over the finished runs of each task suite, and then over the suites.
+///
+/// From `github.com/emieczkowski/distributed-llm-teams`; MIT License, Copyright (c) 2026 Elizabeth Mieczkowski.
+pub static PAPER_RUNS: &str = include_str!("measured/paper.csv");
 /// The table of list prices.
 pub static PRICES: &str = include_str!("prices/built-in.yaml");
 /// A scenario that is made to be edited.

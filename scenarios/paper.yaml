@@ -4,8 +4,8 @@ question: does a team of language models beat one of them, and does it depend on
 about: >
   The experiment of "Language Model Teams as Distributed Systems" (arXiv 2603.12229): 20 small functions, of which 90,
   50 or 20 % can be written in any order. Tasks are assigned before the start or claimed from a shared board. Every
-  agent is called in every round, and the test runner blocks all agents. Other models: --set team.profile=gpt-like,
-  --set team.profile=gemini-like.
+  agent is called in every round, and the test runner blocks all agents. A sweep runs the paper's three models beside
+  its measurements; --set team.profile=gpt-5.2 picks one. Other commands use the simpler profile sonnet-like.
 workload:
   amdahl: { tasks: 20, parallel_fraction: 0.9, free: beside, size: 110 tokens }
 team:
@@ -18,7 +18,9 @@ resources:
 limits: { rounds: 60 }
 prices: { input: 3.00, cached_input: 0.30, output: 15.00 }
 baseline: self # as the study has it: an agent with a list of its own does several tasks a call, one at a board does not
+measured: paper # means of the runs in github.com/emieczkowski/distributed-llm-teams (MIT License)
 sweep:
+  team.model: [claude-sonnet-4.6, gemini-3-flash, gpt-5.2]
   workload.amdahl.parallel_fraction: [0.2, 0.5, 0.9]
   architecture: [preassigned, { self_claim: { claims: at_commit, announce: everybody } }]
   agents: 1..5

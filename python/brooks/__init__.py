@@ -126,6 +126,7 @@ def advise(
     agents: int | str | Iterable[int] | None = None,
     architecture: ArchitectureLike | Iterable[ArchitectureLike] | None = None,
     axes: Mapping[str, Iterable[Any]] | None = None,
+    measured: Any = None,
     threads: int | None = None,
     set: Mapping[str, Any] | None = None,
     **overrides: Any,
@@ -139,6 +140,7 @@ def advise(
     if reps is not None:
         runs.update(replications=_whole("reps", reps, 1), adaptive=bool(adaptive))
     loaded = _with_axes(scenario, {**(set or {}), **overrides, **runs}, agents, architecture, axes)
+    loaded = _with_measurements(loaded, measured)
     workers = 0 if threads is None else _whole("threads", threads, 1, 1024)
     document: dict[str, Any] = json.loads(loaded.advise(workers, _command("sweep", loaded)))
     return document
@@ -181,6 +183,7 @@ def prepare(
     agents: int | str | Iterable[int] | None = None,
     architecture: ArchitectureLike | Iterable[ArchitectureLike] | None = None,
     axes: Mapping[str, Iterable[Any]] | None = None,
+    measured: Any = None,
     precision: float | str | None = None,
     max_reps: int = 100_000,
     design: str = "grid",
@@ -197,6 +200,9 @@ def prepare(
     `"2%"`) instead of `reps` replicates until the 95 % interval of every mean makespan is within this fraction of it, or
     `max_reps` is reached. `design` is `grid`, `lhs:K` or `sobol:K`. `independent` uses independent random numbers for
     every point. `adaptive` adds runs where the advice is close, up to `max_reps`; `reps` are then the first runs.
+
+    `measured` is a table of real runs, in any form that `fit` takes. The errors against it are under the key `measured`
+    of `Table.summary()` and of `advise`.
     """
     settings = {**(set or {}), **overrides}
     if seed is not None:
@@ -209,7 +215,7 @@ def prepare(
         raise ValueError("adaptive and precision: expected one of them")
     if adaptive and times is not None:
         settings["replications"], times = times, None
-    loaded = _with_axes(scenario, settings, agents, architecture, axes)
+    loaded = _with_measurements(_with_axes(scenario, settings, agents, architecture, axes), measured)
     return Sweep(loaded, times, share, _whole("max_reps", max_reps, 1), design, independent)
 
 
@@ -345,6 +351,20 @@ def _with_axes(
     return loaded
 
 
+def _with_measurements(scenario: Scenario, table: Any) -> Scenario:
+    """Adds a table of measurements, and checks it or the one that the scenario names."""
+    if isinstance(table, (str, os.PathLike)):
+        path = table if table in ("paper", "none") else os.path.abspath(table)
+        scenario = scenario.changed([("set", "measured", json.dumps(path, ensure_ascii=False))])
+    elif is_frame(table):
+        scenario = scenario.changed([("measured", "measured.csv", csv_text(table))])
+    elif table is not None:
+        scenario = scenario.changed([("measured", "measured.jsonl", json_lines(table).decode())])
+    for note in scenario.check_measurements():
+        warnings.warn(f"measured: {note}", stacklevel=3)
+    return scenario
+
+
 def _changed(scenario: Scenario, steps: list[Step]) -> Scenario:
     return scenario.changed(steps) if steps else scenario
 
@@ -410,7 +430,9 @@ def _command(name: str, scenario: Scenario, replication: int = 0) -> str:
     words = ["brooks", name, "-" if source.startswith("<") else source]
     for kind, path, text in scenario.steps:
         flag = {"team.agents": "--agents", "agents": "--agents", "architecture": "--architecture"}.get(path)
-        if path != "seed":
+        if kind == "measured":
+            words += ["--measured", path]
+        elif path != "seed":
             words += [flag, text] if flag else [f"--{kind}", f"{path}={text}"]
     words += ["--replication", str(replication)] if replication else []
     return shlex.join([*words, "--seed", str(scenario.seed)])

@@ -15,7 +15,8 @@ use crate::protocol::Protocols;
 use crate::shelf::{Kept, Shelf};
 use crate::work;
 
-/// Change: kind ("set" or "axis"), path, and value as on the command line.
+/// Change: kind ("set" or "axis"), path, and value as on the command line. The kind "measured" has the name and the text of
+/// a table.
 type Step = (String, String, String);
 
 /// Checked scenario, made by `brooks.load`.
@@ -89,7 +90,12 @@ fn changed(job: &Job, steps: &[Step]) -> Result<Job, Problems> {
     let add = |changes: Changes, (kind, path, text): &Step| {
         if kind == "axis" { changes.axis(path, text) } else { changes.choose(path, text) }
     };
-    job.with(&steps.iter().fold(Changes::default(), add))
+    let (tables, others): (Vec<&Step>, Vec<&Step>) = steps.iter().partition(|(kind, ..)| kind == "measured");
+    let job = job.with(&others.into_iter().fold(Changes::default(), add))?;
+    match tables.last() {
+        Some((_, name, text)) => job.with_measurements(name, text.clone().into_bytes()),
+        None => Ok(job),
+    }
 }
 
 #[pymethods]
@@ -179,6 +185,11 @@ impl Scenario {
     #[getter]
     fn axis_notes(&self) -> Vec<String> {
         self.file().axis_notes()
+    }
+
+    /// Checks the table of measurements, and returns the notes on it. Raises `TableError`.
+    fn check_measurements(&self, py: Python<'_>) -> PyResult<Vec<String>> {
+        self.job.check_measurements().map_err(|problems| raise(py, &problems, InputKind::Table))
     }
 
     /// Simulates one run; returns the JSON document of `brooks run --format json`.

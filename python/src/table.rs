@@ -165,6 +165,9 @@ impl Table {
         let answer = answer.map_err(|problems| problems.to_string())?;
         // The rows of a large sweep of teams would not fit into memory as JSON.
         let mut summary = answer.curves().map_or_else(|| answer.to_json()["summary"].take(), |it| it.summary_json());
+        if let Some(measured) = answer.measured_json() {
+            summary["measured"] = measured;
+        }
         // The fastest team is not the advice on a pilot.
         if let Some(votes) = source.job().answer_without_runs().map_err(|problems| problems.to_string())? {
             summary["headline"] = votes.headline().into();

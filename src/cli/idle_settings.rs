@@ -43,7 +43,8 @@ impl Question {
 }
 
 /// Keys that describe or judge runs, and do not change them; without a limit a run could go on for long.
-const NOT_OF_RUNS: [&str; 13] = [
+const NOT_OF_RUNS: [&str; 14] = [
+    "measured",
     "name",
     "about",
     "question",

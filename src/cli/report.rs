@@ -78,13 +78,16 @@ fn print(console: &Console, whole: &Answer<'_>, origin: Provenance, output: &Pat
     let more = format!("charts, all points and assumptions: {}", output.display());
     if answer.overview().is_some() && console.is_prose() {
         let more = format!("Charts and all points: {}", output.display());
-        console.show(&answer.screen(&more, &footer(seed, &command()), console.detail()));
+        let mut screen = answer.screen(&more, &footer(seed, &command()), console.detail());
+        console.show(screen.extend_opening(&whole.measured_sentences()));
         return Ok(());
     }
-    let verdict = if has_curves { report.verdict_of(&answer) } else { answer.headline() };
+    let mut verdict = if has_curves { report.verdict_of(&answer) } else { answer.headline() };
+    verdict.extend(whole.measured_sentences());
     let mut json = report.json_of(&answer, &verdict);
     if let Value::Object(json) = &mut json {
         json.insert("model_version".to_owned(), model.into());
+        json.extend(whole.measured_json().map(|measured| ("measured".to_owned(), measured)));
         json.insert("page".to_owned(), output.display().to_string().into());
         json.insert("doubts".to_owned(), whole.doubts().iter().map(FigureDoubt::to_json).collect());
     }

@@ -7,11 +7,14 @@ use serde_json::Value;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::doubts::{FigureDoubt, of_reproduction, sentences};
+use crate::experiment::measured::{MeasuredComparison, PaperReproduction};
 use crate::prediction::answer::Findings;
 use crate::report::VERSION;
-use crate::report::answer::{Advice, Audience, TeamsAdvice};
+use crate::report::answer::{Advice, Audience, PaperAdvice, TeamsAdvice};
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Document, Report};
+use crate::report::measured::{errors, figure};
+use crate::report::render::html::insert_section;
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
@@ -67,7 +70,38 @@ impl<'a> Answer<'a> {
     pub(crate) fn from_stored(result: SweepResult, focus: &Focus, command: &str) -> Answer<'a> {
         let findings = Findings::of_teams(&result, &focus.with_overloads(&result));
         let advice = TeamsAdvice { result, findings: findings.clone(), command: command.to_owned() };
-        Answer::new(advice, command).studying(findings, Causes::Everywhere)
+        match findings.measured.as_ref().and_then(|measured| PaperReproduction::new(&advice.result, measured)) {
+            Some(paper) => {
+                Answer::new(PaperAdvice { teams: advice, paper }, command).studying(findings, Causes::InJson)
+            }
+            None => Answer::new(advice, command).studying(findings, Causes::Everywhere),
+        }
+    }
+
+    fn measured(&self) -> Option<(&SweepResult, &MeasuredComparison)> {
+        let measured = self.findings.as_ref()?.measured.as_ref()?;
+        Some((self.advice.sweep()?.sweep(), measured))
+    }
+
+    /// Returns the rows and their measurements, unless the advice shows them itself.
+    fn measured_to_add(&self) -> Option<(&SweepResult, &MeasuredComparison)> {
+        self.measured().filter(|_| !self.advice.shows_measurements())
+    }
+
+    /// Returns the key `measured` of the JSON document, if the sweep has measurements.
+    #[doc(hidden)]
+    pub fn measured_json(&self) -> Option<Value> {
+        self.measured().map(|(sweep, measured)| errors::to_json(sweep, measured))
+    }
+
+    /// Returns the sentences on the measurements, for a report with its own layout.
+    pub(crate) fn measured_sentences(&self) -> Vec<String> {
+        self.measured_to_add().map(|(sweep, measured)| errors::sentences(sweep, measured)).unwrap_or_default()
+    }
+
+    /// Draws the measured figures on their simulated curves, as a file.
+    pub(crate) fn measured_chart(&self) -> Option<String> {
+        self.measured_to_add().and_then(|(sweep, measured)| figure::to_svg(sweep, measured))
     }
 
     /// Returns the advice or the refusal, and then what qualifies it, one line each.
@@ -112,7 +146,9 @@ impl<'a> Answer<'a> {
     #[doc(hidden)]
     pub fn outline(&self, is_narrow: bool) -> AnswerPage {
         self.study_for_people();
-        self.advice.outline(is_narrow)
+        let mut outline = self.advice.outline(is_narrow);
+        outline.method.extend(self.measured_sentences());
+        outline
     }
 
     /// Returns the curves beside the scaling laws, if the answer shows them.
@@ -133,7 +169,11 @@ impl<'a> Answer<'a> {
 
     pub(crate) fn html(&self, origin: &Provenance, is_verbose: bool) -> String {
         self.study_for_people();
-        self.advice.html(origin, is_verbose)
+        let mut page = self.advice.html(origin, is_verbose);
+        if let Some((sweep, measured)) = self.measured_to_add() {
+            insert_section(&mut page, &figure::section(sweep, measured));
+        }
+        page
     }
 
     /// Returns what this audience would otherwise miss.
@@ -165,13 +205,20 @@ impl<'a> Answer<'a> {
 impl Report for Answer<'_> {
     fn document(&self, detail: Detail) -> Document {
         self.study_for_people();
-        self.advice.document(detail)
+        let mut document = self.advice.document(detail);
+        if let Some((sweep, measured)) = self.measured_to_add() {
+            errors::add(&mut document, sweep, measured, detail);
+        }
+        document
     }
 
     fn json(&self) -> Value {
         self.study_for_programs();
         let mut document = self.advice.json();
         document["doubts"] = self.doubts().iter().map(FigureDoubt::to_json).collect();
+        if let Some(measured) = self.measured_json() {
+            document["measured"] = measured;
+        }
         document
     }
 

@@ -9,6 +9,7 @@ use crate::commands::input_kind::InputKind;
 use crate::engine::OrderBy;
 use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::doubts::{self, FigureDoubt};
+use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::pilot::PilotSweep;
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
@@ -143,6 +144,27 @@ impl Job {
         Ok(Job { votes, notes: self.notes.iter().map(current).collect(), command: self.command.clone(), ..job })
     }
 
+    /// Returns the job with measurements to compare its sweep with, as `--measured` does. `table` is the content of a file
+    /// in any format that `brooks fit` reads, and `name` is its name in messages.
+    ///
+    /// # Errors
+    ///
+    /// If the name is empty. [`Job::sweep`] reports the problems of the table.
+    pub fn with_measurements(&self, name: &str, table: Vec<u8>) -> Result<Job, Problems> {
+        let votes = self.votes.as_ref().map(|file| file.with_measurements(name, table.clone())).transpose()?;
+        Ok(Job { file: self.file.with_measurements(name, table)?, votes, ..self.clone() })
+    }
+
+    /// Checks the table of measurements, if there is one, and returns the notes on it.
+    ///
+    /// # Errors
+    ///
+    /// All problems of the table.
+    #[doc(hidden)]
+    pub fn check_measurements(&self) -> Result<Vec<String>, Problems> {
+        Ok(MeasuredPoints::read(&self.file)?.map(|measured| measured.notes).unwrap_or_default())
+    }
+
     /// Sets the command that answers name as the way to repeat them.
     pub fn repeated_by(self, command: &str) -> Job {
         Job { command: command.to_owned(), ..self }
@@ -168,6 +190,7 @@ impl Job {
         if let Some(answer) = self.computed(None)?.answer {
             return Ok(answer);
         }
+        self.check_measurements()?;
         let sweep = self.plan(None, MOST_REPLICATIONS);
         self.answer(&sweep, sweep.run(&|_| ())?)
     }
@@ -200,15 +223,19 @@ impl Job {
     ///
     /// If a point is invalid.
     pub fn answer(&self, sweep: &Sweep<'_>, result: SweepResult) -> Result<Answer<'_>, Problems> {
-        let (focus, command) = (self.focus(sweep), self.command.clone());
+        self.answer_in_focus(sweep, result, &self.focus(sweep))
+    }
+
+    fn answer_in_focus(&self, sweep: &Sweep<'_>, result: SweepResult, focus: &Focus) -> Result<Answer<'_>, Problems> {
+        let command = self.command.clone();
         if let Some(answer) = WorkflowAnswer::new(&self.file, sweep, &result)? {
-            let advice = self.workflow_advice(answer, &focus);
+            let advice = self.workflow_advice(answer, focus);
             let findings = advice.findings.clone();
             return Ok(Answer::new(advice, &command).studying(findings, Causes::InJson));
         }
-        let Some(session) = &self.session else { return Ok(Answer::from_stored(result, &focus, &command)) };
+        let Some(session) = &self.session else { return Ok(Answer::from_stored(result, focus, &command)) };
         let ranges = session.what_if.answer(&self.file, sweep, result.clone())?;
-        let findings = Findings::of_teams(&result, &focus);
+        let findings = Findings::of_teams(&result, focus);
         let teams = TeamsAdvice { result, findings: findings.clone(), command };
         let advice = SessionAdvice { session, reproduction: self.reproduction, ranges, teams };
         Ok(Answer::new(advice, &self.command).studying(findings, Causes::InJson))
@@ -225,7 +252,12 @@ impl Job {
             Some(settings_of(&self.file, &result.axes, &row.axes)?.into_iter().map(|(_, value)| value).collect())
         };
         match result.rows.iter().map(values).collect() {
-            Some(points) => self.answer(&Sweep::new(&self.file, replications).of_points(points), result),
+            Some(points) => {
+                let sweep = Sweep::new(&self.file, replications).of_points(points);
+                let mut own = self.focus(&sweep);
+                own.measured.clone_from(&focus.measured);
+                self.answer_in_focus(&sweep, result, &own)
+            }
             None => Ok(Answer::from_stored(result, focus, &self.command)),
         }
     }

@@ -10,6 +10,7 @@ pub(crate) mod faults;
 pub mod forecast;
 pub(crate) mod laws;
 pub(crate) mod load_test;
+pub(crate) mod measured;
 pub(crate) mod narrative;
 pub(crate) mod pilot;
 pub(crate) mod plans;

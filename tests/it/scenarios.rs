@@ -281,7 +281,12 @@ fn the_paper_s_teams_without_assignments_have_more_idle_rounds() {
 #[test]
 fn the_paper_s_teams_without_assignments_recover_faster() {
     let offline = [("team.profile.crash_rate", "0.05"), ("team.profile.recovery", "300s")];
-    let base = [("sweep.agents", "[5]"), ("workload.amdahl.parallel_fraction", "0.9"), ("pacing", "async")];
+    let base = [
+        ("team.profile", "sonnet-like"),
+        ("sweep.agents", "[5]"),
+        ("workload.amdahl.parallel_fraction", "0.9"),
+        ("pacing", "async"),
+    ];
     let well = sweep("paper", &base, 400);
     let failing = sweep("paper", &[&base[..], &offline[..]].concat(), 400);
     let delay = |architecture: &str| {

@@ -186,7 +186,7 @@ fn job(
     settings: &Settings,
     mut source: ScenarioSource,
     baseline: Option<(PathBuf, StoredBaseline)>,
-    input: Option<BaselineInput>,
+    mut input: Option<BaselineInput>,
 ) -> Result<CheckJob, Failure> {
     let mut notes = Vec::new();
     let stored =
@@ -197,6 +197,7 @@ fn job(
             source.scenario
         ));
         former.clone_into(&mut source.scenario);
+        input = None;
     }
     let stored = baseline.as_ref().map(|(_, stored)| stored);
     let input =

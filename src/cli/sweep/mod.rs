@@ -13,6 +13,7 @@ mod gather;
 mod in_folder;
 mod in_memory;
 mod job_script;
+mod measured;
 mod merged_points;
 mod part;
 mod pilot;
@@ -52,6 +53,9 @@ pub(super) struct SweepCommand {
     /// Add runs where the advice is close, until it is settled; --reps is then the number that every point starts with
     #[arg(long, group = "until", conflicts_with = "sensitivity")]
     adaptive: bool,
+    /// Compare with a table of measurements, with a row for each run or each mean
+    #[arg(long, value_name = "FILE", conflicts_with = "question")]
+    measured: Option<String>,
     #[command(flatten)]
     plan: InputFlags,
     #[command(flatten)]
@@ -81,7 +85,7 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
         note_doubts(console, &unchanged, &unchanged.plan(None, args.max_reps));
         return crossover::crossover(console, args, unchanged.scenario());
     }
-    let job = prepare::with_axes(&unchanged, args)?;
+    let job = measured::with_table(prepare::with_axes(&unchanged, args)?, given.measured.as_deref())?;
     for note in job.scenario().axis_notes() {
         console.note(&note);
     }
@@ -94,6 +98,7 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
         return sensitivity::sensitivity(console, args, file, sweep, method);
     }
     let sweep = prepare::with_design(sweep, file, args)?;
+    measured::check(console, args, &job, sweep.points())?;
     if let Some(engine) = args.job_script {
         return job_script::print(console, args, &sweep, engine, file.name());
     }

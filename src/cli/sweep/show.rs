@@ -34,6 +34,9 @@ pub(in crate::cli) fn show(console: &Console, answer: &Answer<'_>) -> CommandRes
 
 /// Writes the main chart and the judgement of each curve into the folder of a sweep.
 pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, folder: &Path) -> CommandResult {
+    if let Some(chart) = answer.measured_chart() {
+        console.write(&folder.join("measured.svg"), chart.as_bytes())?;
+    }
     write_files(console, answer.chart(), answer.sweep(false).as_ref().map(SweepAnswer::summary), folder)
 }
 

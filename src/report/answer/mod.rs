@@ -1,6 +1,7 @@
 //! An answer in the words of its subject: one file for each, and `data.rs` for the JSON that they share.
 
 pub(crate) mod data;
+mod paper;
 mod run;
 mod session;
 mod teams;
@@ -13,6 +14,7 @@ use crate::report::document::{Detail, Report};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
 
+pub(crate) use paper::PaperAdvice;
 pub(crate) use run::RunAdvice;
 pub(crate) use session::SessionAdvice;
 pub(crate) use teams::TeamsAdvice;
@@ -39,6 +41,11 @@ pub(crate) trait Advice: Report + Send + Sync {
     /// Returns the rows with their decision, if the answer rests on a sweep.
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         None
+    }
+
+    /// Returns true if its documents and pictures include the measurements of its sweep. Otherwise the `Answer` adds them.
+    fn shows_measurements(&self) -> bool {
+        false
     }
 
     /// Returns the advised team size, concurrency or number of votes, if there is exactly one.

@@ -118,6 +118,14 @@ impl Document {
         self.texts(texts, Tone::Plain, true)
     }
 
+    /// Adds [paragraphs](Self::paragraphs) to the opening text, before the first gap, table or picture.
+    pub(crate) fn extend_opening(&mut self, texts: &[String]) -> &mut Document {
+        let opening = self.blocks.iter().take_while(|block| matches!(block, Block::Text { .. })).count();
+        let rest = self.blocks.split_off(opening);
+        self.paragraphs(texts).blocks.extend(rest);
+        self
+    }
+
     /// Puts a [warning](Self::warning) before everything else, unless it is empty.
     pub(crate) fn warn_first(&mut self, line: &str) -> &mut Document {
         let before = self.blocks.len();

@@ -6,7 +6,8 @@ use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, TimeMetric};
 use crate::experiment::result::{axis_name, is_agents};
 use crate::problem::quantity::Unit;
-use crate::report::sweeps::rows::{Series, Values};
+use crate::report::sweeps::rows::{Series, Values, move_to_end};
+use crate::scenario::MODEL_AXIS;
 use crate::scenario::keys::{Expects, expected_at};
 
 const MAX_COLUMNS: usize = 25;
@@ -92,6 +93,9 @@ impl PointTable {
             columns.extend(values.map(|values| Series { name: name.to_owned(), values }));
         }
         columns.truncate(MAX_COLUMNS);
+        if let Some(models) = own.iter().find(|axis| axis.path == MODEL_AXIS) {
+            move_to_end(&mut columns, &models.name);
+        }
         columns
     }
 

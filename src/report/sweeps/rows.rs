@@ -14,6 +14,7 @@ use crate::record::{INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudg
 use crate::report::json_number;
 use crate::report::render::table;
 use crate::scaling::{Interval, Summary};
+use crate::scenario::MODEL_AXIS;
 use crate::table::csv_cell;
 
 pub use crate::compat::answers::{json_with, to_json};
@@ -158,6 +159,7 @@ pub fn series(sweep: &SweepResult) -> Vec<Series> {
 pub(crate) fn newest_last(all: Vec<Series>) -> Vec<Series> {
     let (newest, mut older): (Vec<_>, Vec<_>) = all.into_iter().partition(|series| is_of_stream_tail(&series.name));
     older.extend(newest);
+    move_to_end(&mut older, MODEL_AXIS);
     older
 }
 
@@ -214,7 +216,15 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
     all.push(Series::text("digest", runs().map(|run| run.digest().to_string())));
     all.push(Series::whole("model_version", runs().map(|_| MODEL_VERSION as usize)));
     all.extend(METRICS[INNER_METRICS..].iter().map(column));
+    move_to_end(&mut all, MODEL_AXIS);
     all
+}
+
+/// Moves a column behind the others. The scenario `paper` gained an axis, and its released columns keep their positions.
+pub(super) fn move_to_end(columns: &mut [Series], name: &str) {
+    if let Some(index) = columns.iter().position(|series| series.name == name) {
+        columns[index..].rotate_left(1);
+    }
 }
 
 /// Returns CSV with all digits; unknown values are empty.

@@ -111,7 +111,7 @@ fn json_has_the_keys_that_others_rely_on() {
     let whole = run["agents"].as_f64().zip(run["metrics"]["makespan_s"].as_f64()).map(|(n, time)| n * time);
     assert!((budget - whole.expect("numbers")).abs() < 1e-3, "the time budget balances");
 
-    let sweep = json("sweep paper --reps 3 --format json");
+    let sweep = json("sweep paper --set team.profile=sonnet-like --reps 3 --format json");
     let rows = sweep["rows"].as_array().expect("rows");
     assert_eq!(rows.len(), 3 * 2 * 5);
     for row in rows {
@@ -337,7 +337,9 @@ fn a_sweep_gives_the_same_bytes() {
     let folders = [(); 3].map(|()| TempDir::new().expect("a folder"));
     let sweep = |folder: &TempDir, threads: u32| {
         let folder = folder.path().display();
-        said(&format!("sweep paper --reps 70 --threads {threads} --format csv -o {folder}"))
+        said(&format!(
+            "sweep paper --set team.profile=sonnet-like --reps 70 --threads {threads} --format csv -o {folder}"
+        ))
     };
     let out = [sweep(&folders[0], 1), sweep(&folders[1], 2), sweep(&folders[2], 2)];
     assert!(out[0] == out[1] && out[1] == out[2], "stdout");
@@ -378,7 +380,10 @@ fn axes_of_the_command_line() {
     assert_eq!(sizes("sweep bench --set sweep.agents=1..16"), (1..=16).collect::<Vec<_>>());
     assert_eq!(sizes("sweep bench --set agents=3"), [3], "a value that is set is no longer an axis");
     assert_eq!(sizes("sweep bench --set team.agents=3 -n 2"), [2]);
-    assert_eq!(sizes("sweep paper --set workload.amdahl.parallel_fraction=0.9 -a self_claim"), [1, 2, 3, 4, 5]);
+    assert_eq!(
+        sizes("sweep paper --set team.profile=sonnet-like --set workload.amdahl.parallel_fraction=0.9 -a self_claim"),
+        [1, 2, 3, 4, 5]
+    );
     let document = json("sweep hello -a preassigned,self_claim -n 2 --reps 2 --format json");
     let names: Vec<_> = document["rows"].as_array().expect("rows").iter().map(|row| &row["architecture"]).collect();
     assert_eq!(
@@ -391,7 +396,7 @@ fn axes_of_the_command_line() {
     let planned = json("plan hello -n 1,2,64 --format json");
     assert_eq!(planned["bounds"].as_array().map(Vec::len), Some(3));
     let plan = json("sweep paper --dry-run --reps 7 --format json");
-    assert_eq!((&plan["points"], &plan["replications"], &plan["runs"]), (&30.into(), &7.into(), &(30 * 7).into()));
+    assert_eq!((&plan["points"], &plan["replications"], &plan["runs"]), (&90.into(), &7.into(), &(90 * 7).into()));
 }
 
 #[test]

@@ -68,7 +68,7 @@ fn the_same_page_whatever_the_threads_and_the_shards() {
 fn what_it_prints_is_the_verdict_in_every_format() {
     let folder = TempDir::new().expect("a folder");
     let at = folder.path();
-    done(at, "sweep paper -n 1,2 --reps 5 --no-progress -q -o out");
+    done(at, "sweep paper --set team.profile=sonnet-like -n 1,2 --reps 5 --no-progress -q -o out");
     let said = done(at, "report out");
     assert!(
         said.starts_with("The best team depends on the parallel fraction.\nWith parallel fraction 0.2, use "),
@@ -204,11 +204,14 @@ fn one_point_and_runs_that_never_complete() {
     let at = folder.path();
     done(
         at,
-        "sweep paper -n 3 -a self_claim --set workload.amdahl.parallel_fraction=0.5 --reps 1 --no-progress -q -o one",
+        "sweep paper --set team.profile=sonnet-like -n 3 -a self_claim --set workload.amdahl.parallel_fraction=0.5 --reps 1 --no-progress -q -o one",
     );
     let said = done(at, "report one");
     assert!(said.starts_with("3 agents that claim tasks"), "{said}");
-    done(at, "sweep paper -n 1..3 --set limits.rounds=1 --reps 3 --no-progress -q -o never -a self_claim");
+    done(
+        at,
+        "sweep paper --set team.profile=sonnet-like -n 1..3 --set limits.rounds=1 --reps 3 --no-progress -q -o never -a self_claim",
+    );
     let said = done(at, "report never");
     assert!(said.contains("no run completed") && said.contains("reached a limit"), "{said}");
     assert!(read(at.join("never/report.html")).contains("nothing to draw"));

@@ -3,8 +3,10 @@
 mod causes;
 mod decisions;
 mod grounds;
+mod measured;
 mod named_teams;
 mod optimal;
+mod paper;
 mod pilots;
 mod remedies;
 mod response_time;

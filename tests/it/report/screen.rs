@@ -16,7 +16,11 @@ fn assert_fits(line: &str) -> String {
 
 #[test]
 fn slow_every_built_in_sweep_fits_a_screen_and_names_the_laws() {
-    for scenario in SCENARIOS.iter().chain(PUBLISHED).filter(|it| it.name != "teams" && !WORKFLOWS.contains(&it.name)) {
+    for scenario in SCENARIOS
+        .iter()
+        .chain(PUBLISHED)
+        .filter(|it| !["teams", "paper"].contains(&it.name) && !WORKFLOWS.contains(&it.name))
+    {
         let text = assert_fits(&format!("sweep {} -r 3", scenario.name));
         assert!(["Amdahl", "Gustafson", "Gunther"].iter().all(|law| text.contains(law)), "{text}");
     }

@@ -90,6 +90,8 @@ pub struct Unread {
 
 /// With this many valid rows, a row without a result is left out instead of being an error.
 const ENOUGH_ROWS: usize = 4;
+/// The only axis of a sweep whose column follows the figures.
+const SWEEP_MODEL: &str = "team.model";
 const SWEEP_TIME: &str = "makespan_s.mean";
 
 impl Measurements {
@@ -161,7 +163,8 @@ impl MeasuredTable {
                 (wanted.y, wanted.kind) = (Some(means.to_owned()), wanted.kind.or(Some(MeasurementKind::Time)));
             }
         } else if is_sweep {
-            fixed_by = Some(titles.iter().take_while(|name| *name != "runs").cloned().collect());
+            let axes = titles.iter().take_while(|name| *name != "runs");
+            fixed_by = Some(axes.chain(titles.iter().filter(|name| *name == SWEEP_MODEL)).cloned().collect());
             wanted.x = wanted.x.or_else(|| has("agents").then(|| "agents".to_owned()));
             wanted.y = wanted.y.or_else(|| wanted.kind.is_none().then(|| SWEEP_TIME.to_owned()));
         }
@@ -174,7 +177,8 @@ impl MeasuredTable {
             .flat_map(|it| it.split(','))
             .map(|it| plain(it.trim_end_matches(".mean")))
             .collect();
-        let is_wanted = |title: &&String| stems.iter().any(|stem| plain(title).starts_with(stem));
+        let is_wanted =
+            |title: &&String| *title == SWEEP_MODEL || stems.iter().any(|stem| plain(title).starts_with(stem));
         let is_brief = is_sweep && wanted.y.as_deref() == Some(SWEEP_TIME) && wanted.weight.is_none();
         let first = titles.iter().take_while(|it| !is_brief || *it != "stalled").take(200);
         for title in first.chain(titles.iter().filter(is_wanted).take(50)) {

@@ -30,6 +30,8 @@ mod parquet_guard;
 mod parquet_pages;
 #[cfg(feature = "parquet")]
 mod parquet_table;
+#[doc(hidden)]
+pub mod result_table;
 mod row_subject;
 mod source;
 pub mod summary_figures;

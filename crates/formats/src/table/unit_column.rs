@@ -13,7 +13,7 @@ const MAX_LISTED: usize = 4;
 /// Seconds per unit of each row, by its position in the file.
 pub(super) type Scales = SortedMap<u32, f64>;
 
-fn seconds(unit: &str) -> Option<f64> {
+pub(super) fn seconds(unit: &str) -> Option<f64> {
     Some(match unit.to_lowercase().as_str() {
         "ns" | "nsec" | "nanosecond" | "nanoseconds" => 1e-9,
         "us" | "µs" | "μs" | "usec" | "microsecond" | "microseconds" => 1e-6,

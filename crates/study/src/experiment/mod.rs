@@ -34,6 +34,8 @@ pub mod independent_errors;
 #[doc(hidden)]
 pub mod load_test;
 mod logged_run;
+#[doc(hidden)]
+pub mod measured;
 pub mod measured_curves;
 pub mod mixed_teams;
 pub mod named_architecture;

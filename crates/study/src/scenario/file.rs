@@ -16,6 +16,7 @@ use crate::scenario::from_plan::{PlanScenario, PlanSettings};
 use crate::scenario::keys::{Expects, SCENARIO, expected_at};
 use crate::scenario::library::{self, BuiltIn, Files, PUBLISHED, SCENARIOS};
 use crate::scenario::memo::Memo;
+use crate::scenario::model_axis;
 use crate::scenario::pilot::{Pilot, PilotQuestion};
 use crate::scenario::resolve::{self, Keep, Parts};
 use crate::scenario::resolver::ScenarioDocument;
@@ -246,6 +247,7 @@ impl ScenarioFile {
                     continue;
                 }
             };
+            model_axis::make_way(&self.file, &mut root, &place);
             if let Err((at, why)) = put(&mut root, &place, value) {
                 let expected = "the path of a value, such as team.agents";
                 problems.push(Problem::new("path", "--set", 0, path, format!("\"{at}\" {why}"), expected));
@@ -306,6 +308,7 @@ impl ScenarioFile {
             )
         };
         let mut root = self.root.clone();
+        model_axis::make_way(&self.file, &mut root, path);
         let NodeKind::Map(entries) = &mut root.kind else { return Ok(self.clone()) };
         if !entries.iter().any(|(key, _)| key.name == "sweep") {
             entries
@@ -333,6 +336,13 @@ impl ScenarioFile {
     pub fn with_more_files(&self, more: Files) -> ScenarioFile {
         let own = self.files.clone();
         ScenarioFile { files: Arc::new(move |name: &str| own(name).or_else(|_| more(name))), ..self.clone() }
+    }
+
+    /// Returns a copy that reads these bytes under this name.
+    pub(super) fn with_file(&self, name: &str, bytes: Vec<u8>) -> ScenarioFile {
+        let (own, name) = (self.files.clone(), name.to_owned());
+        let files = Arc::new(move |asked: &str| if asked == name { Ok(bytes.clone()) } else { own(asked) });
+        ScenarioFile { files, ..self.clone() }
     }
 
     /// Returns the document with the tasks of the plan that it names, if any.
@@ -433,6 +443,7 @@ impl ScenarioFile {
             notes.extend(idle_mechanisms::notes(&self.root, points));
             notes.extend(member_notes::note(&self.root));
         }
+        notes.retain(|note| !model_axis::is_about_built_in_key(&self.file, &self.root, note));
         notes
     }
 

@@ -5,6 +5,10 @@ use std::sync::Arc;
 pub use brooks_scenarios::{BuiltIn, LESSON_SCENARIOS, PROFILES, PUBLISHED, SCENARIOS};
 use brooks_scenarios::{FORMER, REPLACED};
 
+/// The name of the paper's scenario, and of its measurements.
+#[doc(hidden)]
+pub const PAPER: &str = "paper";
+
 /// Reader of a file by the path in a scenario; its error is the reason of the failure. Layers below the command line do no
 /// input, so the caller provides it.
 pub type Files = Arc<dyn Fn(&str) -> Result<Vec<u8>, String> + Send + Sync>;

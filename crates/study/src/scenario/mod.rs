@@ -14,7 +14,9 @@ mod from_plan;
 pub mod keys;
 pub mod learned_profile;
 pub mod library;
+mod measured;
 mod memo;
+mod model_axis;
 #[doc(hidden)]
 pub mod pilot;
 mod price_file;
@@ -40,6 +42,8 @@ pub use schema::schema;
 pub use sections::servers::servers_text;
 pub use syntax::distribution::{FAMILIES, Family, MAX_OBSERVED};
 pub use syntax::node::{Node, NodeKey, NodeKind};
+#[doc(hidden)]
+pub use syntax::path::MODEL_AXIS;
 pub use syntax::path::TEAM_SIZE;
 pub use syntax::read::{MAX_BYTES, MAX_NESTING, MAX_NODES};
 #[doc(hidden)]

@@ -3,6 +3,7 @@
 
 pub(crate) mod axis;
 pub(crate) mod bars;
+pub(crate) mod figure;
 pub(crate) mod heat_map;
 mod labels;
 mod legend;

@@ -52,7 +52,7 @@ fn one_team_has_one_speedup() {
         let compared = brooks(&format!("compare {line}")).run().json();
         let swept = brooks(&format!(
             "sweep {line} --set workload.amdahl.parallel_fraction={}",
-            if scenario == "paper" { 0.9 } else { 0.75 }
+            if scenario == "paper" { "0.9 --set team.profile=sonnet-like" } else { "0.75" }
         ))
         .run()
         .json();
@@ -129,7 +129,10 @@ fn a_warning_stands_where_advice_would_mislead() {
     let slower = brooks("sweep lost-update -n 1,2 --set consistency=optimistic").run().done();
     assert!(slower.starts_with("Use 1 agent: "), "{slower}");
     assert!(slower.contains("It is the fastest"), "{slower}");
-    let rare = brooks("sweep paper -a self_claim --set workload.amdahl.parallel_fraction=0.9").run().done();
+    let rare =
+        brooks("sweep paper --set team.profile=sonnet-like -a self_claim --set workload.amdahl.parallel_fraction=0.9")
+            .run()
+            .done();
     assert!(
         rare.contains("No team completes 99 % of its runs, so none is advised") && !rare.contains("cheapest"),
         "{rare}"

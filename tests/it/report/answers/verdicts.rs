@@ -125,8 +125,10 @@ fn check(files: impl Iterator<Item = ScenarioFile>) -> usize {
 #[test]
 fn slow_verdicts_on_built_in_scenarios_hold_to_128_agents() {
     // `teams` alone has more curves than all others together, and would decide the share.
-    let built_in = SCENARIOS.iter().chain(PUBLISHED).filter(|built_in| built_in.name != "teams");
-    let files = built_in.map(|built_in| ScenarioFile::open(built_in.name, &no_files()));
+    let built_in = SCENARIOS.iter().chain(PUBLISHED).filter(|built_in| !["teams", "paper"].contains(&built_in.name));
+    // So would the three models of `paper`, whose former version has one.
+    let names = built_in.map(|built_in| built_in.name).chain(["paper-0.6"]);
+    let files = names.map(|name| ScenarioFile::open(name, &no_files()));
     assert!(check(files.map(|file| file.expect("built in"))) >= 1);
 }
 

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::engine::{Time, math};
 use crate::experiment::advice::policy::{Subject, TimeMetric};
 use crate::experiment::causes::SweepSource;
+use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::replication::runner;
 use crate::experiment::result::{PointResult, SweepResult};
 use crate::scaling::recalibration::Recalibration;
@@ -35,6 +36,9 @@ pub struct Focus {
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     #[doc(hidden)]
     pub doubts: BTreeMap<String, String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub measured: Option<MeasuredPoints>,
     /// The load of each team that cannot keep up with its stream, by the digest of its runs.
     #[serde(skip)]
     overloads: BTreeMap<u64, f64>,
@@ -82,6 +86,7 @@ impl Focus {
             corrections: architectures.into_iter().filter_map(regression).collect(),
             source: SweepSource::new(file),
             doubts: BTreeMap::new(),
+            measured: None,
             overloads: BTreeMap::new(),
         }
     }

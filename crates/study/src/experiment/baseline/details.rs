@@ -12,7 +12,8 @@ use crate::scenario::{Node, ScenarioFile};
 use crate::trace::workflow::RequestRecord;
 
 /// Settings that change no run of a recording, or that follow from the recording.
-const NEUTRAL: [&str; 10] = [
+const NEUTRAL: [&str; 11] = [
+    "measured",
     "name",
     "about",
     "question",
@@ -26,7 +27,7 @@ const NEUTRAL: [&str; 10] = [
 ];
 
 /// Settings that change no run of any scenario.
-const WITHOUT_EFFECT: [&str; 7] = ["name", "about", "question", "assert", "check", "seed", "replications"];
+const WITHOUT_EFFECT: [&str; 8] = ["measured", "name", "about", "question", "assert", "check", "seed", "replications"];
 /// A longer value is stored as a fingerprint, which starts with [`HASHED`].
 const LONGEST_VALUE: usize = 60;
 const HASHED: char = '#';

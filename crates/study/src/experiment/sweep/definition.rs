@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use crate::engine::OrderBy;
 use crate::experiment::advice::Focus;
+use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::replication::runner;
 use crate::experiment::result::SweepResult;
 use crate::experiment::sweep::points::{PointValues, baseline_settings, describe, key_of, shard_of, with};
@@ -200,6 +201,7 @@ impl<'a> Sweep<'a> {
     pub fn focus(&self) -> Focus {
         let mut focus = Focus::new(self.file, self.learned().as_deref());
         focus.is_adaptive = self.is_adaptive();
+        focus.measured = MeasuredPoints::read_or_note(self.file);
         focus
     }
 
@@ -258,8 +260,18 @@ impl<'a> Sweep<'a> {
     /// axes, points and replications. Descriptions are left out.
     pub fn identity(&self) -> String {
         let mut text = String::new();
-        let describes =
-            ["name", "about", "question", "metric", "assert", "sweep", "replications", "adaptive", "diagnosis"];
+        let describes = [
+            "name",
+            "about",
+            "question",
+            "metric",
+            "assert",
+            "sweep",
+            "replications",
+            "adaptive",
+            "diagnosis",
+            "measured",
+        ];
         let mut settings: Vec<_> =
             self.file.root().entries().iter().filter(|(key, _)| !describes.contains(&key.name.as_str())).collect();
         settings.order_by(|(a, _), (b, _)| a.name.cmp(&b.name));

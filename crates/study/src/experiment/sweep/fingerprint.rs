@@ -14,7 +14,7 @@ use crate::experiment::Sweep;
 pub fn fingerprint(sweep: &Sweep<'_>, files: &[(String, String)]) -> String {
     let mut hash = Sha256::new();
     hash.update(format!("brooks {VERSION} model {MODEL_VERSION}\n{}", sweep.identity()));
-    for (name, contents) in files {
+    for (name, contents) in files.iter().filter(|(name, _)| sweep.file.measured_name() != Some(name)) {
         hash.update(format!("file {name} {contents}\n"));
     }
     hex(&hash.finalize()).chars().take(16).collect()

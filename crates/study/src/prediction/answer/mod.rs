@@ -8,6 +8,7 @@ use crate::experiment::SweepResult;
 use crate::experiment::advice::{Contest, Focus, Policy, SweepAdvice};
 use crate::experiment::causes::Diagnosis;
 use crate::experiment::doubts::{self, FigureDoubt};
+use crate::experiment::measured::MeasuredComparison;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::sweep::settings_of;
 use crate::prediction::what_if::WorkflowAnswer;
@@ -26,6 +27,7 @@ pub struct Findings {
     pub summary: SweepSummary,
     /// What the model leaves out of these teams, where it matters.
     pub doubts: Vec<FigureDoubt>,
+    pub measured: Option<MeasuredComparison>,
     /// The row whose bottleneck is of interest, and its values on the axes.
     studied: Option<(usize, Vec<String>)>,
     axes: Vec<String>,
@@ -62,6 +64,7 @@ impl Findings {
         let largest = sweep.rows.iter().map(|row| row.agents).max().unwrap_or(1);
         Arc::new(Findings {
             doubts: doubts::of_task_order(focus.subject, largest).into_iter().chain(of_teams).collect(),
+            measured: focus.measured.as_ref().map(|table| MeasuredComparison::new(sweep, table)),
             focus: focus.clone(),
             decision,
             teams: Arc::new(teams),

@@ -1,6 +1,7 @@
 //! Error figures: scores of predicted against recorded cells.
 
 use crate::engine::{SortedMap, math};
+use crate::experiment::measured::relative_error;
 use crate::prediction::validation::measures::{BLOCKED, CALLS, GAP, MAKESPAN, REWRITES, ROUNDS, TOKENS, WRITES, mean};
 use crate::prediction::validation::{Prediction, ValidationCell, ValidationPlan};
 use crate::scaling::{median, spearman};
@@ -149,7 +150,8 @@ impl Pairs {
     }
 
     fn errors(&self) -> Vec<f64> {
-        let of_pairs = self.values.iter().map(|(recorded, predicted)| (predicted / recorded - 1.0).abs() * 100.0);
+        let of_pairs =
+            self.values.iter().map(|(recorded, predicted)| relative_error(*recorded, *predicted).abs() * 100.0);
         of_pairs.chain(std::iter::repeat_n(f64::INFINITY, self.never_completed)).collect()
     }
 

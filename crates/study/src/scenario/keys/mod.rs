@@ -114,6 +114,12 @@ pub static SCENARIO: Section = section(
             "false",
             "With true, `sweep` adds runs where the advice is close, after `replications` (here 10 by default) of each point.",
         ),
+        key(
+            "measured",
+            Expects::File,
+            "(none)",
+            "Table of measured runs or means that `sweep` is compared with; `paper` is built in.",
+        ),
         key("diagnosis", Expects::Section(&DIAGNOSIS), "(automatic)", "Experiment that finds the bottleneck."),
         key("seed", Expects::Count(0, u64::MAX), "1", "Seed of all random streams."),
         key(
@@ -133,7 +139,8 @@ pub static SCENARIO: Section = section(
 
 const SWEEP_ABOUT: &str = "Axes: each path with a range or a list. Ranges are `1..16`, `1..64 by 4` and \
                            `1..64 by x2`, ends included. The end of a path is enough where it is unique, such as `error_rate`. \
-                           `KEY.mean` and `KEY.cv` vary the mean and the spread of any distribution.";
+                           `KEY.mean` and `KEY.cv` vary the mean and the spread of any distribution. `team.model` lists \
+                           profiles as conditions, each with its own advice; those of `team.profile` compete.";
 
 const METRIC: Expects = Expects::OneOf(&[
     ("makespan_s", "time of the whole job"),

@@ -6,6 +6,9 @@ use crate::scenario::{syntax::distribution, syntax::typed_numbers};
 
 /// Path of the team size.
 pub const TEAM_SIZE: &str = "team.agents";
+/// An axis of base profiles. Unlike `team.profile`, it is a condition and not a choice, so each model gets its own advice.
+#[doc(hidden)]
+pub const MODEL_AXIS: &str = "team.model";
 /// Path of the architecture.
 pub(in crate::scenario) const ARCHITECTURE: &str = "architecture";
 
@@ -19,6 +22,9 @@ const COMPANIONS: [(&str, &[&str]); 4] = [
 
 /// Returns the full path of a shorthand: `agents` is `team.agents`, `profile.latency` is `team.profile.latency`.
 pub(in crate::scenario) fn canonical(path: &str) -> String {
+    if path == MODEL_AXIS {
+        return "team.profile.base".to_owned();
+    }
     let first = path.split(['.', '[']).next().unwrap_or_default();
     if matches!(first, "agents" | "profile" | "members") { format!("team.{path}") } else { path.to_owned() }
 }

@@ -1,0 +1,135 @@
+//! All columns of a table of results, for a caller that matches them to its own settings and figures.
+
+use crate::problem::Problems;
+use crate::table::cells::CellValue;
+use crate::table::column_name::Measure;
+use crate::table::commas::Commas;
+use crate::table::containers::{self, Wish};
+use crate::table::source::{ImportContext, SourceFile};
+use crate::table::survey::{Survey, plain};
+use crate::table::{format, hyperfine, unit_column};
+
+/// A table with a row for each run or each mean.
+#[doc(hidden)]
+pub struct ResultTable {
+    pub columns: Vec<ResultColumn>,
+    /// The line of each row in the file.
+    pub lines: Vec<u32>,
+    pub notes: Vec<String>,
+}
+
+/// One column, with an entry for each row.
+#[doc(hidden)]
+pub struct ResultColumn {
+    pub title: String,
+    /// The words of the title in lower case, joined by `_`.
+    pub name: String,
+    pub hint: ColumnHint,
+    pub texts: Vec<Option<String>>,
+    /// Times are in seconds, percentages are fractions, and outcomes in words are 1 for a success and 0 for a failure.
+    pub numbers: Vec<Option<f64>>,
+    pub is_numeric: bool,
+    /// True if `1,250` could be either a fraction or thousands.
+    pub has_unclear_commas: bool,
+}
+
+/// What the name of a column suggests. Of several sizes or times, the one with the lowest rank is the likeliest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub enum ColumnHint {
+    Size(u8),
+    Time([u8; 3]),
+    /// Whether a run succeeded, or how many did.
+    Outcome,
+    /// The number or the date of a run.
+    Repetition,
+    OtherFigure,
+    Unit,
+    Unknown,
+}
+
+impl ResultTable {
+    /// Reads a table in any format that `fit` reads.
+    #[doc(hidden)]
+    pub fn read(file: &SourceFile) -> Result<ResultTable, Problems> {
+        let mut reading = ImportContext::default();
+        let runs = hyperfine::runs(file);
+        let file = runs.as_ref().map_or(file, |runs| &runs.file);
+        let file = containers::table_in(file, Wish([None, None]), &mut reading);
+        let titles = format::names(&file, &mut reading).unwrap_or_default();
+        let survey = Survey::read(&file, &titles, None, &mut reading);
+        if survey.table.rows() == 0 && reading.problems.is_empty() {
+            reading.bad(&file.path, 0, "", "the table has no measurements", "a row for each run or each mean");
+        }
+        let mut columns: Vec<ResultColumn> = (0..survey.columns.len()).map(|index| column(&survey, index)).collect();
+        let lines = survey.table.positions;
+        let units = columns.iter().filter(|column| column.hint == ColumnHint::Unit);
+        let units: Vec<Option<String>> = units.take(1).flat_map(|column| column.texts.clone()).collect();
+        for column in columns.iter_mut().filter(|column| column.hint != ColumnHint::Unit) {
+            column.convert_units(&units);
+        }
+        reading.problems.set_code("table");
+        reading.problems.sorted().or(ResultTable { columns, lines, notes: reading.notes })
+    }
+}
+
+fn column(survey: &Survey, index: usize) -> ResultColumn {
+    let own = &survey.columns[index];
+    let text = |cell: &CellValue| cell.text().filter(|text| text == "none" || !cell.is_word_for_nothing());
+    let numbers = if own.is_outcome() {
+        (0..survey.table.rows()).map(|row| survey.outcome(row, index).map(|failed| 1.0 - failed)).collect()
+    } else {
+        own.numbers.clone()
+    };
+    let name = plain(&own.title);
+    let words: Vec<&str> = name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    ResultColumn {
+        title: own.title.clone(),
+        name: words.join("_"),
+        hint: hint(survey, index),
+        texts: survey.table.column(index).iter().map(text).collect(),
+        numbers,
+        is_numeric: !own.is_label(),
+        has_unclear_commas: Commas::infer(&survey.bare_cells(index), survey.table.separator, None).is_unclear(),
+    }
+}
+
+fn hint(survey: &Survey, index: usize) -> ColumnHint {
+    let column = &survey.columns[index];
+    let name = &column.name;
+    if column.is_outcome() || name.is_successes() && !name.has("task call request") {
+        ColumnHint::Outcome
+    } else if name.is_repetition() {
+        ColumnHint::Repetition
+    } else if name.has("unit") && !column.is_numeric {
+        ColumnHint::Unit
+    } else if name.measure() == Some(Measure::Time) {
+        ColumnHint::Time(name.measure_rank())
+    } else if let Some(rank) = name.size_rank().filter(|_| column.sizes().is_some()) {
+        ColumnHint::Size(rank)
+    } else if name.is_figure() {
+        ColumnHint::OtherFigure
+    } else {
+        ColumnHint::Unknown
+    }
+}
+
+impl ResultColumn {
+    /// Applies the unit of the title, or that of each row in `units`, to cells that have none.
+    fn convert_units(&mut self, units: &[Option<String>]) {
+        let is_time = matches!(self.hint, ColumnHint::Time(_));
+        // `min_time` is a minimum.
+        let of_title = self.name.trim_start_matches("min_").rsplit('_').find_map(unit_column::seconds);
+        let is_percent = self.title.contains('%') || self.name.ends_with("_pct") || self.name.ends_with("_percent");
+        for (row, (number, text)) in self.numbers.iter_mut().zip(&self.texts).enumerate() {
+            let (Some(number), Some(text)) = (number, text) else { continue };
+            let has_unit = text.ends_with(char::is_alphabetic) || text.contains(':');
+            if is_percent || text.ends_with('%') {
+                *number /= 100.0;
+            } else if is_time && !has_unit {
+                let of_row = units.get(row).and_then(Option::as_deref).and_then(unit_column::seconds);
+                *number *= of_title.or(of_row).unwrap_or(1.0);
+            }
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! The findings of "Language Model Teams as Distributed Systems" (arXiv 2603.12229), recorded and simulated.
+
+use crate::experiment::measured::comparison::MeasuredComparison;
+use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, simulated};
+use crate::experiment::result::{PointResult, SweepResult, axis_number, short};
+
+#[doc(hidden)]
+pub const CENTRALIZED: &str = "preassigned";
+#[doc(hidden)]
+pub const DECENTRALIZED: &str = "self_claim";
+/// The parallel fractions in percent.
+#[doc(hidden)]
+pub const PAPER_FRACTIONS: &[u32] = &[90, 50, 20];
+
+const TEAMS: &[u32] = &[2, 3, 4, 5];
+const LARGE: &[u32] = &[4, 5];
+/// Two architectures, three fractions and five sizes.
+const POINTS_OF_MODEL: usize = 30;
+/// A recorded ratio beyond this factor is a trend.
+const CLEAR: f64 = 1.2;
+/// A simulated ratio beyond this factor, on the same side, shows that trend.
+const SAME_SIDE: f64 = 1.05;
+/// A simulated figure that is off by more than this factor is a miss.
+const TOLERATED: f64 = 1.5;
+
+/// Points of the experiment that are averaged.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct PaperTeams<'a> {
+    pub architecture: &'a str,
+    pub fractions: &'a [u32],
+    pub sizes: &'a [u32],
+}
+
+/// A recorded value and its simulation.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct SideBySide {
+    pub recorded: f64,
+    pub simulated: f64,
+}
+
+/// What a finding compares.
+#[derive(Clone, Copy)]
+enum Contrast {
+    /// Centralized teams at this parallel fraction, with those at another or else with one agent.
+    Fraction(u32, Option<u32>),
+    /// Decentralized teams of these sizes, with this size.
+    Sizes(&'static [u32], u32),
+    /// Decentralized with centralized teams. The finding is shown as their ratio.
+    Architectures,
+}
+
+/// The name, the figure and the contrast of each finding.
+const FINDINGS: [(&str, &str, Contrast); 14] = [
+    ("speedup, 90 % parallel", SPEEDUP, Contrast::Fraction(90, Some(20))),
+    ("speedup, 50 % parallel", SPEEDUP, Contrast::Fraction(50, None)),
+    ("speedup, 20 % parallel", SPEEDUP, Contrast::Fraction(20, None)),
+    ("speedup", SPEEDUP, Contrast::Sizes(TEAMS, 1)),
+    ("concurrent writes", "concurrent_writes", Contrast::Sizes(LARGE, 2)),
+    ("rewrites", "rewrites_any", Contrast::Sizes(LARGE, 1)),
+    ("claims out of order", "temporal_violations", Contrast::Sizes(LARGE, 1)),
+    ("idle rounds", "idle_rounds", Contrast::Sizes(LARGE, 1)),
+    ("tokens over one agent", TOKEN_MULTIPLIER, Contrast::Sizes(LARGE, 2)),
+    ("finished runs", COMPLETION, Contrast::Sizes(LARGE, 1)),
+    ("time", TIME, Contrast::Architectures),
+    ("failed tests", "failed_tests", Contrast::Architectures),
+    ("messages", "llm_calls", Contrast::Architectures),
+    ("straggler gap", "straggler_gap_s", Contrast::Architectures),
+];
+
+/// One finding for one model.
+#[doc(hidden)]
+pub struct FindingScore {
+    pub name: &'static str,
+    pub figure: &'static str,
+    /// `None` for the ratio of decentralized to centralized teams.
+    pub architecture: Option<&'static str>,
+    /// The mean of teams of four and five.
+    pub value: SideBySide,
+    /// The ratio that the finding is about.
+    pub trend: SideBySide,
+}
+
+impl FindingScore {
+    /// Returns true if the recorded runs have a clear trend that the simulation lacks.
+    #[doc(hidden)]
+    pub fn misses_trend(&self) -> bool {
+        let SideBySide { recorded, simulated } = self.trend;
+        recorded >= CLEAR && simulated < SAME_SIDE || recorded <= 1.0 / CLEAR && simulated > 1.0 / SAME_SIDE
+    }
+
+    /// Returns true if the simulated figure is too far from the recorded one.
+    #[doc(hidden)]
+    pub fn misses_value(&self) -> bool {
+        !(1.0 / TOLERATED..=TOLERATED).contains(&(self.value.simulated / self.value.recorded))
+    }
+
+    #[doc(hidden)]
+    pub fn is_missed(&self) -> bool {
+        self.misses_trend() || self.misses_value()
+    }
+}
+
+struct PaperPoint {
+    model: usize,
+    fraction: u32,
+    row: PointResult,
+}
+
+/// A sweep that repeats the paper's whole experiment for one or more of its models.
+#[doc(hidden)]
+pub struct PaperReproduction {
+    pub models: Vec<String>,
+    points: Vec<PaperPoint>,
+    pub measured: MeasuredComparison,
+}
+
+impl PaperReproduction {
+    /// Returns `None` if the sweep has other points or settings than the experiment.
+    #[doc(hidden)]
+    pub fn new(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<PaperReproduction> {
+        let table = &measured.table;
+        if !table.is_of_paper() || !table.changes.is_empty() || measured.rows.len() != sweep.rows.len() {
+            return None;
+        }
+        let fractions = sweep.axes.iter().position(|axis| short(axis) == "parallel_fraction")?;
+        let model_axis = sweep.axes.iter().position(|axis| ["model", "profile", "base"].contains(&short(axis)));
+        let (mut models, mut points) = (Vec::new(), Vec::new());
+        for row in &sweep.rows {
+            let name = model_axis.map(|axis| &row.axes[axis]).or(table.profile.as_ref())?;
+            if !models.contains(name) {
+                models.push(name.clone());
+            }
+            let model = models.iter().position(|known| known == name)?;
+            let fraction = (100.0 * axis_number(&row.axes[fractions])?).round() as u32;
+            points.push(PaperPoint { model, fraction, row: row.clone() });
+        }
+        let is_whole = !points.is_empty() && points.len() == POINTS_OF_MODEL * models.len();
+        is_whole.then(|| PaperReproduction { models, points, measured: measured.clone() })
+    }
+
+    /// Averages a figure over the points where both sides have it. It is NaN if there is none.
+    #[doc(hidden)]
+    pub fn mean(&self, model: usize, figure: &str, teams: PaperTeams<'_>) -> SideBySide {
+        let (mut recorded_sum, mut simulated_sum, mut count) = (0.0, 0.0, 0.0);
+        for (index, point) in self.points.iter().enumerate() {
+            let is_chosen = point.model == model
+                && point.row.architecture.starts_with(teams.architecture)
+                && teams.fractions.contains(&point.fraction)
+                && teams.sizes.contains(&point.row.agents);
+            if is_chosen && let Some(pair) = self.measured.value(index, figure).zip(simulated(&point.row, figure)) {
+                recorded_sum += pair.0;
+                simulated_sum += pair.1;
+                count += 1.0;
+            }
+        }
+        SideBySide { recorded: recorded_sum / count, simulated: simulated_sum / count }
+    }
+
+    /// Returns all findings for one model.
+    #[doc(hidden)]
+    pub fn findings(&self, model: usize) -> Vec<FindingScore> {
+        FINDINGS.iter().map(|&(name, figure, contrast)| self.score(model, name, figure, contrast)).collect()
+    }
+
+    fn score(&self, model: usize, name: &'static str, figure: &'static str, contrast: Contrast) -> FindingScore {
+        let mean = |architecture: &str, fractions: &[u32], sizes: &[u32]| {
+            self.mean(model, figure, PaperTeams { architecture, fractions, sizes })
+        };
+        let (architecture, value, trend) = match contrast {
+            Contrast::Fraction(own, other) => {
+                let below = match other {
+                    Some(other) => mean(CENTRALIZED, &[other], TEAMS),
+                    None => mean(CENTRALIZED, &[own], &[1]),
+                };
+                (Some(CENTRALIZED), mean(CENTRALIZED, &[own], LARGE), mean(CENTRALIZED, &[own], TEAMS).over(below))
+            }
+            Contrast::Sizes(sizes, small) => {
+                let [value, above, below] = [LARGE, sizes, &[small]].map(|it| mean(DECENTRALIZED, PAPER_FRACTIONS, it));
+                (Some(DECENTRALIZED), value, above.over(below))
+            }
+            Contrast::Architectures => {
+                let [value, trend] = [LARGE, TEAMS]
+                    .map(|it| mean(DECENTRALIZED, PAPER_FRACTIONS, it).over(mean(CENTRALIZED, PAPER_FRACTIONS, it)));
+                (None, value, trend)
+            }
+        };
+        FindingScore { name, figure, architecture, value, trend }
+    }
+}
+
+impl SideBySide {
+    fn over(self, other: SideBySide) -> SideBySide {
+        SideBySide { recorded: self.recorded / other.recorded, simulated: self.simulated / other.simulated }
+    }
+}

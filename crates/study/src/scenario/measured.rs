@@ -1,0 +1,101 @@
+//! The key `measured`, and how a scenario differs from the experiment whose measurements are built in.
+
+use crate::problem::{Problem, Problems};
+use crate::scenario::file::ScenarioFile;
+use crate::scenario::library::{PAPER, no_files};
+use crate::scenario::syntax::node::Node;
+
+const KEY: &str = "measured";
+
+/// Keys that change no run, and those that the paper's measurements have a column for.
+const NOT_COMPARED: [&str; 16] = [
+    "about",
+    "adaptive",
+    "architecture",
+    "assert",
+    "check",
+    "diagnosis",
+    "measured",
+    "metric",
+    "name",
+    "prices",
+    "question",
+    "replications",
+    "seed",
+    "sweep",
+    "team.agents",
+    "workload.amdahl.parallel_fraction",
+];
+
+impl ScenarioFile {
+    /// Returns the name of the table of measurements.
+    #[doc(hidden)]
+    pub fn measured_name(&self) -> Option<&str> {
+        self.root().key(KEY).and_then(Node::text).filter(|name| *name != "none")
+    }
+
+    /// Returns a copy whose measurements are this table, wherever it came from.
+    #[doc(hidden)]
+    pub fn with_measurements(&self, name: &str, table: Vec<u8>) -> Result<ScenarioFile, Problems> {
+        let mut root = self.root().clone();
+        let set = root.set(KEY, Node::from(name));
+        debug_assert!(set.is_ok(), "a scenario is a map");
+        self.with_file(name, table).with_root(root)
+    }
+
+    /// Reads the table of this name.
+    pub(crate) fn measured_table(&self, name: &str) -> Result<Vec<u8>, Problems> {
+        if name == PAPER {
+            return Ok(brooks_scenarios::PAPER_RUNS.into());
+        }
+        self.files()(name).map_err(|why| {
+            let message = format!("can't be read: {why}");
+            Problems::one(Problem::new("missing-file", name, 0, KEY, message, "a table of measurements"))
+        })
+    }
+
+    /// Returns the paths of the settings that differ from the paper's experiment.
+    pub(crate) fn changes_to_paper(&self) -> Vec<String> {
+        let Ok(paper) = ScenarioFile::open(PAPER, &no_files()) else { return Vec::new() };
+        let mut paths = Vec::new();
+        add_differences("", Some(self.root()), Some(paper.root()), &mut paths);
+        for axis in self.axes() {
+            let is_recorded = |value: &Node| {
+                let mut recorded = paper.axes().iter().flat_map(|axis| &axis.values);
+                recorded.any(|other| other.to_string() == value.to_string())
+            };
+            // The table names an architecture without its parameters.
+            let has_other_parameters = |value: &Node| {
+                let text = value.to_string();
+                (text.contains("self_claim") || text.contains("preassigned")) && !is_recorded(value)
+            };
+            let is_changed = if axis.path == "architecture" {
+                axis.values.iter().any(has_other_parameters)
+            } else {
+                axis.values.len() == 1 && !NOT_COMPARED.contains(&axis.path.as_str())
+            };
+            if is_changed && !paths.contains(&axis.path) {
+                paths.push(axis.path.clone());
+            }
+        }
+        paths.retain(|path| path != "team.profile" && path != "team.profile.base");
+        paths
+    }
+}
+
+fn add_differences(path: &str, one: Option<&Node>, other: Option<&Node>, paths: &mut Vec<String>) {
+    if NOT_COMPARED.contains(&path) || one.map(Node::to_string) == other.map(Node::to_string) {
+        return;
+    }
+    let entries = one.into_iter().chain(other).flat_map(Node::entries);
+    let mut names: Vec<&str> = entries.map(|(key, _)| key.name.as_str()).collect();
+    names.sort_unstable();
+    names.dedup();
+    if names.is_empty() {
+        paths.push(path.to_owned());
+    }
+    for name in names {
+        let inner = if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
+        add_differences(&inner, one.and_then(|it| it.key(name)), other.and_then(|it| it.key(name)), paths);
+    }
+}

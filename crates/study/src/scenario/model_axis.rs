@@ -1,0 +1,31 @@
+//! When the axis of models gives way to a setting or another axis, and the special cases of the scenario `paper`.
+
+use crate::scenario::library::{PAPER, find_scenario};
+use crate::scenario::syntax::node::Node;
+use crate::scenario::syntax::path::{MODEL_AXIS, canonical};
+
+/// Removes the axis of models if it would override a value at `path`.
+///
+/// The scenario `paper` also loses its own axis to any key of the profile. Such a key then changes `sonnet-like`, as it
+/// does in `brooks run paper`.
+pub(super) fn make_way(file: &str, root: &mut Node, path: &str) {
+    let axes = root.key("sweep").map_or(&[][..], Node::entries);
+    let Some((_, models)) = axes.iter().find(|(key, _)| key.name == MODEL_AXIS) else { return };
+    let is_built_in = is_paper(file) && models.line > 0;
+    let full = canonical(path);
+    let names_model = full == "team.profile" || full == "team.profile.base";
+    if path != MODEL_AXIS && (names_model || is_built_in && full.starts_with("team.profile.")) {
+        root.remove("sweep", &|name| name == MODEL_AXIS);
+    }
+}
+
+/// Returns true for a note on a key that `paper` has for `sonnet-like`, which is no fault of the user's.
+pub(super) fn is_about_built_in_key(file: &str, root: &Node, note: &str) -> bool {
+    let Some((path, _)) = note.split_once(':') else { return false };
+    let is_swept = root.key("sweep").is_some_and(|axes| axes.key(path).is_some());
+    is_paper(file) && !is_swept && root.get(path).is_some_and(|value| value.line > 0)
+}
+
+fn is_paper(file: &str) -> bool {
+    find_scenario(PAPER).is_some_and(|paper| paper.path == file)
+}

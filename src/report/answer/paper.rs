@@ -1,0 +1,107 @@
+//! The answer to a sweep that repeats the paper's experiment: its findings instead of advice.
+
+use serde_json::Value;
+
+use crate::experiment::doubts::FigureDoubt;
+use crate::experiment::measured::PaperReproduction;
+use crate::report::answer::teams::TeamsAdvice;
+use crate::report::answer::{Advice, data};
+use crate::report::answer_page::AnswerPage;
+use crate::report::document::{Detail, Document, Report, TableFit};
+use crate::report::footer;
+use crate::report::measured::paper_words::{self, CAPTION, FITTED, METHOD, TITLE};
+use crate::report::measured::{errors, paper_figures};
+use crate::report::sweeps::sweep_answer::SweepAnswer;
+use crate::report::sweeps::sweep_page::{self, Provenance};
+
+const MORE: &str = "Errors and method: -v. Charts: --html FILE. Beyond the paper: -n 1..16, or --set consistency=lock.";
+
+pub(crate) struct PaperAdvice {
+    pub(crate) teams: TeamsAdvice,
+    pub(crate) paper: PaperReproduction,
+}
+
+impl PaperAdvice {
+    fn answer(&self) -> SweepAnswer<'_> {
+        self.teams.answer().with_headline(self.headline())
+    }
+}
+
+impl Report for PaperAdvice {
+    fn document(&self, detail: Detail) -> Document {
+        let paper = &self.paper;
+        let mut document = Document::titled(format!("{TITLE}, reproduced"));
+        document.wrapped_headline(self.headline()).gap();
+        if detail.is_page() {
+            document.markup(paper_figures::speedups_for_page(paper)).heading("Findings");
+        }
+        document.captioned_table(CAPTION, paper_words::table(paper), TableFit::Whole).gap();
+        document.paragraphs([&paper_words::misses(paper), FITTED]);
+        if detail.is_page() {
+            for (heading, picture) in paper_figures::other_findings(paper) {
+                document.figure(heading, &picture);
+            }
+        }
+        if detail.is_screen() {
+            document.line(MORE);
+        } else {
+            document.gap().heading("Errors of single points");
+            document.captioned_table(errors::CAPTION, errors::table(&paper.measured), TableFit::Whole);
+            document.gap().heading("Method").paragraphs(METHOD);
+        }
+        document.footer(&footer(self.teams.result.seed, &self.teams.command));
+        document
+    }
+
+    fn json(&self) -> Value {
+        let mut document = data::teams(&self.answer(), &self.teams.command);
+        document["findings"] = paper_words::to_json(&self.paper);
+        document
+    }
+
+    fn csv(&self) -> String {
+        self.teams.csv()
+    }
+}
+
+impl Advice for PaperAdvice {
+    fn headline(&self) -> Vec<String> {
+        paper_words::headline(&self.paper)
+    }
+
+    fn doubts(&self) -> Vec<FigureDoubt> {
+        self.teams.doubts()
+    }
+
+    fn sweep(&self) -> Option<SweepAnswer<'_>> {
+        Some(self.answer())
+    }
+
+    fn shows_measurements(&self) -> bool {
+        true
+    }
+
+    fn outline(&self, is_narrow: bool) -> AnswerPage {
+        let table = format!("The table: {}.", CAPTION.trim_end_matches(':'));
+        let notes = [table, paper_words::misses(&self.paper), FITTED.to_owned()];
+        AnswerPage {
+            verdict: self.headline(),
+            pictures: vec![(String::new(), paper_figures::speedups(&self.paper, is_narrow))],
+            tables: vec![(CAPTION.to_owned(), paper_words::table(&self.paper))],
+            method: notes.into_iter().chain(METHOD.map(str::to_owned)).collect(),
+            ..AnswerPage::default()
+        }
+    }
+
+    fn chart(&self) -> Option<String> {
+        Some(paper_figures::speedups(&self.paper, false))
+    }
+
+    fn html(&self, origin: &Provenance, _: bool) -> String {
+        let mut page = self.document(Detail::PAGE);
+        if let Some(command) = &origin.command {
+            page.footer(&footer(self.teams.result.seed, command));
+        }
+        page.warn_first(&sweep_page::missing(&self.teams.result, origin)).to_html()
+    }
+}

@@ -1,0 +1,117 @@
+//! The errors of a sweep against its measurements, as sentences, a table and JSON.
+
+use serde_json::{Map, Value, json};
+
+use crate::experiment::SweepResult;
+use crate::experiment::measured::{FigureError, MeasuredComparison, TIME, simulated};
+use crate::problem::plural;
+use crate::report::document::{Detail, Document, TableFit};
+use crate::report::render::number;
+use crate::report::render::table::{Cell, Column, Table};
+use crate::report::{json_number, listed};
+use crate::scenario::MODEL_AXIS;
+
+/// Most figures of the paper's runs that a screen shows beside a sweep of something else.
+const MOST_OF_PAPER: usize = 1;
+pub(crate) const CAPTION: &str = "Median errors; \"no change\" predicts every team by the measured single agent:";
+
+/// Returns what people call a figure.
+pub(super) fn figure_name(figure: &str) -> String {
+    match figure {
+        TIME => "time".to_owned(),
+        "llm_calls" => "calls".to_owned(),
+        "rewrites_any" => "rewrites".to_owned(),
+        "token_multiplier" => "tokens over one agent".to_owned(),
+        _ => figure.trim_end_matches("_s").replace('_', " "),
+    }
+}
+
+fn percent(error: f64) -> String {
+    if error.is_finite() { number::percent(error) } else { "unknown, as no simulated run completed".to_owned() }
+}
+
+/// Adds the comparison to the report of a sweep.
+pub(crate) fn add(document: &mut Document, sweep: &SweepResult, measured: &MeasuredComparison, detail: Detail) {
+    document.extend_opening(&sentences(sweep, measured));
+    if !detail.is_screen() && !measured.figures.is_empty() {
+        document.gap().captioned_table(CAPTION, table(measured), TableFit::Whole);
+    }
+}
+
+/// Returns the errors, what lies outside the measurements, and the notes on the table.
+pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> Vec<String> {
+    let table = &measured.table;
+    let source = if table.is_of_paper() { "the paper" } else { &table.source };
+    let (points, all) = (measured.rows.len(), sweep.rows.len());
+    let first = if points == 0 {
+        format!("No point of this sweep was measured in {source}.")
+    } else if table.changes.is_empty() {
+        let count = if points < all { format!("{points} of {all} points") } else { plural(points, "point") };
+        let most = if table.is_of_paper() { MOST_OF_PAPER } else { usize::MAX };
+        let errors: Vec<String> = measured.figures.iter().take(most).map(error_in_words).collect();
+        format!("Median error at {count} measured in {source}: {}.", errors.join("; "))
+    } else {
+        format!("This sweep changes {}, so it is outside what {source} measured.", listed(&table.changes))
+    };
+    let notes = table.notes.iter().map(|note| format!("{}: {note}.", table.source));
+    let has_models = table.is_of_paper() && sweep.axes.iter().any(|axis| axis == MODEL_AXIS);
+    let prices =
+        has_models.then(|| "All models have the scenario's prices, so costs only compare their tokens.".to_owned());
+    std::iter::once(first).chain(prices).chain(notes).collect()
+}
+
+fn error_in_words(figure: &FigureError) -> String {
+    let name = figure_name(figure.name);
+    let Some(error) = figure.error else { return format!("{name} has no relative error") };
+    // A side is named only if most of the error is on it.
+    let side = match figure.bias.filter(|bias| bias.is_finite() && bias.abs() >= (0.9 * error).max(0.01)) {
+        Some(bias) if bias > 0.0 => " too high",
+        Some(_) => " too low",
+        None => "",
+    };
+    let no_change = figure.no_change.map_or_else(String::new, |error| format!(" (\"no change\": {})", percent(error)));
+    format!("{name} {}{side}{no_change}", percent(error))
+}
+
+pub(crate) fn table(measured: &MeasuredComparison) -> Table {
+    let mut table = Table::new(vec![
+        Column::text("figure", "figure"),
+        Column::number("points", "points"),
+        Column::number("error", "simulation"),
+        Column::number("no_change", "no change"),
+    ]);
+    for figure in &measured.figures {
+        table.push(vec![
+            Cell::text(figure_name(figure.name)),
+            Cell::count(figure.points as u64),
+            Cell::shown(figure.error, percent),
+            Cell::shown(figure.no_change, percent),
+        ]);
+    }
+    table
+}
+
+pub(super) fn finite(value: Option<f64>) -> Value {
+    value.filter(|value| value.is_finite()).map_or(Value::Null, json_number)
+}
+
+pub(crate) fn to_json(sweep: &SweepResult, measured: &MeasuredComparison) -> Value {
+    let mut figures = Map::new();
+    for figure in &measured.figures {
+        let [error, no_change, bias] = [figure.error, figure.no_change, figure.bias].map(finite);
+        let errors = json!({ "error": error, "no_change": no_change, "bias": bias, "points": figure.points });
+        figures.insert(figure.name.to_owned(), errors);
+    }
+    let mut values = Vec::new();
+    for (&row, means) in &measured.rows {
+        for (figure, &mean) in means {
+            let [mean, own] = [Some(mean), simulated(&sweep.rows[row], figure)].map(finite);
+            values.push(json!({ "row": row, "figure": figure, "measured": mean, "simulated": own }));
+        }
+    }
+    let table = &measured.table;
+    json!({
+        "source": table.source, "points": measured.rows.len(), "figures": figures, "values": values,
+        "changed_settings": table.changes, "notes": table.notes,
+    })
+}

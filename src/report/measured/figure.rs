@@ -1,0 +1,140 @@
+//! A panel for each measured figure: the simulation as lines, and the measurements as dots.
+
+use std::fmt::Write as _;
+
+use crate::engine::OrderBy;
+use crate::experiment::SweepResult;
+use crate::experiment::advice::group_rows;
+use crate::experiment::measured::{COMPLETION, FigureError, MeasuredComparison, TOKENS, simulated};
+use crate::experiment::result::{axis_name, axis_number, is_agents};
+use crate::report::measured::errors::{self, figure_name};
+use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
+use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
+use crate::report::render::xml::escaped;
+use crate::report::render::{html, number};
+
+const MOST_PANELS: usize = 6;
+const MOST_LINES: usize = 6;
+
+/// Draws the figure as a file; none if no point was measured.
+pub(crate) fn to_svg(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
+    figure(sweep, measured).to_svg(2, true)
+}
+
+/// Returns the section of a page on the measurements.
+pub(crate) fn section(sweep: &SweepResult, measured: &MeasuredComparison) -> String {
+    let mut section = "<h2>Measured and simulated</h2>\n".to_owned();
+    for sentence in errors::sentences(sweep, measured) {
+        let _ = writeln!(section, "<p>{}</p>", escaped(&sentence));
+    }
+    if !measured.figures.is_empty() {
+        let _ = writeln!(section, "<figure>{}</figure>", for_page(&figure(sweep, measured), 2));
+        section.push_str(&html::table(&errors::table(measured), errors::CAPTION));
+    }
+    section
+}
+
+/// Draws a figure for a page, in one column on a phone.
+pub(super) fn for_page(figure: &Figure, columns: usize) -> String {
+    let [wide, narrow] = [columns, 1].map(|columns| figure.to_svg(columns, false).unwrap_or_default());
+    html::by_width(&wide, &narrow)
+}
+
+/// Returns a simulated line and its measured dots.
+pub(super) fn line_and_dots(label: String, colour: usize, mut points: [Vec<(f64, f64)>; 2]) -> [FigureLine; 2] {
+    for own in &mut points {
+        own.retain(|(_, y)| y.is_finite());
+        own.order_by(|a, b| a.0.total_cmp(&b.0));
+    }
+    let ([line, dots], colour) = (points, Some(colour));
+    // A line of one point would be invisible.
+    let ring = (line.len() == 1).then(|| (line[0], String::new()));
+    [
+        FigureLine { label, colour, stroke: Stroke::Line, points: line, ring },
+        FigureLine { colour, stroke: Stroke::Dots, points: dots, ..FigureLine::default() },
+    ]
+}
+
+/// Returns an axis whose labels are short enough for a panel.
+pub(super) fn y_axis(figure: &str, title: &str) -> ChartAxis {
+    match figure {
+        COMPLETION => ChartAxis::new(format!("{title}, %"), |share| number::plain(100.0 * share)),
+        "cost" => ChartAxis::new(format!("{title}, $"), number::plain),
+        _ if figure.ends_with(TOKENS) => ChartAxis::new(format!("{title}, thousands"), |it| number::plain(it / 1e3)),
+        _ if figure.ends_with("_s") => ChartAxis::new(format!("{title}, seconds"), number::plain),
+        _ => ChartAxis::new(title, number::plain),
+    }
+}
+
+fn figure(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
+    let mut curves = MeasuredLines::new(sweep, measured);
+    let mut caption = format!("Lines and rings are simulated. Dots are means measured in {}.", measured.table.source);
+    if curves.lines.len() > MOST_LINES {
+        let _ = write!(caption, " Shown are {MOST_LINES} of {} measured curves.", curves.lines.len());
+        curves.lines.truncate(MOST_LINES);
+    }
+    Figure {
+        title: format!("{}: measured and simulated", sweep.scenario),
+        panels: measured.figures.iter().take(MOST_PANELS).map(|figure| curves.panel(figure)).collect(),
+        caption,
+    }
+}
+
+/// The curves of a sweep that have measurements.
+struct MeasuredLines<'a> {
+    sweep: &'a SweepResult,
+    measured: &'a MeasuredComparison,
+    /// The horizontal axis; `None` for the team size.
+    along: Option<usize>,
+    /// The label and the rows of each curve.
+    lines: Vec<(String, Vec<usize>)>,
+}
+
+impl<'a> MeasuredLines<'a> {
+    fn new(sweep: &'a SweepResult, measured: &'a MeasuredComparison) -> MeasuredLines<'a> {
+        let varies = |axis: &usize| sweep.rows.iter().any(|row| row.axes[*axis] != sweep.rows[0].axes[*axis]);
+        let is_numeric = |axis: &usize| sweep.rows.iter().all(|row| axis_number(&row.axes[*axis]).is_some());
+        let mut axes: Vec<usize> = (0..sweep.axes.len()).filter(varies).collect();
+        let has_sizes = axes.iter().any(|&axis| is_agents(&sweep.axes[axis]));
+        let along = if has_sizes { None } else { axes.iter().copied().find(is_numeric) };
+        axes.retain(|&axis| Some(axis) != along && !is_agents(&sweep.axes[axis]));
+        let mut groups = group_rows(sweep, &axes);
+        groups.retain(|rows| rows.iter().any(|row| measured.rows.contains_key(row)));
+        let lines = groups.into_iter().map(|rows| (label(sweep, &axes, rows[0]), rows)).collect();
+        MeasuredLines { sweep, measured, along, lines }
+    }
+
+    fn x(&self, row: usize) -> f64 {
+        let row = &self.sweep.rows[row];
+        self.along.and_then(|axis| axis_number(&row.axes[axis])).unwrap_or(f64::from(row.agents))
+    }
+
+    fn panel(&self, figure: &FigureError) -> FigurePanel {
+        let mut lines = Vec::new();
+        for (colour, (label, rows)) in self.lines.iter().enumerate() {
+            let line =
+                rows.iter().filter_map(|&row| Some((self.x(row), simulated(&self.sweep.rows[row], figure.name)?)));
+            let dots = rows.iter().filter_map(|&row| Some((self.x(row), self.measured.value(row, figure.name)?)));
+            lines.extend(line_and_dots(label.clone(), colour, [line.collect(), dots.collect()]));
+        }
+        let x = match self.along {
+            Some(axis) => ChartAxis::chosen(axis_name(&self.sweep.axes, axis), AxisUnit::Number),
+            None => ChartAxis::chosen("agents", AxisUnit::Whole),
+        };
+        let title = figure_name(figure.name);
+        let error = figure.error.filter(|error| error.is_finite());
+        let subtitle = error.map_or_else(String::new, |error| format!("median error {}", number::percent(error)));
+        FigurePanel { x, y: y_axis(figure.name, &title), title, subtitle, lines, ..FigurePanel::default() }
+    }
+}
+
+/// Names a curve by its values on these axes.
+fn label(sweep: &SweepResult, axes: &[usize], row: usize) -> String {
+    let mut parts = Vec::new();
+    for &axis in axes {
+        let value = &sweep.rows[row].axes[axis];
+        let is_number = axis_number(value).is_some();
+        parts.push(if is_number { format!("{} {value}", axis_name(&sweep.axes, axis)) } else { value.clone() });
+    }
+    if parts.is_empty() { "simulated".to_owned() } else { parts.join(", ") }
+}

@@ -1,0 +1,137 @@
+//! The figures of the paper: recorded dots on simulated lines.
+
+use crate::experiment::measured::{
+    CENTRALIZED, COMPLETION, DECENTRALIZED, PAPER_FRACTIONS, PaperReproduction, PaperTeams, SPEEDUP, TIME,
+    TOKEN_MULTIPLIER,
+};
+use crate::report::measured::figure::{for_page, line_and_dots, y_axis};
+use crate::report::measured::paper_words::{FITTED, TITLE, team_name};
+use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
+use crate::report::render::chart::figure::{Figure, FigureLine, FigurePanel, Stroke};
+use crate::scaling::amdahl;
+
+const SIZES: [u32; 5] = [1, 2, 3, 4, 5];
+/// The colours of the two architectures, which differ from those of the parallel fractions.
+const TEAM_COLOURS: [(&str, usize); 2] = [(CENTRALIZED, 6), (DECENTRALIZED, 7)];
+
+/// The heading, the figure and the title of the axis of each further finding.
+const OTHER_FINDINGS: [(&str, &str, &str); 10] = [
+    ("Time to finish the job", TIME, "time"),
+    ("Conflicts: two agents write one file in the same round", "concurrent_writes", "concurrent writes"),
+    ("Conflicts: a file is written again in a later round", "rewrites_any", "rewrites"),
+    ("Conflicts: a task is claimed before its dependencies are done", "temporal_violations", "claims out of order"),
+    ("Failed tests", "failed_tests", "failed test runs"),
+    ("Messages", "llm_calls", "replies"),
+    ("Idle rounds, in which no task is completed", "idle_rounds", "idle rounds"),
+    ("Stragglers: the slowest reply of a round, less the mean", "straggler_gap_s", "gap"),
+    ("Tokens", TOKEN_MULTIPLIER, "times one agent's tokens"),
+    ("Finished runs", COMPLETION, "finished"),
+];
+
+/// Draws the main figure as a file: speedup by team size, for each model and architecture.
+pub(crate) fn speedups(paper: &PaperReproduction, is_narrow: bool) -> String {
+    speedup_figure(paper).to_svg(if is_narrow { 1 } else { columns(paper) }, true).unwrap_or_default()
+}
+
+pub(crate) fn speedups_for_page(paper: &PaperReproduction) -> String {
+    format!("<figure>{}</figure>", for_page(&speedup_figure(paper), columns(paper)))
+}
+
+/// Returns the heading and the picture of each further finding, for a page.
+pub(crate) fn other_findings(paper: &PaperReproduction) -> Vec<(&'static str, String)> {
+    let mut pictures = Vec::new();
+    for (heading, figure, axis) in OTHER_FINDINGS {
+        let mut panels = Vec::new();
+        for (model, name) in paper.models.iter().enumerate() {
+            let mut panel = empty_panel(name.clone(), y_axis(figure, axis));
+            for (architecture, colour) in TEAM_COLOURS {
+                let points = by_size(paper, model, figure, architecture, PAPER_FRACTIONS);
+                panel.lines.extend(line_and_dots(team_name(architecture).to_owned(), colour, points));
+            }
+            panels.push(panel);
+        }
+        let caption = "Lines are simulated, and dots recorded: means of a run, over the three parallel fractions.";
+        let figure = Figure { title: String::new(), panels: on_one_scale(panels), caption: caption.to_owned() };
+        pictures.push((heading, for_page(&figure, columns(paper))));
+    }
+    pictures
+}
+
+fn columns(paper: &PaperReproduction) -> usize {
+    paper.models.len().max(2)
+}
+
+fn speedup_figure(paper: &PaperReproduction) -> Figure {
+    let mut panels = Vec::new();
+    for architecture in [CENTRALIZED, DECENTRALIZED] {
+        panels.extend((0..paper.models.len()).map(|model| speedup_panel(paper, model, architecture)));
+    }
+    let [centralized, decentralized] = [CENTRALIZED, DECENTRALIZED].map(|it| best_speedup(paper, it));
+    Figure {
+        title: format!(
+            "On 90 % parallel work, five simulated agents reach a speedup of up to {centralized:.1} with assigned tasks, \
+             and {decentralized:.1} if they claim them"
+        ),
+        panels: on_one_scale(panels),
+        caption: format!(
+            "Lines: simulated by brooks. Dots: recorded in \"{TITLE}\" (arXiv 2603.12229), about ten runs each. Dashed: \
+             Amdahl's law. {FITTED}"
+        ),
+    }
+}
+
+fn best_speedup(paper: &PaperReproduction, architecture: &str) -> f64 {
+    let teams = PaperTeams { architecture, fractions: &[90], sizes: &[5] };
+    (0..paper.models.len()).map(|model| paper.mean(model, SPEEDUP, teams).simulated).fold(0.0, f64::max)
+}
+
+fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) -> FigurePanel {
+    let title = format!("{}, {}", paper.models[model], team_name(architecture));
+    let mut panel = empty_panel(title, y_axis(SPEEDUP, "speedup"));
+    panel.subtitle =
+        if architecture == CENTRALIZED { "tasks are assigned up front" } else { "agents claim tasks" }.to_owned();
+    for (colour, &percent) in PAPER_FRACTIONS.iter().enumerate() {
+        let law = SIZES.map(f64::from).map(|n| (n, amdahl::speedup(f64::from(percent) / 100.0, n)));
+        let label = if colour == 0 { "Amdahl's law" } else { "" }.to_owned();
+        panel.lines.push(FigureLine {
+            label,
+            colour: Some(colour),
+            stroke: Stroke::Dashed,
+            points: law.into(),
+            ring: None,
+        });
+        let points = by_size(paper, model, SPEEDUP, architecture, &[percent]);
+        panel.lines.extend(line_and_dots(format!("{percent} % parallel"), colour, points));
+    }
+    panel
+}
+
+fn empty_panel(title: String, y: ChartAxis) -> FigurePanel {
+    FigurePanel { title, x: ChartAxis::chosen("agents", AxisUnit::Whole), y, ..FigurePanel::default() }
+}
+
+/// Returns the simulated and the recorded mean at each team size.
+fn by_size(
+    paper: &PaperReproduction,
+    model: usize,
+    figure: &str,
+    architecture: &str,
+    fractions: &[u32],
+) -> [Vec<(f64, f64)>; 2] {
+    let (mut simulated, mut recorded) = (Vec::new(), Vec::new());
+    for size in SIZES {
+        let mean = paper.mean(model, figure, PaperTeams { architecture, fractions, sizes: &[size] });
+        simulated.push((f64::from(size), mean.simulated));
+        recorded.push((f64::from(size), mean.recorded));
+    }
+    [simulated, recorded]
+}
+
+fn on_one_scale(mut panels: Vec<FigurePanel>) -> Vec<FigurePanel> {
+    let points = panels.iter().flat_map(|panel| &panel.lines).flat_map(|line| &line.points);
+    let high = 1.05 * points.map(|point| point.1).fold(1.0, f64::max);
+    for panel in &mut panels {
+        panel.y.range = Some(AxisRange { low: 0.0, high, is_log: false });
+    }
+    panels
+}

@@ -1,0 +1,332 @@
+//! A figure for a slide: a finding as the title, a few panels whose lines and bands are labelled directly, and a caption.
+
+use super::axis::{AxisRange, AxisScale, AxisUnit, ChartAxis};
+use super::style::STYLE;
+use super::svg::{CHARACTER, Svg, cut, width};
+use crate::engine::OrderBy;
+use crate::report::render::table::broken;
+use crate::report::render::xml::escaped;
+
+const MARGIN: f64 = 14.0;
+const PANEL_HEIGHT: f64 = 290.0;
+/// The room around a plot: for the values of the y axis, the labels, the titles, and the x axis.
+const LEFT: f64 = 46.0;
+const RIGHT: f64 = 158.0;
+const NARROW_RIGHT: f64 = 112.0;
+const TOP: f64 = 52.0;
+const BOTTOM: f64 = 48.0;
+const LINE_HEIGHT: f64 = 13.0;
+/// Most characters in a line of a label.
+const LABEL_COLUMNS: usize = 22;
+/// A curve with more points is drawn without dots.
+const MOST_DOTS: usize = 24;
+
+#[derive(Default)]
+pub(crate) struct Figure {
+    pub(crate) title: String,
+    pub(crate) panels: Vec<FigurePanel>,
+    pub(crate) caption: String,
+}
+
+/// One plot. Its y axis starts at zero and includes every line, unless it has a range of its own.
+#[derive(Default)]
+pub(crate) struct FigurePanel {
+    pub(crate) title: String,
+    pub(crate) subtitle: String,
+    pub(crate) x: ChartAxis,
+    pub(crate) y: ChartAxis,
+    pub(crate) bands: Vec<FigureBand>,
+    pub(crate) lines: Vec<FigureLine>,
+}
+
+/// A coloured area between two lines.
+pub(crate) struct FigureBand {
+    pub(crate) label: String,
+    pub(crate) colour: usize,
+    /// Each x with the two values of y.
+    pub(crate) edges: Vec<(f64, f64, f64)>,
+}
+
+#[derive(Default)]
+pub(crate) struct FigureLine {
+    /// Stands to the right of the plot, at the height of the last point. It may be empty.
+    pub(crate) label: String,
+    /// The number of a class `c0` to `c24` of the style sheet; none for grey.
+    pub(crate) colour: Option<usize>,
+    pub(crate) stroke: Stroke,
+    pub(crate) points: Vec<(f64, f64)>,
+    /// A point to circle, and the words above it.
+    pub(crate) ring: Option<((f64, f64), String)>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Stroke {
+    /// A solid line through dots.
+    #[default]
+    Solid,
+    /// A solid line alone, for a panel whose dots are measurements.
+    Line,
+    Dashed,
+    Dots,
+}
+
+impl Figure {
+    /// Draws the panels in the grid that comes closest to the shape of a slide.
+    pub(crate) fn to_slide(&self, is_file: bool) -> Option<String> {
+        self.to_svg(if matches!(self.panels.len(), 1 | 2 | 4) { 2 } else { 3 }, is_file)
+    }
+
+    /// Draws the panels in rows of `columns`; none without panels. One column of several panels suits a phone.
+    pub(crate) fn to_svg(&self, columns: usize, is_file: bool) -> Option<String> {
+        let panel_width = match (columns, self.panels.len()) {
+            (_, 0) => return None,
+            (1, _) => 380.0,
+            (_, 1) => 600.0,
+            (2, _) | (_, 2) => 510.0,
+            _ => 420.0,
+        };
+        let columns = columns.clamp(1, self.panels.len());
+        let inner = panel_width * columns as f64;
+        let title = wrapped(&self.title, (inner / 9.0) as usize, 4);
+        let caption = wrapped(&self.caption, (inner / 6.3) as usize, 10);
+        let top = MARGIN + 21.0 * title.len() as f64;
+        let bottom = top + PANEL_HEIGHT * self.panels.len().div_ceil(columns) as f64;
+        let height = bottom + 15.0 * caption.len() as f64 + MARGIN;
+        let mut svg = Svg::new(inner + 2.0 * MARGIN, height, &self.title, &self.caption, is_file.then_some(STYLE));
+        for (row, line) in title.iter().enumerate() {
+            svg.text("title", MARGIN, MARGIN + 12.0 + 21.0 * row as f64, line);
+        }
+        for (index, panel) in self.panels.iter().enumerate() {
+            let left = MARGIN + panel_width * (index % columns) as f64;
+            panel.draw(&mut svg, (left, top + PANEL_HEIGHT * (index / columns) as f64), panel_width);
+            svg.push("\n");
+        }
+        for (row, line) in caption.iter().enumerate() {
+            svg.text("faint", MARGIN, bottom + 12.0 + 15.0 * row as f64, line);
+        }
+        Some(svg.finish())
+    }
+}
+
+/// Breaks a text into at most so many lines, and shortens what does not fit.
+fn wrapped(text: &str, columns: usize, most: usize) -> Vec<String> {
+    let mut lines = broken(text, columns);
+    lines.retain(|line| !line.is_empty());
+    if lines.len() > most {
+        let rest = lines.split_off(most - 1).join(" ");
+        lines.push(rest);
+    }
+    lines.iter().map(|line| cut(line, columns)).collect()
+}
+
+/// The scales of a panel.
+struct PlotArea {
+    x: AxisScale,
+    y: AxisScale,
+}
+
+impl PlotArea {
+    fn at(&self, (x, y): (f64, f64)) -> (f64, f64) {
+        (self.x.at(x), self.y.at(y))
+    }
+
+    fn path(&self, points: impl Iterator<Item = (f64, f64)>) -> String {
+        let places: Vec<String> = points.map(|point| self.at(point)).map(|(x, y)| format!("{x:.1} {y:.1}")).collect();
+        format!("M{}", places.join("L"))
+    }
+}
+
+/// A label in the right margin, and the place that it points to.
+struct MarginLabel<'a> {
+    text: &'a str,
+    colour: Option<usize>,
+    target: (f64, f64),
+}
+
+impl FigurePanel {
+    fn draw(&self, svg: &mut Svg, (left, top): (f64, f64), panel_width: f64) {
+        let title = escaped(&cut(&self.title, (panel_width / 7.8) as usize));
+        let baseline = top + 20.0;
+        svg.push(&format!(
+            "<text class=\"small\" x=\"{left:.1}\" y=\"{baseline:.1}\"><tspan font-size=\"14\">{title}</tspan></text>"
+        ));
+        svg.text("faint", left, top + 36.0, &cut(&self.subtitle, (panel_width / CHARACTER) as usize));
+        let mut xs: Vec<f64> = self.lines.iter().flat_map(|line| &line.points).map(|point| point.0).collect();
+        xs.sort_by(f64::total_cmp);
+        let Some((&least, &most)) = xs.first().zip(xs.last()) else { return };
+        let plot = PlotArea {
+            x: AxisScale {
+                range: self.x_range(least, most),
+                from: left + LEFT,
+                to: left + panel_width - self.right_margin(),
+            },
+            y: AxisScale { range: self.y_range(), from: top + PANEL_HEIGHT - BOTTOM, to: top + TOP },
+        };
+        self.draw_axes(svg, &plot);
+        for band in &self.bands {
+            band.draw(svg, &plot);
+        }
+        for line in self.lines.iter().filter(|line| !line.points.is_empty()) {
+            line.draw(svg, &plot);
+        }
+        self.draw_rings(svg, &plot);
+        draw_labels(svg, &plot, self.labels(&plot));
+    }
+
+    /// Short labels leave more room to the plot.
+    fn right_margin(&self) -> f64 {
+        let is_short = self.bands.is_empty() && self.lines.iter().all(|line| width(&line.label) + 20.0 <= NARROW_RIGHT);
+        if is_short { NARROW_RIGHT } else { RIGHT }
+    }
+
+    fn x_range(&self, least: f64, most: f64) -> AxisRange {
+        let spread = most - least;
+        let margin = if spread > 0.1 * most { 0.04 * spread } else { 0.1 * most.max(1e-9) };
+        let is_log = least > 0.0 && most > 64.0 * least;
+        let (low, high) = if is_log { (least / 1.15, most * 1.15) } else { (least - margin, most + margin) };
+        self.x.range.unwrap_or(AxisRange { low, high, is_log })
+    }
+
+    fn y_range(&self) -> AxisRange {
+        let lines = self.lines.iter().flat_map(|line| &line.points).map(|point| point.1);
+        let bands = self.bands.iter().flat_map(|band| &band.edges).map(|edge| edge.1.max(edge.2));
+        let room = if self.lines.iter().any(|line| line.ring.is_some()) { 1.14 } else { 1.05 };
+        self.y.range.unwrap_or(AxisRange {
+            low: 0.0,
+            high: room * lines.chain(bands).fold(1e-9, f64::max),
+            is_log: false,
+        })
+    }
+
+    fn x_ticks(&self, range: AxisRange) -> Vec<f64> {
+        if !self.x.is_chosen && !range.is_log && self.x.unit == AxisUnit::Number {
+            return self.x.steps(range.low, range.high, 5.0);
+        }
+        let dotted = self.lines.iter().filter(|line| line.stroke != Stroke::Dashed);
+        let mut values: Vec<f64> = dotted.flat_map(|line| &line.points).map(|point| point.0).collect();
+        values.sort_by(f64::total_cmp);
+        values.dedup();
+        self.x.ticks(&values, range)
+    }
+
+    fn draw_axes(&self, svg: &mut Svg, PlotArea { x, y }: &PlotArea) {
+        svg.path("axis", &format!("M{:.1} {:.1}V{:.1}H{:.1}", x.from, y.to, y.from, x.to));
+        for tick in self.y.ticks(&[], y.range) {
+            svg.path("axis", &format!("M{:.1} {:.1}h-4", x.from, y.at(tick)));
+            svg.text("end faint", x.from - 7.0, y.at(tick) + 4.0, &self.y.label(tick));
+        }
+        let mut taken = f64::NEG_INFINITY;
+        for tick in self.x_ticks(x.range) {
+            let (label, place) = (self.x.label(tick), x.at(tick));
+            if place - width(&label) / 2.0 > taken {
+                svg.path("axis", &format!("M{place:.1} {:.1}v4", y.from));
+                svg.text("mid faint", place, y.from + 17.0, &label);
+                taken = place + width(&label) / 2.0 + 4.0;
+            }
+        }
+        svg.text("mid faint", f64::midpoint(x.from, x.to), y.from + 33.0, &self.x.title);
+        svg.upright(x.from - 36.0, f64::midpoint(y.from, y.to), &self.y.title);
+    }
+
+    fn draw_rings(&self, svg: &mut Svg, plot: &PlotArea) {
+        let mut taken: Vec<(f64, f64)> = Vec::new();
+        for line in &self.lines {
+            let Some((point, words)) = &line.ring else { continue };
+            let (x, y) = plot.at(*point);
+            svg.push(&format!("<circle class=\"ink\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"7\"/>"));
+            let half = width(words) / 2.0;
+            let x = x.max(plot.x.from + half + 2.0).min(plot.x.to + 8.0 - half);
+            let is_free =
+                |y: &f64| taken.iter().all(|it| (it.0 - x).abs() > 2.0 * half || (it.1 - y).abs() > LINE_HEIGHT);
+            if let Some(y) = [y - 11.0, y + 20.0].into_iter().find(is_free) {
+                coloured_text(svg, "mid small", line.colour, (x, y), words);
+                taken.push((x, y));
+            }
+        }
+    }
+
+    fn labels(&self, plot: &PlotArea) -> Vec<MarginLabel<'_>> {
+        let mut labels = Vec::new();
+        for line in &self.lines {
+            if let Some(&last) = line.points.last() {
+                labels.push(MarginLabel { text: &line.label, colour: line.colour, target: plot.at(last) });
+            }
+        }
+        for band in &self.bands {
+            // A band that has nearly vanished at the right edge is labelled where it is thick.
+            let thickest = band.edges.iter().map(|edge| (edge.1 - edge.2).abs()).fold(0.0, f64::max);
+            if let Some(&(x, from, to)) = band.edges.iter().rfind(|edge| (edge.1 - edge.2).abs() >= 0.2 * thickest) {
+                let target = plot.at((x, f64::midpoint(from, to)));
+                labels.push(MarginLabel { text: &band.label, colour: Some(band.colour), target });
+            }
+        }
+        labels.retain(|label| !label.text.is_empty());
+        labels
+    }
+}
+
+impl FigureBand {
+    fn draw(&self, svg: &mut Svg, plot: &PlotArea) {
+        let there = self.edges.iter().map(|&(x, from, _)| (x, from));
+        let back = self.edges.iter().rev().map(|&(x, _, to)| (x, to));
+        let (colour, outline) = (self.colour, plot.path(there.chain(back)));
+        svg.push(&format!("<path class=\"bar c{colour}\" fill-opacity=\".45\" d=\"{outline}z\"/>"));
+    }
+}
+
+impl FigureLine {
+    fn draw(&self, svg: &mut Svg, plot: &PlotArea) {
+        svg.push(&format!("<g class=\"c{}\">", self.colour.unwrap_or(GREY)));
+        let path = plot.path(self.points.iter().copied());
+        match self.stroke {
+            Stroke::Solid | Stroke::Line => svg.path("line", &path),
+            Stroke::Dashed if self.colour.is_some() => svg.path("whisker dashed", &path),
+            Stroke::Dashed => svg.path("guide dashed", &path),
+            Stroke::Dots => {}
+        }
+        if self.stroke == Stroke::Dots || self.stroke == Stroke::Solid && self.points.len() <= MOST_DOTS {
+            for (x, y) in self.points.iter().map(|&point| plot.at(point)) {
+                svg.push(&format!("<circle class=\"mark\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\"/>"));
+            }
+        }
+        svg.push("</g>");
+    }
+}
+
+/// The number of the grey class of the style sheet.
+pub(crate) const GREY: usize = 19;
+
+fn coloured_text(svg: &mut Svg, class: &str, colour: Option<usize>, (x, y): (f64, f64), text: &str) {
+    let Some(colour) = colour else { return svg.text(class, x, y, text) };
+    let text = escaped(text);
+    svg.push(&format!(
+        "<text class=\"{class} c{colour}\" x=\"{x:.1}\" y=\"{y:.1}\"><tspan fill=\"currentColor\">{text}</tspan></text>"
+    ));
+}
+
+/// Draws each label as near to the height of its target as the others allow.
+fn draw_labels(svg: &mut Svg, plot: &PlotArea, mut labels: Vec<MarginLabel<'_>>) {
+    labels.order_by(|a, b| a.target.1.total_cmp(&b.target.1));
+    let (ceiling, floor) = (plot.y.to - 10.0, plot.y.from + 30.0);
+    let height = |lines: &Vec<String>| LINE_HEIGHT * lines.len() as f64 + 3.0;
+    let mut texts: Vec<Vec<String>> = Vec::new();
+    for most in [3, 2, 1] {
+        texts = labels.iter().map(|label| wrapped(label.text, LABEL_COLUMNS, most)).collect();
+        if texts.iter().map(height).sum::<f64>() <= floor - ceiling {
+            break;
+        }
+    }
+    let (mut free, mut needed) = (ceiling, texts.iter().map(height).sum::<f64>());
+    let left = plot.x.to + 14.0;
+    for (label, lines) in labels.iter().zip(&texts) {
+        let (x, y) = label.target;
+        let top = (y - LINE_HEIGHT / 2.0).min(floor - needed).max(free);
+        let leader = format!("M{:.1} {y:.1}L{:.1} {:.1}", x + 3.0, left - 3.0, top + LINE_HEIGHT / 2.0);
+        svg.path(&format!("whisker dotted c{}", label.colour.unwrap_or(GREY)), &leader);
+        for (row, line) in lines.iter().enumerate() {
+            coloured_text(svg, "small", label.colour, (left, top + 10.5 + LINE_HEIGHT * row as f64), line);
+        }
+        free = top + height(lines);
+        needed -= height(lines);
+    }
+}

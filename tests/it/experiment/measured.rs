@@ -1,0 +1,129 @@
+//! A sweep beside a table of measurements.
+
+use std::fs;
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::binary::brooks;
+
+/// One, two, four and eight agents take exactly 300, 180, 120 and 90 seconds.
+const JOB: &str = "name: job
+workload: { amdahl: { tasks: 10, parallel_fraction: 0.8, free: after }, size: 400 tokens }
+team: { profile: { latency: 30s } }
+sweep: { agents: [1, 2, 4, 8] }
+replications: 3
+";
+const QUARTER_SLOWER: &str = "agents,run,seconds\n1,1,370\n1,2,380\n2,1,225\n4,1,150\n8,1,112.5\n";
+
+fn folder_with(table: &str) -> TempDir {
+    let folder = TempDir::new().unwrap();
+    fs::write(folder.path().join("job.yaml"), JOB).unwrap();
+    fs::write(folder.path().join("keyed.yaml"), format!("{JOB}measured: runs.csv\n")).unwrap();
+    fs::write(folder.path().join("runs.csv"), table).unwrap();
+    folder
+}
+
+fn compared(table: &str, options: &str) -> Value {
+    let (folder, line) = (folder_with(table), format!("sweep job.yaml --measured runs.csv --format json {options}"));
+    brooks(line.trim()).within(&folder).run().json()["measured"].take()
+}
+
+#[track_caller]
+fn assert_result(measured: &Value, points: usize, time_error: f64, notes: usize) {
+    assert_eq!(measured["points"], points, "{measured}");
+    assert!((measured["figures"]["makespan_s"]["error"].as_f64().unwrap() - time_error).abs() < 1e-9, "{measured}");
+    assert_eq!(measured["notes"].as_array().unwrap().len(), notes, "{measured}");
+}
+
+#[test]
+fn error_stands_beside_no_change() {
+    let measured = compared(QUARTER_SLOWER, "");
+    assert_result(&measured, 4, 0.2, 0);
+    assert_eq!(measured["figures"]["makespan_s"]["no_change"], 375.0 / 150.0 - 1.0);
+}
+
+#[test]
+fn reads_units_and_formats() {
+    for table in [
+        "n,minutes\n1,5\n2,3\n",
+        "Team size;Wall time (ms)\n1;300000\n2;180000\n",
+        "workers,duration\n1,5m\n2,180s\n",
+        "agents,time,unit\n1,5,min\n2,180,s\n",
+        "agents,runs,mean_time_s\n1,3,290\n1,1,330\n2,5,180\n",
+        "{\"agents\":1,\"makespan_s\":300}\n{\"agents\":2,\"makespan_s\":180}\n",
+    ] {
+        assert_result(&compared(table, ""), 2, 0.0, 0);
+    }
+}
+
+#[test]
+fn failed_runs_count_only_for_completion() {
+    for table in [
+        "agents,seconds,completed\n2,180,true\n2,999,false\n",
+        "agents,seconds,status\n2,180,ok\n2,999,timeout\n",
+        "agents,seconds,runs,completed\n2,180,10,5\n",
+        "agents,seconds,completion\n2,180,50%\n",
+    ] {
+        let measured = compared(table, "");
+        assert_result(&measured, 1, 0.0, 0);
+        assert_eq!(measured["figures"]["completion"]["error"].as_f64(), Some(1.0), "{table}");
+    }
+}
+
+#[test]
+fn columns_match_axes() {
+    let table = "setup,latency,agents,seconds\ncentralized,30,1,300\nSelf-Claim,1m,1,600\n";
+    assert_result(&compared(table, "-a preassigned,self_claim --axis latency=30s,60s"), 2, 0.0, 0);
+}
+
+#[test]
+fn other_setups_are_noted_and_never_pooled() {
+    for table in [
+        "agents,seconds\n1,300\n2,180\n12,5\n",
+        "agents,architecture,seconds\n1,self_claim,300\n2,self_claim,180\n2,preassigned,5\n",
+        "agents,parallel_fraction,seconds\n1,0.8,300\n2,0.8,180\n2,0.5,5\n",
+        "agents,site,seconds\n1,a,300\n2,a,180\n1,b,5\n2,b,5\n",
+        "agents,temperature,seconds\n1,0,300\n2,0,180\n1,0.7,5\n2,0.7,5\n",
+        "agents,commit,seconds\n1,fa,290\n1,eb,310\n2,dc,170\n2,cd,190\n",
+    ] {
+        assert_result(&compared(table, ""), 2, 0.0, 1);
+    }
+}
+
+#[test]
+fn axis_without_column_is_compared_at_the_scenarios_value() {
+    assert_result(&compared(QUARTER_SLOWER, "--axis parallel_fraction=0.5,0.8"), 4, 0.2, 1);
+    assert_eq!(compared(QUARTER_SLOWER, "--axis parallel_fraction=0.5,0.6")["points"], 0);
+}
+
+#[test]
+fn invalid_tables_fail_before_any_run() {
+    for (table, expected) in [
+        ("agents,seconds\n1,300\n2,soon\n", "soon"),
+        ("agents,seconds\n1,-3\n", "-3"),
+        ("agents,colour\n1,red\n", "colour"),
+        ("run,seconds\n1,300\n", "team sizes"),
+        ("agents,seconds\n", "no measurements"),
+    ] {
+        let folder = folder_with(table);
+        brooks("sweep keyed.yaml -o out").within(&folder).run().fails(2, expected);
+        assert!(!folder.path().join("out").exists());
+    }
+}
+
+#[test]
+fn folder_keeps_measurements_outside_its_identity() {
+    let folder = folder_with(QUARTER_SLOWER);
+    for line in ["sweep job.yaml -o plain", "sweep keyed.yaml -o keyed", "baseline record job.yaml"] {
+        brooks(line).within(&folder).run().done();
+    }
+    fs::remove_file(folder.path().join("runs.csv")).unwrap();
+    assert!(!brooks("check keyed.yaml").within(&folder).run().done().contains("measured"));
+    let [plain, keyed] =
+        ["plain", "keyed"].map(|name| brooks(&format!("report {name} --format json")).within(&folder).run().json());
+    assert_eq!(json!([plain["plan"], plain["digest"]]), json!([keyed["plan"], keyed["digest"]]));
+    assert_result(&keyed["measured"], 4, 0.2, 0);
+    let chart = fs::read_to_string(folder.path().join("keyed/measured.svg")).unwrap();
+    assert_eq!(chart.matches("<circle").count(), 4);
+}
