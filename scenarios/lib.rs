@@ -86,6 +86,7 @@ pub static LESSON_SCENARIOS: &[BuiltIn] = &[
     built_in!("lessons/cap"),
     built_in!("lessons/server"),
     built_in!("lessons/peak"),
+    built_in!("lessons/stack"),
 ];
 
 /// Former versions of scenarios, for the baselines that were recorded of them.

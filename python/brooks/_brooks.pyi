@@ -116,6 +116,7 @@ class Table:
     def summary(self) -> dict[str, Any]:
         """The best team by conditions and the test of each scaling law: `summary` of `brooks sweep --format json`.
 
+        `speedup_stacks` divides the gap between a law and each team among its causes.
         For a pilot, `headline` and `advice` are those of `brooks.advise`.
         """
     def to_csv(self, path: str | os.PathLike[str]) -> None:

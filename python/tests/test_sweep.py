@@ -260,3 +260,10 @@ def test_summary_names_the_law_and_survives_pickling():
     assert summary["fixed"] is None
     assert summary["scaled"]["laws"][0]["shapes"] == {"gustafson": 1}
     assert pickle.loads(pickle.dumps(table)).summary() == summary
+
+
+def test_the_speedup_stack_adds_up() -> None:
+    largest = brooks.sweep("lessons/stack").summary()["speedup_stacks"][0]["sizes"][-1]
+    assert largest["law"] == pytest.approx(4)
+    assert largest["speedup"] + sum(largest["lost"].values()) == pytest.approx(4)
+    assert max(largest["lost"], key=largest["lost"].get) == "conflicts"

@@ -14,7 +14,6 @@ use crate::report::render::table::{Cell, Column, Table};
 const COLUMNS: usize = 80;
 /// Lines of a 24-line terminal, less the prompt.
 const LINES: usize = 23;
-const BUILD_PLAYGROUND: &str = "Build it in a clone of brooks: npm ci --prefix web && npm run build --prefix web";
 const LETTERS: [&str; 3] = ["a", "b", "c"];
 
 #[derive(Debug, Args)]
@@ -89,7 +88,7 @@ fn blocks(markdown: &str) -> Vec<String> {
                 |line: &str| if line.starts_with("$ ") { command(line) } else { folded(&line[margin..], "    ") };
             blocks.push(piece.lines().skip(1).map(render).collect());
         } else {
-            let is_shown = |text: &&str| !text.is_empty() && !text.starts_with("<!--");
+            let is_shown = |text: &&str| !text.is_empty() && !text.starts_with("<!--") && !text.contains("#lesson=");
             blocks.extend(piece.split("\n\n").map(str::trim).filter(is_shown).map(paragraph));
         }
     }
@@ -101,9 +100,6 @@ fn paragraph(text: &str) -> String {
     if let Some((caption, target)) = plain.strip_prefix("![").and_then(|rest| rest.split_once("](")) {
         let draw = target.split('"').nth(1).unwrap_or_default();
         folded(&format!("Picture: {caption}."), "") + &command(&format!("$ {draw}"))
-    } else if let Some((_, name)) = plain.split_once("#lesson=") {
-        let name = name.trim_end_matches(')');
-        format!("In the playground: web/dist/brooks.html#lesson={name}\n{BUILD_PLAYGROUND}\n")
     } else if plain.starts_with("- ") {
         plain.lines().map(|item| folded(&item.replacen("- ", "  ", 1), "      ")).collect()
     } else {

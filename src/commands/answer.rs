@@ -184,6 +184,7 @@ impl<'a> Answer<'a> {
 
     /// Draws the main chart as a file.
     pub(crate) fn chart(&self) -> Option<String> {
+        self.study_for_people();
         self.advice.chart()
     }
 

@@ -19,21 +19,25 @@ pub(crate) fn command(line: &str) -> Brooks {
     brooks(&words.collect::<Vec<_>>()[..])
 }
 
-/// Runs a command that is piped into `head` or `grep`.
-fn transcript(line: &str) -> String {
-    let (line, filter) = line.split_once(" | ").expect("a filter");
+/// Runs a command that is piped into `head`, or else returns the `excerpt` that its code block names: `table`, `laws`, or
+/// the lines with a word.
+fn transcript(line: &str, excerpt: &str) -> String {
+    let (line, count) = line.split_once(" | head -").unwrap_or((line, ""));
     let ran = command(line).run();
     let lines = ran.stdout.split_inclusive('\n');
-    let output: String = if let Some(count) = filter.strip_prefix("head -") {
-        lines.take(count.parse().expect("a count")).collect()
-    } else {
-        let pattern = filter.strip_prefix("grep ").expect("head or grep").trim_matches('\'');
-        lines
-            .filter(|line| pattern.strip_prefix('^').map_or(line.contains(pattern), |start| line.starts_with(start)))
-            .collect()
+    let output: String = match excerpt {
+        "" => lines.take(count.parse().expect("a count")).collect(),
+        "table" => {
+            lines.skip_while(|line| !line.starts_with("    team")).take_while(|it| it.starts_with("  ")).collect()
+        }
+        "laws" => {
+            let laws = ran.stdout.rsplit("\n\n").next().unwrap_or_default().replace("\n  ", " ");
+            laws.split_inclusive('\n').take_while(|line| !line.contains("Details: -v")).collect()
+        }
+        word => lines.filter(|line| line.contains(word)).collect(),
     };
     assert!(ran.code <= 1 && !output.is_empty(), "{ran:?}");
-    output
+    if excerpt.is_empty() { output } else { format!("  ...\n{output}") }
 }
 
 fn compare(path: &Path, real: &str) {
@@ -51,10 +55,11 @@ fn slow_transcripts_are_current() {
         let path = folder().join(format!("{}.md", lesson.name()));
         let page = fs::read_to_string(&path).expect("the page");
         let pieces = page.split("```").map(|piece| {
-            match piece.strip_prefix("console\n$ ").and_then(|rest| rest.lines().next()) {
-                Some(line) => format!("console\n$ {line}\n{}", transcript(line)),
-                None => piece.to_owned(),
-            }
+            let Some((excerpt, rest)) = piece.strip_prefix("console").and_then(|rest| rest.split_once("\n$ ")) else {
+                return piece.to_owned();
+            };
+            let line = rest.lines().next().unwrap_or_default();
+            format!("console{excerpt}\n$ {line}\n{}", transcript(line, excerpt.trim()))
         });
         compare(&path, &pieces.collect::<Vec<_>>().join("```"));
     }
@@ -106,7 +111,8 @@ fn every_lesson_fits_the_terminal_and_names_a_scenario() {
         assert_eq!(text.lines().find(|line| line.chars().count() > 80), None, "{}", lesson.name());
         assert!(text.split("\n\n").all(|block| block.lines().count() < 23), "{}", lesson.name());
         assert_eq!(lesson.markdown().matches(") Right. ").count(), 1, "{}", lesson.name());
-        assert!(text.contains("\nPicture: ") && text.contains(&format!("#lesson={}\n", lesson.name())), "{text}");
+        assert!(text.contains("\nPicture: ") && !text.contains("grep") && !text.contains("npm"), "{text}");
+        assert!(lesson.markdown().contains(&format!("#lesson={})", lesson.name())));
         let file = ScenarioFile::open(lesson.scenario(), &no_files()).expect("a built-in scenario");
         file.with(&lesson.settings()).expect("valid settings");
     }

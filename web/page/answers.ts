@@ -117,7 +117,10 @@ export interface Curve {
   table: Table;
   /** What was measured, without advice. */
   finding: string | null;
-  /** HTML parts. */
+  /** A paragraph on each law, as in the terminal. */
+  laws: string[];
+  /** HTML parts. `stack` is the speedup stack, unless `chart` shows it. */
+  stack: string | null;
   law_chart: string | null;
   chart: string | null;
   pictures: string | null;

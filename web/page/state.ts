@@ -38,6 +38,9 @@ const DEMO: Pair[] = [
   ['failure', '{detector: {heartbeat: 10s, timeout: 30s}, reassign: true, failover: true}'],
 ];
 
+/** What the page opens with: one condition, whose speedup stack follows the sliders. */
+const OPENING = 'scenario=lessons/stack';
+
 export function fresh(view: ViewName, preset = 'hello'): State {
   return { view, preset, settings: [], axes: [], controls: {}, architectures: [], run: { replication: 0 }, faults: [] };
 }
@@ -55,7 +58,7 @@ function fault(text: string): Fault {
 
 /** Reads the part of a link after `#`. A link without a scenario gets the setup of its lesson. */
 export function fromLink(hash: string, lessons: Lesson[]): State {
-  const link = new URLSearchParams(hash.replace(/^#/, ''));
+  const link = new URLSearchParams(hash.replace(/^#/, '') || OPENING);
   const number = (key: string, isValid = Number.isSafeInteger) => {
     const value = Number(link.get(key) ?? NaN);
     return isValid(value) && value >= 0 ? value : undefined;
@@ -66,7 +69,7 @@ export function fromLink(hash: string, lessons: Lesson[]): State {
   const lesson = hasScenario ? undefined : named?.versions[version!];
   const lessonView = lesson && (commandOf(lesson) === 'sweep' ? 'sweep' : 'watch');
   const events = link.get('events') ?? link.get('try') ?? (commandOf(lesson) === 'explore' ? '' : undefined);
-  const view = VIEWS.find((name) => name === link.get('view')) ?? lessonView ?? (link.size > 0 ? 'sweep' : 'forecast');
+  const view = VIEWS.find((name) => name === link.get('view')) ?? lessonView ?? 'sweep';
   const isDemo = view === 'watch' && !hasScenario && !lesson;
   return {
     view,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use brooks::experiment::result::axis_number;
 use brooks::scenario::{Axis, ScenarioFile};
 use brooks::simulation::Scenario;
 use brooks::team::Fallibility;
@@ -32,7 +33,7 @@ const fn control(
 }
 
 /// Controls that set one value each.
-const CONTROLS: [Control; 9] = [
+const CONTROLS: [Control; 10] = [
     control("tasks", "workload.amdahl.tasks", |file, _| written(file, "workload.amdahl.tasks")),
     control("parallel", "workload.amdahl.parallel_fraction", |file, _| {
         written(file, "workload.amdahl.parallel_fraction")
@@ -41,6 +42,7 @@ const CONTROLS: [Control; 9] = [
     control("conflicts", "team.profile.conflict_probability", |_, scenario| {
         fault(scenario, |faults| faults.conflict_probability)
     }),
+    control("limit", "rate_limits[0].output_tokens_per_minute", |file, _| output_limit(file)),
     control("crashes", "team.profile.crash_rate", |_, scenario| fault(scenario, |faults| faults.crash_rate)),
     control("message", "team.profile.tokens.per_message", |_, scenario| {
         let profile = &scenario.team.last()?.profile;
@@ -58,6 +60,12 @@ const CONTROLS: [Control; 9] = [
 /// Returns the value at a path as it is written in the file.
 fn written(file: &ScenarioFile, path: &str) -> Option<String> {
     file.root().get(path).map(ToString::to_string)
+}
+
+/// Returns the output tokens a minute that the first rate limit allows, as a plain number.
+fn output_limit(file: &ScenarioFile) -> Option<String> {
+    let limit = file.root().key("rate_limits")?.items().first()?.key("output_tokens_per_minute")?;
+    axis_number(&limit.to_string()).map(|tokens| tokens.to_string())
 }
 
 /// Returns a fault rate of the last agent, who is no lead if anybody is not; none for learned behaviour.

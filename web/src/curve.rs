@@ -74,16 +74,24 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
     let answer = job.answer(&sweep, result.clone())?;
     let (outline, curves) = (answer.outline(question.is_narrow), answer.curves());
     let adaptive_note = (file.is_adaptive() && question.runs.is_none()).then_some(ADAPTIVE_NOTE);
+    let law_chart = curves.as_ref().and_then(|curves| curves.law_chart(question.is_narrow));
+    // The stack of a single curve is the main chart. Several curves are compared first.
+    let main_stack = law_chart.as_ref().filter(|_| curves.as_ref().is_some_and(SweepAnswer::is_about_speed));
+    let stack = curves.as_ref().filter(|_| main_stack.is_none()).and_then(|it| it.stack_chart(question.is_narrow));
+    let laws = curves.as_ref().map(SweepAnswer::law_sentences).unwrap_or_default();
+    let told = curves.as_ref().filter(|_| !laws.is_empty());
     Ok(json!({
         "name": file.name(),
         "question": file.question(),
         "about": file.about(),
-        "advice": outline.verdict,
+        "advice": told.map_or(outline.verdict, SweepAnswer::opening),
         "finding": curves.as_ref().and_then(SweepAnswer::finding),
-        "law_chart": curves.as_ref().and_then(|curves| curves.law_chart(question.is_narrow)),
-        "notes": outline.method,
+        "law_chart": law_chart,
+        "stack": stack,
+        "laws": laws,
+        "notes": told.map_or(outline.method, SweepAnswer::notes_beside_laws),
         "warnings": Vec::from_iter(adaptive_note),
-        "chart": outline.pictures.last().map(|(_, chart)| chart),
+        "chart": main_stack.or(outline.pictures.last().map(|(_, chart)| chart)),
         "table": outline.tables.last().map(|(_, results)| table(results)),
         "pictures": (question.details && curves.is_some()).then(|| report.pictures()),
         "points": if curves.is_some() { report.points() } else { String::new() },

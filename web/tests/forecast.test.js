@@ -59,7 +59,7 @@ async function assertSameAsCli(page) {
 }
 
 test('a dropped plan gets the forecast of the CLI, and stays in the browser', async () => {
-  const { page, faults } = await open(browser, server.address);
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   page.on('request', (request) => request.url().startsWith('blob:') || faults.push(request.url()));
   await drop(page, 'my plan.md');
   assert.equal(await text(page, 'command'), "brooks forecast 'my plan.md'");
@@ -78,7 +78,7 @@ test('a dropped plan gets the forecast of the CLI, and stays in the browser', as
 });
 
 test('a dropped log is simulated with other teams, and then calibrates a plan', async () => {
-  const { page, faults } = await open(browser, server.address);
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'session');
   const printed = (await repeat(page, { cwd, format: 'table', verbose: true })).replaceAll(/\s+/g, ' ');
   const lines = [await text(page, 'advice'), ...(await page.locator('#notes li').allTextContents())];
@@ -92,14 +92,14 @@ test('a dropped log is simulated with other teams, and then calibrates a plan', 
 });
 
 test('a dropped folder opens in the page that is read from disk', async () => {
-  const { page, faults } = await open(browser, new URL('../dist/brooks.html', import.meta.url).href);
+  const { page, faults } = await open(browser, new URL('../dist/brooks.html#view=forecast', import.meta.url).href);
   await drop(page, 'session');
   assert.equal(await page.locator('#teams .team').count(), 8);
   assert.deepEqual(faults, []);
 });
 
 test('review and a quota change the forecast as in the CLI', async () => {
-  const { page, faults } = await open(browser, server.address);
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'my plan.md');
   await setOption(page, 'review', '30m');
   await setOption(page, 'quota', '5h=10usd');
@@ -109,7 +109,7 @@ test('review and a quota change the forecast as in the CLI', async () => {
 });
 
 test('the trace of a workflow gets the advice of the CLI', async () => {
-  const { page, faults } = await open(browser, server.address);
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'research.steps.jsonl');
   const advice = await text(page, 'advice');
   assert.match(advice, /^Use a concurrency of/);
@@ -129,7 +129,7 @@ test('a dropped trace whose clocks differ gets the warning of the CLI', async ()
     { id: 'b', traceId: 't', parentObservationId: 'a', type: 'GENERATION', name: 'writer', model: 'gpt-4.1', startTime: at(3), endTime: at(8), usageDetails: { input: 800, output: 120 } },
   ];
   writeFileSync(join(cwd, 'skewed.json'), JSON.stringify(spans));
-  const { page, faults } = await open(browser, server.address);
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'skewed.json');
   assert.match(await page.locator('#warnings').textContent(), /a span starts 2\.0 s before its parent; if clocks differ/);
   assert.deepEqual(faults, []);
@@ -138,7 +138,7 @@ test('a dropped trace whose clocks differ gets the warning of the CLI', async ()
 test('a pilot gets the advice of the CLI', async () => {
   const answers = Array.from({ length: 500 }, (_, index) => `${Math.floor(index / 5)},${Number(index % 5 !== Math.floor(index / 5) % 5)}`);
   writeFileSync(join(cwd, 'answers.csv'), ['task,right', ...answers, ''].join('\n'));
-  const { page, faults } = await open(browser, server.address);
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'answers.csv');
   const advice = await text(page, 'advice');
   assert.match(advice, /^Use \d+ votes/);
@@ -148,7 +148,7 @@ test('a pilot gets the advice of the CLI', async () => {
 });
 
 test('a broken plan shows its error, and pasted text replaces it', async () => {
-  const { page, faults } = await open(browser, server.address, { permissions: ['clipboard-write'] });
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`, { permissions: ['clipboard-write'] });
   await drop(page, 'cycle.csv');
   assert.match(await text(page, 'errors'), /^cycle\.csv:\d/);
   assert(await page.locator('#teams').isHidden());

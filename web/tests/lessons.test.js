@@ -165,7 +165,7 @@ test('a scaling lesson compares its speedup with the law', async () => {
   const { page } = await open(browser, `${server.address}#lesson=amdahl&guess=c`);
   assert.match(await text(page, 'advice'), /^Speedup 1\.85 with 12 agents\. Amdahl's law gives 1\.85/);
   assert.match(await page.locator('#chart svg').first().textContent(), /Amdahl/);
-  await click(page, '#version-1');
+  await click(page, '#version-2');
   assert.match(await text(page, 'advice'), /^Scaled speedup 13\.00 with 16 agents\. Gustafson's law gives 13\.00/);
   await page.close();
 });

@@ -36,7 +36,6 @@ test('a slider moves the curve, and the link holds the state', async () => {
   assert.match(await text(page, 'count'), /^100 of 100 runs/);
   const shape = () => page.locator('#chart .line').evaluateAll((lines) => lines.map((line) => line.getAttribute('d')).join());
   const before = await shape();
-  await page.getByText('Mistakes and faults').click();
   await press(page, 'errors', 'ArrowRight', 5);
   assert.notEqual(await shape(), before);
   await page.waitForURL(/errors=0\.15/);
@@ -44,6 +43,18 @@ test('a slider moves the curve, and the link holds the state', async () => {
   assert.equal(await text(again.page, 'digest'), await text(page, 'digest'));
   assert.equal(await again.page.locator('#control-errors').inputValue(), '0.15');
   assert.deepEqual([...faults, ...again.faults], []);
+});
+
+test('the page opens on a speedup stack that three sliders reshape', async () => {
+  const { page, faults } = await open(browser, server.address);
+  assert.match(await text(page, 'laws'), /caps 16 agents at 4\.0x.* to conflicts/);
+  const bands = () => page.locator('#chart path.bar').evaluateAll((all) => all.map((band) => band.getAttribute('d')).join());
+  for (const control of ['conflicts', 'errors', 'limit']) {
+    const before = await bands();
+    await press(page, control, 'ArrowLeft', 4);
+    assert.notEqual(await bands(), before, control);
+  }
+  assert.deepEqual(faults, []);
 });
 
 test('the copied command gives the same digests natively', async () => {
@@ -144,7 +155,7 @@ for (const [name, options] of Object.entries({
   dark: { colorScheme: 'dark' },
   phone: { colorScheme: 'light', viewport: { width: 375, height: 740 }, isMobile: true, hasTouch: true },
 })) {
-  for (const [view, picture, link] of [['forecast', '#teams', ''], ['watch', '#stage', '#view=watch&crash=2_60&cut=0-4_70&t=80'], ['sweep', '#chart', sweep]]) {
+  for (const [view, picture, link] of [['forecast', '#teams', '#view=forecast'], ['watch', '#stage', '#view=watch&crash=2_60&cut=0-4_70&t=80'], ['sweep', '#chart', sweep]]) {
     test(`${view} is accessible and has its picture on the first screen: ${name}`, async () => {
       const { page, faults } = await open(browser, server.address + link, options);
       const { y, height } = await page.locator(`${picture} svg`).first().boundingBox();

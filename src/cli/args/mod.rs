@@ -83,7 +83,7 @@ pub struct SweepArgs {
     /// Architectures, instead of those of the scenario: preassigned,self_claim
     #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
-    /// Folder for points.csv, sweep.csv, sweep.parquet, laws.csv and curve.svg; progress is also saved there
+    /// Folder for points.csv, sweep.csv, sweep.parquet, laws.csv, stacks.csv and curve.svg; progress is also saved there
     #[arg(short, long, value_name = "DIR")]
     pub output: Option<PathBuf>,
     #[command(flatten)]
@@ -192,7 +192,7 @@ pub struct MergeArgs {
     /// Folders of shards, or folders that contain them
     #[arg(required = true, value_name = "DIR")]
     pub folders: Vec<PathBuf>,
-    /// Folder for points.csv, sweep.csv, sweep.parquet, laws.csv and curve.svg
+    /// Folder for points.csv, sweep.csv, sweep.parquet, laws.csv, stacks.csv and curve.svg
     #[arg(short, long, value_name = "DIR")]
     pub output: PathBuf,
     /// Exit with code 1 if a run did not complete

@@ -32,7 +32,7 @@ pub(in crate::cli) fn show(console: &Console, answer: &Answer<'_>) -> CommandRes
     console.emit_answer(answer, None)
 }
 
-/// Writes the main chart and the judgement of each curve into the folder of a sweep.
+/// Writes the main chart, the judgement of each curve and the speedup stacks into the folder of a sweep.
 pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, folder: &Path) -> CommandResult {
     if let Some(chart) = answer.measured_chart() {
         console.write(&folder.join("measured.svg"), chart.as_bytes())?;
@@ -47,8 +47,12 @@ fn write_files(
     folder: &Path,
 ) -> CommandResult {
     chart.map_or(Ok(()), |chart| console.write(&folder.join("curve.svg"), chart.as_bytes()))?;
-    let laws = summary.map(|summary| sweep_summary::curve_table(summary).to_csv());
-    laws.map_or(Ok(()), |laws| console.write(&folder.join("laws.csv"), laws.as_bytes()))
+    let Some(summary) = summary else { return Ok(()) };
+    console.write(&folder.join("laws.csv"), sweep_summary::curve_table(summary).to_csv().as_bytes())?;
+    if summary.highlights.laws.is_empty() {
+        return Ok(());
+    }
+    console.write(&folder.join("stacks.csv"), sweep_summary::stacks_csv(summary).as_bytes())
 }
 
 /// Prints the summary of a sweep whose rows were too many to keep, and writes its chart and its page.
@@ -121,6 +125,7 @@ fn overview(result: &SweepResult, total: &Total, command: &str) -> Value {
     document["completed"] = total.completed.into();
     document["fastest"] = best(&total.fastest, "makespan_s");
     document["cheapest"] = best(&total.cheapest, "cost");
+    document["speedup_stacks"] = total.summary.as_ref().map(sweep_summary::stacks_json).into();
     document["summary"] = total.summary.as_ref().map(sweep_summary::to_json).into();
     document
 }

@@ -28,6 +28,7 @@ pub(crate) fn sweep(answer: &SweepAnswer<'_>, words: &dyn Fn(&Contest) -> Option
     contents["rows"] = rows::objects(sweep);
     contents["fits"] = sweep.curves().iter().map(fit).collect();
     contents["laws"] = sweep_summary::curve_table(answer.summary()).to_json();
+    contents["speedup_stacks"] = sweep_summary::stacks_json(answer.summary());
     contents["answer"] = advised(answer);
     contents["causes"] = causes::to_json(findings.diagnosis().map(|(_, diagnosis)| diagnosis));
     contents["summary"] = summary(answer);

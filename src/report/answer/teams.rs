@@ -69,9 +69,12 @@ impl Advice for TeamsAdvice {
         }
     }
 
-    /// Draws the speedup curves of a small sweep, and the main chart of any other.
+    /// Draws the figure of the laws, or else the speedup curves of a small sweep and the main chart of any other.
     fn chart(&self) -> Option<String> {
         let (answer, result) = (self.answer(), &self.result);
+        if let Some(figure) = answer.law_figure() {
+            return figure.to_slide(true);
+        }
         // One team size gives no speedup curve, so the chart follows the axis that was swept.
         let has_one_size = result.rows.windows(2).all(|pair| pair[0].agents == pair[1].agents);
         // The speedup of a stream only shows the rate of its arrivals.

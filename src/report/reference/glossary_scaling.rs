@@ -20,6 +20,13 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
     ),
     ("makespan", "Tn: time from the start to the last commit, with n agents.", &["speedup"]),
     (
+        "speedup stack",
+        "The gap between a law and a team's speedup, divided among its causes so that the parts add up: 4.0 by \
+         Amdahl's law, less 1.1 for conflicts and 0.6 for the rate limit, leaves 2.3. brooks sweep measures it by \
+         switching the causes off in every combination; -v prints it for each team size.",
+        &["speedup", "span"],
+    ),
+    (
         "speedup",
         "Makespan of the baseline divided by the makespan. The baseline is always printed with it.",
         &["baseline", "efficiency"],

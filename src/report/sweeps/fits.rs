@@ -45,6 +45,9 @@ pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bo
         },
     };
     let warning = if verdict.overhead_grows { "; overhead grows, so larger teams may be slower" } else { "" };
+    if let (Trend::Rising { .. }, Some(bound)) = (trend, verdict.reached_bound) {
+        return format!("speedup is about at its work-span bound of {bound:.2} with {largest} agents; {law}{warning}");
+    }
     match trend {
         Trend::Rising { to } if to < f64::from(largest) => {
             format!("speedup rises up to {to} agents; try more than {largest} to tell a plateau from a peak{warning}")

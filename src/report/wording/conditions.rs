@@ -1,6 +1,6 @@
 //! The axes of a sweep and their values in words: `conflict probability 8 %` for `conflict_probability 0.08`.
 
-use crate::problem::one_line;
+use crate::problem::{one_line, quantity};
 use crate::report::listed;
 use crate::report::render::number;
 
@@ -33,6 +33,40 @@ pub(in crate::report) fn settings(settings: &[String]) -> String {
         setting.split_once(' ').map_or(setting.clone(), |(axis, own)| format!("{} {}", name(axis), value(axis, own)))
     };
     listed(&settings.iter().map(in_words).collect::<Vec<_>>())
+}
+
+/// Lists settings, each given as `axis value`, as the words after "with": `30s tasks and no conflicts`.
+pub(in crate::report) fn phrase(settings: &[String]) -> String {
+    let in_words = |setting: &String| {
+        let Some((axis, own)) = setting.split_once(' ') else { return setting.clone() };
+        match (axis, SHARES.iter().find(|(key, _)| *key == axis)) {
+            (_, Some((_, events))) if own == "0" => format!("no {events}"),
+            (_, Some((_, events))) => format!("{} {events}", value(axis, own)),
+            ("architecture", _) => value(axis, own),
+            ("latency.task" | "latency", _) if quantity::duration(own).is_ok() => format!("{own} tasks"),
+            _ => format!("{} {}", name(axis), value(axis, own)),
+        }
+    };
+    listed(&settings.iter().map(in_words).collect::<Vec<_>>())
+}
+
+/// Names one end of a numeric axis, as the words after "with": `shorter tasks`, `more conflicts`.
+pub(in crate::report) fn direction(axis: &str, is_up: bool) -> String {
+    let pick = |up, down| if is_up { up } else { down };
+    match (axis, SHARES.iter().find(|(key, _)| *key == axis)) {
+        (_, Some((_, events))) => format!("{} {events}", pick("more", "fewer")),
+        ("latency.task" | "latency", _) => format!("{} tasks", pick("longer", "shorter")),
+        _ if axis.ends_with('s') || name(axis).contains("s per ") => {
+            format!("{} {}", pick("more", "fewer"), name(axis))
+        }
+        _ => format!("a {} {}", pick("higher", "lower"), name(axis)),
+    }
+}
+
+/// Makes a clause the start of a sentence.
+pub(in crate::report) fn capitalised(clause: &str) -> String {
+    let mut letters = clause.chars();
+    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }
 
 /// Says where something happens: `without errors and conflicts`, or `at task time 30s`.

@@ -48,13 +48,52 @@ const WASTE: [(&str, &str); 4] = [
 
 /// Returns the sentences on what the advice rests on and on the declines, as far as they were studied.
 pub(crate) fn lines(summary: &SweepSummary) -> Vec<String> {
+    [rests_on_line(summary), decline_line(summary), overload_line(summary)].into_iter().flatten().collect()
+}
+
+/// Says what the advice rests on where it is weakest.
+pub(in crate::report) fn rests_on_line(summary: &SweepSummary) -> Option<String> {
+    Some(one_line(&rests_on(weakest(summary)?)?).into_owned())
+}
+
+pub(in crate::report) fn decline_line(summary: &SweepSummary) -> Option<String> {
     let is_scaled = summary.parts.first().is_some_and(|part| part.is_scaled);
-    let lines = [
-        summary.rests_on.as_ref().and_then(rests_on),
-        decline(&summary.declines, is_scaled, summary.parts.len() > 1),
-        summary.overload.as_ref().and_then(overload),
-    ];
-    lines.into_iter().flatten().map(|line| one_line(&line).into_owned()).collect()
+    Some(one_line(&decline(&summary.declines, is_scaled, summary.parts.len() > 1)?).into_owned())
+}
+
+pub(in crate::report) fn overload_line(summary: &SweepSummary) -> Option<String> {
+    Some(one_line(&overload(summary.overload.as_ref()?)?).into_owned())
+}
+
+/// Returns true if some changed assumption calls for another team.
+pub(in crate::report) fn has_weak_point(summary: &SweepSummary) -> bool {
+    summary.rests_on.iter().any(|study| !weak_points(study).is_empty())
+}
+
+/// Returns the [`rests_on_line`] in few words, for a reader who has been given the `known` conditions.
+pub(in crate::report) fn brief_rests_on(summary: &SweepSummary, known: &[String]) -> Option<String> {
+    let study = weakest(summary)?;
+    let own: Vec<String> = study.conditions.iter().filter(|it| !known.contains(it)).cloned().collect();
+    let Some((point, better)) =
+        weak_points(study).first().and_then(|it| Some((it, it.team?))).filter(|_| !own.is_empty())
+    else {
+        return rests_on_line(summary);
+    };
+    let (change, name) = (if point.is_doubled { "twice" } else { "half" }, name(&point.path));
+    let name = if name.starts_with("the rate limit") { "the rate limit" } else { name };
+    let team = team(&study.teams[better], &study.teams[0]);
+    Some(one_line(&format!("With {}, {change} {name} would call for {team}.", conditions::phrase(&own))).into_owned())
+}
+
+fn weak_points(study: &RestsOn) -> &[WeakPoint] {
+    if let Some(Robustness::Studied { weak_points, .. }) = study.result() { weak_points } else { &[] }
+}
+
+/// Returns the tested choice with the largest loss, or else one that the runs leave open, or else the first.
+fn weakest(summary: &SweepSummary) -> Option<&RestsOn> {
+    let loss = |study: &RestsOn| weak_points(study).first().map_or(0.0, |point| point.time_lost);
+    let is_open = |study: &RestsOn| matches!(study.result(), Some(Robustness::Studied { is_settled: false, .. }));
+    summary.rests_on.iter().min_by(|a, b| loss(b).total_cmp(&loss(a)).then(is_open(b).cmp(&is_open(a))))
 }
 
 fn overload(worst: &WorstOverload) -> Option<String> {
@@ -77,8 +116,7 @@ fn rests_on(study: &RestsOn) -> Option<String> {
     let size = format!(" ({})", plural(study.teams[0].agents, "agent"));
     let (opening, own) = match &study.conditions[..] {
         [] => ("The".to_owned(), ""),
-        only @ [_] => (format!("At {}, the", conditions::settings(only)), size.as_str()),
-        _ => ("In the middle condition, the".to_owned(), size.as_str()),
+        all => (format!("With {}, the", conditions::phrase(all)), size.as_str()),
     };
     let change = match &assumptions[..] {
         [(only, _)] => format!("{} is halved or doubled", name(only)),
@@ -110,7 +148,7 @@ fn as_weak(first: &WeakPoint, all: &[WeakPoint]) -> String {
 }
 
 fn tested_assumptions(summary: &SweepSummary) -> Option<&[(String, Node)]> {
-    let Robustness::Studied { assumptions, .. } = summary.rests_on.as_ref()?.result()? else { return None };
+    let Robustness::Studied { assumptions, .. } = weakest(summary)?.result()? else { return None };
     Some(assumptions)
 }
 
@@ -167,9 +205,13 @@ fn team(own: &RivalTeam, advised: &RivalTeam) -> String {
 
 /// Returns the value of `answer.rests_on`: the changes that call for another team, or null if that was not studied.
 pub(crate) fn rests_on_json(summary: &SweepSummary) -> Value {
-    let Some(study) = &summary.rests_on else { return Value::Null };
-    let Some(Robustness::Studied { weak_points, .. }) = study.result() else { return Value::Null };
-    let entry = |point: &WeakPoint| {
+    if tested_assumptions(summary).is_none() {
+        return Value::Null;
+    }
+    let mut all: Vec<(&RestsOn, &WeakPoint)> =
+        summary.rests_on.iter().flat_map(|study| weak_points(study).iter().map(move |point| (study, point))).collect();
+    all.sort_by(|a, b| b.1.time_lost.total_cmp(&a.1.time_lost));
+    let entry = |(study, point): (&RestsOn, &WeakPoint)| {
         let team = point.team.map(|team| &study.teams[team]);
         json!({
             "set": format!("{}={}", point.path, point.changed), "agents": team.map(|it| it.agents),
@@ -177,7 +219,7 @@ pub(crate) fn rests_on_json(summary: &SweepSummary) -> Value {
             "row": team.map(|it| it.point), "advised_row": study.teams[0].point,
         })
     };
-    weak_points.iter().map(entry).collect()
+    all.into_iter().map(entry).collect()
 }
 
 fn decline(declines: &Declines, is_scaled: bool, has_both_kinds_of_work: bool) -> Option<String> {
@@ -206,7 +248,7 @@ fn decline(declines: &Declines, is_scaled: bool, has_both_kinds_of_work: bool) -
 }
 
 /// Returns what follows "because"; none if no cause was found.
-fn reason(found: &DeclineCauses) -> Option<String> {
+pub(in crate::report) fn reason(found: &DeclineCauses) -> Option<String> {
     let has = |key: &str| found.causes.iter().any(|cause| cause.kind.key == key);
     let waste = WASTE.iter().find(|(key, _)| has(key)).map(|(_, words)| *words);
     let limits: Vec<String> = found.causes.iter().filter(|it| it.is_shared_limit()).map(causes::name).collect();

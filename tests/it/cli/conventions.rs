@@ -358,7 +358,17 @@ fn a_sweep_gives_the_same_bytes() {
     let left = names(folders[0].path());
     assert_eq!(
         left,
-        [".lock", "curve.svg", "laws.csv", "parts", "plan.json", "points.csv", "sweep.csv", "sweep.parquet"],
+        [
+            ".lock",
+            "curve.svg",
+            "laws.csv",
+            "parts",
+            "plan.json",
+            "points.csv",
+            "stacks.csv",
+            "sweep.csv",
+            "sweep.parquet"
+        ],
         "nothing half-written is left"
     );
     let parts = names(&folders[0].path().join("parts"));

@@ -12,5 +12,6 @@ mod remedies;
 mod response_time;
 mod retries;
 mod serial_share;
+mod stacks;
 mod streams;
 mod sweeps;

@@ -20,7 +20,7 @@ pub(super) const ADVICE: [&str; 7] = [
 pub(super) const IMPORTER_FIELDS: [&str; 2] = ["(.sniff)", "(.read)"];
 
 /// Everything that starts a simulation.
-pub(super) const SIMULATIONS: [&str; 15] = [
+pub(super) const SIMULATIONS: [&str; 16] = [
     "simulate",
     "Simulator::new",
     "Replications::run",
@@ -30,6 +30,7 @@ pub(super) const SIMULATIONS: [&str; 15] = [
     ".stream",
     ".diagnose",
     ".gap_to_law",
+    "speedup_stack",
     ".delay_against",
     ".study",
     ".study_bottleneck",

@@ -32,6 +32,15 @@ const plain = (value: number) => String(value);
 /** Names are those of src/controls.rs. */
 const GROUPS: Group[] = [
   {
+    title: 'What takes speedup',
+    open: true,
+    controls: [
+      { name: 'errors', label: 'Wrong replies', min: 0, max: 0.6, step: 0.01, show: percent },
+      { name: 'conflicts', label: 'Conflicts between tasks', min: 0, max: 0.6, step: 0.01, show: percent },
+      { name: 'limit', label: 'Rate limit', min: 2000, max: 20000, step: 500, show: (n) => `${n} tokens/min` },
+    ],
+  },
+  {
     title: 'Team and work',
     open: true,
     controls: [
@@ -43,11 +52,9 @@ const GROUPS: Group[] = [
     ],
   },
   {
-    title: 'Mistakes and faults',
+    title: 'Crashes and shared files',
     open: false,
     controls: [
-      { name: 'errors', label: 'Wrong replies', min: 0, max: 0.6, step: 0.01, show: percent },
-      { name: 'conflicts', label: 'Conflicts between tasks', min: 0, max: 0.6, step: 0.01, show: percent },
       { name: 'crashes', label: 'Calls that crash', min: 0, max: 0.6, step: 0.01, show: percent },
       {
         name: 'consistency',

@@ -1,6 +1,6 @@
 // The Sweep view: sliders, and one chart over many runs.
 import type { Curve } from '../answers';
-import { byId } from '../dom';
+import { byId, list } from '../dom';
 import { showPicture, showSummary } from '../results';
 import { showMistakes } from '../scenario';
 import type { Session, View } from '../session';
@@ -88,6 +88,8 @@ export class SweepView implements View {
     const advice = lesson && curve.finding ? [curve.finding] : curve.advice;
     showSummary({ ...curve, advice, question: curve.question || 'How many agents should work on this?' });
     showPicture('chart', (lesson && curve.law_chart) ?? curve.chart);
+    showPicture('stack', lesson ? null : curve.stack);
+    list(byId('laws'), curve.laws);
     showPicture('pictures', curve.pictures);
     showPicture('points', curve.points);
     byId('count').textContent = `${curve.replications} of ${curve.wanted} runs of each team`;

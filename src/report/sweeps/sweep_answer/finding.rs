@@ -1,13 +1,9 @@
-//! What a sweep has found, without advice: the headline and the chart of a lesson.
+//! What a sweep has found, without advice: the headline of a lesson.
 
 use crate::experiment::result::is_agents;
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::laws::SizeFigures;
 use crate::problem::plural;
-use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
-use crate::report::render::chart::style::Look;
-use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries};
-use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 
 /// The only curve of a sweep over team sizes, beside its law.
@@ -40,31 +36,6 @@ impl<'a> CurveAndLaw<'a> {
             if has_peak { format!(", down from {:.2} with {}", speedup(best), best.agents) } else { String::new() };
         let (team, predicted) = (plural(largest.agents, "agent"), largest.predicted?.median);
         Some(format!("{figure} {:.2} with {team}{peak}. {law} gives {predicted:.2}{bound}.", speedup(largest)))
-    }
-
-    pub(super) fn chart(&self) -> Chart {
-        let mark = |size: &SizeFigures| ChartMark {
-            x: f64::from(size.agents),
-            y: size.measured.median,
-            title: format!("{}: {:.2}", plural(size.agents, "agent"), size.measured.median),
-            ..ChartMark::default()
-        };
-        let marks = self.sizes.iter().map(mark).collect();
-        let points =
-            self.sizes.iter().filter_map(|size| Some((f64::from(size.agents), size.predicted?.median))).collect();
-        Chart {
-            title: format!("{} and {}", self.figure, self.law),
-            x: ChartAxis::chosen("agents", AxisUnit::Whole),
-            y: ChartAxis::new("speedup", number::plain),
-            series: vec![ChartSeries {
-                name: "simulated".to_owned(),
-                is_joined: true,
-                marks,
-                ..ChartSeries::default()
-            }],
-            lines: vec![ChartLine { name: self.law.to_owned(), look: Look::Dashed, points }],
-            ..Chart::default()
-        }
     }
 }
 

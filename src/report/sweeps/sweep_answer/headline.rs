@@ -19,6 +19,7 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
     let groups = &view.advice.groups;
     let mut lines = match &groups[..] {
         [] => vec!["The sweep has no finished point.".to_owned()],
+        _ if view.findings.summary.ranks_by_rate() && !view.advised_rows().is_empty() => by_rate(view),
         [(rows, choice)] => for_group(view, rows, *choice),
         _ if groups.iter().all(|(rows, _)| rows.len() == 1) => effect(view),
         _ => by_condition(view),
@@ -28,6 +29,25 @@ pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
         if groups.len() == 1 { "this choice".to_owned() } else { format!("{open} of {} choices", groups.len()) };
     lines.extend((open > 0).then(|| outcome::unsettled(&choices, view.is_adaptive)));
     lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
+    lines
+}
+
+/// Returns the advice under each condition on work that grows with the team.
+fn by_rate(view: &SweepView<'_>) -> Vec<String> {
+    let (advised, mut lines) = (&view.findings.decision.advised, Vec::new());
+    for index in advised.iter().map(|advice| advice.row) {
+        let (row, settings) = (&view.sweep.rows[index], view.settings(index, &view.advice.conditions));
+        let opening = settings.strip_prefix(", ").map_or("Use".to_owned(), |settings| format!("With {settings}, use"));
+        let baseline = if row.over_one_agent { "one agent" } else { "the baseline" };
+        let speedup = row.speedup.filter(|_| row.agents > 1);
+        let rate = speedup.map_or(String::new(), |it| format!(": {:.1} times as much as {baseline}", it.estimate));
+        let largest = view.findings.summary.largest_team == Some(row.agents);
+        let limit = if largest { " It is the largest team tried." } else { "" };
+        lines.push(format!("{opening} {} for the most work per hour{rate}.{limit}", plural(row.agents, "agent")));
+    }
+    if advised.iter().any(|advice| !advice.is_settled) {
+        lines.push(outcome::unsettled("the size", view.is_adaptive));
+    }
     lines
 }
 

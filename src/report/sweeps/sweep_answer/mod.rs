@@ -18,6 +18,7 @@ use crate::experiment::summary::SweepSummary;
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::Findings;
 use crate::report::document::{Detail, Document};
+use crate::report::render::chart::figure::Figure;
 use crate::report::render::table::Table;
 use crate::report::wording::{advice, causes, grounds, outcome, streams};
 use crate::report::{footer, sweeps::idle_axes, sweeps::sweep_summary};
@@ -97,8 +98,41 @@ impl<'a> SweepAnswer<'a> {
 
     /// Draws the speedup beside its law, if that is the [finding](Self::finding), for a page with the style sheet of sweeps.
     pub fn law_chart(&self, is_narrow: bool) -> Option<String> {
-        let chart = chart::MainChart::Curves(CurveAndLaw::new(&self.view, self.summary())?.chart());
-        if is_narrow { chart.to_narrow_html() } else { chart.to_svg(false) }
+        CurveAndLaw::new(&self.view, self.summary())?;
+        self.stack_chart(is_narrow)
+    }
+
+    /// Draws the speedup stack of the advised kind of team, for a page with the style sheet of sweeps.
+    #[doc(hidden)]
+    pub fn stack_chart(&self, is_narrow: bool) -> Option<String> {
+        sweep_summary::stack_figure(self.summary())?.to_svg(if is_narrow { 1 } else { 2 }, false)
+    }
+
+    /// Returns the sentences of the screen on each law; none if no law was tested.
+    #[doc(hidden)]
+    pub fn law_sentences(&self) -> Vec<String> {
+        let summary = Some(self.summary()).filter(|summary| sweep_summary::has_story(summary));
+        summary.map_or_else(Vec::new, |summary| sweep_summary::law_paragraphs(summary, &[]))
+    }
+
+    /// Returns the sentences with which the screen opens.
+    #[doc(hidden)]
+    pub fn opening(&self) -> Vec<String> {
+        let Some(summary) = self.overview() else {
+            return self.headline().into_iter().chain(sweep_summary::job_line(self.summary())).collect();
+        };
+        [sweep_summary::opening(summary, &self.headline()), sentences(&self.findings().doubts)].concat()
+    }
+
+    /// Returns true if the question is how fast the teams are, which is what the laws are about.
+    #[doc(hidden)]
+    pub fn is_about_speed(&self) -> bool {
+        matches!(self.view.advice.metric.as_str(), "makespan_s" | "speedup")
+    }
+
+    /// Builds the figure with a panel for each law and one for cost.
+    pub(crate) fn law_figure(&self) -> Option<Figure> {
+        sweep_summary::law_figure(self.summary(), &|row| self.findings().measured.as_ref()?.value(row, "speedup"))
     }
 
     /// Draws the metric in question over the swept axis as a self-contained SVG, or for a large sweep each architecture
@@ -138,9 +172,22 @@ impl<'a> SweepAnswer<'a> {
 
     /// Returns the bottleneck, the verdicts on the curves, the predictions of the scaling laws, and warnings.
     pub(crate) fn all_notes(&self) -> Vec<String> {
-        let caption = self.grid().map(|grid| format!("The table: {}.", grid.caption.trim_end_matches(':')));
         let laws = [sweep_summary::law_rows_in_words(self.summary()), sweep_summary::law_lines(self.summary(), true)];
-        caption.into_iter().chain(self.remarks()).chain(laws.concat()).collect()
+        self.table_note().into_iter().chain(self.remarks()).chain(laws.concat()).collect()
+    }
+
+    /// Returns the notes of the screen, for a front end that shows the table and the sentences on the laws.
+    #[doc(hidden)]
+    pub fn notes_beside_laws(&self) -> Vec<String> {
+        let mut notes = Vec::from_iter(self.table_note());
+        notes.extend(grounds::rests_on_line(self.summary()));
+        notes.extend(bottleneck::lines(&self.view));
+        notes.extend(if self.overview().is_some() { self.overview_warnings() } else { self.warnings() });
+        notes
+    }
+
+    fn table_note(&self) -> Option<String> {
+        self.grid().map(|grid| format!("The table: {}.", grid.caption.trim_end_matches(':')))
     }
 
     /// Returns the notes that the summary does not cover.
@@ -154,8 +201,10 @@ impl<'a> SweepAnswer<'a> {
     }
 
     fn overview_warnings(&self) -> Vec<String> {
-        let stream = self.findings().diagnosis().and_then(|(_, diagnosis)| diagnosis.stream).map(streams::warning);
-        let stream = stream.map(|warning| format!("In the middle condition: {warning}"));
+        let stream = self.findings().diagnosis().and_then(|(row, diagnosis)| {
+            let place = self.view.label(row, &self.view.advice.conditions);
+            Some(format!("With {place}: {}", streams::warning(diagnosis.stream?)))
+        });
         stream.into_iter().chain(idle_axes::sentences(self.view.sweep)).collect()
     }
 
@@ -192,7 +241,10 @@ impl<'a> SweepAnswer<'a> {
             return screen::screen(&self.view, self.summary(), &headline, [more, footer], detail.width);
         };
         let correction = outcome::correction_note(self.view.advice.outcomes.iter().flatten());
-        let scope = format!("{} {more}", sweep_summary::scope(summary));
+        let mut scope = sweep_summary::closing_line(summary, more);
+        if summary.completed < summary.runs || !sweep_summary::has_story(summary) {
+            scope = format!("{} {scope}", sweep_summary::scope(summary));
+        }
         // A screen shows only the start of the headline.
         let doubts =
             sentences(&self.findings().doubts).into_iter().filter(|_| detail.is_screen() && detail.width < usize::MAX);

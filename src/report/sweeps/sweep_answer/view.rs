@@ -78,7 +78,7 @@ impl<'a> SweepView<'a> {
     /// Returns the advised row of every group that offers a choice.
     pub(super) fn advised_rows(&self) -> Vec<usize> {
         let decision = &self.findings.decision;
-        if decision.policy != Policy::Teams {
+        if decision.policy != Policy::Teams || self.findings.summary.ranks_by_rate() {
             return decision.advised.iter().map(|advised| advised.row).collect();
         }
         let groups = self.advice.groups.iter().filter(|(rows, _)| rows.len() > 1);

@@ -16,6 +16,7 @@ use crate::experiment::advice::Focus;
 use crate::experiment::summary::SweepSummary;
 use crate::report::VERSION;
 use crate::report::answer::data;
+use crate::report::render::chart::figure::Figure;
 use crate::report::render::chart::shares;
 use crate::report::render::html;
 use crate::report::render::table::Table;
@@ -157,13 +158,17 @@ impl SweepReport<'_> {
 
     fn write_answer(&self, page: &mut String, layout: &Layout<'_>, answer: &SweepAnswer<'_>) {
         page.push_str("<section aria-label=\"Verdict\">\n");
-        page.push_str(&headline(&answer.headline(), answer.summary()));
+        page.push_str(&headline(&answer.headline(), &answer.opening(), answer.summary(), answer.law_figure()));
         if answer.overview().is_none() {
             page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
             page.push_str(&html::table(&answer.table(), "Main results"));
         }
         let unmodelled = self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row)));
-        page.push_str(&list(&answer.remarks().into_iter().chain(unmodelled.map(str::to_owned)).collect::<Vec<_>>()));
+        let (mut remarks, tested) = (answer.remarks(), answer.tested_assumptions());
+        remarks.retain(|remark| Some(remark) != tested.as_ref());
+        remarks.extend(unmodelled.map(str::to_owned));
+        page.push_str(&list(&remarks));
+        page.push_str(&folded_list("The assumptions that were tested", tested.as_slice()));
         let _ = writeln!(page, "<p>{}</p>", escaped(&words::endings(self.sweep, layout)));
         page.push_str("</section>\n");
     }
@@ -193,11 +198,13 @@ impl SweepReport<'_> {
 
 /// Returns the page of a sweep whose rows were too many to keep. `footer` has its seed and command.
 pub(crate) fn summary_page(scenario: &str, summary: &SweepSummary, footer: &str) -> String {
+    let advice = sweep_summary::headline(summary);
+    let opening = [sweep_summary::opening(summary, &advice), grounds::lines(summary)].concat();
     let body = format!(
         "{}<h1>{}</h1>\n{}<p>{}</p>\n{}<p class=\"faint\"><code>{}</code></p>\n",
         shares::patterns(),
         escaped(scenario),
-        headline(&[sweep_summary::headline(summary), grounds::lines(summary)].concat(), summary),
+        headline(&advice, &opening, summary, sweep_summary::law_figure(summary, &|_| None)),
         escaped(&sweep_summary::scope(summary)),
         summary_sections(summary),
         escaped(footer.trim_end())
@@ -205,12 +212,35 @@ pub(crate) fn summary_page(scenario: &str, summary: &SweepSummary, footer: &str)
     html::page(&format!("{scenario}: brooks report"), &body)
 }
 
-/// Returns the advice, followed by the score of the laws.
-fn headline(advice: &[String], summary: &SweepSummary) -> String {
-    let lines: Vec<String> =
-        advice.iter().chain(&sweep_summary::law_lines(summary, true)).map(|line| escaped(line)).collect();
-    let Some((first, others)) = lines.split_first() else { return String::new() };
-    format!("<p class=\"v\"><b>{first}</b></p>\n<p>{}</p>\n", others.join("</p>\n<p>"))
+/// Returns the first line of the advice, the figure, and the sentences of the screen. Counts are folded away.
+fn headline(advice: &[String], opening: &[String], summary: &SweepSummary, figure: Option<Figure>) -> String {
+    let Some((first, others)) = advice.split_first() else { return String::new() };
+    let first = format!("<p class=\"v\"><b>{}</b></p>\n", escaped(first));
+    let mut counts: Vec<String> = others.iter().filter(|line| !opening.contains(line)).cloned().collect();
+    counts.extend(sweep_summary::law_lines(summary, true));
+    let Some((wide, narrow)) = figure.and_then(|figure| figure.to_slide(false).zip(figure.to_svg(1, false))) else {
+        return first + &paragraphs(&opening[1..]) + &paragraphs(&counts);
+    };
+    [
+        first,
+        html::by_width(&format!("<figure>{wide}</figure>\n"), &format!("<figure>{narrow}</figure>\n")),
+        paragraphs(&opening[1..]),
+        paragraphs(&sweep_summary::law_paragraphs(summary, &[])),
+        folded_list("Counts over all conditions and curves", &counts),
+    ]
+    .concat()
+}
+
+fn paragraphs(lines: &[String]) -> String {
+    lines.iter().fold(String::new(), |html, line| html + "<p>" + &escaped(line) + "</p>\n")
+}
+
+fn folded_list(title: &str, lines: &[String]) -> String {
+    if lines.is_empty() {
+        String::new()
+    } else {
+        format!("<details><summary>{title}</summary>{}</details>\n", list(lines))
+    }
 }
 
 fn summary_sections(summary: &SweepSummary) -> String {

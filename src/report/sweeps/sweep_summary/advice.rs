@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 
 use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::result::axis_number;
-use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, GridCell, TeamRecord};
+use crate::experiment::summary::best_teams::{BestTeams, ConditionEffect, TeamRecord};
 use crate::experiment::summary::costs::CheaperTeam;
+use crate::experiment::summary::pace::KindPace;
 use crate::experiment::summary::ranking::TeamKind;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
@@ -33,7 +34,8 @@ pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
     let cost =
         cost(main).map(|own| [Some(own), cheaper_team(main)].into_iter().flatten().collect::<Vec<_>>().join(" "));
     let scaled = summary.parts.get(1).and_then(advice);
-    let lines = [first, cost, counts, effects(main, summary.is_sampled), scaled, unsettled(summary)];
+    let lines =
+        [first, cost, organisation(main), counts, effects(main, summary.is_sampled), scaled, unsettled(summary, false)];
     lines.into_iter().flatten().chain(parameters(summary)).map(|line| one_line(&line).into_owned()).collect()
 }
 
@@ -64,8 +66,45 @@ fn general_advice(part: &WorkSummary) -> Option<String> {
             format!(" No team {} in {}.", streams::requirement(part.has_overloads), plural(count(open), "condition"))
         }
     };
-    let trend = size_trend(best).map_or(String::new(), |trend| format!("; {trend}"));
-    Some(format!("{} {from}{}{trend}. {winner}{sometimes}.{unreliable}", verb(part), plural(most, "agent")))
+    let kinds = if level_kinds(best).is_empty() { format!(" {winner}{sometimes}.") } else { String::new() };
+    let trend = size_trend(best).map_or(String::new(), |trend| format!(": {trend}"));
+    Some(format!("{} {from}{}{trend}.{kinds}{unreliable}", verb(part), plural(most, "agent")))
+}
+
+/// Returns the kinds of team that are a good choice under nearly all conditions.
+pub(super) fn level_kinds(best: &BestTeams) -> Vec<&TeamKind> {
+    best.paces.iter().filter(|pace| pace.is_level).map(|pace| &pace.kind).collect()
+}
+
+/// Says whether the organisation matters; none if the best one depends on the conditions.
+pub(super) fn organisation(part: &WorkSummary) -> Option<String> {
+    let (level, others): (Vec<&KindPace>, Vec<&KindPace>) = part.best.paces.iter().partition(|pace| pace.is_level);
+    let names = |paces: &[&KindPace]| kind_names(&paces.iter().map(|pace| pace.kind.clone()).collect::<Vec<_>>());
+    let activity = |pace: &KindPace| team_names::as_activity(&kind_name(&pace.kind));
+    let first = match level[..] {
+        [] => return None,
+        [only] => format!("{} is the usual choice", activity(only)),
+        [one, other] => format!("{} and {} are about equally fast", activity(one), activity(other)),
+        _ => format!("teams with {} are about equally fast", names(&level)),
+    };
+    let usual = level.iter().map(|pace| pace.slower).sum::<f64>() / level.len() as f64;
+    let delays = || others.iter().map(|pace| (1.0 + pace.slower) / (1.0 + usual) - 1.0);
+    let rest = delays().reduce(f64::min).zip(delays().reduce(f64::max)).map(|(least, most)| {
+        let who = match others.len() {
+            _ if part.best.paces.iter().all(|pace| pace.has_lead != pace.is_level) => {
+                "teams with a lead take".to_owned()
+            }
+            1 => format!("{} takes", names(&others)),
+            _ => "the others take".to_owned(),
+        };
+        let percent = |share: f64| format!("{:.0}", 100.0 * share);
+        match (least < NOTABLE_EFFECT, most < NOTABLE_EFFECT) {
+            (_, true) => format!("; {who} about as long"),
+            (true, _) => format!("; {who} up to {} % longer", percent(most)),
+            _ => format!("; {who} {} % longer", between(least, most, percent)),
+        }
+    });
+    Some(one_line(&format!("{}{}.", conditions::capitalised(&first), rest.unwrap_or_default())).into_owned())
 }
 
 /// Returns the kinds of team by the number of conditions under which they win or tie, the most first.
@@ -79,17 +118,13 @@ pub(super) fn ranked_kinds(best: &BestTeams) -> Vec<(&TeamKind, usize)> {
     ranked
 }
 
-/// Says how the advised size follows the first condition of the grid, if it does so in every row.
+/// Says which conditions of the grid call for fewer agents.
 fn size_trend(best: &BestTeams) -> Option<String> {
-    let side = best.grid.columns.as_ref().filter(|side| side.values.iter().all(|it| axis_number(it).is_some()))?;
-    let direction =
-        |row: &Vec<Option<GridCell>>| Some(row.last()?.as_ref()?.team.agents.cmp(&row[0].as_ref()?.team.agents));
-    let first = direction(best.grid.cells.first()?).filter(|order| order.is_ne())?;
-    let name = conditions::name(&side.name);
-    let rises = if name.ends_with('s') { "increase" } else { "increases" };
-    let changes = if first.is_gt() { "grows" } else { "shrinks" };
-    (best.grid.cells.iter().all(|row| direction(row) == Some(first)))
-        .then(|| format!("the best size {changes} as the {name} {rises}"))
+    let sides = best.grid.columns.iter().chain(&best.grid.rows);
+    let numeric = sides.filter(|side| side.values.iter().all(|value| axis_number(value).is_some()));
+    let ends: Vec<String> =
+        numeric.filter_map(|side| Some(conditions::direction(&side.name, !side.size_grows?))).collect();
+    (!ends.is_empty()).then(|| format!("fewer with {}", ends.join(" or ")))
 }
 
 fn verb(part: &WorkSummary) -> &'static str {
@@ -122,7 +157,8 @@ fn advice(part: &WorkSummary) -> Option<String> {
         all if all == first.wins => format!(" in all {} conditions", count(all)),
         all => format!(" in {} of {} conditions; {}", count(first.wins), count(all), wins(part, others)),
     };
-    Some(format!("{lead} {from}{team}: {verdict}{scope}."))
+    let trend = size_trend(best).map_or(String::new(), |trend| format!(" Use {trend}."));
+    Some(format!("{lead} {from}{team}: {verdict}{scope}.{trend}"))
 }
 
 /// Names kinds of team: `self_claim and preassigned`.
@@ -228,8 +264,9 @@ pub(super) fn effects(part: &WorkSummary, is_sampled: bool) -> Option<String> {
     Some(format!("The {} {matters}: {change}{average}.{next}", conditions::name(&first.name)))
 }
 
-/// Counts the choices that the runs do not settle, and names the option that does.
-pub(super) fn unsettled(summary: &SweepSummary) -> Option<String> {
+/// Counts the choices that the runs do not settle, and names the option that does. `has_marks` if a table beside it
+/// marks some of them.
+pub(super) fn unsettled(summary: &SweepSummary, has_marks: bool) -> Option<String> {
     let parts = || summary.parts.iter().map(|part| &part.best);
     let open = parts().flat_map(|best| &best.advised).filter(|advice| !advice.is_settled).count();
     let all: usize = parts().map(|best| best.conditions).sum();
@@ -241,7 +278,7 @@ pub(super) fn unsettled(summary: &SweepSummary) -> Option<String> {
         let share = if all == 1 {
             "this choice".to_owned()
         } else {
-            format!("{} of {} choices (marked ?)", count(open), count(all))
+            format!("{} of {} choices{}", count(open), count(all), if has_marks { " (marked ?)" } else { "" })
         };
         outcome::unsettled(&share, summary.is_adaptive)
     })

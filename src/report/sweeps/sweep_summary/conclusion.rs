@@ -2,14 +2,13 @@
 
 use crate::engine::OrderBy;
 use crate::experiment::causes::Cause;
-use crate::experiment::summary::curves::{
-    CurveRecord, DependencyLimit, ExcessReason, HOLDS_WITHIN, LawOutcome, LawTest,
-};
+use crate::experiment::summary::curves::{CurveRecord, DependencyLimit, HOLDS_WITHIN, LawOutcome, LawTest};
 use crate::experiment::summary::laws::LawRow;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::problem::{one_line, plural};
 use crate::report::render::number::{percent, whole_percent};
 use crate::report::sweeps::sweep_summary::sentences::{count, serial_law};
+use crate::report::sweeps::sweep_summary::stacks::gain_reason;
 use crate::report::wording::{causes, conditions};
 use crate::scaling::shapes::judgement::CurveShape;
 
@@ -71,23 +70,15 @@ impl<'a> Tally<'a> {
         whole_percent(self.0.iter().map(|curve| curve.test.error().abs()).fold(0.0, f64::max))
     }
 
-    /// Says how far the missed curves are from the law in each direction, and why: `up to 40 % below it, ...`.
-    fn misses(&self) -> String {
+    /// Says how far the missed curves are from the law in each direction, and why: `up to 40 % below it, ...`. `gain` follows an
+    /// excess.
+    fn misses(&self, gain: &str) -> String {
         let largest = |of: fn(&LawTest) -> f64| {
             let largest = self.with(LawOutcome::Misses).map(|curve| of(&curve.test)).fold(0.0, f64::max);
             (largest > HOLDS_WITHIN).then(|| whole_percent(largest))
         };
         let below = largest(|test| test.below).map(|by| format!("up to {by} below it{}", self.cause()));
-        let exceeding = || self.with(LawOutcome::Misses).filter(|curve| curve.test.above > HOLDS_WITHIN);
-        let all_have = |reason: ExcessReason| exceeding().all(|curve| curve.record.excess == Some(reason));
-        let why = if all_have(ExcessReason::Overlap) {
-            ", as tasks run beside the serial ones"
-        } else if all_have(ExcessReason::SlowBaseline) {
-            ", as the baseline takes longer per task than the team's agents"
-        } else {
-            ""
-        };
-        let above = largest(|test| test.above).map(|by| format!("up to {by} above it{why}"));
+        let above = largest(|test| test.above).map(|by| format!("up to {by} above it{gain}"));
         below.into_iter().chain(above).collect::<Vec<_>>().join(", and ")
     }
 
@@ -112,8 +103,8 @@ impl<'a> Tally<'a> {
     }
 
     /// Finds the fewest values on the axes such that the law holds on nine tenths of the curves that have them, and on at
-    /// most a tenth of the others. Returns the words after "holds".
-    fn condition(&self) -> Option<String> {
+    /// most a tenth of the others. Returns the words after "holds", with or without counts.
+    fn condition(&self, has_counts: bool) -> Option<String> {
         let axes = &self.0[0].row.axes[..self.0[0].row.axes.len().min(TRIED_AXES)];
         let commonest = |axis: usize| {
             let mut counts = vec![0; axes[axis].values.len()];
@@ -122,8 +113,8 @@ impl<'a> Tally<'a> {
         };
         let levels: Vec<usize> = (0..axes.len()).map(commonest).collect();
         let named = |set: u32| (0..axes.len()).filter(move |axis| set >> axis & 1 == 1);
-        let mut sets =
-            (1..=NAMED_AXES).flat_map(|size| (1..1_u32 << axes.len()).filter(move |set| set.count_ones() == size));
+        let mut sets = (1..=NAMED_AXES - u32::from(!has_counts))
+            .flat_map(|size| (1..1_u32 << axes.len()).filter(move |set| set.count_ones() == size));
         let [holds, undecided, _] = self.counts();
         sets.find_map(|set| {
             let meets = |curve: &&TestedCurve<'_>| named(set).all(|axis| curve.record.levels[axis] == levels[axis]);
@@ -137,6 +128,8 @@ impl<'a> Tally<'a> {
             let place = place(values.collect());
             Some(if holds_inside == inside && holds_outside == 0 && undecided == 0 {
                 format!("only {place}")
+            } else if !has_counts {
+                format!("mainly {place}")
             } else {
                 let [holds_inside, inside, holds_outside, others] =
                     [holds_inside, inside, holds_outside, others].map(count);
@@ -172,7 +165,7 @@ pub(in crate::report) fn law_lines(summary: &SweepSummary, explains: bool) -> Ve
     let serial = |(is_scaled, meaning): (bool, &str)| {
         let (law, part) = (serial_law(is_scaled), summary.parts.iter().find(|part| part.is_scaled == is_scaled));
         let how = match (part, part.and_then(|part| Tally::new(std::slice::from_ref(part), |record| record.serial))) {
-            (_, Some(tally)) => return serial_sentence(&subject(law, meaning), &tally),
+            (_, Some(tally)) => return serial_sentence(&subject(law, meaning), &tally, &gain(summary, is_scaled)),
             (Some(part), None) if part.laws.is_empty() => "it needs three team sizes",
             (Some(_), None) => "the baseline is a team, not one agent; add --set baseline=self",
             _ if is_scaled && !summary.can_scale => "this work cannot grow",
@@ -194,35 +187,55 @@ pub(in crate::report) fn conclusion(summary: &SweepSummary) -> Option<String> {
 }
 
 /// Returns the [`law_lines`], which on a screen are never missing.
-pub(in crate::report) fn screen_laws(summary: &SweepSummary, explains: bool) -> Vec<String> {
+pub(super) fn screen_laws(summary: &SweepSummary) -> Vec<String> {
     let untested = "The laws of Amdahl, Gustafson and Gunther were not tested: they need three team sizes.";
     let untested = if summary.is_stream { ON_STREAMS } else { untested };
-    Some(law_lines(summary, explains)).filter(|lines| !lines.is_empty()).unwrap_or_else(|| vec![untested.to_owned()])
+    Some(law_lines(summary, false)).filter(|lines| !lines.is_empty()).unwrap_or_else(|| vec![untested.to_owned()])
+}
+
+/// Returns the words after "holds" if the law of a part holds everywhere, or under conditions that can be named.
+pub(super) fn where_it_holds(part: &WorkSummary) -> Option<String> {
+    let tally = Tally::new(std::slice::from_ref(part), |record| record.serial)?;
+    match tally.counts() {
+        [_, 0, 0] => Some(format!("within {}{}", percent(HOLDS_WITHIN), tally.caveat())),
+        [0, ..] | [_, _, 0] => None,
+        _ => tally.condition(false),
+    }
+}
+
+/// Returns the measured cause of the largest excess over a law, after a comma; empty unless the excess is clear.
+fn gain(summary: &SweepSummary, is_scaled: bool) -> String {
+    let law = summary.highlights.laws.iter().find(|law| law.typical.is_scaled == is_scaled);
+    let reason = law.and_then(|law| law.excess.as_ref()).and_then(|(curve, team)| {
+        let team = Some(&curve.teams[*team]).filter(|team| team.is_clearly_above())?;
+        gain_reason(curve.stack_at(team.point)?)
+    });
+    reason.map_or(String::new(), |reason| format!(", as {reason}"))
 }
 
 /// Says where Amdahl's or Gustafson's law holds, and on which side of it the other curves lie.
-fn serial_sentence(law: &str, tally: &Tally<'_>) -> String {
+fn serial_sentence(law: &str, tally: &Tally<'_>, gain: &str) -> String {
     let (within, caveat) = (percent(HOLDS_WITHIN), tally.caveat());
     match tally.counts() {
         [0, undecided, 0] => {
             let (curves, error) = (tally.on(undecided), tally.largest_error());
             format!("{law} is undecided{curves}: it is off by up to {error}, with too few runs to tell.")
         }
-        [0, 0, _] => limited_by_graph(law, tally)
-            .unwrap_or_else(|| format!("{law} does not hold{caveat}: the speedup is {}.", tally.misses())),
+        [0, 0, _] => limited_by_graph(law, tally, gain)
+            .unwrap_or_else(|| format!("{law} does not hold{caveat}: the speedup is {}.", tally.misses(gain))),
         [0, _, misses] => {
-            format!("{law} does not hold{}{caveat}: the speedup is {}.", tally.on(misses), tally.misses())
+            format!("{law} does not hold{}{caveat}: the speedup is {}.", tally.on(misses), tally.misses(gain))
         }
         [holds, _, 0] => format!("{law} holds within {within}{}{caveat}.", tally.on(holds)),
         [holds, ..] => {
-            let place = tally.condition().map_or_else(|| tally.on(holds), |place| format!(" {place}"));
-            format!("{law} holds{place}{caveat}. Where it fails, the speedup is {}.", tally.misses())
+            let place = tally.condition(true).map_or_else(|| tally.on(holds), |place| format!(" {place}"));
+            format!("{law} holds{place}{caveat}. Where it fails, the speedup is {}.", tally.misses(gain))
         }
     }
 }
 
 /// Says what the task graph allows the largest team, if that is clearly less than the law on every curve.
-fn limited_by_graph(law: &str, tally: &Tally<'_>) -> Option<String> {
+fn limited_by_graph(law: &str, tally: &Tally<'_>, gain: &str) -> Option<String> {
     let limits: Vec<DependencyLimit> =
         tally.0.iter().map(|curve| curve.record.dependency_limit).collect::<Option<_>>()?;
     let range = |of: fn(&DependencyLimit) -> f64| {
@@ -244,7 +257,7 @@ fn limited_by_graph(law: &str, tally: &Tally<'_>) -> Option<String> {
         limit.is_reached && beyond.max(curve.test.above) <= HOLDS_WITHIN
     };
     let is_all = limits.iter().zip(&tally.0).all(explains);
-    let rest = if is_all { String::new() } else { format!(": the speedup is {}", tally.misses()) };
+    let rest = if is_all { String::new() } else { format!(": the speedup is {}", tally.misses(gain)) };
     let agents = tally.0.first()?.row.largest().agents;
     let is_one_size = tally.0.iter().all(|curve| curve.row.largest().agents == agents);
     let teams = if is_one_size { plural(agents, "agent") } else { "the largest teams".to_owned() };

@@ -41,8 +41,10 @@ pub(crate) fn curve_table(summary: &SweepSummary) -> Table {
     let mut table = Table::new(columns);
     for part in summary.parts.iter().filter(|_| !summary.is_sampled) {
         for (row, record) in part.records() {
-            let mut cells = cells(row, record, part.is_scaled, summary.is_stream);
-            cells.push(Cell::optional(summary.declines.causes_of(record), |found| decline_causes(&found.causes)));
+            let mut cells = cells(row, record, part.is_scaled, summary);
+            cells.push(Cell::optional(summary.declines.causes_at(record.last_point), |found| {
+                decline_causes(&found.causes)
+            }));
             table.push(cells);
         }
     }
@@ -67,7 +69,7 @@ fn conditions(axes: &[CurveAxis]) -> impl Iterator<Item = (usize, &CurveAxis)> {
     axes.iter().enumerate().filter(|(_, axis)| axis.path != "architecture")
 }
 
-fn cells(row: &LawRow, record: &CurveRecord, is_scaled: bool, is_stream: bool) -> Vec<Cell> {
+fn cells(row: &LawRow, record: &CurveRecord, is_scaled: bool, summary: &SweepSummary) -> Vec<Cell> {
     let value = |(index, axis): (usize, &CurveAxis)| Cell::text(&axis.values[record.levels[index]]);
     let on_axis = row.axes.iter().enumerate().find(|(_, axis)| axis.path == "architecture");
     let architecture = on_axis.map_or_else(|| Cell::text(&row.architecture), value);
@@ -87,13 +89,15 @@ fn cells(row: &LawRow, record: &CurveRecord, is_scaled: bool, is_stream: bool) -
     };
     cells.extend(PARAMETERS.map(|name| figure(record.fitted.and_then(|fitted| parameter(fitted, name)))));
     // The laws do not predict the response times of a stream.
-    let tested = Some(record).filter(|_| !is_stream);
+    let tested = Some(record).filter(|_| !summary.is_stream);
     let serial = |is_own: bool| tested?.serial.filter(|_| is_own);
     let gunther = tested.and_then(|record| record.gunther).map(|fit| fit.test);
     cells.extend([serial(!is_scaled), serial(is_scaled), gunther].into_iter().flat_map(test));
     let cause = |cause: &Cause| Cell { shown: causes::name(cause), ..Cell::text(cause.kind.key) };
     cells.push(figure(record.dependency_limit.map(|limit| limit.speedup)));
-    cells.push(Cell::optional(tested.and_then(|record| row.cause_of_miss(record)), cause));
+    let stack = record.worst_point.and_then(|point| summary.highlights.stack_at(point));
+    let stacked = stack.and_then(|size| size.lost.first()).map(|(cause, _)| cause).filter(|cause| !cause.is_other());
+    cells.push(Cell::optional(tested.and_then(|record| stacked.or(row.cause_of_miss(record))), cause));
     cells
 }
 

@@ -11,6 +11,7 @@ use crate::experiment::summary::{SweepSummary, WorkSummary};
 use crate::report::sweeps::sweep_summary::advice::headline;
 use crate::report::sweeps::sweep_summary::conclusion::conclusion;
 use crate::report::sweeps::sweep_summary::sentences::{serial_law, shape_name, yardstick};
+use crate::report::sweeps::sweep_summary::stacks::stacks_json;
 use crate::scaling::shapes::judgement::CurveShape;
 
 /// The released names of losses, and the causes that each stands for. All others are `other_waiting`.
@@ -51,6 +52,7 @@ pub(crate) fn json_with_words(summary: &SweepSummary, headline: &[String], concl
         "adaptive": summary.is_adaptive,
         "fixed": of_work(false),
         "scaled": of_work(true),
+        "speedup_stacks": stacks_json(summary),
     })
 }
 

@@ -13,6 +13,7 @@ use crate::report::render::chart::{ChartLine, ChartMark, ChartSeries};
 use crate::report::render::xml::escaped;
 use crate::report::render::{html, number};
 use crate::report::sweeps::sweep_summary::curve_table;
+use crate::report::sweeps::sweep_summary::law_figure::law_figure;
 use crate::report::sweeps::sweep_summary::sentences::{
     cost_format, count, kind_name, law_rows_in_words, serial_law, shape_name, shapes, speedups, yardstick,
 };
@@ -31,8 +32,12 @@ const MOST_CURVES: usize = 5;
 /// Most rows on the laws that are drawn for each kind of work.
 const MOST_PANELS: usize = 24;
 
-/// Draws the speedups by architecture, or else the figure of the grid, with up to `columns` panels in a row.
+/// Draws the figure of the laws, or else the speedups by architecture,
+/// or else the figure of the grid, with up to `columns` panels in a row.
 pub(crate) fn main_picture(summary: &SweepSummary, columns: Option<usize>, is_file: bool) -> Option<String> {
+    if let Some(figure) = law_figure(summary, &|_| None) {
+        return columns.map_or_else(|| figure.to_slide(is_file), |columns| figure.to_svg(columns, is_file));
+    }
     let panels = || condition_panels(summary, columns, is_file).or_else(|| law_panels(summary, columns, is_file));
     // The laws do not predict the response times of a stream.
     (!summary.is_stream).then(panels).flatten().or_else(|| Some(value_map(summary.parts.first()?)?.to_svg(is_file)))
@@ -192,7 +197,7 @@ fn cells(part: &WorkSummary) -> impl Iterator<Item = &GridCell> {
 
 fn team_map(part: &WorkSummary) -> Option<HeatMap> {
     let largest = cells(part).map(|cell| cell.team.agents).max().filter(|_| part.best.has_choice)?;
-    grid_map(part, "Best team".to_owned(), |cell| {
+    grid_map(part, "Team to use".to_owned(), |cell| {
         let (PricedTeam { agents, kind, .. }, tie) = (&cell.team, tie_name(part, cell));
         let architecture = if *agents == 1 { "solo" } else { &kind.architecture };
         HeatCell {

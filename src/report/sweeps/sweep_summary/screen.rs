@@ -1,32 +1,20 @@
-//! The summary of a large sweep as a document. Its default screen has the advice, its cost, one grid, and a sentence for
-//! each law.
+//! The summary of a large sweep as a document. Its default screen has the advice, its cost, the job, one grid, and a
+//! paragraph for each law.
 
 use crate::experiment::summary::SweepSummary;
 use crate::report::document::{Detail, Document, TableFit};
-use crate::report::sweeps::sweep_summary::advice::{cost, effects, unsettled};
-use crate::report::sweeps::sweep_summary::conclusion::{law_lines, screen_laws};
+use crate::report::sweeps::sweep_summary::advice::{cost, effects, organisation, unsettled};
+use crate::report::sweeps::sweep_summary::conclusion::law_lines;
+use crate::report::sweeps::sweep_summary::law_story::{has_story, job_line, law_paragraphs, untested_laws};
+use crate::report::sweeps::sweep_summary::stacks::missing_stack;
 use crate::report::sweeps::sweep_summary::tables::{CaptionedTable, grid_table, law_tables, sized_grid};
 use crate::report::wording::grounds;
 
-/// How much a screen says about each law.
-#[derive(Clone, Copy, PartialEq)]
-enum LawDetail {
-    /// Its meaning, its verdict, and how far it is off.
-    Meaning,
-    Error,
-    Verdict,
-}
-
-/// The rows and columns of the grid, and the words on the laws, from the fullest screen to the shortest.
-const LAYOUTS: [(usize, LawDetail); 7] = [
-    (8, LawDetail::Meaning),
-    (8, LawDetail::Error),
-    (8, LawDetail::Verdict),
-    (5, LawDetail::Verdict),
-    (4, LawDetail::Verdict),
-    (3, LawDetail::Verdict),
-    (2, LawDetail::Verdict),
-];
+/// Most lines of a screen that tells the laws, and most words before its footer.
+pub(in crate::report) const LAW_SCREEN: (usize, usize) = (24, 266);
+/// The most rows and columns of the grid, and whether the limits of the advice follow it, from the fullest screen to the
+/// shortest.
+const LAYOUTS: [(usize, bool); 6] = [(8, true), (8, false), (5, false), (4, false), (3, false), (2, false)];
 
 /// Returns the fullest screen that fits. It starts with the first line of `headline`, and ends with `notes` and `footer`.
 /// With more room than a screen, the result is the whole summary.
@@ -37,38 +25,49 @@ pub(crate) fn screen(
     footer: &str,
     detail: Detail,
 ) -> Document {
-    let (advice, width) = (headline.first().map_or("", String::as_str), detail.width);
+    let width = detail.width;
     if !detail.is_screen() || width == usize::MAX {
         let mut document = whole(summary, headline, detail);
         document.paragraphs(notes).footer(footer);
         return document;
     }
-    let main = summary.parts.first();
-    // Without a choice, the headline is the cost, and the effects are the answer.
-    let second =
-        main.and_then(|part| if part.best.has_choice { cost(part) } else { effects(part, summary.is_sampled) });
+    let held = summary.parts.first().map_or(&[][..], |part| &part.best.grid.held);
+    let laws = law_paragraphs(summary, held);
     let mut document = Document::default();
-    for (most, on_laws) in LAYOUTS {
+    for (most, has_limits) in LAYOUTS {
         document = Document::default();
-        document.wrapped_headline([advice].into_iter().chain(second.as_deref().filter(|line| *line != advice))).gap();
+        document.wrapped_headline(opening(summary, headline)).gap();
+        let mut has_marks = false;
         if let Some(grid) = sized_grid(summary, width, Some(most)) {
+            has_marks = grid.table.rows().iter().flatten().any(|cell| cell.shown.contains('?'));
             document.captioned_table(&grid.caption, grid.table, TableFit::Wrap);
         }
-        document.paragraphs(limits(summary)).paragraphs(unsettled(summary)).paragraphs(grounds::lines(summary)).gap();
-        document.paragraphs(laws(summary, on_laws)).paragraphs(notes).footer(footer);
-        if document.fits_screen(width) {
+        document.paragraphs(limits(summary).filter(|_| has_limits)).paragraphs(unsettled(summary, has_marks));
+        document.paragraphs(grounds::brief_rests_on(summary, held)).paragraphs(grounds::overload_line(summary)).gap();
+        document.list("", &laws).paragraphs(notes).footer(footer);
+        if document.fits(width, LAW_SCREEN.0, LAW_SCREEN.1) {
             break;
         }
     }
     document
 }
 
-fn laws(summary: &SweepSummary, detail: LawDetail) -> Vec<String> {
-    let verdict = |line: String| {
-        let end = [". Where it fails", ": the speedup is"].iter().find_map(|rest| line.find(rest));
-        end.filter(|_| detail == LawDetail::Verdict).map_or(line.clone(), |end| format!("{}.", &line[..end]))
-    };
-    screen_laws(summary, detail == LawDetail::Meaning).into_iter().map(verdict).collect()
+/// Returns the lines above the grid: the first of `headline`, the cost, the organisation and the job.
+pub(in crate::report) fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
+    let mut lines = Vec::from_iter(headline.first().cloned());
+    if let Some(part) = summary.parts.first() {
+        // Without a choice, the headline is the cost, and the effects are the answer.
+        lines.extend(if part.best.has_choice { cost(part) } else { effects(part, summary.is_sampled) });
+        lines.extend(organisation(part));
+    }
+    lines.extend(job_line(summary));
+    lines.dedup();
+    lines
+}
+
+/// Returns the laws that were not tested, and `more`, which says where the rest is.
+pub(in crate::report) fn closing_line(summary: &SweepSummary, more: &str) -> String {
+    untested_laws(summary).map_or_else(|| more.to_owned(), |untested| format!("{untested} {more}"))
 }
 
 /// Returns the whole summary.
@@ -76,7 +75,9 @@ pub(in crate::report) fn whole(summary: &SweepSummary, headline: &[String], deta
     let mut document = Document::default();
     document.wrapped_headline(headline).paragraphs(limits(summary)).paragraphs(grounds::lines(summary)).gap();
     if let Some(grid) = grid_table(summary, detail.width) {
-        add_table(&mut document, grid);
+        let has_marks = grid.table.rows().iter().flatten().any(|cell| cell.shown.contains('?'));
+        document.captioned_table(&grid.caption, grid.table, TableFit::Wrap);
+        document.lines(has_marks.then_some("?: more runs could change this choice.")).gap();
     }
     add_laws(&mut document, summary);
     document
@@ -88,6 +89,10 @@ fn add_table(document: &mut Document, CaptionedTable { caption, table }: Caption
 
 /// Adds the tables and the sentences on the laws.
 pub(in crate::report) fn add_laws(document: &mut Document, summary: &SweepSummary) {
+    if has_story(summary) {
+        document.paragraphs(job_line(summary)).list("", &law_paragraphs(summary, &[]));
+        document.paragraphs(missing_stack(summary)).gap();
+    }
     for table in law_tables(summary) {
         add_table(document, table);
     }
@@ -109,6 +114,7 @@ fn limits(summary: &SweepSummary) -> Option<String> {
         }
     });
     let varies = part.noise > 0.0 && (part.best.winners.len() > 1 || sizes().any(|(least, most)| least < most));
-    let seed = (varies && unsettled(summary).is_none()).then(|| "Another seed may change close choices.".to_owned());
+    let seed =
+        (varies && unsettled(summary, false).is_none()).then(|| "Another seed may change close choices.".to_owned());
     largest.into_iter().chain(seed).reduce(|first, second| first + " " + &second)
 }

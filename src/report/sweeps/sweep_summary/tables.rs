@@ -10,10 +10,11 @@ use crate::problem::{one_line, plural};
 use crate::report::listed;
 use crate::report::render::number::whole_percent;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::report::sweeps::sweep_summary::advice::{kind_names, ranked_kinds};
+use crate::report::sweeps::sweep_summary::advice::{kind_names, level_kinds, ranked_kinds};
 use crate::report::sweeps::sweep_summary::sentences::{
     cost_format, count, kind_name, main_causes, serial_law, shapes, speedups, yardstick,
 };
+use crate::report::sweeps::sweep_summary::stacks::stack_tables;
 use crate::report::wording::conditions;
 
 /// Most rows of the grid in a terminal.
@@ -61,20 +62,24 @@ pub(super) fn tie_key(part: &WorkSummary) -> String {
     sets.iter().enumerate().map(entry).collect()
 }
 
-/// Returns the kind of team that a brief grid does not name: the usual winner, if the sizes in the grid differ.
-fn usual_kind(part: &WorkSummary) -> Option<&TeamKind> {
+/// Returns the kinds of team that a brief grid does not name: those that are good everywhere, or else the usual winner
+/// if the sizes in the grid differ.
+fn usual_kinds(summary: &SweepSummary, part: &WorkSummary) -> Vec<TeamKind> {
+    let mut kinds = level_kinds(&part.best);
     let mut sizes = part.best.grid.cells.iter().flatten().flatten().map(|cell| cell.team.agents);
-    sizes.next().filter(|first| sizes.any(|size| size != *first))?;
-    ranked_kinds(&part.best).into_iter().map(|(kind, _)| kind).find(|kind| !kind.architecture.is_empty())
+    if kinds.is_empty() && sizes.next().is_some_and(|first| sizes.any(|size| size != first)) {
+        kinds.extend(ranked_kinds(&part.best).into_iter().map(|(kind, _)| kind).find(|it| !it.architecture.is_empty()));
+    }
+    kinds.into_iter().filter(|_| summary.largest_team.is_some()).cloned().collect()
 }
 
 /// Names the team of a cell: `8 self_claim`, `8 agents, tie`, or `8 agents` if all cells have the same kind. The `usual`
 /// kind is just `8`, also where it ties.
-fn team_name(part: &WorkSummary, cell: &GridCell, usual: Option<&TeamKind>) -> String {
+fn team_name(part: &WorkSummary, cell: &GridCell, usual: &[TeamKind]) -> String {
     let PricedTeam { agents, kind, .. } = &cell.team;
-    let is_usual = usual.is_some_and(|usual| {
-        usual == kind || cell.ties.contains(usual) || *agents == 1 && usual.settings == kind.settings
-    });
+    let is_usual = usual
+        .iter()
+        .any(|usual| usual == kind || cell.ties.contains(usual) || *agents == 1 && usual.settings == kind.settings);
     let is_uniform = part.best.winners.len() == 1 && part.best.advised.iter().all(|advice| advice.ties.is_empty());
     let name = match tie_name(part, cell) {
         _ if is_usual => agents.to_string(),
@@ -90,12 +95,12 @@ pub(super) fn held(summary: &SweepSummary, part: &WorkSummary) -> String {
     match &part.best.grid.held[..] {
         _ if summary.is_sampled => ", from pooled samples".to_owned(),
         [] => String::new(),
-        held => format!(", at {}", conditions::settings(held)),
+        held => format!(", with {}", conditions::phrase(held)),
     }
 }
 
 /// Formats a cell with up to two `figures`: the yardstick, then the cost.
-fn grid_cell(part: &WorkSummary, cell: Option<&GridCell>, figures: usize, usual: Option<&TeamKind>) -> Cell {
+fn grid_cell(part: &WorkSummary, cell: Option<&GridCell>, figures: usize, usual: &[TeamKind]) -> Cell {
     let Some(cell) = cell else { return Cell::none() };
     let times = if part.best.yardstick == Yardstick::Speedup { "x" } else { "" };
     let (name, value) = (team_name(part, cell, usual), yardstick(part).1(cell.value) + times);
@@ -117,7 +122,8 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief: Option<usi
     let part = summary.parts.first().filter(|part| !part.best.advised.is_empty())?;
     let (grid, (figure, _)) = (&part.best.grid, yardstick(part));
     let first = grid.columns.as_ref()?;
-    let (usual, most_figures) = if brief.is_some() { (usual_kind(part), 1) } else { (None, 2) };
+    let (usual, most_figures) = if brief.is_some() { (usual_kinds(summary, part), 1) } else { (Vec::new(), 2) };
+    let usual = &usual[..];
     let most_values = brief.unwrap_or(usize::MAX);
     let cell =
         |row: usize, column: usize, figures: usize| grid_cell(part, grid.cells[row][column].as_ref(), figures, usual);
@@ -157,7 +163,9 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief: Option<usi
             let cells = columns.iter().map(|&column| cell(row, column, figures));
             table.push(std::iter::once(text(&label(second, row))).chain(cells).collect());
         }
-        by = format!("{second_name} (rows) and {first_name} (columns)");
+        // The corner of the table names the rows.
+        let rows = if brief.is_some() { String::new() } else { format!("{second_name} (rows) and ") };
+        by = format!("{rows}{first_name} (columns)");
     } else {
         let title = if part.best.has_choice { "team" } else { figure };
         table = Table::new(vec![Column::text("condition", &first_name), Column::text("team", title)]);
@@ -167,26 +175,28 @@ pub(super) fn sized_grid(summary: &SweepSummary, width: usize, brief: Option<usi
         (by, figures) = (first_name, most_figures);
     }
     let subject = match (part.best.has_choice, figures) {
-        (true, 2) => format!("Best team ({figure}, {})", if part.best.has_prices { "cost" } else { "tokens" }),
-        (true, 1) if usual.is_some() => format!("Best team size (and {figure})"),
-        (true, 1) => format!("Best team (and its {figure})"),
-        (true, _) => "Best team".to_owned(),
+        (true, 2) => format!("Team to use ({figure}, {})", if part.best.has_prices { "cost" } else { "tokens" }),
+        (true, 1) if !usual.is_empty() => format!("Agents to use (and {figure})"),
+        (true, 1) => format!("Team to use (and its {figure})"),
+        (true, _) => "Team to use".to_owned(),
         (false, _) => format!("Mean {figure}"),
     };
     let shown =
         if left_out.is_empty() { String::new() } else { format!("; {} (--format csv has all)", listed(&left_out)) };
     let cells = || grid.cells.iter().flatten().flatten();
     let has_tie = cells().any(|cell| team_name(part, cell, usual).contains(", tie"));
-    let kind = usual.filter(|_| part.best.winners.len() > 1).map(|kind| format!("; {} unless named", kind_name(kind)));
+    let unsaid = usual.first().filter(|_| part.best.winners.len() > 1 && level_kinds(&part.best).is_empty());
+    let kind = unsaid.map(|kind| format!("; {} unless named", kind_name(kind)));
     let key = kind.unwrap_or_default() + &if has_tie { tie_key(part) } else { String::new() };
     let caption = one_line(&format!("{subject} by {by}{}{shown}{key}:", held(summary, part))).into_owned();
     Some(CaptionedTable { caption, table })
 }
 
-/// Builds a table on the laws for each kind of work.
+/// Builds a table for each speedup stack, and one on the laws for each kind of work.
 pub(in crate::report) fn law_tables(summary: &SweepSummary) -> Vec<CaptionedTable> {
     let parts = summary.parts.iter().filter(|part| !part.laws.is_empty() && !summary.is_stream);
-    parts.map(|part| law_table(summary, part)).collect()
+    let stacks = stack_tables(summary).into_iter().map(|(caption, table)| CaptionedTable { caption, table });
+    stacks.chain(parts.map(|part| law_table(summary, part))).collect()
 }
 
 fn law_table(summary: &SweepSummary, part: &WorkSummary) -> CaptionedTable {

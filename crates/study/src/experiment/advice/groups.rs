@@ -50,19 +50,20 @@ pub struct SweepAdvice {
 impl SweepAdvice {
     pub(crate) fn new(sweep: &SweepResult, focus: &Focus) -> SweepAdvice {
         let varies = |axis: &usize| sweep.rows.iter().any(|row| row.axes.get(*axis) != sweep.rows[0].axes.get(*axis));
+        let is_scaled = sweep.rows.iter().all(|row| sweep.is_scaled(row));
         // Where the work grows with the team, each size does a different job.
-        let is_chosen = |path: &str| is_choice(path) || (is_agents(path) && !sweep.scaled);
+        let is_chosen = |path: &str| is_choice(path) || (is_agents(path) && !is_scaled);
         let (choices, conditions): (Vec<usize>, Vec<usize>) =
             (0..sweep.axes.len()).filter(varies).partition(|&axis| is_chosen(&sweep.axes[axis]));
         let outcomes: Vec<_> = sweep.rows.iter().map(|row| TeamOutcome::from_point(row, focus)).collect();
         let figures = outcomes.iter().zip(&sweep.rows);
         let figures: Vec<_> =
             figures.map(|(outcome, row)| Some(RuleFigures::new(row, outcome.as_ref()?, focus))).collect();
-        let criterion = Criterion::new(&figures.iter().flatten(), focus, sweep.scaled);
+        let criterion = Criterion::new(&figures.iter().flatten(), focus, is_scaled);
         // Adaptive runs rank scaled teams by another rule, so their verdicts do not apply here.
         let contender = |point: &Option<RuleFigures>| {
             let own = criterion.contender(point.as_ref()?)?;
-            Some(Contender::new(own.team, own.batches.filter(|_| !sweep.scaled)))
+            Some(Contender::new(own.team, own.batches.filter(|_| !is_scaled)))
         };
         let contenders: Vec<Option<Contender>> = figures.iter().map(contender).collect();
         let decide = |rows: Vec<usize>| {

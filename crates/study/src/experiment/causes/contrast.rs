@@ -67,7 +67,7 @@ impl Subject<'_> {
         // The serial share of the law already stands for the tasks.
         let mut overheads: Vec<&Cause> = contrast.causes.iter().filter(|cause| !cause.is_about_tasks()).collect();
         // Slow members take the speed of the baseline before another switch changes that.
-        overheads.order_by_key(|cause| cause.kind.key != "slow_member");
+        overheads.order_by_key(|cause| !["slow_member", "fast_member"].contains(&cause.kind.key));
         let mut factors: Vec<(Cause, f64)> = overheads.iter().map(|&it| (it.clone(), factor(&[it]))).collect();
         let joint = factor(&overheads);
         // Two limits hide each other when only one is removed, so each is then also measured as the last to go.

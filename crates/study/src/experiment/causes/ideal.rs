@@ -3,9 +3,59 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
+use crate::architecture::Hierarchical;
 use crate::engine::Time;
+use crate::experiment::causes::switches::{Cause, without};
 use crate::experiment::causes::trial::Trial;
 use crate::workload::TaskGraph;
+use crate::workload::serial::has_only_wide_stages;
+
+/// A team without overheads may miss the ideal schedule by this factor, because it takes the tasks in another order.
+const OTHER_ORDER: f64 = 1.1;
+
+/// Explains by the task graph why a `bare` team, with all causes off, has this `speedup` instead of that of the `law`.
+/// What an ideal schedule would not lose is left out.
+pub(super) fn graph_parts(bare: &Trial, draws: u64, law: f64, speedup: f64) -> Vec<(Cause, f64)> {
+    let mut gap = law - speedup;
+    if gap.abs() < 1e-6 {
+        return Vec::new();
+    }
+    let ideal = ideal_speedup(bare, draws, 0);
+    if gap < 0.0 {
+        // Only a stated parallel fraction can count tasks as serial that others overlap.
+        let can_overlap = bare.scenario.parallel_fraction.is_some() && ideal > 1.001 * law;
+        return Vec::from_iter(can_overlap.then(|| (Cause::beside_serial(), gap.max(law - OTHER_ORDER * ideal))));
+    }
+    let (mut parts, mut reachable) = (Vec::new(), ideal);
+    if bare.scenario.architecture_name == "hierarchical" {
+        reachable = ideal_speedup(bare, draws, Hierarchical::group_leads(bare.scenario.team.len()));
+        let by_leads = (ideal - reachable).min(gap).max(0.0);
+        parts.push((Cause::group_leads(), by_leads));
+        gap -= by_leads;
+    }
+    if OTHER_ORDER * speedup < reachable || ideal > 0.999 * law {
+        gap = (law - ideal).min(gap).max(0.0);
+    }
+    parts.push((limiting_shape(bare, draws, ideal / law), gap));
+    parts
+}
+
+/// Returns the property of the tasks that keeps an ideal schedule at this `share` of the law.
+fn limiting_shape(bare: &Trial, draws: u64, share: f64) -> Cause {
+    let (graph, workers) = (&bare.scenario.graph, bare.workers().len());
+    let is_wide = has_only_wide_stages(graph, workers);
+    if is_wide && graph.tasks().iter().all(|task| task.release == Time::ZERO) {
+        return Cause::whole_tasks();
+    }
+    let active = Cause::active_among(bare, Cause::is_about_tasks);
+    let find = |key: &str| active.iter().find(|cause| cause.kind.key == key);
+    let speedup_without = |cause: &Cause| ideal_speedup(&without(bare, [cause]), draws, 0);
+    let arrivals = find("arrivals").filter(|it| speedup_without(it) > OTHER_ORDER * ideal_speedup(bare, draws, 0));
+    // Without dependencies, the law would give a speedup of one for each worker.
+    let dependencies = find("dependencies").filter(|it| !is_wide && speedup_without(it) / workers as f64 > share);
+    let too_few = find("too_few_tasks").filter(|_| graph.len() < workers);
+    arrivals.or(dependencies).or(too_few).cloned().unwrap_or_else(Cause::whole_tasks)
+}
 
 /// Returns the speedup of a greedy schedule, over so many `draws` if the work is random. So many of the workers are `idle`.
 pub(super) fn ideal_speedup(team: &Trial, draws: u64, idle: usize) -> f64 {

@@ -10,6 +10,7 @@ mod ideal;
 mod remedies;
 mod robustness;
 mod source;
+mod stack;
 mod stream;
 mod study;
 mod subject;
@@ -28,9 +29,11 @@ pub use robustness::{CLEAR_LOSS, ComparedTime, Robustness, WeakPoint};
 #[doc(hidden)]
 pub use source::SweepSource;
 #[doc(hidden)]
+pub use stack::{SpeedupStack, StackPoint, StackSize, speedup_stack};
+#[doc(hidden)]
 pub use stream::STREAM_TASKS;
 #[doc(hidden)]
-pub use subject::Subject;
+pub use subject::{JobOutline, Subject};
 #[doc(hidden)]
 pub use switches::Cause;
 #[doc(hidden)]

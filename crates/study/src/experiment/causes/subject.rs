@@ -1,5 +1,6 @@
 //! The team that is studied, and the runs that a study of it can afford.
 
+use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::Trial;
 use crate::scenario::{Node, ScenarioFile};
 
@@ -22,6 +23,16 @@ pub struct Subject<'a> {
     pub runs: u64,
 }
 
+/// What a reader needs to know about a job.
+#[doc(hidden)]
+pub struct JobOutline {
+    pub tasks: usize,
+    /// The capacities that the agents compete for.
+    pub shared: Vec<Cause>,
+    /// False if the scenario switches the diagnosis off.
+    pub is_diagnosed: bool,
+}
+
 impl<'a> Subject<'a> {
     /// A team that has been run once, and has been compared with no other.
     #[doc(hidden)]
@@ -33,6 +44,12 @@ impl<'a> Subject<'a> {
     pub(super) fn with(&self, settings: &[(&str, &Node)]) -> Option<Trial> {
         let kept = self.point.iter().filter(|(path, _)| settings.iter().all(|(other, _)| other != path));
         self.file.at(&kept.chain(settings).copied().collect::<Vec<_>>()).ok().map(Trial::new)
+    }
+
+    pub(crate) fn outline(&self) -> Option<JobOutline> {
+        let team = self.with(&[])?;
+        let shared = Cause::active_among(&team, Cause::is_shared_limit);
+        Some(JobOutline { tasks: team.scenario.graph.len(), shared, is_diagnosed: self.stated_runs() != Some(0) })
     }
 
     /// Returns the runs that the scenario asks for.

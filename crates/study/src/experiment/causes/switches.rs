@@ -140,6 +140,7 @@ static KINDS: &[CauseKind] = &[
         }
     }),
     kind("slow_member", "slow team members", "at the speed of the faster ones", slow_members),
+    kind("fast_member", "faster team members", "at the speed of the baseline", fast_members),
     kind("skills", "specialised agents", "if every agent had every skill", |trial| {
         trial.scenario.team.iter_mut().for_each(|agent| agent.skills.clear());
     }),
@@ -188,9 +189,27 @@ impl Cause {
     }
 
     /// The part of the gap to a law that neither a switch nor the task graph accounts for.
-    pub(super) fn unexplained() -> Cause {
+    pub(crate) fn unexplained() -> Cause {
         static KIND: CauseKind = kind("unexplained", "unidentified causes", "", |_| ());
         Cause { kind: &KIND, resource: None }
+    }
+
+    /// Tasks that overlap those which Amdahl's law takes to be serial. It has no switch.
+    pub(super) fn beside_serial() -> Cause {
+        static KIND: CauseKind = kind("beside_serial", "tasks beside the serial ones", "", |_| ());
+        Cause { kind: &KIND, resource: None }
+    }
+
+    /// The rest of a speedup stack: small causes and noise.
+    #[doc(hidden)]
+    pub fn other() -> Cause {
+        static KIND: CauseKind = kind("other", "other causes", "", |_| ());
+        Cause { kind: &KIND, resource: None }
+    }
+
+    #[doc(hidden)]
+    pub fn is_other(&self) -> bool {
+        self.kind.key == "other"
     }
 
     /// The queue of a stream. Every overhead lengthens it, so it is named only if none of them is.
@@ -202,6 +221,11 @@ impl Cause {
 
     /// Returns the causes that are active in a team.
     pub(super) fn active(team: &Trial) -> Vec<Cause> {
+        Cause::active_among(team, |_| true)
+    }
+
+    /// Tries only the switches of some causes, since those of the tasks copy the whole graph.
+    pub(super) fn active_among(team: &Trial, is_wanted: fn(&Cause) -> bool) -> Vec<Cause> {
         let resources = team.scenario.resources.iter().map(Cause::of_resource);
         let all = resources.chain(KINDS.iter().map(|kind| Cause { kind, resource: None }));
         let mut trial = team.clone();
@@ -215,7 +239,7 @@ impl Cause {
         };
         // The steps of a workflow are fixed by its code, and are studied by role.
         let applies = |it: &Cause| !team.is_workflow() || !(it.is_about_tasks() || it.kind.key == "variance");
-        all.filter(applies).filter(is_active).collect()
+        all.filter(is_wanted).filter(applies).filter(is_active).collect()
     }
 
     /// Returns true if the cause is the way in which the job is divided into tasks.
@@ -432,6 +456,21 @@ fn slow_members(trial: &mut Trial) {
     let (first, median) = (trial.workers().start, workers[(workers.len() - 1) / 2]);
     let usual = trial.baseline_member.unwrap_or(if seconds(first) < seconds(median) { first } else { median });
     workers.retain(|&agent| seconds(agent) > 1.05 * seconds(usual));
+    copy_speed(trial, usual, workers);
+}
+
+/// Slows down the workers that are faster than the baseline of a speedup.
+fn fast_members(trial: &mut Trial) {
+    let Some(usual) = trial.baseline_member else { return };
+    let (graph, team) = (&trial.scenario.graph, &trial.scenario.team);
+    let seconds = |agent: usize| team[agent].profile.expected_seconds(&graph.tasks()[0], graph.reference_size());
+    let workers = trial.workers().filter(|&agent| 1.05 * seconds(agent) < seconds(usual)).collect();
+    copy_speed(trial, usual, workers);
+}
+
+/// Gives some workers the speed of the `usual` agent.
+fn copy_speed(trial: &mut Trial, usual: usize, workers: Vec<usize>) {
+    let team = trial.scenario.team.clone();
     let Profile { latency, tool, reading, .. } = &*team[usual].profile;
     for agent in workers {
         trial.edit_profiles_of(agent..agent + 1, |it| {
@@ -447,7 +486,9 @@ fn slow_members(trial: &mut Trial) {
 
 /// Removes the differences between tasks. A factor that all tasks of a run share makes nobody wait, so it stays.
 fn variance(trial: &mut Trial) {
-    if trial.workers().len() < 2 && !trial.has_arrivals || trial.scenario.graph.len() < 2 {
+    // One agent waits for nobody, but the baseline of a speedup gets the switch of its team.
+    let is_alone = trial.workers().len() < 2 && !trial.has_arrivals && trial.baseline_member.is_none();
+    if is_alone || trial.scenario.graph.len() < 2 {
         return;
     }
     let steady = |dist: &mut Dist| *dist = Dist::Constant(dist.mean());

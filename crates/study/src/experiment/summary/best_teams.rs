@@ -2,9 +2,10 @@
 
 use std::cmp::Reverse;
 
-use crate::engine::{OrderBy, SortedMap, SortedSet};
+use crate::engine::{OrderBy, SortedMap, SortedSet, math};
 use crate::experiment::advice::Criterion;
 use crate::experiment::summary::costs::{AdviceCost, TradeOff};
+use crate::experiment::summary::pace::{KindPace, paces};
 use crate::experiment::summary::points::{AxisRole, PointStore};
 use crate::experiment::summary::ranking::{ConditionAdvice, PricedTeam, Ranking, Ruling, TeamKind, Yardstick};
 
@@ -18,6 +19,8 @@ const NOTABLE_ONE_IN: usize = 10;
 const DECISIVE: f64 = 0.25;
 /// An effect below this share of another is clearly smaller.
 const CLEARLY_LESS: f64 = 0.5;
+/// A condition moves the advised size if it changes the mean logarithm of the size by this much.
+const MOVES_SIZE: f64 = 0.12;
 
 /// The advice on one kind of work.
 #[doc(hidden)]
@@ -44,6 +47,8 @@ pub struct BestTeams {
     /// The conditions, the one that matters most first.
     pub effects: Vec<ConditionEffect>,
     pub grid: TeamGrid,
+    /// Empty unless several kinds of team are ranked by speed.
+    pub paces: Vec<KindPace>,
 }
 
 /// A kind of team that is the best under some conditions, or several that tie there.
@@ -86,7 +91,8 @@ impl ConditionEffect {
     }
 }
 
-/// The best teams over the two conditions that decide on the team, or else matter most.
+/// The best teams over the two conditions that move the advised size most, or else decide on the kind of team, or else
+/// matter most.
 #[doc(hidden)]
 pub struct TeamGrid {
     /// The condition that matters most; none without conditions.
@@ -96,6 +102,15 @@ pub struct TeamGrid {
     pub cells: Vec<Vec<Option<GridCell>>>,
     /// The other conditions as `name value`; empty if they are pooled.
     pub held: Vec<String>,
+    /// The same as axes and levels.
+    held_levels: Vec<(usize, usize)>,
+}
+
+impl TeamGrid {
+    /// Returns true if a point has the values at which the other conditions are held.
+    pub(super) fn holds(&self, store: &PointStore, point: usize) -> bool {
+        self.held_levels.iter().all(|&(axis, level)| store.level(point, axis) == level)
+    }
 }
 
 /// A condition of the grid.
@@ -105,6 +120,8 @@ pub struct GridSide {
     pub values: Vec<String>,
     /// Number of values that were run.
     pub all: usize,
+    /// Whether the advised size grows from the first value to the last; none if it has no clear direction.
+    pub size_grows: Option<bool>,
 }
 
 /// The best team under some conditions.
@@ -183,6 +200,7 @@ impl BestTeams {
             listed_by: conditions.iter().map(|&axis| store.axes[axis].name.clone()).collect(),
             listed: advised.iter().take(if store.is_sampled { 0 } else { LISTED.0 }).filter_map(listed).collect(),
             grid: ranking.grid(&effects, &advised, standings.first().filter(|_| is_exact)),
+            paces: paces(&ranking, &groups, &advised),
             standings,
             advised,
             effects,
@@ -214,13 +232,13 @@ impl Ranking<'_> {
     }
 
     fn cell(&self, advice: &ConditionAdvice) -> Option<GridCell> {
-        let ties = advice.ties.iter().map(|&tie| self.kind(tie)).collect();
+        let ties = advice.ties.iter().map(|&tie| self.store.kind(tie)).collect();
         Some(GridCell { team: self.priced(advice.point)?, value: advice.value, ties, is_settled: advice.is_settled })
     }
 
     fn standings(&self, advised: &[ConditionAdvice], conditions: &[usize]) -> Vec<TeamRecord> {
         let kinds_of = |own: &ConditionAdvice| -> SortedSet<TeamKind> {
-            own.ties.iter().chain([&own.point]).map(|&point| self.kind(point)).collect()
+            own.ties.iter().chain([&own.point]).map(|&point| self.store.kind(point)).collect()
         };
         let mut good_under: SortedMap<TeamKind, usize> = SortedMap::new();
         advised.iter().flat_map(kinds_of).for_each(|kind| *good_under.entry(kind).or_default() += 1);
@@ -268,6 +286,21 @@ impl Ranking<'_> {
         shares().fold(0.0, f64::max) - shares().fold(1.0, f64::min)
     }
 
+    /// Returns how far the mean logarithm of the advised size moves along a condition: between its extremes, and from
+    /// the first value to the last.
+    fn size_shift(&self, advised: &[ConditionAdvice], axis: usize) -> (f64, f64) {
+        let mut sums = vec![(0.0, 0.0); self.store.axes[axis].values.len()];
+        for advice in advised {
+            let (sum, count) = &mut sums[self.store.level(advice.point, axis)];
+            *sum += math::ln(f64::from(self.store.points[advice.point].agents));
+            *count += 1.0;
+        }
+        let means: Vec<f64> = sums.iter().filter(|(_, count)| *count > 0.0).map(|(sum, count)| sum / count).collect();
+        let [first, .., last] = means[..] else { return (0.0, 0.0) };
+        let range = means.iter().copied().fold(first, f64::max) - means.iter().copied().fold(first, f64::min);
+        if range < MOVES_SIZE || self.store.is_sampled { (0.0, 0.0) } else { (range, last - first) }
+    }
+
     fn tally(&self, advised: &[ConditionAdvice]) -> Vec<WinningTeam> {
         let (alone, teams): (Vec<usize>, Vec<usize>) =
             advised.iter().map(|own| own.point).partition(|&point| self.store.points[point].agents == 1);
@@ -275,7 +308,7 @@ impl Ranking<'_> {
         kinds.extend(self.store.groups(&alone, &self.store.varying(&[AxisRole::Choice])));
         kinds.order_by_key(|points| Reverse(points.len()));
         let winner =
-            |own: &Vec<usize>| WinningTeam { kind: self.kind(own[0]), agents: self.sizes(own), wins: own.len() };
+            |own: &Vec<usize>| WinningTeam { kind: self.store.kind(own[0]), agents: self.sizes(own), wins: own.len() };
         kinds.iter().map(winner).collect()
     }
 
@@ -287,12 +320,15 @@ impl Ranking<'_> {
         // A condition that clearly matters most stays first, because the wins of close teams vary with the seed.
         let is_clear = matches!(effects, [most, next, ..] if next.size() < CLEARLY_LESS * most.size());
         ranked[usize::from(is_clear)..].order_by(|a, b| b.1.total_cmp(&a.1));
+        ranked.order_by(|a, b| self.size_shift(advised, b.0).0.total_cmp(&self.size_shift(advised, a.0).0));
         let axis = |rank: usize| ranked.get(rank).map(|(axis, _)| *axis);
         let levels = |rank: usize| evenly(axis(rank).map_or(1, |axis| store.axes[axis].values.len()), GRID_VALUES);
         let side = |rank: usize| {
             let own = &store.axes[axis(rank)?];
             let values = levels(rank).into_iter().map(|level| own.values[level].clone()).collect();
-            Some(GridSide { name: own.name.clone(), values, all: own.values.len() })
+            let (range, shift) = self.size_shift(advised, axis(rank)?);
+            let size_grows = (shift.abs() > CLEARLY_LESS * range).then_some(shift > 0.0);
+            Some(GridSide { name: own.name.clone(), values, all: own.values.len(), size_grows })
         };
         let others = ranked.iter().skip(2).filter(|_| !store.is_sampled);
         let held: Vec<(usize, usize)> =
@@ -313,6 +349,6 @@ impl Ranking<'_> {
         }
         let setting =
             |&(axis, level): &(usize, usize)| format!("{} {}", store.axes[axis].name, store.axes[axis].values[level]);
-        TeamGrid { columns: side(0), rows: side(1), cells, held: held.iter().map(setting).collect() }
+        TeamGrid { columns: side(0), rows: side(1), cells, held: held.iter().map(setting).collect(), held_levels: held }
     }
 }

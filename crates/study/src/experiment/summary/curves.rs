@@ -132,32 +132,21 @@ pub struct DependencyLimit {
     pub is_reached: bool,
 }
 
-/// What lets a speedup exceed Amdahl's or Gustafson's law.
-#[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
-pub enum ExcessReason {
-    /// Tasks run beside those that the law takes to be serial, and the speedup is within the work-span bound.
-    Overlap,
-    /// The speedup exceeds the work-span bound, which agents as fast as the baseline cannot do.
-    SlowBaseline,
-}
-
 /// The judgement of one curve.
 #[doc(hidden)]
 pub struct CurveRecord {
     /// Its values on the axes that tell curves apart.
     pub levels: Vec<usize>,
     /// The point of its largest team.
-    pub(crate) last_point: usize,
+    pub last_point: usize,
     pub shape: CurveShape,
     pub trend: Option<Trend>,
     pub fitted: Option<FittedLaw>,
     /// Amdahl's law for fixed work, Gustafson's for scaled work; none unless the baseline is one agent.
     pub serial: Option<LawTest>,
     /// The point at which a shortfall is explained: the largest team among those that are about furthest below that law.
-    pub(super) worst_point: Option<usize>,
+    pub worst_point: Option<usize>,
     pub dependency_limit: Option<DependencyLimit>,
-    pub excess: Option<ExcessReason>,
     /// True if some team ran only once, so that its noise is unknown.
     pub has_single_runs: bool,
     pub gunther: Option<GuntherFit>,
@@ -184,7 +173,6 @@ impl CurveRecord {
             point.speedup.is_none_or(|speedup| speedup.low() <= 1.005 * point.work_span)
         };
         let is_bounded = curve.iter().all(is_bounded);
-        let has_overlap = curve.iter().any(|&point| store.points[point].has_tasks_beside_serial);
         let has_single_runs = sizes.iter().any(|size| size.scatter.runs < 2);
         let shortfall = serial.map_or(0.0, |test| ABOUT_AS_SHORT * test.below).max(HOLDS_WITHIN);
         let is_worst =
@@ -204,11 +192,6 @@ impl CurveRecord {
             serial,
             worst_point: sizes.iter().rposition(is_worst).map(|size| groups[size][0]),
             dependency_limit: limit.filter(|limit| is_bounded && is_short(limit.speedup, limit.predicted)),
-            excess: if is_bounded {
-                has_overlap.then_some(ExcessReason::Overlap)
-            } else {
-                (!has_single_runs).then_some(ExcessReason::SlowBaseline)
-            },
             has_single_runs,
             gunther: if store.is_sampled { None } else { GuntherFit::new(&sizes, has_lead) },
         }

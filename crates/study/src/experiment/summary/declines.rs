@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use crate::engine::{OrderBy, SortedMap};
 use crate::experiment::causes::{DeclineBudget, DeclineCauses, SweepSource};
-use crate::experiment::summary::curves::{CurveRecord, by_size};
+use crate::experiment::summary::curves::by_size;
 use crate::experiment::summary::laws::LawRow;
 use crate::experiment::summary::points::{AxisRole, PointStore};
 use crate::scaling::shapes::trend::{Trend, trend};
@@ -34,7 +34,7 @@ pub struct Decline {
     /// True if no smaller team was tried, so that the real peak may be lower.
     pub is_from_start: bool,
     /// The point of the largest team.
-    last_point: usize,
+    pub(super) last_point: usize,
     /// The speedup of the fastest team over that of the largest.
     ratio: f64,
     /// The values on the axes of the largest team, and of the fastest.
@@ -82,10 +82,10 @@ impl Declines {
         }
     }
 
-    /// Returns the causes of the decline of a curve; none if it has none, or if it was not studied.
+    /// Returns the causes of the decline of the curve that ends at a point; none if it has none, or if it was not studied.
     #[doc(hidden)]
-    pub fn causes_of(&self, record: &CurveRecord) -> Option<&DeclineCauses> {
-        let index = self.steepest.iter().position(|decline| decline.last_point == record.last_point)?;
+    pub fn causes_at(&self, last_point: usize) -> Option<&DeclineCauses> {
+        let index = self.steepest.iter().position(|decline| decline.last_point == last_point)?;
         self.causes.get()?[index].as_ref()
     }
 

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use crate::experiment::causes::{Cause, SweepSource};
+use crate::experiment::causes::{Cause, StackSize, SweepSource};
 use crate::experiment::summary::points::PointStore;
 
 /// The smallest loss, as a share of the prediction, whose cause is named.
@@ -43,16 +43,19 @@ impl LawGap {
         })
     }
 
-    /// Simulates the causes, once.
-    pub(super) fn study(&self) {
+    /// Simulates the causes, once, unless the point has a `stack`.
+    pub(super) fn study(&self, stack: Option<&StackSize>) {
         let least = NOTABLE_LOSS * self.predicted;
         let study = || {
             if self.predicted - self.measured <= least {
                 return (self.predicted > 0.0).then(Vec::new);
             }
-            let mut causes = self
-                .source
-                .study((&self.axes, &self.labels), 0, |team| team.gap_to_law(self.measured, self.predicted))?;
+            let mut causes = match stack {
+                Some(stack) => losses_of(stack),
+                None => self
+                    .source
+                    .study((&self.axes, &self.labels), 0, |team| team.gap_to_law(self.measured, self.predicted))?,
+            };
             causes.retain(|(_, lost)| *lost > least / 2.0);
             Some(causes)
         };
@@ -76,4 +79,11 @@ impl LawGap {
     pub fn largest_cause(&self) -> Option<&Cause> {
         self.causes()?.first().map(|(cause, _)| cause)
     }
+}
+
+/// Returns the parts of a stack. Its rest counts only if it is large, and then has its released name.
+fn losses_of(stack: &StackSize) -> Vec<(Cause, f64)> {
+    let is_rest_large = stack.main_losses().iter().any(|(cause, _)| cause.is_other());
+    let parts = stack.lost.iter().filter(|(cause, _)| is_rest_large || !cause.is_other());
+    parts.map(|(cause, part)| (if cause.is_other() { Cause::unexplained() } else { cause.clone() }, *part)).collect()
 }

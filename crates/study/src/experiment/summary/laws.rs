@@ -73,7 +73,7 @@ pub struct LawLine {
 }
 
 impl LawLine {
-    fn new(store: &PointStore, curve: &[usize]) -> Option<LawLine> {
+    pub(super) fn new(store: &PointStore, curve: &[usize]) -> Option<LawLine> {
         let points = || curve.iter().map(|&point| &store.points[point]);
         let mut speedups: Vec<(f64, f64)> =
             points().filter_map(|point| Some((f64::from(point.agents), point.predicted?))).collect();

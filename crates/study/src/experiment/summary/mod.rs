@@ -13,21 +13,28 @@ pub mod curves;
 pub mod declines;
 mod gap;
 #[doc(hidden)]
+pub mod highlights;
+#[doc(hidden)]
 pub mod laws;
 #[doc(hidden)]
 pub mod overload;
+#[doc(hidden)]
+pub mod pace;
 mod points;
 #[doc(hidden)]
 pub mod ranking;
 mod repeats;
 #[doc(hidden)]
 pub mod rests_on;
+#[doc(hidden)]
+pub mod shown_curve;
 
 use crate::experiment::Spend;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
 use crate::experiment::result::{PointResult, SweepResult};
 use best_teams::BestTeams;
 use declines::Declines;
+use highlights::{CurvePicker, Highlights};
 use laws::LawRow;
 use overload::WorstOverload;
 use points::{AxisRole, PointStore, mean_of};
@@ -67,7 +74,8 @@ pub struct SweepSummary {
     pub parts: Vec<WorkSummary>,
     /// The curves of the first part that fall, and what its advice rests on.
     pub declines: Declines,
-    pub rests_on: Option<RestsOn>,
+    pub rests_on: Vec<RestsOn>,
+    pub highlights: Highlights,
     pub overload: Option<WorstOverload>,
 }
 
@@ -102,18 +110,20 @@ impl SweepSummary {
     }
 
     /// Simulates the causes of the gaps to the laws: for the largest team of each row, or for every size. Also
-    /// simulates the causes of the declines, and what the advice rests on.
+    /// simulates the speedup stacks, the causes of the declines, and what the advice rests on.
     #[doc(hidden)]
     pub fn study_gaps(&self, every_size: bool) {
+        self.highlights.study(self.runs);
+        let study = |gap: &gap::LawGap| gap.study(gap.point.and_then(|point| self.highlights.stack_at(point)));
         self.declines.study(self.runs);
         self.rests_on.iter().for_each(|advice| advice.study(self.runs));
         self.overload.iter().for_each(WorstOverload::study);
         for row in self.law_rows() {
             if !self.is_stream {
-                row.miss().study();
+                study(row.miss());
             }
             let first = if every_size { 0 } else { row.sizes.len() - 1 };
-            row.sizes[first..].iter().for_each(|size| size.gap.study());
+            row.sizes[first..].iter().for_each(|size| study(&size.gap));
         }
     }
 
@@ -123,6 +133,14 @@ impl SweepSummary {
         let mut advice: Vec<&ConditionAdvice> = parts.flat_map(|part| &part.best.advised).collect();
         advice.sort_unstable_by_key(|own| own.point);
         advice
+    }
+
+    /// Returns true if all work grows with the team, and teams are ranked by the work that they do per hour.
+    #[doc(hidden)]
+    pub fn ranks_by_rate(&self) -> bool {
+        self.parts.first().is_some_and(|part| {
+            part.is_scaled && part.best.has_choice && part.best.yardstick == ranking::Yardstick::Speedup
+        })
     }
 
     /// Returns the rows on the laws of all parts.
@@ -195,7 +213,12 @@ impl SummaryBuilder {
         let declines = main.map(|part| Declines::new(&store, &part.laws, part.is_scaled)).unwrap_or_default();
         // Without an overview, each size of scaled work is a job of its own.
         let advised = main.filter(|part| needs_overview || !part.is_scaled);
-        let rests_on = advised.and_then(|part| RestsOn::new(&store, &part.best, &criterion, &focus));
+        let rests_on = advised.map_or_else(Vec::new, |part| RestsOn::all(&store, &part.best, &criterion, &focus));
+        let is_stream = focus.time() == TimeMetric::Response;
+        let shown = parts.iter().filter(|_| main.is_some() && !is_stream).filter_map(|part| {
+            CurvePicker::new(&store, &part.best, &criterion, part.is_scaled, needs_overview).pick(&declines)
+        });
+        let highlights = Highlights::new(&store, shown.collect(), focus.has_corrections());
         let overload = main.filter(|part| part.has_overloads).and_then(|_| WorstOverload::new(&store));
         let architectures = store.axes.iter().find(|axis| axis.role == AxisRole::Architecture);
         let sizes = || store.points.iter().map(|point| point.agents);
@@ -208,13 +231,14 @@ impl SummaryBuilder {
             is_sampled,
             needs_overview,
             can_scale: focus.can_scale,
-            is_stream: focus.time() == TimeMetric::Response,
+            is_stream,
             is_adaptive: focus.is_adaptive,
             largest_team: sizes().max().filter(|&largest| sizes().min() < Some(largest)),
             architectures: architectures.map(|axis| axis.values.clone()).unwrap_or_default(),
             parts,
             declines,
             rests_on,
+            highlights,
             overload,
         }
     }

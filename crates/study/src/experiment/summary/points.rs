@@ -23,6 +23,16 @@ pub(super) enum AxisRole {
     Condition,
 }
 
+/// A team apart from its size.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(hidden)]
+pub struct TeamKind {
+    /// Empty for one agent.
+    pub architecture: String,
+    /// Other choices, each as `name value`.
+    pub settings: Vec<String>,
+}
+
 pub(super) struct StoredAxis {
     pub(super) name: String,
     pub(super) role: AxisRole,
@@ -40,8 +50,6 @@ pub(super) struct StoredPoint {
     pub(super) predicted: Option<f64>,
     /// The speedup that the critical path allows any team.
     pub(super) work_span: f64,
-    /// True if tasks run beside those that Amdahl's law takes to be serial.
-    pub(super) has_tasks_beside_serial: bool,
     /// The load of a team that cannot keep up with its stream.
     pub(super) overload: Option<f32>,
     pub(super) scatter: TimeScatter,
@@ -104,7 +112,6 @@ impl PointStore {
             speedup: measured_speedup(row),
             predicted: Some(predicted(row, is_scaled, has_lead)).filter(|law| row.over_one_agent && law.is_finite()),
             work_span: row.laws.work_span,
-            has_tasks_beside_serial: row.laws.has_tasks_beside_serial(),
             overload: focus.overload(row).map(|load| load as f32),
             scatter: TimeScatter::new(row),
             figures: TeamOutcome::from_point(row, focus).map(|outcome| RuleFigures::new(row, &outcome, focus)),
@@ -150,6 +157,18 @@ impl PointStore {
 
     pub(super) fn level(&self, point: usize, axis: usize) -> usize {
         self.levels[point * self.axes.len() + axis] as usize
+    }
+
+    pub(super) fn levels_on(&self, point: usize, axes: &[usize]) -> Vec<usize> {
+        axes.iter().map(|&axis| self.level(point, axis)).collect()
+    }
+
+    pub(super) fn kind(&self, point: usize) -> TeamKind {
+        let is_team = self.points[point].agents > 1;
+        TeamKind {
+            architecture: if is_team { self.architecture(point).to_owned() } else { String::new() },
+            settings: self.settings(point, &self.varying(&[AxisRole::Choice])),
+        }
     }
 
     pub(super) fn value(&self, point: usize, axis: usize) -> &str {

@@ -2,7 +2,9 @@
 
 use crate::engine::SortedSet;
 use crate::experiment::advice::{Candidate, Contender, Criterion, TeamDecision, goal_for};
-use crate::experiment::summary::points::{AxisRole, PointStore, mean_of};
+#[doc(hidden)]
+pub use crate::experiment::summary::points::TeamKind;
+use crate::experiment::summary::points::{PointStore, mean_of};
 
 /// Difference in quality that counts as a tie between pooled teams.
 const QUALITY_TIE: f64 = 0.02;
@@ -16,16 +18,6 @@ pub enum Yardstick {
     Speedup,
     Time,
     Quality,
-}
-
-/// A team apart from its size.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
-pub struct TeamKind {
-    /// Empty for one agent.
-    pub architecture: String,
-    /// Other choices, each as `name value`.
-    pub settings: Vec<String>,
 }
 
 /// A team with its mean time in seconds, and its mean cost in money or tokens.
@@ -97,15 +89,7 @@ impl Ranking<'_> {
 
     pub(super) fn priced(&self, point: usize) -> Option<PricedTeam> {
         let (time, cost) = self.time_and_cost(point)?;
-        Some(PricedTeam { agents: self.store.points[point].agents, kind: self.kind(point), time, cost })
-    }
-
-    pub(super) fn kind(&self, point: usize) -> TeamKind {
-        let is_team = self.store.points[point].agents > 1;
-        TeamKind {
-            architecture: if is_team { self.store.architecture(point).to_owned() } else { String::new() },
-            settings: self.store.settings(point, &self.store.varying(&[AxisRole::Choice])),
-        }
+        Some(PricedTeam { agents: self.store.points[point].agents, kind: self.store.kind(point), time, cost })
     }
 
     /// Follows the ruling, or else applies the rule where teams did the same job, and compares their yardsticks elsewhere.
@@ -128,7 +112,7 @@ impl Ranking<'_> {
             (decision.choice.team, decision.ties, decision.is_settled)
         };
         // One agent is the same team under every architecture.
-        ties.retain(|&tie| self.kind(tie) != self.kind(point));
+        ties.retain(|&tie| self.store.kind(tie) != self.store.kind(point));
         let known = || points.iter().filter_map(|&point| Some((point, self.time_and_cost(point)?)));
         let (advised, (_, cost)) = (self.candidate(point)?, self.time_and_cost(point)?);
         let is_as_good =

@@ -1,7 +1,8 @@
-//! The advised team and its rivals under the middle conditions of a sweep, and what the choice among them rests on.
+//! The advised team and its rivals under one condition of a sweep, and what the choice among them rests on.
 
 use std::sync::OnceLock;
 
+use crate::engine::OrderBy;
 use crate::experiment::advice::{Criterion, Focus, TimeMetric};
 use crate::experiment::causes::{ComparedTime, Robustness, SweepSource, robustness};
 use crate::experiment::summary::best_teams::{BestTeams, evenly};
@@ -35,19 +36,45 @@ pub struct RivalTeam {
 }
 
 impl RestsOn {
-    /// Returns none if there is nothing to choose, or if recorded teams correct the simulated times.
-    pub(super) fn new(store: &PointStore, best: &BestTeams, criterion: &Criterion, focus: &Focus) -> Option<RestsOn> {
-        let (conditions, choices) = (store.varying(&[AxisRole::Condition]), store.varying(&[AxisRole::Choice]));
+    /// Returns the choices to test: that under the middle conditions, and those with the smallest and the largest team in
+    /// the grid. There are none if there is nothing to choose, or if recorded teams correct the simulated times.
+    pub(super) fn all(store: &PointStore, best: &BestTeams, criterion: &Criterion, focus: &Focus) -> Vec<RestsOn> {
+        let conditions = store.varying(&[AxisRole::Condition]);
         let off_centre = |&point: &usize| -> usize {
             let middle = |axis: usize| (store.axes[axis].values.len() - 1) / 2;
             conditions.iter().map(|&axis| store.level(point, axis).abs_diff(middle(axis))).sum()
         };
-        let advised = best.advised.iter().map(|advice| advice.point).min_by_key(off_centre)?;
+        let mut points = Vec::from_iter(best.advised.iter().map(|advice| advice.point).min_by_key(off_centre));
+        let mut shown: Vec<_> = best.advised.iter().filter(|advice| best.grid.holds(store, advice.point)).collect();
+        // Of equally large teams, the one with the least friction has most to gain from another size.
+        shown.order_by(|a, b| b.value.total_cmp(&a.value));
+        for sign in [1, -1] {
+            let end =
+                shown.iter().map(|advice| advice.point).min_by_key(|&it| sign * i64::from(store.points[it].agents));
+            let end = end.filter(|point| !points.contains(point));
+            points.extend(end);
+        }
+        points.iter().filter_map(|&point| RestsOn::new(store, point, point == points[0], criterion, focus)).collect()
+    }
+
+    /// Outside the middle, a team meets only other sizes of its own kind, if there are any.
+    fn new(
+        store: &PointStore,
+        advised: usize,
+        is_middle: bool,
+        criterion: &Criterion,
+        focus: &Focus,
+    ) -> Option<RestsOn> {
+        let (conditions, choices) = (store.varying(&[AxisRole::Condition]), store.varying(&[AxisRole::Choice]));
+        let mut shared = conditions.clone();
+        if !is_middle && store.points[advised].agents > 1 && !store.varying(&[AxisRole::Size]).is_empty() {
+            shared.extend(store.varying(&[AxisRole::Architecture, AxisRole::Choice]));
+        }
         let is_rival = |&point: &usize| {
             let own = &store.points[point];
             point != advised
                 && own.is_scaled == store.points[advised].is_scaled
-                && conditions.iter().all(|&axis| store.level(point, axis) == store.level(advised, axis))
+                && shared.iter().all(|&axis| store.level(point, axis) == store.level(advised, axis))
         };
         let is_eligible = |&point: &usize| {
             let figures = store.points[point].figures.as_ref();

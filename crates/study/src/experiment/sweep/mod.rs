@@ -20,6 +20,7 @@ pub mod model1_part;
 #[cfg(feature = "cli")]
 pub mod part;
 mod points;
+mod quoted;
 mod rivals;
 mod stream;
 pub mod table_reader;

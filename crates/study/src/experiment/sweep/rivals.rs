@@ -6,7 +6,7 @@ use crate::experiment::result::is_agents;
 use crate::experiment::sweep::points::{PointValues, key_of};
 use crate::scenario::{Axis, Node};
 
-fn is_chosen(axis: &Axis) -> bool {
+pub(super) fn is_chosen(axis: &Axis) -> bool {
     is_agents(&axis.label) || is_choice(&axis.label)
 }
 

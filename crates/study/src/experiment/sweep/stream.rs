@@ -16,6 +16,7 @@ use crate::experiment::sweep::adaptive::{AdaptiveRuns, BlockPlan, RaceScale};
 use crate::experiment::sweep::definition::{ReplicationCount, Sweep};
 use crate::experiment::sweep::job::{Control, Finished, PointJob, advance, round};
 use crate::experiment::sweep::points::{PointValues, baseline_settings, key_of, label, with};
+use crate::experiment::sweep::quoted;
 use crate::experiment::sweep::rivals::{RivalIndex, has_choice};
 use crate::experiment::work_bounds::WorkBounds;
 use crate::problem::Problems;
@@ -155,6 +156,16 @@ impl Sweep<'_> {
         }
         let works: Vec<WorkBounds> = runner::map(&jobs, |job| WorkBounds::new(&job.scenario));
         if let Some(most) = self.adaptive.filter(|_| state.focus.is_some()) {
+            for race in plan.races.iter().filter(|race| race.len() > 1) {
+                let (point, teams) = (&points[race.start], &mut jobs[race.clone()]);
+                let least = quoted::least_runs(self.axes(), point, teams, self.is_scaled_at(point)).min(most);
+                for job in teams {
+                    job.want = job.want.max(least);
+                }
+            }
+            if !advance(&mut jobs, &state.samplers, state.control) {
+                return Ok(None);
+            }
             let Some(scales) = self.race_scales(&points, &jobs, &works, state) else { return Ok(None) };
             if !plan.race(&mut jobs, &scales, most, &state.samplers, state.control) {
                 return Ok(None);

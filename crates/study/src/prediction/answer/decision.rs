@@ -62,7 +62,7 @@ impl Decision {
     }
 
     fn for_teams(sweep: &SweepResult, teams: &SweepAdvice, summary: SweepSummary) -> (Decision, SweepSummary) {
-        let advised = if summary.needs_overview {
+        let advised: Vec<AdvisedRow> = if summary.needs_overview || summary.ranks_by_rate() {
             let row = |own: &ConditionAdvice| AdvisedRow {
                 row: own.point,
                 ties: own.ties.clone(),
@@ -79,7 +79,11 @@ impl Decision {
         let groups = Some(same_settings(sweep)).filter(|groups| !sweep.scaled && groups.len() <= MOST_LISTED);
         let fixed = groups.into_iter().flatten().filter(|rows| !sweep.is_scaled(&sweep.rows[rows[0]]));
         let by_settings = fixed.map(|rows| (rows.clone(), teams.choose(&rows).map(|choice| choice.team))).collect();
-        let only = if let [(_, choice)] = teams.groups[..] { choice.map(|choice| choice.team) } else { None };
+        let only = match (&teams.groups[..], &advised[..]) {
+            ([(_, choice)], _) if !summary.ranks_by_rate() => choice.map(|choice| choice.team),
+            (_, [only]) if summary.ranks_by_rate() && summary.parts[0].best.conditions == 1 => Some(only.row),
+            _ => None,
+        };
         (Decision { policy: Policy::Teams, metric: teams.metric.clone(), advised, by_settings, only }, summary)
     }
 

@@ -1,0 +1,325 @@
+//! The speedup stack: the gap between a law and a simulated speedup, divided among its causes so that the parts add up.
+//!
+//! The idea is that of Eyerman, Du Bois and Eeckhout (ISPASS 2012) for threads. Here it is measured by experiment. Every
+//! subset of the largest causes is simulated, and the part of a cause is the speedup that is lost when it is switched on,
+//! averaged over all orders (its Shapley value).
+
+use crate::engine::{OrderBy, Samplers, SortedMap};
+use crate::experiment::WorkBounds;
+use crate::experiment::causes::ideal::graph_parts;
+use crate::experiment::causes::subject::Subject;
+use crate::experiment::causes::switches::{Cause, without};
+use crate::experiment::causes::trial::{Trial, TrialRun};
+use crate::experiment::sweep::baseline_settings;
+
+/// Most causes whose subsets are simulated.
+const MOST_CAUSES: usize = 4;
+/// Most runs of a subset, and of a variant that only ranks the causes.
+const MOST_RUNS: u64 = 32;
+const SCREENING_RUNS: u64 = 8;
+/// Team sizes are left out before a subset gets fewer runs than this.
+const FEW_RUNS: u64 = 4;
+/// Long runs vary little, so a subset needs only as many as add up to this number of events.
+const ENOUGH_EVENTS: u64 = 12_000;
+/// A cause that changes the speedup by a smaller share is left out.
+const NO_EFFECT: f64 = 0.002;
+/// A part is named if it is at least this share of all losses, and this share of the law.
+const NOTABLE: (f64, f64) = (0.07, 0.015);
+
+/// One team of a curve, with the speedup that a law gives it and the one that it reached.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct StackPoint<'a> {
+    pub team: Subject<'a>,
+    pub law: f64,
+    pub speedup: f64,
+}
+
+/// Where the speedup of one curve goes.
+#[doc(hidden)]
+pub struct SpeedupStack {
+    /// Ascending. The largest team is always there.
+    pub sizes: Vec<StackSize>,
+    /// The runs of each subset of the causes.
+    pub runs: u64,
+    /// True if the job is so large that causes or team sizes were left out.
+    pub is_reduced: bool,
+}
+
+/// The stack of one team size.
+#[doc(hidden)]
+pub struct StackSize {
+    pub agents: u32,
+    pub law: f64,
+    pub speedup: f64,
+    /// The parts of `law - speedup`, the largest first. A cause that helps has a negative part.
+    pub lost: Vec<(Cause, f64)>,
+}
+
+impl StackSize {
+    /// Completes some parts with `other`, so that they add up.
+    fn new(agents: u32, point: &StackPoint<'_>, mut lost: Vec<(Cause, f64)>) -> StackSize {
+        let explained: f64 = lost.iter().map(|(_, part)| part).sum();
+        lost.push((Cause::other(), point.law - point.speedup - explained));
+        lost.retain(|(_, part)| part.abs() > 1e-6);
+        lost.order_by(|a, b| b.1.total_cmp(&a.1));
+        StackSize { agents, law: point.law, speedup: point.speedup, lost }
+    }
+
+    /// Returns up to three losses that are worth naming. `other` includes noise, so it has to be a quarter of all.
+    #[doc(hidden)]
+    pub fn main_losses(&self) -> Vec<&(Cause, f64)> {
+        let all = self.all_losses();
+        let least = |cause: &Cause| if cause.is_other() { 0.25 * all } else { NOTABLE.0 * all };
+        self.lost.iter().filter(|(cause, part)| *part >= least(cause).max(NOTABLE.1 * self.law)).take(3).collect()
+    }
+
+    /// Returns the sum of the positive parts.
+    #[doc(hidden)]
+    pub fn all_losses(&self) -> f64 {
+        self.lost.iter().map(|(_, part)| part.max(0.0)).sum()
+    }
+
+    /// Returns the causes that help notably, and at least half as much as the one that helps most, which is first.
+    #[doc(hidden)]
+    pub fn main_gains(&self) -> Vec<&(Cause, f64)> {
+        let most = self.lost.last().map_or(0.0, |(_, part)| -part);
+        let least = (0.5 * most).max(2.0 * NOTABLE.1 * self.law);
+        self.lost.iter().rev().filter(|(cause, part)| -part >= least && !cause.is_other()).collect()
+    }
+}
+
+/// Measures the stack of a curve, whose teams ascend in size. Returns none if the scenario switches the diagnosis off, if
+/// the job is too large, or if a variant of the largest team never finishes.
+#[doc(hidden)]
+pub fn speedup_stack(curve: &[StackPoint<'_>]) -> Option<SpeedupStack> {
+    let (last, smaller) = curve.split_last()?;
+    let (mut study, mut largest) = StackStudy::new(last.team)?;
+    let mut budget = StackBudget::new(last.team, &study)?;
+    study.keep_harmless_assignment(&mut largest, budget.screening_runs());
+    let mut chosen = study.rank_causes(&mut largest, &budget)?;
+    budget.spend(largest.runs.values().map(|runs| runs.len() as u64).sum());
+    let wanted = chosen.len().min(MOST_CAUSES);
+    chosen.truncate(budget.causes(wanted));
+    let (sizes, runs) = budget.sizes_and_runs(chosen.len(), curve.len());
+
+    let top = study.measure(&mut largest, last, &chosen, runs)?;
+    let mut stack = Vec::new();
+    for (index, point) in smaller.iter().enumerate() {
+        let is_picked = (index + 1) * sizes / curve.len() > index * sizes / curve.len();
+        let is_baseline = index == 0 && (point.law - 1.0).abs().max((point.speedup - 1.0).abs()) < 1e-9;
+        if !is_picked && !is_baseline {
+            continue;
+        }
+        let Some(mut team) = point.team.with(&[]).map(|trial| study.variants_of(trial)) else { continue };
+        if is_baseline {
+            stack.push(StackSize::new(team.agents(), point, Vec::new()));
+        } else {
+            stack.extend(study.measure(&mut team, point, &chosen, runs));
+        }
+    }
+    stack.push(top);
+    Some(SpeedupStack { is_reduced: stack.len() < curve.len() || chosen.len() < wanted, sizes: stack, runs })
+}
+
+/// The effort that a stack may take, in pairs of one run of the largest team and one of its baseline.
+struct StackBudget {
+    pairs: u64,
+    /// The runs of each subset if the budget does not bind.
+    wanted: u64,
+    /// The variants that rank the causes: each cause alone, and all but each.
+    screened: u64,
+}
+
+impl StackBudget {
+    fn new(team: Subject<'_>, study: &StackStudy) -> Option<StackBudget> {
+        let screened = 2 * (study.causes.len() as u64 + 1);
+        if let Some(wanted) = team.stated_runs() {
+            return Some(StackBudget { pairs: u64::from(u32::MAX), wanted, screened });
+        }
+        let events = study.usual.iter().map(|run| run.events + run.refusals).sum::<u64>().max(1);
+        let pairs = team.spare_runs(events);
+        // A sweep of long runs has few of them, so the same effort would weigh more.
+        let share = if events > ENOUGH_EVENTS / FEW_RUNS { 2 } else { 1 };
+        let wanted = (ENOUGH_EVENTS / events).clamp(1, MOST_RUNS);
+        (2 * pairs >= screened).then_some(StackBudget { pairs: pairs / share, wanted, screened })
+    }
+
+    fn screening_runs(&self) -> u64 {
+        (self.pairs / self.screened / 4).clamp(1, self.wanted.min(SCREENING_RUNS))
+    }
+
+    fn spend(&mut self, pairs: u64) {
+        self.pairs = self.pairs.saturating_sub(pairs);
+    }
+
+    /// Returns the number of causes whose subsets it allows. The ranking has run those with one cause or none.
+    fn causes(&self, wanted: usize) -> usize {
+        (2..=wanted).rfind(|&causes| (1_u64 << causes) - causes as u64 - 1 <= self.pairs).unwrap_or(wanted.min(2))
+    }
+
+    /// Returns how many team sizes it allows, and the runs of each subset. A size costs about half a pair.
+    fn sizes_and_runs(&self, causes: usize, all: usize) -> (usize, u64) {
+        let runs_of_all = (2 * self.pairs) >> causes;
+        let sizes = (runs_of_all / self.wanted.min(FEW_RUNS)).clamp(1, all as u64);
+        (sizes as usize, (runs_of_all / (sizes + 1)).clamp(1, self.wanted))
+    }
+}
+
+/// A team with its runs so far, by the indices of the causes that are on.
+struct TeamVariants {
+    trial: Trial,
+    runs: SortedMap<Vec<usize>, Vec<TrialRun>>,
+    /// Its work as a multiple of that of the baseline.
+    work: f64,
+}
+
+impl TeamVariants {
+    fn agents(&self) -> u32 {
+        self.trial.scenario.team.len() as u32
+    }
+
+    fn runs_with(&mut self, on: &[usize], causes: &[Cause], count: u64, samplers: &Samplers) -> &[TrialRun] {
+        let mut key = on.to_vec();
+        key.sort_unstable();
+        let runs = self.runs.entry(key).or_default();
+        if (runs.len() as u64) < count {
+            let off = causes.iter().enumerate().filter(|(index, _)| !on.contains(index)).map(|(_, cause)| cause);
+            runs.extend(without(&self.trial, off).run(runs.len() as u64..count, samplers));
+        }
+        &runs[..count as usize]
+    }
+}
+
+/// What all team sizes share.
+struct StackStudy {
+    causes: Vec<Cause>,
+    /// A cause that stays on in every variant.
+    kept: Option<usize>,
+    baseline: TeamVariants,
+    /// One run of the largest team and one of the baseline, as they are.
+    usual: Vec<TrialRun>,
+    samplers: Samplers,
+}
+
+impl StackStudy {
+    /// Also returns the largest team.
+    fn new(largest: Subject<'_>) -> Option<(StackStudy, TeamVariants)> {
+        let team = largest.with(&[]).filter(|team| team.rules.requests.is_none() && largest.can_afford(team, 8))?;
+        let settings = baseline_settings(&largest.file.baseline());
+        let mut alone = largest.with(&settings.iter().map(|(path, value)| (*path, value)).collect::<Vec<_>>())?;
+        // The laws are about the time of the whole job, also if tasks arrive during it.
+        alone.has_arrivals = false;
+        alone.baseline_member = Some(0);
+        let samplers = Samplers::default();
+        let usual = [team.run(0..1, &samplers), alone.run(0..1, &samplers)].concat();
+        alone.limit_calls(&usual);
+        let baseline = TeamVariants { trial: alone, runs: SortedMap::new(), work: 1.0 };
+        let mut study = StackStudy { causes: Vec::new(), kept: None, baseline, usual, samplers };
+        let team = study.variants_of(team);
+        // The serial share of the law already stands for the tasks.
+        let active = [&team, &study.baseline].map(|side| Cause::active_among(&side.trial, |it| !it.is_about_tasks()));
+        for cause in active.into_iter().flatten() {
+            if !study.causes.contains(&cause) {
+                study.causes.push(cause);
+            }
+        }
+        // Members take the speed of the baseline before another switch changes that.
+        study.causes.order_by_key(|cause| !["slow_member", "fast_member"].contains(&cause.kind.key));
+        Some((study, team))
+    }
+
+    fn variants_of(&self, mut trial: Trial) -> TeamVariants {
+        let alone = &self.baseline.trial;
+        let profile = &alone.scenario.team[0].profile;
+        trial.has_arrivals = false;
+        trial.baseline_member = trial.scenario.team.iter().position(|agent| agent.profile == *profile);
+        trial.limit_calls(&self.usual);
+        let is_same_job = trial.scenario.graph.len() == alone.scenario.graph.len();
+        let draws = if is_same_job || trial.scenario.graphs.is_none() { 1 } else { SCREENING_RUNS };
+        TeamVariants { work: work_of(&trial, draws) / work_of(alone, draws), trial, runs: SortedMap::new() }
+    }
+
+    /// Returns the speedup of a team when only some causes are `on`; none if no pair of runs finishes.
+    fn speedup(&mut self, team: &mut TeamVariants, on: &[usize], runs: u64) -> Option<f64> {
+        let on: Vec<usize> = on.iter().copied().chain(self.kept).collect();
+        let alone = self.baseline.runs_with(&on, &self.causes, runs, &self.samplers);
+        let together = team.runs_with(&on, &self.causes, runs, &self.samplers);
+        let (mut time_alone, mut time_together) = (0.0, 0.0);
+        for (alone, together) in alone.iter().zip(together).filter(|(a, b)| a.is_complete && b.is_complete) {
+            time_alone += alone.time;
+            time_together += together.time;
+        }
+        Some(team.work * time_alone / time_together).filter(|speedup| speedup.is_normal())
+    }
+
+    /// A fixed assignment makes every delay worse, but it is the architecture under study. It counts as a cause only if
+    /// it loses speedup when nothing else does.
+    fn keep_harmless_assignment(&mut self, team: &mut TeamVariants, runs: u64) {
+        let Some(index) = self.causes.iter().position(|cause| cause.kind.key == "assignment") else { return };
+        let speedups = self.speedup(team, &[], runs).zip(self.speedup(team, &[index], runs));
+        if speedups.is_none_or(|(claimed, assigned)| assigned > (1.0 - NOTABLE.0) * claimed) {
+            self.kept = Some(index);
+        }
+    }
+
+    /// Returns the causes that change the speedup, the largest first. Two limits hide each other unless each is run
+    /// alone, and hedging shows only beside stalls, so each cause is tried as the first and as the last to be on.
+    fn rank_causes(&mut self, team: &mut TeamVariants, budget: &StackBudget) -> Option<Vec<usize>> {
+        let runs = budget.screening_runs();
+        let all: Vec<usize> = (0..self.causes.len()).filter(|&index| Some(index) != self.kept).collect();
+        let bare = self.speedup(team, &[], runs)?;
+        let full = if budget.pairs >= 2 * budget.screened { self.speedup(team, &all, runs) } else { None };
+        let mut effects = Vec::new();
+        for &index in &all {
+            let Some(alone) = self.speedup(team, &[index], runs) else { continue };
+            let others: Vec<usize> = all.iter().copied().filter(|&other| other != index).collect();
+            let as_last = full.and_then(|full| Some(self.speedup(team, &others, runs)? - full));
+            effects.push((index, (bare - alone).abs() + as_last.map_or(0.0, f64::abs)));
+        }
+        effects.retain(|(_, effect)| *effect > NO_EFFECT * bare);
+        effects.order_by(|a, b| b.1.total_cmp(&a.1));
+        Some(effects.into_iter().map(|(index, _)| index).collect())
+    }
+
+    fn measure(
+        &mut self,
+        team: &mut TeamVariants,
+        point: &StackPoint<'_>,
+        chosen: &[usize],
+        runs: u64,
+    ) -> Option<StackSize> {
+        let mut speedups = Vec::new();
+        for subset in 0..1_usize << chosen.len() {
+            let on: Vec<usize> =
+                (0..chosen.len()).filter(|bit| (subset >> bit) & 1 == 1).map(|bit| chosen[bit]).collect();
+            speedups.push(self.speedup(team, &on, runs)?);
+        }
+        let bare = without(&team.trial, &self.causes);
+        let mut lost = graph_parts(&bare, runs.min(SCREENING_RUNS), point.law, speedups[0]);
+        for (bit, &index) in chosen.iter().enumerate() {
+            lost.push((self.causes[index].clone(), shapley_loss(&speedups, bit)));
+        }
+        Some(StackSize::new(team.agents(), point, lost))
+    }
+}
+
+/// Returns the amount of work in the first replications.
+fn work_of(team: &Trial, draws: u64) -> f64 {
+    (0..draws).map(|replication| WorkBounds::new(&team.scenario.of_replication(replication)).amount).sum()
+}
+
+/// Returns what one cause takes, averaged over all orders. The bits of an index into `speedups` say which causes are on.
+fn shapley_loss(speedups: &[f64], bit: usize) -> f64 {
+    let causes = speedups.len().ilog2();
+    let mut sum = 0.0;
+    for before in (0..speedups.len()).filter(|subset| (subset >> bit) & 1 == 0) {
+        let orders = factorial(before.count_ones()) * factorial(causes - 1 - before.count_ones());
+        sum += orders * (speedups[before] - speedups[before | (1 << bit)]);
+    }
+    sum / factorial(causes)
+}
+
+fn factorial(n: u32) -> f64 {
+    (1..=n).map(f64::from).product()
+}

@@ -1,0 +1,247 @@
+//! The few curves that stand for a whole sweep: a typical one for each law, the best, and the one that falls most.
+
+use std::sync::{Arc, OnceLock};
+
+use crate::engine::{OrderBy, SortedMap};
+use crate::experiment::advice::Criterion;
+use crate::experiment::causes::{JobOutline, StackSize, SweepSource};
+use crate::experiment::summary::best_teams::BestTeams;
+use crate::experiment::summary::curves::{HOLDS_WITHIN, by_size};
+use crate::experiment::summary::declines::Declines;
+use crate::experiment::summary::laws::LawLine;
+use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::experiment::summary::shown_curve::ShownCurve;
+
+/// Most curves that are all shown.
+const FEW_CURVES: usize = 12;
+/// Among many curves, some interval of fewer runs lies above the law by chance.
+const TRUSTED_RUNS: usize = 10;
+
+/// The curves that stand for a sweep. There are none for streams and samples, or if the baseline is a team.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Highlights {
+    /// Fixed work, then scaled work, as far as they occur.
+    pub laws: Vec<LawCurves>,
+    /// True if recorded teams correct the times that the advice gives. The curves are as simulated.
+    pub has_corrections: bool,
+    job: OnceLock<Option<JobOutline>>,
+    source: SweepSource,
+    axes: Vec<String>,
+}
+
+/// The curves that are held against Amdahl's law, or against Gustafson's.
+#[doc(hidden)]
+pub struct LawCurves {
+    /// The number of curves from which these were picked.
+    pub curves: usize,
+    /// The advised kind of team under the middle conditions.
+    pub typical: Arc<ShownCurve>,
+    /// The same for the lowest and the highest parallel fraction, where these are others.
+    pub other_fractions: Vec<Arc<ShownCurve>>,
+    /// Of the curves with the typical parallel fraction, the one whose largest team is most surely fast.
+    pub best: Arc<ShownCurve>,
+    /// The curve that is furthest above the law, and the index of that team, if its interval is above it too.
+    pub excess: Option<(Arc<ShownCurve>, usize)>,
+    /// The curve that falls most, and the size of its fastest team.
+    pub falling: Option<(Arc<ShownCurve>, u32)>,
+    /// The curves to draw side by side, the typical one first.
+    pub compared: Vec<Arc<ShownCurve>>,
+}
+
+impl Highlights {
+    pub(super) fn new(store: &PointStore, laws: Vec<LawCurves>, has_corrections: bool) -> Highlights {
+        Highlights {
+            laws,
+            has_corrections,
+            job: OnceLock::new(),
+            source: store.source.clone(),
+            axes: store.paths.clone(),
+        }
+    }
+
+    /// Returns the curves that get a stack, each once. The typical ones are first.
+    #[doc(hidden)]
+    pub fn stacked(&self) -> Vec<&ShownCurve> {
+        let mut all: Vec<&ShownCurve> = self.laws.iter().map(|law| &*law.typical).collect();
+        for law in &self.laws {
+            let falling = law.falling.iter().map(|(curve, _)| curve);
+            for curve in falling.chain(&law.other_fractions).chain(law.excess.iter().map(|(curve, _)| curve)) {
+                if all.iter().all(|known| known.largest().point != curve.largest().point) {
+                    all.push(curve);
+                }
+            }
+        }
+        all
+    }
+
+    /// Simulates the stacks, once, as far as a sweep of so many `runs` can afford.
+    pub(super) fn study(&self, runs: u64) {
+        let stacked = self.stacked();
+        for curve in &stacked {
+            curve.study(&self.source, &self.axes, runs / stacked.len() as u64);
+        }
+        self.job.get_or_init(|| self.source.study((&self.axes, &stacked.first()?.labels[0]), 0, |team| team.outline()));
+    }
+
+    /// Returns the job of the smallest typical team; none if the scenario is not at hand.
+    #[doc(hidden)]
+    pub fn job(&self) -> Option<&JobOutline> {
+        self.job.get()?.as_ref()
+    }
+
+    /// Returns the stack of a point, if it has one.
+    #[doc(hidden)]
+    pub fn stack_at(&self, point: usize) -> Option<&StackSize> {
+        self.stacked().into_iter().find_map(|curve| curve.stack_at(point))
+    }
+}
+
+/// Picks among the curves of one kind of work. A curve is given by its index.
+pub(super) struct CurvePicker<'a> {
+    store: &'a PointStore,
+    best: &'a BestTeams,
+    criterion: &'a Criterion,
+    /// The points of each curve, ascending in size.
+    curves: Vec<Vec<usize>>,
+    conditions: Vec<usize>,
+    /// The advised point by the levels of the conditions.
+    advised: SortedMap<Vec<usize>, usize>,
+    /// True if the answer names kinds of team that are about equally fast, instead of one for each condition.
+    is_overview: bool,
+    shown: SortedMap<usize, Arc<ShownCurve>>,
+}
+
+impl<'a> CurvePicker<'a> {
+    pub(super) fn new(
+        store: &'a PointStore,
+        best: &'a BestTeams,
+        criterion: &'a Criterion,
+        is_scaled: bool,
+        is_overview: bool,
+    ) -> CurvePicker<'a> {
+        let is_usable = |&point: &usize| {
+            let own = &store.points[point];
+            own.is_scaled == is_scaled && own.speedup.is_some() && own.predicted.is_some()
+        };
+        let points: Vec<usize> = (0..store.points.len()).filter(is_usable).collect();
+        let axes = store.varying(&[AxisRole::Architecture, AxisRole::Choice, AxisRole::Condition]);
+        let mut curves = store.groups(&points, &axes);
+        for curve in &mut curves {
+            *curve = by_size(store, curve).iter().map(|size| size[0]).collect();
+        }
+        curves.retain(|curve| store.points[curve[curve.len() - 1]].agents > 1);
+        let conditions = store.varying(&[AxisRole::Condition]);
+        let advised =
+            best.advised.iter().map(|advice| (store.levels_on(advice.point, &conditions), advice.point)).collect();
+        CurvePicker { store, best, criterion, curves, conditions, advised, is_overview, shown: SortedMap::new() }
+    }
+
+    /// Returns none without curves.
+    pub(super) fn pick(mut self, declines: &Declines) -> Option<LawCurves> {
+        let mut ranked: Vec<usize> = (0..self.curves.len()).collect();
+        // Where one agent is advised, or none, the fastest kind of team is the typical one.
+        ranked.order_by(|&a, &b| self.sure_speedup(b).total_cmp(&self.sure_speedup(a)));
+        let by_speedup = ranked.clone();
+        ranked.sort_by_cached_key(|&curve| (self.off_centre(curve), !self.is_preferred(curve)));
+        let typical = *ranked.first()?;
+        let percent: Vec<i64> = (0..self.curves.len()).map(|curve| self.parallel_percent(curve)).collect();
+        // The parallel fraction of random work differs a little with the number of runs.
+        let is_same_law = |curve: usize| percent[curve].abs_diff(percent[typical]) <= 1;
+        let size = |curve: usize| self.store.points[self.last(curve)].agents;
+        let best = by_speedup.into_iter().find(|&curve| is_same_law(curve) && size(curve) == size(typical))?;
+        let ends = [ranked.iter().min_by_key(|&&it| percent[it]), ranked.iter().min_by_key(|&&it| -percent[it])];
+        let other_fractions: Vec<usize> = ends.into_iter().flatten().copied().filter(|&it| !is_same_law(it)).collect();
+        let (falling, excess) = (self.falling(declines), self.excess());
+
+        let mut compared = vec![typical];
+        let mut others = vec![best];
+        others.extend(falling.map(|(curve, _)| curve));
+        if !self.is_overview || ranked.len() <= FEW_CURVES / 2 {
+            others.extend(ranked.iter().take(FEW_CURVES));
+        }
+        for curve in others {
+            if !compared.contains(&curve) && compared.len() < FEW_CURVES {
+                compared.push(curve);
+            }
+        }
+        Some(LawCurves {
+            curves: self.curves.len(),
+            typical: self.show(typical),
+            other_fractions: other_fractions.into_iter().map(|curve| self.show(curve)).collect(),
+            best: self.show(best),
+            excess: excess.map(|(curve, team)| (self.show(curve), team)),
+            falling: falling.map(|(curve, peak)| (self.show(curve), peak)),
+            compared: compared.into_iter().map(|curve| self.show(curve)).collect(),
+        })
+    }
+
+    fn show(&mut self, curve: usize) -> Arc<ShownCurve> {
+        let (store, criterion, points) = (self.store, self.criterion, &self.curves[curve]);
+        let advised = self.advice_at(curve).and_then(|advised| {
+            let is_level = self.is_overview && [advised, self.last(curve)].iter().all(|&point| self.is_level(point));
+            let same_size = points.iter().copied().find(|&it| store.points[it].agents == store.points[advised].agents);
+            same_size.filter(|&point| point == advised || is_level)
+        });
+        self.shown.entry(curve).or_insert_with(|| Arc::new(ShownCurve::new(store, points, criterion, advised))).clone()
+    }
+
+    fn last(&self, curve: usize) -> usize {
+        self.curves[curve][self.curves[curve].len() - 1]
+    }
+
+    fn sure_speedup(&self, curve: usize) -> f64 {
+        self.store.points[self.last(curve)].speedup.map_or(0.0, |speedup| speedup.low())
+    }
+
+    fn parallel_percent(&self, curve: usize) -> i64 {
+        let line = LawLine::new(self.store, &self.curves[curve]);
+        line.map_or(0, |line| (100.0 * line.parallel_fraction.clamp(0.0, 1.0)).round() as i64)
+    }
+
+    fn off_centre(&self, curve: usize) -> usize {
+        let (store, point) = (self.store, self.last(curve));
+        self.conditions.iter().map(|&axis| store.level(point, axis).abs_diff(store.axes[axis].values.len() / 2)).sum()
+    }
+
+    fn advice_at(&self, curve: usize) -> Option<usize> {
+        self.advised.get(&self.store.levels_on(self.last(curve), &self.conditions)).copied()
+    }
+
+    fn is_level(&self, point: usize) -> bool {
+        let kind = self.store.kind(point);
+        self.best.paces.iter().any(|pace| pace.is_level && pace.kind == kind)
+    }
+
+    /// Returns true for the advised kind of team. Of equally fast kinds that is the first, whatever the seed.
+    fn is_preferred(&self, curve: usize) -> bool {
+        match self.best.paces.iter().find(|pace| pace.is_level) {
+            Some(pace) if self.is_overview => pace.kind == self.store.kind(self.last(curve)),
+            _ => self
+                .advice_at(curve)
+                .is_some_and(|it| self.store.points[it].agents > 1 && self.curves[curve].contains(&it)),
+        }
+    }
+
+    /// Returns the steepest decline, if possible of the advised kind of team and under conditions that the grid shows.
+    fn falling(&self, declines: &Declines) -> Option<(usize, u32)> {
+        let by_last: SortedMap<usize, usize> = (0..self.curves.len()).map(|curve| (self.last(curve), curve)).collect();
+        let own = declines.steepest.iter().filter_map(|it| Some((*by_last.get(&it.last_point)?, it.peak)));
+        own.min_by_key(|&(curve, _)| (!self.is_preferred(curve), !self.best.grid.holds(self.store, self.last(curve))))
+    }
+
+    fn excess(&self) -> Option<(usize, usize)> {
+        let mut found = Vec::new();
+        for (curve, points) in self.curves.iter().enumerate() {
+            for (team, point) in points.iter().map(|&point| &self.store.points[point]).enumerate() {
+                let Some((speedup, law)) = point.speedup.zip(point.predicted) else { continue };
+                let is_trusted = self.curves.len() <= FEW_CURVES || point.scatter.runs >= TRUSTED_RUNS;
+                let least = if is_trusted { 1.01 } else { 1.0 + 2.0 * HOLDS_WITHIN };
+                if point.agents > 1 && speedup.low() > least * law {
+                    found.push((speedup.low() / law, curve, team));
+                }
+            }
+        }
+        found.into_iter().max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, curve, team)| (curve, team))
+    }
+}

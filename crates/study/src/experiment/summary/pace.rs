@@ -1,0 +1,67 @@
+//! Whether the organisation matters: each kind of team at its fastest size, against the fastest kind.
+
+use crate::engine::SortedMap;
+use crate::experiment::summary::points::{AxisRole, mean_of};
+use crate::experiment::summary::ranking::{ConditionAdvice, Ranking, TeamKind, Yardstick};
+
+/// A kind that is at most this much slower than the fastest on average is about as fast.
+const LEVEL: f64 = 0.035;
+/// It may be clearly slower, by the first share, under at most the second share of the conditions.
+const EXCEPTIONS: (f64, f64) = (0.15, 0.06);
+/// It must also be advised or tied under this share of the conditions, or else cost or quality speak against it.
+const OFTEN_ADVISED: f64 = 0.2;
+
+/// The speed of one kind of team over all conditions.
+#[doc(hidden)]
+pub struct KindPace {
+    pub kind: TeamKind,
+    pub has_lead: bool,
+    /// How much longer it takes than the fastest kind, on average.
+    pub slower: f64,
+    /// True if it is a good choice under nearly all conditions.
+    pub is_level: bool,
+}
+
+/// Compares the kinds of team, in the order of the axes. `groups` has the points of each condition. The result is empty
+/// unless several kinds are ranked by speed.
+pub(super) fn paces(ranking: &Ranking<'_>, groups: &[Vec<usize>], advised: &[ConditionAdvice]) -> Vec<KindPace> {
+    let store = ranking.store;
+    let axes = store.varying(&[AxisRole::Architecture, AxisRole::Choice]);
+    if axes.is_empty() || store.is_sampled || ranking.yardstick != Yardstick::Speedup || ranking.ruling.is_some() {
+        return Vec::new();
+    }
+    // For each kind, one of its points and its delay under each condition.
+    let mut delays: SortedMap<Vec<usize>, (usize, Vec<f64>)> = SortedMap::new();
+    for group in groups {
+        let kinds: Vec<(usize, f64)> =
+            store.groups(group, &axes).iter().filter_map(|own| fastest(ranking, own)).collect();
+        let least = kinds.iter().map(|(_, time)| *time).fold(f64::INFINITY, f64::min);
+        for (point, time) in kinds {
+            delays.entry(store.levels_on(point, &axes)).or_insert((point, Vec::new())).1.push(time / least - 1.0);
+        }
+    }
+    let mut wins: SortedMap<Vec<usize>, usize> = SortedMap::new();
+    for &point in advised.iter().flat_map(|advice| advice.ties.iter().chain([&advice.point])) {
+        *wins.entry(store.levels_on(point, &axes)).or_default() += usize::from(store.points[point].agents > 1);
+    }
+    let conditions = advised.len() as f64;
+    let mut paces = Vec::new();
+    for (point, delays) in delays.into_values() {
+        let slower = mean_of(delays.iter().copied()).unwrap_or(0.0);
+        let close = delays.iter().filter(|&&delay| delay <= EXCEPTIONS.0).count() as f64;
+        let wins = wins.get(&store.levels_on(point, &axes)).copied().unwrap_or(0) as f64;
+        let is_level =
+            slower <= LEVEL && close >= (1.0 - EXCEPTIONS.1) * conditions && wins >= OFTEN_ADVISED * conditions;
+        paces.push(KindPace { kind: store.kind(point), has_lead: store.points[point].has_lead, slower, is_level });
+    }
+    paces
+}
+
+/// Returns the fastest reliable team of several agents, and its time for the same work.
+fn fastest(ranking: &Ranking<'_>, points: &[usize]) -> Option<(usize, f64)> {
+    let timed = points.iter().filter_map(|&point| {
+        let own = Some(&ranking.store.points[point]).filter(|own| own.agents > 1)?;
+        Some((point, if own.is_scaled { ranking.value(point)?.recip() } else { ranking.time_and_cost(point)?.0 }))
+    });
+    timed.min_by(|a, b| a.1.total_cmp(&b.1))
+}

@@ -1,0 +1,159 @@
+//! One curve of a sweep that the screen or the figure shows, with its speedup stack.
+
+use std::sync::OnceLock;
+
+use crate::experiment::advice::Criterion;
+use crate::experiment::causes::{SpeedupStack, StackPoint, StackSize, SweepSource, speedup_stack};
+use crate::experiment::summary::curves::HOLDS_WITHIN;
+use crate::experiment::summary::laws::LawLine;
+use crate::experiment::summary::points::{AxisRole, PointStore};
+use crate::scaling::{Interval, Point, fit, law, usl};
+
+/// Fewest team sizes to which Gunther's three parameters are fitted.
+const FITTED_SIZES: usize = 4;
+
+/// Teams that differ only in size.
+#[doc(hidden)]
+pub struct ShownCurve {
+    pub is_scaled: bool,
+    pub architecture: String,
+    /// True if the laws are applied to the workers, without the lead.
+    pub has_lead: bool,
+    /// Its values on the axes other than size, architecture and scaling, each as `name value`.
+    pub settings: Vec<String>,
+    /// The same as paths and values.
+    pub conditions: Vec<(String, String)>,
+    pub parallel_fraction: f64,
+    /// Ascending in size, and never empty.
+    pub teams: Vec<ShownTeam>,
+    pub gunther: Option<GuntherCurve>,
+    pub(super) labels: Vec<Vec<String>>,
+    stack: OnceLock<Option<SpeedupStack>>,
+}
+
+#[doc(hidden)]
+pub struct ShownTeam {
+    /// The index of its row.
+    pub point: usize,
+    pub agents: u32,
+    pub speedup: Interval,
+    /// By Amdahl's or Gustafson's law.
+    pub law: f64,
+    /// The speedup that the critical path allows it.
+    pub work_span: f64,
+    /// Money, or tokens without prices.
+    pub cost: Option<f64>,
+    pub is_advised: bool,
+}
+
+impl ShownTeam {
+    /// Returns true if its whole interval is beyond the margin within which the law holds.
+    #[doc(hidden)]
+    pub fn is_clearly_above(&self) -> bool {
+        self.speedup.low() > (1.0 + HOLDS_WITHIN) * self.law
+    }
+}
+
+/// Gunther's law as fitted to all sizes of a curve.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct GuntherCurve {
+    lambda: f64,
+    pub sigma: f64,
+    pub kappa: f64,
+    /// The agents that do no tasks.
+    pub leads: u32,
+    /// The largest error, as a share of the speedup.
+    pub error: f64,
+}
+
+impl GuntherCurve {
+    fn new(teams: &[ShownTeam], leads: u32) -> Option<GuntherCurve> {
+        let teams = &teams[teams.partition_point(|team| team.agents <= leads)..];
+        if teams.len() < FITTED_SIZES {
+            return None;
+        }
+        let workers = |team: &ShownTeam| f64::from(team.agents - leads);
+        let points: Vec<Point> = teams.iter().map(|team| Point::new(workers(team), team.speedup.estimate)).collect();
+        let fit = fit::fit(law("usl")?, &points).ok()?;
+        let errors = teams.iter().map(|team| (fit.throughput(workers(team)) / team.speedup.estimate - 1.0).abs());
+        let [sigma, kappa] = fit.shape();
+        Some(GuntherCurve { lambda: fit.lambda(), sigma, kappa, leads, error: errors.fold(0.0, f64::max) })
+    }
+
+    #[doc(hidden)]
+    pub fn speedup(&self, agents: f64) -> f64 {
+        usl::throughput(self.lambda, self.sigma, self.kappa, agents - f64::from(self.leads))
+    }
+}
+
+impl ShownCurve {
+    /// `points` ascend in size, and all have a speedup and a prediction.
+    pub(super) fn new(
+        store: &PointStore,
+        points: &[usize],
+        criterion: &Criterion,
+        advised: Option<usize>,
+    ) -> ShownCurve {
+        let team = |&point: &usize| {
+            let own = &store.points[point];
+            Some(ShownTeam {
+                point,
+                agents: own.agents,
+                speedup: own.speedup?,
+                law: own.predicted?,
+                work_span: own.work_span,
+                cost: own.figures.as_ref().map(|figures| criterion.spend(figures)),
+                is_advised: advised == Some(point),
+            })
+        };
+        let teams: Vec<ShownTeam> = points.iter().filter_map(team).collect();
+        let last = points[points.len() - 1];
+        let has_lead = store.points[last].has_lead;
+        let axes = store.varying(&[AxisRole::Choice, AxisRole::Condition]);
+        ShownCurve {
+            is_scaled: store.points[last].is_scaled,
+            architecture: store.architecture(last).to_owned(),
+            has_lead,
+            settings: store.settings(last, &axes),
+            conditions: axes
+                .iter()
+                .map(|&axis| (store.paths[axis].clone(), store.value(last, axis).to_owned()))
+                .collect(),
+            parallel_fraction: LawLine::new(store, points).map_or(f64::NAN, |line| line.parallel_fraction),
+            gunther: GuntherCurve::new(&teams, u32::from(has_lead)),
+            teams,
+            labels: points.iter().map(|&point| store.labels(point)).collect(),
+            stack: OnceLock::new(),
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn largest(&self) -> &ShownTeam {
+        &self.teams[self.teams.len() - 1]
+    }
+
+    /// Simulates the stack, once, as far as a sweep of so many `runs` can afford.
+    pub(super) fn study(&self, source: &SweepSource, axes: &[String], runs: u64) {
+        self.stack.get_or_init(|| {
+            source.study_teams((axes, &self.labels), runs, |subjects| {
+                let teams = subjects.iter().zip(&self.teams);
+                let points = teams.map(|(&team, own)| StackPoint { team, law: own.law, speedup: own.speedup.estimate });
+                speedup_stack(&points.collect::<Vec<_>>())
+            })
+        });
+    }
+
+    /// Returns none if the stack was not simulated.
+    #[doc(hidden)]
+    pub fn stack(&self) -> Option<&SpeedupStack> {
+        self.stack.get()?.as_ref()
+    }
+
+    /// Returns the stack of one point, if it is on this curve.
+    #[doc(hidden)]
+    pub fn stack_at(&self, point: usize) -> Option<&StackSize> {
+        let team = self.teams.iter().find(|team| team.point == point)?;
+        self.stack()?.sizes.iter().find(|size| size.agents == team.agents)
+    }
+}

@@ -1,0 +1,48 @@
+//! Further runs in an adaptive sweep for the curves that its summary quotes.
+//!
+//! A race stops a slow team after a few runs. That settles the advice, but the summary also gives the speedups of whole
+//! curves: those under the middle conditions, and the one that falls most.
+
+use crate::experiment::result::{axis_number, is_agents};
+use crate::experiment::sweep::job::PointJob;
+use crate::experiment::sweep::points::label;
+use crate::experiment::sweep::rivals::is_chosen;
+use crate::scenario::{Axis, Node};
+
+/// The runs of a quoted curve. Batches need a multiple of ten.
+const QUOTED_RUNS: [u64; 3] = [30, 20, 10];
+/// Most tasks and agents in these runs of one race. The runs of a larger job vary little.
+const MOST_WORK: u64 = 100_000;
+/// A curve may be the steepest if its largest team takes this many times as long as the fastest.
+const STEEP: f64 = 1.2;
+
+/// Returns the runs with which the teams of a race should start, given their first ones. `point` is one of them.
+pub(super) fn least_runs(axes: &[Axis], point: &[(&str, &Node)], race: &[PointJob], is_scaled: bool) -> u64 {
+    let has_curves = axes.iter().any(|axis| is_agents(&axis.label) && axis.values.len() > 1);
+    let mut conditions = axes.iter().zip(point).filter(|(axis, _)| !is_chosen(axis) && axis.path != "scaling");
+    let is_quoted = conditions.all(|(axis, (_, value))| is_middle(axis, value)) || !is_scaled && falls_steeply(race);
+    if !has_curves || !is_quoted {
+        return 0;
+    }
+    let work: usize = race.iter().map(|job| job.scenario.graph.len() + job.scenario.team.len()).sum();
+    QUOTED_RUNS.into_iter().find(|runs| runs * work as u64 <= MOST_WORK).unwrap_or(0)
+}
+
+fn is_middle(axis: &Axis, value: &Node) -> bool {
+    let (own, middle) = (label(value), axis.values.len() / 2);
+    let numbers: Option<Vec<f64>> = axis.values.iter().map(|value| axis_number(&label(value))).collect();
+    match numbers.zip(axis_number(&own)) {
+        Some((numbers, own)) => numbers.iter().filter(|&&other| other < own).count() == middle,
+        None => axis.values.get(middle).is_some_and(|value| label(value) == own),
+    }
+}
+
+fn falls_steeply(race: &[PointJob]) -> bool {
+    let largest = race.iter().map(|job| job.scenario.team.len()).max().unwrap_or(0);
+    let least_time = |agents: usize| {
+        let teams = race.iter().filter(|job| job.scenario.team.len() >= agents);
+        let times = teams.map(|job| job.sums.reference.makespan()).filter(|time| time.n() > 0);
+        times.map(|time| time.mean()).reduce(f64::min)
+    };
+    least_time(largest).zip(least_time(0)).is_some_and(|(large, fastest)| large > STEEP * fastest)
+}

@@ -1,0 +1,91 @@
+//! The speedup stack, against jobs whose parts can be worked out by hand.
+
+use serde_json::Value;
+
+use crate::binary::brooks;
+
+const TWELVE: &str = "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\nteam: {profile: {latency: 10s}}\n";
+
+fn sweep(scenario: &str, options: &str) -> Value {
+    brooks(&format!("sweep - {options} --format json")).stdin(scenario.as_bytes()).run().json()
+}
+
+fn number(value: &Value) -> f64 {
+    value.as_f64().expect("a number")
+}
+
+fn part(sweep: &Value, cause: &str) -> f64 {
+    let largest = sweep["speedup_stacks"][0]["sizes"].as_array().and_then(|sizes| sizes.last()).expect("a stack");
+    largest["lost"][cause].as_f64().unwrap_or(0.0)
+}
+
+#[track_caller]
+fn assert_part(sweep: &Value, cause: &str, expected: f64) {
+    assert!((part(sweep, cause) - expected).abs() < 0.01, "{cause}: {}", sweep["speedup_stacks"]);
+}
+
+#[test]
+fn limits_that_hide_each_other_are_averaged_over_both_orders() {
+    let sweep = sweep(&format!("{TWELVE}servers: [{{slots: 2}}]\nresources: {{api: {{capacity: 4}}}}"), "-n 1,12 -r 2");
+    // The server takes 12 - 2 or 4 - 2, and the cap 12 - 4 or nothing.
+    assert_part(&sweep, "model_server", 6.0);
+    assert_part(&sweep, "concurrency_cap", 4.0);
+}
+
+#[test]
+fn the_graph_takes_what_no_switch_removes() {
+    assert_part(&sweep(TWELVE, "-n 1,11 -r 2"), "whole_tasks", 5.0);
+    assert_part(&sweep(TWELVE, "-n 1,16 -r 2"), "too_few_tasks", 4.0);
+    // Six free tasks run beside a chain of six: 2 instead of 4/3.
+    let beside = TWELVE.replace("fraction: 1", "fraction: 0.5, free: beside");
+    assert_part(&sweep(&beside, "-n 1,2 -r 2"), "beside_serial", -2.0 / 3.0);
+}
+
+#[test]
+fn causes_that_help_have_negative_parts() {
+    let mixed = "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\n\
+                 team: {members: [{count: 1, profile: {latency: 30s}}, {count: 1, profile: {latency: 10s}}]}";
+    assert_part(&sweep(mixed, "-n 1,2 -r 2"), "fast_member", -2.0);
+    let hedged = "workload: {chain: {tasks: 20}}\nfailure: {hedge: 1.5}\n\
+                  team: {profile: {latency: 10s, stall_rate: 0.15, stall: 200s}}";
+    assert!(part(&sweep(hedged, "-n 1,3 -r 30"), "hedging") < -0.3);
+}
+
+#[test]
+fn parts_add_up_under_both_laws_and_reach_the_folder() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let line = "sweep lessons/stack --axis scaling=fixed,scaled -n 1,2,8 -r 10 -o out --format json";
+    let sweep = brooks(line).within(&folder).run().json();
+    let stacks = sweep["speedup_stacks"].as_array().expect("stacks");
+    assert_eq!([&stacks[0]["law"], &stacks[1]["law"]], ["amdahl", "gustafson"]);
+    assert!((number(&stacks[1]["sizes"][2]["law"]) - 6.6).abs() < 1e-6);
+    for size in stacks.iter().flat_map(|stack| stack["sizes"].as_array().expect("sizes")) {
+        let lost: f64 = size["lost"].as_object().expect("parts").values().map(number).sum();
+        assert!((number(&size["law"]) - lost - number(&size["speedup"])).abs() < 1e-4, "{size}");
+    }
+    let read = |name: &str| std::fs::read_to_string(folder.path().join("out").join(name)).expect("a file");
+    assert_eq!(read("stacks.csv").lines().count(), 7);
+    assert_eq!(read("curve.svg").matches(" conflicts</tspan>").count(), 2);
+    assert_eq!(sweep["laws"][0]["cause"], "conflicts");
+}
+
+#[test]
+fn no_diagnosis_means_no_stack() {
+    assert_eq!(sweep(TWELVE, "-n 1,11 -r 2 --set diagnosis.runs=0")["speedup_stacks"], Value::Array(Vec::new()));
+}
+
+#[test]
+fn one_curve_of_scaled_work_is_judged_by_work_per_hour() {
+    for scaling in ["--axis", "--set"] {
+        let sweep = sweep(TWELVE, &format!("-n 1,2,4 -r 2 {scaling} scaling=scaled"));
+        assert_eq!(sweep["answer"]["advised"][0]["agents"], 4);
+    }
+}
+
+#[test]
+fn the_advice_is_tested_outside_the_middle_condition() {
+    let options = "--axis team.profile.latency=30s,1h,2h --set team.profile.conflict_probability=0";
+    let sweep = brooks(&format!("sweep lessons/stack {options} -r 20 --format json")).run().json();
+    let row = number(&sweep["answer"]["rests_on"][0]["advised_row"]) as usize;
+    assert_eq!(sweep["rows"][row]["team.profile.latency"], "30s");
+}
