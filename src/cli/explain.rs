@@ -13,7 +13,7 @@ use crate::report::glossary::{self, words};
 use crate::report::incidents::{plural_name, singular_name};
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::time_uses;
-use crate::scaling::LAWS;
+use crate::scaling::law::all_laws;
 use crate::scenario::concept_hint;
 use crate::scenario::keys::{self, Expects};
 
@@ -137,7 +137,7 @@ fn meanings() -> Vec<Meaning> {
         let text = format!("{}\n{}, with {}", row.about, row.protocol, row.keys());
         Meaning { kind: "architecture", name: row.name.to_owned(), text }
     });
-    let laws = LAWS.iter().map(|law| {
+    let laws = all_laws().map(|law| {
         let text = format!("{}: {}\n{}", law.equation, law.about, law.source);
         Meaning { kind: "law", name: law.name.to_owned(), text }
     });

@@ -10,7 +10,7 @@ use crate::corpus::anomalies::ANOMALIES;
 use crate::record::{INCIDENTS, METRICS};
 use crate::report;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::scaling::LAWS;
+use crate::scaling::law::all_laws;
 use crate::scenario::compatibility;
 use crate::scenario::library::{BuiltIn, PROFILES, PUBLISHED, SCENARIOS, no_files};
 use crate::scenario::{ScenarioFile, about};
@@ -143,7 +143,7 @@ fn laws() -> Table {
         Column::text("source", "source"),
     ];
     let mut table = Table::new(columns);
-    for law in LAWS {
+    for law in all_laws() {
         table.push(vec![Cell::text(law.name), Cell::text(law.equation), Cell::text(law.about), Cell::text(law.source)]);
     }
     table

@@ -363,7 +363,7 @@ pub struct FitArgs {
     /// Exclude outliers from the fit
     #[arg(long)]
     pub robust: bool,
-    /// Team sizes to predict, measured or not: 64,128
+    /// Team sizes to predict, measured or not: 64,128. A curve that follows no law needs --law
     #[arg(long, value_name = "N,..", value_delimiter = ',', value_parser = team_size)]
     pub predict: Vec<f64>,
     /// Write a chart of measurements and fitted laws

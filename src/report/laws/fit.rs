@@ -16,7 +16,7 @@ use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::render::{number, terminal_plot};
 use crate::scaling::confidence::{Confidence, IntervalMethod};
 use crate::scaling::study::Fitted;
-use crate::scaling::{FTest, Fit, MeasurementKind, Study, amdahl};
+use crate::scaling::{FTest, Fit, LAWS, MeasurementKind, Study, amdahl, verdict};
 use crate::table::measurements::CurveContext;
 
 /// A limit of this many times the highest measurement is far beyond the data.
@@ -30,6 +30,8 @@ const SCREEN_ROWS: usize = 15;
 /// Fewest measurements, and most curves, on a screen.
 const FEWEST_ROWS: usize = 6;
 const SCREEN_CURVES: usize = 8;
+
+const NO_PREDICTION: &str = "no prediction for a curve that follows no law; measure more sizes, or name a law with --law to extrapolate it anyway";
 
 /// The fitted curves of a table, and its column names.
 pub struct FitReport {
@@ -49,12 +51,6 @@ impl FitReport {
         FitAnswer { fit: self, layout: &TableLayout::default(), plots: pictures.then_some(color) }
             .document(Detail::terminal(usize::MAX).verbose(true))
             .to_text(color, usize::MAX)
-    }
-
-    /// Builds the table of predictions, if there are any.
-    fn predicted(&self, study: &Study) -> Option<Table> {
-        let title = format!("{} (predicted)", self.y);
-        (!self.predict.is_empty()).then(|| fit_predict::table(study, &self.predict, &title))
     }
 
     /// Returns Markdown.
@@ -86,7 +82,6 @@ impl FitReport {
             return format!("{label}{withheld}{warnings}");
         }
         let Some(fitted) = study.follows() else {
-            let peak = curve.peak().map(|at| format!("rises to a peak at {} and then falls; ", self.size(at as u64)));
             let (top, gain) = curve.top();
             let (size, times) = (self.size(top.n as u64), number::significant(gain));
             let measured = if gain > 1.25 {
@@ -94,15 +89,46 @@ impl FitReport {
             } else {
                 String::new()
             };
-            return format!(
-                "{label}{}{}{warnings}{measured}{}",
-                peak.unwrap_or_default(),
-                study.verdict,
-                self.remarks(study)
-            );
+            return format!("{label}{}{warnings}{measured}{}", self.without_law(curve), self.remarks(study));
         };
         let (law, sure) = (self.law_in_words(study, fitted), confidence(study, fitted, !warnings.is_empty()));
+        let law = self.superlinear(study).map(|text| format!("{text}\nthe curve otherwise {law}")).unwrap_or(law);
         format!("{label}{law}{warnings}\n{}\n{sure}{}", self.where_time_goes(study, fitted), self.remarks(study))
+    }
+
+    /// Says what a curve does that follows no law.
+    fn without_law(&self, curve: &CurveView<'_>) -> String {
+        let study = curve.study;
+        let peak = curve.peak().map(|at| format!("rises to a peak at {} and then falls", self.size(at as u64)));
+        match (self.superlinear(study), peak, &study.sample.points[..]) {
+            (Some(superlinear), Some(peak), _) => format!("{superlinear}\nthe curve {peak}"),
+            (Some(superlinear), None, _) => superlinear,
+            (None, Some(peak), _) => format!("{peak}; {}", study.verdict),
+            (None, None, [.., before, last]) if study.breaks_off() => format!(
+                "rises almost in proportion up to {} and breaks off at {}; measure larger sizes to tell a ceiling from a peak",
+                self.size(before.n as u64),
+                plain(last.n)
+            ),
+            _ => study.verdict.to_string(),
+        }
+    }
+
+    /// Describes the sizes that are superlinear beyond the noise, if there are any.
+    fn superlinear(&self, study: &Study) -> Option<String> {
+        let (sizes, points) = (study.superlinear(), &study.sample.points);
+        let above = points.iter().filter(|point| sizes.contains(&point.n));
+        let (first, most) = (points.first()?, above.max_by(|a, b| (a.x / a.n).total_cmp(&(b.x / b.n)))?);
+        let at = match sizes[..] {
+            [from, _, _, .., to] => format!("{} to {}", plain(from), plain(to)),
+            _ => sizes.iter().map(|&n| plain(n)).collect::<Vec<_>>().join(", "),
+        };
+        Some(format!(
+            "superlinear at {} = {at}: the speedup exceeds the increase in size ({} for {} times the size), which no law \
+             explains; suspect a cache or a slow baseline",
+            self.x,
+            number::significant(most.x / first.x),
+            plain(most.n / first.n)
+        ))
     }
 
     fn law_in_words(&self, study: &Study, fitted: &Fitted) -> String {
@@ -140,12 +166,16 @@ impl FitReport {
                             _ => " on the fitted curve only, as the data show no significant decline",
                         };
                         format!(
-                            "follows the USL: fastest at {size}{interval}{caveat}, with a speedup of {times}; {parts}"
+                            "follows the USL (Gunther's law): fastest at {size}{interval}{caveat}, with a speedup of {times}; {parts}"
                         )
                     }
-                    None => format!("follows the USL without a peak: the speedup is at most {most}; {parts}"),
+                    None => format!("follows the USL (Gunther's law) without a peak: the speedup is at most {most}; {parts}"),
                 }
             }
+            "saturation" if study.laws.len() <= LAWS.len() && !study.levels_off() => format!(
+                "may saturate, but the data show no plateau: the fitted ceiling is a speedup of {most}; below it, p = {}",
+                range(fitted, "p"),
+            ),
             "saturation" => format!(
                 "saturates: the speedup levels off at {most} from about {}; below that, Amdahl's law holds with p = {}",
                 self.size(share("knee").round().max(2.0) as u64),
@@ -195,9 +225,12 @@ impl FitReport {
         let parts = Parts::of(&fitted.fit, largest);
         let mut text =
             format!("at {} = {}: {} of the time is work", self.x, plain(largest), number::percent(parts.work));
-        for (share, what) in
-            [(parts.contention, "waiting for the serial part"), (parts.coherency, "coherency (keeping in sync)")]
-        {
+        let waiting = if fitted.fit.law.name == "saturation" {
+            "waiting for a bottleneck"
+        } else {
+            "waiting for the serial part"
+        };
+        for (share, what) in [(parts.contention, waiting), (parts.coherency, "coherency (keeping in sync)")] {
             if share >= 0.005 {
                 let _ = write!(text, ", {} {what}", number::percent(share));
             }
@@ -211,24 +244,14 @@ impl FitReport {
         if self.x.len() > 2 && self.x.ends_with('s') { format!("{n} {}", self.x) } else { format!("{} = {n}", self.x) }
     }
 
-    /// Returns remarks on an unconfirmed peak, on superlinear points and on laws left out.
+    /// Returns remarks on an unconfirmed peak and on laws left out.
     fn remarks(&self, study: &Study) -> String {
         let mut text = String::new();
         if let Some(peak) = study.unconfirmed_usl().and_then(Fit::peak) {
             let size = self.size(peak.agents);
             let _ = write!(
                 text,
-                "\nthe USL would peak at {size}, but the data show no decline; measure larger sizes to tell"
-            );
-        }
-        let superlinear: Vec<String> = study.superlinear().iter().map(|&n| plain(n)).collect();
-        if !superlinear.is_empty() {
-            let at = superlinear.join(", ");
-            let _ = write!(
-                text,
-                "\nsuperlinear at {} = {at}: the speedup exceeds the increase in size, which no law explains; \
-                 suspect a cache, a slow baseline or noise",
-                self.x
+                "\nthe USL (Gunther's law) would peak at {size}, but the data show no decline; measure larger sizes to tell"
             );
         }
         for error in &study.left_out {
@@ -280,9 +303,11 @@ impl FitReport {
             .map(|it| &it.1)
             .chain([study])
             .any(|it| it.sample.groups.iter().any(|group| group.runs > 1));
-        table.retain(|column, cells| match column.key.as_str() {
+        // Programs have had this column for every curve with a point above the line, even within the noise.
+        let has_notes = verdict::superlinear(&study.sample.points).next().is_some();
+        table.retain(|column, _| match column.key.as_str() {
             "measurements" => repeated,
-            "note" => cells.iter().any(|cell| !cell.raw.is_empty()) || self.curves.len() > 1,
+            "note" => has_notes || self.curves.len() > 1,
             _ => true,
         });
         table
@@ -380,8 +405,8 @@ fn signed_percent(value: f64) -> String {
 }
 
 /// Returns the figures of a curve as JSON; its keys are stable.
-fn to_json(curve: &CurveView<'_>, x: &str) -> Map<String, Value> {
-    let (study, warnings) = (curve.study, curve.warnings(x));
+fn to_json(curve: &CurveView<'_>, report: &FitReport) -> Map<String, Value> {
+    let (study, warnings) = (curve.study, curve.warnings(&report.x));
     let test = |test: FTest| json!({ "f": test.f, "df1": test.df1, "df2": test.df2, "p": test.p });
     let laws: Map<String, Value> =
         study.laws.iter().map(|fitted| (fitted.fit.law.name.to_owned(), of_law(fitted))).collect();
@@ -402,6 +427,9 @@ fn to_json(curve: &CurveView<'_>, x: &str) -> Map<String, Value> {
     let reason = match (curve.withheld(), study.follows()) {
         (Some(withheld), _) => withheld.to_owned(),
         (None, Some(fitted)) => how_sure(study, fitted, !warnings.is_empty()),
+        (None, None) if study.breaks_off() || !study.superlinear().is_empty() => {
+            report.without_law(curve).replace('\n', "; ")
+        }
         (None, None) => study.verdict.to_string(),
     };
     let superlinear: Vec<Value> = study.superlinear().into_iter().map(json_number).collect();
@@ -475,7 +503,27 @@ impl FitAnswer<'_> {
 
     /// Returns the warnings of all curves, in a few lines.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        fit_overview::warnings(&self.curves(), &self.fit.x)
+        let curves = self.curves();
+        fit_overview::warnings(&curves, &self.fit.x).into_iter().chain(self.prediction_note(&curves)).collect()
+    }
+
+    /// Returns the sizes at which a curve is predicted.
+    fn predicted_sizes(&self, curve: &CurveView<'_>) -> &[f64] {
+        if curve.is_predictable(self.layout.has_named_laws) { &self.fit.predict } else { &[] }
+    }
+
+    /// Builds the table of predictions, if there are any.
+    fn predicted(&self, curve: &CurveView<'_>) -> Option<Table> {
+        let (title, sizes) = (format!("{} (predicted)", self.fit.y), self.predicted_sizes(curve));
+        (!sizes.is_empty()).then(|| fit_predict::table(curve.study, sizes, &title))
+    }
+
+    /// Says why predictions are missing or doubtful.
+    fn prediction_note(&self, curves: &[CurveView<'_>]) -> Option<String> {
+        let lawless = curves.iter().find(|curve| curve.law().is_none() && !self.fit.predict.is_empty())?;
+        let is_forced = lawless.is_predictable(self.layout.has_named_laws);
+        let forced = "warning: a prediction uses the named law although its curve is not shown to follow it";
+        Some(if is_forced { forced } else { NO_PREDICTION }.to_owned())
     }
 
     /// Names the size, the measure and the grouping, with the options that change them.
@@ -483,6 +531,11 @@ impl FitAnswer<'_> {
         let scaled = self.layout.contexts.first().and_then(|context| context.scaled.as_ref());
         let kinds = || self.fit.curves.iter().map(|(_, study)| study.sample.kind);
         let kind = match kinds().next() {
+            Some(first)
+                if kinds().any(|kind| kind != first) && kinds().any(|kind| kind == MeasurementKind::Throughput) =>
+            {
+                "a throughput in some curves and a time in others".to_owned()
+            }
             Some(first) if kinds().any(|kind| kind != first) => {
                 "the time of fixed work in some curves and of scaled work in others".to_owned()
             }
@@ -507,6 +560,7 @@ impl FitAnswer<'_> {
             _ => fit_overview::headline(curves, &self.fit.x),
         };
         lines.insert(lines.len().min(1), self.reading());
+        lines.extend(self.prediction_note(curves));
         lines
     }
 
@@ -517,14 +571,17 @@ impl FitAnswer<'_> {
             AnswerPage { title: title.to_owned(), footer, verdict: self.headline(&curves), ..AnswerPage::default() };
         page.pictures.extend(picture.map(|picture| ("Measurements and laws".to_owned(), picture)));
         if curves.len() > 1 {
-            page.tables.push(("curves".to_owned(), fit_overview::table(&curves, &fit.predict, usize::MAX)));
+            page.tables.push((
+                "curves".to_owned(),
+                fit_overview::table(&curves, &fit.predict, self.layout.has_named_laws, usize::MAX),
+            ));
             page.method.extend(curves.iter().map(|curve| fit.verdict(curve)));
         }
-        for CurveView { label, study, .. } in curves {
+        for curve @ CurveView { label, study, .. } in &curves {
             let of = |what: &str| if label.is_empty() { what.to_owned() } else { format!("{label}: {what}") };
             page.tables.push((of("parameters"), parameters(study, true)));
             page.tables.push((of("measurements"), fit.points(study)));
-            page.tables.extend(fit.predicted(study).map(|table| (of("predictions"), table)));
+            page.tables.extend(self.predicted(curve).map(|table| (of("predictions"), table)));
             page.method.push(methods(study));
         }
         page
@@ -533,10 +590,14 @@ impl FitAnswer<'_> {
     fn to_json(&self) -> Map<String, Value> {
         let (fit, curves) = (self.fit, self.curves());
         let figures = |curve: &CurveView<'_>| {
-            let mut figures = to_json(curve, &fit.x);
+            let mut figures = to_json(curve, fit);
             figures.insert("points".to_owned(), fit.points(curve.study).to_json());
             if !fit.predict.is_empty() {
-                figures.insert("predicted".to_owned(), fit_predict::to_json(curve.study, &fit.predict).into());
+                figures.insert(
+                    "predicted".to_owned(),
+                    fit_predict::to_json(curve.study, self.predicted_sizes(curve)).into(),
+                );
+                figures.insert("prediction_note".to_owned(), self.prediction_note(std::slice::from_ref(curve)).into());
             }
             figures
         };
@@ -572,7 +633,9 @@ impl Report for FitAnswer<'_> {
         if !is_single {
             let most = if detail.is_screen() { SCREEN_CURVES / (1 + fit.predict.len().min(1)) } else { usize::MAX };
             document.headline(self.headline(&curves)).gap();
-            document.table(fit_overview::table(&curves, &fit.predict, most), TableFit::Whole).gap();
+            document
+                .table(fit_overview::table(&curves, &fit.predict, self.layout.has_named_laws, most), TableFit::Whole)
+                .gap();
             if detail.is_screen() {
                 let rows = if curves.len() > most { "These curves gain most and least. " } else { "" };
                 document.line(format!("{rows}-v, --format json and --format csv give every curve and its fitted law."));
@@ -585,8 +648,9 @@ impl Report for FitAnswer<'_> {
             }
             document.headline(if is_single { self.headline(&curves) } else { vec![fit.verdict(curve)] }).gap();
             let (mut points, is_whole) = (fit.points(study), !detail.is_screen() || study.laws.len() <= 2);
+            points.retain(|column, cells| column.key != "note" || cells.iter().any(|cell| !cell.raw.is_empty()));
             let others =
-                parameters(study, is_whole).rows().len() + fit.predicted(study).map_or(0, |it| it.rows().len() + 2);
+                parameters(study, is_whole).rows().len() + self.predicted(curve).map_or(0, |it| it.rows().len() + 2);
             let room = SCREEN_ROWS.saturating_sub(fit.verdict(curve).lines().count() + others).max(FEWEST_ROWS);
             let is_thinned = detail.is_screen() && points.rows().len() > room;
             if is_thinned {
@@ -596,7 +660,7 @@ impl Report for FitAnswer<'_> {
                 kept.extend(study.sample.points.iter().position(|it| it.n >= fastest).filter(|it| !kept.contains(it)));
                 points.thin_out(room, &kept);
             }
-            for table in [parameters(study, is_whole), points].into_iter().chain(fit.predicted(study)) {
+            for table in [parameters(study, is_whole), points].into_iter().chain(self.predicted(curve)) {
                 document.table(table, TableFit::Whole).gap();
             }
             let more = if is_whole && !is_thinned { "" } else { "; -v shows all laws and sizes" };
@@ -611,20 +675,25 @@ impl Report for FitAnswer<'_> {
 
     fn csv(&self) -> String {
         let (curves, mut all) = (self.curves(), None);
+        if let [only] = &curves[..] {
+            return self.fit.points(only.study).to_csv();
+        }
         for curve in &curves {
             let points = self.fit.points(curve.study);
-            let columns =
-                || [&[Column::text("curve", "curve")], points.columns(), &[Column::text("law", "law")]].concat();
-            let all = all.get_or_insert_with(|| Table::new(columns()));
+            let mut columns =
+                [&[Column::text("curve", "curve")], points.columns(), &[Column::text("law", "law")]].concat();
+            // Without repetitions the count comes last, so that the other columns keep their places.
+            let lacks_count = columns.iter().all(|column| column.key != "measurements");
+            columns.extend(lacks_count.then(|| Column::number("measurements", "runs")));
+            let all = all.get_or_insert_with(|| Table::new(columns));
             for row in points.rows() {
-                all.push(
-                    [vec![Cell::text(curve.label)], row.clone(), vec![Cell::text(curve.law().unwrap_or_default())]]
-                        .concat(),
-                );
+                let mut cells = vec![Cell::text(curve.label)];
+                cells.extend_from_slice(row);
+                cells.push(Cell::text(curve.law().unwrap_or_default()));
+                cells.extend(lacks_count.then(|| Cell::count(1)));
+                all.push(cells);
             }
         }
-        let mut all = all.unwrap_or_default();
-        all.retain(|column, _| curves.len() > 1 || !["curve", "law"].contains(&column.key.as_str()));
-        all.to_csv()
+        all.unwrap_or_default().to_csv()
     }
 }

@@ -43,6 +43,11 @@ impl CurveView<'_> {
         self.study.follows().filter(|_| self.withheld().is_none()).map(|fitted| fitted.fit.law.name)
     }
 
+    /// True if the curve follows a law, or if the user has chosen one.
+    pub(super) fn is_predictable(&self, has_named_laws: bool) -> bool {
+        has_named_laws || self.study.laws.len() == 1 || self.law().is_some()
+    }
+
     /// Returns the point with the highest throughput, and its gain over the smallest size.
     pub(super) fn top(&self) -> (Point, f64) {
         let points = &self.study.sample.points;
@@ -63,11 +68,13 @@ impl CurveView<'_> {
         match (self.law(), self.study.verdict) {
             _ if self.context.is_some_and(|it| it.void.is_some()) => "unequal work",
             _ if self.withheld().is_some() => "failed requests",
+            _ if !self.study.superlinear().is_empty() => "superlinear",
             (Some("amdahl"), _) => "Amdahl",
             (Some("gustafson"), _) => "Gustafson",
             (Some("usl"), _) => "USL",
             (Some(law), _) => law,
             _ if self.peak().is_some() => "peaked",
+            _ if self.study.breaks_off() => "breaks off",
             (_, Verdict::NoRegime(NoRegime::Flat { .. })) => "flat",
             (_, Verdict::NoRegime(NoRegime::Falling { .. })) => "falling",
             (_, Verdict::NoRegime(NoRegime::Undecided { .. } | NoRegime::TooFewSizes { .. })) => "undecided",
@@ -118,7 +125,7 @@ pub(super) fn headline(curves: &[CurveView<'_>], x: &str) -> Vec<String> {
 }
 
 /// Builds a table with a row a curve. Of more than `most`, it keeps those that gain most and least.
-pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], most: usize) -> Table {
+pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], has_named_laws: bool, most: usize) -> Table {
     let mut columns =
         vec![Column::text("curve", "curve"), Column::text("law", "law"), Column::text("confidence", "confidence")];
     let numbers = [("best", "fastest measured"), ("gain", "speedup"), ("smallest", "over size")];
@@ -142,7 +149,8 @@ pub(super) fn table(curves: &[CurveView<'_>], predict: &[f64], most: usize) -> T
             Cell::shown(Some(gain), number::significant),
             Cell::optional(study.sample.points.first(), |first| size(first.n)),
         ];
-        let at = |n: &f64| fitted.map(|fitted| study.sample.kind.convert(*n, fitted.fit.throughput(*n)));
+        let predicting = study.best().filter(|_| curve.is_predictable(has_named_laws));
+        let at = |n: &f64| predicting.map(|fitted| study.sample.kind.convert(*n, fitted.fit.throughput(*n)));
         row.extend(predict.iter().map(|n| Cell::shown(at(n), number::significant)));
         table.push(row);
     }

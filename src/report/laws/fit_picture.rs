@@ -8,7 +8,7 @@ use crate::report::render::chart::axis::{AxisRange, AxisUnit, ChartAxis};
 use crate::report::render::chart::style::Look;
 use crate::report::render::chart::{Chart, ChartLine, ChartMark, ChartSeries, Frame};
 use crate::report::render::number;
-use crate::scaling::{MeasurementKind, Study};
+use crate::scaling::{LAWS, MeasurementKind, Study};
 
 /// Line segments of a curve.
 const SEGMENTS: u32 = 160;
@@ -54,7 +54,10 @@ fn draw(report: &FitReport, mut all: Vec<CurveView<'_>>, title: &str) -> Option<
             lines.push(ChartLine { name: named(curve.class()), look: Look::Style(style), points });
         }
         let mut others = 0;
-        for fitted in study.laws.iter().filter(|fitted| is_single || Some(fitted.fit.law.name) == best) {
+        for fitted in study.laws.iter().filter(|fitted| {
+            is_single && (fitted.fit.law.name != "saturation" || study.laws.len() <= LAWS.len())
+                || Some(fitted.fit.law.name) == best
+        }) {
             let law = fitted.fit.law.name;
             let look = match others {
                 _ if Some(law) == best => Look::Style(style),

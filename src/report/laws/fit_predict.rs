@@ -66,13 +66,14 @@ pub(in crate::report) fn predict(study: &Study, sizes: &[f64]) -> Vec<Prediction
 
 /// Builds a table with a row a team size.
 pub(in crate::report) fn table(study: &Study, sizes: &[f64], y: &str) -> Table {
+    let has_ceiling = study.best().is_some_and(|fitted| fitted.fit.law.name == "saturation");
     let mut table = Table::new(vec![
         Column::number("agents", "n"),
         Column::number("value", y),
         Column::text("ci95", "95 % interval"),
         Column::number("speedup", "speedup"),
         Column::number("work", "work"),
-        Column::number("contention", "serial"),
+        Column::number("contention", if has_ceiling { "waiting" } else { "serial" }),
         Column::number("coherency", "coherency"),
         Column::text("note", "note"),
     ]);
@@ -91,7 +92,7 @@ pub(in crate::report) fn table(study: &Study, sizes: &[f64], y: &str) -> Table {
             share(one.parts.contention),
             share(one.parts.coherency),
             Cell::text(match one.is_beyond {
-                true if study.declines() || study.sample.points.iter().any(|point| point.n > one.n) => {
+                true if has_ceiling || study.declines() || study.sample.points.iter().any(|point| point.n > one.n) => {
                     "beyond the data"
                 }
                 true => "beyond the data; may level off",

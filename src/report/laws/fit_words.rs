@@ -7,7 +7,7 @@ use crate::scaling::bootstrap::Resampling as Drawn;
 use crate::scaling::confidence::IntervalMethod;
 use crate::scaling::sample::Weighting;
 use crate::scaling::study::Fitted;
-use crate::scaling::{FTest, Study, verdict};
+use crate::scaling::{FTest, Study};
 
 /// Difference in the information criterion at which one law is twice as likely as the other: 2 ln 2.
 const TWICE: f64 = 2.0 * std::f64::consts::LN_2;
@@ -41,6 +41,8 @@ fn ceiling(study: &Study, fitted: &Fitted) -> Option<((&'static str, &'static st
     let is_far = fitted.fit.limit().is_some_and(|limit| limit > 2.0 * top);
     if points.iter().any(|point| (fitted.fit.throughput(point.n) - point.x).abs() > 0.2 * top) {
         Some((LOW, "the law misses a size by over a fifth of the highest throughput"))
+    } else if !study.superlinear().is_empty() {
+        Some((LOW, "the law does not explain the superlinear sizes"))
     } else if points.len() < 4 {
         Some((LOW, "3 sizes hardly tell the laws apart"))
     } else if points.first().is_some_and(|first| top < 1.25 * first.x) {
@@ -56,17 +58,13 @@ fn ceiling(study: &Study, fitted: &Fitted) -> Option<((&'static str, &'static st
 fn evidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> ((&'static str, &'static str), String) {
     let law = fitted.fit.law.name;
     let other = if law == "amdahl" { "usl" } else { "amdahl" };
-    let nested = if law == "linear" {
-        study.law("amdahl").and_then(|amdahl| verdict::needs(&fitted.fit, &amdahl.fit))
-    } else if law == "saturation" {
-        study.law("amdahl").and_then(|amdahl| verdict::needs(&amdahl.fit, &fitted.fit))
-    } else {
-        study.f_test
-    };
+    let nested = study.deciding_test();
     let least = study.least_aicc().map(|fitted| fitted.fit.law.name);
     // AICc prefers the simpler of two equal laws, which counts as agreement. It is undefined for too few points.
     let has_criterion = fitted.fit.aicc.is_some();
-    let agrees = !has_criterion || least.is_none_or(|least| least == law);
+    // A line and a ceiling are chosen by their own tests, whose weights may differ from those behind AICc.
+    let has_own_test = matches!(law, "linear" | "saturation");
+    let agrees = has_own_test || !has_criterion || least.is_none_or(|least| least == law);
     let misses = fitted.fit.lack_of_fit.filter(|test| test.p < 0.05);
     let margin =
         study.law(other).and_then(|other| Some(other.fit.aicc? - fitted.fit.aicc?)).map_or(0.0, |margin| margin);
@@ -74,7 +72,7 @@ fn evidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> ((&'static str,
         _ if misses.is_some() => LOW,
         _ if !agrees || study.unconfirmed_usl().is_some() => LOW,
         _ if !has_criterion => MEDIUM,
-        Some(test) if law == "usl" && test.p < 0.01 => HIGH,
+        Some(test) if matches!(law, "usl" | "saturation") && test.p < 0.01 => HIGH,
         Some(test) if law != "usl" && law != "saturation" && test.p > 0.1 && margin > TWICE => HIGH,
         _ if law == "gustafson" => HIGH,
         _ => MEDIUM,
@@ -85,6 +83,7 @@ fn evidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> ((&'static str,
             "usl" | "saturation" if test.p < 0.05 => "it fits better than Amdahl's law",
             "usl" => "the data decline, but Amdahl's law fits nearly as well",
             "saturation" => "the data level off, but Amdahl's law fits nearly as well",
+            "linear" if test.p < 0.05 => "Amdahl's law fits somewhat better",
             "linear" => "Amdahl's law fits no better",
             _ if test.p < 0.05 => "the USL fits better",
             _ => "the USL fits no better",
@@ -97,7 +96,7 @@ fn evidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> ((&'static str,
         let _ = write!(text, "; {but}AICc prefers {}, {aicc:.2} to {own:.2}", least.fit.law.name);
     } else if !has_criterion {
         text.push_str("; too few points for AICc");
-    } else if study.least_aicc().is_some() && margin > 0.0 {
+    } else if least == Some(law) && margin > 0.0 {
         let _ = write!(text, "; AICc agrees, by {margin:.1}");
     }
     if let Some(test) = misses {
@@ -137,7 +136,7 @@ pub(in crate::report) fn methods(study: &Study) -> String {
         let drawn = match peak.method {
             Drawn::Replications => "over replications",
             Drawn::Normal => "over normal means",
-            Drawn::Residuals => "over residuals",
+            Drawn::Residuals => "over residuals, widened for relative errors",
         };
         let _ = write!(
             text,

@@ -130,7 +130,7 @@ pub(in crate::report) static SCALING: &[(&str, &str, &[&str])] = &[
     ),
     (
         "superlinear",
-        "Speedup above the team size. No law here explains it; possible causes are a cache, a weak baseline, or noise.",
+        "Speedup above the team size, beyond the noise. No law here explains it; suspect a cache or a weak baseline.",
         &["speedup", "karp-flatt"],
     ),
     (

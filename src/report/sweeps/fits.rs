@@ -36,6 +36,7 @@ pub(in crate::report) fn verdict_text(verdict: &CurveVerdict, with_intervals: bo
         _ if matches!(verdict.fits.verdict, Verdict::NoRegime(NoRegime::Undecided { .. })) => {
             "too few team sizes to fit a law".to_owned()
         }
+        _ if verdict.judgement.is_superlinear => "fits no law, as it is superlinear".to_owned(),
         (None, CurveShape::Steps) => "fits no law, as it rises in steps".to_owned(),
         (None, CurveShape::Bends) => "fits no law, as it flattens sooner than the best fit".to_owned(),
         (None, CurveShape::OtherPeak) => "fits no law, as Gunther's law misses the shape of its peak".to_owned(),

@@ -1,2 +1,3 @@
 //! Tests of `crates/laws/src/scaling`.
 mod same_law;
+mod shapes;

@@ -1,5 +1,6 @@
 //! Tests of `crates/formats/src/table`.
 
 mod answers;
+mod benchmarks;
 mod load_test;
 mod measurements;

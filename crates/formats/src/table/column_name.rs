@@ -3,7 +3,7 @@
 //! The lists of words are separated by spaces. A word also matches its plural, and two words that are written apart.
 
 /// Words that mean the number of requests under way, and nothing else.
-const CONCURRENCY: &str = "concurrency conc agent teamsize";
+const CONCURRENCY: &str = "concurrency conc agent teammate teamsize";
 /// Members that each wait for a request of their own.
 const CLIENTS: &str = "concurrent user vuser vu vus client connection conn session terminal stream inflight iodepth qd";
 /// Members that share a job.
@@ -145,7 +145,7 @@ impl ColumnName {
         } else {
             let loose = LOOSE_SIZES
                 .iter()
-                .position(|list| self.has(list) && self.only(&[list, "n p num number of count queue"]));
+                .position(|list| self.has(list) && self.only(&[list, "n p num number of count queue param parameter"]));
             loose.map(|place| 7 + place as u8).or_else(|| (self.has(WORKERS) || self.has("batch")).then_some(10))?
         };
         Some(rank)
@@ -153,13 +153,19 @@ impl ColumnName {
 
     /// Returns true for a name such as `agent` or `rank`, whose numbers may identify members instead of counting them.
     pub(super) fn is_one_member(&self) -> bool {
-        [CLIENTS, WORKERS, "agent"].iter().any(|list| self.is_exactly(list))
+        [CLIENTS, WORKERS, "agent teammate"].iter().any(|list| self.is_exactly(list))
             && !self.is_exactly("concurrent parallelism parallel np pes vus iodepth qd nthr inflight")
+    }
+
+    /// Returns true for the number of agents in a team, such as `n_agents` or `team_size`.
+    pub(super) fn counts_agents(&self) -> bool {
+        let is_count = self.has("agents teammates teamsize") || self.has_pair("agent teammate", "count");
+        is_count && self.size_rank() == Some(0)
     }
 
     /// Returns true for a rate whose name hints at one member, such as `thread_throughput`.
     pub(super) fn hints_at_member(&self) -> bool {
-        self.has(CLIENTS) || self.has(WORKERS)
+        self.has(CLIENTS) || self.has(WORKERS) || self.has("agent")
     }
 
     /// Returns true for a team size whose members each bring their own work.
@@ -269,7 +275,8 @@ impl ColumnName {
 
     /// Returns true for a column that says how often answers are right.
     pub(super) fn is_accuracy(&self) -> bool {
-        self.has("accuracy acc right correct quality") || self.has_pair("pass success", "rate 1")
+        self.has("accuracy acc right correct quality f1 reward")
+            || self.has_pair("pass success resolve resolved resolution solve win", "rate 1")
     }
 
     /// Returns true for the amount of work in a run.

@@ -133,6 +133,19 @@ fn without_spaces(text: &str) -> Cow<'_, str> {
     text.char_indices().filter(|place| !is_separator(place)).map(|(_, character)| character).collect()
 }
 
+/// Returns true if `mark` must be a decimal separator in some cell: `99.8`, `0.085` and `1234.567` have no thousands.
+pub(super) fn has_decimals(cells: &[CellValue], mark: char) -> bool {
+    cells.iter().filter_map(CellValue::text).any(|text| {
+        let Some((before, after)) = text.rsplit_once(mark) else { return false };
+        let whole = before.rsplit(|c: char| !c.is_ascii_digit()).next().unwrap_or_default();
+        match after.bytes().take_while(u8::is_ascii_digit).count() {
+            0 => false,
+            3 => whole == "0" || whole.len() > 3,
+            _ => !before.contains(mark),
+        }
+    })
+}
+
 /// Option that settles an unclear notation.
 pub const SETTLED_BY: &str = "--decimal point or --decimal comma";
 

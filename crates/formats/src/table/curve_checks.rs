@@ -103,9 +103,10 @@ impl Curves<'_> {
     pub(super) fn may_be_rate_of_each(&self, rows: &[usize], y: usize) -> bool {
         let (name, means) = (&self.survey.columns[y].name, self.means(rows, y));
         let is_load = self.survey.columns[self.x].name.is_load();
+        let counts_tokens = name.has("token tok") && self.survey.columns[self.x].name.size_rank() != Some(4);
         !name.has("total aggregate agg overall")
             && self.falls(rows, y)
-            && (name.hints_at_member() || is_load && (means[0].0 <= 1.0 || name.has("token tok")))
+            && (name.hints_at_member() || name.measure().is_none() || counts_tokens || is_load && means[0].0 <= 1.0)
             && means.iter().all(|it| it.1 < 1.1 * means[0].1)
     }
 

@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 use crate::table::cells::MAX_CELL_TEXT;
 use crate::table::json::{at, value_of};
 use crate::table::source::SourceFile;
+use crate::table::survey::Survey;
 
 /// Columns of `hyperfine --export-csv`.
 const COLUMNS: [&str; 5] = ["command", "mean", "stddev", "median", "user"];
@@ -12,6 +13,14 @@ const COLUMNS: [&str; 5] = ["command", "mean", "stddev", "median", "user"];
 /// Returns the column of the mean times in a table that hyperfine wrote.
 pub(super) fn means(names: &[String]) -> Option<&'static str> {
     COLUMNS.iter().all(|column| names.iter().any(|name| name == column)).then_some("mean")
+}
+
+/// Returns the only parameter in hyperfine's CSV that takes several whole numbers.
+pub(super) fn only_parameter(survey: &Survey) -> Option<String> {
+    let mut varied =
+        survey.columns.iter().filter(|it| it.title.starts_with("parameter") && !it.is_label() && it.sizes() > Some(1));
+    let first = varied.next()?;
+    varied.next().is_none().then(|| first.title.clone())
 }
 
 /// Column of the command lines.

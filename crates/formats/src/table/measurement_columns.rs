@@ -131,7 +131,9 @@ pub(super) struct SizeCandidates {
 pub(super) fn size_candidates(survey: &Survey, used: &[usize]) -> SizeCandidates {
     let candidate = |(index, column): (usize, &SurveyedColumn)| {
         let numbers_members = column.name.is_one_member() && (column.is_label() || column.numbers.contains(&Some(0.0)));
-        let rank = column.name.size_rank().filter(|_| !numbers_members && !used.contains(&index))?;
+        // A fraction under "user" is CPU time.
+        let is_figure = column.name.is_one_member() && column.name.has("user cpu") && column.sizes().is_none();
+        let rank = column.name.size_rank().filter(|_| !numbers_members && !is_figure && !used.contains(&index))?;
         // A mean number of users is a size too, if nothing better is there.
         let rank = if column.sizes().is_some() { rank } else { rank + 11 };
         let sizes = column.sizes().unwrap_or(column.values.count);
@@ -208,6 +210,19 @@ impl Curves<'_> {
         self.growth(column) > self.growth(self.x).sqrt().max(2.0)
     }
 
+    /// Returns true if a column says how good the results are. A score is a rate only if it is not that of agents, and
+    /// does not look like a share or a percentage.
+    pub(super) fn is_quality(&self, index: usize) -> bool {
+        let column = &self.survey.columns[index];
+        if measure_of(self.survey, index).is_some_and(|measure| measure != Measure::Score) {
+            return false;
+        }
+        let highest = column.numbers.iter().flatten().copied().fold(0.0, f64::max);
+        let is_bounded = highest <= 1.0 || highest <= 100.0 && !self.keeps_pace(index);
+        let is_grade = is_bounded || self.survey.columns[self.x].name.counts_agents();
+        column.name.is_accuracy() || column.name.has("score") && is_grade
+    }
+
     /// Returns the largest factor by which a column changes within a curve; infinite if no curve has two values.
     pub(super) fn span(&self, column: usize) -> f64 {
         let span = |rows: &Vec<usize>| {
@@ -232,7 +247,8 @@ impl Curves<'_> {
         }
         let is_share = |index: usize| columns[index].numbers.iter().flatten().all(|it| *it <= 1.0);
         all.retain(|&(index, measure)| {
-            measure != Measure::MemberRate && !(measure == Measure::Score && is_share(index))
+            measure != Measure::MemberRate
+                && !(measure == Measure::Score && (is_share(index) || self.is_quality(index)))
         });
         let is_steady =
             |index: usize| measure_of(self.survey, index) == Some(Measure::Time) && self.span(index) < STEADY;

@@ -82,7 +82,7 @@ impl<'a> Planner<'a, '_> {
         let mut used: Vec<usize> = by.iter().copied().chain(weight).chain(named_y).collect();
         let x = self.size(&used);
         let Some(x) = x else {
-            self.refuse_accuracy();
+            self.refuse_quality(&|column| survey.columns[column].name.is_accuracy());
             return None;
         };
         let labels = if wanted.by.is_empty() && self.fixed_by.is_none() && series.is_none() { setups } else { labels };
@@ -169,15 +169,16 @@ impl<'a> Planner<'a, '_> {
         candidates.columns.first().copied()
     }
 
-    /// Reports a column of accuracy, if the user has named it or no measure. Returns true if it did.
-    fn refuse_accuracy(&mut self) -> bool {
+    /// Reports a column of quality, if the user has named it or no measure. Returns true if it did.
+    fn refuse_quality(&mut self, is_quality: &dyn Fn(usize) -> bool) -> bool {
         let is_meant = |title: &str| self.wanted.y.as_ref().is_none_or(|y| plain(y) == plain(title));
-        let Some(column) = self.survey.columns.iter().find(|it| it.name.is_accuracy() && is_meant(&it.title)) else {
+        let Some(column) = (0..self.survey.columns.len()).find(|it| is_quality(*it) && is_meant(self.title(*it)))
+        else {
             return false;
         };
-        let message = format!("{} is a measure of quality, which follows no scaling law", column.title);
-        let expected = "--y with a column of times, throughputs, tokens or messages. For quality, give brooks sweep a table of single answers \
-                        with the columns task, model and right";
+        let message = format!("{} is a measure of quality, which follows no scaling law", self.title(column));
+        let expected = "--y with a column of times, throughputs, tokens or messages, or --kind throughput if it is work per \
+                        time. For quality, give brooks sweep a table of single answers with the columns task, model and right";
         self.reading.bad(self.path, self.header, "", message, expected);
         true
     }
@@ -226,6 +227,7 @@ impl<'a> Planner<'a, '_> {
         let only = only.or_else(|| free().find(is_unread).filter(|_| varying.is_empty()));
         let kind_of = |y: usize| match measure_of(survey, y)? {
             Measure::MemberRate if curves.keeps_pace(y) => Some(MeasurementKind::Throughput),
+            Measure::Score if curves.is_quality(y) => None,
             measure => measure.kind(),
         };
         if let Some(found) = only.and_then(|y| Some((y, wanted.kind.or_else(|| kind_of(y))?, Vec::new()))) {
@@ -233,7 +235,7 @@ impl<'a> Planner<'a, '_> {
         }
         let mut amounts = named.map_or_else(|| varying.clone(), |y| vec![y]);
         amounts.retain(|it| name(*it).is_amount() && wanted.kind.is_none());
-        if self.refuse_accuracy() {
+        if self.refuse_quality(&|column| curves.is_quality(column)) {
             return None;
         } else if let Some(first) = amounts.first() {
             return Some((*first, MeasurementKind::Throughput, amounts));

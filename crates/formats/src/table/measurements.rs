@@ -4,9 +4,11 @@ use crate::problem::quantity::duration;
 use crate::problem::{Problems, plural};
 use crate::scaling::sample::SizeGroup;
 use crate::scaling::{MeasurementKind, Sample};
+use crate::table::benchmarks::google;
+use crate::table::benchmarks::jmh::{self, JmhColumns};
 use crate::table::cells::CellValue;
 use crate::table::column_name::{ColumnName, Measure};
-use crate::table::commas::{Commas, SETTLED_BY};
+use crate::table::commas::{Commas, SETTLED_BY, has_decimals};
 use crate::table::containers::{self, Wish};
 use crate::table::curve_checks::Work;
 pub use crate::table::measurement_columns::Columns;
@@ -17,7 +19,7 @@ use crate::table::source::{ImportContext, SourceFile};
 use crate::table::survey::{Survey, plain};
 use crate::table::unit_column::{self, Scales};
 use crate::table::wide::{self, Preamble};
-use crate::table::{format, hyperfine, long};
+use crate::table::{format, hyperfine, long, team_runs};
 
 /// Curves of a table.
 #[derive(Clone, Debug)]
@@ -108,6 +110,9 @@ impl Measurements {
 /// Returns true if a file has a column that counts a team's members, which a recording of one team has not.
 #[doc(hidden)]
 pub fn has_team_sizes(file: &SourceFile) -> bool {
+    if team_runs::evidence(file).is_some() {
+        return true;
+    }
     let mut quiet = ImportContext::default();
     let titles = format::names(file, &mut quiet).unwrap_or_default();
     let survey = Survey::read(file, &titles, None, &mut quiet);
@@ -141,6 +146,8 @@ impl MeasuredTable {
                 reading.note(format!("{} with an exit code other than 0 left out", plural(runs.failed, "run")));
             }
             std::borrow::Cow::Owned(runs.file)
+        } else if let Some(table) = google::without_context(file) {
+            std::borrow::Cow::Owned(table)
         } else {
             containers::table_in(file, Wish([wanted.x.as_deref(), wanted.y.as_deref()]), reading)
         };
@@ -193,6 +200,12 @@ impl MeasuredTable {
         }
         let earlier = reading.problems.list().len();
         let preamble = Preamble::new(original, survey.table.positions[0] as usize);
+        if hyperfine::means(&titles).is_some() {
+            wanted.x = wanted.x.or_else(|| hyperfine::only_parameter(&survey));
+        }
+        let results = google::results(&survey, original, &mut wanted, reading)
+            .or_else(|| jmh::results(&survey, &mut wanted, reading));
+        let (titles, survey) = results.map_or((titles, survey), |results| (results.titles(), results));
         let (titles, survey) = match wide::transposed(&survey, &wanted, reading) {
             Some(turned) => (turned.titles(), turned),
             None if fixed_by.is_some() => (titles, survey),
@@ -271,14 +284,14 @@ impl<'a> CurveReader<'a> {
         if wanted.decimal.is_none() {
             notations[0] = notations[0].of_whole_numbers(&bare[0], separator);
             // Beside a column with 99.8, the comma of 1,597 separates thousands.
-            let is_decimal = |cells: &[CellValue], mark: char| {
-                let is_fraction = |rest: &str| ![0, 3].contains(&rest.bytes().take_while(u8::is_ascii_digit).count());
-                cells.iter().filter_map(CellValue::text).any(|text| text.split(mark).skip(1).any(is_fraction))
-            };
             let numeric = || (0..survey.columns.len()).filter(|it| *it == plan.y || !survey.columns[*it].is_label());
-            let has = |mark: char| numeric().any(|it| is_decimal(survey.table.column(it), mark));
-            if notations[1] == Commas::Unclear && separator == Some(b',') && has('.') && !has(',') {
-                notations[1] = Commas::Thousands;
+            let has = |mark: char| numeric().any(|it| has_decimals(survey.table.column(it), mark));
+            for notation in notations.iter_mut().filter(|it| **it == Commas::Unclear) {
+                match (has('.'), has(',')) {
+                    (true, false) => *notation = Commas::Thousands,
+                    (false, true) => *notation = Commas::Decimal,
+                    _ => {}
+                }
             }
         }
         for (column, notation) in columns.iter().zip(&notations) {
@@ -402,12 +415,10 @@ impl<'a> CurveReader<'a> {
                 self.plan.kind.name()
             ));
         }
-        if self.wanted.kind.is_none()
-            && name.measure() == Some(Measure::Rate)
-            && curves.may_be_rate_of_each(rows, column)
-        {
-            context.doubts.push(format!("{y} falls from the start; if it is the rate of one request or member, multiply it by {x} and name that column with --y"));
+        if let Some(kind) = self.kind_in_jmh(rows) {
+            return kind;
         }
+        context.doubts.extend(self.member_rate_doubt(rows));
         if self.wanted.kind.is_none() && self.plan.kind == MeasurementKind::Speedup {
             context.void = curves.unscaled(rows, column, [self.caption, &context.name]).map(|(time, why)| {
                 format!("{y} compares the times of different jobs, as {why}; use --y {time:?}, or --kind speedup to fit it as it is")
@@ -454,6 +465,36 @@ impl<'a> CurveReader<'a> {
         MeasurementKind::Time
     }
 
+    fn kind_in_jmh(&self, rows: &[usize]) -> Option<MeasurementKind> {
+        let curves = &self.plan.curves;
+        let columns = JmhColumns::find(curves.survey).filter(|_| self.wanted.kind.is_none())?;
+        columns.kind(curves.survey, rows[0], curves.x, self.plan.y)
+    }
+
+    /// Warns if a throughput may be that of one member. `--kind` settles this only for one curve that is named as a rate.
+    fn member_rate_doubt(&self, rows: &[usize]) -> Option<String> {
+        let (curves, column, (x, y)) = (&self.plan.curves, self.plan.y, (self.x, self.y));
+        let name = &curves.survey.columns[column].name;
+        if self.plan.kind != MeasurementKind::Throughput || name.is_amount() {
+            return None;
+        }
+        let sign = match name.measure() {
+            Some(Measure::MemberRate) if !curves.keeps_pace(column) => "is labelled as a rate per member",
+            Some(Measure::Rate) if self.wanted.kind.is_some() && curves.rows.len() == 1 => return None,
+            Some(Measure::Rate) | None if curves.may_be_rate_of_each(rows, column) => "falls from the start",
+            _ => return None,
+        };
+        Some(format!(
+            "{y} {sign}; if it is the rate of one request or member, multiply it by {x} and name that column with --y"
+        ))
+    }
+
+    /// Returns true if a column has one value in each curve.
+    fn is_constant_in_curves(&self, column: usize) -> bool {
+        let values = &self.plan.curves.survey.columns[column].values.of_row;
+        self.plan.curves.rows.iter().all(|rows| rows.iter().all(|row| values[*row] == values[rows[0]]))
+    }
+
     /// Returns the sample of some rows, and their single measurements.
     fn sample(
         &self,
@@ -491,6 +532,9 @@ impl<'a> CurveReader<'a> {
         let (survey, y) = (self.plan.curves.survey, self.y);
         let used: Vec<usize> = self.plan.by.iter().map(|it| it.0).chain([self.plan.curves.x, self.plan.y]).collect();
         let others = survey.columns.iter().enumerate().filter(|(index, it)| !used.contains(index) && !it.is_numeric);
+        // Each of JMH's modes has its own unit.
+        let is_jmh = JmhColumns::find(survey).is_some();
+        let others = others.filter(|(index, _)| !(is_jmh && self.is_constant_in_curves(*index)));
         let others: Vec<String> = others.map(|(_, it)| it.title.clone()).collect();
         let has_units = !others.is_empty() && self.means.is_none();
         let scales = if has_units {

@@ -5,6 +5,7 @@
 
 #[doc(hidden)]
 pub mod answers;
+mod benchmarks;
 mod cells;
 mod column_name;
 pub(crate) mod column_vocabulary;
@@ -36,6 +37,7 @@ mod row_subject;
 mod source;
 pub mod summary_figures;
 mod survey;
+pub(crate) mod team_runs;
 mod text;
 #[cfg(feature = "parquet")]
 mod thrift;

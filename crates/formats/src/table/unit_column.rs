@@ -14,7 +14,7 @@ const MAX_LISTED: usize = 4;
 pub(super) type Scales = SortedMap<u32, f64>;
 
 pub(super) fn seconds(unit: &str) -> Option<f64> {
-    Some(match unit.to_lowercase().as_str() {
+    Some(match unit.to_lowercase().trim_end_matches("/op") {
         "ns" | "nsec" | "nanosecond" | "nanoseconds" => 1e-9,
         "us" | "µs" | "μs" | "usec" | "microsecond" | "microseconds" => 1e-6,
         "ms" | "msec" | "millisecond" | "milliseconds" => 1e-3,

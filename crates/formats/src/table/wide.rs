@@ -41,7 +41,9 @@ impl<'a> Preamble<'a> {
             let name = ColumnName::new(line);
             match name.measure() {
                 Some(Measure::Time) => name.has("time runtime duration elapsed seconds ms milliseconds"),
-                measure => matches!(measure, Some(Measure::Rate | Measure::Speedup | Measure::Latency)),
+                measure => {
+                    matches!(measure, Some(Measure::Rate | Measure::MemberRate | Measure::Speedup | Measure::Latency))
+                }
             }
         })
     }
@@ -229,7 +231,11 @@ pub(super) fn stacked(
         }
     }
     let mut long = Survey::of_table(&titles, table, wanted.decimal);
-    let meaning = if is_timed { Some("time") } else { caption };
+    // --kind does not say whose rate it is.
+    let of_member = preamble
+        .measure()
+        .filter(|it| !first.name.is_figure() && ColumnName::new(it).measure() == Some(Measure::MemberRate));
+    let meaning = if is_timed { Some("time") } else { caption.or(of_member) };
     long.columns[0].name = meaning.map_or_else(|| first.name.clone(), ColumnName::new);
     if let Some(series) = series {
         long.columns[series].is_numeric = false;

@@ -3,9 +3,11 @@
 //! B. Efron and R. J. Tibshirani, "An Introduction to the Bootstrap", Chapman and Hall 1993. Draws are keyed by seed,
 //! resample and team size, so the same data and seed give the same interval everywhere.
 
+use crate::engine::math::exp;
 use crate::engine::{Keys, Purpose, key_of};
-use crate::scaling::regression::least_squares::minimise_near;
+use crate::scaling::regression::least_squares::{information, minimise_near, solve};
 use crate::scaling::sample::SizeGroup;
+use crate::scaling::shapes::contest::ShapeContest;
 use crate::scaling::tails::{normal_upper, t_quantile};
 use crate::scaling::{Fit, Point, Sample};
 
@@ -76,7 +78,26 @@ pub fn peak(fit: &Fit, sample: &Sample, seed: u64, resamples: u32) -> Option<Pea
     // With few degrees of freedom the percentiles move outwards, as t is wider than the normal distribution. T. C.
     // Hesterberg, "What Teachers Should Know About the Bootstrap", The American Statistician 69(4), 2015, section 4.
     let tail = normal_upper(t_quantile(0.975, df as f64));
-    Some(PeakInterval { low: rank(tail)?, high: rank(1.0 - tail)?, method, resamples })
+    let (mut low, mut high) = (rank(tail)?, rank(1.0 - tail)?);
+    // A handful of residuals has no tails, and cannot show whether errors grow with the value.
+    if method == Resampling::Residuals
+        && let Some([lowest, highest]) = under_relative_errors(fit, sample)
+    {
+        (low, high) = (low.min(lowest.max(1.0)), high.max(highest));
+    }
+    Some(PeakInterval { low, high, method, resamples })
+}
+
+/// Returns the 95 % interval of the USL's peak if errors are relative, by the delta method on its logarithm.
+fn under_relative_errors(fit: &Fit, sample: &Sample) -> Option<[f64; 2]> {
+    let contest = ShapeContest::new(sample);
+    let usl = crate::scaling::fit::fit(fit.law, contest.points()).ok().filter(|fit| fit.law.name == "usl")?;
+    let (peak, [sigma, kappa], (variance, df)) = (usl.peak()?.n, usl.shape(), usl.error?);
+    let gradient = [0.0, -0.5 / (1.0 - sigma), -0.5 / kappa];
+    let solved = solve(&information(usl.law.curve, contest.points(), &usl.theta()), &gradient, [false; 3])?;
+    let spread: f64 = gradient.iter().zip(solved).map(|(a, b)| a * b).sum();
+    let factor = exp(t_quantile(0.975, df as f64) * (variance * spread).sqrt());
+    factor.is_finite().then_some([peak / factor, peak * factor])
 }
 
 struct Resampler<'a> {

@@ -1,5 +1,6 @@
 //! The registry of scaling laws.
 
+use crate::scaling::shapes::saturation::SATURATION;
 use crate::scaling::{amdahl, gustafson, linear, usl};
 
 #[doc(hidden)]
@@ -21,7 +22,7 @@ pub struct Law {
     pub curve: &'static dyn ScalingLaw,
 }
 
-/// Every law that can be fitted, fewest parameters first.
+/// The smooth laws, fewest parameters first. [`law`] also finds `saturation`.
 pub static LAWS: &[Law] = &[
     Law {
         name: "linear",
@@ -53,9 +54,15 @@ pub static LAWS: &[Law] = &[
     },
 ];
 
+/// Returns [`LAWS`] and saturation.
+#[doc(hidden)]
+pub fn all_laws() -> impl Iterator<Item = &'static Law> {
+    LAWS.iter().chain([&SATURATION])
+}
+
 /// The row of that name.
 pub fn law(name: &str) -> Option<&'static Law> {
-    LAWS.iter().find(|law| law.name == name)
+    all_laws().find(|law| law.name == name)
 }
 
 impl std::fmt::Debug for Law {

@@ -1,5 +1,7 @@
 //! The trait of a scaling law: a curve of throughput over team size, and what its fit needs.
 
+use crate::scaling::Point;
+
 /// Values of a law's shape parameters, in the order of [`ScalingLaw::shape`]; unused entries are 0.
 pub type Shape = [f64; 2];
 
@@ -21,6 +23,12 @@ pub trait ScalingLaw: Sync {
     /// Starting points of the search for the best fit, spread over plausible shapes for measurements up to a team of
     /// `largest`.
     fn starts(&self, largest: f64) -> [Shape; 4];
+
+    /// A further starting point from the data, for a law whose sum of squares has many local minima.
+    #[doc(hidden)]
+    fn start_from_points(&self, _points: &[Point]) -> Option<Shape> {
+        None
+    }
 
     /// The real number n where S is greatest; none for curves that never fall.
     fn peak(&self, _shape: Shape) -> Option<f64> {

@@ -2,11 +2,12 @@
 
 use crate::scaling::bootstrap::{self, PeakInterval};
 use crate::scaling::confidence::{Confidence, confidence, of_curve};
+use crate::scaling::shapes::contest::{LEAST_SIZES, ShapeContest};
 use crate::scaling::shapes::judgement::{CurveKind, Judgement};
 use crate::scaling::shapes::saturation::SATURATION;
-use crate::scaling::shapes::trend::{Trend, trend};
-use crate::scaling::verdict::{intervals, judge_means, needs, superlinear};
-use crate::scaling::{FTest, Fit, FitError, Law, MeasurementKind, Sample, Verdict, fit, karp_flatt};
+use crate::scaling::shapes::trend::Trend;
+use crate::scaling::verdict::{intervals, judge_means, needs};
+use crate::scaling::{FTest, Fit, FitError, LAWS, Law, MeasurementKind, Sample, Verdict, fit, karp_flatt};
 
 #[doc(hidden)]
 pub use crate::compat::paths::scaling_study::*;
@@ -80,7 +81,9 @@ impl Study {
         }
         let may_grow = matches!(sample.kind, MeasurementKind::Throughput | MeasurementKind::Response);
         let shared = (!options.judge_all).then(|| Judgement::new(&sample, CurveKind { may_grow, has_lead }));
-        if shared.as_ref().is_some_and(|judgement| judgement.law() == Some(SATURATION.name))
+        let competes = options.laws.len() >= LAWS.len() && sample.points.len() >= LEAST_SIZES;
+        if shared.as_ref().is_some_and(|judgement| competes || judgement.law() == Some(SATURATION.name))
+            && options.laws.iter().all(|law| law.name != SATURATION.name)
             && let Ok(fit) = fit::fit_means(&SATURATION, &sample.points, sample.pure)
         {
             laws.push(Fitted { intervals: confidence(&fit, &sample.points), fit });
@@ -104,14 +107,40 @@ impl Study {
     /// True if the largest team is significantly slower than the fastest.
     #[doc(hidden)]
     pub fn declines(&self) -> bool {
-        matches!(trend(&intervals(&self.sample.points, self.sample.pure)), Trend::Peak { .. })
+        matches!(self.trend(), Trend::Peak { .. })
+    }
+
+    /// True if the largest sizes lie on a plateau.
+    #[doc(hidden)]
+    pub fn levels_off(&self) -> bool {
+        matches!(self.trend(), Trend::Plateau { .. })
+    }
+
+    fn trend(&self) -> Trend {
+        ShapeContest::new(&self.sample).trend(&intervals(&self.sample.points, self.sample.pure))
+    }
+
+    /// True if the curve follows no law because a straight rise breaks off at the last size.
+    #[doc(hidden)]
+    pub fn breaks_off(&self) -> bool {
+        self.follows().is_none() && !self.declines() && ShapeContest::new(&self.sample).breaks_off()
+    }
+
+    /// Returns the test between the law of the verdict and its nearest rival.
+    #[doc(hidden)]
+    pub fn deciding_test(&self) -> Option<FTest> {
+        match self.follows()?.fit.law.name {
+            "linear" => Some(ShapeContest::new(&self.sample).bend_test()),
+            "saturation" => Some(ShapeContest::new(&self.sample).ceiling_test()),
+            _ => self.f_test,
+        }
     }
 
     /// Returns the USL if it fits better than the law of the verdict, although the data show no decline.
     #[doc(hidden)]
     pub fn unconfirmed_usl(&self) -> Option<&Fit> {
         let (own, usl) = (&self.follows()?.fit, &self.law("usl")?.fit);
-        (own.law.name != "usl" && self.f_test?.p < 0.05 && usl.rss < own.rss).then_some(usl)
+        (!matches!(own.law.name, "usl" | "linear") && self.f_test?.p < 0.05 && usl.rss < own.rss).then_some(usl)
     }
 
     /// Returns the fit whose peak is reported, confirmed or not.
@@ -145,19 +174,25 @@ impl Study {
     /// Law that the curve follows, or else the one with the least `AICc`. If a law has too few points for that, it is
     /// the one with the least residuals among those with a point to spare.
     pub fn best(&self) -> Option<&Fitted> {
-        let has_criterion = self.laws.iter().all(|fitted| fitted.fit.aicc.is_some());
+        let has_criterion = self.contenders().all(|fitted| fitted.fit.aicc.is_some());
         let criterion = |Fitted { fit, .. }: &Fitted| match fit.aicc {
             Some(aicc) if has_criterion => aicc,
             _ if fit.estimates().len() < self.sample.points.len() => fit.rss,
             _ => f64::INFINITY,
         };
-        self.follows().or_else(|| self.laws.iter().min_by(|a, b| criterion(a).total_cmp(&criterion(b))))
+        self.follows().or_else(|| self.contenders().min_by(|a, b| criterion(a).total_cmp(&criterion(b))))
     }
 
     /// Law with the least `AICc`; none where too few points leave it undefined.
     pub fn least_aicc(&self) -> Option<&Fitted> {
-        let known = self.laws.iter().filter(|fitted| fitted.fit.aicc.is_some());
+        let known = self.contenders().filter(|fitted| fitted.fit.aicc.is_some());
         known.min_by(|a, b| a.fit.aicc.unwrap_or(f64::NAN).total_cmp(&b.fit.aicc.unwrap_or(f64::NAN)))
+    }
+
+    /// Returns the laws that may be ranked. A knee can absorb any one point, so saturation must also pass its own test.
+    fn contenders(&self) -> impl Iterator<Item = &Fitted> {
+        let has_ceiling = self.laws.len() <= LAWS.len() || self.verdict == Verdict::Regime { law: SATURATION.name };
+        self.laws.iter().filter(move |fitted| has_ceiling || fitted.fit.law.name != SATURATION.name)
     }
 
     /// Karp-Flatt serial fraction at each team size above one: (n, e).
@@ -166,8 +201,8 @@ impl Study {
         points.map(|point| (point.n, karp_flatt::serial_fraction(point.x / self.one, point.n))).collect()
     }
 
-    /// Team sizes with more than linear scaling from the smallest.
+    /// Team sizes with more than linear scaling from the smallest, beyond the noise.
     pub fn superlinear(&self) -> Vec<f64> {
-        superlinear(&self.sample.points).map(|point| point.n).collect()
+        ShapeContest::new(&self.sample).superlinear()
     }
 }

@@ -197,7 +197,7 @@ fn is_better(fit: &Fit, other: &Fit) -> bool {
 /// Returns true if the law of `other` is a special case of that of `fit`.
 fn contains(fit: &Fit, other: &Fit) -> bool {
     let (law, other) = (fit.law.name, other.law.name);
-    (law == "usl" && other == "amdahl") || (law != "linear" && other == "linear")
+    (matches!(law, "usl" | "saturation") && other == "amdahl") || (law != "linear" && other == "linear")
 }
 
 /// Nested F test of a law against one that contains it, as the USL with kappa = 0 is Amdahl's law. None without degrees

@@ -2,6 +2,7 @@
 
 use crate::experiment::sweep::law_fits::is_led;
 use crate::problem::{Problem, Problems};
+use crate::scaling::law::all_laws;
 use crate::scaling::outliers::{Outlier, outliers};
 use crate::scaling::study::StudyOptions;
 use crate::scaling::{LAWS, Law, MeasurementKind, Sample, Study, law};
@@ -45,6 +46,8 @@ pub struct TableLayout {
     pub sources: Vec<String>,
     /// The fit of all rows together, if the table's structure has divided them; of a wide table, that of the first column.
     pub pooled: Option<Study>,
+    /// True if the user has named the laws, which then predict even where they do not fit.
+    pub has_named_laws: bool,
 }
 
 /// Most notes of one kind.
@@ -176,7 +179,7 @@ pub fn fit_read(
     let pooled = is_pooled.then(|| Study::new(Sample::from_rows_with_power(kind, &all, power), plan).ok()).flatten();
     Ok(FittedTable {
         measured: MeasuredCurves { x, y, curves, notes },
-        layout: TableLayout { by: table.by, contexts, sources: table.sources, pooled },
+        layout: TableLayout { by: table.by, contexts, sources: table.sources, pooled, has_named_laws: plan.judge_all },
     })
 }
 
@@ -240,10 +243,10 @@ pub fn laws(names: &[String]) -> Result<Vec<&'static Law>, String> {
     }
     let find = |name: &String| {
         law(name.trim()).ok_or_else(|| {
-            let known: Vec<&str> = LAWS.iter().map(|law| law.name).collect();
+            let known: Vec<&str> = all_laws().map(|law| law.name).collect();
             format!("{name}: there is no such law; there are all, {}", known.join(", "))
         })
     };
     let named = names.iter().map(find).collect::<Result<Vec<_>, _>>()?;
-    Ok(LAWS.iter().filter(|row| named.iter().any(|law| std::ptr::eq(*law, *row))).collect())
+    Ok(all_laws().filter(|row| named.iter().any(|law| std::ptr::eq(*law, *row))).collect())
 }

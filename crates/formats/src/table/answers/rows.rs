@@ -13,6 +13,7 @@ use crate::table::cells::{CellValue, DataTable};
 use crate::table::commas::Commas;
 use crate::table::measurement_columns::listed;
 use crate::table::source::{ImportContext, SourceFile};
+use crate::table::team_runs;
 use crate::table::{format, totals};
 
 /// Of a wider table, only the columns with known names are read after these.
@@ -26,6 +27,10 @@ pub type ColumnRoles = Vec<(&'static str, Vec<String>)>;
 #[doc(hidden)]
 pub fn read(file: &SourceFile, reading: &mut ImportContext) -> (Vec<GradedAnswer>, ColumnRoles) {
     let Some(all) = format::names(file, reading) else { return Default::default() };
+    if let Some(evidence) = team_runs::evidence(file) {
+        reading.bad(&file.path, 1, "", format!("{evidence}, not like one answer; {}", team_runs::COMMANDS), "");
+        return Default::default();
+    }
     let known = names::all_known(&all);
     check_columns(file, &all, &known, reading);
     if !reading.problems.is_empty() {

@@ -185,6 +185,9 @@ impl Search<'_> {
         if format == TABLE && !has_columns && ends.row_subject(name).is_some_and(|rows| rows.is_trace_list()) {
             return None;
         }
+        if format == TABLE && !has_columns && is_explicit && ends.team_runs_hint(name).is_some() {
+            return None;
+        }
         if why == WITHOUT_DURATIONS && !is_explicit && !has_columns {
             self.found.untimed.insert(name.to_owned());
         }
@@ -230,6 +233,9 @@ impl Search<'_> {
     fn unknown(&self, name: &str, ends: &FileEnds) -> ReadError {
         if self.source.entry(Path::new(name)).is_ok_and(|entry| entry == Entry::File(0)) {
             return ReadError::Refused(format!("{name}: unknown format, because the file is empty"));
+        }
+        if let Some(hint) = ends.team_runs_hint(name) {
+            return ReadError::Refused(hint);
         }
         let formats: Vec<&str> = IMPORTERS.iter().map(|importer| importer.name).collect();
         let formats = format!("supported formats (see `brooks list importers`): {}", formats.join(", "));

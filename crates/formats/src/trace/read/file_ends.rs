@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::engine::SortedSet;
 use crate::table::encoding::ByteOrder;
 use crate::table::json::MAX_LINE;
-use crate::table::{Head, RowSubject, TableFormat, names_of};
+use crate::table::{Head, RowSubject, SourceFile, TableFormat, names_of, team_runs};
 use crate::trace::import::{IMPORTERS, Importer};
 use crate::trace::read::import::text;
 use crate::trace::read::source::Source;
@@ -89,6 +89,13 @@ impl FileEnds {
         let keys = parts.windows(2).filter(|pair| pair[1].trim_start().starts_with(':'));
         let keys: SortedSet<&str> = keys.map(|pair| pair[0].trim_end_matches('\\')).collect();
         RowSubject::of(&keys.into_iter().map(str::to_owned).collect::<Vec<_>>())
+    }
+
+    /// Says what to do instead, if the file has a row for each run of a team.
+    pub(super) fn team_runs_hint(&self, name: &str) -> Option<String> {
+        let evidence = team_runs::evidence(&SourceFile { path: name.to_owned(), bytes: self.start.clone() })?;
+        let otherwise = "if each row is one call, name its columns, as in --columns model=NAME";
+        Some(format!("{name}: {evidence}, not like a model call\n  {}\n  {otherwise}", team_runs::COMMANDS))
     }
 
     pub(super) fn is_native(&self, path: &str) -> bool {

@@ -31,7 +31,7 @@ pub(crate) fn minimise(law: &dyn ScalingLaw, points: &[Point]) -> Minimum {
     let problem = LeastSquares::new(law, points);
     let largest = points.iter().map(|point| point.n).fold(1.0, f64::max);
     let mut best = ([0.0; 3], f64::INFINITY);
-    for shape in law.starts(largest) {
+    for shape in law.starts(largest).into_iter().chain(law.start_from_points(points)) {
         let found = problem.descend(problem.with_best_rate(shape));
         if found.1 < best.1 {
             best = found;

@@ -1,7 +1,8 @@
 //! The judgement of a measured curve: what it does, and which law has its shape. `sweep`, `fit` and `check` all use it.
 
+use crate::scaling::shapes::contest::ShapeContest;
 use crate::scaling::shapes::saturation::SATURATION;
-use crate::scaling::shapes::trend::{Trend, trend};
+use crate::scaling::shapes::trend::Trend;
 use crate::scaling::verdict::{decide, intervals};
 use crate::scaling::{Fit, Interval, NoRegime, Point, PureError, Sample, Verdict, fit, law};
 
@@ -67,6 +68,8 @@ pub struct Judgement {
     pub misfit: f64,
     /// The first size that is clearly slower than the one before it, and than a later one.
     pub dip: Option<f64>,
+    /// True if no law is named because the largest size is superlinear.
+    pub is_superlinear: bool,
     /// The number of sizes, and the largest.
     sizes: (usize, f64),
 }
@@ -76,14 +79,36 @@ impl Judgement {
     #[doc(hidden)]
     pub fn new(sample: &Sample, kind: CurveKind) -> Judgement {
         let all = MeasuredSizes::new(sample.points.clone(), sample.pure);
-        let trend = trend(&all.known);
-        let shown = trend.law(&all.known);
+        let contest = if kind.has_lead {
+            ShapeContest::of_points(&by_workers(&sample.points), sample)
+        } else {
+            ShapeContest::new(sample)
+        };
+        let trend = contest.trend(&all.known);
+        let shown = match trend {
+            Trend::Plateau { .. } if contest.has_ceiling() => Some(SATURATION.name),
+            Trend::Rising { .. } if contest.is_linear() => Some("linear"),
+            _ => trend.law(&all.known),
+        };
         let whole = all.judge(trend, shown, kind);
+        if matches!(whole.trend, Some(Trend::Rising { .. })) {
+            // With a lead, the whole team must be superlinear, not only its workers.
+            if contest.ends_superlinear() && ShapeContest::new(sample).ends_superlinear() {
+                return Judgement { is_superlinear: true, ..whole.without_law(CurveShape::Irregular) };
+            } else if contest.breaks_off() {
+                return whole.without_law(CurveShape::Bends);
+            }
+        }
         if !kind.has_lead || whole.trend.is_none() {
             return whole;
         }
         let workers = MeasuredSizes::new(by_workers(&sample.points), sample.pure).judge(trend, shown, kind);
         if workers.fit.is_some() { Judgement { counts_workers: true, ..workers } } else { whole }
+    }
+
+    fn without_law(self, shape: CurveShape) -> Judgement {
+        let verdict = Verdict::NoRegime(NoRegime::Irregular { p_value: 0.0 });
+        Judgement { verdict, shape, fit: None, is_close: false, misfit: 0.0, ..self }
     }
 
     /// Returns the name of the law that describes the curve.
@@ -122,9 +147,9 @@ impl MeasuredSizes {
         MeasuredSizes { known: intervals(&points, pure), points, pure, top }
     }
 
-    /// Names a law. `shown` is the one that the trend calls for, if the curve does not simply rise.
+    /// Names a law. `shown` is the one that the tests of the shape call for, if any.
     fn judge(&self, trend: Trend, shown: Option<&str>, kind: CurveKind) -> Judgement {
-        let fits = self.candidates(shown == Some("usl"), kind);
+        let fits = self.candidates(shown, kind);
         // The noise of single measurements is only assumed, so a rise or a dip has to be twice as large to count.
         let doubt = if self.pure.df == 0 { 2.0 } else { 1.0 };
         let widened = |&(n, x): &(f64, Interval)| (n, Interval { half_width: doubt * x.half_width, ..x });
@@ -140,6 +165,7 @@ impl MeasuredSizes {
             is_close: false,
             misfit: 0.0,
             dip,
+            is_superlinear: false,
             sizes,
         };
         let best = match verdict {
@@ -178,15 +204,17 @@ impl MeasuredSizes {
     }
 
     /// Fits the laws that may describe the curve. Only Gunther's law has a peak, and it needs a size to spare.
-    fn candidates(&self, has_peak: bool, kind: CurveKind) -> Vec<Fit> {
+    fn candidates(&self, shown: Option<&str>, kind: CurveKind) -> Vec<Fit> {
+        let (has_peak, is_line) = (shown == Some("usl"), shown == Some("linear"));
         let names: &[&str] = match (has_peak, kind.may_grow) {
+            _ if is_line => &["linear"],
             (true, _) if self.points.len() > 3 => &["usl"],
             (true, _) => &[],
             (false, true) => &["linear", "amdahl", "gustafson"],
             (false, false) => &["linear", "amdahl"],
         };
         let fits = names.iter().filter_map(|name| fit::fit_means(law(name)?, &self.points, self.pure).ok());
-        fits.filter(|fit| has_peak || fit.limit().is_some() || self.is_straight(fit)).collect()
+        fits.filter(|fit| has_peak || is_line || fit.limit().is_some() || self.is_straight(fit)).collect()
     }
 
     /// True if a straight line may be named: the last step gains at least half of what the line does. A line through the

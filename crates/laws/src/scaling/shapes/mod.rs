@@ -1,5 +1,6 @@
 //! The shape of a measured curve, and which law describes it.
 
+pub(crate) mod contest;
 #[doc(hidden)]
 pub mod judgement;
 #[doc(hidden)]

@@ -3,8 +3,10 @@
 //! A critical path or a bottleneck resource produces this shape. The USL can only imitate it with a false peak. The knee
 //! is undetermined unless the data reach the plateau, so the law is not in [`LAWS`](crate::scaling::LAWS).
 
+use crate::engine::OrderBy;
 use crate::scaling::amdahl::{self, Amdahl};
-use crate::scaling::{Law, Parameter, ScalingLaw, Shape};
+use crate::scaling::regression::time_models;
+use crate::scaling::{Law, Parameter, Point, ScalingLaw, Shape};
 
 pub(crate) static SATURATION: Law = Law {
     name: "saturation",
@@ -36,6 +38,14 @@ impl ScalingLaw for Saturation {
 
     fn starts(&self, largest: f64) -> [Shape; 4] {
         [0.03, 0.1, 0.3, 0.6].map(|share| [0.9, 1.0 + share * (largest - 1.0)])
+    }
+
+    fn start_from_points(&self, points: &[Point]) -> Option<Shape> {
+        let mut points: Vec<Point> = points.iter().copied().filter(|point| point.x > 0.0).collect();
+        points.order_by(|a, b| a.n.total_cmp(&b.n));
+        let ceiling = time_models::ceiling(&points);
+        let [shared, serial, _] = ceiling.fit.coefficients;
+        (shared > 0.0).then(|| [shared / (shared + serial), ceiling.knee])
     }
 
     fn limit(&self, [p, knee]: Shape) -> Option<f64> {

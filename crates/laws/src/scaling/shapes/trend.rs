@@ -43,19 +43,36 @@ impl Trend {
 /// Classifies throughputs with their 95 % intervals, given by ascending team size.
 #[doc(hidden)]
 pub fn trend(points: &[(f64, Interval)]) -> Trend {
-    let highest = points.iter().reduce(|best, next| if next.1.estimate > best.1.estimate { next } else { best });
-    let Some((&(at, top), &(largest, last))) = highest.zip(points.last()) else { return Trend::Rising { to: 1.0 } };
+    let Some((&(at, top), &(largest, last))) = highest(points).zip(points.last()) else {
+        return Trend::Rising { to: 1.0 };
+    };
     let noise = (top.half_width * top.half_width + last.half_width * last.half_width).sqrt();
-    let slower = top.estimate / last.estimate - 1.0;
     if top.estimate - last.estimate > noise.max(DECLINE * top.estimate) {
         // One slow size right after the fastest may only divide the tasks badly.
         let is_sustained = largest >= (PLATEAU_SPAN * at).min(at + 2.0);
+        let slower = top.estimate / last.estimate - 1.0;
         return if is_sustained { Trend::Peak { at, slower } } else { Trend::Rising { to: at } };
     }
+    trend_without_decline(points)
+}
+
+/// Classifies throughputs whose decline, if any, is noise.
+pub(super) fn trend_without_decline(points: &[(f64, Interval)]) -> Trend {
+    let Some((&(at, top), &(largest, last))) = highest(points).zip(points.last()) else {
+        return Trend::Rising { to: 1.0 };
+    };
     let from = points.iter().find(|(_, x)| x.estimate >= (1.0 - LEVEL) * top.estimate).map_or(at, |(n, _)| *n);
-    if largest >= (PLATEAU_SPAN * from).max(from + 2.0) {
-        Trend::Plateau { from, level: top.estimate, slower }
+    if is_long_plateau(from, largest) {
+        Trend::Plateau { from, level: top.estimate, slower: top.estimate / last.estimate - 1.0 }
     } else {
         Trend::Rising { to: at }
     }
+}
+
+pub(super) fn is_long_plateau(from: f64, to: f64) -> bool {
+    to >= (PLATEAU_SPAN * from).max(from + 2.0)
+}
+
+fn highest(points: &[(f64, Interval)]) -> Option<&(f64, Interval)> {
+    points.iter().reduce(|best, next| if next.1.estimate > best.1.estimate { next } else { best })
 }

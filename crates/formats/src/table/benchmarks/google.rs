@@ -1,0 +1,172 @@
+//! Results of Google Benchmark, in JSON or CSV.
+//!
+//! The meaning of a threaded result depends on the version. Before 1.9, `real_time` is the elapsed time divided by the
+//! iterations of all threads; since then it is the time of one iteration. From 1.9.0 to 1.9.4, rates are those of one thread.
+
+use memchr::memmem;
+
+use crate::engine::{SortedMap, SortedSet};
+use crate::problem::plural;
+use crate::scaling::MeasurementKind;
+use crate::table::benchmarks::{TitledCells, kept_columns, rebuilt};
+use crate::table::cells::CellValue;
+use crate::table::measurement_columns::Columns;
+use crate::table::source::{ImportContext, SourceFile};
+use crate::table::survey::Survey;
+
+const TIME: &str = "real_time";
+const THREADS: &str = "threads";
+const RATES: [&str; 2] = ["items_per_second", "bytes_per_second"];
+const AGGREGATES: [&str; 6] = ["_mean", "_median", "_stddev", "_cv", "_BigO", "_RMS"];
+/// Parts of a name that are options of the run, and not arguments of the benchmark.
+const OPTIONS: [&str; 4] = ["iterations", "repeats", "min_time", "min_warmup_time"];
+#[rustfmt::skip]
+const BOOKKEEPING: [&str; 12] = [
+    "aggregate_name", "aggregate_unit", "error_message", "error_occurred", "family_index", "iterations", "label",
+    "per_family_instance_index", "repetition_index", "repetitions", "run_name", "run_type",
+];
+/// Most arguments of a benchmark that become columns.
+const MAX_ARGUMENTS: usize = 8;
+
+/// Blanks the description of the machine above a CSV table, so that rows keep their line numbers.
+pub(in crate::table) fn without_context(file: &SourceFile) -> Option<SourceFile> {
+    let (context, table) = file.bytes.split_at(memmem::find(&file.bytes, b"\nname,iterations,real_time,")?);
+    memmem::find(context, b"Run on (")?;
+    let bytes = context.iter().filter(|byte| **byte == b'\n').chain(table).copied().collect();
+    Some(SourceFile { path: file.path.clone(), bytes })
+}
+
+/// Keeps the measured runs, makes columns of their arguments, and chooses the measure. Returns `None` for other tables.
+pub(in crate::table) fn results(
+    survey: &Survey,
+    file: &SourceFile,
+    wanted: &mut Columns,
+    reading: &mut ImportContext,
+) -> Option<Survey> {
+    let name = survey.find(TIME).and(survey.find("time_unit")).and(survey.find("name"))?;
+    let rows = measured_rows(survey, name, reading);
+    let names: Vec<String> = rows.iter().map(|row| survey.text(*row, name)).collect();
+    let mut columns = kept_columns(survey, &rows, wanted, |title| !BOOKKEEPING.contains(&title));
+    for (title, cells) in argument_columns(&names) {
+        columns.retain(|(other, cells)| *other != title || varies(cells));
+        if columns.iter().all(|(other, _)| *other != title) {
+            columns.push((title, cells));
+        }
+    }
+    columns.retain(|(title, cells)| title != THREADS || varies(cells));
+    let kept = rebuilt(survey, &rows, &columns, wanted)?;
+    // An argument may be called threads too. Only JSON has a column that tells the two apart.
+    let has_own_threads = survey.find(THREADS).is_none_or(|column| survey.columns[column].sizes() > Some(1));
+    let is_threaded =
+        has_own_threads && kept.find(THREADS).is_some() && wanted.x.as_deref().unwrap_or(THREADS) == THREADS;
+    let version = library_version(file);
+    let times_each_thread = match version {
+        _ if !is_threaded => false,
+        Some(version) => version >= [1, 9, 0],
+        // Only old versions write JSON without their number.
+        None if survey.find(THREADS).is_some() => false,
+        None => !is_divided_by_threads(&kept, &names),
+    };
+    if wanted.y.is_none() && wanted.kind.is_none() {
+        let has_total_rates = !times_each_thread || version >= Some([1, 9, 5]);
+        wanted.y = Some(elapsed_rate(&kept, &names).filter(|_| has_total_rates).unwrap_or(TIME).to_owned());
+    }
+    if wanted.y.as_deref() == Some(TIME) && wanted.kind.is_none() && is_threaded {
+        wanted.kind = Some(if times_each_thread { MeasurementKind::Response } else { MeasurementKind::Time });
+        if times_each_thread {
+            reading.note(
+                "real_time is taken as the time of each thread's own iteration, as Google Benchmark reports it since 1.9; \
+                 use --kind time for an older version, or if the threads share one job",
+            );
+        }
+    }
+    Some(kept)
+}
+
+/// Returns the rows of single runs that succeeded, and the means of benchmarks that list no single runs.
+fn measured_rows(survey: &Survey, name: usize, reading: &mut ImportContext) -> Vec<usize> {
+    let run_type = survey.find("run_type");
+    let failures: Vec<usize> = ["error_occurred", "skipped"].iter().filter_map(|title| survey.find(title)).collect();
+    let (mut rows, mut measured, mut failed) = (Vec::new(), SortedSet::new(), 0_usize);
+    for row in 0..survey.table.rows() {
+        let name = survey.text(row, name);
+        let is_aggregate = match run_type {
+            Some(column) => survey.text(row, column) == "aggregate",
+            None => AGGREGATES.iter().any(|suffix| name.ends_with(suffix)),
+        };
+        if failures.iter().any(|column| matches!(survey.text(row, *column).as_str(), "true" | "1")) {
+            failed += 1;
+        } else if !is_aggregate {
+            measured.insert(format!("{name}_mean"));
+            rows.push(row);
+        } else if name.ends_with("_mean") && !measured.contains(&name) {
+            rows.push(row);
+        }
+    }
+    if failed > 0 {
+        reading.note(format!("left out {} that failed or were skipped", plural(failed, "run")));
+    }
+    let statistics = survey.table.rows() - rows.len() - failed;
+    if statistics > 0 {
+        reading.note(format!("left out {} of statistics, such as _median and _stddev", plural(statistics, "row")));
+    }
+    rows
+}
+
+fn varies(cells: &[CellValue]) -> bool {
+    cells.iter().any(|cell| *cell != cells[0])
+}
+
+/// Returns the arguments that vary. `BM_Sort/512/workers:4` has `arg1` and `workers`.
+fn argument_columns(names: &[String]) -> Vec<TitledCells> {
+    let mut columns: Vec<TitledCells> = Vec::new();
+    for (row, name) in names.iter().enumerate() {
+        for (place, part) in name.trim_end_matches("_mean").split('/').enumerate().skip(1) {
+            let unnamed = format!("arg{place}");
+            let (title, value) = part.split_once(':').unwrap_or((&unnamed, part));
+            let Ok(value) = value.parse() else { continue };
+            if columns.len() < MAX_ARGUMENTS && !OPTIONS.contains(&title) && columns.iter().all(|it| it.0 != title) {
+                let default = if title == THREADS { CellValue::Int(1) } else { CellValue::Nothing };
+                columns.push((title.to_owned(), vec![default; names.len()]));
+            }
+            if let Some((_, cells)) = columns.iter_mut().find(|it| it.0 == title) {
+                cells[row] = CellValue::Int(value);
+            }
+        }
+    }
+    columns.retain(|(_, cells)| varies(cells));
+    columns
+}
+
+fn library_version(file: &SourceFile) -> Option<[u32; 3]> {
+    let start = memmem::find(&file.bytes, b"\"library_version\"")?;
+    let value = file.bytes[start..].split(|byte| *byte == b'"').nth(3)?;
+    let mut numbers = std::str::from_utf8(value).ok()?.split(['v', '.', '-']).filter_map(|it| it.parse().ok());
+    Some([numbers.next()?, numbers.next()?, numbers.next()?])
+}
+
+/// True if more threads make some time clearly shorter, or shorter than the CPU time. That of one thread would be neither.
+fn is_divided_by_threads(survey: &Survey, names: &[String]) -> bool {
+    const CLEARLY: f64 = 1.4;
+    let [real, cpu] = [TIME, "cpu_time"].map(|title| survey.find(title).map(|column| &survey.columns[column].numbers));
+    let mut first_times = SortedMap::new();
+    for (row, name) in names.iter().enumerate() {
+        let (Some((benchmark, _)), Some(time)) = (name.split_once("/threads:"), real.and_then(|it| it[row])) else {
+            continue;
+        };
+        let first: f64 = *first_times.entry(benchmark).or_insert(time);
+        let cpu_time = cpu.and_then(|it| it[row]).filter(|_| !name.contains("/process_time"));
+        if CLEARLY * time < first.max(cpu_time.unwrap_or(0.0)) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Returns a rate that all rows give per second of elapsed time. By default, rates are per second of CPU time.
+fn elapsed_rate(survey: &Survey, names: &[String]) -> Option<&'static str> {
+    if !names.iter().all(|name| name.contains("/real_time") || name.contains("/manual_time")) {
+        return None;
+    }
+    RATES.into_iter().find(|title| survey.find(title).is_some_and(|it| !survey.columns[it].numbers.contains(&None)))
+}

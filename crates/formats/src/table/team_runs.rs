@@ -1,0 +1,60 @@
+//! Recognises the results of an experiment, with a row for each run of a team. Such a table has grades like a pilot and
+//! tokens like a log of calls, but is neither.
+
+use crate::table::column_name::ColumnName;
+use crate::table::column_vocabulary::{self, ColumnRole, NameScope, fold};
+use crate::table::format;
+use crate::table::source::{ImportContext, SourceFile};
+use crate::table::survey::{Survey, SurveyedColumn};
+
+/// The commands that take such a table.
+pub(crate) const COMMANDS: &str = "brooks fit FILE finds the scaling law of such results, and brooks sweep SCENARIO \
+                                   --measured FILE compares them with a simulation";
+
+/// Returns a sentence that says why the rows are runs of teams, if they are.
+pub(crate) fn evidence(file: &SourceFile) -> Option<String> {
+    let quiet = &mut ImportContext::default();
+    let titles = format::names(file, quiet)?;
+    let names: Vec<ColumnName> = titles.iter().map(|title| ColumnName::new(title)).collect();
+    if !names.iter().any(|name| name.counts_agents() || name.has("workers makespan wall")) {
+        return None;
+    }
+    let survey = Survey::read(file, &titles, None, quiet);
+    if has_rows_within_runs(&survey) {
+        return None;
+    }
+    let length = survey.columns.iter().find(|column| column.name.has("makespan wall"));
+    let has_outcome = names.iter().any(|name| name.is_accuracy() || name.has("success passed resolved solved score"));
+    let has_start = find(&survey, ColumnRole::Start).is_some_and(|column| fold(&column.title) != "time");
+    // A log of calls may be labelled with the size of its team.
+    if has_start && length.is_none() && !has_outcome {
+        return None;
+    }
+    let has_arms = names.iter().any(|name| name.has("architecture topology team"));
+    let size = survey.columns.iter().find(|column| is_team_size(column));
+    let column = size.or(length.filter(|_| has_outcome && has_arms && !has_start))?;
+    Some(format!("each row looks like a whole run of a team (column {:?})", column.title))
+}
+
+fn find(survey: &Survey, role: ColumnRole) -> Option<&SurveyedColumn> {
+    let known = column_vocabulary::names(role, NameScope::CallTable);
+    survey.columns.iter().find(|column| known.contains(&fold(&column.title).as_str()))
+}
+
+/// True if rows name an agent or a step, or if they have times and share the id of a run.
+fn has_rows_within_runs(survey: &Survey) -> bool {
+    let parts = [ColumnRole::Agent, ColumnRole::Parent, ColumnRole::Round, ColumnRole::Tool];
+    let shares_runs = find(survey, ColumnRole::Run).is_some_and(|run| run.values.count < survey.table.rows());
+    parts.into_iter().any(|role| find(survey, role).is_some())
+        || shares_runs && find(survey, ColumnRole::Start).is_some()
+}
+
+/// A constant number of workers is more often a setting of the test harness than the size of a team.
+fn is_team_size(column: &SurveyedColumn) -> bool {
+    let Some(sizes) = column.sizes().filter(|_| !column.is_label()) else { return false };
+    if column.name.counts_agents() {
+        sizes > 1 || column.least() > 1.0
+    } else {
+        sizes > 1 && column.name.has("workers") && column.name.size_rank() == Some(4)
+    }
+}

@@ -1,0 +1,50 @@
+//! Ceilings, peaks, lines and superlinear curves under noise.
+
+use serde_json::{Value, json};
+
+use crate::binary::brooks;
+
+fn fit(rows: &str, flags: &str) -> Value {
+    let table = format!("agents,throughput\n{}\n", rows.replace(' ', "\n"));
+    brooks(&format!("fit - --resamples 20 --format json {flags}")).stdin(table.as_bytes()).run().json()
+}
+
+#[test]
+fn ceiling_is_found_wherever_the_highest_point_lies() {
+    for plateau in ["8,625 16,585 32,612 64,588", "8,595 16,601 32,590 64,622"] {
+        for flags in ["", "--law saturation", "--law amdahl,saturation"] {
+            let fit = fit(&format!("1,102 2,196 4,405 {plateau}"), flags);
+            assert_eq!(fit["verdict"]["law"], "saturation", "{plateau} {flags}");
+            assert!((fit["limit"].as_f64().unwrap() - 602.0).abs() < 5.0, "{fit}");
+        }
+    }
+    assert_eq!(fit("1,100 2,186 4,321 8,476 16,506 32,383", "")["verdict"]["law"], "usl");
+}
+
+#[test]
+fn break_at_the_last_size_gives_no_limit() {
+    let fit = fit("1,101 2,198 4,403 8,795 16,980", "");
+    assert_eq!(json!([fit["verdict"]["law"], fit["limit"]]), json!([null, null]));
+}
+
+#[test]
+fn superlinear_sizes_exceed_the_noise() {
+    for (rows, expected) in [
+        ("1,96 2,207 4,392 8,825 16,1570 32,3240", json!(["linear", []])),
+        ("1,100 2,240 4,560 8,1330 16,3200", json!([null, [2, 4, 8, 16]])),
+    ] {
+        let fit = fit(rows, "");
+        assert_eq!(json!([fit["verdict"]["law"], fit["superlinear"]]), expected);
+    }
+}
+
+#[test]
+fn curve_without_a_law_is_predicted_only_by_a_named_law() {
+    let rows = "1,100 2,26 4,21";
+    let refused = fit(rows, "--predict 8");
+    assert_eq!(refused["predicted"], json!([]));
+    assert!(refused["prediction_note"].is_string());
+    for laws in ["usl", "amdahl,usl"] {
+        assert!(fit(rows, &format!("--predict 8 --law {laws}"))["predicted"][0]["value"].is_number());
+    }
+}
