@@ -11,7 +11,7 @@ use crate::report::json_number;
 pub(crate) use crate::report::laws::fit_overview::warnings_of;
 use crate::report::laws::fit_overview::{self, CurveView};
 use crate::report::laws::fit_predict::{self, Parts};
-use crate::report::laws::fit_words::{confidence, how_sure, methods, plain};
+use crate::report::laws::fit_words::{confidence, how_sure, methods, plain, unconfirmed_fall};
 use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::render::{number, terminal_plot};
 use crate::scaling::confidence::{Confidence, IntervalMethod};
@@ -169,7 +169,9 @@ impl FitReport {
                             "follows the USL (Gunther's law): fastest at {size}{interval}{caveat}, with a speedup of {times}; {parts}"
                         )
                     }
-                    None => format!("follows the USL (Gunther's law) without a peak: the speedup is at most {most}; {parts}"),
+                    None => format!(
+                        "follows the USL (Gunther's law) without a peak: the speedup is at most {most}; {parts}"
+                    ),
                 }
             }
             "saturation" if study.laws.len() <= LAWS.len() && !study.levels_off() => format!(
@@ -247,7 +249,13 @@ impl FitReport {
     /// Returns remarks on an unconfirmed peak and on laws left out.
     fn remarks(&self, study: &Study) -> String {
         let mut text = String::new();
-        if let Some(peak) = study.unconfirmed_usl().and_then(Fit::peak) {
+        if let Some((fastest, loss)) = unconfirmed_fall(study) {
+            let (size, loss) = (self.size(fastest as u64), number::percent(loss));
+            let _ = write!(
+                text,
+                "\nthe largest size is {loss} below {size}, which may be noise; repeat the measurements to tell"
+            );
+        } else if let Some(peak) = study.unconfirmed_usl().and_then(Fit::peak) {
             let size = self.size(peak.agents);
             let _ = write!(
                 text,

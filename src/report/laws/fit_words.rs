@@ -34,6 +34,15 @@ pub(super) fn level(study: &Study, fitted: &Fitted, is_doubted: bool) -> &'stati
     evidence(study, fitted, is_doubted).0.0.trim_end_matches(" confidence")
 }
 
+/// Returns the fastest size and the share that the largest loses against it, if that is notable but may be noise.
+pub(super) fn unconfirmed_fall(study: &Study) -> Option<(f64, f64)> {
+    const NOTABLE: f64 = 0.07;
+    let points = &study.sample.points;
+    let top = points.iter().max_by(|a, b| a.x.total_cmp(&b.x))?;
+    let loss = 1.0 - points.last()?.x / top.x;
+    (loss > NOTABLE && study.follows().is_some() && !study.declines()).then_some((top.n, loss))
+}
+
 /// Returns the highest confidence that the range of the data allows, and why it is not high.
 fn ceiling(study: &Study, fitted: &Fitted) -> Option<((&'static str, &'static str), &'static str)> {
     let points = &study.sample.points;
@@ -47,6 +56,8 @@ fn ceiling(study: &Study, fitted: &Fitted) -> Option<((&'static str, &'static st
         Some((LOW, "3 sizes hardly tell the laws apart"))
     } else if points.first().is_some_and(|first| top < 1.25 * first.x) {
         Some((MEDIUM, "the curve is nearly flat"))
+    } else if unconfirmed_fall(study).is_some() {
+        Some((MEDIUM, "a decline is not ruled out"))
     } else if is_far {
         Some((if points.len() < 5 { LOW } else { MEDIUM }, "the data reach less than half of the limit"))
     } else {

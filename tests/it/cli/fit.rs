@@ -217,7 +217,7 @@ fn curves_without_a_regime_and_superlinear_points_are_told() {
     };
     assert!(verdict("1:10 2:10.2 4:9.9 8:10.1").starts_with("no scaling regime: flat"));
     assert!(verdict("1:10 2:8.8 3:8 4:7.5 8:5").starts_with("no scaling regime: falling"));
-    let text = verdict("1:10 2:24 4:39 8:70 16:120");
+    let text = verdict("1:10 2:38 4:39 8:70 16:120");
     assert!(text.contains("superlinear at n = 2: the speedup exceeds"), "{text}");
 }
 

@@ -175,24 +175,7 @@ impl MeasuredTable {
             wanted.x = wanted.x.or_else(|| has("agents").then(|| "agents".to_owned()));
             wanted.y = wanted.y.or_else(|| wanted.kind.is_none().then(|| SWEEP_TIME.to_owned()));
         }
-        let mut surveyed: Vec<String> = Vec::new();
-        let stems: Vec<String> = wanted
-            .x
-            .iter()
-            .chain(&wanted.y)
-            .chain(&wanted.by)
-            .flat_map(|it| it.split(','))
-            .map(|it| plain(it.trim_end_matches(".mean")))
-            .collect();
-        let is_wanted =
-            |title: &&String| *title == SWEEP_MODEL || stems.iter().any(|stem| plain(title).starts_with(stem));
-        let is_brief = is_sweep && wanted.y.as_deref() == Some(SWEEP_TIME) && wanted.weight.is_none();
-        let first = titles.iter().take_while(|it| !is_brief || *it != "stalled").take(200);
-        for title in first.chain(titles.iter().filter(is_wanted).take(50)) {
-            if !surveyed.contains(title) {
-                surveyed.push(title.clone());
-            }
-        }
+        let surveyed = surveyed_titles(&titles, &wanted, is_sweep);
         let survey = Survey::read(&file, &surveyed, wanted.decimal, reading);
         if survey.table.rows() == 0 {
             reading.bad(&file.path, 0, "", "the table has no measurements", "a row for each team size");
@@ -233,6 +216,28 @@ impl MeasuredTable {
         let reader = CurveReader::new(&file, &plan, &wanted, preamble.scaling(), reading)?;
         Some(reader.table(is_named, is_sweep, sources, reading))
     }
+}
+
+/// Returns the columns to examine: the first ones, and those that the user has named.
+fn surveyed_titles(titles: &[String], wanted: &Columns, is_sweep: bool) -> Vec<String> {
+    let mut surveyed: Vec<String> = Vec::new();
+    let stems: Vec<String> = wanted
+        .x
+        .iter()
+        .chain(&wanted.y)
+        .chain(&wanted.by)
+        .flat_map(|it| it.split(','))
+        .map(|it| plain(it.trim_end_matches(".mean")))
+        .collect();
+    let is_wanted = |title: &&String| *title == SWEEP_MODEL || stems.iter().any(|stem| plain(title).starts_with(stem));
+    let is_brief = is_sweep && wanted.y.as_deref() == Some(SWEEP_TIME) && wanted.weight.is_none();
+    let first = titles.iter().take_while(|it| !is_brief || *it != "stalled").take(200);
+    for title in first.chain(titles.iter().filter(is_wanted).take(50)) {
+        if !surveyed.contains(title) {
+            surveyed.push(title.clone());
+        }
+    }
+    surveyed
 }
 
 /// A valid row.

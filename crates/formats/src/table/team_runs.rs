@@ -16,7 +16,8 @@ pub(crate) fn evidence(file: &SourceFile) -> Option<String> {
     let quiet = &mut ImportContext::default();
     let titles = format::names(file, quiet)?;
     let names: Vec<ColumnName> = titles.iter().map(|title| ColumnName::new(title)).collect();
-    if !names.iter().any(|name| name.counts_agents() || name.has("workers makespan wall")) {
+    let is_plan = names.iter().any(|name| name.has("depends dependencies estimate title"));
+    if is_plan || !names.iter().any(|name| name.counts_agents() || name.has("workers makespan wall")) {
         return None;
     }
     let survey = Survey::read(file, &titles, None, quiet);

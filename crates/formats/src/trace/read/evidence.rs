@@ -45,6 +45,7 @@ impl Evidence {
         let head = ends.head(&name);
         let are_calls = || matches!(ends.row_subject(&name), Some(RowSubject::Calls(_)));
         match ends.detect(&name).map(|(_, why)| why) {
+            None if ends.team_runs_hint(&name).is_some() => Evidence::Ambiguous,
             None => Evidence::None,
             Some(WITHOUT_DURATIONS) if is_answer_table(&head) || !are_calls() => Evidence::None,
             Some(why) if ANY_TABLE.contains(&why) && is_answer_table(&head) => Evidence::None,

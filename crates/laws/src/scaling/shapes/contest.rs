@@ -24,6 +24,8 @@ const CLEAR_FALL: f64 = 1.45;
 const CLEAR_EXCESS: f64 = 1.8;
 /// A smaller factor between two sizes is no gain, however precise the measurements are.
 const LEAST_GAIN: f64 = 1.05;
+/// Least efficiency, relative to the smallest size, up to which a rise is tested alone.
+const HUMP: f64 = 1.2;
 /// Least efficiency at the end of a straight rise.
 const STRAIGHT: f64 = 0.85;
 /// Least factor by which the last size must miss a straight rise to break it off.
@@ -158,15 +160,25 @@ impl ShapeContest {
         if excesses.is_empty() {
             return Vec::new();
         }
-        let [constant, power] = time_models::efficiencies(&self.points);
+        let [_, power] = time_models::efficiencies(&self.points);
         let smooth = power.or_better(self.ceiling.fit).or_better(time_models::unbounded_usl(&self.points));
-        // If the efficiency grows throughout, a size needs little evidence of its own.
-        let grows = power.coefficients[1] > 0.0 && self.test(&constant, &power).p < STRICT;
+        // If the efficiency grows throughout, or up to a clear hump, a size needs little evidence of its own.
+        let hump = excesses.iter().filter(|it| it.1 > HUMP).max_by(|a, b| a.1.total_cmp(&b.1));
+        let grows = self.gains_efficiency(f64::INFINITY, STRICT)
+            || hump.is_some_and(|(top, _)| self.gains_efficiency(top.n, USUAL));
         let level = if grows { LENIENT } else { USUAL / others.len() as f64 };
         excesses.retain(|&(point, excess)| {
             self.pure.df == 0 && excess > CLEAR_EXCESS || self.test_ratio(excess, [first, point], &smooth).p < level
         });
         excesses.iter().map(|(point, _)| point.n).collect()
+    }
+
+    /// True if the efficiency grows significantly over three or more sizes up to `largest`.
+    fn gains_efficiency(&self, largest: f64, level: f64) -> bool {
+        let points = self.points.iter().copied().filter(|point| point.n <= largest).collect();
+        let part = ShapeContest { points, pure: self.pure, ceiling: self.ceiling };
+        let [constant, power] = time_models::efficiencies(&part.points);
+        part.points.len() > 2 && power.coefficients[1] > 0.0 && part.test(&constant, &power).p < level
     }
 
     /// True if the largest size is superlinear, so that no law describes the curve.
