@@ -9,6 +9,7 @@ use crate::workload::TaskId;
 pub struct Assigner {
     assigned: Vec<(TaskId, AgentId)>,
     workers: Vec<AgentId>,
+    /// The assignments of the current call, by task.
     owner_of: Vec<Option<AgentId>>,
     /// Tasks that a dependent has followed to their owner.
     is_followed: Vec<bool>,
@@ -46,18 +47,14 @@ impl Assigner {
     /// task, if the task is its last dependency; further dependents go on in turn.
     #[inline(never)]
     fn in_turn(&mut self, view: &View<'_>, affine: bool) {
-        self.owner_of.clear();
-        self.owner_of.extend(TaskId::all(view.graph().len()).map(|task| owner(view, task)));
+        self.owner_of.resize(view.graph().len(), None);
         self.is_followed.clear();
         self.is_followed.resize(view.graph().len(), false);
         let workers = &self.workers;
         let mut turn = 0;
-        for &task in view.graph().topological() {
-            if !view.is_unowned(task) {
-                continue;
-            }
+        for task in view.unowned() {
             let last = view.graph()[task].depends_on.last().filter(|on| affine && !self.is_followed[on.index()]);
-            let owner = last.and_then(|&on| Some((on, self.owner_of[on.index()]?)));
+            let owner = last.and_then(|&on| Some((on, self.owner_of[on.index()].or_else(|| owner(view, on))?)));
             let agent = if let Some((on, agent)) = owner.filter(|&(_, it)| view.is_worker(it) && view.is_able(it, task))
             {
                 self.is_followed[on.index()] = true;
@@ -70,6 +67,9 @@ impl Assigner {
             };
             self.owner_of[task.index()] = Some(agent);
             self.assigned.push((task, agent));
+        }
+        for &(task, _) in &self.assigned {
+            self.owner_of[task.index()] = None;
         }
     }
 

@@ -64,10 +64,10 @@ impl Architecture for Hierarchical {
                 out.remind(Time::ZERO, ProtocolMessage::new(Topic::Reminder));
             }
             ProtocolEvent::Received(message) if message.topic == Topic::Reminder => {
-                let tasks = view.graph().topological().iter().filter(|&&task| view.is_unowned(task));
+                let tasks = view.unowned();
                 let count = tasks.clone().count() as u32;
                 (local.round, local.numbers[MISSING]) = (1, groups.min(count));
-                for (index, &task) in (0..count).zip(tasks) {
+                for (index, task) in (0..count).zip(tasks) {
                     // The number of tasks of the group that follow.
                     let left = (count - 1 - index) / groups;
                     let assignment = ProtocolMessage::new(Topic::Assignment).about(task).numbered(left);

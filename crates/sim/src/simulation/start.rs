@@ -114,7 +114,11 @@ fn do_chore(cx: &mut Context<'_>, m: &mut Mechanisms, agent: AgentId, chore: Cho
 pub(super) fn fill_panels(cx: &mut Context<'_>, m: &mut Mechanisms) {
     if m.has_vacancy() {
         cold_path();
-        for agent in cx.agents() {
+        let candidates = m.panels.as_ref().map_or(0..0, |panels| panels.candidates(cx.world));
+        for agent in candidates.map(AgentId::at) {
+            if !m.has_vacancy() || cx.world.totals.running as usize == cx.model.agents() {
+                break;
+            }
             if let Some(chore) = m.seat_for(cx.world, agent) {
                 do_chore(cx, m, agent, chore);
             }

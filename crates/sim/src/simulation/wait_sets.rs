@@ -197,6 +197,14 @@ impl WaitSets {
         }
     }
 
+    /// Asks all waiting agents again.
+    pub(crate) fn ask_all_again(&mut self) {
+        for group in std::iter::once(&mut self.first).chain(&mut self.others) {
+            let fresh = group.fresh | group.message | group.ready | group.change;
+            *group = AgentSet { fresh, ..AgentSet::default() };
+        }
+    }
+
     /// Returns true if an agent waits for a message.
     #[inline]
     pub(crate) fn awaits_message(&self, agent: AgentId) -> bool {

@@ -7,7 +7,8 @@ use crate::team::settings::settings;
 settings! {
     /// The section `failure`. The default detects nothing: the work of a crashed agent waits for its return.
     #[derive(Clone, Default, PartialEq)]
-    #[doc(hidden)] pub struct FailureSpec {
+    #[doc(hidden)]
+    pub struct FailureSpec {
         /// Crashes at fixed times. Random ones have a rate in each profile.
         pub crashes: Vec<ScriptedCrash>,
         pub detector: Option<FailureDetector>,
@@ -25,7 +26,8 @@ settings! {
 settings! {
     /// Checkpoints of a step, from which a later attempt continues.
     #[derive(Clone, Copy, Default, PartialEq)]
-    #[doc(hidden)] pub struct Checkpointing {
+    #[doc(hidden)]
+    pub struct Checkpointing {
         /// `None`: no checkpoints are written.
         pub every: Option<Time>,
         /// The time that writing one takes.
@@ -36,7 +38,8 @@ settings! {
 settings! {
     /// A crash at a fixed time.
     #[derive(Clone, Copy, Default, PartialEq)]
-    #[doc(hidden)] pub struct ScriptedCrash {
+    #[doc(hidden)]
+    pub struct ScriptedCrash {
         pub agent: u32,
         pub at: Time,
         /// How long the agent stays offline. `None` leaves that to its profile.

@@ -10,7 +10,8 @@ use crate::team::tool_loop::ToolLoop;
 settings! {
     /// The keys `error_correlation` and `escalation`. By default every attempt is a fresh chance.
     #[derive(Clone, Default, PartialEq)]
-    #[doc(hidden)] pub struct HardTaskSpec {
+    #[doc(hidden)]
+    pub struct HardTaskSpec {
         /// The correlation between the errors of two attempts on one task.
         pub correlation: f64,
         /// The failed attempts after which a task moves up one level; 0 without escalation.

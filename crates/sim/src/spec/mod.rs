@@ -61,7 +61,8 @@ pub struct Spec<'s> {
 settings! {
     /// The settings of the optional mechanisms, by section. The default uses none of them.
     #[derive(Clone, Default, PartialEq)]
-    #[doc(hidden)] pub struct Rules {
+    #[doc(hidden)]
+    pub struct Rules {
         pub agent_model: AgentModel,
         pub network: NetworkSpec,
         pub knowledge: Knowledge,

@@ -7,7 +7,8 @@ use crate::team::{Delivery, MessageOrder, Network, Topology};
 settings! {
     /// The section `network`. The default is perfect: every message arrives at once.
     #[derive(Clone, PartialEq)]
-    #[doc(hidden)] pub struct NetworkSpec {
+    #[doc(hidden)]
+    pub struct NetworkSpec {
         pub topology: Topology,
         /// Seconds over one link.
         pub delay: Dist,

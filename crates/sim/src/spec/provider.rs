@@ -8,7 +8,8 @@ use crate::team::{ApiErrors, RateLimit, RetryPolicy};
 settings! {
     /// The sections `rate_limits`, `api_errors`, `retry` and `quotas`. The default never fails and has no limit.
     #[derive(Clone, Default, PartialEq)]
-    #[doc(hidden)] pub struct ProviderSpec {
+    #[doc(hidden)]
+    pub struct ProviderSpec {
         /// A call must pass all that apply to its agent.
         pub limits: Vec<RateLimit>,
         /// The tokens that each of the limits counts.
@@ -22,7 +23,8 @@ settings! {
 settings! {
     /// A usage window of a subscription.
     #[derive(Clone, Copy, Default, PartialEq)]
-    #[doc(hidden)] pub struct QuotaSpec {
+    #[doc(hidden)]
+    pub struct QuotaSpec {
         pub every: Time,
         /// The use that a window allows, at the scenario's prices.
         pub cost: f64,

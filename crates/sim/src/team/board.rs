@@ -307,8 +307,8 @@ impl Board {
 
     /// Returns true if an agent owns a task that is not in `set`. Looks at its last tasks first.
     pub(crate) fn owns_any_outside(&self, agent: AgentId, set: &IdSet<TaskId>) -> bool {
-        let (own, set) = (self.owned(agent), set.words());
-        own.first & !set.first != 0 || own.more.iter().zip(set.more).rev().any(|(own, set)| own & !set != 0)
+        let own = self.owners().sparse(agent);
+        own.common_words(own).any(|(word, bits)| bits & !set.word(word) != 0)
     }
 
     /// Returns true if some agent owns more than one startable task. Every idle agent may ask, so "no" is cached.

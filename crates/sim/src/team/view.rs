@@ -228,6 +228,22 @@ impl<'a> View<'a> {
         self.board.is_visible(task) && self.board.status(task) == Status::Pending
     }
 
+    /// The tasks that nobody has, in topological order.
+    pub(crate) fn unowned(&self) -> impl Iterator<Item = TaskId> + Clone + use<'a> {
+        let view = *self;
+        let (order, ready) = (view.team.graph.topological(), view.board.ready());
+        // In a stream they are all ready, and lie close together in a long list.
+        let are_all_ready = ready.len() == view.board.pending() as usize;
+        let is_in_place = |task: TaskId| order[task.index()] == task && view.is_unowned(task);
+        let range = match ready.first() {
+            Some(first) if are_all_ready && ready.iter().all(is_in_place) => {
+                first.index()..ready.iter().last().unwrap_or(first).index() + 1
+            }
+            _ => 0..order.len(),
+        };
+        order[range].iter().copied().filter(move |&task| view.is_unowned(task))
+    }
+
     /// The tasks that nobody has and that wait for nothing, whatever skill they need.
     #[inline]
     pub fn ready_for_anyone(&self) -> TaskList<'a> {
@@ -236,8 +252,7 @@ impl<'a> View<'a> {
 
     /// Returns true if some task is unowned, startable or not, and some worker has the skill for it.
     pub fn can_assign(&self) -> bool {
-        let mut unowned = TaskId::all(self.board.len()).filter(|&task| self.is_unowned(task));
-        self.board.pending() > 0 && unowned.any(|task| self.workers().any(|worker| self.is_able(worker, task)))
+        self.board.pending() > 0 && self.unowned().any(|task| self.workers().any(|worker| self.is_able(worker, task)))
     }
 
     /// Number of messages I have not read.

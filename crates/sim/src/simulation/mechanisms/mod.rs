@@ -486,12 +486,13 @@ impl Mechanisms {
 
     /// Returns true if neither the decision of an idle agent nor the cause of its wait depends on the tasks of others.
     fn wakes_only_owners(&self, model: &Model<'_>) -> bool {
-        let involving_all = [Bit::hedging, Bit::learned, Bit::locks, Bit::loops, Bit::panels, Bit::resources];
+        let involving_all = [Bit::hedging, Bit::learned, Bit::locks, Bit::loops, Bit::resources];
         model.scenario().architecture.waits_for_own_tasks()
             && model.agents() > 1
             && !model.has_rounds()
             && model.graph().skills().is_empty()
-            && self.coordination.is_perfect()
+            && self.coordination.shares_the_board()
+            && self.panels.as_ref().is_none_or(|panels| panels.seat_only_the_lead(model))
             && involving_all.into_iter().all(|mechanism| self.active >> mechanism as u32 & 1 == 0)
     }
 

@@ -8,7 +8,8 @@ use crate::team::settings::settings;
 settings! {
     /// Parameters of an agent that loops. Numbers are means; times are in seconds and sizes in tokens.
     #[derive(Clone, PartialEq)]
-    #[doc(hidden)] pub struct ToolLoop {
+    #[doc(hidden)]
+    pub struct ToolLoop {
         /// Calls of a task that states no size.
         pub calls: Dist,
         /// Time of a call apart from its output.

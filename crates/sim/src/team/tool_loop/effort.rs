@@ -10,7 +10,8 @@ use crate::workload::{Task, TaskGraph};
 settings! {
     /// The size of a task for one agent that works alone.
     #[derive(Clone, Copy, PartialEq)]
-    #[doc(hidden)] pub struct Effort {
+    #[doc(hidden)]
+    pub struct Effort {
         pub seconds: Option<f64>,
         pub calls: Option<f64>,
         /// Factor on the other two, or on the profile's calls if neither is given.
@@ -60,7 +61,8 @@ impl Effort {
 settings! {
     /// The sizes of the tasks of a workload.
     #[derive(Clone, PartialEq)]
-    #[doc(hidden)] pub struct Efforts {
+    #[doc(hidden)]
+    pub struct Efforts {
         /// By the key of the task; empty unless some listed task states an effort.
         pub listed: BTreeMap<u64, Effort>,
         /// The effort of a task of mean size.

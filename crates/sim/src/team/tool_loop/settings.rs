@@ -11,7 +11,8 @@ use crate::workload::{Task, TaskGraph};
 settings! {
     /// The agents, the task sizes and the overheads of a team whose agents all loop.
     #[derive(Clone, Default, PartialEq)]
-    #[doc(hidden)] pub struct LoopSettings {
+    #[doc(hidden)]
+    pub struct LoopSettings {
         /// By agent, at least one. The last also describes all further agents.
         pub agents: Vec<Arc<ToolLoop>>,
         pub efforts: Arc<Efforts>,

@@ -21,7 +21,8 @@ pub enum Setup {
 settings! {
     /// Overheads of a team, in calls unless stated otherwise. One set serves all setups.
     #[derive(Clone, Copy, PartialEq)]
-    #[doc(hidden)] pub struct Teamwork {
+    #[doc(hidden)]
+    pub struct Teamwork {
         /// To join a team, once for each agent.
         pub join: f64,
         /// To talk about a concurrent task of another agent, at full overlap.

@@ -316,7 +316,9 @@ pub(in crate::scenario) fn check(
             continue;
         }
         let is_counted = |agent: &&Agent| limit.covers(&agent.profile.name);
-        let mut counted = team.iter().filter(is_counted).peekable();
+        // Agents of one profile have the same smallest call, and finding it takes a pass over all tasks.
+        let alike = team.chunk_by(|a, b| std::sync::Arc::ptr_eq(&a.profile, &b.profile));
+        let mut counted = alike.map(|agents| &agents[0]).filter(is_counted).peekable();
         if let Some(model) = limit.model.as_ref().filter(|_| counted.peek().is_none()) {
             let mut names: Vec<&str> = team.iter().map(|agent| &*agent.profile.name).collect();
             let mut message = format!("no agent has the profile \"{model}\"");

@@ -89,7 +89,7 @@ impl Handoffs {
             _ => return,
         }
         cx.world.wait_sets.ask_again(to);
-        cx.world.causes_changed = true;
+        cx.world.causes_changed |= !cx.world.wait_sets.wakes_only_owners;
     }
 
     /// Lets recipients read on the board what they no longer expect to be told. `is_silent` gets sender and recipient.

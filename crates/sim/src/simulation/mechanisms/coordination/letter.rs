@@ -6,6 +6,7 @@ use crate::engine::Time;
 use crate::record::{Incident, IncidentKind, MessageStage, Transmission};
 use crate::simulation::api::{AttemptId, Context};
 use crate::simulation::mechanisms::coordination::errands::Leg;
+use crate::simulation::mechanisms::coordination::updates::News;
 use crate::team::{AgentId, Delivery, ProtocolMessage, TaskCell};
 use crate::workload::TaskId;
 
@@ -27,7 +28,7 @@ pub(super) enum Cargo {
     /// What the attempt with this id and entity waits for.
     Errand(AttemptId, u64, Leg),
     /// Updates of the artifacts. The first message of an exchange asks for those of the recipient.
-    Updates { serials: Vec<u32>, wants_reply: bool },
+    Updates { serials: News, wants_reply: bool },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -11,7 +11,7 @@
 //! | `errands` | messages that an attempt waits for |
 //! | `handlers` | the local states and inboxes of a protocol |
 //! | `detector` | heartbeats, suspicions and failover |
-//! | `replicas` | the artifacts under eventual consistency |
+//! | `replicas`, `updates` | the artifacts under eventual consistency |
 //!
 //! This file has the hooks that the kernel calls. `messaging` connects the parts to the transport.
 
@@ -28,6 +28,7 @@ mod replicas;
 mod routes;
 mod split;
 mod transport;
+mod updates;
 
 use std::hash::{Hash, Hasher};
 
@@ -51,6 +52,7 @@ use split::BoardSplit;
 use transport::Transport;
 
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Coordination {
     pub(crate) transport: Transport,
     boards: Boards,
@@ -67,6 +69,7 @@ pub(crate) struct Coordination {
     is_active: bool,
     /// Until then no message is late, lost or omitted.
     reliable_until: Time,
+    is_explored: bool,
     /// Set once the protocol of an explored run has made a random decision.
     pub(crate) has_drawn: bool,
     // Buffers, which are empty between hooks.
@@ -94,6 +97,7 @@ impl Coordination {
             contacts: Contacts::default(),
             is_board_placed: false,
             is_active: false,
+            is_explored: false,
             has_drawn: false,
             handlers,
             detector,
@@ -156,7 +160,7 @@ impl Coordination {
             }
         }
         cx.world.attempts.ids().for_each(|id| self.errands.wake(cx, id));
-        cx.agents().for_each(|agent| cx.world.wait_sets.ask_again(agent));
+        cx.world.wait_sets.ask_all_again();
         cx.world.causes_changed = true;
     }
 
@@ -254,9 +258,10 @@ impl Coordination {
         view
     }
 
-    /// Returns true if all agents see the true board at once, and none of them can be suspected.
-    pub(crate) fn is_perfect(&self) -> bool {
-        self.reliable_until == Time::MAX && self.detector.is_none() && self.replicas.is_none() && !self.has_copies()
+    /// Returns true if all workers see the true board at once, and none of them can be suspected.
+    pub(crate) fn shares_the_board(&self) -> bool {
+        let is_within_reach = self.reliable_until == Time::MAX || self.placement == BoardPlacement::Everywhere;
+        is_within_reach && !self.is_explored && self.detector.is_none() && self.replicas.is_none() && !self.has_copies()
     }
 
     /// Returns true if agents may see another board than the true one.
@@ -327,7 +332,9 @@ impl Coordination {
             }
             let Action::Work(task) = action else { return action };
             if self.boards.handoffs.is_untold(self.view(cx.world, agent).board, agent, task) {
-                return Action::Wait(WaitFor::Change);
+                // The assignment wakes its recipient when it arrives.
+                let is_woken_as_owner = cx.world.wait_sets.wakes_only_owners && !leads && self.handlers.is_none();
+                return Action::Wait(if is_woken_as_owner { WaitFor::Ready } else { WaitFor::Change });
             }
             let Some(copies) = &mut self.boards.copies else { return action };
             let (board, status) = (&cx.world.team.board, cx.world.team.board.status(task));
@@ -459,6 +466,7 @@ impl Coordination {
     /// Makes every message an event for the explorer to order.
     pub(crate) fn leave_to_explorer(&mut self) {
         self.transport.leave_to_explorer();
+        self.is_explored = true;
         (self.trivial_until, self.reliable_until) = (Time::ZERO, Time::ZERO);
     }
 

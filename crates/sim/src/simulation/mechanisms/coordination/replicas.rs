@@ -1,39 +1,29 @@
 //! Eventual consistency: each agent reads and writes its own replica of the artifacts. While the replicas differ, every
 //! agent regularly exchanges updates with a random other one (anti-entropy, Demers et al. 1987).
 //!
-//! Nothing is lost, but agents work on old contents. Only the updates that some replica lacks are kept.
+//! Nothing is lost, but agents work on old contents.
 
-use crate::engine::{IdSet, IdVec, Purpose, Time, key_of};
+use crate::engine::{IdVec, Purpose, Time, key_of};
 use crate::record::{Incident, IncidentKind};
 use crate::simulation::api::{AttemptId, Context, CoordinationEvent, Event, Model};
+use crate::simulation::mechanisms::coordination::updates::{KnownUpdates, News};
 use crate::team::{AgentId, Consistency};
-use crate::workload::TaskId;
+use crate::workload::{ArtifactId, TaskId};
 
 /// The number of exchanges that count as one period when a run is checked for progress.
 const PATIENCE: u64 = 10;
 
-#[derive(Clone, Debug)]
-struct Update {
-    serial: u32,
-    /// The number of tasks that had been accepted before.
-    position: usize,
-    /// `None` for what a crashed attempt left behind.
-    task: Option<TaskId>,
-    known_to: IdSet<AgentId>,
-}
-
 #[derive(Clone, Copy, Debug, Default)]
 struct Written {
     /// The serial numbers of the task's complete update and of its partial one.
-    serials: [Option<u32>; 2],
+    serials: [Option<usize>; 2],
     at: Time,
 }
 
-/// The updates that an attempt read: those below `next`, except for `missing`.
+/// The updates that an attempt read.
 #[derive(Clone, Debug, Default)]
 struct ReplicaSnapshot {
-    next: u32,
-    missing: Vec<u32>,
+    known: KnownUpdates,
     /// It has read all of so many first accepted tasks.
     base: usize,
 }
@@ -41,9 +31,13 @@ struct ReplicaSnapshot {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Replicas {
     every: Time,
-    /// In ascending order of their serial numbers.
-    spreading: Vec<Update>,
-    next: u32,
+    known: IdVec<AgentId, KnownUpdates>,
+    /// For each update, the number of tasks that had been accepted before it.
+    positions: Vec<usize>,
+    /// The complete updates of each artifact, oldest first.
+    writers: IdVec<ArtifactId, Vec<(usize, TaskId)>>,
+    /// The sum of the updates that each replica lacks.
+    missing: usize,
     accepted: usize,
     tasks: IdVec<TaskId, Written>,
     snapshots: IdVec<AttemptId, ReplicaSnapshot>,
@@ -55,13 +49,20 @@ pub(super) struct Replicas {
 impl Replicas {
     pub(super) fn new(model: &Model<'_>) -> Option<Replicas> {
         let Consistency::Eventual { every } = model.scenario().consistency else { return None };
-        Some(Replicas { every, tasks: IdVec::new(model.graph().len()), ..Replicas::default() })
+        Some(Replicas {
+            every,
+            known: IdVec::new(model.agents()),
+            tasks: IdVec::new(model.graph().len()),
+            ..Replicas::default()
+        })
     }
 
     pub(super) fn reset(&mut self) {
-        self.spreading.clear();
+        self.known.iter_mut().for_each(|known| known.copy_from(&KnownUpdates::default()));
+        self.positions.clear();
+        self.writers.iter_mut().for_each(Vec::clear);
         self.tasks.fill(Written::default());
-        (self.next, self.accepted, self.last_write, self.is_exchange_due) = (0, 0, None, false);
+        (self.missing, self.accepted, self.last_write, self.is_exchange_due) = (0, 0, None, false);
     }
 
     pub(super) fn is_converged(&self) -> bool {
@@ -71,13 +72,14 @@ impl Replicas {
     /// An attempt reads its agent's replica. Reports the updates that it misses.
     pub(super) fn read(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         let (attempt, graph, now) = (&cx.world.attempts[id], cx.graph(), cx.now());
-        let missing = self.spreading.iter().filter(|update| !update.known_to.contains(attempt.agent));
-        let snapshot = self.snapshots.entry(id);
-        (snapshot.next, snapshot.base) = (self.next, missing.clone().next().map_or(self.accepted, |it| it.position));
-        snapshot.missing.clear();
-        snapshot.missing.extend(missing.clone().map(|update| update.serial));
+        let (known, snapshot) = (&self.known[attempt.agent], self.snapshots.entry(id));
+        let first_missing = known.first_missing();
+        snapshot.base = self.positions.get(first_missing).copied().unwrap_or(self.accepted);
+        snapshot.known.copy_from(known);
         for artifact in attempt.acted_on().flat_map(|task| graph[task].writes.iter().chain(&graph[task].reads)) {
-            for writer in missing.clone().filter_map(|it| it.task).filter(|&it| graph[it].writes.contains(artifact)) {
+            let writers = self.writers.entry(*artifact);
+            let recent = &writers[writers.partition_point(|&(serial, _)| serial < first_missing)..];
+            for &(_, writer) in recent.iter().filter(|(serial, _)| !known.contains(*serial)) {
                 let incident = Incident::new(IncidentKind::UpdateUnseen, attempt.agent, now);
                 let number = milliseconds(now - self.tasks[writer].at);
                 cx.observer.incident(&Incident { task: Some(writer), number, ..incident });
@@ -87,9 +89,8 @@ impl Replicas {
 
     /// Returns how many of the first accepted tasks an attempt has all read, and whether it has read a later one.
     pub(super) fn seen_by(&self, id: AttemptId) -> (usize, impl Fn(TaskId) -> bool) {
-        let ReplicaSnapshot { next, missing, base } = &self.snapshots[id];
-        let is_read = move |serial: u32| serial < *next && missing.binary_search(&serial).is_err();
-        (*base, move |task| self.tasks[task].serials[0].is_some_and(is_read))
+        let ReplicaSnapshot { known, base } = &self.snapshots[id];
+        (*base, move |task| self.tasks[task].serials[0].is_some_and(|serial| known.contains(serial)))
     }
 
     /// Adds an update to its author's replica.
@@ -98,20 +99,20 @@ impl Replicas {
         if !is_partial {
             written.at = cx.now();
         }
-        let serial = *written.serials[usize::from(is_partial)].get_or_insert(self.next);
-        if serial == self.next {
-            let known_to = IdSet::empty(cx.model.agents());
-            self.spreading.push(Update {
-                serial,
-                position: self.accepted,
-                task: (!is_partial).then_some(task),
-                known_to,
-            });
-            self.next += 1;
+        let serial = *written.serials[usize::from(is_partial)].get_or_insert(self.positions.len());
+        if serial == self.positions.len() {
+            self.positions.push(self.accepted);
+            self.missing += cx.model.agents();
+            if !is_partial {
+                for &artifact in &cx.graph()[task].writes {
+                    self.writers.entry(artifact).push((serial, task));
+                }
+            }
         }
         self.accepted += usize::from(!is_partial);
-        self.merge(cx, agent, &[serial]);
-        if !self.spreading.is_empty() {
+        self.missing -= self.known[agent].insert(serial);
+        self.note_agreement(cx);
+        if self.missing > 0 {
             self.last_write = Some((agent, cx.now()));
             self.schedule_exchange(cx);
         }
@@ -136,21 +137,18 @@ impl Replicas {
     }
 
     /// Returns the updates that one replica has and another lacks.
-    pub(super) fn news(&self, from: AgentId, to: AgentId) -> Vec<u32> {
-        let is_news = |update: &&Update| update.known_to.contains(from) && !update.known_to.contains(to);
-        self.spreading.iter().filter(is_news).map(|update| update.serial).collect()
+    pub(super) fn news(&self, from: AgentId, to: AgentId) -> News {
+        self.known[from].news_for(&self.known[to])
     }
 
-    /// Adds updates to an agent's replica. `serials` is sorted.
-    pub(super) fn merge(&mut self, cx: &mut Context<'_>, agent: AgentId, serials: &[u32]) {
-        self.spreading.retain_mut(|update| {
-            if serials.binary_search(&update.serial).is_err() {
-                return true;
-            }
-            update.known_to.insert(agent);
-            update.known_to.len() < cx.model.agents()
-        });
-        if let Some((writer, at)) = self.last_write.take_if(|_| self.spreading.is_empty()) {
+    /// Adds updates to an agent's replica.
+    pub(super) fn merge(&mut self, cx: &mut Context<'_>, agent: AgentId, news: &News) {
+        self.missing -= self.known[agent].merge(news);
+        self.note_agreement(cx);
+    }
+
+    fn note_agreement(&mut self, cx: &mut Context<'_>) {
+        if let Some((writer, at)) = self.last_write.take_if(|_| self.missing == 0) {
             let incident = Incident::new(IncidentKind::ReplicasAgree, writer, cx.now());
             cx.observer.incident(&Incident { number: milliseconds(incident.at - at), ..incident });
         }

@@ -15,17 +15,28 @@ pub(crate) struct Hedging {
     deadlines: IdVec<AttemptId, Option<(Time, u64)>>,
     /// Orders simultaneous timers as their attempts started.
     tie: u64,
+    /// In the order of their agents.
     late: Vec<AttemptId>,
+    /// Set while every late task is known to have a second attempt.
+    are_all_seconded: bool,
     hedged: IdSet<TaskId>,
     /// The number of unfinished attempts on each task.
     active: IdVec<TaskId, u32>,
+    /// The exclusive or of the ids of those attempts. If there are two, it leads from either to the other.
+    active_ids: IdVec<TaskId, u32>,
 }
 
 impl Hedging {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let multiple = model.rules().failure.hedge.filter(|_| !model.has_rounds())?;
         let tasks = model.graph().len();
-        Some(Hedging { multiple, active: IdVec::new(tasks), hedged: IdSet::empty(tasks), ..Hedging::default() })
+        Some(Hedging {
+            multiple,
+            active: IdVec::new(tasks),
+            active_ids: IdVec::new(tasks),
+            hedged: IdSet::empty(tasks),
+            ..Hedging::default()
+        })
     }
 
     pub(crate) fn reset(&mut self, _: &mut Context<'_>) {
@@ -33,12 +44,17 @@ impl Hedging {
         self.late.clear();
         self.hedged.clear();
         self.active.fill(0);
+        self.active_ids.fill(0);
     }
 
     pub(crate) fn on_start(&mut self, cx: &Context<'_>, id: AttemptId) {
         let attempt = &cx.world.attempts[id];
         for planned in &attempt.tasks {
             self.active[planned.task] += 1;
+            self.active_ids[planned.task] ^= id.get();
+        }
+        if attempt.work().is_some_and(|task| self.is_hedged(task)) {
+            self.are_all_seconded = self.late.iter().all(|&late| self.active[cx.world.attempts[late].task] >= 2);
         }
         let deadline =
             |task| cx.now() + Time::from_secs(self.multiple * cx.world.team.expected.seconds(attempt.agent, task));
@@ -56,9 +72,11 @@ impl Hedging {
 
     pub(crate) fn note_late(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         if cx.world.attempts[id].left == Time::MAX {
-            self.late.push(id);
-            self.late.sort_by_key(|&id| cx.world.attempts[id].agent);
-            cx.agents().for_each(|agent| cx.world.wait_sets.ask_again(agent));
+            let attempts = &cx.world.attempts;
+            let place = self.late.partition_point(|&other| attempts[other].agent <= attempts[id].agent);
+            self.late.insert(place, id);
+            self.are_all_seconded = false;
+            cx.world.wait_sets.ask_all_again();
         }
     }
 
@@ -66,6 +84,8 @@ impl Hedging {
     pub(crate) fn on_finish(&mut self, cx: &mut Context<'_>, id: AttemptId, outcome: Outcome) {
         for planned in &cx.world.attempts[id].tasks {
             self.active[planned.task] -= 1;
+            self.active_ids[planned.task] ^= id.get();
+            self.are_all_seconded &= self.active[planned.task] != 1;
         }
         if outcome == Outcome::Crashed {
             self.on_wait(cx, id, Time::MAX);
@@ -82,6 +102,9 @@ impl Hedging {
     /// Returns a task on which an idle agent should make a second attempt.
     #[inline(always)]
     pub(crate) fn late_task(&self, cx: &Context<'_>, idle: AgentId) -> Option<TaskId> {
+        if self.are_all_seconded {
+            return None;
+        }
         let (world, team) = (&*cx.world, &cx.world.team);
         self.late.iter().map(|&id| world.attempts[id].task).find(|&task| {
             self.active[task] < 2
@@ -116,7 +139,12 @@ impl Hedging {
     pub(crate) fn on_accept(&mut self, cx: &mut Context<'_>, winner: AttemptId, task: TaskId) {
         if self.is_hedged(task) {
             self.hedged.remove(task);
-            for id in cx.world.agents.iter().filter_map(|agent| agent.running) {
+            let mut agents = &*cx.world.agents;
+            if self.active[task] == 2 {
+                let other = AttemptId::new(self.active_ids[task] ^ winner.get());
+                agents = std::slice::from_ref(&cx.world.agents[cx.world.attempts[other].agent]);
+            }
+            for id in agents.iter().filter_map(|agent| agent.running) {
                 let rival = &cx.world.attempts[id];
                 if id != winner && rival.work() == Some(task) && rival.tasks.len() == 1 {
                     cx.world.effects.push_back(KernelEffect::Cancel(id));

@@ -9,6 +9,7 @@ mod tally;
 mod voting;
 
 use std::ops::ControlFlow::{Break, Continue};
+use std::ops::Range;
 
 use crate::engine::{IdVec, Samplers};
 use crate::record::{IncidentKind, StepKind};
@@ -69,6 +70,21 @@ impl Panels {
     #[inline]
     pub(crate) fn seat_for(&self, world: &World, agent: AgentId) -> Option<PanelId> {
         if self.has_vacancy() { self.seats.find(world, agent) } else { None }
+    }
+
+    /// Returns the numbers of the agents that an open panel may want.
+    pub(crate) fn candidates(&self, world: &World) -> Range<usize> {
+        let is_within_reach = |lead: AgentId| !world.team.suspects.contains(lead) && world.agents[lead].side == 0;
+        match world.team.lead {
+            Some(lead) if self.seats.are_all_for_the_lead() && is_within_reach(lead) => lead.index()..lead.index() + 1,
+            _ => 0..world.agents.len(),
+        }
+    }
+
+    /// Returns true if no worker is ever asked to sit on a panel, unless the lead is out of reach.
+    pub(crate) fn seat_only_the_lead(&self, model: &Model<'_>) -> bool {
+        let is_lead_reviewing = model.rules().quality.verification.is_some_and(|rules| rules.by == Verifier::Lead);
+        is_lead_reviewing && !self.has_votes && model.spec().has_lead && model.spec().handlers.is_none()
     }
 
     /// Turns a blank attempt into a call for a panel.

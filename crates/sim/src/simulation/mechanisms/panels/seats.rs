@@ -3,8 +3,7 @@
 use std::collections::VecDeque;
 
 use crate::engine::id;
-use crate::simulation::api::Slab;
-use crate::simulation::api::{AttemptId, World};
+use crate::simulation::api::{AttemptId, Slab, World};
 use crate::team::AgentId;
 use crate::workload::TaskId;
 
@@ -106,7 +105,7 @@ impl Panel {
         taken == 0
             || request.duty == Duty::Judge
             || !is_whole
-            || taken < request.seats.div_ceil(eligible().count() as u32)
+            || taken < request.seats.div_ceil(eligible().take(request.seats as usize).count() as u32)
     }
 }
 
@@ -148,6 +147,10 @@ impl Seats {
         self.vacant -= panel.request.seats - panel.members.len() as u32;
         let lane = &mut self.lanes[panel.request.lane()];
         (0..lane.len()).find(|&place| lane[place] == id).map(|place| lane.remove(place));
+    }
+
+    pub(super) fn are_all_for_the_lead(&self) -> bool {
+        self.lanes[1].len() == self.count
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &Panel> {
