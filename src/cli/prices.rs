@@ -8,7 +8,7 @@ use crate::cli::args::PriceArgs;
 use crate::cli::console::{Console, Failure};
 use crate::cli::regular_file;
 use crate::scenario::PriceFile;
-use crate::trace::{Bill, BilledCalls, Trace};
+use crate::trace::{Bill, BillCheck, BilledCalls, Trace};
 
 /// Returns the price table in a file, or the built-in one.
 pub(super) fn table(path: Option<&Path>) -> Result<Cow<'static, PriceFile>, Failure> {
@@ -36,6 +36,10 @@ impl Billing {
     /// Returns the bill of a run. Without `--prices`, a run that names no model, such as a simulated one, has none.
     pub(super) fn bill(&mut self, trace: &Trace) -> Option<Bill> {
         self.notes.add(trace, !self.is_built_in).then(|| self.table.bill(trace))
+    }
+
+    pub(super) fn check(&self) -> BillCheck {
+        self.table.check_bill(&self.notes)
     }
 
     pub(super) fn caveats(&self) -> Vec<String> {

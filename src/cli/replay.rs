@@ -71,6 +71,7 @@ pub(super) fn replay(console: &Console, options: &ReplayCommand) -> CommandResul
         Ok(())
     })?;
     billing.print_notes(console);
+    report.bill_check = billing.check();
     if console.is_prose() || args.page.html.is_some() {
         report.rank_roles();
     }

@@ -120,7 +120,8 @@ fn parse(file: PlanSource, bytes: &[u8], warnings: &mut Vec<Problem>) -> Result<
     let is_markdown = matches!(extension.as_str(), "md" | "markdown");
     if file.text.trim().is_empty() {
         let expected = if file.path.contains(".beads") { "the output of `bd export`" } else { "" };
-        return Err(Problems::one(problem(&file.path, 0, "the file is empty".to_owned(), expected)));
+        let advice = if expected.is_empty() { crate::table::empty_file::advice(&extension) } else { "" };
+        return Err(Problems::one(problem(&file.path, 0, format!("the file is empty{advice}"), expected)));
     }
     if matches!(extension.as_str(), "csv" | "tsv" | "xlsx") {
         return sheet(&file.path, bytes, warnings);

@@ -123,6 +123,7 @@ static NAMES: &[(ColumnRole, NameScope, &[&str])] = &[
         "llm.token_count.prompt_details.cache_read", "ai.usage.cachedInputTokens",
         "mlflow.chat.tokenUsage.cache_read_input_tokens", "langfuse.observation.usage_details.cache_read_input_tokens",
         "langfuse.observation.usage_details.input_cache_read", "cache_read_tokens",
+        "ai.usage.inputTokenDetails.cacheReadTokens",
     ]),
     (ColumnRole::CacheReadTokens, NameScope::SpanColumn, &[
         "usage_details.cache_read_input_tokens", "usage_details.input_cache_read", "usage_details.input_cached_tokens",
@@ -145,12 +146,20 @@ static NAMES: &[(ColumnRole, NameScope, &[&str])] = &[
         "llm.token_count.prompt_details.cache_write", "mlflow.chat.tokenUsage.cache_creation_input_tokens",
         "langfuse.observation.usage_details.cache_creation_input_tokens",
         "langfuse.observation.usage_details.input_cache_creation", "cache_creation_tokens",
+        "ai.usage.inputTokenDetails.cacheWriteTokens",
     ]),
     (ColumnRole::CacheWriteTokens, NameScope::SpanColumn, &[
         "usage_details.cache_creation_input_tokens", "usage_details.input_cache_creation",
         "usage.cache_creation_input_tokens", "prompt_token_details.cache_creation", "cache_write_tokens",
     ]),
     (ColumnRole::Cost, NameScope::AnswerTable, &["cost", "cost usd", "usd", "total cost"]),
+    (ColumnRole::Cost, NameScope::SpanAttribute, &[
+        "gen_ai.usage.cost", "gen_ai.cost.total_cost", "llm.cost.total", "operation.cost",
+        "langfuse.observation.cost_details.total", "mlflow.llm.cost.total_cost",
+    ]),
+    (ColumnRole::Cost, NameScope::SpanColumn, &[
+        "response_cost", "cost_details.total", "calculated_total_cost", "cost_usd", "cost", "total_cost", "spend",
+    ]),
     (ColumnRole::Date, NameScope::CallTable, &["date", "startdate"]),
     (ColumnRole::Duration, NameScope::AnswerTable, &[
         "seconds", "time s", "latency s", "duration s", "elapsed s", "working time", "total time", "duration",

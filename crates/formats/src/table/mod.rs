@@ -14,6 +14,7 @@ mod containers;
 pub mod csv_cell;
 mod curve_checks;
 mod curve_columns;
+pub(crate) mod empty_file;
 pub mod encoding;
 mod format;
 mod hyperfine;

@@ -1,8 +1,10 @@
 //! The calls of recorded runs, by what their prices depend on.
 
 use crate::engine::SortedMap;
+use crate::team::prices::ModelPrices;
 use crate::trace::activity::AgentActivity;
 use crate::trace::model::{Trace, TraceStep};
+use crate::trace::stated::{StatedAndRead, StatedTotals};
 use crate::trace::usage::{ServiceTier, TokenUsage};
 
 /// Counts the recorded calls of each model. A price table says which of them it bills inexactly or not at all.
@@ -15,6 +17,19 @@ pub struct BilledCalls {
     pub embeddings: SortedMap<String, u64>,
     /// Answered calls that lack their input or output count.
     pub uncounted: usize,
+    stated: StatedTotals,
+}
+
+/// The reasons to doubt the cost of recorded calls.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct BillCheck {
+    /// The cost of so many calls, if the log states another.
+    pub cost: Option<(StatedAndRead, usize)>,
+    /// All tokens, if the log states another total.
+    pub tokens: Option<StatedAndRead>,
+    /// True if some calls lack their tokens.
+    pub is_lower_bound: bool,
 }
 
 #[derive(Clone, Default)]
@@ -39,6 +54,7 @@ impl BilledCalls {
     /// the table `is_own`, and not the built-in one.
     #[doc(hidden)]
     pub fn add(&mut self, trace: &Trace, is_own: bool) -> bool {
+        self.stated.add(trace);
         let calls = || trace.steps.iter().filter_map(|step| Some((trace.model_of(step), step.tokens()?)));
         if !is_own && calls().all(|(model, _)| model.is_none()) {
             return false;
@@ -55,6 +71,16 @@ impl BilledCalls {
             self.uncounted += calls.filter(|call| call.usage.input.and(call.usage.output).is_none()).count();
         }
         true
+    }
+
+    /// Compares the calls with what their log states. `price` returns the prices of a model.
+    #[doc(hidden)]
+    pub fn check(&self, price: &dyn Fn(&str) -> Option<ModelPrices>) -> BillCheck {
+        BillCheck {
+            cost: self.stated.cost_mismatch(price),
+            tokens: self.stated.token_mismatch(),
+            is_lower_bound: self.uncounted > 0,
+        }
     }
 
     fn add_call(&mut self, model: &str, tokens: TokenUsage) {

@@ -17,6 +17,7 @@ pub mod check;
 mod embeddings;
 pub mod export;
 mod from_run;
+mod hints;
 pub mod import;
 mod leads;
 pub mod model;
@@ -32,6 +33,7 @@ mod run_files;
 mod run_steps;
 mod run_times;
 mod span_tree;
+mod stated;
 pub mod summary;
 pub(crate) mod usage;
 mod vocabulary;
@@ -42,7 +44,7 @@ pub mod workflow;
 pub use activity::{AgentActivity, AgentLifetime, time_split};
 pub use bill::Bill;
 #[doc(hidden)]
-pub use billed_calls::{BilledCalls, ModelUse};
+pub use billed_calls::{BillCheck, BilledCalls, ModelUse};
 pub use builder::Builder;
 pub use from_run::RunFacts;
 pub use leads::Leadership;
@@ -53,6 +55,8 @@ pub use model::{
 pub use person_time::time_for_persons;
 #[doc(hidden)]
 pub use quota_reading::QuotaReading;
+#[doc(hidden)]
+pub use stated::StatedAndRead;
 pub use summary::TraceSummary;
 #[doc(hidden)]
 pub use usage::ServiceTier;

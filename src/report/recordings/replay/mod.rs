@@ -21,6 +21,7 @@ use crate::report::render::table::{Cell, Column, Table, Tint};
 use crate::report::runs::budget::{budget_lines, waiting_json};
 use crate::report::runs::critical_path;
 use crate::report::runs::run::title;
+use crate::report::wording::bill_check::{bounded_cost, mismatches};
 use crate::report::wording::causes;
 use crate::report::wording::time_uses::{largest_shares, limits_of_run, where_time_went};
 use crate::report::{footer_without_seed, json_seconds};
@@ -30,7 +31,7 @@ use crate::scenario::library::no_files;
 use crate::scenario::{RecordedRuns, ScenarioFile};
 use crate::trace::read::lacks_durations;
 use crate::trace::replay::{AgentTime, Replay};
-use crate::trace::{Bill, Trace};
+use crate::trace::{Bill, BillCheck, Trace};
 
 pub(crate) use pictures::log_timeline;
 use spending::{ACTIVITIES, Spending, Times};
@@ -50,6 +51,7 @@ const LOG_METHOD: &str = "Wall-clock time counts as model time while any agent i
 #[derive(Clone, Debug, Default)]
 pub struct ReplayReport {
     runs: Vec<ReplayedRun>,
+    pub(crate) bill_check: BillCheck,
 }
 
 #[derive(Clone, Debug)]
@@ -155,10 +157,10 @@ impl ReplayReport {
     /// Describes where time and money went.
     fn headline(&self, logs: &[&Spending]) -> String {
         let time = spending::time_line(&spending::elapsed(logs));
-        let cost = self
-            .total_bill()
-            .as_ref()
-            .map_or_else(|| "cost unknown; no call has a model and tokens".to_owned(), billed);
+        let cost = self.total_bill().as_ref().map_or_else(
+            || "cost unknown; no call has a model and tokens".to_owned(),
+            |bill| checked_bill(bill, &self.bill_check),
+        );
         let cost = match logs.iter().map(|log| log.calls_without_input).sum::<usize>() {
             0 => cost,
             calls => {
@@ -612,16 +614,24 @@ impl ReplayedRun {
 
 /// Describes a bill: its parts, and the calls without a price.
 fn billed(bill: &Bill) -> String {
+    checked_bill(bill, &BillCheck::default())
+}
+
+/// Like [`billed`], with the reasons to doubt the cost.
+fn checked_bill(bill: &Bill, check: &BillCheck) -> String {
     let names = ["input", "cache write", "cache read", "output"];
     let parts = names.iter().zip(bill.parts).map(|(name, cost)| format!("{name} {}", number::money(cost)));
-    let bound = if bill.unpriced > 0 { " or more" } else { "" };
+    let bound = if bill.unpriced > 0 && !check.is_lower_bound { " or more" } else { "" };
     let mut text = match priced_cost(bill) {
-        Some(cost) => format!("cost {}{bound}: {}", number::money(cost), parts.collect::<Vec<_>>().join(", ")),
+        Some(cost) => format!("cost {}{bound}: {}", bounded_cost(cost, check), parts.collect::<Vec<_>>().join(", ")),
         None if bill.calls == 0 => "cost unknown; no tokens are recorded".to_owned(),
         None => "cost unknown".to_owned(),
     };
     if bill.unpriced > 0 {
         let _ = write!(text, "; {} of {} calls have no price: {}", bill.unpriced, bill.calls, bill.unknown_models());
+    }
+    for sentence in mismatches(check) {
+        let _ = write!(text, "\n{sentence}");
     }
     text
 }

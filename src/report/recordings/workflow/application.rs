@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use crate::prediction::what_if::{SlowRequests, SlowStep, WorkflowAnswer, is_same};
 use crate::problem::one_line;
 use crate::report::render::number;
+use crate::report::wording::bill_check::bounded_cost;
 
 /// The most steps that are named as the reason for slow requests.
 const MOST_STEPS: usize = 3;
@@ -48,7 +49,7 @@ fn figures(answer: &WorkflowAnswer) -> Option<String> {
     if let Some(cost) = own.cost {
         let old =
             before.cost.filter(|old| !is_same(*old, cost)).map(|old| format!(" instead of {}", number::money(old)));
-        let _ = write!(text, ", and cost {}{} on average", number::money(cost), old.unwrap_or_default());
+        let _ = write!(text, ", and cost {}{} on average", bounded_cost(cost, &answer.bill), old.unwrap_or_default());
     }
     let (failed, requests) = (number::count(recorded.failed as u64), number::count(recorded.requests() as u64));
     let failed = if recorded.failed == 0 { "None" } else { &failed };

@@ -8,6 +8,7 @@ use crate::prediction::what_if::{WorkflowAnswer, WorkflowRow, is_same};
 use crate::report::recordings::workflow::remark::Remark;
 use crate::report::recordings::workflow::{application, doubt, load, reading, remarks};
 use crate::report::render::number;
+use crate::report::wording::bill_check::{bounded_cost, mismatches};
 
 pub(super) struct WorkflowWording<'a> {
     pub(super) answer: &'a WorkflowAnswer,
@@ -16,6 +17,10 @@ pub(super) struct WorkflowWording<'a> {
 impl WorkflowWording<'_> {
     fn point(&self, row: usize) -> &PointResult {
         &self.answer.result.rows[row]
+    }
+
+    fn money(&self, cost: f64) -> String {
+        bounded_cost(cost, &self.answer.bill)
     }
 
     /// Returns the advice, or the reason why there is none, and what qualifies it.
@@ -34,7 +39,10 @@ impl WorkflowWording<'_> {
             return [vec![missed], alarms, caveats].concat();
         }
         let advice = advice.unwrap_or_else(|| self.on_concurrency());
-        [alarms, application::summary(answer), advice, caveats].concat()
+        let lines = [application::summary(answer), advice].concat();
+        // The first line has the cost.
+        let (first, rest) = lines.split_at(lines.len().min(1));
+        [&alarms[..], first, &mismatches(&answer.bill), rest, &caveats].concat()
     }
 
     fn on_concurrency(&self) -> Vec<String> {
@@ -133,7 +141,7 @@ impl WorkflowWording<'_> {
         let cost = |row: usize| self.answer.rows[row].figures.cost;
         if let Some(rate) = own.rate {
             let (p50, p95) = (number::seconds(own.figures.p50().unwrap_or(0.0)), number::seconds(time));
-            let each = cost(row).map_or(String::new(), |cost| format!(", and cost {} on average", number::money(cost)));
+            let each = cost(row).map_or(String::new(), |cost| format!(", and cost {} on average", self.money(cost)));
             let load = if rate.is_finite() {
                 format!("at {}, they", load::per_minute(rate))
             } else {
@@ -164,15 +172,15 @@ impl WorkflowWording<'_> {
         };
         let _ = match (cost(row), other.and_then(|other| other.1)) {
             (Some(own), Some(other)) if is_same(own, other) && is_as_before => {
-                write!(text, ", for {}", number::money(own))
+                write!(text, ", for {}", self.money(own))
             }
             (Some(own), Some(other)) if is_same(own, other) => {
-                write!(text, ", at the same cost of {}", number::money(own))
+                write!(text, ", at the same cost of {}", self.money(own))
             }
             (Some(own), Some(other)) => {
-                write!(text, ", for {} {versus} {}", number::money(own), number::money(other))
+                write!(text, ", for {} {versus} {}", self.money(own), number::money(other))
             }
-            (Some(own), None) => write!(text, ", for {}", number::money(own)),
+            (Some(own), None) => write!(text, ", for {}", self.money(own)),
             (None, _) => Ok(()),
         };
         text
@@ -210,7 +218,7 @@ impl WorkflowWording<'_> {
             (least, most) => format!("{verb} a concurrency of {least} to {most}, as marked in the table. "),
         };
         let end = |row: usize| {
-            let cost = cost(row).map_or(String::new(), |cost| format!(" and {}", number::money(cost)));
+            let cost = cost(row).map_or(String::new(), |cost| format!(" and {}", self.money(cost)));
             format!("{}{cost} with {}", number::seconds(time(row)), load::condition(self.answer, row))
         };
         let subject = match self.point(high).metric("makespan_s") {

@@ -4,6 +4,7 @@ mod containers;
 mod copies;
 mod counting;
 mod dialects;
+mod exports;
 mod importers;
 mod logs;
 mod prices;

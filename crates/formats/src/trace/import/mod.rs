@@ -16,6 +16,7 @@ mod importer;
 #[cfg(feature = "recordings")]
 #[doc(hidden)]
 pub mod inspect;
+mod literal;
 mod llm_teams;
 pub mod naming;
 mod observations;
@@ -24,6 +25,7 @@ mod order;
 mod otlp;
 mod pi;
 mod prune;
+mod repeats;
 mod reported_usage;
 mod session;
 mod spans;

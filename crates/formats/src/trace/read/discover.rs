@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
-use crate::table::{RowSubject, inner_extension};
+use crate::table::{RowSubject, empty_file, inner_extension};
 use crate::trace::import::{self, IMPORTERS, ImportUnit, Importer, WITHOUT_DURATIONS};
 use crate::trace::read::error::ReadError;
 use crate::trace::read::evidence::is_hidden;
@@ -232,7 +232,8 @@ impl Search<'_> {
     /// Explains why no importer reads a file.
     fn unknown(&self, name: &str, ends: &FileEnds) -> ReadError {
         if self.source.entry(Path::new(name)).is_ok_and(|entry| entry == Entry::File(0)) {
-            return ReadError::Refused(format!("{name}: unknown format, because the file is empty"));
+            let advice = empty_file::advice(&inner_extension(name));
+            return ReadError::Refused(format!("{name}: unknown format, because the file is empty{advice}"));
         }
         if let Some(hint) = ends.team_runs_hint(name) {
             return ReadError::Refused(hint);

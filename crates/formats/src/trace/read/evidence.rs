@@ -39,7 +39,7 @@ impl Evidence {
 
     fn of_file(source: &dyn Source, path: &Path) -> Evidence {
         let (Ok(ends), name) = (FileEnds::read(source, path), path.to_string_lossy()) else { return Evidence::None };
-        if ends.is_native(&name) {
+        if ends.is_native(&name) || ends.is_node_console() {
             return Evidence::Certain;
         }
         let head = ends.head(&name);

@@ -7,6 +7,7 @@ use crate::engine::SortedSet;
 use crate::table::encoding::ByteOrder;
 use crate::table::json::MAX_LINE;
 use crate::table::{Head, RowSubject, SourceFile, TableFormat, names_of, team_runs};
+use crate::trace::hints;
 use crate::trace::import::{IMPORTERS, Importer};
 use crate::trace::read::import::text;
 use crate::trace::read::source::Source;
@@ -58,8 +59,17 @@ impl FileEnds {
         Head { path, start: &self.start, end: &self.end }
     }
 
-    /// Returns instructions for a database of opencode, which brooks reads only through its exports.
+    /// Returns true for spans as Node's console prints them, also among other output.
+    pub(super) fn is_node_console(&self) -> bool {
+        let has = |text: &str| memchr::memmem::find(&self.start, text.as_bytes()).is_some();
+        ["\n  traceId: ", "\n  duration: ", "\n  attributes: {"].into_iter().all(has)
+    }
+
+    /// Returns instructions for a recording that must be exported in another way.
     pub(super) fn export_hint(&self, name: &str) -> Option<String> {
+        if self.is_node_console() {
+            return Some(format!("{name}: {}", hints::NODE_CONSOLE));
+        }
         let is_database = self.start.starts_with(b"SQLite format 3") && name.contains("opencode");
         (is_database || name.ends_with("opencode.db")).then(|| {
             format!(

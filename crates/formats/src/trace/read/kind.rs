@@ -1,8 +1,9 @@
 //! Whether a run is a request of an application or a session, and which of them a question is about.
 
 use crate::problem::{Problem, Problems};
+use crate::trace::hints;
 use crate::trace::model::{Trace, TraceStep};
-use crate::trace::workflow::{RequestRecord, is_workflow};
+use crate::trace::workflow::{RequestRecord, is_of_application, is_workflow};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 #[doc(hidden)]
@@ -53,6 +54,8 @@ pub struct RunCounts {
     pub all: usize,
     requests: usize,
     sessions: usize,
+    /// Runs of an application that have no model call.
+    incomplete: usize,
 }
 
 impl RunCounts {
@@ -62,7 +65,19 @@ impl RunCounts {
         self.all += 1;
         self.requests += usize::from(kind == RunKind::Request);
         self.sessions += usize::from(kind == RunKind::Session);
+        self.incomplete += usize::from(kind == RunKind::WithoutCalls && is_of_application(trace));
         kind
+    }
+
+    /// Refuses to advise on an application without model calls: its tools would pass for all of its work.
+    #[doc(hidden)]
+    pub fn require_calls(self, name: &str) -> Result<(), Problems> {
+        if self.incomplete == 0 || self.has_calls() {
+            return Ok(());
+        }
+        let message = "no model calls are recorded, so there is no work to simulate";
+        let expected = format!("an export of whole traces, with the {}", hints::MODEL_CALLS);
+        Err(Problems::one(Problem::new("trace", name, 0, "", message, &expected)))
     }
 
     /// Returns true if a question about all runs is one about an application: no fewer are requests than sessions.

@@ -22,13 +22,18 @@ const EDITORS: [&str; 7] = [
 /// Returns true for a recording of an application with a model call, or an attempt at one.
 #[doc(hidden)]
 pub fn is_workflow(trace: &Trace) -> bool {
-    let source = &trace.header.source;
     let is_attempt = |step: &TraceStep| matches!(step.operation, Operation::Other(_)) && step.more().error.is_some();
-    let is_traced =
-        FORMATS.contains(&source.format.as_str()) && source.producer != "brooks" && trace.header.tasks.is_empty();
-    (is_traced || trace.header.is_application())
+    is_of_application(trace)
         && !shows_coding(trace)
         && trace.steps.iter().any(|step| step.is_call() || is_attempt(step))
+}
+
+/// Returns true for the spans of another program, and for a table of an application's calls.
+pub(crate) fn is_of_application(trace: &Trace) -> bool {
+    let source = &trace.header.source;
+    let is_traced =
+        FORMATS.contains(&source.format.as_str()) && source.producer != "brooks" && trace.header.tasks.is_empty();
+    is_traced || trace.header.is_application()
 }
 
 /// Returns true for a tool with which coding agents edit files.

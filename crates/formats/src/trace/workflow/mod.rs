@@ -10,6 +10,7 @@
 //! | guesses, retries and signs of a wrong reading | `checks` |
 //! | a summary for reports, of one run and of many | `outline`, `merged` |
 //! | other numbers of items, speakers and rounds | `items`, `speakers`, `rounds` |
+//! | loop or pipeline? | `stages` |
 //! | the speed of a model | `speed` |
 
 mod checks;
@@ -29,15 +30,16 @@ mod schedule;
 mod siblings;
 mod speakers;
 mod speed;
+mod stages;
 mod step;
 mod tasks;
 mod tree;
 
 #[doc(hidden)]
 pub use checks::GuessedFanOut;
-pub(crate) use evidence::is_editor;
 #[doc(hidden)]
 pub use evidence::is_workflow;
+pub(crate) use evidence::{is_editor, is_of_application};
 #[doc(hidden)]
 pub use merged::{CountRange, MergedBranch, MergedGraph, MergedStep};
 #[doc(hidden)]
@@ -273,6 +275,18 @@ impl Workflow {
     #[doc(hidden)]
     pub fn rounds(&self, is_member: &dyn Fn(&str) -> bool, unit: RoundUnit) -> usize {
         self.role_loop(is_member, unit).most(&self.arrangement)
+    }
+
+    /// Returns true if the calls of some roles look like rounds of a loop, and not like different stages under one name.
+    /// `count_varies` says that other requests have another number of them.
+    #[doc(hidden)]
+    pub fn shows_loop(&self, is_member: &dyn Fn(&str) -> bool, count_varies: bool) -> bool {
+        let (own, others): (Vec<_>, Vec<_>) = self.calls().partition(|call| is_member(&self.roles[call.role]));
+        if others.is_empty() {
+            // Calls without names all have one role.
+            return self.is_sequential() && stages::show_loop(&self.arrangement.steps(&self.steps), count_varies);
+        }
+        count_varies || !stages::has_several_models(&own)
     }
 
     /// Returns true if some roles need a second round to read the result of a tool.

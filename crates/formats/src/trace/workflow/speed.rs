@@ -1,5 +1,7 @@
 //! How the time of a model's calls depends on the length of their replies.
 
+use crate::engine::{OrderBy, SortedSet};
+
 /// Rounds of reweighting.
 const ROUNDS: usize = 3;
 /// The largest share of the mean time that is put down to the output, so that an empty reply takes time too.
@@ -8,6 +10,12 @@ const MOST_FOR_OUTPUT: f64 = 0.95;
 const NEAR: f64 = 1.5;
 /// The largest relative standard error of a time that is extrapolated further.
 const MOST_ERROR: f64 = 0.15;
+/// A call that takes this many times as long as similar ones was cold or stalled.
+const STALLED: f64 = 2.0;
+/// If more than one call in so many is slow, the model is.
+const CALLS_PER_STALL: usize = 10;
+/// A call is compared with so many shorter replies, and as many longer ones.
+const NEIGHBOURS: usize = 4;
 
 /// Seconds = a + b × output tokens.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -24,6 +32,18 @@ impl SpeedFit {
         let fixed = calls.iter().map(|(_, seconds)| seconds).sum::<f64>() / calls.len() as f64;
         let start = (fixed > 0.0).then_some(SpeedFit { fixed, per_token: 0.0 })?;
         Some((0..ROUNDS).fold(start, |fit, _| fit.improved(calls)))
+    }
+
+    /// Returns pairs of output tokens and seconds without the few cold or stalled calls among them.
+    #[doc(hidden)]
+    pub fn without_stalls(calls: &[(f64, f64)]) -> Vec<(f64, f64)> {
+        let mut sorted = calls.to_vec();
+        sorted.order_by(|a, b| a.0.total_cmp(&b.0));
+        let mut slow: Vec<(usize, f64)> = (0..sorted.len()).map(|at| (at, slowdown(&sorted, at))).collect();
+        slow.retain(|(_, factor)| *factor > STALLED);
+        slow.order_by(|a, b| b.1.total_cmp(&a.1));
+        let stalls: SortedSet<usize> = slow.iter().take(calls.len().div_ceil(CALLS_PER_STALL)).map(|it| it.0).collect();
+        sorted.into_iter().enumerate().filter(|(at, _)| !stalls.contains(at)).map(|(_, call)| call).collect()
     }
 
     /// Returns true if these calls show how long a reply of so many tokens takes.
@@ -60,4 +80,14 @@ impl SpeedFit {
     pub fn seconds(self, output_tokens: f64) -> f64 {
         self.fixed + self.per_token * output_tokens
     }
+}
+
+/// Returns the time of a call over the median of its neighbours by length. A shorter reply is scaled up to its length, so
+/// that a long reply is no stall.
+fn slowdown(sorted: &[(f64, f64)], at: usize) -> f64 {
+    let (tokens, seconds) = sorted[at];
+    let neighbours = sorted[..at].iter().rev().take(NEIGHBOURS).chain(sorted[at + 1..].iter().take(NEIGHBOURS));
+    let mut times: Vec<f64> = neighbours.map(|(length, time)| time * (tokens / length.max(1.0)).max(1.0)).collect();
+    times.sort_unstable_by(f64::total_cmp);
+    times.get(times.len() / 2).filter(|median| **median > 0.0).map_or(1.0, |median| seconds / median)
 }

@@ -108,6 +108,7 @@ impl RunPicker {
     /// Builds the scenario. `prices` replace the built-in list prices.
     #[doc(hidden)]
     pub fn recording(self, name: &str, prices: Option<&PriceFile>) -> Result<Recording, Problems> {
+        self.counts.require_calls(name)?;
         require_durations(name, self.picked())?;
         let (mut notes, count) = (Vec::new(), self.counts.all);
         let is_of_workflows = self.counts.is_application() || self.session.is_none() && !self.workflows.is_empty();

@@ -3,7 +3,7 @@
 use crate::problem::{one_line, plural};
 use crate::scenario::price_file::PriceFile;
 use crate::team::model_name;
-use crate::trace::{BilledCalls, ModelUse, ServiceTier, TokenUsage};
+use crate::trace::{BillCheck, BilledCalls, ModelUse, ServiceTier, TokenUsage};
 
 impl PriceFile {
     /// Returns the note on the source of the built-in prices, if any call has one of them.
@@ -12,6 +12,12 @@ impl PriceFile {
         let table = PriceFile::built_in();
         let date = table.date().filter(|_| table.bills_any(billed))?;
         Some(format!("costs use API list prices of {date}; --prices FILE replaces them"))
+    }
+
+    /// Compares recorded calls at these prices with the figures that their log states.
+    #[doc(hidden)]
+    pub fn check_bill(&self, billed: &BilledCalls) -> BillCheck {
+        billed.check(&|model| self.find(model).filter(|_| !model.is_empty()).map(|found| found.prices.clone()))
     }
 
     fn bills_any(&self, billed: &BilledCalls) -> bool {
@@ -39,6 +45,7 @@ impl PriceFile {
                 notes.push(format!("the cost is a lower bound: token counts are missing for {calls}"));
             }
         }
+        notes.extend(mismatch_notes(self.check_bill(billed), place));
         let unpriced = billed.models.iter().map(|(model, used)| (model, used, self.unpriced_calls(model, used)));
         let unpriced: Vec<_> = unpriced.filter(|(.., calls)| *calls > 0).collect();
         if !unpriced.is_empty() {
@@ -82,6 +89,27 @@ impl PriceFile {
         }
         notes
     }
+}
+
+/// Returns the notes on figures that the log states differently, with the likely causes.
+fn mismatch_notes(check: BillCheck, place: &str) -> Vec<String> {
+    let mut notes = Vec::new();
+    if let Some((cost, _)) = check.cost {
+        let lost = if cost.read > cost.stated { "cached tokens" } else { "thinking or cache writes" };
+        notes.push(format!(
+            "the log states a cost of ${:.4}, not ${:.4}: {lost} may be missing, or it used other prices (set them in {place})",
+            cost.stated, cost.read
+        ));
+    }
+    if let Some(tokens) = check.tokens {
+        let cause = if tokens.read < tokens.stated {
+            "calls, thinking or cached tokens may be missing"
+        } else {
+            "some may be counted twice"
+        };
+        notes.push(format!("the log states a total of {} tokens, not {}: {cause}", tokens.stated, tokens.read));
+    }
+    notes
 }
 
 fn shown(model: &str) -> String {

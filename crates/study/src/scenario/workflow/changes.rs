@@ -34,7 +34,10 @@ pub(super) fn speeds<'a>(runs: impl Iterator<Item = &'a Workflow>) -> SortedMap<
             calls.entry(&run.models[model]).or_default().push((output(call), call.time.as_secs()));
         }
     }
-    calls.into_iter().filter_map(|(model, calls)| Some((model.to_owned(), SpeedFit::of(&calls)?))).collect()
+    calls
+        .into_iter()
+        .filter_map(|(model, calls)| Some((model.to_owned(), SpeedFit::of(&SpeedFit::without_stalls(&calls))?)))
+        .collect()
 }
 
 /// Describes the calls that a role would move to a recorded model, if that model's own calls do not show its speed there.
@@ -54,7 +57,7 @@ pub(super) fn unrecorded_length(runs: &[&Workflow], key: &str, model: &str) -> O
     }
     moved.first()?;
     let [prompt, reply] = [0, 1].map(|side| moved.iter().map(|it| it[side]).sum::<f64>() / moved.len() as f64);
-    if SpeedFit::covers(&of_model, reply) {
+    if SpeedFit::covers(&SpeedFit::without_stalls(&of_model), reply) {
         return (prompt > 2.0 * longest_prompt + LONG_PROMPT).then(|| format!("at {prompt:.0} input tokens"));
     }
     Some(if reply > 0.0 { format!("at {reply:.0} output tokens") } else { format!("as {key}") })

@@ -26,8 +26,8 @@ pub struct RecordedRuns {
     /// Runs that are left out because they have no model call.
     pub(crate) without_calls: usize,
     pub(crate) sharing: RecordedSharing,
-    /// The notes on a recording that the scenario has read itself.
-    pub(in crate::scenario) notes: Vec<String>,
+    /// The notes on a recording that the scenario has read itself; `None` if its caller has.
+    pub(in crate::scenario) notes: Option<Vec<String>>,
     pub(in crate::scenario) billed: BilledCalls,
 }
 
@@ -56,11 +56,7 @@ impl RecordedRuns {
     pub(super) fn read(name: &str, files: &Files) -> Result<Option<RecordedRuns>, Problems> {
         let read::Runs { traces, notes } = read::runs(&CallerFiles::new(&**files), name)?;
         read::require_durations(name, &traces).map_err(|problems| problems.map_advice(read::with_import_hint))?;
-        Ok(RecordedRuns::new(name, &traces).map(|runs| RecordedRuns {
-            notes,
-            billed: BilledCalls::of(&traces),
-            ..runs
-        }))
+        Ok(RecordedRuns::new(name, &traces).map(|runs| RecordedRuns { notes: Some(notes), ..runs }))
     }
 
     /// Returns `None` if no run has a model call.
@@ -84,7 +80,7 @@ impl RecordedRuns {
         let has_completed = failed < runs.len();
         let broken: Vec<_> = runs.extract_if(.., |run| has_completed && run[0].failed).collect();
         let sharing = RecordedSharing::of(&runs.iter().chain(&broken).collect::<Vec<_>>());
-        let (name, notes, billed) = (name.to_owned(), Vec::new(), BilledCalls::default());
+        let (name, notes, billed) = (name.to_owned(), None, BilledCalls::of(traces));
         (!runs.is_empty()).then_some(RecordedRuns { name, runs, broken, failed, without_calls, sharing, notes, billed })
     }
 

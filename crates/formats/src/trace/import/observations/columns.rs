@@ -55,6 +55,7 @@ pub(super) fn read(row: &Map<String, Value>, facts: &mut SpanAttributes) {
                 Some("function") => facts.put(SpanField::Kind, LAST, &json!("tool")),
                 _ => {}
             },
+            "event" | "eventtype" | "phase" | "direction" => facts.put(SpanField::Phase, LAST, value),
             "runid" => facts.put(SpanField::Request, LAST, value),
             "requestid" => facts.put(SpanField::Request, LAST + 1, value),
             "spanparents" => facts.put(SpanField::Parent, LAST, &value[0]),

@@ -7,6 +7,15 @@ use super::span::Span;
 use super::tree::Tree;
 use crate::engine::{SortedMap, SortedSet};
 
+/// Reads an agent that only has the name of its model as a wrapper of calls. The AI SDK writes one for each `generateText`,
+/// which would hide the name of the step around it.
+pub(super) fn unnamed_as_call(span: &mut Span) {
+    let Some(name) = span.name.strip_prefix("invoke_agent ") else { return };
+    if span.facts.name(SpanField::Model) == Some(name) && !span.names_agent() && !span.is_own() {
+        span.facts.put(SpanField::Operation, 0, &"chat".into());
+    }
+}
+
 /// Puts calls and tools whose parent is missing into the only root that is an agent and lasts as long as they do.
 pub(super) fn adopt_orphans(spans: &mut [Span]) {
     let is_host = |span: &Span| span.kind == SpanKind::Agent && span.parent.is_empty() && !span.is_own();

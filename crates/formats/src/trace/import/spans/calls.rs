@@ -8,9 +8,12 @@ use super::span::Span;
 use super::tree::Tree;
 use super::usage;
 use crate::engine::{OrderBy, SortedMap, Time};
+use crate::trace::import::repeats::CallPhase;
 
 /// Shorter response ids can be the constant of a mock model.
 pub(super) const SHORTEST_RANDOM_ID: usize = 20;
+/// Sendings that are searched for the one that a reply answers.
+const MAX_OPEN: usize = 64;
 /// Fragments of a turn are closed within this time.
 const SAME_END: Time = Time::from_us(100_000);
 
@@ -21,6 +24,8 @@ pub(super) fn keep_innermost(spans: &mut [Span], tree: &Tree) -> usize {
     // Calls in each span, except those inside a tool or an agent of the span.
     let mut inside: Vec<InnerCalls> = vec![InnerCalls::None; spans.len()];
     let mut has_call = vec![false; spans.len()];
+    // Tokens of the calls in each span, except those inside a tool.
+    let mut sums = vec![[0, 0]; spans.len()];
     for &at in tree.order.iter().rev() {
         let inner = inside[at];
         if let Some(parent) = tree.parent[at] {
@@ -28,7 +33,8 @@ pub(super) fn keep_innermost(spans: &mut [Span], tree: &Tree) -> usize {
         }
         // A span of no stated kind only adds up the calls in it, also those of its agents and tools.
         let is_sum = has_call[at] && spans[at].facts.rank(SpanField::Kind) == Some(ASSUMED);
-        if spans[at].kind.is_call() && !spans[at].is_own() && (inner != InnerCalls::None || is_sum) {
+        let repeats_usage = sums[at][0] > 0 && sums[at] == tokens(&spans[at]);
+        if spans[at].kind.is_call() && !spans[at].is_own() && (inner != InnerCalls::None || is_sum || repeats_usage) {
             if let InnerCalls::One(call) = inner {
                 let (facts, texts) = (spans[at].facts.clone(), std::mem::take(&mut spans[at].texts));
                 spans[call].borrow(&facts, texts);
@@ -43,6 +49,12 @@ pub(super) fn keep_innermost(spans: &mut [Span], tree: &Tree) -> usize {
         };
         if let Some(parent) = tree.parent[at] {
             inside[parent] = inside[parent].and(seen);
+            let [input, output] = match spans[at].kind {
+                SpanKind::Call | SpanKind::Plan => tokens(&spans[at]),
+                SpanKind::Tool => [0, 0],
+                _ => sums[at],
+            };
+            sums[parent] = [sums[parent][0] + input, sums[parent][1] + output];
         }
     }
     let above = tree.nearest(|at| spans[at].kind != SpanKind::Other);
@@ -109,6 +121,49 @@ pub(super) fn merge_fragments(spans: &mut [Span]) -> usize {
         }
     }
     left_out
+}
+
+/// Merges the record of a call's sending into that of its reply, if they are siblings with the same usage. A sending may
+/// lack the output. Returns the number of spans left out.
+pub(super) fn merge_sendings(spans: &mut [Span]) -> usize {
+    let mut alike: SortedMap<(&str, u64), Vec<usize>> = SortedMap::new();
+    for (at, span) in spans.iter().enumerate().filter(|(_, span)| span.kind.is_call() && !span.is_own()) {
+        alike.entry((&span.parent, tokens(span)[0])).or_default().push(at);
+    }
+    let mut pairs = Vec::new();
+    for (_, calls) in alike.into_iter().filter(|((_, input), calls)| *input > 0 && calls.len() > 1) {
+        let mut calls: Vec<(usize, CallPhase)> =
+            calls.into_iter().filter_map(|at| Some((at, phase(&spans[at])?))).collect();
+        calls.order_by_key(|&(at, phase)| (spans[at].start.at, phase == CallPhase::Reply));
+        let mut open: Vec<usize> = Vec::new();
+        for (at, phase) in calls {
+            let is_answered = |&sent: &usize| [0, tokens(&spans[at])[1]].contains(&tokens(&spans[sent])[1]);
+            if phase == CallPhase::Sending {
+                open.push(at);
+            } else if let Some(back) = open.iter().rev().take(MAX_OPEN).position(is_answered) {
+                pairs.push((open.remove(open.len() - 1 - back), at));
+            }
+        }
+    }
+    for &(sent, reply) in &pairs {
+        let sending = spans[sent].clone();
+        let call = &mut spans[reply];
+        call.end = if sending.until() > call.until() { sending.end } else { call.end.or(Some(call.start)) };
+        call.start = sending.start;
+        call.borrow(&sending.facts, sending.texts);
+        spans[sent].kind = SpanKind::Other;
+    }
+    pairs.len()
+}
+
+fn phase(span: &Span) -> Option<CallPhase> {
+    span.facts.text(SpanField::Phase).and_then(CallPhase::of).or_else(|| CallPhase::of(&span.name))
+}
+
+/// Returns the input and output tokens of a span, with zero for a missing count.
+fn tokens(span: &Span) -> [u64; 2] {
+    let usage = usage::tokens(&span.facts);
+    [usage.input, usage.output].map(|count| count.map_or(0, u64::from))
 }
 
 /// Calls inside a span.

@@ -69,6 +69,10 @@ pub(in crate::trace) enum SpanField {
     /// Parts of the input and the output.
     AudioInput,
     AudioOutput,
+    /// The cost that the log states.
+    Cost,
+    /// A column that may tell the sending of a call from its reply.
+    Phase,
     /// A key that counts tokens, but gave neither input nor output.
     UnreadTokens,
     /// Service tier that answered.
@@ -369,7 +373,7 @@ const COLUMNS: KeyList = &[
 ];
 
 /// Fields whose keys are in [`column_vocabulary`].
-const TOKEN_FIELDS: [(ColumnRole, SpanField); 9] = [
+const TOKEN_FIELDS: [(ColumnRole, SpanField); 10] = [
     (ColumnRole::InputTokens, SpanField::Input),
     (ColumnRole::OutputTokens, SpanField::Output),
     (ColumnRole::TotalTokens, SpanField::Total),
@@ -379,6 +383,7 @@ const TOKEN_FIELDS: [(ColumnRole, SpanField); 9] = [
     (ColumnRole::ReasoningTokens, SpanField::Reasoning),
     (ColumnRole::AudioInputTokens, SpanField::AudioInput),
     (ColumnRole::AudioOutputTokens, SpanField::AudioOutput),
+    (ColumnRole::Cost, SpanField::Cost),
 ];
 
 /// Returns the keys of a list, followed by those of the token counts in a scope.

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::dialects::{SpanField, respelled};
 use super::facts::{SpanAttributes, inside, untyped};
-use super::key_words::{counts_tokens, has_any, names_model, token_field, words};
+use super::key_words::{counts_tokens, has_any, names_cost, names_model, token_field, words};
 use super::kind::SpanKind;
 use crate::table::json;
 
@@ -16,7 +16,15 @@ pub(super) const ASSUMED: u32 = 6000;
 /// Levels of objects that are searched.
 const MAX_DEPTH: usize = 5;
 /// Parts of every key that is worth a closer look.
-const HINTS: [&str; 8] = ["tok", "Tok", "usage", "odel", "gen_ai", "llm", "openinference", "eval_count"];
+const HINTS: [&str; 10] =
+    ["cost", "Cost", "tok", "Tok", "usage", "odel", "gen_ai", "llm", "openinference", "eval_count"];
+/// Fields that a call can lack although it has its input and output, each with parts of the keys that may hold it.
+const DETAILS: [(SpanField, &[&str]); 4] = [
+    (SpanField::CacheRead, &["cache", "Cache"]),
+    (SpanField::CacheWrite, &["cache_creation", "cacheCreation", "cache_write", "cacheWrite"]),
+    (SpanField::Reasoning, &["thoughts", "thinking_tokens", "reasoning_tokens", "reasoningTokens"]),
+    (SpanField::Cost, &["cost", "Cost"]),
+];
 /// Objects that can repeat the usage of other spans.
 const CONTENTS: &str = "input inputs prompt messages state history args arguments summary serialized children spans";
 /// Objects that hold the usage of a call, or repeat that of the calls in another span.
@@ -34,8 +42,11 @@ impl SpanAttributes {
         let has_input = self.tokens(SpanField::Input).is_some_and(|tokens| tokens > 0);
         let is_whole = has_input && self.tokens(SpanField::Output).is_some() && self.model().is_some();
         let is_other = self.stated_kind().is_some_and(|kind| !kind.is_call() && kind != SpanKind::Embedding);
-        if is_whole || is_other || self.is_own() {
+        if is_other || self.is_own() {
             return;
+        }
+        if is_whole {
+            return self.discover_details(entries);
         }
         // Stores fill their own columns with zeros if they do not know the dialect.
         for field in [SpanField::Input, SpanField::Output, SpanField::Total] {
@@ -45,6 +56,25 @@ impl SpanAttributes {
         }
         let mut path = String::new();
         entries.for_each(|(key, value)| self.search(&mut path, key, value, 0));
+    }
+
+    /// Searches for the [`DETAILS`] that the known keys did not give.
+    fn discover_details<'a>(&mut self, entries: impl Iterator<Item = (&'a str, &'a Value)>) {
+        if self.get(SpanField::Disjoint).is_some() {
+            return;
+        }
+        let missing: Vec<_> = DETAILS.iter().filter(|(field, _)| self.get(*field).is_none()).collect();
+        let hints: Vec<&str> = missing.iter().flat_map(|(_, hints)| hints.iter().copied()).collect();
+        let mut found = SpanAttributes::default();
+        found.put(SpanField::Kind, ASSUMED, &"chat".into());
+        for (key, value) in entries.filter(|(key, value)| mentions(key, value, &hints)) {
+            found.search(&mut String::new(), key, value, 0);
+        }
+        for &(field, _) in missing {
+            if let Some(number) = found.number(field).filter(|&number| number > 0.0) {
+                self.put(field, DISCOVERED, &number.into());
+            }
+        }
     }
 
     fn search(&mut self, path: &mut String, key: &str, value: &Value, depth: usize) {
@@ -87,6 +117,9 @@ impl SpanAttributes {
 
     fn found(&mut self, key: &str, value: &Value) {
         let by_words = || token_field(key).or_else(|| names_model(key).then_some(SpanField::Model));
+        if names_cost(key) {
+            return self.put(SpanField::Cost, DISCOVERED + key.len().min(400) as u32, value);
+        }
         let known = respelled(key).or_else(|| Some((by_words()?, DISCOVERED + key.len().min(400) as u32)));
         let number = json::as_number(value);
         let is_count = counts_tokens(key);
@@ -101,6 +134,18 @@ impl SpanAttributes {
             self.put(SpanField::UnreadTokens, DISCOVERED, &key.into());
         }
     }
+}
+
+/// Returns true if a key, or one inside its value, may contain a hint. This is far cheaper than a search.
+fn mentions(key: &str, value: &Value, hints: &[&str]) -> bool {
+    let has_hint = |text: &str| hints.iter().any(|hint| text.contains(hint));
+    has_hint(key)
+        || match value {
+            Value::Object(map) => map.iter().any(|(key, value)| mentions(key, value, hints)),
+            Value::Array(list) => pairs(list).any(|(key, value)| mentions(key, value, hints)),
+            Value::String(text) => text.starts_with('{') && text.contains("oken") && has_hint(text),
+            _ => false,
+        }
 }
 
 /// Returns the entries of a list of keys and values, as in OTLP and Jaeger.

@@ -9,6 +9,7 @@ use super::dialects::{ATTRIBUTE_TABLE, KeyTable, SpanField, key_of};
 use super::kind::SpanKind;
 use crate::engine::SortedMap;
 use crate::table::json;
+use crate::trace::import::literal::literal;
 
 /// Attributes of a span: the value of each field, from the key with the best rank.
 #[derive(Clone, Debug, Default)]
@@ -257,6 +258,7 @@ impl SpanAttributes {
             SpanField::Tier,
             SpanField::RequestedTier,
             SpanField::Provider,
+            SpanField::Cost,
         ] {
             lend(&[field]);
         }
@@ -278,12 +280,13 @@ pub(super) fn untyped(value: &Value) -> Cow<'_, Value> {
     }
 }
 
-/// Calls `each` with the keys and values of an object, or of the JSON text of one.
+/// Calls `each` with the keys and values of an object, or of its text in JSON or as Python prints it.
 pub(in crate::trace) fn inside(value: &Value, mut each: impl FnMut(&str, &Value)) {
     match value {
         Value::Object(map) => map.iter().for_each(|(key, value)| each(key, value)),
         Value::String(text) if text.trim_start().starts_with('{') => {
-            if let Ok(Value::Object(map)) = serde_json::from_str(text) {
+            let parsed = if text.starts_with("{'") { literal(text) } else { serde_json::from_str(text).ok() };
+            if let Some(Value::Object(map)) = parsed {
                 map.iter().for_each(|(key, value)| each(key, value));
             }
         }

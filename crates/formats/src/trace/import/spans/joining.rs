@@ -4,10 +4,11 @@
 use super::dialects::SpanField;
 use super::enclosing::{Around, Enclosing};
 use super::group::SpanGroup;
-use super::remote;
 use super::span::Span;
 use super::tree::Tree;
+use super::{remote, split};
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::trace::hints;
 
 /// Single calls that follow each other more closely may be one request.
 const SHORTEST_PAUSE: Time = Time::from_us(1_000_000);
@@ -19,6 +20,7 @@ pub(super) fn runs(mut groups: Vec<SpanGroup>) -> Vec<SpanGroup> {
         join_resumed(&mut groups);
         let parts = remote::link(&mut groups);
         absorb(&mut groups, &parts);
+        split::warn(&mut groups);
     }
     groups
 }
@@ -68,7 +70,7 @@ fn join_fragments(groups: &mut Vec<SpanGroup>) {
     for &(.., number) in alone.iter().filter(|_| 2 * close >= alone.len()) {
         let warning = "calls that follow each other have a trace each, and count as separate runs; \
                        if they are one request, put a span around it";
-        groups[number].remarks.warnings.push(warning.to_owned());
+        groups[number].remarks.warnings.push(format!("{warning}: {}", hints::REQUEST_SPAN));
     }
     for (&host, numbers) in &parts {
         let parents = parents_in(&groups[host], numbers.iter().filter_map(|&number| groups[number].main_root()));

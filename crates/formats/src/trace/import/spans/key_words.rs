@@ -79,3 +79,16 @@ pub(in crate::trace::import) fn names_model(key: &str) -> bool {
     let is_filler = |word: &String| has_any(std::slice::from_ref(word), fillers);
     has_any(&last, "model") && last.iter().all(is_filler)
 }
+
+/// Returns true for a key with the whole cost of a call in dollars, such as `spend` or `acme.cost_usd`.
+pub(in crate::trace::import) fn names_cost(key: &str) -> bool {
+    const COSTS: &str = "cost spend usd";
+    const FILLERS: &str = "total response call llm ai api estimated est calculated price in dollars";
+    const OTHER_COSTS: &str =
+        "input output prompt completion cache tool user key team session budget cumulative totals";
+    let key = key.strip_suffix(".total").unwrap_or(key);
+    let last = words(key.rsplit('.').next().unwrap_or(key));
+    has_any(&last, COSTS)
+        && last.chunks(1).all(|word| has_any(word, COSTS) || has_any(word, FILLERS))
+        && !has_any(&words(key), OTHER_COSTS)
+}

@@ -10,7 +10,7 @@
 //! | nesting of spans | `tree`; as stored for workflows, `nesting` |
 //! | model spans that are calls | `calls`, `twins`, `cached`, `event_spans` |
 //! | spans that are tools | `tools` |
-//! | traces that are one run; clocks that differ | `joining`, `remote`; `clocks` |
+//! | traces that are one run; clocks that differ | `joining`, `remote`, `split`; `clocks` |
 //! | what is read from prompts and replies | `texts`, `reply` |
 //! | agents and roles of spans | `attribution`, `agents`, `roles` |
 //! | tokens | `usage` |
@@ -41,6 +41,7 @@ mod reply;
 mod roles;
 mod sniff;
 mod span;
+mod split;
 mod steps;
 mod texts;
 mod tools;
@@ -55,10 +56,12 @@ use self::span::SpanCounts;
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::{Head, ImportContext, SourceFile};
+use crate::trace::hints;
 use crate::trace::import::drift::WARNING;
 use crate::trace::import::importer::{mark, values};
+use crate::trace::import::repeats;
 use crate::trace::import::session::folder;
-use crate::trace::model::Trace;
+use crate::trace::model::{Trace, TraceStep};
 
 /// Returns the ids of the traces at both ends of a file. The spans of a trace can be in several files: one for each service,
 /// for each page of an export, or for each hour.
@@ -92,7 +95,11 @@ pub(super) fn traces(
     let file = files.first().map_or("", |file| file.path.as_str());
     assume_calls(file, &mut spans, reading);
     assume_calls_in_leaves(file, &mut spans, reading);
+    spans.iter_mut().for_each(agents::unnamed_as_call);
     spans.iter_mut().for_each(Span::take_model_from_name);
+    let is_foreign = !spans.iter().any(Span::is_own);
+    let lacks_calls = is_foreign && !spans.iter().any(|span| span.infer_kind().is_call());
+    let has_only_roots = spans.iter().all(|span| span.parent.is_empty());
     let mut numbers: SortedMap<String, usize> = SortedMap::new();
     let mut groups: Vec<Vec<Span>> = Vec::new();
     for span in spans {
@@ -126,9 +133,23 @@ pub(super) fn traces(
         reading.note(format!("{name}: {without} of {many} traces have no call, tool or agent and are left out"));
     }
     if traces.is_empty() && reading.problems.is_empty() {
-        let expected = "spans with gen_ai.*, OpenInference, OpenLLMetry, Monocle or MLflow attributes";
-        let message = format!("the file has no model or tool call among its {}", plural(count.spans, "span"));
-        reading.bad(file, 0, "", message, expected);
+        let expected =
+            format!("gen_ai.*, OpenInference, OpenLLMetry, Monocle or MLflow attributes, in {}", hints::MODEL_CALLS);
+        let spans = plural(count.spans, if has_only_roots { "root span" } else { "span" });
+        reading.bad(file, 0, "", format!("the file has no model or tool call among its {spans}"), &expected);
+    }
+    if is_foreign {
+        repeats::warn_of_pairs(file, &traces, reading);
+    }
+    if lacks_calls && !traces.iter().flat_map(|trace| &trace.steps).any(TraceStep::is_call) {
+        let warning = if has_only_roots {
+            "there are only root spans and no model calls; export whole traces, with the"
+        } else {
+            "no model calls are recorded, so times and costs are incomplete; record the"
+        };
+        for trace in &mut traces {
+            trace.header.add_warning(&format!("{warning} {}", hints::MODEL_CALLS));
+        }
     }
     traces
 }

@@ -17,6 +17,7 @@ use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::trace::Builder;
 use crate::trace::import::session;
 use crate::trace::model::{Class, Operation, Outcome, Quality, Trace, TraceStep, Usage};
+use crate::trace::stated::THINKING_NOTE;
 
 /// Source of spans.
 pub(super) struct SpanSource<'a> {
@@ -67,6 +68,7 @@ pub(super) fn classified(
     tools::from_lookups(&mut spans, &tree);
     count.wrappers += calls::keep_innermost(&mut spans, &tree);
     count.twins += calls::merge_fragments(&mut spans);
+    count.twins += calls::merge_sendings(&mut spans);
     count.cached += cached::leave_out(&mut spans, &mut remarks);
     SpanGroup { spans, tree, remarks }
 }
@@ -260,6 +262,9 @@ impl Converter<'_> {
             self.tokens_of_agents(&mut builder, reading);
             builder.header().set_spans(&nesting::stored(spans, self.tree, self.ends, self.attribution));
             builder.header().outcome = self.failure();
+            if let Some(stated) = usage::stated_for_run(spans, self.tree) {
+                stated.store(&mut builder.header().extra);
+            }
             let with_input =
                 self.tree.order.iter().filter_map(|&at| Some((spans[at].start.at, spans[at].texts.input_hash?)));
             if let Some((_, hash)) = with_input.min_by_key(|(start, _)| *start) {
@@ -326,8 +331,7 @@ impl Converter<'_> {
             builder.header().totals.insert(field.to_owned(), tokens.into());
         }
         if !builder.steps().iter().any(TraceStep::is_call) {
-            let warning =
-                "an agent used tokens but its model calls have no spans; simulated times cover only its tools";
+            let warning = "an agent used tokens but its model calls have no spans";
             builder.header().add_warning(warning);
         }
         let agents = plural(of_agents.len(), "agent");
@@ -374,6 +378,13 @@ impl Converter<'_> {
             let agent = builder.agent(&agents[at]);
             let mut step = step(span, ends[at], builder);
             step.agent = agent;
+            if step.is_call() && !span.is_own() {
+                let stated = usage::stated(&span.facts);
+                if stated.add_thinking(&mut step, span.facts.model().unwrap_or_default()) {
+                    reading.note(format!("{}: {THINKING_NOTE}", self.source.file(span)));
+                }
+                stated.store_in_call(&mut step);
+            }
             for embedding in embeddings.remove(&at).unwrap_or_default() {
                 step.add_embedding(embedding.facts.model().unwrap_or_default(), embedding.embedded);
             }

@@ -9,6 +9,7 @@ use super::tree::Tree;
 use crate::engine::SortedSet;
 use crate::trace::import::reported_usage::{ReportedUsage, sum};
 use crate::trace::model::Usage;
+use crate::trace::stated::StatedUsage;
 
 /// Returns the tokens of a span, cached ones within the input.
 pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
@@ -34,6 +35,30 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
         usage.input = sum(usage.input, facts.tokens(SpanField::OtherInput));
     }
     ReportedUsage { usage, reasoning, total, excludes_cache: is_disjoint, excludes_reasoning: is_disjoint }.normalize()
+}
+
+/// Returns the cost and the total that a span states.
+pub(super) fn stated(facts: &SpanAttributes) -> StatedUsage {
+    StatedUsage {
+        cost: facts.number(SpanField::Cost),
+        total: facts.tokens(SpanField::Total),
+        reasoning: facts.tokens(SpanField::Reasoning),
+    }
+}
+
+/// Returns what the only root of a run states about all its calls. An agent's figures can include earlier turns, and those
+/// of a run with embeddings or with records that were left out include these.
+pub(super) fn stated_for_run(spans: &[Span], tree: &Tree) -> Option<StatedUsage> {
+    let mut roots = spans.iter().zip(&tree.parent).filter(|(_, parent)| parent.is_none());
+    let (Some((root, _)), None) = (roots.next(), roots.next()) else { return None };
+    let stated = stated(&root.facts);
+    if stated.cost.is_none() && stated.total.is_none() || root.kind.is_call() || root.infer_kind() == SpanKind::Agent {
+        return None;
+    }
+    let is_left_out =
+        |span: &Span| span.embedded > 0 || span.id != root.id && span.infer_kind().is_call() && !span.kind.is_call();
+    let is_comparable = spans.iter().any(|span| span.kind.is_call()) && !spans.iter().any(is_left_out);
+    is_comparable.then_some(stated)
 }
 
 /// Returns the agent spans that report more tokens than the spans inside them, each with the difference. An agent with

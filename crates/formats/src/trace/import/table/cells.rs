@@ -12,6 +12,7 @@ use crate::trace::import::naming;
 use crate::trace::import::observations::durations::{agree, agree_in_any_unit, contradiction};
 use crate::trace::import::reported_usage::ReportedUsage;
 use crate::trace::model::Usage;
+use crate::trace::stated::StatedUsage;
 
 /// Message for a time that is negative or beyond [`LATEST`].
 const OUT_OF_RANGE: &str = "the time is out of range";
@@ -295,6 +296,16 @@ impl MappedTable<'_> {
             && has_name(StepField::InputTokens, "inputtokens");
         let excludes_reasoning = reasoning.is_some() && has_name(StepField::ReasoningTokens, "thoughtstokencount");
         ReportedUsage { usage, reasoning, total, excludes_cache, excludes_reasoning }.normalize()
+    }
+
+    /// Returns the cost and the total that a row states. No call costs thousands, so a comma is a decimal mark.
+    pub(super) fn stated(&self, row: usize) -> StatedUsage {
+        let cost = self.text(row, StepField::Cost);
+        StatedUsage {
+            cost: cost.and_then(|text| text.trim_matches(['$', ' ']).replace(',', ".").parse().ok()),
+            total: count(self.cell(row, StepField::TotalTokens)),
+            reasoning: count(self.cell(row, StepField::ReasoningTokens)),
+        }
     }
 
     /// Returns the time from the start to the first chunk: numbers count from the start, instants from 1970.

@@ -2,6 +2,7 @@
 
 use super::cells::{MappedTable, is_filled};
 use super::map::StepField;
+use super::sendings::sendings;
 use crate::engine::{SortedMap, SortedSet};
 use crate::trace::import::spans::key_words::{has_any, words};
 
@@ -111,7 +112,9 @@ pub(super) fn steps(source: &MappedTable<'_>) -> (Vec<Event>, usize) {
     let are_ids_shared = ids.len() < rows.clone().filter(|row| has(*row, StepField::Id)).count();
     let (mut steps, mut unused, mut open) = (Vec::new(), 0, SortedMap::<_, Vec<usize>>::new());
     let mut billed = Vec::new();
-    for row in rows {
+    let sending_of = sendings(source);
+    let answered: SortedSet<usize> = sending_of.values().copied().collect();
+    for row in rows.filter(|row| !answered.contains(row)) {
         let (name, is_billed, has_model) = (names[row], has_tokens(row), has(row, StepField::Model));
         let lasts = has(row, StepField::End) || has(row, StepField::Duration);
         let embeds =
@@ -146,7 +149,11 @@ pub(super) fn steps(source: &MappedTable<'_>) -> (Vec<Event>, usize) {
                 source.text(row, StepField::Id).filter(|_| are_ids_shared),
             )
         };
-        let opening = if name.ends { open.get_mut(&key()).and_then(|open| close(source, open, row)) } else { None };
+        let opening = match sending_of.get(&row) {
+            Some(&sending) => Some(sending),
+            None if name.ends => open.get_mut(&key()).and_then(|open| close(source, open, row)),
+            None => None,
+        };
         let may_be_sum = kind == RowKind::Call && name.kind.is_none() && (names_calls || has_models && !has_model);
         let event = Event { row, opening, kind, is_end: name.ends, may_be_sum };
         if is_billed && kind != RowKind::Tool && !source.has_ends() {

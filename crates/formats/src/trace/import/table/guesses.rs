@@ -7,7 +7,7 @@ use crate::engine::{SortedMap, SortedSet};
 use crate::table::{CellValue, DataTable};
 use crate::team::model_name;
 use crate::trace::import::spans::dialects::SpanField;
-use crate::trace::import::spans::key_words::{has_any, names_model, token_field, words};
+use crate::trace::import::spans::key_words::{has_any, names_cost, names_model, token_field, words};
 
 /// Rows from which a column is chosen.
 const MAX_EXAMINED: usize = 2000;
@@ -224,6 +224,7 @@ fn meanings(name: &str) -> Vec<(StepField, usize, TimeUnit)> {
     let field = match tokens {
         Some((field, _)) => *field,
         None if !meanings.is_empty() => return meanings,
+        None if names_cost(name) => StepField::Cost,
         None if names_model(name) => StepField::Model,
         None if let Some(field) = stamp_field(&words) => field,
         None if is_duration && !has_any(&words, is_partial) => StepField::Duration,

@@ -6,6 +6,7 @@ use super::nested;
 use crate::problem::plural;
 use crate::table::{ImportContext, SourceFile, timestamp};
 use crate::trace::import::drift::WARNING;
+use crate::trace::import::literal::literal;
 
 /// Length of a time stamp in whole seconds.
 const STAMP: usize = "2026-01-31 09:00:00".len();
@@ -15,7 +16,7 @@ pub(super) fn objects(path: &str, bytes: &[u8], reading: &mut ImportContext) -> 
     stamp(&String::from_utf8_lossy(bytes.get(..=STAMP)?))?;
     let (mut rows, mut broken, mut others) = (Vec::new(), 0, 0);
     for (number, line) in (1..).zip(String::from_utf8_lossy(bytes).lines()).filter(|(_, it)| !it.trim().is_empty()) {
-        let object = line.find('{').and_then(|at| nested::literal(line[at..].trim_end()));
+        let object = line.find('{').and_then(|at| literal(line[at..].trim_end()));
         if let Some(Value::Object(mut row)) = object {
             if let Some(stamp) = stamp(line) {
                 row.entry("logged_at").or_insert(stamp.into());

@@ -39,6 +39,10 @@ pub(super) enum StepField {
     Provider,
     /// True if a cache of the client answered.
     CacheHit,
+    /// The cost that the log states.
+    Cost,
+    /// Tells the row of a sending from that of its reply.
+    Phase,
 }
 
 use StepField::{
@@ -121,6 +125,8 @@ pub(super) static FIELDS: &[(StepField, &str, Option<ColumnRole>)] = &[
     (StepField::Tier, "service_tier", None),
     (StepField::Provider, "provider", None),
     (StepField::CacheHit, "cache_hit", None),
+    (StepField::Cost, "cost", None),
+    (StepField::Phase, "phase", None),
 ];
 
 /// Suffixes of column names that define a unit, the longest first.

@@ -7,6 +7,7 @@
 //! | calls in lists or cells; in text logs; tables of spans | `nested`; `log_lines`; `span_rows` |
 //! | application or team | `subject` |
 //! | values of cells | `cells`, `dates`, `durations` |
+//! | rows that repeat the usage of a call | `sendings`, `wrappers` |
 //! | rows that are calls; their times and requests; their steps | `events`; `requests`; `rows` |
 
 mod cells;
@@ -21,8 +22,10 @@ mod merging;
 mod nested;
 mod requests;
 mod rows;
+mod sendings;
 mod span_rows;
 mod subject;
+mod wrappers;
 
 use cells::MappedTable;
 use events::EventName;
@@ -191,17 +194,36 @@ fn read(files: &[SourceFile], reading: &mut ImportContext) -> Vec<Trace> {
 /// Returns the calls of a file as plain rows with their columns, unless its own rows are such.
 fn flattened(file: &SourceFile, names: &[String], reading: &mut ImportContext) -> Option<(SourceFile, Vec<String>)> {
     let (has_times, guesses) = nested::have_times(names, true);
-    if has_times && !guesses.of(StepField::InputTokens).is_empty() && !guesses.of(StepField::Model).is_empty()
-        || TablePreset::find(names).is_some()
-        || is_read_as_team(reading)
-    {
+    if TablePreset::find(names).is_some() || is_read_as_team(reading) {
         return None;
+    }
+    if has_times && !guesses.of(StepField::InputTokens).is_empty() && !guesses.of(StepField::Model).is_empty() {
+        return with_token_details(file, names, &guesses, reading);
     }
     let is_inner_call = if has_times { nested::is_lasting_call } else { nested::is_priced_call };
     let flat = nested::from_lists(file, nested::is_timed_call, reading)
         .or_else(|| nested::from_cells(file, names, reading))
         .or_else(|| if guesses.can_price() { None } else { nested::from_lists(file, is_inner_call, reading) })?;
     table::names(&flat, reading).map(|names| (flat, names))
+}
+
+/// Returns the rows with the objects in their cells, if only those count cached or reasoning tokens.
+fn with_token_details(
+    file: &SourceFile,
+    names: &[String],
+    guesses: &Guesses,
+    reading: &mut ImportContext,
+) -> Option<(SourceFile, Vec<String>)> {
+    let mut own = ImportContext::default();
+    let flat = nested::from_cells(file, names, &mut own)?;
+    let flat_names = table::names(&flat, &mut own)?;
+    let (_, inner) = nested::have_times(&flat_names, true);
+    let details = [StepField::CachedTokens, StepField::CacheWriteTokens, StepField::ReasoningTokens];
+    if !details.into_iter().any(|field| guesses.of(field).is_empty() && !inner.of(field).is_empty()) {
+        return None;
+    }
+    reading.notes.append(&mut own.notes);
+    Some((flat, flat_names))
 }
 
 fn is_read_as_team(reading: &ImportContext) -> bool {
@@ -212,6 +234,9 @@ fn read_table(file: &SourceFile, names: &[String], reading: &mut ImportContext) 
     let preset = TablePreset::find(names);
     let Some((mut map, guesses)) = resolve(file, names, preset, reading) else { return Vec::new() };
     let mut wanted: Vec<String> = map.values().map(|column| &column.name).chain(guesses.names()).cloned().collect();
+    let guesses_phase =
+        guesses.show_calls() && !reading.columns.iter().any(|(field, _)| field == StepField::Phase.name());
+    wanted.extend(names.iter().filter(|name| guesses_phase && sendings::may_hold_phase(name)).cloned());
     wanted.sort_unstable();
     wanted.dedup();
     let mut table = table::read(file, &wanted, reading);
@@ -226,6 +251,9 @@ fn read_table(file: &SourceFile, names: &[String], reading: &mut ImportContext) 
     if !is_team {
         map.remove(&StepField::Round);
         guesses.choose(&table, &wanted, &mut map);
+        if guesses_phase {
+            sendings::map_phase(&table, &wanted, &mut map);
+        }
         merging::qualify_requests(&guesses, &map, &wanted, &mut table);
         for note in merging::fill_gaps(&guesses, &map, &wanted, &mut table) {
             reading.note(format!("{}: {note}", file.path));

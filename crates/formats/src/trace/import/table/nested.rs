@@ -4,7 +4,8 @@ use serde_json::{Map, Value};
 
 use super::guesses::Guesses;
 use super::map::{self, StepField};
-use crate::table::{self, ImportContext, SourceFile, TableFormat, json};
+use crate::table::{self, ImportContext, SourceFile, TableFormat};
+use crate::trace::import::literal::literal;
 use crate::trace::import::spans::key_words::{has_any, words};
 use crate::trace::import::spans::position::values;
 
@@ -14,6 +15,8 @@ const MAX_DEPTH: usize = 6;
 const MAX_EXAMINED: usize = 20;
 /// Words of the columns that can hold an object with tokens or a model.
 const HOLDERS: &str = "usage tokens metadata meta metrics properties details data payload extra message msg";
+/// Words of the columns with a reply, which is such an object only if it has the usage.
+const REPLIES: &str = "response result output raw body";
 /// Keys of the id of a request, in the object around its calls.
 const REQUEST_IDS: [&str; 6] = ["request_id", "requestId", "run_id", "runId", "trace_id", "id"];
 
@@ -113,7 +116,8 @@ fn keys(row: &Map<String, Value>) -> Vec<String> {
 
 /// Returns the rows of a table with the objects in their cells; none if no cell has one.
 pub(super) fn from_cells(file: &SourceFile, names: &[String], reading: &mut ImportContext) -> Option<SourceFile> {
-    let is_holder = |name: &String| !name.contains('.') && has_any(&words(name), HOLDERS);
+    let is_holder =
+        |name: &String| !name.contains('.') && [HOLDERS, REPLIES].iter().any(|list| has_any(&words(name), list));
     let quoted = [&b"\"{"[..], b"\": \"{", b"\":\"{"];
     if !names.iter().any(is_holder) || !quoted.iter().any(|mark| memchr::memmem::find(&file.bytes, mark).is_some()) {
         return None;
@@ -139,11 +143,13 @@ pub(super) fn from_cells(file: &SourceFile, names: &[String], reading: &mut Impo
     })
 }
 
+fn is_expanded(key: &str, text: &str) -> bool {
+    text.starts_with('{') && (has_any(&words(key), HOLDERS) || has_any(&words(key), REPLIES) && text.contains("usage"))
+}
+
 fn expanded(mut row: Map<String, Value>) -> Map<String, Value> {
     for (key, value) in &mut row {
-        if let Some(inner) =
-            value.as_str().filter(|it| it.starts_with('{') && has_any(&words(key), HOLDERS)).and_then(literal)
-        {
+        if let Some(inner) = value.as_str().filter(|it| is_expanded(key, it)).and_then(literal) {
             *value = inner;
         }
     }
@@ -160,31 +166,6 @@ pub(super) fn as_lines(file: &SourceFile, rows: impl Iterator<Item = (u32, Map<S
         line = line.max(position) + 1;
     }
     SourceFile { path: file.path.clone(), bytes }
-}
-
-/// Parses JSON, or a dictionary or list as Python prints it and pandas writes it into a cell.
-pub(super) fn literal(text: &str) -> Option<Value> {
-    if let Ok(value) = json::value_of(text.as_bytes()) {
-        return Some(value);
-    }
-    let (mut converted, mut rest) = (String::new(), text);
-    loop {
-        let (plain, quoted) = rest.split_at(rest.find(['\'', '"']).unwrap_or(rest.len()));
-        converted +=
-            &plain.replace("None", "null").replace("nan", "null").replace("True", "true").replace("False", "false");
-        let mut letters = quoted.chars();
-        let Some(quote) = letters.next() else { return json::value_of(converted.as_bytes()).ok() };
-        let mut string = String::new();
-        loop {
-            match letters.next()? {
-                letter if letter == quote => break,
-                '\\' => string.push(letters.next().map(|letter| if letter == 'n' { '\n' } else { letter })?),
-                letter => string.push(letter),
-            }
-        }
-        converted += &Value::from(string).to_string();
-        rest = letters.as_str();
-    }
 }
 
 /// Returns the start of a JSON file up to its last whole object, with the brackets that are still open there.

@@ -7,7 +7,7 @@ use crate::table::timestamp::LATEST;
 /// Without ids, a longer pause ends a request.
 const LONGEST_PAUSE: Time = Time::from_us(600_000_000);
 /// Times that differ by less are the same.
-const SLACK: Time = Time::from_us(20_000);
+pub(super) const SLACK: Time = Time::from_us(20_000);
 const SECOND: Time = Time::from_us(1_000_000);
 /// Ends explain a log better than starts if the typical pause between calls is shorter by this logarithm.
 const CLOSER: f64 = 0.4;

@@ -7,14 +7,16 @@ use super::events::{self, Event, RowKind};
 use super::guesses::{is_reusable, is_session};
 use super::map::{self, StepField};
 use super::requests::{self, TimedRow};
+use super::wrappers;
 use crate::engine::{SortedMap, SortedSet};
 use crate::problem::plural;
 use crate::table::ImportContext;
 use crate::trace::Builder;
 use crate::trace::import::drift::WARNING;
 use crate::trace::import::spans::cached::SLOWEST_CACHE;
-use crate::trace::import::{naming, session};
+use crate::trace::import::{naming, repeats, session};
 use crate::trace::model::{Operation, Outcome, Quality, Trace, TraceStep, Usage};
+use crate::trace::stated::THINKING_NOTE;
 
 /// A run under construction.
 struct TableRun {
@@ -44,7 +46,6 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
     }
     if source.is_application {
         let rows = rows - source.drop_cached(&mut groups, reading);
-        source.check_repeats(reading);
         source.check_totals(&groups, reading);
         source.settle_times(&mut groups, reading);
         let used: usize = groups.iter().flatten().map(|row| 1 + usize::from(row.event.opening.is_some())).sum();
@@ -91,6 +92,9 @@ pub(super) fn read(source: &MappedTable<'_>, reading: &mut ImportContext) -> Vec
     if traces.is_empty() && reading.problems.is_empty() {
         reading.bad(file, 0, "", "no row is a model call with a duration", "one row per call");
     }
+    if source.is_application {
+        source.check_repeats(&traces, reading);
+    }
     // Times are checked before the rest of their rows.
     reading.problems.order_by_line(known);
     traces
@@ -136,8 +140,8 @@ impl MappedTable<'_> {
         cached
     }
 
-    /// Warns if every row occurs twice, as when a logger has two handlers.
-    fn check_repeats(&self, reading: &mut ImportContext) {
+    /// Warns if every row occurs twice, as when a logger has two handlers, or the tokens of every call.
+    fn check_repeats(&self, traces: &[Trace], reading: &mut ImportContext) {
         let is_doubled = |column: &usize| self.table.column(*column).chunks(2).all(|pair| pair.first() == pair.get(1));
         if self.cell(0, StepField::Start) != self.cell(2, StepField::Start)
             && self.table.rows() > 4
@@ -147,6 +151,8 @@ impl MappedTable<'_> {
                 "{WARNING}{}: every row occurs twice; if the logger repeats them, calls and costs are doubled",
                 self.file
             ));
+        } else {
+            repeats::warn_of_pairs(self.file, traces, reading);
         }
     }
 
@@ -203,6 +209,7 @@ impl MappedTable<'_> {
         };
         for rows in groups {
             requests::drop_wrappers(rows, are_rounded, tokens);
+            wrappers::remove(self, rows);
             if are_rounded {
                 requests::undo_rounding(rows);
             }
@@ -286,6 +293,11 @@ impl MappedTable<'_> {
         step.task = self.text(row, StepField::Task).map(|task| builder.task(&naming::id(&task)));
         step.round = round;
         if event.kind == RowKind::Call {
+            let stated = self.stated(row);
+            if stated.add_thinking(&mut step, model.as_deref().unwrap_or_default()) {
+                reading.note(format!("{}: {THINKING_NOTE}", self.file));
+            }
+            stated.store_in_call(&mut step);
             let audio = |field| count(self.cell(row, field)).unwrap_or(0);
             step.set_audio_tokens(audio(StepField::AudioInputTokens), audio(StepField::AudioOutputTokens));
             if let Some(tier) = text(StepField::Tier) {

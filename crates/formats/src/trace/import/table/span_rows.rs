@@ -6,6 +6,7 @@ use super::map::{self, StepField, TablePreset};
 use super::nested;
 use crate::table::commas::DecimalMark;
 use crate::table::{self, CellValue, ImportContext, MAX_CELL_TEXT, SourceFile, TableFormat};
+use crate::trace::import::literal::literal;
 use crate::trace::import::observations;
 use crate::trace::import::spans::dialects::{COLUMN_TABLE, SpanField};
 use crate::trace::import::spans::key_words::counts_tokens;
@@ -108,7 +109,7 @@ fn rows(file: &SourceFile, wanted: &[String], is_text: bool, reading: &mut Impor
     }
     let Some((names, rows)) = table::text_rows(file, reading) else { return Vec::new() };
     let columns: Vec<usize> = wanted.iter().filter_map(|name| names.iter().position(|own| own == name)).collect();
-    let cell = |text: &str| match text.starts_with(['{', '[']).then(|| nested::literal(text)).flatten() {
+    let cell = |text: &str| match text.starts_with(['{', '[']).then(|| literal(text)).flatten() {
         Some(inner) => inner,
         None if text.len() > MAX_CELL_TEXT => text.into(),
         None => value(&CellValue::from_text(text)),

@@ -42,6 +42,7 @@ use crate::experiment::result::is_agents;
 use crate::experiment::{PointResult, Sweep, SweepResult};
 use crate::problem::Problems;
 use crate::scenario::{Baseline, Node, ResolvedWorkflow, ScenarioFile, StepTotals, TEAM_SIZE};
+use crate::trace::BillCheck;
 use crate::trace::workflow::Workflow;
 
 /// A difference in the share of failed requests that counts as a tie.
@@ -85,6 +86,7 @@ pub struct WorkflowAnswer {
     pub servers: ServerFindings,
     /// True for each row whose cost is unknown, because some of its calls have no price.
     pub is_unpriced: Vec<bool>,
+    pub bill: BillCheck,
 }
 
 /// The time for two numbers of items, each with as many slots. Gustafson's law assumes that it stays the same.
@@ -144,6 +146,7 @@ impl WorkflowAnswer {
             unknown_speeds: workflow.unknown_speeds(file.root(), sweep.axes()),
             diagnosis: None,
             suggestions: None,
+            bill: file.check_bill(),
             steps: result.axes.iter().all(|path| is_agents(path)).then(|| workflow.totals()).flatten(),
             reading: runs.map(|runs| GraphReading::new(question, runs)).unwrap_or_default(),
             servers,

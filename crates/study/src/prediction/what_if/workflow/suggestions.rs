@@ -164,6 +164,11 @@ fn loops(workflow: &ResolvedWorkflow, runs: &RecordedRuns) -> Vec<(String, usize
             RoundUnit::Call
         };
         let rounds: Vec<usize> = runs.likely().map(|run| run.rounds(&is_member, unit)).collect();
+        let count_varies = rounds.iter().any(|&count| count > 0 && count != most);
+        let mut repeating = runs.likely().zip(&rounds).filter(|(_, count)| **count > 1);
+        if unit == RoundUnit::Call && !repeating.any(|(run, _)| run.shows_loop(&is_member, count_varies)) {
+            continue;
+        }
         let least = if runs.likely().any(|run| run.reads_tool(&is_member, unit)) { 2 } else { 1 };
         let recorded = rounds.iter().copied().filter(|&count| count > 0).min().unwrap_or(most).max(least);
         // Fewer rounds than any request had must not remove a step altogether, as they would a supervisor's worker.

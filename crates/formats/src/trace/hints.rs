@@ -1,0 +1,10 @@
+//! The line that an incomplete recording is missing.
+
+pub(super) const MODEL_CALLS: &str = "spans of the model's client: for OpenAI's, `pip install openinference-instrumentation-openai` \
+    and add `OpenAIInstrumentor().instrument()`, as examples/recorder.py does";
+
+pub(super) const REQUEST_SPAN: &str = "`with tracer.start_as_current_span(\"request\"):`, or `with recorder.request():` from \
+    examples/recorder.py";
+
+pub(super) const NODE_CONSOLE: &str = "this is the output of Node's ConsoleSpanExporter, which is not JSON; copy \
+    examples/recorder.mjs and call `record(\"spans.jsonl\")` instead";

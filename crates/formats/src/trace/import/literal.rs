@@ -1,0 +1,30 @@
+//! Objects and lists that a log has as text.
+
+use serde_json::Value;
+
+use crate::table::json;
+
+/// Parses JSON, or a dictionary or list as Python prints it and pandas writes it into a cell.
+pub(super) fn literal(text: &str) -> Option<Value> {
+    if let Ok(value) = json::value_of(text.as_bytes()) {
+        return Some(value);
+    }
+    let (mut converted, mut rest) = (String::new(), text);
+    loop {
+        let (plain, quoted) = rest.split_at(rest.find(['\'', '"']).unwrap_or(rest.len()));
+        converted +=
+            &plain.replace("None", "null").replace("nan", "null").replace("True", "true").replace("False", "false");
+        let mut letters = quoted.chars();
+        let Some(quote) = letters.next() else { return json::value_of(converted.as_bytes()).ok() };
+        let mut string = String::new();
+        loop {
+            match letters.next()? {
+                letter if letter == quote => break,
+                '\\' => string.push(letters.next().map(|letter| if letter == 'n' { '\n' } else { letter })?),
+                letter => string.push(letter),
+            }
+        }
+        converted += &Value::from(string).to_string();
+        rest = letters.as_str();
+    }
+}

@@ -1,0 +1,92 @@
+//! Requests without a span of their own, whose agents have a trace each.
+
+use super::dialects::SpanField;
+use super::group::SpanGroup;
+use super::kind::SpanKind;
+use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
+use crate::trace::hints;
+
+/// A program starts its next agent within this time.
+const HANDOVER: Time = Time::from_us(100_000);
+/// Allowance for rounded times.
+const SLACK: Time = Time::from_us(2000);
+/// Least share of the rarer agent's traces that must be part of the sequence.
+const REGULAR: f64 = 0.8;
+/// Most traces that are looked at in one handover.
+const MAX_FOLLOWERS: usize = 64;
+
+struct AgentTrace<'a> {
+    agent: &'a str,
+    start: Time,
+    end: Time,
+}
+
+/// Warns if the trace of one agent regularly starts just as that of another ends.
+pub(super) fn warn(groups: &mut [SpanGroup]) {
+    let mut traces: Vec<AgentTrace<'_>> = groups.iter().filter_map(agent_trace).collect();
+    traces.order_by_key(|trace| trace.start);
+    let Some((first, second)) = repeated_sequence(&traces) else { return };
+    let warning = format!(
+        "{second} follows {first} within milliseconds, but each has its own trace and counts as a request; if they serve \
+         one request, put it inside {}",
+        hints::REQUEST_SPAN
+    );
+    for group in groups.iter_mut().filter(|group| agent_trace(group).is_some()) {
+        group.remarks.warnings.push(warning.clone());
+    }
+}
+
+/// Returns a trace that consists of the run of one agent or chain.
+fn agent_trace(group: &SpanGroup) -> Option<AgentTrace<'_>> {
+    let root = group.main_root()?;
+    if root.infer_kind().is_work() || !group.spans.iter().any(|span| span.kind.is_call()) {
+        return None;
+    }
+    // A span of no kind is the author's own, around a whole request, unless it is the one that Google ADK adds.
+    if root.has_no_kind() && root.name != "invocation" {
+        return None;
+    }
+    // Frameworks give their roots a constant or a random name.
+    let mut outer_first = group.tree.order.iter().map(|&at| &group.spans[at]);
+    let named = outer_first.find(|span| span.kind == SpanKind::Agent && span.names_agent()).unwrap_or(root);
+    let agent = named.facts.name(SpanField::Agent).or_else(|| named.agent())?;
+    Some(AgentTrace { agent, start: root.start.at, end: root.until() })
+}
+
+/// Returns the first two agents that regularly follow each other. The traces are sorted by start.
+fn repeated_sequence<'a>(traces: &[AgentTrace<'a>]) -> Option<(&'a str, &'a str)> {
+    let mut runs: SortedMap<&str, i32> = SortedMap::new();
+    let mut handovers: SortedMap<(&str, &str), i32> = SortedMap::new();
+    for trace in traces {
+        *runs.entry(trace.agent).or_default() += 1;
+        for next in followers(traces, trace) {
+            *handovers.entry((trace.agent, next)).or_default() += 1;
+        }
+        // Under heavy traffic, as many traces start just before an end as just after it.
+        for other in starting(traces, (trace.end - HANDOVER).max(trace.start + SLACK), trace.end - SLACK) {
+            *handovers.entry((trace.agent, other)).or_default() -= 1;
+        }
+    }
+    for trace in traces {
+        let first = trace.agent;
+        let repeats = handovers.get(&(first, first)).copied().unwrap_or(0);
+        for second in followers(traces, trace) {
+            let count = *handovers.get(&(first, second))?;
+            let possible = *runs.get(first)?.min(runs.get(second)?);
+            if count >= 2 && count > 2 * repeats && f64::from(count) >= REGULAR * f64::from(possible) {
+                return Some((first, second));
+            }
+        }
+    }
+    None
+}
+
+fn followers<'a>(traces: &[AgentTrace<'a>], trace: &AgentTrace<'_>) -> SortedSet<&'a str> {
+    starting(traces, trace.end - SLACK, trace.end + HANDOVER)
+}
+
+/// Returns the agents whose traces start between two times.
+fn starting<'a>(traces: &[AgentTrace<'a>], from: Time, until: Time) -> SortedSet<&'a str> {
+    let later = &traces[traces.partition_point(|trace| trace.start < from)..];
+    later.iter().take(MAX_FOLLOWERS).take_while(|trace| trace.start < until).map(|trace| trace.agent).collect()
+}

@@ -1,0 +1,86 @@
+//! Logs with a row for the sending of a call and one for its reply, which both have its usage.
+
+use super::cells::{MappedTable, count};
+use super::map::{Map, MappedColumn, StepField, TimeUnit};
+use crate::engine::{SortedMap, SortedSet};
+use crate::table::{CellValue, DataTable};
+use crate::trace::import::repeats::CallPhase;
+use crate::trace::import::spans::key_words::{has_any, words};
+
+/// Last words of the columns that can tell a sending from a reply.
+const PHASE_COLUMNS: &str =
+    "direction dir phase status state stage event type kind action hook msg message name op operation";
+/// Rows from which that column is chosen.
+const MAX_EXAMINED: usize = 200;
+
+/// Returns true for a column that may tell a sending from a reply.
+pub(super) fn may_hold_phase(name: &str) -> bool {
+    !name.contains('.') && words(name).rchunks(1).next().is_some_and(|last| has_any(last, PHASE_COLUMNS))
+}
+
+/// Maps the first column that has both phases. `names` are the columns of the table.
+pub(super) fn map_phase(table: &DataTable, names: &[String], map: &mut Map) {
+    if !map.contains_key(&StepField::InputTokens) {
+        return;
+    }
+    for (index, name) in names.iter().enumerate().filter(|(_, name)| may_hold_phase(name)) {
+        let texts: SortedSet<String> =
+            table.column(index).iter().take(MAX_EXAMINED).filter_map(CellValue::text).collect();
+        let phases: Vec<CallPhase> = texts.iter().filter_map(|text| CallPhase::of(text)).collect();
+        if phases.contains(&CallPhase::Sending) && phases.contains(&CallPhase::Reply) {
+            map.insert(
+                StepField::Phase,
+                MappedColumn { name: name.clone(), unit: TimeUnit::Unknown, is_explicit: false },
+            );
+            return;
+        }
+    }
+}
+
+/// Returns the input and output tokens of a row, with zero for a missing count.
+pub(super) fn tokens(source: &MappedTable<'_>, row: usize) -> [u64; 2] {
+    [StepField::InputTokens, StepField::OutputTokens].map(|field| count(source.cell(row, field)).map_or(0, u64::from))
+}
+
+/// Returns the row of the sending for each row of a reply, where both have the same usage. A sending may lack the output.
+pub(super) fn sendings(source: &MappedTable<'_>) -> SortedMap<usize, usize> {
+    let mut pairs = SortedMap::new();
+    if !source.has(StepField::Phase) {
+        return pairs;
+    }
+    let has_roles = source.column(StepField::Agent) != source.column(StepField::Phase);
+    let mut phases = SortedMap::new();
+    let mut alike: SortedMap<_, Vec<(usize, CallPhase)>> = SortedMap::new();
+    for row in 0..source.table.rows() {
+        let Some(text) = source.text(row, StepField::Phase) else { continue };
+        let Some(phase) = *phases.entry(text).or_insert_with_key(|text| CallPhase::of(text)) else { continue };
+        let [input, _] = tokens(source, row);
+        if input > 0 {
+            let role = source.text(row, StepField::Agent).filter(|_| has_roles);
+            alike.entry((source.text(row, StepField::Run), role, input)).or_default().push((row, phase));
+        }
+    }
+    for rows in alike.values_mut() {
+        // An export may have its newest rows first.
+        if let [(_, CallPhase::Reply), .., (_, CallPhase::Sending)] = rows[..] {
+            rows.reverse();
+        }
+        let mut open = Vec::new();
+        for &(row, phase) in rows.iter() {
+            if phase == CallPhase::Sending {
+                open.push(row);
+            } else if let Some(at) = answered(source, &open, row) {
+                pairs.insert(row, open.remove(at));
+            }
+        }
+    }
+    pairs
+}
+
+/// Returns the position of the open sending that a reply answers: the one with its id, or else the latest.
+fn answered(source: &MappedTable<'_>, open: &[usize], reply: usize) -> Option<usize> {
+    let [_, output] = tokens(source, reply);
+    let recent = open.len().saturating_sub(MAX_EXAMINED)..open.len();
+    let fitting = recent.filter(|&at| [0, output].contains(&tokens(source, open[at])[1]));
+    fitting.max_by_key(|&at| source.cell(open[at], StepField::Id) == source.cell(reply, StepField::Id))
+}

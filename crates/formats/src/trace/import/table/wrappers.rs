@@ -1,0 +1,68 @@
+//! Rows that look like calls, but only repeat the usage of the calls inside them.
+
+use super::cells::MappedTable;
+use super::events::RowKind;
+use super::map::StepField;
+use super::requests::{SLACK, TimedRow};
+use super::sendings::tokens;
+use crate::engine::SortedMap;
+use crate::trace::import::spans::key_words::{has_any, words};
+
+/// Words of the names that client libraries give to their calls.
+const CLIENTS: &str = "llm chat completion completions acompletion generation openai anthropic litellm";
+/// Calls from the start of a row that are searched for those inside it.
+const MAX_SEARCHED: usize = 32;
+
+/// Removes the wrappers from the sorted rows of a request.
+pub(super) fn remove(source: &MappedTable<'_>, rows: &mut Vec<TimedRow>) {
+    let calls: Vec<TimedRow> = rows.iter().filter(|row| row.event.kind == RowKind::Call).copied().collect();
+    let mut children: SortedMap<String, Vec<&TimedRow>> = SortedMap::new();
+    for call in &calls {
+        if let Some(parent) = source.text(call.event.row, StepField::Parent) {
+            children.entry(parent).or_default().push(call);
+        }
+    }
+    rows.retain(|row| {
+        if row.event.kind != RowKind::Call {
+            return true;
+        }
+        if children.is_empty() {
+            return !wraps_client(source, row, &calls);
+        }
+        // A parent can also be the call before, so the times must agree.
+        let own = source.text(row.event.row, StepField::Id).and_then(|id| children.get(&id));
+        !own.is_some_and(|own| own.iter().all(|child| contains(row, child)) && is_sum(source, row, own))
+    });
+}
+
+/// Returns true if a row has the usage of the calls inside it, and only those are named by a client library. Without
+/// the names, they could be parallel calls of equal size.
+fn wraps_client(source: &MappedTable<'_>, row: &TimedRow, calls: &[TimedRow]) -> bool {
+    let first = calls.partition_point(|call| call.start + SLACK < row.start);
+    let nearby = calls[first..].iter().take(MAX_SEARCHED).take_while(|call| call.start < row.end);
+    let inside: Vec<&TimedRow> = nearby.filter(|call| contains(row, call)).collect();
+    let has_same_usage = |call: &&TimedRow| is_sum(source, row, &[call]);
+    let repeated: Vec<&TimedRow> =
+        if is_sum(source, row, &inside) { inside } else { inside.into_iter().filter(has_same_usage).collect() };
+    !repeated.is_empty()
+        && [StepField::Kind, StepField::Agent].into_iter().any(|field| {
+            !names_client(source, row, field) && repeated.iter().all(|call| names_client(source, call, field))
+        })
+}
+
+fn names_client(source: &MappedTable<'_>, row: &TimedRow, field: StepField) -> bool {
+    source.text(row.event.row, field).is_some_and(|name| has_any(&words(&name), CLIENTS))
+}
+
+fn contains(outer: &TimedRow, inner: &TimedRow) -> bool {
+    outer.event.row != inner.event.row && outer.start <= inner.start + SLACK && inner.end <= outer.end + SLACK
+}
+
+fn is_sum(source: &MappedTable<'_>, row: &TimedRow, parts: &[&TimedRow]) -> bool {
+    let mut sum = [0, 0];
+    for part in parts {
+        let [input, output] = tokens(source, part.event.row);
+        sum = [sum[0] + input, sum[1] + output];
+    }
+    sum[0] > 0 && sum == tokens(source, row.event.row)
+}

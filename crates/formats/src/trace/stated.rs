@@ -1,0 +1,175 @@
+//! The cost and the total tokens that a log states itself. A reading that differs from them has missed something.
+
+use serde_json::Value;
+
+use crate::engine::SortedMap;
+use crate::team::model_name;
+use crate::team::prices::ModelPrices;
+use crate::trace::model::{Extra, Trace, TraceStep};
+use crate::trace::usage::TokenUsage;
+
+/// Key of the stated cost, in a step or a header.
+const COST: &str = "x.stated_cost";
+/// Key of the stated total of tokens. A step has it only if its input and output add up to another number.
+const TOKENS: &str = "x.stated_tokens";
+/// The largest share of a stated figure by which the reading may differ.
+const TOLERANCE: f64 = 0.05;
+/// Logs round the cost of a call to as few as four decimals.
+const ROUNDING: f64 = 0.000_05;
+/// No call or request costs more.
+const HIGHEST_COST: f64 = 1e9;
+
+/// The note for [`StatedUsage::add_thinking`].
+pub(super) const THINKING_NOTE: &str =
+    "total tokens exceed input and output; the rest is assumed to be thinking, and billed as output";
+
+/// What a log states about one call or one request. Zero means unknown.
+#[derive(Clone, Copy)]
+pub(super) struct StatedUsage {
+    pub(super) cost: Option<f64>,
+    pub(super) total: Option<u32>,
+    pub(super) reasoning: Option<u32>,
+}
+
+impl StatedUsage {
+    /// Adds the thinking that only the total shows to the output of a call, and returns true if there is any.
+    pub(super) fn add_thinking(self, call: &mut TraceStep, model: &str) -> bool {
+        let (Some(total), Some(input), Some(output)) = (self.total, call.usage.input, call.usage.output) else {
+            return false;
+        };
+        if total <= input.saturating_add(output) || self.reasoning.unwrap_or(0) > 0 || !counts_thinking_apart(model) {
+            return false;
+        }
+        call.usage.output = Some(total - input);
+        true
+    }
+
+    pub(super) fn store_in_call(mut self, call: &mut TraceStep) {
+        let read = call.tokens().unwrap_or_default();
+        self.total = self.total.filter(|&total| !adds_up(read, total.into()));
+        if self.cost.is_some() || self.total.is_some() {
+            self.store(&mut call.more_mut().extra);
+        }
+    }
+
+    pub(super) fn store(self, extra: &mut Extra) {
+        if let Some(cost) = self.cost.filter(|&cost| is_cost(cost)) {
+            extra.set(COST, cost);
+        }
+        if let Some(total) = self.total.filter(|&total| total > 0) {
+            extra.set(TOKENS, total);
+        }
+    }
+}
+
+/// Returns true if a model's provider leaves thinking out of the output. For other models, the rest of a total may as
+/// well be cached input.
+fn counts_thinking_apart(model: &str) -> bool {
+    let name = model_name::normalised(model).replace('.', "-");
+    let cannot_think = name.starts_with("gemini-1") || name.starts_with("gemini-2-0");
+    (name.starts_with("gemini") || name.starts_with("grok")) && !cannot_think
+}
+
+/// Returns true if a total is that of some tokens, with or without the cached ones.
+fn adds_up(tokens: TokenUsage, total: u64) -> bool {
+    total == tokens.input() + tokens.output || total == tokens.fresh_input + tokens.output
+}
+
+fn is_cost(cost: f64) -> bool {
+    cost > 0.0 && cost < HIGHEST_COST
+}
+
+fn stated_cost(extra: &Extra) -> Option<f64> {
+    extra.get(COST).and_then(Value::as_f64).filter(|&cost| is_cost(cost))
+}
+
+/// Returns the stated total, or else that of the tokens that were read.
+fn stated_total(extra: &Extra, read: TokenUsage) -> u64 {
+    match extra.get(TOKENS).and_then(Value::as_u64) {
+        Some(total) if !adds_up(read, total) => total.min(u32::MAX.into()),
+        _ => read.input() + read.output,
+    }
+}
+
+/// A figure as the log states it, and as it was read.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+pub struct StatedAndRead {
+    pub stated: f64,
+    pub read: f64,
+}
+
+impl StatedAndRead {
+    fn differ(self, rounding: f64) -> bool {
+        (self.read - self.stated).abs() > rounding.max(TOLERANCE * self.stated)
+    }
+}
+
+/// A stated cost, with the model and the tokens of each call that it covers.
+#[derive(Clone)]
+struct StatedCost {
+    amount: f64,
+    calls: Vec<(String, TokenUsage)>,
+}
+
+/// The stated figures of some runs.
+#[derive(Clone, Default)]
+pub(super) struct StatedTotals {
+    costs: Vec<StatedCost>,
+    tokens: StatedAndRead,
+}
+
+impl StatedTotals {
+    pub(super) fn add(&mut self, trace: &Trace) {
+        self.add_costs(trace);
+        let mut read = TokenUsage::default();
+        let mut stated = 0;
+        for step in &trace.steps {
+            let tokens = step.tokens().unwrap_or_default();
+            read += tokens;
+            stated += stated_total(&step.more().extra, tokens);
+        }
+        if trace.header.extra.get(TOKENS).is_some() {
+            stated = stated_total(&trace.header.extra, read);
+        }
+        self.tokens.stated += stated as f64;
+        self.tokens.read += (read.input() + read.output) as f64;
+    }
+
+    fn add_costs(&mut self, trace: &Trace) {
+        let call =
+            |step: &TraceStep| (trace.model_of(step).unwrap_or_default().to_owned(), step.tokens().unwrap_or_default());
+        if let Some(amount) = stated_cost(&trace.header.extra) {
+            let calls = trace.steps.iter().filter(|step| step.is_call()).map(call).collect();
+            self.costs.push(StatedCost { amount, calls });
+            return;
+        }
+        for step in &trace.steps {
+            if let Some(amount) = stated_cost(&step.more().extra) {
+                self.costs.push(StatedCost { amount, calls: vec![call(step)] });
+            }
+        }
+    }
+
+    /// Returns both totals of tokens, if they differ.
+    pub(super) fn token_mismatch(&self) -> Option<StatedAndRead> {
+        Some(self.tokens).filter(|tokens| tokens.differ(0.0))
+    }
+
+    /// Returns both costs and the number of calls that they cover, if they differ. Calls without a price are left out.
+    pub(super) fn cost_mismatch(&self, price: &dyn Fn(&str) -> Option<ModelPrices>) -> Option<(StatedAndRead, usize)> {
+        let mut prices = SortedMap::new();
+        let (mut sums, mut calls, mut rounding) = (StatedAndRead::default(), 0, 0.0);
+        for stated in &self.costs {
+            let costs = stated.calls.iter().map(|(model, tokens)| {
+                tokens.cost(prices.entry(model.as_str()).or_insert_with(|| price(model)).as_ref()?)
+            });
+            let Some(read) = costs.sum::<Option<f64>>() else { continue };
+            sums.stated += stated.amount;
+            sums.read += read;
+            calls += stated.calls.len();
+            rounding += ROUNDING;
+        }
+        sums.differ(rounding).then_some((sums, calls))
+    }
+}

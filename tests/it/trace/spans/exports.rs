@@ -1,0 +1,206 @@
+//! Exports of applications: incomplete ones, their own bills, calls with two records, and advice that would be false.
+
+use serde_json::{Value, json};
+
+use super::{call, lines, read, read_text, span, totals, warnings, with};
+use crate::binary::{Ran, brooks};
+
+fn run(command: &str, text: &str) -> Ran {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("t.jsonl"), text).unwrap();
+    brooks(format!("{command} t.jsonl").as_str()).within(&folder).run()
+}
+
+/// Returns the cost in millionths of a dollar.
+fn cost(records: &[Value]) -> u64 {
+    (run("replay --format json", &lines(records)).json()["summary"]["cost"].as_f64().unwrap() * 1e6).round() as u64
+}
+
+fn agent(path: &str, name: &str, times: (f64, f64)) -> Value {
+    span(path, name, times, json!({ "gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": name }))
+}
+
+/// Returns a row of a table with the tokens of [`call`], which cost $0.0028.
+fn row(key: &str, value: impl Into<Value>) -> Value {
+    let mut row = json!({ "start": 0, "end": 2, "model": "gpt-4.1", "prompt_tokens": 1000, "completion_tokens": 100 });
+    row[key] = value.into();
+    row
+}
+
+#[test]
+fn incomplete_recordings_name_the_missing_line() {
+    let console = "listening\n{\n  traceId: 'a1',\n  duration: 20.5,\n  attributes: {},\n}\n";
+    for command in ["sweep", "replay"] {
+        run(command, "").fails(2, "set_tracer_provider");
+        run(command, console).fails(2, "recorder.mjs");
+        run(command, &lines(&[span("t/r", "request", (0.0, 5.0), json!({}))])).fails(2, "1 root span");
+    }
+    let tools = [agent("t/r", "finder", (0.0, 5.0)), span("t/r/a", "execute_tool search", (1.0, 2.0), json!({}))];
+    for spans in [&tools[..], &tools[..1]] {
+        assert!(warnings(&read(spans)).contains("OpenAIInstrumentor"));
+        for command in ["sweep", "run", "optimal"] {
+            run(command, &lines(spans)).fails(2, "OpenAIInstrumentor");
+        }
+    }
+}
+
+#[test]
+fn only_a_repeated_sequence_of_agents_is_a_split_request() {
+    let warns = |agents: &str, pause: f64| {
+        let mut spans = Vec::new();
+        for (number, name) in (0..).zip(agents.split(' ')) {
+            let start = f64::from(number) * (2.0 + pause);
+            spans.push(agent(&format!("t{number}/r"), name, (start, start + 2.0)));
+            spans.push(call(&format!("t{number}/r/a"), (start, start + 2.0)));
+        }
+        warnings(&read(&spans)).contains("recorder.request()")
+    };
+    assert!(warns("plan write plan write", 0.005));
+    assert!(warns("route faq route order route order route faq", 0.005));
+    assert!(!warns("plan write plan write", 3.0));
+    assert!(!warns("plan find write", 0.005));
+    assert!(!warns("faq faq faq order faq faq order faq", 0.005));
+}
+
+#[test]
+fn a_remote_agent_joins_only_a_single_fitting_caller() {
+    let caller = |trace: &str| {
+        let spans = [
+            span(&format!("{trace}/r"), "ask", (0.0, 6.0), json!({})),
+            call(&format!("{trace}/r/a"), (0.0, 1.0)),
+            span(&format!("{trace}/r/b"), "delegate", (1.0, 6.0), json!({})),
+            span(&format!("{trace}/b/c"), "POST", (1.0, 6.0), json!({})),
+        ];
+        spans.map(|span| with(span, "service.name", "app")).to_vec()
+    };
+    let guest = |trace: &str, root: &str, service: &str| {
+        let spans =
+            [span(&format!("{trace}/s"), root, (1.1, 5.9), json!({})), call(&format!("{trace}/s/g"), (1.1, 5.9))];
+        spans.map(|span| with(span, "service.name", service)).to_vec()
+    };
+    let remote = |trace| guest(trace, "serve", "booking");
+    assert_eq!(totals(&read(&[caller("t"), remote("u")].concat())), [(2, 2000, 6000)]);
+    assert_eq!(read(&[caller("t"), remote("u"), remote("v")].concat()).len(), 2);
+    let ambiguous = read(&[caller("t"), caller("v"), remote("u")].concat());
+    assert!(ambiguous.len() == 3 && warnings(&ambiguous).contains("trace context"));
+    for concurrent in [guest("u", "serve", "app"), guest("u", "ask", "replica")] {
+        let traces = read(&[caller("t"), concurrent].concat());
+        assert_eq!((traces.len(), warnings(&traces)), (2, String::new()));
+    }
+}
+
+#[test]
+fn cached_tokens_are_found_in_nested_objects_and_strings() {
+    let usage = json!({ "usage": { "prompt_tokens_details": { "cached_tokens": 800 } } });
+    for value in [usage.clone(), usage.to_string().into(), usage.to_string().replace('"', "'").into()] {
+        for key in ["metadata", "response"] {
+            assert_eq!(cost(&[with(call("t/a", (0.0, 2.0)), key, value.clone())]), 1600, "{key} {value}");
+            assert_eq!(cost(&[row(key, value.clone())]), 1600, "{key} {value}");
+        }
+    }
+    let written = read(&[with(call("t/a", (0.0, 2.0)), "ai.usage.inputTokenDetails.cacheWriteTokens", 300)]);
+    assert_eq!(written[0].steps[0].usage.cache_write, Some(300));
+}
+
+#[test]
+fn the_rest_of_a_total_is_thinking_only_for_some_models() {
+    let gpt = with(call("t/a", (0.0, 2.0)), "gen_ai.usage.total_tokens", 2100);
+    let gemini = with(gpt.clone(), "gen_ai.request.model", "gemini-2.5-pro");
+    assert_eq!(read(&[gemini])[0].steps[0].usage.output, Some(1100));
+    let text = run("replay", &lines(&[gpt])).done();
+    assert!(text.contains("2,100") && text.contains("1,100") && text.contains("$0.0028"), "{text}");
+}
+
+#[test]
+fn a_stated_cost_is_shown_if_it_differs_by_over_five_percent() {
+    for (stated, is_shown) in [(0.0016, true), (0.0027, false), (0.0, false)] {
+        let root = span("t/r", "request", (0.0, 2.0), json!({ "llm.cost.total": stated }));
+        let own = with(call("t/a", (0.0, 2.0)), "acme.cost_usd", stated);
+        for records in [vec![row("spend", stated)], vec![own], vec![root, call("t/r/a", (0.0, 2.0))]] {
+            for command in ["replay", "sweep"] {
+                let text = run(command, &lines(&records)).done();
+                assert_eq!((text.contains("states"), text.contains("$0.0016")), (is_shown, is_shown), "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_cost_without_some_tokens_is_a_lower_bound() {
+    let uncounted = span("t/b", "chat gpt-4.1", (2.0, 4.0), json!({ "gen_ai.operation.name": "chat" }));
+    let text = lines(&[call("t/a", (0.0, 2.0)), uncounted]);
+    for command in ["replay", "sweep"] {
+        assert!(run(command, &text).done().replace('\n', " ").contains("at least $0.0028"), "{command}");
+    }
+}
+
+#[test]
+fn a_sending_and_its_reply_are_one_call() {
+    for (column, sent, reply) in [("event", "llm_request", "llm_response"), ("direction", "sent", "received")] {
+        for [before, after] in [["", ""], ["", "2000"], ["2000", "2000"]] {
+            let header = format!("run_id,timestamp,{column},model,input_tokens,output_tokens,latency_ms");
+            let sending = format!("r,1800000000,{sent},gpt-4.1,1000,100,{before}");
+            let answer = format!("r,1800000002,{reply},gpt-4.1,1000,100,{after}");
+            for text in [format!("{header}\n{sending}\n{answer}\n"), format!("{header}\n{answer}\n{sending}\n")] {
+                assert_eq!(totals(&read_text("t.csv", &text).0), [(1, 1000, 2000)], "{text}");
+            }
+        }
+        let mut spans = [call("t/a", (0.0, 0.0)), call("t/b", (2.0, 2.0))];
+        (spans[0]["name"], spans[1]["name"]) = (sent.into(), reply.into());
+        assert_eq!(totals(&read(&spans)), [(1, 1000, 2000)]);
+    }
+}
+
+#[test]
+fn a_wrapper_that_repeats_the_usage_is_no_call() {
+    let spans = [call("t/r", (0.0, 2.0)), agent("t/r/a", "writer", (0.0, 2.0)), call("t/a/b", (0.0, 2.0))];
+    assert_eq!(totals(&read(&spans)), [(1, 1000, 2000)]);
+    for (parent, name, calls) in [("a", "draft", 1), ("", "openai.chat", 1), ("", "editor", 2)] {
+        let text = format!(
+            "id,parent,agent,start,end,model,input_tokens,output_tokens\na,,writer,0,3,gpt-4.1,1000,100\n\
+             b,{parent},{name},0,2,gpt-4.1,1000,100\n"
+        );
+        assert_eq!(totals(&read_text("t.csv", &text).0)[0].0, calls, "{text}");
+    }
+    let pairs = [500, 500, 700, 700, 900, 900].map(|tokens| row("prompt_tokens", tokens));
+    assert!(read_text("t.jsonl", &lines(&pairs)).1.contains("doubled"));
+}
+
+#[test]
+fn unnamed_calls_are_a_loop_only_if_their_number_varies() {
+    for (counts, is_loop) in [([3, 3, 3], false), ([2, 4, 3], true)] {
+        let mut spans = Vec::new();
+        for (trace, count) in (0..).zip(counts) {
+            let at = |step: i32| f64::from(100 * trace + step);
+            spans.push(span(&format!("t{trace}/r"), "request", (at(0), at(count)), json!({})));
+            for step in 0..count {
+                let call = call(&format!("t{trace}/r/c{step}"), (at(step), at(step + 1)));
+                spans.push(with(call, "gen_ai.usage.input_tokens", 1000 + 500 * step));
+            }
+        }
+        assert_eq!(run("sweep -v", &lines(&spans)).done().contains("max_rounds"), is_loop);
+    }
+}
+
+#[test]
+fn one_stalled_call_does_not_slow_its_model() {
+    let mut spans = Vec::new();
+    for trace in 0..5 {
+        let start = f64::from(100 * trace);
+        let end = start + if trace == 0 { 30.0 } else { 1.0 };
+        spans.push(with(call(&format!("t{trace}/a"), (start, end)), "gen_ai.request.model", "gpt-4.1-mini"));
+        spans.push(with(call(&format!("t{trace}/b"), (end, end + 2.0)), "gen_ai.agent.name", "writer"));
+    }
+    let sweep = run("sweep -n 1 --set roles.writer.model=gpt-4.1-mini --format json", &lines(&spans)).json();
+    assert!((sweep["rows"][0]["makespan_s.p50"].as_f64().unwrap() - 2.0).abs() < 0.05);
+}
+
+#[test]
+fn an_agent_named_after_its_model_keeps_the_role_around_it() {
+    let unnamed = json!({ "gen_ai.operation.name": "invoke_agent", "gen_ai.request.model": "gpt-4.1" });
+    let times = (0.0, 2.0);
+    let spans =
+        [agent("t/r", "planner", times), span("t/r/a", "invoke_agent gpt-4.1", times, unnamed), call("t/a/b", times)];
+    let replay = run("replay --format json", &lines(&spans)).json();
+    assert_eq!(replay["runs"][0]["workflow"]["graph"]["outline"], "planner");
+}
