@@ -137,7 +137,7 @@ fn a_cost_without_some_tokens_is_a_lower_bound() {
 #[test]
 fn a_sending_and_its_reply_are_one_call() {
     for (column, sent, reply) in [("event", "llm_request", "llm_response"), ("direction", "sent", "received")] {
-        for [before, after] in [["", ""], ["", "2000"], ["2000", "2000"]] {
+        for [before, after] in [["", ""], ["", "2000"], ["2000", ""], ["2000", "2000"]] {
             let header = format!("run_id,timestamp,{column},model,input_tokens,output_tokens,latency_ms");
             let sending = format!("r,1800000000,{sent},gpt-4.1,1000,100,{before}");
             let answer = format!("r,1800000002,{reply},gpt-4.1,1000,100,{after}");
@@ -203,4 +203,10 @@ fn an_agent_named_after_its_model_keeps_the_role_around_it() {
         [agent("t/r", "planner", times), span("t/r/a", "invoke_agent gpt-4.1", times, unnamed), call("t/a/b", times)];
     let replay = run("replay --format json", &lines(&spans)).json();
     assert_eq!(replay["runs"][0]["workflow"]["graph"]["outline"], "planner");
+}
+
+#[test]
+fn the_end_of_a_request_is_no_reply_to_its_only_call() {
+    let text = "run_id,start,end,event,model,input_tokens,output_tokens\nr,0,2,llm_call,gpt-4.1,1000,100\nr,0,3,request_end,,1000,100\n";
+    assert_eq!(totals(&read_text("t.csv", text).0), [(1, 1000, 2000)]);
 }

@@ -12,8 +12,12 @@ pub(super) fn literal(text: &str) -> Option<Value> {
     let (mut converted, mut rest) = (String::new(), text);
     loop {
         let (plain, quoted) = rest.split_at(rest.find(['\'', '"']).unwrap_or(rest.len()));
-        converted +=
-            &plain.replace("None", "null").replace("nan", "null").replace("True", "true").replace("False", "false");
+        converted += &plain
+            .replace(char::is_whitespace, " ")
+            .replace("None", "null")
+            .replace("nan", "null")
+            .replace("True", "true")
+            .replace("False", "false");
         let mut letters = quoted.chars();
         let Some(quote) = letters.next() else { return json::value_of(converted.as_bytes()).ok() };
         let mut string = String::new();

@@ -25,7 +25,7 @@ pub(super) enum CallPhase {
 impl CallPhase {
     /// Reads a name such as `llm.request` or `response_received`. One with other words, such as `draft_reply`, is a role.
     pub(super) fn of(name: &str) -> Option<CallPhase> {
-        let (mut phase, words) = (None, words(name));
+        let (mut phase, words) = (None, words(&name.chars().map(narrow).collect::<String>()));
         for word in words.chunks(1) {
             if has_any(word, SENDING) {
                 phase = Some(CallPhase::Sending);
@@ -36,6 +36,14 @@ impl CallPhase {
             }
         }
         phase.or_else(|| has_any(&words, "call").then_some(CallPhase::Sending))
+    }
+}
+
+/// Returns the ASCII form of a full-width letter.
+fn narrow(letter: char) -> char {
+    match letter {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(letter) - 0xfee0).unwrap_or(letter),
+        _ => letter,
     }
 }
 

@@ -52,12 +52,12 @@ pub(super) fn stated_for_run(spans: &[Span], tree: &Tree) -> Option<StatedUsage>
     let mut roots = spans.iter().zip(&tree.parent).filter(|(_, parent)| parent.is_none());
     let (Some((root, _)), None) = (roots.next(), roots.next()) else { return None };
     let stated = stated(&root.facts);
-    if stated.cost.is_none() && stated.total.is_none() || root.kind.is_call() || root.infer_kind() == SpanKind::Agent {
+    if stated.cost.is_none() && stated.total.is_none() || root.infer_kind() == SpanKind::Agent {
         return None;
     }
-    let is_left_out =
-        |span: &Span| span.embedded > 0 || span.id != root.id && span.infer_kind().is_call() && !span.kind.is_call();
-    let is_comparable = spans.iter().any(|span| span.kind.is_call()) && !spans.iter().any(is_left_out);
+    let is_left_out = |span: &Span| span.embedded > 0 || span.infer_kind().is_call() && !span.kind.is_call();
+    let is_comparable =
+        !root.kind.is_call() && spans.iter().any(|span| span.kind.is_call()) && !spans.iter().any(is_left_out);
     is_comparable.then_some(stated)
 }
 

@@ -112,7 +112,9 @@ pub(super) fn steps(source: &MappedTable<'_>) -> (Vec<Event>, usize) {
     let are_ids_shared = ids.len() < rows.clone().filter(|row| has(*row, StepField::Id)).count();
     let (mut steps, mut unused, mut open) = (Vec::new(), 0, SortedMap::<_, Vec<usize>>::new());
     let mut billed = Vec::new();
-    let sending_of = sendings(source);
+    // The `request_end` of a request with one `llm_call` has its usage too, but is not its reply.
+    let is_pair = |&(reply, sending): &(usize, usize)| names[reply].kind == names[sending].kind;
+    let sending_of: SortedMap<usize, usize> = sendings(source).into_iter().filter(is_pair).collect();
     let answered: SortedSet<usize> = sending_of.values().copied().collect();
     for row in rows.filter(|row| !answered.contains(row)) {
         let (name, is_billed, has_model) = (names[row], has_tokens(row), has(row, StepField::Model));

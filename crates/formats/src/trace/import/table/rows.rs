@@ -2,7 +2,7 @@
 
 use compact_str::CompactString;
 
-use super::cells::{Clock, MappedTable, count};
+use super::cells::{Clock, MappedTable, count, is_filled};
 use super::events::{self, Event, RowKind};
 use super::guesses::{is_reusable, is_session};
 use super::map::{self, StepField};
@@ -111,7 +111,11 @@ impl MappedTable<'_> {
         let mut stamp = |row| self.when(row, StepField::Start, clock, reading).ok().flatten();
         let pair = event.opening.and_then(|opening| stamp(opening).zip(stamp(event.row)));
         let is_timed = [StepField::End, StepField::Duration].iter().any(|it| !self.cell(event.row, *it).is_nothing());
+        let lasts =
+            |&row: &usize| [StepField::End, StepField::Duration].iter().any(|it| is_filled(self.cell(row, *it)));
+        let timed_opening = event.opening.filter(lasts).filter(|_| !lasts(&event.row));
         let (start, end) = match pair.filter(|(start, end)| start <= end) {
+            _ if let Some(opening) = timed_opening => self.times(opening, clock, reading)?,
             Some(pair) if !is_timed => pair,
             Some((opened, stamp)) if opened < stamp && !self.has(StepField::End) => {
                 let (start, end) = self.times(event.row, clock, reading)?;
