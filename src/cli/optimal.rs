@@ -96,10 +96,9 @@ fn deadline(args: &OptimalArgs) -> Result<Option<f64>, Failure> {
 
 fn response_limit(file: &ScenarioFile, text: &str) -> Result<f64, Failure> {
     if !is_stream(file) {
-        let other = if file.workflow().is_some() { "a workflow's requests" } else { "the whole job" };
-        return Err(Failure::Usage(format!(
-            "--response-time needs tasks that arrive over time (workload.stream); --deadline limits the time of {other}"
-        )));
+        let message = "--response-time needs tasks that arrive over time (workload.stream); --deadline limits the time of a \
+                       whole job, or of a workflow's requests";
+        return Err(Failure::Usage(message.to_owned()));
     }
     limit("--response-time", text, &duration, "45s or 2m")
 }
@@ -165,9 +164,11 @@ fn question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQuestion, 
 
 /// Returns the architectures or other variants of the search, or the mixes of two profiles under each architecture.
 fn variants(file: &ScenarioFile, args: &OptimalArgs, sizes: &[u32]) -> Result<Vec<Variant>, Failure> {
-    let is_open = args.architectures.is_empty() && args.between.is_none() && file.workflow().is_none();
+    let is_open = args.architectures.is_empty() && args.between.is_none();
     let variants = match file.axes().iter().find(|axis| axis.path == "architecture") {
-        Some(axis) if is_open => axis.values.iter().cloned().map(Variant::of_architecture).collect(),
+        Some(axis) if is_open && axis.values.len() == 1 => {
+            axis.values.iter().cloned().map(Variant::of_architecture).collect()
+        }
         _ => input::variants(file, &args.architectures, args.between.as_deref())?,
     };
     let Some(mix) = &args.mix else { return Ok(variants) };

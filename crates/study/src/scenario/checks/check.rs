@@ -13,7 +13,7 @@ use crate::scenario::sections::architecture::registered;
 use crate::scenario::syntax::backoff;
 use crate::scenario::syntax::distribution;
 use crate::scenario::syntax::node::{Node, NodeKey, NodeKind, PathStep, quoted, shown};
-use crate::scenario::syntax::path::is_lifted_limit;
+use crate::scenario::syntax::path::is_none;
 
 /// Returns all violations of `section` in `node`.
 pub(in crate::scenario) fn check(file: &str, node: &Node, section: &'static Section) -> Problems {
@@ -240,6 +240,11 @@ impl<'a> Checker<'a> {
     }
 }
 
+/// Returns true for `none` as a limit of a provider or a server. It stays in its list, so that other limits keep their positions.
+fn is_lifted_limit(name: &str, value: &Node) -> bool {
+    is_none(value) && (name.ends_with("_per_minute") || name == "slots")
+}
+
 /// Checks a value against an expected kind other than a map or a list.
 fn scalar(node: &Node, expects: &Expects) -> Result<(), ValueError> {
     match expects {
@@ -302,7 +307,8 @@ fn choice(node: &Node, words: &[&str]) -> Result<(), ValueError> {
     }
     // An architecture or a role is often named after what another key does.
     let concept = concept_hint(text).filter(|_| words.contains(&"self_claim") || words.contains(&"worker"));
-    let hint = concept.unwrap_or_else(|| suggestion(text, words.iter().copied()));
+    let near = suggestion(text, words.iter().copied());
+    let hint = if near.is_empty() { concept.unwrap_or_default() } else { near };
     Err(("not-a-choice", format!("{} is not an allowed value{hint}", quoted(text))))
 }
 

@@ -8,7 +8,6 @@ use crate::scenario::keys::{Expects, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, duration};
 use crate::scenario::syntax::backoff;
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
-use crate::scenario::syntax::path::is_lifted_limit;
 use crate::scenario::workflow::RecordedRuns;
 use crate::spec::ProviderSpec;
 use crate::team::model_name;
@@ -168,7 +167,7 @@ impl Resolver<'_> {
         let of_tokens = tokens.iter().map(|&(amount, _)| allowed(CountedUse::Tokens, amount, amount));
         let allowances = calls.into_iter().chain(of_tokens).collect();
         // The keys that go with a lifted limit stay valid.
-        if node.entries().iter().any(|(key, value)| is_lifted_limit(&key.name, value)) {
+        if node.entries().iter().any(|(key, value)| key.name.ends_with("_per_minute") && value.text() == Some("none")) {
             return allowances;
         }
         if is_on(node, "counts_cached") && !tokens.iter().any(|(_, counted)| counted.input) {

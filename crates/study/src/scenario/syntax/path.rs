@@ -80,11 +80,6 @@ pub(in crate::scenario) fn is_none(value: &Node) -> bool {
     value.text() == Some("none")
 }
 
-/// Returns true for `none` as a limit of a provider or a server. It stays in its list, so that other limits keep their positions.
-pub(in crate::scenario) fn is_lifted_limit(name: &str, value: &Node) -> bool {
-    is_none(value) && (name.ends_with("_per_minute") || name == "slots")
-}
-
 /// Finds the row of a key by a path of names.
 fn key_at(path: &str) -> Option<&'static Key> {
     fn inside(expects: &'static Expects, name: &str) -> Option<&'static Key> {
