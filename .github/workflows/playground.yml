@@ -8,7 +8,26 @@ permissions:
   contents: read
 concurrency: pages
 jobs:
+  pages:
+    runs-on: ubuntu-latest
+    permissions:
+      pages: read
+    outputs:
+      enabled: ${{ steps.site.outputs.enabled }}
+    steps:
+      - name: Ask whether Pages is on
+        id: site
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          if [ "$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .build_type)" = workflow ]; then
+            echo enabled=true >>"$GITHUB_OUTPUT"
+          else
+            echo "::notice::Not deployed. Under Settings > Pages, set the source to GitHub Actions."
+          fi
   deploy:
+    needs: pages
+    if: needs.pages.outputs.enabled == 'true'
     runs-on: ubuntu-latest
     permissions:
       contents: read
@@ -16,7 +35,7 @@ jobs:
       id-token: write
     environment: github-pages
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: rustup toolchain install 1.95 --profile default && rustup default 1.95
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
       - run: npm ci --prefix web && npm run build --prefix web

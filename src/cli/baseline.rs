@@ -17,8 +17,11 @@ use crate::cli::progress::Progress;
 use crate::cli::regular_file;
 use crate::cli::threads::on_threads;
 use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::requests::infer_cut_offs;
 use crate::experiment::baseline::traffic::for_other_arrivals;
-use crate::experiment::baseline::{self, Grid, Held, RecordedPoint, ScenarioSource, file, usual_replications};
+use crate::experiment::baseline::{
+    self, Alignment, Grid, Held, RecordedBaseline, RecordedPoint, ScenarioSource, file, usual_replications,
+};
 use crate::problem::plural;
 use crate::report::VERSION;
 use crate::report::check::{self, CheckedScenario, first_few};
@@ -342,7 +345,10 @@ fn all_pending(args: &PendingArgs) -> Result<Vec<Pending>, Failure> {
 /// Compares a baseline with its pending new one; none without an old one.
 fn compared(Pending { path, new: pending, scenario }: &Pending) -> Result<Option<CheckResult>, Failure> {
     let Some(bytes) = read(path)? else { return Ok(None) };
-    let stored = parse(path, &bytes)?;
+    let mut stored = parse(path, &bytes)?;
+    if stored.is_up_to_0_6() {
+        infer_cut_offs(&mut stored.details.requests, &pending.details.requests);
+    }
     let (old, new, recordings) =
         (&stored.recorded, &pending.recorded, [&stored, pending].map(|it| &it.details.requests[..]));
     let has_steps = recordings.iter().all(|requests| !requests.is_empty());
@@ -361,6 +367,7 @@ fn compared(Pending { path, new: pending, scenario }: &Pending) -> Result<Option
     }
     let (comparable, note) = for_other_arrivals(&stored, &pending.details).unzip();
     notes.extend(note);
+    let relabelled = scenario.as_ref().and_then(|scenario| under_recorded_names(scenario, &stored, new));
     let scenario = CheckedScenario {
         scenario: new.scenario.clone(),
         source: new.source.scenario.clone(),
@@ -368,12 +375,19 @@ fn compared(Pending { path, new: pending, scenario }: &Pending) -> Result<Option
         axes: old.axes.clone(),
         replications: old.replications,
         seed: old.seed,
-        checked: Some(baseline::review(comparable.as_ref().unwrap_or(old), new)),
+        checked: Some(baseline::review(comparable.as_ref().unwrap_or(old), relabelled.as_ref().unwrap_or(new))),
         claims: Vec::new(),
         notes,
         advice: Vec::new(),
     };
     Ok(Some(CheckResult::new(scenario, steps)))
+}
+
+/// Names the points of an edited sweep as the check did. Returns `None` if that is not needed, or if `new` is out of date.
+fn under_recorded_names(scenario: &Prepared, old: &StoredBaseline, new: &RecordedBaseline) -> Option<RecordedBaseline> {
+    let grid = Grid::new(&scenario.file).ok()?;
+    let is_needed = grid.identity() == new.identity && Alignment::is_needed(&old.recorded, &grid);
+    is_needed.then(|| Alignment::new(&scenario.file, &grid, old).relabelled(new))
 }
 
 fn review(console: &Console, args: &PendingArgs) -> CommandResult {

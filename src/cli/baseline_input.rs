@@ -10,7 +10,7 @@ use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::recording::Recording;
 use crate::cli::{prices, traces};
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::requests::{RequestComparison, Tolerances};
+use crate::experiment::baseline::requests::{RequestComparison, Tolerances, compare_resent};
 use crate::experiment::baseline::{BaselineDetails, ScenarioSource};
 use crate::plan::ReadOptions;
 use crate::scenario::{Node, PriceFile, ScenarioFile};
@@ -173,7 +173,7 @@ pub(super) fn compare(
     let stated = stated.map(|scenario| ModelPrices::from(scenario.prices));
     let listed = file.and_then(|file| file.root().get("workload.prices")).map(PriceFile::of_models);
     let table = scenario.and_then(|it| it.table.as_ref()).or(listed.as_ref()).unwrap_or(PriceFile::built_in());
-    RequestComparison::new(recordings, &|model| stated.clone().or_else(|| prices_in(table, model)), &tolerances)
+    compare_resent(recordings, &|model| stated.clone().or_else(|| prices_in(table, model)), &tolerances)
 }
 
 pub(super) fn prices_in(table: &PriceFile, model: &str) -> Option<ModelPrices> {

@@ -10,9 +10,9 @@ use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::sweep::{self, stored_scenario};
 use crate::commands::Answer;
 use crate::experiment::doubts::FigureDoubt;
-use crate::report::document::{TableReport, WithFooter};
+use crate::report::document::{Report, TableReport, WithFooter};
 use crate::report::footer;
-use crate::report::sweep_page::{Provenance, SweepReport};
+use crate::report::sweep_page::{Provenance, SweepReport, missing};
 
 pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     let is_stdout = args.output.as_deref() == Some(Path::new("-"));
@@ -28,23 +28,24 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
         console.note(&note);
     }
     let job = stored_scenario::open(&args.folder, &plan, &command())?;
-    let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, &command())?;
     let how_to_finish = plan.how_to_finish();
     let origin = Provenance {
-        plan: plan.plan,
-        brooks: plan.brooks,
+        plan: plan.plan.clone(),
+        brooks: plan.brooks.clone(),
         points: plan.points,
         in_folder: true,
-        command: plan.command,
+        command: plan.command.clone(),
         missing_shards,
     };
+    let gaps = missing(&gathered.result, &origin);
+    let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, &command())?;
     let page = answer.html(&origin, false);
     if is_stdout {
         console.print(&page);
     } else {
         atomic_file::write(output.clone(), page.as_bytes())?;
         console.status(&format!("wrote {}", output.display()));
-        print(console, &answer, origin, &output, plan.model_version)?;
+        print(console, &answer, origin, &gaps, &output, plan.model_version)?;
     }
     if gathered.missing > 0 {
         let (missing, all) = (gathered.missing, plan.points);
@@ -69,21 +70,35 @@ fn check_name(output: &Path) -> CommandResult {
     Err(Failure::Usage(format!("-o {name}: expected a file ending in .html, or - for stdout")))
 }
 
-/// Prints a summary of the page.
-fn print(console: &Console, whole: &Answer<'_>, origin: Provenance, output: &Path, model: u32) -> CommandResult {
+/// Prints a summary of the page. It starts with `gaps`, the warning about missing points, unless that is empty.
+fn print(
+    console: &Console,
+    whole: &Answer<'_>,
+    origin: Provenance,
+    gaps: &str,
+    output: &Path,
+    model: u32,
+) -> CommandResult {
     let has_curves = whole.curves().is_some();
-    let answer = (has_curves || !console.is_prose()).then(|| whole.sweep(console.format == Format::Json)).flatten();
-    let Some(answer) = answer else { return console.emit(whole, None) };
+    if !has_curves && console.is_prose() {
+        console.show(whole.document(console.detail()).warn_first(gaps));
+        return Ok(());
+    }
+    let Some(answer) = whole.sweep(console.format == Format::Json) else { return console.emit(whole, None) };
     let (report, seed) = (SweepReport { sweep: answer.sweep(), origin }, answer.sweep().seed);
     let more = format!("charts, all points and assumptions: {}", output.display());
     if answer.overview().is_some() && console.is_prose() {
         let more = format!("Charts and all points: {}", output.display());
         let mut screen = answer.screen(&more, &footer(seed, &command()), console.detail());
-        console.show(screen.extend_opening(&whole.measured_sentences()));
+        console.show(screen.extend_opening(&whole.measured_sentences()).warn_first(gaps));
         return Ok(());
     }
     let mut verdict = if has_curves { report.verdict_of(&answer) } else { answer.headline() };
     verdict.extend(whole.measured_sentences());
+    if !gaps.is_empty() {
+        verdict.retain(|line| line != gaps);
+        verdict.insert(0, gaps.to_owned());
+    }
     let mut json = report.json_of(&answer, &verdict);
     if let Value::Object(json) = &mut json {
         json.insert("model_version".to_owned(), model.into());

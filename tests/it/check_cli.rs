@@ -152,7 +152,7 @@ fn points_that_left_the_sweep_are_annotated() {
     assert!(!place.gives("check --github", 0).0.contains("::warning"));
     place.write("mine.yaml", &SCENARIO.replace("[1, 2, 4]", "[1, 2]"));
     let (out, _) = place.gives("check --despite-changes --github", 0);
-    assert!(out.contains("\n::warning file=mine.yaml") && out.contains("1 of 3 recorded points (4 agents)"), "{out}");
+    assert!(out.contains("\n::warning file=mine.yaml") && out.contains("compared: 4 agents"), "{out}");
 }
 
 #[test]

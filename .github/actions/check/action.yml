@@ -5,13 +5,19 @@ inputs:
     description: Folder of the baseline files
     default: baselines
   arguments:
-    description: More arguments for brooks check, separated by spaces
+    description: More arguments for brooks check, separated by spaces or line breaks
     default: ""
   changed-scenarios:
     description: >-
       What to do when a scenario or profile differs from the recorded one: "compare" measures the effect of the change,
       and "refuse" fails without running it
     default: compare
+  allow-better:
+    description: Pass if all changes are improvements
+    default: "false"
+  allow-inconclusive:
+    description: Only warn if the check cannot decide
+    default: "false"
   working-directory:
     description: Folder in which the baselines were recorded
     default: .
@@ -29,7 +35,7 @@ runs:
         echo "key=brooks-$RUNNER_OS-$RUNNER_ARCH-${ImageOS:-self-hosted}-$hash" >>"$GITHUB_OUTPUT"
     - name: Restore brooks
       id: cache
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/brooks
         key: ${{ steps.sources.outputs.key }}
@@ -42,7 +48,7 @@ runs:
     # Saved before the check, so that a job that fails fills the cache too.
     - name: Save brooks
       if: steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ runner.temp }}/brooks
         key: ${{ steps.sources.outputs.key }}
@@ -53,11 +59,23 @@ runs:
         BASELINES: ${{ inputs.baselines }}
         ARGUMENTS: ${{ inputs.arguments }}
         CHANGED: ${{ inputs.changed-scenarios }}
+        ALLOW_BETTER: ${{ inputs.allow-better }}
+        ALLOW_INCONCLUSIVE: ${{ inputs.allow-inconclusive }}
       run: |
-        read -ra arguments <<<"$ARGUMENTS"
+        read -ra arguments <<<"$(tr '\r\n' '  ' <<<"$ARGUMENTS")"
+        has() { [[ " ${arguments[*]} " == *" $1 "* ]]; }
+        allow() {
+          case "$2" in
+            true) has "--allow-$1" || arguments+=("--allow-$1") ;;
+            false | "") ;;
+            *) echo "::error title=brooks check::allow-$1 must be true or false"; exit 2 ;;
+          esac
+        }
+        allow better "$ALLOW_BETTER"
+        allow inconclusive "$ALLOW_INCONCLUSIVE"
         case "$CHANGED" in
-          compare) [[ " ${arguments[*]} " == *" --despite-changes "* ]] || arguments+=(--despite-changes) ;;
-          refuse) [[ " ${arguments[*]} " == *" --despite-changes "* ]] || arguments+=(--refuse-changes) ;;
+          compare) has --despite-changes || has --refuse-changes || arguments+=(--despite-changes) ;;
+          refuse) has --despite-changes || has --refuse-changes || arguments+=(--refuse-changes) ;;
           *) echo "::error title=brooks check::changed-scenarios must be compare or refuse"; exit 2 ;;
         esac
         "$RUNNER_TEMP/brooks/bin/brooks" check --github --baselines "$BASELINES" "${arguments[@]}"

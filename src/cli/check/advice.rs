@@ -56,7 +56,7 @@ pub(super) fn update_pending(
         let now = whole.as_ref().unwrap_or(&job.now);
         let checked_path = (source.scenario != job.source.scenario).then(|| job.source.scenario.clone());
         let runs = runs.unwrap_or_else(|| usual_replications(&now.file));
-        let fresh = if job.renamed.is_none() && !job.is_reduced && runs == recorded.replications {
+        let fresh = if job.counterparts.is_none() && !job.is_reduced && runs == recorded.replications {
             baseline::from_samples(&now.file, &job.grid, source, runs, VERSION, &checked.samples)
         } else {
             let grid = Grid::new(&now.file)?;
@@ -71,7 +71,8 @@ pub(super) fn update_pending(
         std::fs::remove_file(&new).map_err(|error| Failure::Io { path: new.clone(), error })?;
         console.status(&format!("removed {}: it is out of date", new.display()));
     }
-    let has_moved = job.renamed.is_some() || checked.points.iter().any(|it| it.verdict == CheckVerdict::Equivalent);
+    let has_moved = job.counterparts.is_some()
+        || checked.points.iter().any(|it| matches!(it.verdict, CheckVerdict::Equivalent | CheckVerdict::Better));
     if overall == Overall::Pass && checked.shared && checked.enough.is_none() && has_moved {
         entry.advice.push(format!("to update the baseline: {record}"));
     }
@@ -110,7 +111,10 @@ pub(super) fn advise_recording(job: &CheckJob, result: &mut CheckResult) {
         result.warn(format!("{name}: {advice}"));
     } else if enough.is_some() && !requests.is_empty() && stored.details.requests.is_empty() {
         result.warn(format!("{name}: to decide, record the baseline again from 50 or more requests: {}", record(None)));
-    } else if let Some(enough) = enough.filter(|_| job.steps.is_none()) {
+    } else if let Some(enough) =
+        enough.filter(|_| job.steps.is_none() && result.of_baseline(false) == Overall::Inconclusive)
+    {
+        let enough = enough.max(2 * stored.recorded.replications);
         result
             .advice
             .push(format!("the baseline has too few runs to decide; record about {enough}: {}", record(Some(enough))));

@@ -10,17 +10,18 @@ use crate::cli::baseline_input::{BaselineInput, Prepared, compare};
 use crate::cli::console::{Failure, shell_word};
 use crate::cli::input::{Input, InputKind, RecordingFlags};
 use crate::engine::SortedSet;
-use crate::experiment::baseline::check::pairs;
 use crate::experiment::baseline::contract::{self, Assertion};
 use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::requests::RequestComparison;
+use crate::experiment::baseline::requests::{RequestComparison, infer_cut_offs};
 use crate::experiment::baseline::{
-    self, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, ScenarioSource, Settings, WAITING_TIMES,
+    self, Alignment, COMPLETED, FAILED_REQUESTS, Grid, Held, Identity, ScenarioSource, Settings, SweepEdits,
+    WAITING_TIMES,
 };
 use crate::plan::ReadOptions;
-use crate::problem::{Problem, Problems, one_line, plural};
+use crate::problem::{Problem, Problems, one_line};
 use crate::report::VERSION;
 use crate::report::check::first_few;
+use crate::report::checks::result::Skipped;
 use crate::scenario::{ScenarioFile, library};
 
 #[derive(Debug, clap::Args)]
@@ -30,6 +31,12 @@ pub(in crate::cli) struct CheckCommand {
     /// Exit with code 2 if the scenario has been edited since its baseline, instead of comparing
     #[arg(long, conflicts_with = "despite_changes")]
     refuse_changes: bool,
+    /// Exit with code 0 if all changes are improvements
+    #[arg(long, conflicts_with = "strict")]
+    pub(super) allow_better: bool,
+    /// Exit with code 0 instead of 4 if the check is inconclusive
+    #[arg(long, conflicts_with = "strict")]
+    pub(super) allow_inconclusive: bool,
     #[command(flatten)]
     prices: PriceArgs,
     #[command(flatten)]
@@ -50,13 +57,14 @@ pub(super) struct CheckJob {
     pub(super) grid: Grid,
     pub(super) claims: Vec<Assertion>,
     pub(super) baseline: Option<(PathBuf, StoredBaseline)>,
-    /// The points under the recorded names of their tasks, if some were renamed.
-    pub(super) renamed: Option<Grid>,
+    /// The counterparts of the recorded points, if the sweep was edited or tasks were renamed.
+    pub(super) counterparts: Option<Grid>,
     /// The comparison of two recordings of an application.
     pub(super) steps: Option<RequestComparison>,
     pub(super) notes: Vec<String>,
-    /// Names of the recorded points that the sweep no longer has.
-    pub(super) removed: Vec<String>,
+    pub(super) edits: SweepEdits,
+    /// The claims and figures that cannot be checked.
+    pub(super) skipped: Vec<Skipped>,
     /// The figures that the advice is about, but that the baseline lacks.
     pub(super) unwatched: Vec<&'static str>,
     /// True if the recording was read without the costs that its baseline lacks.
@@ -219,10 +227,11 @@ fn job(
         grid,
         claims,
         baseline,
-        renamed: None,
+        counterparts: None,
         steps: None,
         notes,
-        removed: Vec::new(),
+        edits: SweepEdits::default(),
+        skipped: problems.list().iter().map(|problem| Skipped::new(&problem.path, &problem.message)).collect(),
         unwatched: Vec::new(),
         is_reduced,
     };
@@ -230,12 +239,16 @@ fn job(
         let (name, left) = (job.now.file.name(), problems.list().len());
         job.notes.push(format!("{name}: {left} claims skipped: their points are not in this sweep"));
     }
-    if job.baseline.is_some() {
+    if let Some((_, stored)) = &mut job.baseline {
+        if stored.is_up_to_0_6() {
+            infer_cut_offs(&mut stored.details.requests, &job.now.details.requests);
+        }
         compare_recordings(settings, &mut job);
         require_metrics(settings, &mut job)?;
         match_points(command, &mut job)?;
     } else {
         let record = job.record_command(None);
+        job.skipped.push(Skipped::new("the curve", "there is no baseline"));
         job.notes.push(format!("{}: only claims checked; to check the curve too: {record}", job.now.file.name()));
     }
     Ok(job)
@@ -324,6 +337,7 @@ fn require_metrics(settings: &Settings, job: &mut CheckJob) -> Result<(), Failur
         let expected = format!("a tolerance in the check of the scenario, then: {record}");
         return Err(Problems::one(problem("baseline", path, message, expected)).into());
     }
+    job.skipped.extend(usual.iter().map(|metric| Skipped::new(metric, "not in the baseline")));
     job.unwatched =
         usual.extract_if(.., |metric| WAITING_TIMES.contains(metric) || *metric == FAILED_REQUESTS).collect();
     if !usual.is_empty() {
@@ -360,7 +374,9 @@ fn match_points(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failur
         let is_recording = job.now.file.has_recorded_steps();
         // Fingerprints include defaults and built-in scenarios, which change with the model.
         let is_built_in = library::find_scenario(&job.source.scenario).is_some();
-        let may_be_by_brooks = stored.is_up_to_0_4() || older_model.is_some() && is_built_in;
+        // The scenario of a log is derived by brooks, and 0.5.0 derived another from the same log.
+        let is_old_log = stored.is_up_to_0_5() && job.now.is_recording();
+        let may_be_by_brooks = stored.is_up_to_0_4() || is_old_log || older_model.is_some() && is_built_in;
         // brooks 0.5.0 refused an edited scenario, and its baselines keep that exit code.
         let refuses = command.refuse_changes || stored.is_up_to_0_5() && !command.args.despite_changes;
         if refuses && !may_be_by_brooks && !is_recording {
@@ -373,39 +389,30 @@ fn match_points(command: &CheckCommand, job: &mut CheckJob) -> Result<(), Failur
             return Err(Problems::one(problem("baseline-scenario", path, message, expected)).into());
         }
         let restored = job.now.file.with_former_names(&details.tasks);
-        let restored = restored.and_then(|(file, names)| Some((Grid::new(&file).ok()?, names)));
-        if let Some((grid, names)) = restored {
+        let restored = restored.and_then(|(file, names)| Some((Grid::new(&file).ok()?, file, names)));
+        if let Some((_, _, names)) = &restored {
             let [former, present] = names[0].each_ref().map(|name| one_line(name));
             let others = if names.len() > 1 { format!(", and {} more", names.len() - 1) } else { String::new() };
             job.notes.push(format!("{}: compared as renamed tasks: {former} to {present}{others}", recorded.scenario));
-            job.renamed = Some(grid);
         }
         job.notes.push(match older_model {
             Some(_) if is_recording && job.steps.is_none() => {
                 format!("{}: the recording or its scenario may have changed", recorded.scenario)
             }
-            Some(_) if !is_recording => {
+            Some(_) if !is_recording && job.now.is_recording() => {
+                format!("{}: brooks now reads this log differently, or the log has changed", recorded.scenario)
+            }
+            Some(_) if !is_recording && edits.is_empty() => {
                 format!("{}: the scenario or its defaults differ; points are matched by their axes", recorded.scenario)
             }
             _ => format!("{}: {what} changed since the baseline was recorded{edits}", recorded.scenario),
         });
-        let kept: SortedSet<usize> =
-            pairs(recorded, job.renamed.as_ref().unwrap_or(&job.grid)).into_iter().map(|(there, _)| there).collect();
-        let removed = recorded.points.iter().enumerate().filter(|(index, _)| !kept.contains(index));
-        job.removed =
-            removed.map(|(_, point)| contract::point_name(&recorded.axes, &point.axes, point.agents)).collect();
-        let compared = kept.len();
-        if compared == 0 {
-            let message = "has no point of the current scenario".to_owned();
-            return Err(Problems::one(problem("baseline-scenario", path, message, record)).into());
-        }
-        let (gone, new) = (recorded.points.len() - compared, job.grid.points.len() - compared);
-        // The default sizes of a recording follow its widest request, which varies by chance.
-        if job.steps.as_ref().is_some_and(|steps| !steps.is_repeat) {
-            job.removed.clear();
-        } else if gone + new > 0 {
-            let (gone, new) = (plural(gone, "removed point"), plural(new, "new point"));
-            job.notes.push(format!("{}: not compared: {gone}, {new}", recorded.scenario));
+        let (grid, file) = restored.as_ref().map_or((&job.grid, &job.now.file), |(grid, file, _)| (grid, file));
+        if Alignment::is_needed(recorded, grid) {
+            let (counterparts, edits) = Alignment::new(file, grid, stored).counterparts();
+            (job.counterparts, job.edits) = (Some(counterparts), edits);
+        } else {
+            job.counterparts = restored.map(|(grid, ..)| grid);
         }
     }
     if recorded.brooks != VERSION && older_model.is_none() {

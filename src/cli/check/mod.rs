@@ -1,28 +1,28 @@
 //! `brooks check`: curves against recorded baselines, and claims of scenarios against their runs.
 
 mod advice;
+mod coverage;
+mod explanation;
 mod job;
 mod repository;
 
 use std::io::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use self::advice::{advise_recording, update_pending};
 pub(super) use self::job::CheckCommand;
 use self::job::{CheckJob, load};
 use self::repository::path_from_root;
 use crate::cli::args::{CheckArgs, Format};
+use crate::cli::baseline::read;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
-use crate::experiment::baseline::file::StoredBaseline;
-use crate::experiment::baseline::{
-    self, CheckVerdict, Held, Overall, PointOutcome, Settings, contract, usual_replications,
-};
+use crate::experiment::baseline::{self, Held, Overall, Settings, contract, usual_replications};
+use crate::problem::Problem;
 use crate::problem::suggest::suggestion;
-use crate::problem::{Problem, plural};
 use crate::report::check::{self as report, CheckedScenario};
-use crate::report::checks::result::CheckResult;
+use crate::report::checks::result::{Allowed, CheckResult};
 use crate::report::{github, junit};
 use crate::scenario::library::is_former_version;
 
@@ -31,12 +31,40 @@ const SUMMARY_BYTES: u64 = 1_000_000;
 
 pub(super) fn check(console: &Console, command: &CheckCommand) -> CommandResult {
     let result = check_all(console, command);
-    if let Err(failure) = &result
-        && command.args.github
-    {
-        annotate(console, &github::failures(&of_failure(failure)));
+    let problems = result.as_ref().err().map(of_failure).unwrap_or_default();
+    if !problems.is_empty() {
+        report_problems(console, &command.args, &problems);
     }
     result
+}
+
+/// Writes the requested reports of a check that has no results. Its exit code stays that of the problems.
+fn report_problems(console: &Console, args: &CheckArgs, problems: &[(String, u32, String)]) {
+    let summary = report::summary_of_problems(problems);
+    let reports =
+        [(&args.junit, junit::of_problems(problems), "<"), (&args.markdown, summary.clone(), report::SUMMARY_START)];
+    for (path, text, start) in reports {
+        let Some(path) = path else { continue };
+        if !may_replace(path, start) || console.write(path, text.as_bytes()).is_err() {
+            console.note(&format!("{} was not written", path.display()));
+        }
+    }
+    if args.github {
+        annotate(console, &github::failures(problems));
+        if summarise(&|room| if summary.len() <= room { summary.clone() } else { String::new() }).is_err() {
+            console.note("the job summary was not written");
+        }
+    }
+}
+
+/// Returns false for a file that is no earlier report. In `check --junit job.yaml`, the problem is the missing name of the report.
+fn may_replace(path: &Path, start: &str) -> bool {
+    match read(path) {
+        Ok(Some(bytes)) => {
+            bytes.is_empty() || bytes.starts_with(start.as_bytes()) || path.extension().is_some_and(|it| it == "xml")
+        }
+        _ => true,
+    }
 }
 
 /// Returns the problems that kept a check from its results, each with its file and line; empty for a result.
@@ -80,6 +108,7 @@ fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
     console.verbose(&format!("checked in {:.2} s", took.as_secs_f64()));
     let mut entries = Vec::with_capacity(checked.len());
     for (mut entry, job) in checked {
+        entry.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
         update_pending(console, args, job, &mut entry)?;
         advise_recording(job, &mut entry);
         entry.repository_path = path_from_root(entry.file());
@@ -87,7 +116,7 @@ fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
     }
     write_reports(console, args, &entries)?;
     for (entry, job) in entries.iter().zip(&jobs).filter(|_| args.github) {
-        annotate(console, &github::removed_points(entry, &job.removed));
+        annotate(console, &github::removed_points(entry, &job.edits.dropped));
     }
     let names = |overall: Overall| {
         let these = entries.iter().filter(|entry| entry.overall(args.strict) == overall);
@@ -95,6 +124,7 @@ fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
     };
     match entries.iter().map(|entry| entry.overall(args.strict)).max().unwrap_or(Overall::Pass) {
         Overall::Pass => Ok(()),
+        Overall::Inconclusive if command.allow_inconclusive => Ok(()),
         Overall::Fail => Err(Failure::Finding(format!("check failed: {}", names(Overall::Fail)))),
         Overall::Inconclusive => Err(Failure::Inconclusive(format!("inconclusive: {}", names(Overall::Inconclusive)))),
     }
@@ -126,7 +156,7 @@ fn run(job: &CheckJob, settings: &Settings, done: &(dyn Fn(u64) + Sync)) -> Chec
     let by_steps = job.steps.as_ref().is_some_and(|steps| !steps.is_repeat);
     let of_curve =
         Settings { max_replications: if by_steps { Some(0) } else { settings.max_replications }, ..settings.clone() };
-    let grid = job.renamed.as_ref().unwrap_or(&job.grid);
+    let grid = job.counterparts.as_ref().unwrap_or(&job.grid);
     let (comparable, note) =
         stored.and_then(|stored| baseline::traffic::for_other_arrivals(stored, &job.now.details)).unzip();
     let checked = comparable
@@ -155,39 +185,20 @@ fn run(job: &CheckJob, settings: &Settings, done: &(dyn Fn(u64) + Sync)) -> Chec
         advice: Vec::new(),
     };
     let mut result = CheckResult::new(scenario, job.steps.clone());
+    result.skipped.extend(job.skipped.iter().cloned());
+    if comparable.is_some() {
+        result.skip("makespan_s", "the arrivals changed");
+    }
     if let Some(stored) = stored {
         result.excuses_noise = stored.is_up_to_0_4() && stored.recorded.identity.work != job.grid.identity().work;
         result.has_unjudged_settings = by_steps && job.has_other_settings();
         result.unwatched.clone_from(&job.unwatched);
         if !by_steps {
-            result.omissions = omissions(job, stored, result.points());
+            coverage::add_omissions(job, stored, &mut result);
+            explanation::explain(job, &mut result);
         }
     }
     result
-}
-
-/// Returns what the comparison of the points leaves out, each with the best verdict that this allows.
-fn omissions(job: &CheckJob, stored: &StoredBaseline, points: &[PointOutcome]) -> Vec<(Overall, String)> {
-    // Older baselines keep their exit codes.
-    let undecided = if stored.is_up_to_0_5() { Overall::Pass } else { Overall::Inconclusive };
-    let mut found = Vec::new();
-    if !job.removed.is_empty() {
-        found.push((Overall::Pass, format!("not compared: {}", plural(job.removed.len(), "removed point"))));
-    }
-    let equivalent = || points.iter().filter(|point| point.verdict == CheckVerdict::Equivalent);
-    let unfinished = equivalent().filter(|point| point.metrics.iter().any(|it| it.difference.is_none())).count();
-    if unfinished > 0 {
-        let text =
-            format!("time and cost are not compared at {}, where too few runs complete", plural(unfinished, "point"));
-        found.push((if unfinished == points.len() { undecided } else { Overall::Pass }, text));
-    }
-    if job.steps.is_none()
-        && stored.recorded.has("cost")
-        && equivalent().any(|point| point.metrics.iter().all(|it| it.held.metric != "cost"))
-    {
-        found.push((undecided, "cost is not compared, because the prices are gone".to_owned()));
-    }
-    found
 }
 
 /// Prints the results and writes the requested files.
@@ -214,18 +225,18 @@ fn write_reports(console: &Console, args: &CheckArgs, entries: &[CheckResult]) -
     }
     if args.github {
         annotate(console, &github::of_results(entries, strict));
-        summarise(entries, strict)?;
+        summarise(&|room| report::job_summary(entries, strict, room))?;
     }
     Ok(())
 }
 
-/// Appends to the job summary of GitHub.
-fn summarise(entries: &[CheckResult], strict: bool) -> CommandResult {
+/// Appends to the job summary of GitHub. `text_within` gets the number of bytes that are left.
+fn summarise(text_within: &dyn Fn(usize) -> String) -> CommandResult {
     let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY").filter(|path| !path.is_empty()).map(PathBuf::from) else {
         return Ok(());
     };
     let room = SUMMARY_BYTES.saturating_sub(std::fs::metadata(&path).map_or(0, |file| file.len()));
-    let text = report::job_summary(entries, strict, room as usize);
+    let text = text_within(room as usize);
     let file = std::fs::OpenOptions::new().create(true).append(true).open(&path);
     file.and_then(|mut file| file.write_all(text.as_bytes())).map_err(|error| Failure::Io { path, error })
 }

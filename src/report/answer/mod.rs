@@ -12,7 +12,7 @@ use crate::experiment::doubts::FigureDoubt;
 use crate::report::answer_page::AnswerPage;
 use crate::report::document::{Detail, Report};
 use crate::report::sweeps::sweep_answer::SweepAnswer;
-use crate::report::sweeps::sweep_page::Provenance;
+use crate::report::sweeps::sweep_page::{Provenance, missing};
 
 pub(crate) use paper::PaperAdvice;
 pub(crate) use run::RunAdvice;
@@ -71,7 +71,8 @@ pub(crate) trait Advice: Report + Send + Sync {
     }
 
     /// Returns a self-contained page.
-    fn html(&self, _origin: &Provenance, is_verbose: bool) -> String {
-        self.document(Detail::PAGE.verbose(is_verbose)).to_html()
+    fn html(&self, origin: &Provenance, is_verbose: bool) -> String {
+        let gaps = self.sweep().map(|answer| missing(answer.sweep(), origin)).unwrap_or_default();
+        self.document(Detail::PAGE.verbose(is_verbose)).warn_first(&gaps).to_html()
     }
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::engine::OrderBy;
 use crate::experiment::baseline::{
-    AssertOutcome, CheckVerdict, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, RuleOutcome,
+    AssertOutcome, BestTeam, CheckVerdict, ClaimStatus, Difference, MetricOutcome, Overall, PointOutcome, RuleOutcome,
 };
 use crate::problem::plural;
 use crate::report::checks::result::CheckResult;
@@ -25,6 +25,8 @@ pub use crate::report::checks::scenario::{
 #[doc(hidden)]
 pub use crate::compat::paths::report_check::*;
 
+/// The start of every summary.
+pub(crate) const SUMMARY_START: &str = "### brooks check";
 /// Most rows of a printed table; files have all.
 const MOST_ROWS: usize = 40;
 /// Most rows of a table in a job summary.
@@ -143,6 +145,17 @@ fn claims(entries: &[CheckResult]) -> Table {
     table
 }
 
+fn skipped(entries: &[CheckResult]) -> Table {
+    let mut table = Table::new(["scenario", "what", "why"].map(|name| Column::text(name, name)).into());
+    for entry in entries {
+        for skipped in &entry.skipped {
+            table.push([&entry.scenario, &skipped.name, &skipped.reason].map(|text| Cell::text(text.as_str())).into());
+        }
+    }
+    table.retain(|column, _| entries.len() > 1 || column.key != "scenario");
+    table
+}
+
 /// Returns the gravest verdict of all scenarios.
 pub fn overall(entries: &[CheckedScenario], strict: bool) -> Overall {
     entries.iter().map(|entry| entry.overall(strict)).max().unwrap_or(Overall::Pass)
@@ -158,7 +171,7 @@ pub fn to_text(entries: &[CheckedScenario], strict: bool, color: bool) -> String
 }
 
 pub(crate) fn text(entries: &[CheckResult], strict: bool, color: bool) -> String {
-    let verdicts = entries.iter().map(|entry| entry.verdict(strict)).collect();
+    let verdicts = entries.iter().flat_map(|entry| entry.headline(strict)).collect();
     document(entries, verdicts, MOST_ROWS).to_text(color, TERMINAL_WIDTH)
 }
 
@@ -223,6 +236,16 @@ pub(crate) fn summary(entries: &[CheckResult], strict: bool) -> String {
     summary_with(entries, strict, usize::MAX)
 }
 
+/// Returns the summary of a check that has no results. A problem is its file, line and text.
+#[cfg(feature = "cli")]
+pub(crate) fn summary_of_problems(problems: &[(String, u32, String)]) -> String {
+    let mut text = format!("{SUMMARY_START}: error\n\nThe check did not finish.\n\n");
+    for line in problems.iter().flat_map(|(_, _, problem)| problem.lines()) {
+        let _ = writeln!(text, "- {}", markdown(line));
+    }
+    text
+}
+
 /// Returns a summary of at most `room` bytes, which ends with a whole line.
 #[cfg(feature = "cli")]
 pub(crate) fn job_summary(entries: &[CheckResult], strict: bool, room: usize) -> String {
@@ -242,24 +265,30 @@ pub(crate) fn job_summary(entries: &[CheckResult], strict: bool, room: usize) ->
 fn summary_with(entries: &[CheckResult], strict: bool, most_rows: usize) -> String {
     let overall = gravest(entries, strict);
     let is_undecided = overall == Overall::Pass && entries.iter().any(CheckResult::is_excused);
-    let mut text = format!("### brooks check: {}\n\n", if is_undecided { "undecided" } else { overall.name() });
+    let mut text = format!("{SUMMARY_START}: {}\n\n", if is_undecided { "undecided" } else { overall.name() });
     let mut gravest_first: Vec<&CheckResult> = entries.iter().collect();
     gravest_first.order_by_key(|entry| std::cmp::Reverse(entry.overall(strict)));
     for entry in &gravest_first {
         let _ = writeln!(text, "- **{}**", markdown(&entry.verdict(strict)));
+        if let Some(change) = entry.change.headline(entry.rules()) {
+            let _ = writeln!(text, "  - {}", markdown(&change));
+        }
     }
     for entry in gravest_first {
         if let Some(found) = entry.steps.as_ref().filter(|_| entry.shows_steps() || !entry.has_judged_points()) {
             let table = steps::table(found, MOST_ROWS).to_markdown();
             let _ = write!(text, "\n#### {}: steps of a request\n\n{table}", markdown(&entry.scenario));
         }
-        if let Some(checked) = &entry.checked {
-            text += &check_curves::to_markdown(&entry.scenario, &entry.axes, checked, entry.has_judged_points());
+        if let Some(checked) = entry.checked.as_ref().filter(|_| entry.shows_curves()) {
+            text += &check_curves::to_markdown(&entry.scenario, &entry.axes, checked);
         }
     }
-    for (title, mut table) in
-        [("Differences", points(entries, false)), ("Fits", rules(entries)), ("Claims", claims(entries))]
-    {
+    for (title, mut table) in [
+        ("Differences", points(entries, false)),
+        ("Fits", rules(entries)),
+        ("Claims", claims(entries)),
+        ("Not checked", skipped(entries)),
+    ] {
         if !table.rows().is_empty() {
             let more = table.rows().len().saturating_sub(most_rows);
             table.truncate(most_rows);
@@ -327,6 +356,8 @@ pub(crate) fn json(entries: &[CheckResult], strict: bool) -> Value {
             "scenario": entry.scenario, "source": entry.source, "baseline": entry.baseline, "seed": entry.seed,
             "replications": entry.replications, "verdict": entry.overall(strict).name(), "notes": entry.notes,
         });
+        json["not_checked"] = entry.skipped.iter().map(|it| json!({ "name": it.name, "reason": it.reason })).collect();
+        json["best_teams"] = entry.change.teams.iter().map(best_team_json).collect();
         if entry.is_excused() {
             json["undecided"] = true.into();
         }
@@ -346,4 +377,10 @@ pub(crate) fn json(entries: &[CheckResult], strict: bool) -> Value {
         "rules": rules.collect::<Vec<_>>(),
         "asserts": claims.collect::<Vec<_>>(),
     })
+}
+
+fn best_team_json(team: &BestTeam) -> Value {
+    let [before, now] =
+        [&team.before, &team.now].map(|point| json!({ "agents": point.agents, "architecture": point.architecture }));
+    json!({ "condition": team.condition, "before": before, "now": now })
 }

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use crate::engine::{OrderBy, SortedMap};
-use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome, WAITING_TIMES};
+use crate::experiment::baseline::{CheckVerdict, Checked, MetricOutcome, PointOutcome};
 use crate::experiment::result::curve_of;
 use crate::problem::plural;
-use crate::report::render::number;
+use crate::report::checks::scenario::shown;
 use crate::report::render::table::{Cell, Column, Table, markdown};
 use crate::report::wording::advice::law_name;
 
@@ -16,9 +16,8 @@ const MOST_CURVES: usize = 6;
 const CHART_START: &str = "```mermaid\n%%{init: {\"themeVariables\": {\"xyChart\": {\"plotColorPalette\": \"#8c959f, #d55e00\"}}, \
     \"xyChart\": {\"height\": 300}}}%%\nxychart-beta";
 
-/// Returns a section for each curve of a scenario whose runs differ from the baseline. Points have a verdict only if
-/// they are `judged`.
-pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &Checked, judged: bool) -> String {
+/// Returns a section for each curve of a scenario whose runs differ from the baseline.
+pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &Checked) -> String {
     let mut curves: SortedMap<String, Vec<&PointOutcome>> = SortedMap::new();
     for point in &checked.points {
         curves.entry(curve_of(axes, &point.axes)).or_default().push(point);
@@ -39,17 +38,15 @@ pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &
             } else if rule.recorded == rule.now {
                 writeln!(text, "The curve still follows {now}.\n")
             } else {
-                writeln!(text, "The best fit is now {now} instead of {before}, but no point changed significantly.\n")
+                writeln!(
+                    text,
+                    "The best fit is now {now} instead of {before}, but the shape is within the tolerance.\n"
+                )
             };
         }
-        text.push_str(&chart(points).unwrap_or_default());
-        let mut table = table(points);
-        table.retain(|column, _| judged || column.key != "verdict");
-        text.push_str(&table.to_markdown());
-        if !judged {
-            text.push_str(
-                "\nThese times include the provider's speed and the luck of each recording, so the steps decide.\n",
-            );
+        if let Some(metric) = deciding_metric(points) {
+            text.push_str(&chart(points, metric).unwrap_or_default());
+            text.push_str(&table(points, metric).to_markdown());
         }
     }
     if curves.len() > MOST_CURVES {
@@ -59,69 +56,83 @@ pub(in crate::report) fn to_markdown(scenario: &str, axes: &[String], checked: &
     text
 }
 
-/// Returns the time that the advice is about.
-fn time(point: &PointOutcome) -> Option<&MetricOutcome> {
-    point
-        .metrics
-        .iter()
-        .rfind(|metric| metric.held.metric == "makespan_s" || WAITING_TIMES.contains(&metric.held.metric))
+/// Returns the figure to draw: the time, unless another figure has a graver verdict.
+fn deciding_metric(points: &[&PointOutcome]) -> Option<&'static str> {
+    let gravest = points.iter().filter_map(|point| point.most_moved()).max_by_key(|metric| metric.verdict)?;
+    let time = points.iter().filter_map(|point| point.time()).find(|time| time.verdict == gravest.verdict);
+    Some(time.unwrap_or(gravest).held.metric)
 }
 
-fn time_name(points: &[&PointOutcome]) -> &'static str {
-    match points.first().and_then(|point| time(point)).map(|time| time.held.metric) {
-        Some("response_s") => "response time",
-        Some("request_p95_s") => "p95",
-        _ => "time",
+fn figure_name(metric: &str) -> String {
+    match metric {
+        "makespan_s" => "time".to_owned(),
+        "response_s" => "response time".to_owned(),
+        "request_p95_s" => "p95".to_owned(),
+        other => other.replace('_', " "),
     }
 }
 
-/// Returns the largest relative change of a mean time.
-fn movement(points: &[&PointOutcome]) -> f64 {
-    points.iter().filter_map(|point| Some(time(point)?.difference?.estimate.abs())).fold(0.0, f64::max)
+/// Returns the name and the size of the unit for values up to `top`.
+fn unit_of(metric: &str, top: f64) -> (&'static str, f64) {
+    match metric {
+        "cost" if top < 10.0 => ("cents", 0.01),
+        "cost" => ("dollars", 1.0),
+        "input_tokens" | "output_tokens" => ("tokens", 1.0),
+        "llm_calls" => ("calls", 1.0),
+        _ if !metric.ends_with("_s") => ("percent", 0.01),
+        _ if top > 600.0 => ("minutes", 60.0),
+        _ => ("seconds", 1.0),
+    }
 }
 
-/// Draws the mean time by team size, unless fewer than two sizes completed both before and now.
-fn chart(points: &[&PointOutcome]) -> Option<String> {
-    let known = |point: &&PointOutcome| Some((point.agents, [time(point)?.recorded?, time(point)?.now?]));
+/// Returns the largest change of a figure.
+fn movement(points: &[&PointOutcome]) -> f64 {
+    points.iter().filter_map(|point| point.most_moved()).map(MetricOutcome::movement).fold(0.0, f64::max)
+}
+
+/// Draws the mean of a figure by team size, unless fewer than two sizes have it both before and now.
+fn chart(points: &[&PointOutcome], metric: &str) -> Option<String> {
+    let known =
+        |point: &&PointOutcome| Some((point.agents, [point.metric(metric)?.recorded?, point.metric(metric)?.now?]));
     let known: Vec<(u32, [f64; 2])> = points.iter().filter_map(known).collect();
     if known.len() < 2 {
         return None;
     }
-    let top = known.iter().flat_map(|(_, times)| *times).fold(0.0, f64::max);
-    let (unit, per_unit) = if top > 600.0 { ("minutes", 60.0) } else { ("seconds", 1.0) };
+    let top = known.iter().flat_map(|(_, means)| *means).fold(0.0, f64::max);
+    let (unit, per_unit) = unit_of(metric, top);
     let sizes: Vec<String> = known.iter().map(|(agents, _)| format!("\"{agents}\"")).collect();
     let mut text = format!(
         "{CHART_START}\n  title \"Mean {}: baseline (grey) and now (orange)\"\n  x-axis \"agents\" [{}]\n  \
          y-axis \"{unit}\" 0 --> {:.0}\n",
-        time_name(points),
+        figure_name(metric),
         sizes.join(", "),
         (top / per_unit).ceil().max(1.0)
     );
     for side in 0..2 {
-        let values: Vec<String> = known.iter().map(|(_, times)| format!("{:.2}", times[side] / per_unit)).collect();
+        let values: Vec<String> = known.iter().map(|(_, means)| format!("{:.2}", means[side] / per_unit)).collect();
         let _ = writeln!(text, "  line [{}]", values.join(", "));
     }
     Some(text + "```\n\n")
 }
 
-fn table(points: &[&PointOutcome]) -> Table {
-    let [before, now] = ["before", "now"].map(|side| format!("{} {side}", time_name(points)));
+fn table(points: &[&PointOutcome], metric: &str) -> Table {
+    let [before, now] = ["before", "now"].map(|side| format!("{} {side}", figure_name(metric)));
     let mut columns: Vec<Column> = ["agents", &before, &now, "change"].map(|title| Column::number(title, title)).into();
     columns.push(Column::text("verdict", "verdict"));
     let mut table = Table::new(columns);
     for point in points {
-        let (before, now) = time(point).map_or((None, None), |time| (time.recorded, time.now));
+        let (before, now) = point.metric(metric).map_or((None, None), |found| (found.recorded, found.now));
         let change = before.filter(|before| *before > 0.0).zip(now).map(|(before, now)| now / before - 1.0);
         let verdict = match point.most_moved().filter(|worst| worst.verdict > CheckVerdict::Equivalent) {
-            Some(worst) if time(point).is_none_or(|time| time.held != worst.held) => {
+            Some(worst) if worst.held.metric != metric => {
                 format!("{} ({})", worst.verdict.name(), worst.held.metric)
             }
             _ => point.verdict.name().to_owned(),
         };
         table.push(vec![
             Cell::count(u64::from(point.agents)),
-            Cell::shown(before, number::seconds),
-            Cell::shown(now, number::seconds),
+            Cell::shown(before, |value| shown(metric, value)),
+            Cell::shown(now, |value| shown(metric, value)),
             Cell::shown(change, |change| format!("{:+.1} %", (change * 1e3).round() / 10.0 + 0.0)),
             Cell::text(verdict),
         ]);

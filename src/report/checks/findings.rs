@@ -66,6 +66,25 @@ pub(crate) fn missing_requests(found: &RequestComparison) -> Option<String> {
     (missing > 0).then(|| format!("the new recording lacks {missing} of {}", plural(all, "request")))
 }
 
+/// Returns what the comparison leaves out, each with its reason.
+pub(super) fn not_compared(found: &RequestComparison) -> Vec<(String, &'static str)> {
+    let mut parts = Vec::new();
+    for (requests, noun) in found.requests.into_iter().zip(["recorded request", "new request"]) {
+        if found.pairs > 0 && requests > found.pairs {
+            parts
+                .push((format!("steps of {}", plural(requests - found.pairs, noun)), "no partner with the same input"));
+        }
+    }
+    for (role, _) in &found.uncounted {
+        parts.push((format!("cost of {}", one_line(role)), "no token counts"));
+    }
+    for model in &found.unpriced {
+        let model = if model.is_empty() { "an unnamed model".into() } else { one_line(model) };
+        parts.push((format!("cost of {model}"), "no price, so its tokens are compared"));
+    }
+    parts
+}
+
 /// Returns the end of a verdict that could not compare the cost of all calls.
 pub(super) fn without_prices(found: &RequestComparison) -> String {
     let name =
@@ -98,7 +117,10 @@ fn few(mut names: Vec<String>) -> String {
 
 fn main_finding(found: &RequestComparison) -> String {
     let clear: Vec<&StepFinding> = found.findings.iter().filter(|it| it.certainty == Certainty::Clear).collect();
-    if let Some(first) = clear.iter().find(|finding| finding.is_worse()).or(clear.first()) {
+    let worse = clear.iter().find(|finding| finding.is_worse());
+    // Replies that are cut off are shorter, which must not be reported as a saving.
+    let symptom = found.suspicions().find(|it| matches!(it.figure, StepFigure::CutOff | StepFigure::Runaway(_)));
+    if let Some(first) = worse.or(symptom.as_ref()).or(clear.first()) {
         let others =
             clear.iter().filter(|it| !std::ptr::eq(**it, *first) && !matches!(it.figure, StepFigure::Total(_)));
         let others = Some(others.count()).filter(|count| *count > 0);
@@ -223,6 +245,11 @@ pub(super) fn change(found: &RequestComparison, finding: &StepFinding) -> String
             format!("{subject} {figures}")
         }
         StepFigure::Errors => instead("has errors in", number::percent, " of completed requests"),
+        StepFigure::CutOff => instead("is cut off at the token limit in", number::percent, " of requests"),
+        StepFigure::Runaway(requests) => {
+            let all = plural(found.compared[1].len(), "request");
+            format!("loops up to {now} times in {requests} of {all}, against at most {before} before")
+        }
         StepFigure::Presence => if now > 0.0 { "is new" } else { "is gone" }.to_owned(),
         StepFigure::Calls => instead("is called", |calls| format!("{calls:.2}"), " times per request"),
         StepFigure::Model([old, new]) if before == 0.0 && now > 0.999 => {
@@ -272,6 +299,8 @@ fn figure_key(figure: &StepFigure) -> &'static str {
         StepFigure::OfFailed("makespan_s") => "failed_request_s",
         StepFigure::OfFailed(_) => "failed_request_cost",
         StepFigure::Errors => "errors",
+        StepFigure::CutOff => "cut_off_share",
+        StepFigure::Runaway(_) => "most_calls",
         StepFigure::Calls | StepFigure::Presence => "calls",
         StepFigure::Model(_) => "model",
         StepFigure::InputTokens => "input_tokens",
@@ -318,6 +347,14 @@ pub(super) fn notes(found: &RequestComparison) -> Vec<String> {
             found.renamed.iter().map(|[old, new]| format!("{} to {}", one_line(&old.name), one_line(&new.name)));
         notes.push(format!("compared as renamed: {}", few(names.collect())));
     }
+    if !found.warmer_caches.is_empty() {
+        let roles = found.warmer_caches.iter().map(|(role, shares)| {
+            let [before, now] = shares.map(number::percent);
+            format!("{} ({before} -> {now})", one_line(role))
+        });
+        notes.push(format!("more input came from the prompt cache for {}", few(roles.collect())));
+        notes.push("resent inputs warm the cache, so costs are compared at the baseline's hit rates".to_owned());
+    }
     let slowdowns = found.model_slowdowns.iter().filter(|(_, share)| share.abs() >= LEAST_SLOWDOWN);
     let slowdowns: Vec<String> = slowdowns
         .map(|(model, share)| {
@@ -341,6 +378,16 @@ pub(super) fn notes(found: &RequestComparison) -> Vec<String> {
 pub(crate) fn advice(found: &RequestComparison) -> String {
     if let Some((role, _)) = found.changed_counts() {
         return format!("to decide, record the token usage of {} before and after the change", one_line(role));
+    }
+    for finding in found.suspicions() {
+        let step = finding.step.as_ref().map(|step| one_line(&step.name)).unwrap_or_default();
+        match finding.figure {
+            StepFigure::Runaway(_) => {
+                return format!("check what ends the loop of {step}; to decide, record more requests");
+            }
+            StepFigure::CutOff => return format!("check the token limit of {step}; to decide, record more requests"),
+            _ => {}
+        }
     }
     if found.doubt.is_some() {
         return "to decide, send the same inputs before and after the change, each once".to_owned();

@@ -36,13 +36,13 @@ pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
             add(Overall::Inconclusive, 1, warning.clone());
         }
         for point in entry.judged_points() {
-            let overall = entry.overall_at(point, strict).max(Overall::new(point.verdict, strict));
+            let overall = entry.overall_at(point, strict).max(Overall::new(entry.counted(point), strict));
             add(overall, 1, format!("{}: {}", entry.verdict_at(point), reason(entry, point)));
         }
         for rule in entry.rules() {
             let text =
                 format!("{} of {}: was {}, is {}; {}", rule.rule, rule.curve, rule.recorded, rule.now, rule.reason);
-            add(Overall::new(rule.verdict, strict), 1, text);
+            add(entry.overall_of_rule(rule, strict), 1, text);
         }
         for claim in &entry.claims {
             let text = format!("{}: {}; {}", claim.status.name(), claim_name(claim), claim_found(claim));

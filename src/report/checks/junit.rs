@@ -3,7 +3,7 @@
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use crate::experiment::baseline::{CheckVerdict, Overall};
-use crate::report::checks::result::CheckResult;
+use crate::report::checks::result::{CheckResult, Skipped};
 use crate::report::checks::scenario::{CheckedScenario, claim_found, claim_name, difference, overall_of, reason};
 
 /// Returns `JUnit` XML; the same results give the same bytes.
@@ -16,10 +16,10 @@ pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
     for entry in entries {
         let mut suite = TestSuite::new(entry.scenario.as_str());
         for (name, overall, text) in entry.step_cases(strict) {
-            suite.add_test_case(case("steps", &name, overall, overall.name(), &text));
+            suite.add_test_case(case(entry, "steps", &name, overall, overall.name(), &text));
         }
         for (overall, text) in entry.omissions.iter().filter(|it| it.0 != Overall::Pass) {
-            suite.add_test_case(case("points", text, *overall, overall.name(), text));
+            suite.add_test_case(case(entry, "points", text, *overall, overall.name(), text));
         }
         for point in entry.judged_points() {
             let name = entry.place(point);
@@ -31,19 +31,22 @@ pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
             let overall = entry.overall_at(point, strict);
             let text = match overall {
                 Overall::Pass if point.verdict < CheckVerdict::Inconclusive => passed,
-                Overall::Pass => format!("undecided: {}", reason(entry, point)),
+                Overall::Pass => format!("{}: {}", entry.verdict_at(point), reason(entry, point)),
                 _ => reason(entry, point),
             };
-            suite.add_test_case(case("points", &name, overall, point.verdict.name(), &text));
+            suite.add_test_case(case(entry, "points", &name, overall, point.verdict.name(), &text));
         }
         for rule in entry.rules() {
             let name = if rule.curve.is_empty() { rule.rule.clone() } else { format!("{}: {}", rule.curve, rule.rule) };
             let text = format!("was {}, is {}; {}", rule.recorded, rule.now, rule.reason);
-            suite.add_test_case(case("rules", &name, Overall::new(rule.verdict, strict), "changed", &text));
+            suite.add_test_case(case(entry, "rules", &name, entry.overall_of_rule(rule, strict), "changed", &text));
         }
         for claim in &entry.claims {
             let (name, overall) = (claim_name(claim), overall_of(claim.status));
-            suite.add_test_case(case("claims", &name, overall, claim.status.name(), &claim_found(claim)));
+            suite.add_test_case(case(entry, "claims", &name, overall, claim.status.name(), &claim_found(claim)));
+        }
+        for Skipped { name, reason } in &entry.skipped {
+            suite.add_test_case(skipped("not checked", name, reason));
         }
         report.add_test_suite(suite);
     }
@@ -51,7 +54,38 @@ pub(crate) fn of_results(entries: &[CheckResult], strict: bool) -> String {
     report.to_string().unwrap_or_default()
 }
 
-fn case(class: &str, name: &str, overall: Overall, kind: &str, text: &str) -> TestCase {
+/// Returns the report of a check that has no results, with an error for each problem: its file, line and text.
+pub(crate) fn of_problems(problems: &[(String, u32, String)]) -> String {
+    let mut suite = TestSuite::new("setup");
+    for (file, line, text) in problems {
+        let name = match (file.as_str(), line) {
+            ("", _) => "brooks check".to_owned(),
+            (_, 0) => file.clone(),
+            _ => format!("{file}:{line}"),
+        };
+        let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+        status.set_message(text.as_str()).set_type("not checked");
+        let mut case = TestCase::new(name, status);
+        case.set_classname("setup");
+        suite.add_test_case(case);
+    }
+    let mut report = Report::new("brooks check");
+    report.add_test_suite(suite);
+    report.to_string().unwrap_or_default()
+}
+
+fn skipped(class: &str, name: &str, reason: &str) -> TestCase {
+    let mut status = TestCaseStatus::skipped();
+    status.set_message(reason);
+    let mut case = TestCase::new(name, status);
+    case.set_classname(class);
+    case
+}
+
+fn case(entry: &CheckResult, class: &str, name: &str, overall: Overall, kind: &str, text: &str) -> TestCase {
+    if overall == Overall::Inconclusive && entry.allowed.inconclusive {
+        return skipped(class, name, &format!("inconclusive: {text}"));
+    }
     let mut status = match overall {
         Overall::Pass => TestCaseStatus::success(),
         // An inconclusive result is an error of the test, not a failure.

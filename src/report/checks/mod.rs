@@ -2,6 +2,7 @@
 
 pub mod check;
 pub(super) mod check_curves;
+mod curve_change;
 pub(crate) mod findings;
 pub mod github;
 #[cfg(feature = "cli")]

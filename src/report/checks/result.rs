@@ -2,8 +2,11 @@
 
 use std::ops::{Deref, DerefMut};
 
-use crate::experiment::baseline::requests::{Certainty, RequestComparison};
-use crate::experiment::baseline::{CheckVerdict, FAILED_REQUESTS, MetricOutcome, Overall, PointOutcome, WAITING_TIMES};
+use crate::experiment::baseline::requests::{Certainty, RequestComparison, StepFigure};
+use crate::experiment::baseline::{
+    CheckVerdict, FAILED_REQUESTS, MetricOutcome, Overall, PointOutcome, RuleOutcome, WAITING_TIMES,
+};
+use crate::report::checks::curve_change::CurveChange;
 use crate::report::checks::findings;
 use crate::report::checks::scenario::{CheckedScenario, overall_of, shown, verdict_of_claims};
 use crate::report::listed;
@@ -13,6 +16,28 @@ const NOISE: f64 = 0.005;
 
 /// Under a load, two recordings of one application may differ by this share of the p95, and by this share of failed requests.
 const LOAD_MARGINS: [f64; 2] = [0.25, 0.1];
+
+/// A point, figure or claim that was not checked.
+#[derive(Clone)]
+pub(crate) struct Skipped {
+    pub(super) name: String,
+    pub(super) reason: String,
+}
+
+impl Skipped {
+    pub(crate) fn new(name: &str, reason: &str) -> Skipped {
+        Skipped { name: name.to_owned(), reason: reason.to_owned() }
+    }
+}
+
+/// The results that the user accepts besides a pass.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Allowed {
+    /// Improvements pass.
+    pub(crate) better: bool,
+    /// The verdict stays inconclusive, but it is no error.
+    pub(crate) inconclusive: bool,
+}
 
 /// Extends [`CheckedScenario`], which cannot grow.
 pub(crate) struct CheckResult {
@@ -27,6 +52,9 @@ pub(crate) struct CheckResult {
     pub(crate) unwatched: Vec<&'static str>,
     /// What else could not be compared, each with the best verdict that this allows.
     pub(crate) omissions: Vec<(Overall, String)>,
+    pub(crate) skipped: Vec<Skipped>,
+    pub(crate) allowed: Allowed,
+    pub(crate) change: CurveChange,
     /// The path of [`CheckedScenario::file`] from the root of the repository, if that is known.
     pub(crate) repository_path: Option<String>,
     /// The advice that is also annotated.
@@ -65,7 +93,11 @@ impl CheckResult {
         }
         let name = &scenario.scenario;
         scenario.notes.extend(steps.iter().flat_map(findings::notes).map(|note| format!("{name}: {note}")));
+        let skipped = steps.iter().flat_map(findings::not_compared);
         CheckResult {
+            skipped: skipped.map(|(name, reason)| Skipped::new(&name, reason)).collect(),
+            allowed: Allowed::default(),
+            change: CurveChange::default(),
             checked: scenario,
             steps,
             excuses_noise: false,
@@ -85,6 +117,24 @@ impl CheckResult {
     pub(crate) fn warn(&mut self, advice: String) {
         self.warnings.push(advice.clone());
         self.advice.push(advice);
+    }
+
+    pub(crate) fn skip(&mut self, name: &str, reason: &str) {
+        self.skipped.push(Skipped::new(name, reason));
+    }
+
+    /// Returns false if the simulated curve of a recording could contradict the verdict of its steps. The curve includes
+    /// the provider's speed, and it runs independent calls in parallel even if the application no longer does.
+    pub(super) fn shows_curves(&self) -> bool {
+        let Some(steps) = &self.steps else { return true };
+        let gravest = self.points().iter().map(|point| point.verdict).max();
+        let agrees = match steps.overall() {
+            Overall::Pass => true,
+            _ if steps.findings.iter().any(|finding| finding.figure == StepFigure::Overlap) => false,
+            _ if steps.is_better() => gravest == Some(CheckVerdict::Better),
+            _ => gravest == Some(CheckVerdict::Worse),
+        };
+        steps.is_repeat && agrees
     }
 
     pub(super) fn has_judged_points(&self) -> bool {
@@ -121,7 +171,21 @@ impl CheckResult {
     }
 
     pub(super) fn overall_at(&self, point: &PointOutcome, strict: bool) -> Overall {
-        Overall::new(if self.excuses(point) { CheckVerdict::Equivalent } else { point.verdict }, strict)
+        Overall::new(if self.excuses(point) { CheckVerdict::Equivalent } else { self.counted(point) }, strict)
+    }
+
+    /// Returns the verdict of a point without the improvements that are allowed.
+    pub(super) fn counted(&self, point: &PointOutcome) -> CheckVerdict {
+        if !self.allowed.better {
+            return point.verdict;
+        }
+        let others = point.metrics.iter().filter(|metric| !metric.is_no_worse());
+        others.map(|metric| metric.verdict).max().unwrap_or(CheckVerdict::Equivalent)
+    }
+
+    /// A new shape is neither better nor worse, so if improvements are allowed, its points decide.
+    pub(super) fn overall_of_rule(&self, rule: &RuleOutcome, strict: bool) -> Overall {
+        if self.allowed.better { Overall::Pass } else { Overall::new(rule.verdict, strict) }
     }
 
     pub(super) fn verdict_at(&self, point: &PointOutcome) -> &'static str {
@@ -130,7 +194,8 @@ impl CheckResult {
 
     fn of_steps(&self, strict: bool) -> Overall {
         let Some(steps) = &self.steps else { return Overall::Pass };
-        match steps.overall() {
+        let overall = if self.allowed.better { steps.overall_if_better_passes() } else { steps.overall() };
+        match overall {
             Overall::Fail => Overall::Fail,
             _ if strict && !steps.is_repeat => Overall::Fail,
             _ if self.has_unjudged_settings => Overall::Inconclusive,
@@ -141,7 +206,7 @@ impl CheckResult {
     /// Returns the verdict of the comparison with the baseline, without claims.
     pub(crate) fn of_baseline(&self, strict: bool) -> Overall {
         let points = self.judged_points().iter().map(|point| self.overall_at(point, strict));
-        let rules = self.rules().iter().map(|rule| Overall::new(rule.verdict, strict));
+        let rules = self.rules().iter().map(|rule| self.overall_of_rule(rule, strict));
         points.chain(rules).chain(self.omissions.iter().map(|it| it.0)).fold(self.of_steps(strict), Overall::max)
     }
 
@@ -179,15 +244,23 @@ impl CheckResult {
             }
             _ => String::new(),
         };
-        let omissions: String = self.omissions.iter().flat_map(|(_, text)| ["; ", text]).collect();
+        // A failure needs no reservations.
+        let omissions = self.omissions.iter().filter(|_| overall != Overall::Fail);
+        let omissions: String = omissions.flat_map(|(_, text)| ["; ", text]).collect();
         format!("{word}: {}: {}{omissions}{unwatched}{strictly}", self.scenario, self.summary())
+    }
+
+    /// Returns the verdict, and what has happened to the curve.
+    pub(super) fn headline(&self, strict: bool) -> Vec<String> {
+        let change = self.change.headline(self.rules()).map(|line| format!("  {line}"));
+        std::iter::once(self.verdict(strict)).chain(change).collect()
     }
 
     /// Returns the name, verdict and text of each clear finding, or else of the steps as a whole.
     pub(super) fn step_cases(&self, strict: bool) -> Vec<(String, Overall, String)> {
         let Some(steps) = &self.steps else { return Vec::new() };
         let clear = steps.findings.iter().filter(|finding| finding.certainty == Certainty::Clear);
-        let cases = clear.map(|finding| {
+        let cases = clear.filter(|finding| finding.is_worse() || !self.allowed.better).map(|finding| {
             let way = if finding.is_worse() { "" } else { "better: " };
             (findings::name(finding), Overall::Fail, format!("{way}{}", findings::sentence(steps, finding)))
         });
@@ -201,7 +274,8 @@ impl CheckResult {
 
 /// Describes a worsening that only the simulated load shows, as when one more cheap call exceeds a rate limit.
 fn overload(scenario: &CheckedScenario, steps: &RequestComparison) -> Option<String> {
-    let [before, now] = steps.p95_seconds.filter(|_| !steps.is_repeat && steps.overall() == Overall::Pass)?;
+    let [before, now] =
+        steps.p95_seconds.filter(|_| !steps.is_repeat && steps.overall_if_better_passes() == Overall::Pass)?;
     let is_large = |it: &&MetricOutcome| match (it.held.metric, it.difference) {
         (FAILED_REQUESTS, Some(rise)) => rise.low > LOAD_MARGINS[1],
         (metric, Some(rise)) if metric == WAITING_TIMES[1] => {

@@ -7,10 +7,13 @@ use crate::experiment::baseline::{
     AssertOutcome, COMPLETED, CheckVerdict, Checked, ClaimStatus, Difference, FAILED_REQUESTS, MetricOutcome, Overall,
     PointOutcome, RuleOutcome,
 };
+use crate::experiment::result::curve_of;
 use crate::problem::plural;
 use crate::report::render::number;
 use crate::scenario::library::{self, SCENARIOS};
 
+/// A headline leaves out the name of a curve that is longer than this.
+pub(super) const LONGEST_PLACE: usize = 24;
 /// A smaller difference comes from the rounding of recorded values.
 const ROUNDING: f64 = 1e-5;
 
@@ -83,17 +86,23 @@ impl CheckedScenario {
                     let movement = |point: &PointOutcome| point.most_moved().map_or(0.0, MetricOutcome::movement);
                     a.verdict.cmp(&b.verdict).then(movement(a).total_cmp(&movement(b)))
                 });
-            parts.extend(gravest.map(|point| format!("largest change: {}", reason(self, point))));
-            let changed: Vec<String> =
-                checked.rules.iter().filter(|rule| rule.verdict.is_change()).map(rule_name).collect();
-            if !changed.is_empty() {
-                parts.push(format!("the curve changed: {}", first_few(&changed)));
-            }
+            parts.extend(gravest.and_then(|point| self.largest_change(point)));
         }
         if !self.claims.is_empty() {
             parts.push(verdict_of_claims(&self.claims));
         }
         parts.join("; ")
+    }
+
+    /// Formats `largest change: time +42.4 % at self_claim, 32 agents`.
+    fn largest_change(&self, point: &PointOutcome) -> Option<String> {
+        let metric = point.most_moved()?;
+        let name = if metric.held.metric == "makespan_s" { "time" } else { metric.held.metric };
+        let with_interval = difference(metric)?;
+        let size = with_interval.split(" [").next()?;
+        let is_long = curve_of(&self.axes, &point.axes).len() > LONGEST_PLACE;
+        let place = if is_long { plural(point.agents, "agent") } else { self.place(point) };
+        Some(format!("largest change: {name} {size} at {place}"))
     }
 
     /// Returns the outcome in one line.
@@ -106,6 +115,7 @@ impl CheckedScenario {
 }
 
 /// Lists the first few of some texts, and counts the others.
+#[cfg(feature = "cli")]
 pub(crate) fn first_few(texts: &[String]) -> String {
     const MOST: usize = 4;
     let more = if texts.len() > MOST { format!("; and {} more", texts.len() - MOST) } else { String::new() };
@@ -129,6 +139,7 @@ pub fn overall_of(status: ClaimStatus) -> Overall {
 fn verdict_of_points(checked: &Checked) -> String {
     let all = checked.points.len();
     let points = match all {
+        0 => return "no point was compared".to_owned(),
         1 => "the only point is".to_owned(),
         2 => "both points".to_owned(),
         _ => format!("all {all} points"),
@@ -157,7 +168,10 @@ fn verdict_of_points(checked: &Checked) -> String {
 
 pub(super) fn verdict_of_claims(claims: &[AssertOutcome]) -> String {
     let with = |status: ClaimStatus| claims.iter().filter(move |claim| claim.status == status);
-    let listed = |status: ClaimStatus| first_few(&with(status).map(claim_name).collect::<Vec<_>>());
+    let listed = |status: ClaimStatus| {
+        let first = with(status).next().map(claim_name).unwrap_or_default();
+        if with(status).count() > 1 { first + ", and more" } else { first }
+    };
     match (with(ClaimStatus::Violated).count(), with(ClaimStatus::Inconclusive).count(), claims.len()) {
         (0, 0, 1) => "its claim holds".to_owned(),
         (0, 0, 2) => "both claims hold".to_owned(),
@@ -222,11 +236,6 @@ pub fn claim_found(outcome: &AssertOutcome) -> String {
     let parts: Vec<String> =
         [Some(parts.join(" ")).filter(|part| !part.is_empty()), text].into_iter().flatten().collect();
     parts.join("; ")
-}
-
-fn rule_name(rule: &RuleOutcome) -> String {
-    let curve = if rule.curve.is_empty() { String::new() } else { format!(" of {}", rule.curve) };
-    format!("{}{curve} was {}, is {}", rule.rule, rule.recorded, rule.now)
 }
 
 /// Formats a figure in its unit.

@@ -37,6 +37,9 @@ struct App {
     stall: f64,
     /// A tool runs beside the writer, and ends before it.
     has_audit: bool,
+    token_limit: f64,
+    /// Further calls of the editor in every tenth request.
+    revisions: u32,
 }
 
 const BASE: App = App {
@@ -60,6 +63,8 @@ const BASE: App = App {
     retries: 0,
     stall: 0.0,
     has_audit: false,
+    token_limit: f64::INFINITY,
+    revisions: 0,
 };
 const AGAIN: App = App { seed: 2, ..BASE };
 const MINI: &str = "gpt-4.1-mini";
@@ -97,10 +102,11 @@ impl Spans {
     fn agent(&mut self, role: &str, model: &str, start: f64, [input, output]: [f64; 2], delay: f64) -> f64 {
         let (id, app) = (self.list.len() + 2, self.app);
         let output = if app.has_fixed_replies { output } else { (output * self.luck(0)).round() };
+        let (output, finish) = if output > app.token_limit { (app.token_limit, "length") } else { (output, "stop") };
         let seconds = 1.0 + app.queue + output / 100.0 * (1.0 + app.decoding_delay);
         let mut end = start + seconds * self.luck(1) * (1.0 + app.provider_delay + delay);
         let call = json!({
-            "gen_ai.operation.name": "chat", "gen_ai.request.model": model,
+            "gen_ai.operation.name": "chat", "gen_ai.request.model": model, "gen_ai.response.finish_reasons": finish,
             "gen_ai.usage.input_tokens": input as u32, "gen_ai.usage.output_tokens": output as u32,
             "gen_ai.usage.cache_read.input_tokens": if role == "writer" { app.cached } else { 0 },
         });
@@ -143,6 +149,9 @@ impl App {
             }
             end = spans.agent("writer", LARGE, end, tokens, self.writer_delay);
             end = spans.agent("editor", LARGE, end, [600.0, 80.0], 0.0);
+            for _ in (0..self.revisions).filter(|_| request.is_multiple_of(10)) {
+                end = spans.agent("editor", LARGE, end, [600.0, 80.0], 0.0);
+            }
             end = self.added_role.map_or(end, |role| spans.agent(role, LARGE, end, [700.0, 100.0], 0.0));
         }
         for _ in (0..self.retries).filter(|_| request <= self.failures) {
@@ -728,4 +737,55 @@ fn longer_reply_in_the_same_time_is_faster_for_its_tokens() {
     write(400);
     let report = run(&folder, "check").exits(1).stdout;
     assert!(report.contains("faster for its tokens") && !report.contains("instead of 6.0 s"), "{report}");
+}
+
+fn first_finding(ran: &Ran) -> Value {
+    serde_json::from_str::<Value>(&ran.stdout).unwrap()["scenarios"][0]["findings"][0].clone()
+}
+
+#[test]
+fn warmer_cache_passes_and_hides_no_longer_prompt() {
+    let mock = App { seed: 0, requests: 5, ..BASE };
+    for (old, new) in [(BASE, AGAIN), (mock, mock)] {
+        let folder = recorded(old);
+        let text = check(&folder, App { cached: 900, ..new }, "").done();
+        assert!(text.contains("writer (0 % -> 90 %)"), "{text}");
+        let longer = App { cached: 1400, longer_prompt: 500, ..new };
+        let finding = first_finding(&check(&folder, longer, "--format json").exits(1));
+        assert_eq!([&finding["figure"], &finding["verdict"]], ["input_tokens", "worse"]);
+    }
+}
+
+#[test]
+fn names_runaway_loops_and_cut_off_replies() {
+    let folder = recorded(BASE);
+    let finding = first_finding(&check(&folder, App { revisions: 9, ..AGAIN }, "--format json").exits(4));
+    assert_eq!([&finding["step"], &finding["figure"]], ["editor", "most_calls"]);
+    assert_eq!([&finding["before"], &finding["now"]], [1.0, 10.0]);
+    let limited = App { token_limit: 250.0, ..AGAIN };
+    let finding = first_finding(&check(&folder, limited, "--allow-better --format json").exits(1));
+    assert_eq!([&finding["step"], &finding["figure"]], ["writer", "cut_off_share"]);
+}
+
+#[test]
+fn token_limit_is_not_new_because_an_old_baseline_lacks_finish_reasons() {
+    let limited = App { token_limit: 250.0, ..BASE };
+    let folder = recorded(limited);
+    let path = folder.path().join("baselines/app.json");
+    let text = std::fs::read_to_string(&path).unwrap();
+    assert!(text.contains(",\"cut_off\":true"));
+    std::fs::write(path, text.replace(",\"cut_off\":true", "")).unwrap();
+    super::check_undecided::backdate(&folder, "app.json");
+    check(&folder, limited, "--strict").done();
+    check(&folder, App { seed: 2, ..limited }, "").done();
+}
+
+#[test]
+fn summary_draws_no_curve_when_calls_became_sequential() {
+    for [old, new] in [[1, 2], [0, 0]] {
+        let folder = recorded(App { seed: old, ..BASE });
+        let summary =
+            check(&folder, App { seed: new, is_sequential: true, ..BASE }, "--format markdown").exits(1).stdout;
+        assert!(summary.contains("parallel") && !summary.contains("mermaid"), "{summary}");
+    }
 }

@@ -134,7 +134,7 @@ fn plain_check_names_the_edit_and_the_figure_that_moved_most() {
     let folder = recorded(JOB);
     write(&folder, &JOB.replace("system: 2000", "system: 2020"));
     let text = run(&folder, "check").done();
-    assert!(first_line(&text).contains("largest change") && first_line(&text).contains("cost $"), "{text}");
+    assert!(first_line(&text).contains("largest change") && first_line(&text).contains("cost +"), "{text}");
     assert!(text.contains("team.profile.tokens.system 2000 -> 2020"), "{text}");
     run(&folder, "check --refuse-changes").fails(2, "team.profile.tokens.system 2000 -> 2020");
     run(&folder, "check --prices mine.yaml").fails(2, "--prices applies to a recording");
@@ -231,7 +231,7 @@ fn verdict_names_what_could_not_be_compared() {
     for (old, from, to, code, expected) in [
         (cut_off.as_str(), "mean=20s", "mean=60s", 4, "where too few runs complete"),
         (JOB, "prices: { input: 2, output: 8 }", "", 4, "the prices are gone"),
-        (JOB, "[1, 2, 4]", "[1, 2, 3]", 0, "not compared: 1 removed point"),
+        (JOB, "[1, 2, 4]", "[1, 2, 3]", 0, "not compared: 1 new point"),
     ] {
         let folder = recorded(old);
         write(&folder, &old.replace(from, to));

@@ -24,7 +24,7 @@ fn recorded() -> TempDir {
 }
 
 /// Makes the baseline look as brooks 0.4.0 wrote it.
-fn backdate(folder: &TempDir, name: &str) {
+pub(super) fn backdate(folder: &TempDir, name: &str) {
     let path = folder.path().join("baselines").join(name);
     let text = fs::read_to_string(&path).unwrap();
     let model = format!("\"model_version\": {}", brooks::experiment::baseline::MODEL);

@@ -1,5 +1,7 @@
 //! Tests of `src/cli`.
 
+mod check_edited_sweeps;
+mod check_on_servers;
 mod check_recordings;
 mod check_repository;
 mod check_undecided;

@@ -98,6 +98,8 @@ fn what_is_not_finished_is_shown_and_named() {
     let incomplete = brooks("report out --format json").within(at).run().exits(3);
     let json: Value = serde_json::from_str(&incomplete.stdout).expect("a document");
     assert_eq!(json["missing_shards"].as_str(), Some("1,3-4,6"));
+    assert!(json["verdict"][0].as_str().is_some_and(|line| line.starts_with("Incomplete")), "{json}");
+    assert!(brooks("report out").within(at).run().stdout.starts_with("Incomplete"));
     assert!(json["points"].as_u64() < json["of_points"].as_u64());
     // A shard alone is as much a part as all of those that are there.
     fails(at, "report out/shard-0002-of-0006", 3, "points are missing");

@@ -293,6 +293,7 @@ fn unfinished_and_sampled_sweeps_of_a_workflow_keep_its_rule_and_words() {
     case.ask("sweep", &["-o", "half", "--shard", "1/2"]).done();
     let report = case.run(&["report", "half"]).fails(3, "points are missing");
     assert!(report.stdout.contains("concurrency") && !report.stdout.contains("agent"), "{}", report.stdout);
+    assert!(report.stdout.starts_with("Incomplete"), "{}", report.stdout);
     assert!(case.file("half/report.html").contains("Incomplete: these results cover only"));
 
     let sampled = ["-o", "lhs", "--design", "lhs:3", "--axis", "roles.writer.time_factor=0.5..2", "--format", "json"];

@@ -24,7 +24,7 @@ use crate::report::render::xml::escaped;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
-pub(in crate::report) use crate::report::sweeps::sweep_page::words::missing;
+pub(crate) use crate::report::sweeps::sweep_page::words::missing;
 use crate::report::wording::{causes, grounds};
 use crate::report::{sweeps::sweep_summary, unmodelled_effect};
 

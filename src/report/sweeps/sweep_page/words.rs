@@ -130,7 +130,7 @@ fn team_in_facet(sweep: &SweepResult, layout: &Layout<'_>, row: &PointResult) ->
 }
 
 /// Notes missing points; empty if there are none.
-pub(in crate::report) fn missing(sweep: &SweepResult, origin: &Provenance) -> String {
+pub(crate) fn missing(sweep: &SweepResult, origin: &Provenance) -> String {
     let Provenance { points, missing_shards, .. } = origin;
     let there = sweep.rows.len();
     if there >= *points {

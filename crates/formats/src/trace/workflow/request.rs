@@ -9,6 +9,10 @@ use crate::engine::Time;
 use crate::trace::model::{Trace, Usage};
 use crate::trace::usage::{BillingDetails, TokenUsage};
 
+/// The finish reasons by which providers say that a reply has reached its token limit.
+const CUT_OFF: [&str; 5] =
+    ["length", "max_output_tokens", "max_tokens", "model_context_window_exceeded", "model_length"];
+
 /// A request. It holds no text but the names of roles, tools and models.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[doc(hidden)]
@@ -55,6 +59,9 @@ pub struct RequestStep {
     /// The models and tokens of the embeddings in a tool.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub embeddings: Vec<(String, u32)>,
+    /// True if the reply ended at its token limit. Since brooks 0.7.0.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub cut_off: bool,
 }
 
 impl RequestStep {
@@ -117,6 +124,20 @@ impl RequestRecord {
         self.time_us as f64 * 1e-6
     }
 
+    /// Returns the model calls that were answered, in no particular order.
+    #[doc(hidden)]
+    pub fn replies_mut(&mut self) -> Vec<&mut RequestStep> {
+        let (mut steps, mut open) = (Vec::new(), self.spans.iter_mut().collect::<Vec<_>>());
+        while let Some(span) = open.pop() {
+            match span {
+                RequestSpan::Group(spans) => open.extend(spans),
+                RequestSpan::Step(step) => steps.push(step),
+            }
+        }
+        steps.retain(|step| step.is_reply());
+        steps
+    }
+
     /// Returns the models of its calls and embeddings.
     #[doc(hidden)]
     pub fn models(&self) -> Vec<&str> {
@@ -145,6 +166,7 @@ fn span(trace: &Trace, run: &SpanRun, node: &SpanNode) -> Option<RequestSpan> {
         return None;
     }
     let tool = trace.steps[step.source].more().tool.filter(|_| is_tool);
+    let reasons = &trace.steps[step.source].more().finish_reasons;
     let embeddings = trace.steps[step.source].embeddings();
     let cache = [step.usage.cache_read, step.usage.cache_write].map(Option::unwrap_or_default);
     Some(RequestSpan::Step(RequestStep {
@@ -157,6 +179,13 @@ fn span(trace: &Trace, run: &SpanRun, node: &SpanNode) -> Option<RequestSpan> {
         output: step.usage.output,
         cache: (cache != [0, 0]).then_some(cache),
         billing: step.billing,
+        cut_off: !is_tool && !step.failed && reasons.iter().any(|&reason| is_cut_off(trace.name(reason))),
         embeddings: embeddings.into_iter().map(|(model, tokens)| (model.to_owned(), tokens)).collect(),
     }))
+}
+
+/// Some libraries write the name of an enum before the reason: `FinishReason.MAX_TOKENS`.
+fn is_cut_off(reason: &str) -> bool {
+    let reason = reason.rsplit('.').next().unwrap_or(reason);
+    CUT_OFF.iter().any(|known| known.eq_ignore_ascii_case(reason))
 }

@@ -293,6 +293,8 @@ struct ClaimFinding {
     witness: String,
     found: Option<Interval>,
     text: String,
+    /// The distance of the estimate from its limit; negative beyond it.
+    margin: f64,
 }
 
 fn outcome(
@@ -318,15 +320,15 @@ fn outcome(
             about().map(|measured| within(grid, measured, (*figure, *metric), *at_least, *at_most)).collect()
         }
         ClaimKind::WithinAmdahl => {
-            // One agent meets the law by definition, so the largest team is the better witness.
+            // Of teams that are equally close to the law, the largest is the best witness.
             let mut teams: Vec<&Measured<'_>> = about().collect();
             teams.order_by_key(|measured| std::cmp::Reverse(measured.point.agents));
             teams.into_iter().filter_map(|measured| amdahl(grid, measured)).collect()
         }
     };
-    // The worst; of equals the first.
-    let worst = (0..findings.len()).rev().max_by_key(|&index| findings[index].status);
-    let worst = worst.map(|index| findings.swap_remove(index));
+    // The worst status, then the least margin; of equals the first.
+    findings.order_by(|a, b| b.status.cmp(&a.status).then(a.margin.total_cmp(&b.margin)));
+    let worst = findings.into_iter().next();
     let needs_baseline = matches!(claim.kind, ClaimKind::WithinAmdahl) && about().any(|it| !it.row.over_one_agent);
     let why = if needs_baseline { ": the baseline is a team, not one agent; use baseline: self" } else { "" };
     let nothing = || ClaimFinding {
@@ -334,8 +336,9 @@ fn outcome(
         witness: String::new(),
         found: None,
         text: format!("no point to test{why}"),
+        margin: 0.0,
     };
-    let ClaimFinding { status, witness, found, text } = worst.unwrap_or_else(nothing);
+    let ClaimFinding { status, witness, found, text, .. } = worst.unwrap_or_else(nothing);
     AssertOutcome { claim: claim.clone(), status, witness, found, runs, text }
 }
 
@@ -357,6 +360,12 @@ fn side(found: Interval, at_least: Option<f64>, at_most: Option<f64>) -> ClaimSt
     } else {
         ClaimStatus::Inconclusive
     }
+}
+
+fn margin(found: Interval, at_least: Option<f64>, at_most: Option<f64>) -> f64 {
+    let above = found.estimate - at_least.unwrap_or(f64::NEG_INFINITY);
+    let below = at_most.unwrap_or(f64::INFINITY) - found.estimate;
+    above.min(below)
 }
 
 fn within(
@@ -383,7 +392,8 @@ fn within(
     };
     let status = found.map_or(ClaimStatus::Violated, |found| side(found, at_least, at_most));
     let text = metric.into_iter().chain(found.is_none().then_some("no run completed")).collect::<Vec<_>>().join(": ");
-    ClaimFinding { status, witness, found, text }
+    let margin = found.map_or(f64::NEG_INFINITY, |found| margin(found, at_least, at_most));
+    ClaimFinding { status, witness, found, text, margin }
 }
 
 /// No sample proves that every run completes; a bound of 1 holds if all runs of the sample do.
@@ -399,7 +409,7 @@ fn completion(sample: &Replications, witness: String, at_least: Option<f64>, at_
         _ => side(interval, at_least, at_most),
     };
     let text = format!("{hits} of {of} runs complete");
-    ClaimFinding { status, witness, found: Some(interval), text }
+    ClaimFinding { status, witness, found: Some(interval), text, margin: margin(interval, at_least, at_most) }
 }
 
 fn amdahl(grid: &Grid, measured: &Measured<'_>) -> Option<ClaimFinding> {
@@ -408,12 +418,27 @@ fn amdahl(grid: &Grid, measured: &Measured<'_>) -> Option<ClaimFinding> {
     let witness = point_name(&grid.axes, &point.axes, point.agents);
     let bound = row.laws.amdahl;
     let text = format!("Amdahl's law allows {bound:.3}");
-    Some(ClaimFinding { status: side(found, None, Some(bound * (1.0 + ROUNDING))), witness, found: Some(found), text })
+    // One agent meets the law by definition.
+    let margin =
+        if point.agents == 1 { f64::INFINITY } else { ((1.0 - found.estimate / bound) / ROUNDING).round() + 0.0 };
+    Some(ClaimFinding {
+        margin,
+        status: side(found, None, Some(bound * (1.0 + ROUNDING))),
+        witness,
+        found: Some(found),
+        text,
+    })
 }
 
 /// Compares the best team inside the bounds with the best outside: within 2 % counts as equal.
 fn peak(curve: &str, points: &[&Measured<'_>], low: u32, high: u32) -> ClaimFinding {
-    let finding = |status, text: String| ClaimFinding { status, witness: curve.to_owned(), found: None, text };
+    let finding = |status, text: String| ClaimFinding {
+        status,
+        witness: curve.to_owned(),
+        found: None,
+        text,
+        margin: f64::INFINITY,
+    };
     // Time per unit of work, as work may grow with the team.
     let pace = |measured: &Measured<'_>| {
         let amount = measured.sample.work_of(&measured.point.scenario).amount;
@@ -445,5 +470,9 @@ fn peak(curve: &str, points: &[&Measured<'_>], low: u32, high: u32) -> ClaimFind
     let (here, there) = (inside.point.agents, outside.point.agents);
     let text = format!("{here} agents against {there}: {estimate:+.1} % [{low:+.1}, {high:+.1}]");
     let agents = f64::from(if slower.estimate <= 0.0 { here } else { there });
-    ClaimFinding { found: Some(Interval { estimate: agents, half_width: f64::INFINITY }), ..finding(status, text) }
+    ClaimFinding {
+        margin: AS_GOOD - slower.estimate,
+        found: Some(Interval { estimate: agents, half_width: f64::INFINITY }),
+        ..finding(status, text)
+    }
 }

@@ -21,6 +21,8 @@ pub use crate::experiment::baseline::recorded::RecordedCurve;
 const RESAMPLES: u32 = 400;
 /// Least relative change of a parameter that counts.
 const RELEVANT_CHANGE: f64 = 0.1;
+/// A smaller parameter or difference is an error of rounding.
+const ROUNDING: f64 = 1e-9;
 
 /// Outcome of one rule.
 #[derive(Clone, Debug)]
@@ -140,12 +142,14 @@ pub(super) fn rules(
     let mut rules = Vec::new();
     for before in &judged_curves(recorded) {
         let own = || points.iter().filter(|point| curve_of(&recorded.axes, &point.axes) == before.curve);
-        if own().all(|point| point.verdict == CheckVerdict::Identical) {
+        if own().next().is_none() {
+            // The curve has left the sweep.
+        } else if own().all(|point| point.verdict == CheckVerdict::Identical) {
             rules.extend(identical(before));
         } else if !same_sizes(recorded, grid, &before.curve) {
             // A fit to other team sizes is not comparable.
         } else if let Some(now) = fitted(grid, samples, &before.curve, file.is_scaled(), seed) {
-            rules.extend(of_curve(before, &now, own().any(|point| point.verdict.is_change())));
+            rules.extend(of_curve(before, &now, is_reshaped(own())));
         }
     }
     rules
@@ -167,21 +171,27 @@ pub(super) fn compared(
     let (mut rules, newer) = (Vec::new(), judged_curves(newer));
     for before in &judged_curves(older) {
         let Some(now) = newer.iter().find(|now| now.curve == before.curve) else { continue };
-        let mut own = points.iter().filter(|point| curve_of(&older.axes, &point.axes) == before.curve);
-        rules.extend(if before == now {
-            identical(before).collect()
-        } else {
-            of_curve(before, now, own.any(|point| point.verdict.is_change()))
-        });
+        let own = points.iter().filter(|point| curve_of(&older.axes, &point.axes) == before.curve);
+        rules.extend(if before == now { identical(before).collect() } else { of_curve(before, now, is_reshaped(own)) });
     }
     rules
+}
+
+/// Returns true if some time has changed, and the changes along the curve differ by more than the tolerance. Times that
+/// all grow by one factor leave the speedups as they were.
+fn is_reshaped<'a>(points: impl Iterator<Item = &'a PointOutcome>) -> bool {
+    let times: Vec<_> = points.filter_map(|point| point.metric("makespan_s")).collect();
+    let Some(changed) = times.iter().find(|time| time.verdict.is_change()) else { return false };
+    let factors = times.iter().map(|time| 1.0 + time.difference.map_or(0.0, |found| found.estimate));
+    let (least, most) = (factors.clone().fold(f64::INFINITY, f64::min), factors.fold(0.0, f64::max));
+    most > least * (1.0 + changed.held.tolerance + ROUNDING)
 }
 
 fn of_curve(before: &RecordedCurve, now: &RecordedCurve, moved: bool) -> Vec<RuleOutcome> {
     let mut rules = vec![law_rule(before, now, moved)];
     for parameter in &before.parameters {
         if let Some(other) = now.parameters.iter().find(|other| other.name == parameter.name) {
-            rules.push(parameter_rule(&before.curve, parameter, other));
+            rules.push(parameter_rule(&before.curve, parameter, other, moved));
         }
     }
     rules
@@ -204,23 +214,22 @@ fn law_name(curve: &RecordedCurve) -> String {
     curve.law.clone().unwrap_or_else(|| "no law".to_owned())
 }
 
-/// Two laws may be nearly tied, so that chance decides: a change of law counts only if points changed too.
+/// Two laws may be nearly tied, so that chance decides: a change of law counts only if the points show a new shape.
 fn law_rule(before: &RecordedCurve, now: &RecordedCurve, moved: bool) -> RuleOutcome {
     let (verdict, reason) = match (before.law == now.law, moved) {
         (true, _) => (CheckVerdict::Equivalent, String::new()),
         (false, true) => (CheckVerdict::Worse, "the curve follows another law, and points on it changed".to_owned()),
-        (false, false) => (
-            CheckVerdict::Equivalent,
-            "another law fits better, but no point changed: the fits are nearly tied".to_owned(),
-        ),
+        (false, false) => {
+            (CheckVerdict::Equivalent, "another law fits better, but the shape is within the tolerance".to_owned())
+        }
     };
     let (curve, rule) = (before.curve.clone(), "law".to_owned());
     RuleOutcome { curve, rule, recorded: law_name(before), now: law_name(now), verdict, reason }
 }
 
-/// A parameter has changed if its intervals do not overlap and it changed by a tenth.
-fn parameter_rule(curve: &str, before: &CurveParameter, now: &CurveParameter) -> RuleOutcome {
-    let apart = now.low > before.high || now.high < before.low;
+/// A parameter has changed if the points show a new shape, its intervals do not overlap, and it changed by a tenth.
+fn parameter_rule(curve: &str, before: &CurveParameter, now: &CurveParameter, is_reshaped: bool) -> RuleOutcome {
+    let apart = is_reshaped && (now.low > before.high + ROUNDING || now.high < before.low - ROUNDING);
     let moved = (now.estimate - before.estimate).abs() > RELEVANT_CHANGE * before.estimate.abs();
     let (verdict, reason) = match (apart, moved) {
         (true, true) => (CheckVerdict::Worse, "the 95 % intervals do not overlap".to_owned()),
@@ -236,7 +245,8 @@ fn shown(parameter: &CurveParameter) -> String {
     let digits = |value: f64| match value {
         v if !v.is_finite() => String::new(),
         v if v.abs() >= 1.0 => format!("{v:.1}"),
-        v if v.abs() >= 0.001 || v == 0.0 => format!("{v:.4}"),
+        v if v.abs() < ROUNDING => "0.0000".to_owned(),
+        v if v.abs() >= 0.001 => format!("{v:.4}"),
         v => format!("{v:.2e}"),
     };
     format!("{} [{}, {}]", digits(parameter.estimate), digits(parameter.low), digits(parameter.high))

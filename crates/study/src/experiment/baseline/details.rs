@@ -68,6 +68,11 @@ impl BaselineDetails {
         BaselineDetails { tasks: file.task_names(), settings, requests, values, ..BaselineDetails::default() }
     }
 
+    /// Returns the value at a path, unless it was not set or only its fingerprint was kept.
+    pub(super) fn value(&self, path: &str) -> Option<&str> {
+        self.values.get(path).map(String::as_str).filter(|value| !value.starts_with(HASHED))
+    }
+
     /// Describes each setting that differs in `now`: `team.agents 4 -> 8`.
     #[doc(hidden)]
     pub fn changed_settings(&self, now: &BaselineDetails) -> Vec<String> {

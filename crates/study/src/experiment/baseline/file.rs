@@ -161,6 +161,12 @@ pub struct StoredBaseline {
 }
 
 impl StoredBaseline {
+    /// Returns true if brooks 0.6.0 or an earlier release recorded it.
+    #[doc(hidden)]
+    pub fn is_up_to_0_6(&self) -> bool {
+        self.older_model.is_some_and(|model| model <= 7)
+    }
+
     /// Returns true if brooks 0.5.0 or an earlier release recorded it.
     #[doc(hidden)]
     pub fn is_up_to_0_5(&self) -> bool {

@@ -39,6 +39,27 @@ pub struct GridPoint {
     pub identity: Identity,
 }
 
+impl GridPoint {
+    /// Resolves the point with these values. It has no names of axes and no baseline yet.
+    pub(super) fn at(
+        file: &ScenarioFile,
+        values: &[(&str, &Node)],
+        identifier: &mut Identifier,
+    ) -> Result<GridPoint, Problems> {
+        let scenario = file.at(values)?;
+        let on_axis = values.iter().find(|(path, _)| *path == "architecture").map(|(_, value)| *value);
+        let written = on_axis.or(file.root().key("architecture"));
+        Ok(GridPoint {
+            axes: Vec::new(),
+            agents: scenario.team.len() as u32,
+            architecture: written.map_or_else(|| scenario.architecture_name.clone(), label),
+            identity: identifier.identify(&scenario, &file.protocol_at(values)),
+            base: None,
+            scenario,
+        })
+    }
+}
+
 impl Grid {
     /// Makes the points of a scenario.
     ///
@@ -59,19 +80,12 @@ impl Grid {
                 values.push((axis.path.as_str(), &axis.values[remaining % axis.values.len()]));
                 remaining /= axis.values.len();
             }
-            match file.at(&values) {
-                Ok(scenario) => {
-                    let on_axis = values.iter().find(|(path, _)| *path == "architecture").map(|(_, value)| *value);
-                    let written = on_axis.or(file.root().key("architecture"));
-                    points.push(GridPoint {
-                        axes: order.iter().map(|&index| label(values[index].1)).collect(),
-                        agents: scenario.team.len() as u32,
-                        architecture: written.map_or_else(|| scenario.architecture_name.clone(), label),
-                        identity: identifier.identify(&scenario, &file.protocol_at(&values)),
-                        base: file.at(&with(&values, &settings)).ok(),
-                        scenario,
-                    });
-                }
+            match GridPoint::at(file, &values, &mut identifier) {
+                Ok(point) => points.push(GridPoint {
+                    axes: order.iter().map(|&index| label(values[index].1)).collect(),
+                    base: file.at(&with(&values, &settings)).ok(),
+                    ..point
+                }),
                 Err(wrong) => problems.append(wrong),
             }
         }

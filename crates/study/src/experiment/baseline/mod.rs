@@ -5,6 +5,8 @@
 //! Benjamini and Hochberg over all points and figures. The remaining points get more replications up to a limit, and
 //! are then *inconclusive*. This module reads and writes no file.
 
+mod alignment;
+mod best_team;
 pub mod check;
 pub mod contract;
 pub mod curve;
@@ -19,10 +21,15 @@ mod recording;
 #[doc(hidden)]
 pub mod requests;
 mod settings_text;
+mod successors;
 #[doc(hidden)]
 pub mod traffic;
 pub mod values;
 
+#[doc(hidden)]
+pub use alignment::{Alignment, SweepEdits};
+#[doc(hidden)]
+pub use best_team::BestTeam;
 pub use check::{Checked, Settings, check, review};
 pub use contract::{AssertOutcome, Claim, ClaimStatus};
 pub use curve::RuleOutcome;

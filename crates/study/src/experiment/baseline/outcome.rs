@@ -165,6 +165,13 @@ pub struct MetricOutcome {
 }
 
 impl MetricOutcome {
+    /// Returns true if the interval rules out a worsening beyond the tolerance.
+    #[doc(hidden)]
+    pub fn is_no_worse(&self) -> bool {
+        let worst = self.difference.map(|found| if self.held.more_is_better() { -found.low } else { found.high });
+        self.verdict <= CheckVerdict::Equivalent || worst.is_some_and(|worst| worst <= self.held.tolerance)
+    }
+
     /// Returns the size of the difference; in tolerances if it is not within its tolerance.
     #[doc(hidden)]
     pub fn movement(&self) -> f64 {
@@ -191,6 +198,17 @@ pub struct PointOutcome {
 }
 
 impl PointOutcome {
+    #[doc(hidden)]
+    pub fn metric(&self, name: &str) -> Option<&MetricOutcome> {
+        self.metrics.iter().find(|metric| metric.held.metric == name)
+    }
+
+    /// Returns the time that the advice is about.
+    #[doc(hidden)]
+    pub fn time(&self) -> Option<&MetricOutcome> {
+        self.metrics.iter().rfind(|it| it.held.metric == "makespan_s" || WAITING_TIMES.contains(&it.held.metric))
+    }
+
     /// Returns the figure with the worst verdict, and of equals the first.
     pub fn worst(&self) -> Option<&MetricOutcome> {
         self.metrics.iter().reduce(|worst, other| if other.verdict > worst.verdict { other } else { worst })

@@ -4,6 +4,7 @@ use super::doubts::{self, RequestDoubt};
 use super::failures::{failures, flag, spending};
 use super::finding::{Certainty, StepFigure, StepFinding, StepName};
 use super::permutation::PermutationTest;
+use super::runaways::runaways;
 use super::sample::{COST, MOST_UNCOUNTED, PriceOf, RequestSample, TIME};
 use super::speeds::Speeds;
 use super::steps::step_findings;
@@ -80,6 +81,8 @@ pub struct RequestComparison {
     pub p95_seconds: Option<[f64; 2]>,
     /// How much longer each model took for the same tokens, as a share. It is put down to the provider.
     pub model_slowdowns: Vec<(String, f64)>,
+    /// The roles whose additional cache hits were not counted, with the cached shares of their input.
+    pub warmer_caches: Vec<(String, [f64; 2])>,
 }
 
 impl RequestComparison {
@@ -146,6 +149,7 @@ impl RequestComparison {
             unpriced: sample.unpriced.iter().map(|model| (*model).to_owned()).collect(),
             p95_seconds: has_requests.then(|| [0, 1].map(p95)),
             model_slowdowns,
+            warmer_caches: Vec::new(),
             renamed: sample.renamed.clone(),
             uncounted: sample.uncounted.clone(),
         };
@@ -175,7 +179,13 @@ impl RequestComparison {
 
     #[doc(hidden)]
     pub fn overall(&self) -> Overall {
-        if self.findings.iter().any(|finding| finding.certainty == Certainty::Clear) {
+        let has_changed = self.findings.iter().any(|finding| finding.certainty == Certainty::Clear);
+        if has_changed { Overall::Fail } else { self.overall_if_better_passes() }
+    }
+
+    #[doc(hidden)]
+    pub fn overall_if_better_passes(&self) -> Overall {
+        if self.findings.iter().any(|finding| finding.certainty == Certainty::Clear && finding.is_worse()) {
             Overall::Fail
         } else if self.is_repeat {
             if self.suspicions().next().is_some() { Overall::Inconclusive } else { Overall::Pass }
@@ -272,7 +282,9 @@ impl Tested {
             finding.certainty = if let Some(p_of) = &p_of {
                 finding.evidence.p = p_of(finding.evidence.statistic);
                 certainty(finding.p(), [clear_level(finding.share), LEVELS[1]]).max(finding.certainty)
-            } else if finding.figure == StepFigure::Errors || has_unknown_cost(finding, sample) {
+            } else if matches!(finding.figure, StepFigure::Errors | StepFigure::CutOff)
+                || has_unknown_cost(finding, sample)
+            {
                 // No total shows errors that were survived, or the cost of a model without a price.
                 certainty(finding.p(), [clear_level(finding.share), LEVELS[1]]).max(finding.certainty)
             } else if matches!(finding.figure, StepFigure::Total(_)) {
@@ -282,6 +294,7 @@ impl Tested {
             };
         }
         join_overlaps(&mut findings);
+        findings.extend(runaways(sample, &findings));
         findings.retain_mut(|finding| weigh(finding, sample, tolerances, totals.whole));
         Tested { findings, bounds: totals.bounds, model_slowdowns: speeds.model_slowdowns }
     }
@@ -312,7 +325,7 @@ fn join_overlaps(findings: &mut Vec<StepFinding>) {
 /// Sets the share of a finding, and returns true if it exceeds a tolerance. `whole` is the time, cost and tokens of a request.
 fn weigh(finding: &mut StepFinding, sample: &RequestSample<'_>, tolerances: &Tolerances, whole: [f64; 3]) -> bool {
     match finding.figure {
-        StepFigure::Errors => return finding.share.abs() > tolerances.of(COMPLETED),
+        StepFigure::Errors | StepFigure::CutOff => return finding.share.abs() > tolerances.of(COMPLETED),
         StepFigure::Total(metric) => return finding.share.abs() > tolerances.of(metric),
         _ => {}
     }

@@ -20,6 +20,10 @@ pub enum StepFigure {
     OfFailed(&'static str),
     /// Errors of a step per request that completed nevertheless.
     Errors,
+    /// The share of requests in which a reply was cut off at the token limit.
+    CutOff,
+    /// The most calls in one request. So many requests have far more calls than any had before.
+    Runaway(usize),
     /// Calls per request.
     Calls,
     /// Calls per request, of a step that only one recording has.

@@ -12,6 +12,8 @@ use crate::trace::ServiceTier;
 
 /// A step is certainly new, or certainly has another model, if this many requests show it.
 const LEAST_WITNESSES: usize = 5;
+/// If no reply was cut off before, this many are suspicious without a test.
+const LEAST_CUT_OFFS: usize = 3;
 /// A step that is in fewer of the requests is rare.
 const RARE: f64 = 0.2;
 /// The order in which parallel calls end shifts their exposure by up to this share.
@@ -44,6 +46,7 @@ pub(super) fn step_findings(sample: &RequestSample<'_>, test: &mut PermutationTe
         findings.extend(step.calls(test, has_rare_steps));
         if step.requests[0] * step.requests[1] > 0 {
             findings.extend(step.errors(test).into_iter().chain(step.overlap(test)));
+            findings.extend(step.cut_offs(test));
             findings.extend(step.per_call(test));
         }
     }
@@ -126,6 +129,20 @@ impl<'a> StepFigures<'_, 'a> {
             share: now - before,
             ..self.finding(StepFigure::Errors, [before, now], test.add(&values, 0.0))
         })
+    }
+
+    /// Looks for a rise in the share of requests with a reply that was cut off at the token limit.
+    fn cut_offs(&self, test: &mut PermutationTest) -> Option<StepFinding> {
+        let counts = self.calls.each_ref().map(|calls| calls.iter().filter(|call| call.recorded.cut_off).count());
+        if counts == [0, 0] {
+            return None;
+        }
+        let values = self.sample.values(&|it| Some(flag(it.calls_of(self.step).any(|call| call.recorded.cut_off))));
+        let [before, now] = self.sample.means(&values)?;
+        let finding = self.finding(StepFigure::CutOff, [before, now], test.add(&values, 0.0));
+        let is_new = counts[0] == 0 && (counts[1] >= LEAST_CUT_OFFS || now > RARE);
+        let certainty = if is_new { Certainty::Suspected } else { Certainty::None };
+        (now > before).then_some(StepFinding { share: now - before, certainty, ..finding })
     }
 
     fn overlap(&self, test: &mut PermutationTest) -> Option<StepFinding> {

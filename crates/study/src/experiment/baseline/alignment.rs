@@ -1,0 +1,293 @@
+//! The present scenario at the points of its baseline, after its sweep has been edited.
+//!
+//! | edit | a recorded point is compared with |
+//! |---|---|
+//! | other team sizes | the scenario at the recorded size |
+//! | a replaced value | its successor, if `successors` finds one |
+//! | a new axis | the scenario at the recorded value |
+//! | a removed axis | the scenario at its one remaining value |
+
+use crate::engine::{SortedMap, SortedSet};
+use crate::experiment::baseline::contract::point_name;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::grid::{Grid, GridPoint};
+use crate::experiment::baseline::identity::{Identifier, Identity};
+use crate::experiment::baseline::recorded::{RecordedBaseline, RecordedPoint};
+use crate::experiment::baseline::successors::{EqualPoints, Fate, fates};
+use crate::experiment::result::is_agents;
+use crate::experiment::sweep::label;
+use crate::problem::one_line;
+use crate::scenario::{Node, ScenarioFile};
+
+const SIZE: &str = "team.agents";
+const ARCHITECTURE: &str = "architecture";
+/// Stands for a value that the scenario does not state, or that the baseline did not keep.
+const UNSTATED: &str = "(default)";
+
+/// How an edited sweep differs from the recorded one.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct SweepEdits {
+    /// Names of the recorded points that were merely dropped.
+    pub dropped: Vec<String>,
+    /// Names of the recorded points that have no clear successor.
+    pub unmatched: Vec<String>,
+    /// Names of the present points that stand for no recorded one.
+    pub added: Vec<String>,
+    /// The recorded sizes that were simulated although the sweep no longer lists them.
+    pub unlisted_sizes: Vec<u32>,
+    /// The path of an axis, a recorded value, and its successor.
+    pub replaced: Vec<[String; 3]>,
+    /// The path of each new axis, and the value at which it is compared.
+    pub new_axes: Vec<[String; 2]>,
+    /// The paths of the new axes that lack the recorded value.
+    pub unrelated_axes: Vec<String>,
+}
+
+/// Finds the counterparts of recorded points in the present scenario.
+#[doc(hidden)]
+pub struct Alignment<'a> {
+    file: &'a ScenarioFile,
+    grid: &'a Grid,
+    stored: &'a StoredBaseline,
+    /// The axes of both sweeps without the team size, in the order of the file.
+    axes: Vec<MatchedAxis>,
+}
+
+/// An axis of either sweep.
+struct MatchedAxis {
+    path: String,
+    /// Its index among the recorded axes; `None` if it is new.
+    recorded: Option<usize>,
+    /// Empty if the axis has been removed.
+    values: Vec<Node>,
+    /// A new axis has one entry.
+    fates: SortedMap<String, Fate>,
+    lacks_recorded_value: bool,
+}
+
+impl MatchedAxis {
+    fn fate_of(&self, point: &RecordedPoint) -> &Fate {
+        let fate = match self.recorded {
+            Some(index) => self.fates.get(&point.axes[index]),
+            None => self.fates.values().next(),
+        };
+        fate.unwrap_or(&Fate::Unclear)
+    }
+}
+
+impl<'a> Alignment<'a> {
+    /// `grid` has the points of `file`.
+    #[doc(hidden)]
+    pub fn new(file: &'a ScenarioFile, grid: &'a Grid, stored: &'a StoredBaseline) -> Alignment<'a> {
+        let mut paths: Vec<String> = file.axes().iter().map(|axis| axis.path.clone()).collect();
+        for name in &stored.recorded.axes {
+            let path = path_of(file, name);
+            if !paths.contains(&path) {
+                paths.push(path);
+            }
+        }
+        paths.retain(|path| path != SIZE);
+        let mut alignment = Alignment { file, grid, stored, axes: Vec::new() };
+        alignment.axes = paths.into_iter().map(|path| alignment.match_axis(path)).collect();
+        alignment
+    }
+
+    /// Returns true if the sweep has other axes or values than the recorded one.
+    #[doc(hidden)]
+    pub fn is_needed(recorded: &RecordedBaseline, grid: &Grid) -> bool {
+        let present = grid.points.iter().map(|point| &point.axes);
+        recorded.axes != grid.axes || !recorded.points.iter().map(|point| &point.axes).eq(present)
+    }
+
+    /// Returns the counterparts under the names of their recorded points, and the differences between the sweeps.
+    #[doc(hidden)]
+    pub fn counterparts(&self) -> (Grid, SweepEdits) {
+        let recorded = &self.stored.recorded;
+        let (mut points, mut edits) = (Vec::new(), self.edits_of_axes());
+        let mut identifier = Identifier::default();
+        let mut seen: SortedMap<&[String], usize> = SortedMap::new();
+        for point in &recorded.points {
+            let occurrence = seen.entry(&point.axes).or_default();
+            let counterpart = self.counterpart(point, *occurrence, &mut identifier);
+            *occurrence += 1;
+            let name = point_name(&recorded.axes, &point.axes, point.agents);
+            match counterpart {
+                Some(counterpart) => points.push(counterpart),
+                None if self.is_dropped(point) => edits.dropped.push(name),
+                None => edits.unmatched.push(name),
+            }
+        }
+        let compared: SortedSet<u64> = points.iter().map(|point| point.identity.whole().value()).collect();
+        let added = self.grid.points.iter().filter(|point| !compared.contains(&point.identity.whole().value()));
+        edits.added = added.map(|point| point_name(&self.grid.axes, &point.axes, point.agents)).collect();
+        edits.unlisted_sizes = sizes(&points).difference(&sizes(&self.grid.points)).copied().collect();
+        (Grid { axes: recorded.axes.clone(), points }, edits)
+    }
+
+    /// Returns a new baseline of the scenario with only the counterparts, under the names of their recorded points.
+    #[doc(hidden)]
+    pub fn relabelled(&self, newer: &RecordedBaseline) -> RecordedBaseline {
+        let (grid, _) = self.counterparts();
+        let points = grid.points.into_iter().filter_map(|counterpart| {
+            let point = newer.points.iter().find(|point| point.identity == counterpart.identity.whole())?;
+            Some(RecordedPoint { axes: counterpart.axes, ..point.clone() })
+        });
+        RecordedBaseline { axes: grid.axes, points: points.collect(), curves: Vec::new(), ..newer.clone() }
+    }
+
+    /// Returns the paths and values of a recorded point's counterpart. Different values can have one name, so
+    /// `occurrence` counts the earlier points with the same names.
+    pub(super) fn settings(&self, point: &RecordedPoint, mut occurrence: usize) -> Option<Vec<(&str, Node)>> {
+        let mut settings = Vec::new();
+        for axis in &self.axes {
+            let (Fate::Kept(name) | Fate::Replaced(name)) = axis.fate_of(point) else { return None };
+            let values: Vec<&Node> = axis.values.iter().filter(|value| name_of(value) == *name).collect();
+            if !values.is_empty() {
+                settings.push((axis.path.as_str(), values[occurrence % values.len()].clone()));
+                occurrence /= values.len();
+            }
+        }
+        settings.extend(self.size_of(point).map(|size| (SIZE, Node::from(size))));
+        Some(settings)
+    }
+
+    /// Returns the recorded size of a point. If neither sweep varies the size, it is a setting like any other.
+    fn size_of(&self, point: &RecordedPoint) -> Option<u32> {
+        let written = match self.stored.recorded.axes.iter().position(|name| is_agents(name)) {
+            Some(index) => point.axes.get(index),
+            None if self.grid.axes.iter().any(|name| is_agents(name)) => self.stored.details.values.get(SIZE),
+            None => return None,
+        };
+        Some(written.and_then(|size| size.parse().ok()).unwrap_or(point.agents))
+    }
+
+    fn counterpart(&self, point: &RecordedPoint, occurrence: usize, identifier: &mut Identifier) -> Option<GridPoint> {
+        let settings = self.settings(point, occurrence)?;
+        let values: Vec<(&str, &Node)> = settings.iter().map(|(path, value)| (*path, value)).collect();
+        let counterpart = GridPoint::at(self.file, &values, identifier).ok()?;
+        Some(GridPoint { axes: point.axes.clone(), ..counterpart })
+    }
+
+    /// Returns true if a value or the size of a point has left the sweep, and nothing has taken its place.
+    fn is_dropped(&self, point: &RecordedPoint) -> bool {
+        if self.axes.iter().any(|axis| *axis.fate_of(point) == Fate::Dropped) {
+            return true;
+        }
+        let present = sizes(&self.grid.points);
+        let recorded: SortedSet<u32> = self.stored.recorded.points.iter().map(|point| point.agents).collect();
+        !present.contains(&point.agents) && present.difference(&recorded).next().is_none()
+    }
+
+    fn edits_of_axes(&self) -> SweepEdits {
+        let mut edits = SweepEdits::default();
+        for axis in &self.axes {
+            for (old, fate) in &axis.fates {
+                match fate {
+                    Fate::Replaced(new) => edits.replaced.push([&axis.path, old, new].map(String::clone)),
+                    Fate::Kept(new) if axis.recorded.is_none() => edits.new_axes.push([axis.path.clone(), new.clone()]),
+                    _ => {}
+                }
+            }
+            if axis.lacks_recorded_value {
+                edits.unrelated_axes.push(axis.path.clone());
+            }
+        }
+        edits
+    }
+
+    fn match_axis(&self, path: String) -> MatchedAxis {
+        let index_in = |names: &[String]| names.iter().position(|name| path_of(self.file, name) == path);
+        let (recorded, present) = (index_in(&self.stored.recorded.axes), index_in(&self.grid.axes));
+        let old: Vec<String> =
+            self.stored.recorded.points.iter().map(|point| self.recorded_value(point, &path, recorded)).collect();
+        let new: Vec<String> = self.grid.points.iter().map(|point| self.present_value(point, &path, present)).collect();
+        let fates = fates(&distinct(&old), &distinct(&new), &self.equal_points(&old, &new));
+        let swept = self.file.axes().iter().find(|axis| axis.path == path);
+        let values = swept.map(|axis| axis.values.clone()).unwrap_or_default();
+        let mut axis = MatchedAxis { path, recorded, values, fates, lacks_recorded_value: false };
+        if let (None, Some(value)) = (recorded, old.first())
+            && axis.fates[value] == Fate::Unclear
+        {
+            self.anchor_new_axis(&mut axis, value);
+        }
+        axis
+    }
+
+    fn recorded_value(&self, point: &RecordedPoint, path: &str, axis: Option<usize>) -> String {
+        match axis {
+            Some(index) => point.axes[index].clone(),
+            None if path == ARCHITECTURE => point.architecture.clone(),
+            None => one_line(self.stored.details.value(path).unwrap_or(UNSTATED)).into_owned(),
+        }
+    }
+
+    fn present_value(&self, point: &GridPoint, path: &str, axis: Option<usize>) -> String {
+        match axis {
+            Some(index) => one_line(&point.axes[index]).into_owned(),
+            None if path == ARCHITECTURE => point.architecture.clone(),
+            None => self.file.root().get(path).map_or_else(|| UNSTATED.to_owned(), name_of),
+        }
+    }
+
+    /// `old` and `new` have the value of one axis at each recorded and each present point.
+    fn equal_points(&self, old: &[String], new: &[String]) -> EqualPoints {
+        let mut present: SortedMap<u64, SortedSet<&String>> = SortedMap::new();
+        for (point, value) in self.grid.points.iter().zip(new) {
+            present.entry(point.identity.whole().value()).or_default().insert(value);
+        }
+        let mut equal = EqualPoints::new();
+        for (point, old) in self.stored.recorded.points.iter().zip(old) {
+            for new in present.get(&point.identity.value()).into_iter().flatten() {
+                *equal.entry((old.clone(), (*new).clone())).or_default() += 1;
+            }
+        }
+        equal
+    }
+
+    /// Looks for the value of a new axis that means the same as the recorded one, or as the file's own if none was
+    /// recorded. Failing that, the recorded value itself is simulated.
+    fn anchor_new_axis(&self, axis: &mut MatchedAxis, recorded: &str) {
+        let parsed = ScenarioFile::setting(&axis.path, recorded).ok().filter(|_| recorded != UNSTATED);
+        let parsed = parsed.map(|(_, value)| value);
+        let wanted = self.probe(&axis.path, parsed.as_ref());
+        let same = axis.values.iter().find(|value| wanted.is_some() && self.probe(&axis.path, Some(value)) == wanted);
+        axis.lacks_recorded_value = same.is_none();
+        if let Some(value) = same.cloned().or(parsed) {
+            axis.fates.insert(recorded.to_owned(), Fate::Kept(name_of(&value)));
+            axis.values = vec![value];
+        }
+    }
+
+    /// Returns the fingerprints of the sweep's last point with another value on one axis, or without that axis.
+    fn probe(&self, path: &str, value: Option<&Node>) -> Option<Identity> {
+        let mut values = Vec::new();
+        for axis in self.file.axes() {
+            let value = if axis.path == path { value } else { axis.values.last() };
+            values.extend(value.map(|value| (axis.path.as_str(), value)));
+        }
+        GridPoint::at(self.file, &values, &mut Identifier::default()).ok().map(|point| point.identity)
+    }
+}
+
+/// Returns the full path of an axis, however its name is abbreviated.
+fn path_of(file: &ScenarioFile, name: &str) -> String {
+    if let Some(axis) = file.axes().iter().find(|axis| axis.label == name) {
+        return axis.path.clone();
+    }
+    let full = file.full_path(name);
+    ScenarioFile::setting(&full, "0").map_or(full, |(path, _)| path)
+}
+
+/// Names a value as a stored baseline does.
+fn name_of(value: &Node) -> String {
+    one_line(&label(value)).into_owned()
+}
+
+fn distinct(values: &[String]) -> Vec<String> {
+    values.iter().collect::<SortedSet<_>>().into_iter().cloned().collect()
+}
+
+fn sizes(points: &[GridPoint]) -> SortedSet<u32> {
+    points.iter().map(|point| point.agents).collect()
+}

@@ -1,0 +1,78 @@
+//! How a change has moved the best of the compared teams: the cheapest one that is nearly as fast as the fastest.
+
+use crate::engine::SortedMap;
+use crate::experiment::advice::{AdviceGoal, COMPLETING, Candidate, choose};
+use crate::experiment::baseline::outcome::{COMPLETED, MetricOutcome, PointOutcome};
+use crate::experiment::result::{curve_of, is_scaled_at};
+
+/// The best team before and now.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct BestTeam {
+    /// The values that the competing points share; empty if all points compete.
+    pub condition: String,
+    pub before: PointOutcome,
+    pub now: PointOutcome,
+}
+
+impl BestTeam {
+    #[doc(hidden)]
+    pub fn has_moved(&self) -> bool {
+        self.before.axes != self.now.axes
+    }
+
+    /// Returns the best team of each condition in which some point has changed. If none of them has moved, but the best
+    /// size of a single architecture has, returns those of the architectures.
+    #[doc(hidden)]
+    pub fn find(axes: &[String], points: &[PointOutcome]) -> Vec<BestTeam> {
+        let of_conditions = of_groups(axes, points, axes.iter().position(|axis| axis == "architecture"));
+        if of_conditions.iter().any(BestTeam::has_moved) {
+            return of_conditions;
+        }
+        let of_curves = of_groups(axes, points, None);
+        if of_curves.iter().any(BestTeam::has_moved) { of_curves } else { of_conditions }
+    }
+}
+
+/// Points compete if they differ only in their size and on the axis `free`.
+fn of_groups(axes: &[String], points: &[PointOutcome], free: Option<usize>) -> Vec<BestTeam> {
+    let mut groups: SortedMap<String, Vec<&PointOutcome>> = SortedMap::new();
+    // Teams with different amounts of work do not compete.
+    for point in points.iter().filter(|point| is_scaled_at(axes, &point.axes) != Some(true)) {
+        groups.entry(curve_of(&without(axes, free), &without(&point.axes, free))).or_default().push(point);
+    }
+    groups.retain(|_, points| points.len() > 1 && points.iter().any(|point| point.verdict.is_change()));
+    let teams = groups.into_iter().filter_map(|(condition, points)| {
+        let before = best(&points, |metric| metric.recorded)?;
+        let now = best(&points, |metric| metric.now)?;
+        Some(BestTeam { condition, before, now })
+    });
+    teams.collect()
+}
+
+fn without(values: &[String], index: Option<usize>) -> Vec<String> {
+    let mut values = values.to_vec();
+    if let Some(index) = index {
+        values.remove(index);
+    }
+    values
+}
+
+/// Reads the recorded or the present mean of a figure.
+type Side = fn(&MetricOutcome) -> Option<f64>;
+
+fn best(points: &[&PointOutcome], side: Side) -> Option<PointOutcome> {
+    let teams: Vec<Candidate> = points.iter().map(|point| candidate(point, side)).collect();
+    choose(&teams, &AdviceGoal::default()).map(|choice| points[choice.team].clone())
+}
+
+fn candidate(point: &PointOutcome, side: Side) -> Candidate {
+    let mean = |name: &str| point.metric(name).and_then(side);
+    let time = point.time().and_then(side).unwrap_or(f64::INFINITY);
+    let tokens = mean("input_tokens").unwrap_or(0.0) + mean("output_tokens").unwrap_or(0.0);
+    Candidate {
+        quality: mean("quality").unwrap_or(1.0),
+        is_eligible: mean(COMPLETED).is_some_and(|share| share >= COMPLETING),
+        ..Candidate::new(point.agents, time, time, mean("cost").unwrap_or(tokens))
+    }
+}

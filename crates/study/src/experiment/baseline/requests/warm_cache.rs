@@ -1,0 +1,108 @@
+//! Inputs that are sent again hit the provider's prompt cache. That is no change of the application, and its saving could
+//! hide one. So a check bills both recordings at the hit rates of the baseline.
+
+use super::comparison::RequestComparison;
+use super::finding::StepFigure;
+use super::sample::{PriceOf, TIME};
+use super::totals::Tolerances;
+use crate::engine::SortedMap;
+use crate::experiment::baseline::outcome::COMPLETED;
+use crate::trace::workflow::{RequestRecord, RequestStep};
+
+/// If the cached share of some role's input has risen by this much, the cache is warmer even without a finding.
+const CLEARLY_WARMER: f64 = 0.1;
+
+/// The sums over the replies of a role.
+#[derive(Clone, Copy, Default)]
+struct CacheUse {
+    calls: f64,
+    input: f64,
+    read: f64,
+    written: f64,
+    written_for_an_hour: f64,
+}
+
+impl CacheUse {
+    fn add(&mut self, step: &RequestStep) {
+        let [read, written] = step.cache.unwrap_or_default();
+        self.calls += 1.0;
+        self.input += step.tokens().input() as f64;
+        self.read += f64::from(read);
+        self.written += f64::from(written);
+        self.written_for_an_hour += f64::from(step.billing.cache_write_1h);
+    }
+
+    fn hit_rate(&self) -> f64 {
+        self.read / self.input.max(1.0)
+    }
+
+    /// A shorter prompt raises the hit rate too, but not the number of cached tokens.
+    fn is_warmer_than(&self, before: &CacheUse) -> bool {
+        before.input > 0.0 && self.hit_rate() > before.hit_rate() && self.read / self.calls > before.read / before.calls
+    }
+
+    /// Divides the input of a call in these proportions.
+    fn apply_to(&self, step: &mut RequestStep) {
+        let input = step.tokens().input() as f64;
+        let part = |tokens: f64| (input * tokens / self.input) as u32;
+        step.input = Some(input as u32);
+        step.cache = Some([part(self.read), part(self.written)]);
+        step.billing.cache_write_1h = part(self.written_for_an_hour);
+    }
+}
+
+/// Compares a recording with its baseline. More cache hits on the same inputs do not count.
+#[doc(hidden)]
+pub fn compare_resent(
+    recordings: [&[RequestRecord]; 2],
+    price_of: PriceOf<'_>,
+    tolerances: &Tolerances,
+) -> RequestComparison {
+    let as_recorded = RequestComparison::new(recordings, price_of, tolerances);
+    let mut copies = recordings.map(<[RequestRecord]>::to_vec);
+    let roles = warmer_roles(&mut copies);
+    let has_finding = as_recorded.findings.iter().any(|it| it.figure == StepFigure::Cache && !it.is_worse());
+    let is_clear = roles.values().any(|[before, now]| now.hit_rate() - before.hit_rate() >= CLEARLY_WARMER);
+    let has_other_inputs = as_recorded.has_inputs && as_recorded.pairs == 0;
+    if has_other_inputs || roles.is_empty() || !(has_finding || is_clear) {
+        return as_recorded;
+    }
+    for step in copies.iter_mut().flatten().flat_map(RequestRecord::replies_mut) {
+        if let Some([before, _]) = roles.get(&step.name) {
+            before.apply_to(step);
+        }
+    }
+    let mut found = RequestComparison::new([&copies[0], &copies[1]], price_of, tolerances);
+    found.warmer_caches = roles.into_iter().map(|(role, both)| (role, both.map(|it| it.hit_rate()))).collect();
+    discount_speed(&mut found);
+    if found.is_repeat {
+        // The simulated curve has the lower cost, so the steps decide. Equal replies leave no doubt about failures.
+        found.is_repeat = false;
+        found.bounds.retain(|bound| bound.metric != COMPLETED);
+    }
+    found
+}
+
+/// Returns the roles with more cache hits, before and now.
+fn warmer_roles(recordings: &mut [Vec<RequestRecord>; 2]) -> SortedMap<String, [CacheUse; 2]> {
+    let mut roles: SortedMap<String, [CacheUse; 2]> = SortedMap::new();
+    for (side, requests) in recordings.iter_mut().enumerate() {
+        for step in requests.iter_mut().flat_map(RequestRecord::replies_mut) {
+            roles.entry(step.name.clone()).or_default()[side].add(step);
+        }
+    }
+    roles.retain(|_, [before, now]| now.is_warmer_than(before));
+    roles
+}
+
+/// Drops the findings that follow from cached prompts being read faster.
+fn discount_speed(found: &mut RequestComparison) {
+    let RequestComparison { findings, warmer_caches, .. } = found;
+    findings.retain(|finding| {
+        let is_warmer = finding.step.as_ref().is_some_and(|step| warmer_caches.iter().any(|it| it.0 == step.name));
+        finding.is_worse() || !is_warmer || finding.figure != StepFigure::CallTime
+    });
+    if findings.iter().all(|finding| finding.figure == StepFigure::Total(TIME) && !finding.is_worse()) {
+        findings.clear();
+    }
+}

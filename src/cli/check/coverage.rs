@@ -1,0 +1,94 @@
+//! What a check has left out, and what that means for its verdict.
+
+use super::job::CheckJob;
+use crate::experiment::baseline::file::StoredBaseline;
+use crate::experiment::baseline::{CheckVerdict, Overall, SweepEdits};
+use crate::problem::plural;
+use crate::report::check::first_few;
+use crate::report::checks::result::CheckResult;
+
+/// Adds what the comparison of the points leaves out.
+pub(super) fn add_omissions(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+    add_points(job, result);
+    add_figures(job, stored, result);
+    let name = result.scenario.clone();
+    result.notes.extend(notes(&job.edits).iter().map(|note| format!("{name}: {note}")));
+    if !job.edits.unlisted_sizes.is_empty() {
+        let sizes: Vec<String> = job.edits.unlisted_sizes.iter().map(|size| plural(*size, "agent")).collect();
+        result.warn(format!("{name}: removed from the sweep, but simulated and compared: {}", first_few(&sizes)));
+    }
+}
+
+fn add_points(job: &CheckJob, result: &mut CheckResult) {
+    let SweepEdits { dropped, unmatched, added, unrelated_axes, .. } = &job.edits;
+    for (points, reason) in [
+        (dropped, "removed from the sweep"),
+        (unmatched, "no clear successor in the edited sweep"),
+        (added, "not in the baseline"),
+    ] {
+        for point in points {
+            result.skip(point, reason);
+        }
+    }
+    let doubt = if let Some(axis) = unrelated_axes.first() {
+        Some(format!("the new axis {axis} lacks the recorded value"))
+    } else if !unmatched.is_empty() || result.points().is_empty() {
+        Some(format!("not compared: {} without a clear successor", plural(unmatched.len(), "point")))
+    } else {
+        None
+    };
+    if let Some(doubt) = doubt {
+        result.omissions.push((Overall::Inconclusive, doubt));
+        let record = job.record_command(None);
+        result
+            .advice
+            .push(format!("keep the recorded values in the sweep for one check, or accept the edit: {record}"));
+    } else if !dropped.is_empty() || !added.is_empty() {
+        let counts = [(dropped.len(), "removed point"), (added.len(), "new point")];
+        let counts: Vec<String> =
+            counts.iter().filter(|it| it.0 > 0).map(|&(count, noun)| plural(count, noun)).collect();
+        result.omissions.push((Overall::Pass, format!("not compared: {}", counts.join(", "))));
+    }
+}
+
+fn add_figures(job: &CheckJob, stored: &StoredBaseline, result: &mut CheckResult) {
+    // Older baselines keep their exit codes.
+    let undecided = if stored.is_up_to_0_5() { Overall::Pass } else { Overall::Inconclusive };
+    let (mut unfinished, mut lacks_cost) = (Vec::new(), false);
+    for point in result.points().iter().filter(|point| point.verdict == CheckVerdict::Equivalent) {
+        if point.metrics.iter().any(|metric| metric.difference.is_none()) {
+            unfinished.push(result.place(point));
+        }
+        lacks_cost |= point.metric("cost").is_none();
+    }
+    if !unfinished.is_empty() {
+        let verdict = if unfinished.len() == result.points().len() { undecided } else { Overall::Pass };
+        let points = plural(unfinished.len(), "point");
+        let text = format!("time and cost are not compared at {points}, where too few runs complete");
+        result.omissions.push((verdict, text));
+    }
+    for place in unfinished {
+        result.skip(&format!("time and cost at {place}"), "too few runs complete");
+    }
+    if lacks_cost && job.steps.is_none() && stored.recorded.has("cost") {
+        result.omissions.push((undecided, "cost is not compared, because the prices are gone".to_owned()));
+        result.skip("cost", "the prices are gone");
+    }
+}
+
+/// Says what the recorded points were compared with.
+fn notes(edits: &SweepEdits) -> Vec<String> {
+    let mut notes = Vec::new();
+    let replaced: Vec<String> =
+        edits.replaced.iter().map(|[axis, old, new]| format!("{axis} {old} -> {new}")).collect();
+    if !replaced.is_empty() {
+        notes.push(format!("compared as replaced values: {}", first_few(&replaced)));
+    }
+    for [axis, value] in &edits.new_axes {
+        notes.push(format!("the new axis {axis} is compared at {value}"));
+    }
+    if !edits.unmatched.is_empty() {
+        notes.push(format!("without a clear successor: {}", first_few(&edits.unmatched)));
+    }
+    notes
+}

@@ -1,0 +1,85 @@
+//! `check` on a CI server: its reports for every exit code, allowed results, and the script of the GitHub action.
+
+use std::fs;
+
+use tempfile::TempDir;
+
+use super::check_edited_sweeps::{recorded, scenario, write};
+use crate::binary::run_outside_ci as run;
+
+const SWEEP: &str = "agents: [1, 4], error_rate: [0, 0.2]";
+
+/// Returns the numbers of failures, errors and skipped cases in the `JUnit` report, and the summary.
+fn reports(folder: &TempDir, flags: &str, code: i32) -> ([usize; 3], String) {
+    run(folder, format!("check --junit j.xml --markdown m.md {flags}").trim_end()).exits(code);
+    let [xml, summary] = ["j.xml", "m.md"].map(|name| fs::read_to_string(folder.path().join(name)).unwrap());
+    (["<failure", "<error", "<skipped"].map(|tag| xml.matches(tag).count()), summary)
+}
+
+#[test]
+fn errors_replace_earlier_reports_but_no_other_file() {
+    let folder = recorded(&scenario(30, SWEEP));
+    assert_eq!(reports(&folder, "", 0).0, [0, 0, 0]);
+    assert_eq!(reports(&folder, "--baselines nowhere", 3).0, [0, 1, 0]);
+    let typo = scenario(30, SWEEP).replace("latency", "latncy");
+    write(&folder, &typo);
+    let (counts, summary) = reports(&folder, "", 2);
+    assert!(counts == [0, 1, 0] && summary.contains("latncy"), "{summary}");
+    run(&folder, "check --baselines nowhere --junit job.yaml").exits(3);
+    assert_eq!(fs::read_to_string(folder.path().join("job.yaml")).unwrap(), typo);
+}
+
+#[test]
+fn reports_list_skipped_points_and_claims() {
+    let claim = "assert: [{ speedup: { agents: 4, at_least: 1 } }]";
+    let folder = recorded(&(scenario(30, SWEEP) + claim));
+    run(&folder, "baseline record job.yaml -n 1,2").done();
+    write(&folder, &(scenario(30, &SWEEP.replace(", 0.2", "")) + claim));
+    let (counts, summary) = reports(&folder, "", 0);
+    assert_eq!(counts, [0, 0, 3]);
+    assert!(summary.contains("0.2, 2 agents") && summary.contains(".speedup"), "{summary}");
+}
+
+#[test]
+fn allowed_results_are_no_errors_and_hide_no_regression() {
+    let folder = recorded(&scenario(30, SWEEP));
+    write(&folder, &scenario(20, SWEEP));
+    assert_eq!(reports(&folder, "--allow-inconclusive", 1).0, [4, 0, 0]);
+    assert_eq!(reports(&folder, "--allow-better", 0).0, [0, 0, 0]);
+    write(&folder, &scenario(20, SWEEP).replace("2000", "3000"));
+    let (counts, summary) = reports(&folder, "--allow-better --allow-inconclusive", 1);
+    assert_eq!(counts, [4, 0, 0]);
+    assert!(summary.contains("Mean cost") && !summary.contains("Mean time"), "{summary}");
+    write(&folder, &scenario(30, &SWEEP.replace("0.2", "0.3, 0.4")));
+    assert_eq!(reports(&folder, "--allow-better", 4).0, [0, 1, 6]);
+    assert_eq!(reports(&folder, "--allow-inconclusive", 0).0, [0, 0, 7]);
+}
+
+#[cfg(unix)]
+#[test]
+fn action_reads_every_line_of_its_arguments_and_its_other_inputs() {
+    let action = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/.github/actions/check/action.yml")).unwrap();
+    let script = action.rsplit("run: |").next().unwrap();
+    let folder = recorded(&scenario(30, SWEEP));
+    write(&folder, &scenario(27, SWEEP));
+    fs::create_dir_all(folder.path().join("brooks/bin")).unwrap();
+    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_brooks"), folder.path().join("brooks/bin/brooks")).unwrap();
+    for (arguments, better, code) in [
+        ("", "false", 1),
+        ("", "true", 0),
+        ("", "yes", 2),
+        ("--junit j.xml\n--tolerance 20%\n", "false", 0),
+        ("--tolerance 20%\r\n--strict\r\n", "false", 1),
+    ] {
+        let output = std::process::Command::new("bash")
+            .args(["-eo", "pipefail", "-c", script])
+            .current_dir(&folder)
+            .env_remove("GITHUB_STEP_SUMMARY")
+            .env("RUNNER_TEMP", folder.path())
+            .envs([("BASELINES", "baselines"), ("CHANGED", "compare"), ("ALLOW_INCONCLUSIVE", "false")])
+            .envs([("ARGUMENTS", arguments), ("ALLOW_BETTER", better)])
+            .output()
+            .unwrap();
+        assert_eq!(output.status.code(), Some(code), "{arguments}: {output:?}");
+    }
+}
