@@ -426,6 +426,9 @@ fn changed([then, now]: [&Identity; 2], [points_then, points_now]: [usize; 2], e
     if points_then != points_now {
         return format!("the sweep ({points_then} points then, {points_now} now)");
     }
+    if !edits.is_empty() && edits.iter().all(|edit| edit.starts_with("sweep.")) {
+        return "the sweep".to_owned();
+    }
     // The fingerprint of the rules includes the settings of a random workload.
     let is_of_workload = !edits.is_empty() && edits.iter().all(|edit| edit.starts_with("workload."));
     let has_other_rules = then.rules != now.rules;

@@ -27,17 +27,17 @@ impl CurveChange {
                 _ => " of one condition".to_owned(),
             };
             let cause = self.cause.as_ref().map(|cause| format!(": {cause}")).unwrap_or_default();
-            return Some(format!("The best team{scope} went {}{cause}.", movement(team)));
+            return Some(format!("the best team{scope} went {}{cause}", movement(team)));
         }
         let best = match self.teams.as_slice() {
             [] => None,
             [team] if team.condition.is_empty() => {
-                Some(format!("The best team still has {}.", plural(team.now.agents, "agent")))
+                Some(format!("the best team still has {}", plural(team.now.agents, "agent")))
             }
-            _ => Some("The best teams are the same.".to_owned()),
+            _ => Some("the best teams are the same".to_owned()),
         };
         let sentences: Vec<String> = best.into_iter().chain(shape(rules)).collect();
-        (!sentences.is_empty()).then(|| sentences.join(" "))
+        (!sentences.is_empty()).then(|| sentences.join("; "))
     }
 
     /// Lists the conditions whose best team has moved, unless the headline says it all.
@@ -61,9 +61,9 @@ fn movement(BestTeam { before, now, .. }: &BestTeam) -> String {
 
 fn shape(rules: &[RuleOutcome]) -> Option<String> {
     let changed: Vec<&RuleOutcome> = rules.iter().filter(|rule| rule.verdict.is_change()).collect();
-    let curve = if changed.first()?.curve.is_empty() { "The curve" } else { "A curve" };
+    let curve = if changed.first()?.curve.is_empty() { "the curve" } else { "a curve" };
     Some(match changed.iter().find(|rule| rule.rule == "law") {
-        Some(law) => format!("{curve} changed from {} to {}.", law_name(&law.recorded), law_name(&law.now)),
-        None => format!("{curve} changed its shape."),
+        Some(law) => format!("{curve} changed from {} to {}", law_name(&law.recorded), law_name(&law.now)),
+        None => format!("{curve} changed its shape"),
     })
 }

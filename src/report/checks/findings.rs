@@ -150,7 +150,8 @@ fn main_finding(found: &RequestComparison) -> String {
     }
     if found.overall() != Overall::Pass {
         let open: Vec<String> = found.bounds.iter().filter(|it| it.is_open()).map(|it| rise(found, it)).collect();
-        return format!("{requests} cannot rule out {}{aside}", listed(&open));
+        let part = largest_rise(found).unwrap_or_default();
+        return format!("{requests} cannot rule out {}{part}{aside}", listed(&open));
     }
     let bounds = found.bounds.iter().filter(|bound| !found.is_repeat || bound.metric != COMPLETED);
     let bounds: Vec<String> = bounds.map(|bound| rise(found, bound)).collect();
@@ -167,14 +168,24 @@ fn main_finding(found: &RequestComparison) -> String {
 
 /// Names the step that contributes most to a change of the total time or cost.
 fn largest_part(found: &RequestComparison, total: &StepFinding) -> Option<String> {
+    let StepFigure::Total(metric) = total.figure else { return None };
+    largest_part_of(found, metric, total.share)
+}
+
+/// Like [`largest_part`], for an undecided total whose estimate is already over its limit.
+fn largest_rise(found: &RequestComparison) -> Option<String> {
+    let bound = found.bounds.iter().find(|bound| bound.estimate > bound.limit)?;
+    largest_part_of(found, bound.metric, bound.estimate)
+}
+
+fn largest_part_of(found: &RequestComparison, metric: &str, change: f64) -> Option<String> {
     let part = |row: &StepRow| {
         let seconds = if found.has_same_replies { row.seconds } else { row.standard_seconds };
-        let [before, now] = if total.figure == StepFigure::Total("cost") { row.cost } else { seconds };
-        (now - before) * total.share.signum()
+        let [before, now] = if metric == "cost" { row.cost } else { seconds };
+        (now - before) * change.signum()
     };
     let largest = found.rows.iter().max_by(|a, b| part(a).total_cmp(&part(b)))?.step.as_ref()?;
-    matches!(total.figure, StepFigure::Total("cost" | "makespan_s"))
-        .then(|| format!("; the largest part is {}", one_line(&largest.name)))
+    matches!(metric, "cost" | "makespan_s").then(|| format!("; the largest part is {}", one_line(&largest.name)))
 }
 
 /// Formats a bound: `7 % more time`.
