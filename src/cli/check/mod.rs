@@ -195,7 +195,7 @@ fn run(job: &CheckJob, settings: &Settings, done: &(dyn Fn(u64) + Sync)) -> Chec
         result.unwatched.clone_from(&job.unwatched);
         if !by_steps {
             coverage::add_omissions(job, stored, &mut result);
-            explanation::explain(job, &mut result);
+            explanation::explain(job, stored, &mut result);
         }
     }
     result

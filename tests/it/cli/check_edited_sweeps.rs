@@ -139,7 +139,7 @@ fn headline_names_the_new_best_team_and_the_cause() {
     let text = run(&folder, "check").exits(1).stdout;
     let headline: Vec<&str> = text.lines().take_while(|line| !line.is_empty()).collect();
     assert!(headline.len() == 2 && headline.iter().all(|line| line.len() <= 110), "{text}");
-    assert!(headline[1].contains("from 8 agents"), "{text}");
+    assert!(headline[1].contains("from 8 agents") && headline[1].contains("rate limit"), "{text}");
 }
 
 #[test]

@@ -47,9 +47,9 @@ pub struct SweepEdits {
 /// Finds the counterparts of recorded points in the present scenario.
 #[doc(hidden)]
 pub struct Alignment<'a> {
-    file: &'a ScenarioFile,
+    pub(super) file: &'a ScenarioFile,
     grid: &'a Grid,
-    stored: &'a StoredBaseline,
+    pub(super) stored: &'a StoredBaseline,
     /// The axes of both sweeps without the team size, in the order of the file.
     axes: Vec<MatchedAxis>,
 }

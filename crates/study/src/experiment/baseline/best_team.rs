@@ -2,8 +2,17 @@
 
 use crate::engine::SortedMap;
 use crate::experiment::advice::{AdviceGoal, COMPLETING, Candidate, choose};
+use crate::experiment::baseline::alignment::Alignment;
+use crate::experiment::baseline::grid::{self, GridPoint};
+use crate::experiment::baseline::identity::Identifier;
 use crate::experiment::baseline::outcome::{COMPLETED, MetricOutcome, PointOutcome};
+use crate::experiment::causes::{StackPoint, StackSize, Subject, speedup_stack};
 use crate::experiment::result::{curve_of, is_scaled_at};
+use crate::experiment::sweep::{baseline_settings, with};
+use crate::scenario::Node;
+
+/// The most runs that measure the speedup for a stack.
+const MOST_RUNS: u64 = 50;
 
 /// The best team before and now.
 #[derive(Clone, Debug)]
@@ -19,6 +28,21 @@ impl BestTeam {
     #[doc(hidden)]
     pub fn has_moved(&self) -> bool {
         self.before.axes != self.now.axes
+    }
+
+    /// Measures where the larger of the two teams loses its speedup in the present scenario.
+    #[doc(hidden)]
+    pub fn stack(&self, alignment: &Alignment<'_>) -> Option<StackSize> {
+        let (file, recorded) = (alignment.file, &alignment.stored.recorded);
+        let larger = if self.now.agents > self.before.agents { &self.now } else { &self.before };
+        let settings = alignment.settings(recorded.points.iter().find(|point| point.axes == larger.axes)?, 0)?;
+        let values: Vec<(&str, &Node)> = settings.iter().map(|(path, value)| (*path, value)).collect();
+        let mut point = GridPoint::at(file, &values, &mut Identifier::default()).ok()?;
+        point.base = file.at(&with(&values, &baseline_settings(&file.baseline()))).ok();
+        let (row, _) = grid::rows(&[&point], recorded.replications.min(MOST_RUNS), file.seed(), &|_| ()).pop()?;
+        let speedup = row.speedup.filter(|_| row.over_one_agent)?.estimate;
+        let team = Subject { runs: recorded.replications * recorded.points.len() as u64, ..Subject::of(file, &values) };
+        speedup_stack(&[StackPoint { team, law: row.laws.amdahl, speedup }])?.sizes.pop()
     }
 
     /// Returns the best team of each condition in which some point has changed. If none of them has moved, but the best
