@@ -37,6 +37,8 @@ pub struct Answer<'a> {
 pub(super) enum Causes {
     Everywhere,
     InJson,
+    /// JSON and the tables of a folder.
+    InData,
     /// JSON names the diagnosed row, and nothing shows the gaps to the laws.
     RowInJson,
 }
@@ -72,7 +74,7 @@ impl<'a> Answer<'a> {
         let advice = TeamsAdvice { result, findings: findings.clone(), command: command.to_owned() };
         match findings.measured.as_ref().and_then(|measured| PaperReproduction::new(&advice.result, measured)) {
             Some(paper) => {
-                Answer::new(PaperAdvice { teams: advice, paper }, command).studying(findings, Causes::InJson)
+                Answer::new(PaperAdvice { teams: advice, paper }, command).studying(findings, Causes::InData)
             }
             None => Answer::new(advice, command).studying(findings, Causes::Everywhere),
         }
@@ -161,6 +163,8 @@ impl<'a> Answer<'a> {
     pub(crate) fn sweep(&self, is_studied: bool) -> Option<SweepAnswer<'_>> {
         if is_studied {
             self.study_for_programs();
+        } else if let Some(findings) = self.findings.as_ref().filter(|_| self.shown == Causes::InData) {
+            findings.study(false);
         } else {
             self.study_for_people();
         }

@@ -1,9 +1,12 @@
 //! The errors of a sweep against its measurements, as sentences, a table and JSON.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Map, Value, json};
 
 use crate::experiment::SweepResult;
 use crate::experiment::measured::{FigureError, MeasuredComparison, TIME, simulated};
+use crate::experiment::result::axis_name;
 use crate::problem::plural;
 use crate::report::document::{Detail, Document, TableFit};
 use crate::report::render::number;
@@ -11,6 +14,8 @@ use crate::report::render::table::{Cell, Column, Table};
 use crate::report::{json_number, listed};
 use crate::scenario::MODEL_AXIS;
 
+/// Most figures in a sentence.
+const MOST_FIGURES: usize = 6;
 /// Most figures of the paper's runs that a screen shows beside a sweep of something else.
 const MOST_OF_PAPER: usize = 1;
 pub(crate) const CAPTION: &str = "Median errors; \"no change\" predicts every team by the measured single agent:";
@@ -43,13 +48,19 @@ pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> V
     let table = &measured.table;
     let source = if table.is_of_paper() { "the paper" } else { &table.source };
     let (points, all) = (measured.rows.len(), sweep.rows.len());
-    let first = if points == 0 {
+    let first = if points == 0 && table.is_of_paper() {
+        "This sweep is outside what the paper measured: centralized and decentralized teams of 1 to 5, of its three models."
+            .to_owned()
+    } else if points == 0 {
         format!("No point of this sweep was measured in {source}.")
     } else if table.changes.is_empty() {
         let count = if points < all { format!("{points} of {all} points") } else { plural(points, "point") };
-        let most = if table.is_of_paper() { MOST_OF_PAPER } else { usize::MAX };
-        let errors: Vec<String> = measured.figures.iter().take(most).map(error_in_words).collect();
-        format!("Median error at {count} measured in {source}: {}.", errors.join("; "))
+        let most = if table.is_of_paper() { MOST_OF_PAPER } else { MOST_FIGURES };
+        let mut errors: Vec<String> = measured.figures.iter().take(most).map(error_in_words).collect();
+        if measured.figures.len() > most {
+            errors.push(format!("-v has {} more", measured.figures.len() - most));
+        }
+        format!("Median error at {count} measured in {source}: {}.{}", errors.join("; "), unmeasured(sweep, measured))
     } else {
         format!("This sweep changes {}, so it is outside what {source} measured.", listed(&table.changes))
     };
@@ -58,6 +69,23 @@ pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> V
     let prices =
         has_models.then(|| "All models have the scenario's prices, so costs only compare their tokens.".to_owned());
     std::iter::once(first).chain(prices).chain(notes).collect()
+}
+
+/// Returns a further sentence with the values of the axes that have no measurement at all.
+fn unmeasured(sweep: &SweepResult, measured: &MeasuredComparison) -> String {
+    let mut parts = Vec::new();
+    for axis in 0..sweep.axes.len() {
+        let mut seen: BTreeSet<&str> = measured.rows.keys().map(|&row| sweep.rows[row].axes[axis].as_str()).collect();
+        let labels = sweep.rows.iter().map(|row| row.axes[axis].as_str());
+        let values: Vec<&str> = labels.filter(|label| seen.insert(*label)).collect();
+        let name = axis_name(&sweep.axes, axis);
+        match values[..] {
+            [] => {}
+            [first, second, _, _, .., last] => parts.push(format!("{name} {first}, {second}, .., {last}")),
+            _ => parts.push(format!("{name} {}", values.join(", "))),
+        }
+    }
+    if parts.is_empty() { String::new() } else { format!(" Not measured: {}.", parts.join("; ")) }
 }
 
 fn error_in_words(figure: &FigureError) -> String {

@@ -48,7 +48,7 @@ pub(super) fn line_and_dots(label: String, colour: usize, mut points: [Vec<(f64,
     }
     let ([line, dots], colour) = (points, Some(colour));
     // A line of one point would be invisible.
-    let ring = (line.len() == 1).then(|| (line[0], String::new()));
+    let ring = (line.len() == 1).then(|| (line[0], "simulated".to_owned()));
     [
         FigureLine { label, colour, stroke: Stroke::Line, points: line, ring },
         FigureLine { colour, stroke: Stroke::Dots, points: dots, ..FigureLine::default() },
@@ -68,7 +68,7 @@ pub(super) fn y_axis(figure: &str, title: &str) -> ChartAxis {
 
 fn figure(sweep: &SweepResult, measured: &MeasuredComparison) -> Figure {
     let mut curves = MeasuredLines::new(sweep, measured);
-    let mut caption = format!("Lines and rings are simulated. Dots are means measured in {}.", measured.table.source);
+    let mut caption = format!("Lines are simulated. Dots are means measured in {}.", measured.table.source);
     if curves.lines.len() > MOST_LINES {
         let _ = write!(caption, " Shown are {MOST_LINES} of {} measured curves.", curves.lines.len());
         curves.lines.truncate(MOST_LINES);

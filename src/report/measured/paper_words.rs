@@ -50,7 +50,7 @@ pub(crate) fn headline(paper: &PaperReproduction) -> Vec<String> {
     vec![
         format!("brooks reproduces {matched} of {} results of \"{TITLE}\" (arXiv 2603.12229).", scores.len()),
         format!(
-            "Centralized teams of 4 and 5, with tasks assigned up front, are {} times as fast as one agent on 90 % parallel \
+            "Simulated centralized teams of 4 and 5, with tasks assigned up front, are {} times as fast as one agent on 90 % parallel \
              work, and {} times on 20 %. Amdahl's law gives {most:.1} and {least:.1}.",
             range(SPEEDUP, CENTRALIZED, &[90]),
             range(SPEEDUP, CENTRALIZED, &[20]),

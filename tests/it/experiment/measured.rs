@@ -48,6 +48,8 @@ fn reads_units_and_formats() {
     for table in [
         "n,minutes\n1,5\n2,3\n",
         "Team size;Wall time (ms)\n1;300000\n2;180000\n",
+        "agents,seconds,tokens\n1,300,\"4,000\"\n2,180,\"4,000\"\n",
+        "agents;time_ms;cost\n1;300.000;0,04\n2;180.000;0,04\n",
         "workers,duration\n1,5m\n2,180s\n",
         "agents,time,unit\n1,5,min\n2,180,s\n",
         "agents,runs,mean_time_s\n1,3,290\n1,1,330\n2,5,180\n",
@@ -61,7 +63,7 @@ fn reads_units_and_formats() {
 fn failed_runs_count_only_for_completion() {
     for table in [
         "agents,seconds,completed\n2,180,true\n2,999,false\n",
-        "agents,seconds,status\n2,180,ok\n2,999,timeout\n",
+        "agents,seconds,status\n2,180,ok\n2,gave up,timeout\n",
         "agents,seconds,runs,completed\n2,180,10,5\n",
         "agents,seconds,completion\n2,180,50%\n",
     ] {

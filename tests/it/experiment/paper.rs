@@ -89,3 +89,32 @@ fn slow_committed_figure_is_current() {
     let drawn = fs::read_to_string(folder.path().join("out/curve.svg")).unwrap();
     crate::golden::check("../../docs/pictures/paper.svg", &drawn);
 }
+
+#[test]
+fn slow_table_of_the_tutorial_is_current() {
+    const JOB: &str = "paper --set team.profile=claude-sonnet-4.6 --set parallel_fraction=0.5";
+    let page = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/book/paper.md")).unwrap();
+    assert!(page.contains(JOB));
+    let (mut lines, mut times) = (Vec::new(), Vec::new());
+    for line in page.lines() {
+        let Some((question, rest)) = line.split_once(" | `") else {
+            lines.push(line.to_owned());
+            continue;
+        };
+        let options = rest.split('`').next().unwrap();
+        let document = brooks(&format!("sweep {JOB} {options} --set diagnosis.runs=0 --format json")).run().json();
+        let [time, input, output, completed, runs] =
+            ["makespan_s.mean", "input_tokens.mean", "output_tokens.mean", "completed", "runs"]
+                .map(|column| document["rows"][0][column].as_f64().unwrap());
+        let (tokens, finished) = (brooks::report::render::number::tokens(input + output), 100.0 * completed / runs);
+        let is_measured = document["measured"]["points"] == 1 && document["measured"]["changed_settings"][0].is_null();
+        let measured = if is_measured { "yes" } else { "no" };
+        lines.push(format!("{question} | `{options}` | {time:.0} | {tokens} | {finished:.0} % | {measured} |"));
+        times.push(time);
+    }
+    crate::golden::check("../../docs/book/paper.md", &(lines.join("\n") + "\n"));
+    // The conclusions below the table.
+    let [assigned, claimed, sixteen, _, lead, locks, remembered] = times[..] else { panic!("{times:?}") };
+    assert!(sixteen > 0.75 * assigned && locks > 0.95 * claimed, "{times:?}");
+    assert!(lead < 2.0 * assigned && remembered > 2.0 * assigned, "{times:?}");
+}

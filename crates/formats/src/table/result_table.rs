@@ -61,7 +61,11 @@ impl ResultTable {
         if survey.table.rows() == 0 && reading.problems.is_empty() {
             reading.bad(&file.path, 0, "", "the table has no measurements", "a row for each run or each mean");
         }
-        let mut columns: Vec<ResultColumn> = (0..survey.columns.len()).map(|index| column(&survey, index)).collect();
+        if survey.columns.len() < titles.len() {
+            reading.note(format!("only the first {} of {} columns are read", survey.columns.len(), titles.len()));
+        }
+        let notations = notations(&survey).into_iter().enumerate();
+        let mut columns: Vec<ResultColumn> = notations.map(|(index, own)| column(&survey, index, own)).collect();
         let lines = survey.table.positions;
         let units = columns.iter().filter(|column| column.hint == ColumnHint::Unit);
         let units: Vec<Option<String>> = units.take(1).flat_map(|column| column.texts.clone()).collect();
@@ -73,14 +77,26 @@ impl ResultTable {
     }
 }
 
-fn column(survey: &Survey, index: usize) -> ResultColumn {
+/// Returns what the commas and points of each column mean. One column of numbers may settle that for the others.
+fn notations(survey: &Survey) -> Vec<Commas> {
+    let cells = |index: usize| if survey.columns[index].is_numeric { survey.bare_cells(index) } else { Vec::new() };
+    let columns: Vec<Vec<CellValue>> = (0..survey.columns.len()).map(cells).collect();
+    Commas::infer_all(&columns.iter().map(Vec::as_slice).collect::<Vec<_>>(), survey.table.separator, None)
+}
+
+fn column(survey: &Survey, index: usize, notation: Commas) -> ResultColumn {
     let own = &survey.columns[index];
     let text = |cell: &CellValue| cell.text().filter(|text| text == "none" || !cell.is_word_for_nothing());
     let numbers = if own.is_outcome() {
         (0..survey.table.rows()).map(|row| survey.outcome(row, index).map(|failed| 1.0 - failed)).collect()
+    } else if notation == Commas::Decimal {
+        let cells = survey.bare_cells(index);
+        cells.iter().zip(&own.numbers).map(|(cell, number)| notation.plain(cell).number().or(*number)).collect()
     } else {
         own.numbers.clone()
     };
+    // The survey reads `12,000` as thousands, which is certain for tokens.
+    let is_count = notation == Commas::Unclear && own.name.has("token");
     let name = plain(&own.title);
     let words: Vec<&str> = name.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     ResultColumn {
@@ -90,7 +106,7 @@ fn column(survey: &Survey, index: usize) -> ResultColumn {
         texts: survey.table.column(index).iter().map(text).collect(),
         numbers,
         is_numeric: !own.is_label(),
-        has_unclear_commas: Commas::infer(&survey.bare_cells(index), survey.table.separator, None).is_unclear(),
+        has_unclear_commas: notation.is_unclear() && !is_count,
     }
 }
 

@@ -140,22 +140,22 @@ impl PaperReproduction {
         is_whole.then(|| PaperReproduction { models, points, measured: measured.clone() })
     }
 
-    /// Averages a figure over the points where both sides have it. It is NaN if there is none.
+    /// Averages a figure over the points where it was recorded. A side without any value is NaN.
     #[doc(hidden)]
     pub fn mean(&self, model: usize, figure: &str, teams: PaperTeams<'_>) -> SideBySide {
-        let (mut recorded_sum, mut simulated_sum, mut count) = (0.0, 0.0, 0.0);
+        let (mut recorded, mut own) = (Vec::<f64>::new(), Vec::<f64>::new());
         for (index, point) in self.points.iter().enumerate() {
             let is_chosen = point.model == model
                 && point.row.architecture.starts_with(teams.architecture)
                 && teams.fractions.contains(&point.fraction)
                 && teams.sizes.contains(&point.row.agents);
-            if is_chosen && let Some(pair) = self.measured.value(index, figure).zip(simulated(&point.row, figure)) {
-                recorded_sum += pair.0;
-                simulated_sum += pair.1;
-                count += 1.0;
+            if is_chosen && let Some(value) = self.measured.value(index, figure) {
+                recorded.push(value);
+                own.extend(simulated(&point.row, figure));
             }
         }
-        SideBySide { recorded: recorded_sum / count, simulated: simulated_sum / count }
+        let [recorded, simulated] = [recorded, own].map(|values| values.iter().sum::<f64>() / values.len() as f64);
+        SideBySide { recorded, simulated }
     }
 
     /// Returns all findings for one model.

@@ -10,7 +10,7 @@ use crate::experiment::measured_curves::unpacked;
 use crate::experiment::result::short;
 use crate::problem::{Problem, Problems, one_line, plural};
 use crate::scenario::library::PAPER;
-use crate::scenario::{ScenarioFile, TEAM_SIZE};
+use crate::scenario::{ScenarioFile, TEAM_SIZE, keys};
 use crate::table::result_table::{ColumnHint, ResultColumn, ResultTable};
 
 /// Most values that a note lists.
@@ -143,11 +143,12 @@ fn check(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Result<(),
     }
     for (figure, column) in &roles.figures {
         if column.has_unclear_commas {
-            let message = "its commas may separate thousands or decimals".to_owned();
+            let message = "its commas or points may separate thousands or decimals".to_owned();
             report(0, &column.title, message, "numbers such as 1250 or 1.25");
         }
         for (row, text) in column.texts.iter().enumerate() {
-            let Some(text) = text else { continue };
+            // The figures of a failed run are not used, and may be words such as `timeout`.
+            let Some(text) = text.as_ref().filter(|_| completion(roles, row) != Some(0.0)) else { continue };
             let (value, most, expected) = if *figure == COMPLETION {
                 (completion(roles, row), 1.0, "true or false, a share from 0 to 1, or a count beside a column runs")
             } else {
@@ -163,13 +164,19 @@ fn check(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Result<(),
 
 /// Takes the measurements for those of the scenario's own value on an axis that the table lacks. Returns the note.
 fn narrow_to_own_value(setting: &mut Setting<'_>, file: &ScenarioFile) -> String {
-    let own = own_value(file, &setting.path);
+    let own = own_value(file, &setting.path).or_else(|| default_value(&setting.path));
     setting.labels.retain(|label| Some(label) == own.as_ref());
     let axis = short(setting.path.trim_end_matches(".base"));
     match setting.labels.first() {
         Some(value) => format!("no column gives the {axis}, so the scenario's own is assumed: {value}"),
         None => format!("no column gives the {axis}, which the sweep varies"),
     }
+}
+
+/// Returns the default of a key. Those of a profile depend on its base.
+fn default_value(path: &str) -> Option<String> {
+    let (_, key) = keys::all().into_iter().find(|(own, _)| own == path && !path.starts_with("team.profile"))?;
+    key.default.map(str::to_owned)
 }
 
 /// Returns true for a column such as `machine`, and false for one such as `commit` or `memory` that differs from run to run.
