@@ -59,12 +59,14 @@ pub(super) fn update(cx: &mut Context<'_>, m: &Mechanisms, last: &mut Option<Pha
 fn note_all(cx: &mut Context<'_>, m: &Mechanisms) {
     // Workers that own nothing, and see and can do the same, all wait for the same thing.
     let (are_alike, mut common) = (!m.coordination.is_active() && cx.graph().skills().is_empty(), None);
+    let has_owners = cx.model.assigns_tasks();
     for agent in AgentId::all(cx.world.wait_sets.awake()) {
         let (state, team) = (&cx.world.agents[agent], &cx.world.team);
         if state.running.is_some() {
             continue;
         }
-        if are_alike && !state.is_down() && team.lead != Some(agent) && team.board.owners().is_empty(agent) {
+        let is_like_others = are_alike && !state.is_down() && team.lead != Some(agent);
+        if is_like_others && (!has_owners || team.board.owners().is_empty(agent)) {
             let cause = *common.get_or_insert_with(|| behind_queue(cx, m, cause_in_pool(cx, m, agent)));
             set(cx, agent, cause);
         } else {

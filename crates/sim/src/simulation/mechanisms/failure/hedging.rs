@@ -54,7 +54,7 @@ impl Hedging {
             self.active_ids[planned.task] ^= id.get();
         }
         if attempt.work().is_some_and(|task| self.is_hedged(task)) {
-            self.are_all_seconded = self.late.iter().all(|&late| self.active[cx.world.attempts[late].task] >= 2);
+            self.check_seconds(cx);
         }
         let deadline =
             |task| cx.now() + Time::from_secs(self.multiple * cx.world.team.expected.seconds(attempt.agent, task));
@@ -70,12 +70,17 @@ impl Hedging {
         }
     }
 
+    #[cold]
+    fn check_seconds(&mut self, cx: &Context<'_>) {
+        self.are_all_seconded = self.late.iter().all(|&late| self.active[cx.world.attempts[late].task] >= 2);
+    }
+
     pub(crate) fn note_late(&mut self, cx: &mut Context<'_>, id: AttemptId) {
         if cx.world.attempts[id].left == Time::MAX {
             let attempts = &cx.world.attempts;
             let place = self.late.partition_point(|&other| attempts[other].agent <= attempts[id].agent);
             self.late.insert(place, id);
-            self.are_all_seconded = false;
+            self.check_seconds(cx);
             cx.world.wait_sets.ask_all_again();
         }
     }
@@ -94,8 +99,8 @@ impl Hedging {
 
     #[inline]
     pub(crate) fn forget(&mut self, id: AttemptId) {
-        if !self.late.is_empty() {
-            self.late.retain(|&late| late != id);
+        if let Some(place) = self.late.iter().position(|&late| late == id) {
+            self.late.remove(place);
         }
     }
 
