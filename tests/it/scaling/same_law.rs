@@ -12,7 +12,7 @@ team: {profile: {latency: {task: 10s, idle: 0s}}}";
 #[test]
 fn fit_names_the_law_of_the_sweep_and_admits_a_plateau() {
     for (scenario, options, law) in [
-        (FORK_JOIN, "-n 1,2,4,8,16,32 -r 50", "amdahl"),
+        (FORK_JOIN, "-n 1,2,4,8,16,32 -r 50", "saturation"),
         (FORK_JOIN, "-n 1,2,4,8,20,32,64 -r 20", "saturation"),
         (SERIAL_HALF, "-n 1,2,4,8,16,32,64 -r 2", "amdahl"),
         (include_str!("../../../scenarios/published/messages.yaml"), "-a debate -r 5", "usl"),

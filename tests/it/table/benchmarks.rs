@@ -93,8 +93,7 @@ fn runs_of_teams_are_neither_votes_nor_calls() {
 
 #[test]
 fn rates_per_agent_in_a_wide_table_get_a_warning() {
-    let page =
-        "# Tokens/s per agent\n\n| model | N=1 | N=2 | N=4 |\n|-|-|-|-|\n| a | 100 | 95 | 88 |\n| b | 60 | 55 | 50 |\n";
+    let page = "# Tokens/s per agent\n\n| model | N=1 | N=2 | N=4 |\n|-|-|-|-|\n| small | 100 | 95 | 88 |\n| large | 60 | 55 | 50 |\n";
     let fit = run("fit --kind throughput --format json", "t.md", page).json();
     assert!(fit["curves"][1]["warnings"].to_string().contains("multiply"), "{fit}");
 }
