@@ -65,7 +65,7 @@ pub(in crate::report) fn kind_in_words(kind: &str) -> String {
 /// Describes a way to organise a team in a few words: `claiming tasks (self_claim)`.
 pub(in crate::report) fn as_activity(kind: &str) -> String {
     match kind {
-        "preassigned" => "assigning tasks (preassigned)".to_owned(),
+        "preassigned" => "assigning tasks beforehand (preassigned)".to_owned(),
         "self_claim" => "claiming tasks (self_claim)".to_owned(),
         _ => format!("using {}", one_line(kind)),
     }

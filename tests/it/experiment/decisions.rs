@@ -42,7 +42,7 @@ fn paired_runs_show_a_tie_despite_their_noise() {
             assert_eq!(list(&advised["tied_rows"]).len(), 1, "{advised}");
         }
     }
-    assert!(text(TIE, "").contains("4 agents, tie"));
+    assert!(text(TIE, "-v").contains("4 agents, tie") && !text(TIE, "").contains(", tie"));
     let small = text(TIE, "--axis team.profile.tokens.system=100");
     assert!(small.lines().next().is_some_and(|line| line.contains("; it ties with preassigned")), "{small}");
 }
@@ -64,7 +64,9 @@ fn an_unsettled_choice_names_the_option_that_settles_it() {
 fn adaptive_runs_go_to_the_close_teams_and_equal_fixed_runs() {
     let found = json(CLOSE, "--set adaptive=true");
     let rows = list(&found["rows"]);
-    assert!(rows.iter().filter(|row| row["agents"] == 1).all(|row| row["runs"] == 5));
+    // The summary quotes the whole curve of the middle condition.
+    let alone: Vec<_> = rows.iter().filter(|row| row["agents"] == 1).map(|row| row["runs"].as_u64()).collect();
+    assert_eq!(alone, [Some(5), Some(30), Some(5)]);
     let (index, longest) = rows.iter().enumerate().max_by_key(|(_, row)| row["runs"].as_u64()).expect("rows");
     assert!(longest["runs"].as_u64() > Some(20), "{}", longest["runs"]);
     // A stated number of replications overrides the setting.
@@ -151,11 +153,12 @@ fn the_conclusion_names_all_three_laws() {
 team: {profile: {latency: {task: 10s, idle: 0s}}}
 sweep: {agents: [1, 2, 3, 4, 8], team.profile.latency.task: [10s, 20s, 30s, 40s], team.profile.conflict_probability: [0, 0.5]}
 replications: 2";
-    let screen = text(scenario, "").replace('\n', " ");
+    assert!(text(scenario, "").contains("Amdahl's law holds only without conflicts."));
+    let screen = text(scenario, "-v").replace('\n', " ");
     assert!(screen.contains("Amdahl's law (serial work limits speedup) holds only without conflicts."), "{screen}");
     assert!(screen.contains("predicts larger teams within 10 % on "), "{screen}");
     assert!(screen.contains("Gustafson's law was not tested: add --axis scaling=fixed,scaled."), "{screen}");
-    let both = text(scenario, "--axis scaling=fixed,scaled -n 1,2,4").replace('\n', " ");
+    let both = text(scenario, "--axis scaling=fixed,scaled -n 1,2,4 -v").replace('\n', " ");
     assert!(both.contains("Gustafson's law (larger teams do larger jobs) holds only without conflicts."), "{both}");
     assert!(both.contains("Gunther's law was not tested: "), "{both}");
     assert!(text(scenario, "--design lhs:60").contains("Sampled points form no curves"));

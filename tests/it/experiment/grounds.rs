@@ -22,7 +22,7 @@ fn sweep(options: &[&str], settings: &[&str]) -> Brooks {
 }
 
 fn text(options: &[&str], settings: &[&str]) -> String {
-    sweep(options, settings).run().done().replace('\n', " ")
+    sweep(options, settings).run().done().split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn answer(settings: &[&str]) -> Value {
@@ -44,7 +44,7 @@ fn advice_rests_on_the_slots_of_a_server() {
 
 #[test]
 fn advice_that_no_assumption_changes_says_so() {
-    let screen = text(&[], &["team.profile.error_rate=0.01"]);
+    let screen = text(&["-v"], &["team.profile.error_rate=0.01"]);
     assert!(screen.contains("stays within 15 % of the fastest if any one of 3 assumptions is halved"), "{screen}");
     assert_eq!(answer(&[])["rests_on"], Value::Array(Vec::new()));
 }
@@ -92,9 +92,7 @@ fn slow_a_decline_names_its_cause() {
     ] {
         let screen = text(&[], settings);
         assert!(
-            ["gets slower", "slower than one agent"]
-                .iter()
-                .any(|falls| screen.contains(&format!("{falls} because {reason}"))),
+            ["more agents are slower"].iter().any(|falls| screen.contains(&format!("{falls} because {reason}"))),
             "{screen}"
         );
     }
@@ -104,13 +102,13 @@ fn slow_a_decline_names_its_cause() {
 fn conflicts_or_a_shared_limit_alone_make_no_decline() {
     for setting in [CONFLICTS, TWO_SLOTS] {
         let screen = text(&[], &[setting]);
-        assert!(!screen.contains("gets slower"), "{screen}");
+        assert!(!screen.contains("more agents"), "{screen}");
     }
 }
 
 #[test]
 fn slow_a_grid_counts_its_declines() {
-    let screen = text(&["--axis", "team.profile.conflict_probability=0,0.2,0.25,0.3,0.4"], &[TWO_SLOTS]);
+    let screen = text(&["-v", "--axis", "team.profile.conflict_probability=0,0.2,0.25,0.3,0.4"], &[TWO_SLOTS]);
     assert!(screen.contains("Large teams get slower on 4 of 5 curves because attempts lost to conflicts"), "{screen}");
 }
 
@@ -135,7 +133,10 @@ fn slow_rare_failures_are_traced_to_their_cause() {
 #[test]
 fn a_decline_between_two_sizes_names_its_cause_but_no_peak() {
     let screen = text(&["-n", "4,16"], &[CONFLICTS, TWO_SLOTS]);
-    assert!(screen.contains("slower than 4 agents because attempts lost to conflicts overload"), "{screen}");
+    assert!(
+        screen.contains("slower because attempts lost to conflicts overload") && !screen.contains("peak"),
+        "{screen}"
+    );
     assert!(screen.contains("The smallest team tried was 4."), "{screen}");
 }
 
@@ -159,6 +160,6 @@ fn advice_does_not_hold_under_a_change_that_no_team_survives() {
 
 #[test]
 fn a_sweep_of_every_assumption_says_that_none_is_left() {
-    let screen = text(&["--axis", "latency=10s,30s", "--axis", "amdahl.size=100,200"], &[]);
+    let screen = text(&["--axis", "latency=10s,30s", "--axis", "amdahl.size=100,200", "-v"], &[]);
     assert!(screen.contains("The axes already vary every rate, time and limit"), "{screen}");
 }

@@ -25,11 +25,15 @@ fn assert_part(sweep: &Value, cause: &str, expected: f64) {
 }
 
 #[test]
-fn limits_that_hide_each_other_are_averaged_over_both_orders() {
-    let sweep = sweep(&format!("{TWELVE}servers: [{{slots: 2}}]\nresources: {{api: {{capacity: 4}}}}"), "-n 1,12 -r 2");
-    // The server takes 12 - 2 or 4 - 2, and the cap 12 - 4 or nothing.
-    assert_part(&sweep, "model_server", 6.0);
-    assert_part(&sweep, "concurrency_cap", 4.0);
+fn a_part_is_the_mean_over_both_orders() {
+    let (server, conflicts) = ("--set servers[0].slots=3", "--set team.profile.conflict_probability=0.3");
+    let job = format!("{TWELVE}servers: [{{slots: 12}}]");
+    let with = |settings: &str| sweep(&job, &format!("-n 1,12 -r 32 {settings}"));
+    let speedup = |sweep: &Value| number(&sweep["rows"][1]["speedup.mean"]);
+    let both = with(&format!("{server} {conflicts}"));
+    let (first, last) = (12.0 - speedup(&with(conflicts)), speedup(&with(server)) - speedup(&both));
+    assert_part(&both, "conflicts", f64::midpoint(first, last));
+    assert_part(&both, "other", 0.0);
 }
 
 #[test]

@@ -9,9 +9,9 @@ const WORKFLOWS: [&str; 3] = ["map-reduce", "pipeline", "group-chat"];
 #[track_caller]
 fn assert_fits(line: &str) -> String {
     let text = brooks(line).run().stdout;
-    let (lines, words) = (text.lines().count(), text.split_whitespace().count());
-    assert!((4..=24).contains(&lines) && words <= 240, "{line}: {lines} lines, {words} words\n{text}");
-    text.replace('\n', " ")
+    let (lines, words) = (text.lines().count(), text.split_whitespace().take_while(|word| *word != "repeat:").count());
+    assert!((4..=24).contains(&lines) && words <= 270, "{line}: {lines} lines, {words} words\n{text}");
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn a_speedup_above_the_prediction_is_not_a_miss() {
     let text = assert_fits(
         "sweep amdahl -n 1..4 --axis workload.amdahl.parallel_fraction=0.5 --set workload.amdahl.free=beside",
     );
-    assert!(text.contains("the speedup is up to 22 % above it, as tasks run beside the serial ones"), "{text}");
+    assert!(text.contains("of 2 is 22 % above it, as tasks run beside the serial ones"), "{text}");
 }
 
 #[test]

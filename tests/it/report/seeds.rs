@@ -6,7 +6,7 @@ use crate::binary::brooks;
 fn slow_the_advice_of_teams_names_the_condition_that_matters_under_any_seed() {
     for seed in [4, 7] {
         let screen = brooks(&format!("sweep teams --axis scaling=fixed --seed {seed}")).run().done();
-        assert!(screen.starts_with("Use 3 to 16 agents; the best size grows as the task time increases."), "{screen}");
+        assert!(screen.starts_with("Use 3 to 16 agents: fewer with shorter tasks or more conflicts."), "{screen}");
         assert!(screen.replace('\n', " ").contains("attempts lost to conflicts use up the rate limit"), "{screen}");
     }
 }

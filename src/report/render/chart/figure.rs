@@ -11,13 +11,13 @@ const MARGIN: f64 = 14.0;
 const PANEL_HEIGHT: f64 = 290.0;
 /// The room around a plot: for the values of the y axis, the labels, the titles, and the x axis.
 const LEFT: f64 = 46.0;
-const RIGHT: f64 = 158.0;
+const RIGHT: f64 = 174.0;
 const NARROW_RIGHT: f64 = 112.0;
 const TOP: f64 = 52.0;
 const BOTTOM: f64 = 48.0;
 const LINE_HEIGHT: f64 = 13.0;
 /// Most characters in a line of a label.
-const LABEL_COLUMNS: usize = 22;
+const LABEL_COLUMNS: usize = 21;
 /// A curve with more points is drawn without dots.
 const MOST_DOTS: usize = 24;
 
@@ -80,10 +80,10 @@ impl Figure {
     pub(crate) fn to_svg(&self, columns: usize, is_file: bool) -> Option<String> {
         let panel_width = match (columns, self.panels.len()) {
             (_, 0) => return None,
-            (1, _) => 380.0,
+            (1, _) => 400.0,
             (_, 1) => 600.0,
-            (2, _) | (_, 2) => 510.0,
-            _ => 420.0,
+            (2, _) | (_, 2) => 530.0,
+            _ => 440.0,
         };
         let columns = columns.clamp(1, self.panels.len());
         let inner = panel_width * columns as f64;
@@ -170,6 +170,7 @@ impl FigurePanel {
             line.draw(svg, &plot);
         }
         self.draw_rings(svg, &plot);
+        self.label_inner_bands(svg, &plot);
         draw_labels(svg, &plot, self.labels(&plot));
     }
 
@@ -238,10 +239,29 @@ impl FigurePanel {
             let x = x.max(plot.x.from + half + 2.0).min(plot.x.to + 8.0 - half);
             let is_free =
                 |y: &f64| taken.iter().all(|it| (it.0 - x).abs() > 2.0 * half || (it.1 - y).abs() > LINE_HEIGHT);
-            if let Some(y) = [y - 11.0, y + 20.0].into_iter().find(is_free) {
+            let hidden = |baseline: f64| {
+                let dots = self.lines.iter().flat_map(|line| &line.points).map(|&point| plot.at(point));
+                dots.filter(|dot| (dot.0 - x).abs() < half + 4.0 && (dot.1 - baseline + 4.0).abs() < 9.0).count()
+            };
+            let mut places = [y - 11.0, y + 21.0, y + 33.0];
+            places.sort_by_key(|&baseline| hidden(baseline));
+            if let Some(y) = places.into_iter().filter(|&y| y < plot.y.from).find(is_free) {
                 coloured_text(svg, "mid small", line.colour, (x, y), words);
                 taken.push((x, y));
             }
+        }
+    }
+
+    /// Labels the bands that do not reach the right edge from below, where the plot is empty.
+    fn label_inner_bands(&self, svg: &mut Svg, plot: &PlotArea) {
+        let mut baseline = plot.y.from - 6.0;
+        for band in self.bands.iter().filter(|band| !band.label.is_empty()) {
+            let Some((x, y)) = band.inner_place().map(|place| plot.at(place)) else { continue };
+            let half = width(&band.label) / 2.0;
+            let middle = x.min(plot.x.to - half).max(plot.x.from + half + 8.0);
+            svg.path(&format!("whisker dotted c{}", band.colour), &format!("M{x:.1} {y:.1}V{:.1}", baseline - 11.0));
+            coloured_text(svg, "mid", Some(band.colour), (middle, baseline), &band.label);
+            baseline -= LINE_HEIGHT;
         }
     }
 
@@ -253,9 +273,7 @@ impl FigurePanel {
             }
         }
         for band in &self.bands {
-            // A band that has nearly vanished at the right edge is labelled where it is thick.
-            let thickest = band.edges.iter().map(|edge| (edge.1 - edge.2).abs()).fold(0.0, f64::max);
-            if let Some(&(x, from, to)) = band.edges.iter().rfind(|edge| (edge.1 - edge.2).abs() >= 0.2 * thickest) {
+            if let Some(&(x, from, to)) = band.edges.last().filter(|_| band.inner_place().is_none()) {
                 let target = plot.at((x, f64::midpoint(from, to)));
                 labels.push(MarginLabel { text: &band.label, colour: Some(band.colour), target });
             }
@@ -266,6 +284,14 @@ impl FigurePanel {
 }
 
 impl FigureBand {
+    /// Returns the middle of its thickest place, if it has nearly vanished at the right edge.
+    fn inner_place(&self) -> Option<(f64, f64)> {
+        let thickness = |edge: &(f64, f64, f64)| (edge.1 - edge.2).abs();
+        let thickest = self.edges.iter().max_by(|a, b| thickness(a).total_cmp(&thickness(b)))?;
+        let has_vanished = thickness(self.edges.last()?) < 0.1 * thickness(thickest);
+        has_vanished.then(|| (thickest.0, f64::midpoint(thickest.1, thickest.2)))
+    }
+
     fn draw(&self, svg: &mut Svg, plot: &PlotArea) {
         let there = self.edges.iter().map(|&(x, from, _)| (x, from));
         let back = self.edges.iter().rev().map(|&(x, _, to)| (x, to));

@@ -47,11 +47,10 @@ pub(super) fn screen(
         let mut table = table::table(view, rows.max().unwrap_or(3));
         table.retain(|column, _| column.key != "range" || extras.contains(&Extra::Ranges));
         let mut document = Document::default();
-        match headline {
-            [advice, rest @ ..] if is_brief => document.headline([advice]).paragraphs([rest.join(" ")]),
-            _ => document.headline(headline),
-        };
-        document.paragraphs(job_line(summary)).gap();
+        document.headline(headline).paragraphs(job_line(summary));
+        if !is_brief {
+            document.gap();
+        }
         if let Some(plot) = plot.as_ref().filter(|_| extras.contains(&Extra::Chart)) {
             document.verbatim(plot);
         }
@@ -72,8 +71,9 @@ pub(super) fn screen(
     };
     let remedy = causes.iter().position(|line| line.starts_with("Try ")).map(Extra::Cause);
     let bottleneck = causes.iter().position(|line| line.starts_with("Bottleneck")).unwrap_or(0);
-    let first: Vec<Extra> = [Extra::Cause(bottleneck), Extra::Rows(4)].into_iter().chain(remedy).collect();
-    let wanted = first.iter().copied().chain([Extra::Rows(6), Extra::Robustness, Extra::Chart, Extra::Verdict(0)]);
+    let first: Vec<Extra> = [Extra::Cause(bottleneck)].into_iter().chain(remedy).collect();
+    let wanted = first.iter().copied().chain((4..=6).map(Extra::Rows));
+    let wanted = wanted.chain([Extra::Robustness, Extra::Chart, Extra::Verdict(0)]);
     let wanted = wanted.chain([Extra::Rows(8), Extra::Rows(table::MOST_ROWS)]);
     let wanted = wanted.chain((1..causes.len()).map(Extra::Cause)).chain((1..verdicts.len()).map(Extra::Verdict));
     // A warning on a stream precedes the bottleneck, and is never cut.

@@ -76,7 +76,13 @@ fn shown_rows(view: &SweepView<'_>, advised: &[usize], most: usize) -> Vec<usize
         view.curves.iter().partition(|curve| view.choice().is_some_and(|choice| curve.contains(&choice.team)));
     if let Some((choice, curve)) = view.choice().zip(own.first()) {
         shown.extend([choice.fastest].into_iter().chain(choice.lower_quality));
-        shown.extend(spread(curve, if others.is_empty() { 7 } else { 3 }.min(most.saturating_sub(2).max(2))));
+        // Rows that are already shown leave room for more.
+        let fits = |&count: &usize| {
+            shown.len() + spread(curve, count).iter().filter(|&row| !shown.contains(row)).count() <= most
+        };
+        let count =
+            if others.is_empty() { (3..=7).rfind(fits).unwrap_or(2) } else { most.saturating_sub(2).clamp(2, 3) };
+        shown.extend(spread(curve, count));
     }
     for curve in others.iter().filter(|curve| !curve.iter().any(|row| advised.contains(row))) {
         if shown.len() < most {

@@ -158,10 +158,14 @@ impl SweepReport<'_> {
 
     fn write_answer(&self, page: &mut String, layout: &Layout<'_>, answer: &SweepAnswer<'_>) {
         page.push_str("<section aria-label=\"Verdict\">\n");
-        page.push_str(&headline(&answer.headline(), &answer.opening(), answer.summary(), answer.law_figure()));
+        // A question about cost or quality has its own chart first.
+        let is_first = answer.is_about_speed() || answer.overview().is_some();
+        let (first, later) = if is_first { (answer.law_figure(), None) } else { (None, answer.law_figure()) };
+        page.push_str(&headline(&answer.headline(), &answer.opening(), answer.summary(), first));
         if answer.overview().is_none() {
             page.extend(answer.figure().map(|chart| format!("<figure>{chart}</figure>\n")));
             page.push_str(&html::table(&answer.table(), "Main results"));
+            page.extend(later.as_ref().and_then(in_both_widths));
         }
         let unmodelled = self.sweep.rows.iter().find_map(|row| unmodelled_effect(self.sweep.architecture(row)));
         let (mut remarks, tested) = (answer.remarks(), answer.tested_assumptions());
@@ -218,17 +222,23 @@ fn headline(advice: &[String], opening: &[String], summary: &SweepSummary, figur
     let first = format!("<p class=\"v\"><b>{}</b></p>\n", escaped(first));
     let mut counts: Vec<String> = others.iter().filter(|line| !opening.contains(line)).cloned().collect();
     counts.extend(sweep_summary::law_lines(summary, true));
-    let Some((wide, narrow)) = figure.and_then(|figure| figure.to_slide(false).zip(figure.to_svg(1, false))) else {
+    if !sweep_summary::has_story(summary) {
         return first + &paragraphs(&opening[1..]) + &paragraphs(&counts);
-    };
+    }
     [
         first,
-        html::by_width(&format!("<figure>{wide}</figure>\n"), &format!("<figure>{narrow}</figure>\n")),
+        figure.and_then(|figure| in_both_widths(&figure)).unwrap_or_default(),
         paragraphs(&opening[1..]),
         paragraphs(&sweep_summary::law_paragraphs(summary, &[])),
         folded_list("Counts over all conditions and curves", &counts),
     ]
     .concat()
+}
+
+fn in_both_widths(figure: &Figure) -> Option<String> {
+    let [wide, narrow] =
+        [figure.to_slide(false)?, figure.to_svg(1, false)?].map(|svg| format!("<figure>{svg}</figure>\n"));
+    Some(html::by_width(&wide, &narrow))
 }
 
 fn paragraphs(lines: &[String]) -> String {

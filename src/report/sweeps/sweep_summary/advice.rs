@@ -83,6 +83,9 @@ pub(super) fn organisation(part: &WorkSummary) -> Option<String> {
     let activity = |pace: &KindPace| team_names::as_activity(&kind_name(&pace.kind));
     let first = match level[..] {
         [] => return None,
+        [_] if others.is_empty() => return None,
+        // The advice has already named it.
+        [_] if general_advice(part).is_none() => String::new(),
         [only] => format!("{} is the usual choice", activity(only)),
         [one, other] => format!("{} and {} are about equally fast", activity(one), activity(other)),
         _ => format!("teams with {} are about equally fast", names(&level)),
@@ -94,17 +97,19 @@ pub(super) fn organisation(part: &WorkSummary) -> Option<String> {
             _ if part.best.paces.iter().all(|pace| pace.has_lead != pace.is_level) => {
                 "teams with a lead take".to_owned()
             }
-            1 => format!("{} takes", names(&others)),
-            _ => "the others take".to_owned(),
+            1 => format!("teams with {} take", names(&others)),
+            _ => "other organisations take".to_owned(),
         };
         let percent = |share: f64| format!("{:.0}", 100.0 * share);
         match (least < NOTABLE_EFFECT, most < NOTABLE_EFFECT) {
-            (_, true) => format!("; {who} about as long"),
-            (true, _) => format!("; {who} up to {} % longer", percent(most)),
-            _ => format!("; {who} {} % longer", between(least, most, percent)),
+            (_, true) => format!("{who} about as long"),
+            (true, _) => format!("{who} up to {} % longer", percent(most)),
+            _ => format!("{who} {} % longer", between(least, most, percent)),
         }
     });
-    Some(one_line(&format!("{}{}.", conditions::capitalised(&first), rest.unwrap_or_default())).into_owned())
+    let clauses = [first].into_iter().chain(rest).filter(|clause| !clause.is_empty());
+    let sentences: Vec<String> = clauses.map(|clause| conditions::capitalised(&one_line(&clause)) + ".").collect();
+    Some(sentences.join(" "))
 }
 
 /// Returns the kinds of team by the number of conditions under which they win or tie, the most first.

@@ -19,9 +19,17 @@ use crate::report::wording::{causes, conditions};
 /// The colours of the curves of a panel: the typical one, the best, and others.
 const CURVE_COLOURS: [usize; 6] = [0, 2, 7, 15, 9, 8];
 /// Common causes keep their colour in every figure. The others take the spare ones in turn.
-const CAUSE_COLOURS: [(&str, usize); 5] =
-    [("conflicts", 1), ("rate_limit", 6), ("errors", 5), ("variance", 3), ("other", GREY)];
-const SPARE_COLOURS: [usize; 6] = [14, 18, 8, 9, 15, 13];
+const CAUSE_COLOURS: [(&str, usize); 8] = [
+    ("batching", 8),
+    ("beside_serial", 2),
+    ("conflicts", 1),
+    ("errors", 5),
+    ("other", GREY),
+    ("rate_limit", 6),
+    ("rounds", 9),
+    ("variance", 3),
+];
+const SPARE_COLOURS: [usize; 6] = [14, 18, 15, 13, 12, 4];
 /// A cause gets a band if it takes this share of the law of the largest team at some size.
 const VISIBLE: f64 = 0.02;
 /// The points of a fitted line.
@@ -35,9 +43,8 @@ pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>)
     let first = told(summary).next()?;
     let mut curves: Vec<&Arc<ShownCurve>> = first.other_fractions.iter().chain([&first.typical]).collect();
     curves.sort_by(|a, b| a.parallel_fraction.total_cmp(&b.parallel_fraction));
-    let mut panels: Vec<FigurePanel> =
-        curves.iter().map(|curve| stack_panel(summary, first, curve, measured)).collect();
-    panels.extend(told(summary).skip(1).map(|law| stack_panel(summary, law, &law.typical, measured)));
+    let mut panels: Vec<FigurePanel> = curves.iter().map(|curve| stack_panel(summary, curve, measured)).collect();
+    panels.extend(told(summary).skip(1).map(|law| stack_panel(summary, &law.typical, measured)));
     panels.extend(gunther_panel(summary, first));
     panels.extend(first.compared.chunks(CURVE_COLOURS.len()).filter_map(|curves| cost_panel(summary, first, curves)));
     let caption = caption(summary, first, &panels);
@@ -47,7 +54,7 @@ pub(crate) fn law_figure(summary: &SweepSummary, measured: MeasuredSpeedups<'_>)
 /// Builds a figure of the first stack alone.
 pub(in crate::report) fn stack_figure(summary: &SweepSummary) -> Option<Figure> {
     let first = told(summary).next()?;
-    let panels = vec![stack_panel(summary, first, &first.typical, &|_| None)];
+    let panels = vec![stack_panel(summary, &first.typical, &|_| None)];
     Some(Figure { title: finding(first), panels, caption: String::new() })
 }
 
@@ -87,10 +94,14 @@ fn finding(law: &LawCurves) -> String {
 fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> String {
     let mut sentences = Vec::from_iter(job_line(summary));
     let shared = shared_settings(&law.compared);
-    let with = if shared.is_empty() { String::new() } else { format!(", with {}", conditions::phrase(&shared)) };
+    let with = if shared.is_empty() { String::new() } else { format!(" ({})", conditions::phrase(&shared)) };
     sentences.push(format!("Means of simulated runs{with}."));
     if panels.iter().any(|panel| !panel.bands.is_empty()) {
         sentences.push("A band is the speedup that one cause takes, measured by switching it off.".to_owned());
+    }
+    let (best, typical) = (law.best.largest(), law.typical.largest());
+    if best.speedup.estimate > 1.05 * typical.speedup.estimate {
+        sentences.push(format!("At best, {} agents reach {}.", best.agents, times(best.speedup.estimate, best.law)));
     }
     if law.typical.has_lead {
         sentences.push("The laws do not count the lead.".to_owned());
@@ -112,7 +123,8 @@ fn shared_settings(curves: &[Arc<ShownCurve>]) -> Vec<String> {
 fn label(summary: &SweepSummary, law: &LawCurves, curve: &ShownCurve) -> String {
     match curve_name(summary, curve, &shared_settings(&law.compared)) {
         name if name.is_empty() => curve.architecture.clone(),
-        name => name.replace(" and ", ", ").replace(" %", "\u{a0}%"),
+        // A line may break between two settings, but not within a short one.
+        name => name.replace(" and ", ", ").replace(" % ", "\u{a0}%\u{a0}").replace(", no ", ", no\u{a0}"),
     }
 }
 
@@ -131,12 +143,7 @@ fn empty_panel(curve: &ShownCurve, title: &str, subtitle: String) -> FigurePanel
     FigurePanel { title: title.to_owned(), subtitle, x, y, ..FigurePanel::default() }
 }
 
-fn stack_panel(
-    summary: &SweepSummary,
-    law: &LawCurves,
-    curve: &ShownCurve,
-    measured: MeasuredSpeedups<'_>,
-) -> FigurePanel {
+fn stack_panel(summary: &SweepSummary, curve: &ShownCurve, measured: MeasuredSpeedups<'_>) -> FigurePanel {
     let title =
         if curve.is_scaled { "Gustafson: the job grows with the team" } else { "Amdahl: the same job, more agents" };
     let subtitle = match curve_name(summary, curve, &[]).as_str() {
@@ -152,12 +159,6 @@ fn stack_panel(
     }
     let name = format!("{}'s law {}", serial_law(curve.is_scaled), times(last.law, last.law));
     panel.lines.push(dashed(name, by_size(curve, |team| Some(team.law))));
-    let best = law.best.largest();
-    if last.point == law.typical.largest().point && best.speedup.low() > 1.05 * last.speedup.estimate {
-        let label = format!("best case {}", times(best.speedup.estimate, last.law));
-        let points = vec![(f64::from(best.agents), best.speedup.estimate)];
-        panel.lines.push(FigureLine { label, colour: Some(CURVE_COLOURS[1]), points, ..FigureLine::default() });
-    }
     panel.lines.push(simulated(
         curve,
         format!("simulated {}", times(last.speedup.estimate, last.law)),
@@ -170,12 +171,15 @@ fn stack_panel(
         points,
         ..FigureLine::default()
     });
-    panel.bands = curve.stack().map_or_else(Vec::new, |stack| bands(stack, last.law));
+    if let Some(stack) = curve.stack() {
+        add_stack(&mut panel, stack, last.law);
+    }
     panel
 }
 
-/// Stacks the parts from the law to the curve: first up by the gains, then down by the losses, the largest last.
-fn bands(stack: &SpeedupStack, law: f64) -> Vec<FigureBand> {
+/// Stacks the parts from the law to the curve, the largest last. A part that leads away from the curve, such as a gain of
+/// a team below the law, comes first and is only a line, since the bands would cover it.
+fn add_stack(panel: &mut FigurePanel, stack: &SpeedupStack, law: f64) {
     let other = Cause::other();
     let mut parts: Vec<(&Cause, Vec<f64>)> = Vec::new();
     let mut rest: Vec<f64> = stack.sizes.iter().map(|size| size.law - size.speedup).collect();
@@ -189,12 +193,13 @@ fn bands(stack: &SpeedupStack, law: f64) -> Vec<FigureBand> {
             parts.push((cause, own));
         }
     }
-    let gains = parts.iter().take_while(|(_, own)| own.iter().sum::<f64>() < 0.0).count();
-    parts.insert(gains, (&other, rest));
+    parts.insert(0, (&other, rest));
+    let is_below = stack.sizes.iter().map(|size| size.law - size.speedup).sum::<f64>() >= 0.0;
+    let leads_to_curve = |own: &[f64]| (own.iter().sum::<f64>() >= 0.0) == is_below;
+    parts.sort_by_key(|(_, own)| leads_to_curve(own));
 
     let mut level: Vec<f64> = stack.sizes.iter().map(|size| size.law).collect();
     let mut spare = SPARE_COLOURS.into_iter();
-    let mut bands = Vec::new();
     for (cause, own) in parts.into_iter().filter(|(_, own)| own.iter().any(|part| part.abs() > 1e-3)) {
         let mut edges = Vec::new();
         for ((size, level), part) in stack.sizes.iter().zip(&mut level).zip(&own) {
@@ -210,9 +215,14 @@ fn bands(stack: &SpeedupStack, law: f64) -> Vec<FigureBand> {
             _ => String::new(),
         };
         let known = CAUSE_COLOURS.iter().find(|(key, _)| *key == cause.kind.key).map(|(_, colour)| *colour);
-        bands.push(FigureBand { label, colour: known.or_else(|| spare.next()).unwrap_or(GREY), edges });
+        let colour = known.or_else(|| spare.next()).unwrap_or(GREY);
+        if leads_to_curve(&own) {
+            panel.bands.push(FigureBand { label, colour, edges });
+        } else if is_visible(&own) && !label.is_empty() {
+            let points = edges.iter().map(|&(agents, _, level)| (agents, level)).collect();
+            panel.lines.push(FigureLine { label, colour: Some(colour), stroke: Stroke::Dashed, points, ring: None });
+        }
     }
-    bands
 }
 
 /// Draws the typical curve and the one that falls most, each with Gunther's law as fitted to it.
@@ -224,8 +234,8 @@ fn gunther_panel(summary: &SweepSummary, law: &LawCurves) -> Option<FigurePanel>
         (None, Some(_)) => "Gunther: no clear decline at these sizes",
         (None, None) => return None,
     };
-    let which = if Arc::ptr_eq(main, &law.typical) { "" } else { " to the peak" };
-    let subtitle = format!("Dashed: the law as fitted{which} (σ = {:.2}, κ = {:.4})", fit.sigma, fit.kappa);
+    let error = number::whole_percent(fit.error.max(0.01));
+    let subtitle = format!("Dashed: the fitted law, within {error} (σ {:.2}, κ {:.4})", fit.sigma, fit.kappa);
     let mut panel = empty_panel(main, title, subtitle);
     for (curve, colour) in law.compared.iter().zip(CURVE_COLOURS) {
         let mut line = simulated(curve, label(summary, law, curve), colour);

@@ -50,7 +50,7 @@ pub(in crate::report) fn job_line(summary: &SweepSummary) -> Option<String> {
         _ => causes::name(cause),
     });
     let shared: Vec<String> = shared.collect();
-    clauses.extend((!shared.is_empty()).then(|| format!("the agents share {}", listed(&shared))));
+    clauses.extend((!shared.is_empty()).then(|| format!("agents share {}", listed(&shared))));
     let on_work =
         typical.conditions.iter().zip(&typical.settings).filter(|((path, _), _)| path.starts_with("workload"));
     let on_work: Vec<String> = on_work.map(|(_, setting)| setting.clone()).collect();
@@ -146,25 +146,14 @@ impl LawStory<'_> {
             Some(place) => format!("{name}'s law holds {place}. {}.", conditions::capitalised(&promise)),
             None => format!("{name}'s law: {promise}."),
         }];
-        let best = law.best.largest().speedup.estimate;
-        if law.curves > 1 && law.excess.is_none() && best <= 1.001 * last.law {
-            let is_other = times(best, last.law) != times(last.speedup.estimate, last.law);
-            match (curve.is_scaled || !law.other_fractions.is_empty(), is_other) {
-                (false, true) => {
-                    sentences.push(format!("No team beats that; the best reach {}.", times(best, last.law)))
-                }
-                (false, false) => sentences.push("No team beats that.".to_owned()),
-                (true, true) => sentences.push(format!("The best reach {}.", times(best, last.law))),
-                (true, false) => {}
-            }
-        }
+        sentences.extend(best_case(law));
         sentences.push(self.on(curve, &self.reach(law)));
         sentences.extend(self.worse_size(curve));
         let elsewhere =
             law.excess.iter().filter(|(other, _)| other.largest().point != last.point || !last.is_clearly_above());
         for (curve, team) in elsewhere {
             let team = &curve.teams[*team];
-            sentences.push(self.on(curve, &format!("{} agents are {}", team.agents, excess(curve, team))));
+            sentences.push(self.on(curve, &format!("a team of {} is {}", team.agents, excess(curve, team))));
         }
         Some(sentences.join(" "))
     }
@@ -219,7 +208,7 @@ impl LawStory<'_> {
             None => "can be slower".to_owned(),
         };
         let shape = if *peak == curve.teams[0].agents {
-            format!("the speedup falls from {} on", plural(*peak, "agent"))
+            format!("the smallest team, {}, does best", plural(*peak, "agent"))
         } else {
             format!("the speedup peaks at {peak} agents")
         };
@@ -250,6 +239,22 @@ fn promise(law: &LawCurves) -> String {
     }
 }
 
+/// Says how close the best of several curves comes to the law, unless one is above it.
+fn best_case(law: &LawCurves) -> Option<String> {
+    if law.curves == 1 || law.excess.is_some() {
+        return None;
+    }
+    let (best, typical) = (law.best.largest().speedup.estimate, law.typical.largest());
+    let is_bound = !law.typical.is_scaled && law.other_fractions.is_empty();
+    let clearly = if best > 1.001 * typical.law { " clearly" } else { "" };
+    let mut clauses = Vec::from_iter(is_bound.then(|| format!("no team{clearly} beats that")));
+    if best > 1.05 * typical.speedup.estimate {
+        let reached = if best < typical.law { times(best, typical.law) } else { "it".to_owned() };
+        clauses.push(format!("the best reach {reached}"));
+    }
+    (!clauses.is_empty()).then(|| conditions::capitalised(&clauses.join("; ")) + ".")
+}
+
 fn team_name(curve: &ShownCurve) -> String {
     let agents = curve.largest().agents;
     if curve.has_lead { format!("a lead and {}", plural(agents - 1, "worker")) } else { plural(agents, "agent") }
@@ -271,5 +276,8 @@ fn losses(size: &StackSize) -> Option<String> {
         parts.map(|(cause, part)| format!("{} to {}", amount(*part, size.law), causes::name(cause))).collect();
     let gain = size.main_gains().first().copied().zip(gain_reason(size));
     let gain = gain.map(|((_, part), reason)| format!(", but gaining {} as {reason}", amount(-part, size.law)));
-    (!parts.is_empty()).then(|| format!("losing {}{}", listed(&parts), gain.unwrap_or_default()))
+    // A row of few runs may have been luckier than the runs of the stack.
+    let is_lucky = size.lost.iter().any(|(cause, part)| cause.is_other() && -part > 0.2 * size.all_losses());
+    let usually = if is_lucky { "usually " } else { "" };
+    (!parts.is_empty()).then(|| format!("{usually}losing {}{}", listed(&parts), gain.unwrap_or_default()))
 }

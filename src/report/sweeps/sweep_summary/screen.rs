@@ -11,7 +11,7 @@ use crate::report::sweeps::sweep_summary::tables::{CaptionedTable, grid_table, l
 use crate::report::wording::grounds;
 
 /// Most lines of a screen that tells the laws, and most words before its footer.
-pub(in crate::report) const LAW_SCREEN: (usize, usize) = (24, 266);
+pub(in crate::report) const LAW_SCREEN: (usize, usize) = (24, 264);
 /// The most rows and columns of the grid, and whether the limits of the advice follow it, from the fullest screen to the
 /// shortest.
 const LAYOUTS: [(usize, bool); 6] = [(8, true), (8, false), (5, false), (4, false), (3, false), (2, false)];

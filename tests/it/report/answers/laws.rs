@@ -251,8 +251,8 @@ fn one_task_too_many_for_a_stage_is_not_blamed_on_dependencies() {
 fn pictures_have_a_law_for_each_parallel_fraction() {
     let folder = TempDir::new().expect("a folder");
     for (more, labels) in [
-        ("", ["law, p = 0.5<", "law, p = 0.9<"]),
-        ("--axis team.profile.error_rate=0,0.01,0.02,0.03", [">p = 0.5<", ">p = 0.9<"]),
+        ("", ["law 1.60x<", "law 3.1x<"]),
+        ("--axis team.profile.error_rate=0,0.01,0.02,0.03", ["law 1.60x<", "law 3.1x<"]),
     ] {
         let line = format!("sweep amdahl -n 1,2,4 --set workload.amdahl.tasks=20 {more} -o out --html page.html");
         brooks(&line).within(&folder).run().done();
@@ -289,7 +289,13 @@ replications: 2
 ";
 
 fn screen(scenario: &str, options: &str) -> String {
-    brooks(&format!("sweep - {options}")).stdin(scenario.as_bytes()).run().done().replace('\n', " ")
+    brooks(&format!("sweep - {options}"))
+        .stdin(scenario.as_bytes())
+        .run()
+        .done()
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
@@ -364,6 +370,6 @@ fn a_miss_is_explained_at_the_size_where_it_is_largest() {
 #[test]
 fn curves_with_too_few_sizes_for_gunther_are_counted() {
     let scenario = "workload: {amdahl: {tasks: 16, parallel_fraction: 1}}\nteam: {profile: {latency: 20s}}";
-    let text = screen(scenario, "-n 1,2,4,8,16 -r 2 -a self_claim,lead_dynamic");
+    let text = screen(scenario, "-n 1,2,4,8,16 -r 2 -a self_claim,lead_dynamic -v");
     assert!(text.contains("within 10 %; it needs more sizes on 1 other curve."), "{text}");
 }

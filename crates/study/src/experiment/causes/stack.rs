@@ -9,7 +9,7 @@ use crate::experiment::WorkBounds;
 use crate::experiment::causes::ideal::graph_parts;
 use crate::experiment::causes::subject::Subject;
 use crate::experiment::causes::switches::{Cause, without};
-use crate::experiment::causes::trial::{Trial, TrialRun};
+use crate::experiment::causes::trial::{Trial, TrialRun, mean_time};
 use crate::experiment::sweep::baseline_settings;
 
 /// Most causes whose subsets are simulated.
@@ -21,6 +21,8 @@ const SCREENING_RUNS: u64 = 8;
 const FEW_RUNS: u64 = 4;
 /// Long runs vary little, so a subset needs only as many as add up to this number of events.
 const ENOUGH_EVENTS: u64 = 12_000;
+/// A team with this many times the work of its baseline is not paired with it.
+const MUCH_MORE_WORK: f64 = 4.0;
 /// A cause that changes the speedup by a smaller share is left out.
 const NO_EFFECT: f64 = 0.002;
 /// A part is named if it is at least this share of all losses, and this share of the law.
@@ -96,7 +98,6 @@ pub fn speedup_stack(curve: &[StackPoint<'_>]) -> Option<SpeedupStack> {
     let (last, smaller) = curve.split_last()?;
     let (mut study, mut largest) = StackStudy::new(last.team)?;
     let mut budget = StackBudget::new(last.team, &study)?;
-    study.keep_harmless_assignment(&mut largest, budget.screening_runs());
     let mut chosen = study.rank_causes(&mut largest, &budget)?;
     budget.spend(largest.runs.values().map(|runs| runs.len() as u64).sum());
     let wanted = chosen.len().min(MOST_CAUSES);
@@ -194,7 +195,7 @@ impl TeamVariants {
 /// What all team sizes share.
 struct StackStudy {
     causes: Vec<Cause>,
-    /// A cause that stays on in every variant.
+    /// A fixed assignment makes every delay worse, but it is the architecture under study, so it stays on.
     kept: Option<usize>,
     baseline: TeamVariants,
     /// One run of the largest team and one of the baseline, as they are.
@@ -226,6 +227,7 @@ impl StackStudy {
         }
         // Members take the speed of the baseline before another switch changes that.
         study.causes.order_by_key(|cause| !["slow_member", "fast_member"].contains(&cause.kind.key));
+        study.kept = study.causes.iter().position(|cause| cause.kind.key == "assignment");
         Some((study, team))
     }
 
@@ -243,24 +245,32 @@ impl StackStudy {
     /// Returns the speedup of a team when only some causes are `on`; none if no pair of runs finishes.
     fn speedup(&mut self, team: &mut TeamVariants, on: &[usize], runs: u64) -> Option<f64> {
         let on: Vec<usize> = on.iter().copied().chain(self.kept).collect();
-        let alone = self.baseline.runs_with(&on, &self.causes, runs, &self.samplers);
-        let together = team.runs_with(&on, &self.causes, runs, &self.samplers);
+        self.speedup_with_only(team, &on, runs)
+    }
+
+    fn speedup_with_only(&mut self, team: &mut TeamVariants, on: &[usize], runs: u64) -> Option<f64> {
+        let work = team.work;
+        let together = team.runs_with(on, &self.causes, runs, &self.samplers);
+        if work > MUCH_MORE_WORK {
+            // The small job of the baseline has most of the noise, and pairing removes little of it.
+            let more = (runs * work as u64).min(2 * MOST_RUNS).max(runs);
+            let alone = self.baseline.runs_with(on, &self.causes, more, &self.samplers);
+            return Some(work * mean_time(alone)? / mean_time(together)?);
+        }
+        let alone = self.baseline.runs_with(on, &self.causes, runs, &self.samplers);
         let (mut time_alone, mut time_together) = (0.0, 0.0);
         for (alone, together) in alone.iter().zip(together).filter(|(a, b)| a.is_complete && b.is_complete) {
             time_alone += alone.time;
             time_together += together.time;
         }
-        Some(team.work * time_alone / time_together).filter(|speedup| speedup.is_normal())
+        Some(work * time_alone / time_together).filter(|speedup| speedup.is_normal())
     }
 
-    /// A fixed assignment makes every delay worse, but it is the architecture under study. It counts as a cause only if
-    /// it loses speedup when nothing else does.
-    fn keep_harmless_assignment(&mut self, team: &mut TeamVariants, runs: u64) {
-        let Some(index) = self.causes.iter().position(|cause| cause.kind.key == "assignment") else { return };
-        let speedups = self.speedup(team, &[], runs).zip(self.speedup(team, &[index], runs));
-        if speedups.is_none_or(|(claimed, assigned)| assigned > (1.0 - NOTABLE.0) * claimed) {
-            self.kept = Some(index);
-        }
+    /// Returns what a fixed assignment loses by itself, if that is notable. `bare` is the speedup with no other cause.
+    fn assignment_part(&mut self, team: &mut TeamVariants, bare: f64, runs: u64) -> Option<(Cause, f64)> {
+        let cause = self.causes[self.kept?].clone();
+        let claimed = self.speedup_with_only(team, &[], runs)?;
+        (bare < (1.0 - NOTABLE.0) * claimed).then_some((cause, claimed - bare))
     }
 
     /// Returns the causes that change the speedup, the largest first. Two limits hide each other unless each is run
@@ -296,7 +306,12 @@ impl StackStudy {
             speedups.push(self.speedup(team, &on, runs)?);
         }
         let bare = without(&team.trial, &self.causes);
-        let mut lost = graph_parts(&bare, runs.min(SCREENING_RUNS), point.law, speedups[0]);
+        // An assignment that reaches the law needs no explanation.
+        let is_short = speedups[0] < (1.0 - NO_EFFECT) * point.law;
+        let assignment = if is_short { self.assignment_part(team, speedups[0], runs) } else { None };
+        let unassigned = speedups[0] + assignment.as_ref().map_or(0.0, |(_, part)| *part);
+        let mut lost = graph_parts(&bare, runs.min(SCREENING_RUNS), point.law, unassigned);
+        lost.extend(assignment);
         for (bit, &index) in chosen.iter().enumerate() {
             lost.push((self.causes[index].clone(), shapley_loss(&speedups, bit)));
         }

@@ -190,8 +190,9 @@ impl<'a> CurvePicker<'a> {
         self.curves[curve][self.curves[curve].len() - 1]
     }
 
+    /// Returns the speedup of the largest team, less its noise as far as that may have been luck.
     fn sure_speedup(&self, curve: usize) -> f64 {
-        self.store.points[self.last(curve)].speedup.map_or(0.0, |speedup| speedup.low())
+        self.store.points[self.last(curve)].speedup.map_or(0.0, |it| it.low().max((1.0 - HOLDS_WITHIN) * it.estimate))
     }
 
     fn parallel_percent(&self, curve: usize) -> i64 {
