@@ -57,6 +57,8 @@ fn only_a_repeated_sequence_of_agents_is_a_split_request() {
     };
     assert!(warns("plan write plan write", 0.005));
     assert!(warns("route faq route order route order route faq", 0.005));
+    assert!(warns("plan find find find plan find find", 0.005));
+    assert!(warns("plan write plan write", 0.2));
     assert!(!warns("plan write plan write", 3.0));
     assert!(!warns("plan find write", 0.005));
     assert!(!warns("faq faq faq order faq faq order faq", 0.005));
@@ -79,7 +81,7 @@ fn a_remote_agent_joins_only_a_single_fitting_caller() {
         spans.map(|span| with(span, "service.name", service)).to_vec()
     };
     let remote = |trace| guest(trace, "serve", "booking");
-    assert_eq!(totals(&read(&[caller("t"), remote("u")].concat())), [(2, 2000, 6000)]);
+    assert_eq!(totals(&read(&[caller("t"), remote("u")].concat())), [(2, 2000, 5900)]);
     assert_eq!(read(&[caller("t"), remote("u"), remote("v")].concat()).len(), 2);
     let ambiguous = read(&[caller("t"), caller("v"), remote("u")].concat());
     assert!(ambiguous.len() == 3 && warnings(&ambiguous).contains("trace context"));

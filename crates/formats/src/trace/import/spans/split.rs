@@ -6,8 +6,8 @@ use super::kind::SpanKind;
 use crate::engine::{OrderBy, SortedMap, SortedSet, Time};
 use crate::trace::hints;
 
-/// A program starts its next agent within this time.
-const HANDOVER: Time = Time::from_us(100_000);
+/// A program starts its next agent within the first of these times, or the second if it must create the agent and its client.
+const HANDOVERS: [Time; 2] = [Time::from_us(100_000), Time::from_us(400_000)];
 /// Allowance for rounded times.
 const SLACK: Time = Time::from_us(2000);
 /// Least share of the rarer agent's traces that must be part of the sequence.
@@ -25,9 +25,11 @@ struct AgentTrace<'a> {
 pub(super) fn warn(groups: &mut [SpanGroup]) {
     let mut traces: Vec<AgentTrace<'_>> = groups.iter().filter_map(agent_trace).collect();
     traces.order_by_key(|trace| trace.start);
-    let Some((first, second)) = repeated_sequence(&traces) else { return };
+    let Some((first, second)) = HANDOVERS.into_iter().find_map(|handover| repeated_sequence(&traces, handover)) else {
+        return;
+    };
     let warning = format!(
-        "{second} follows {first} within milliseconds, but each has its own trace and counts as a request; if they serve \
+        "{second} repeatedly starts just as {first} ends, but each has its own trace and counts as a request; if they serve \
          one request, put it inside {}",
         hints::REQUEST_SPAN
     );
@@ -49,28 +51,37 @@ fn agent_trace(group: &SpanGroup) -> Option<AgentTrace<'_>> {
     // Frameworks give their roots a constant or a random name.
     let mut outer_first = group.tree.order.iter().map(|&at| &group.spans[at]);
     let named = outer_first.find(|span| span.kind == SpanKind::Agent && span.names_agent()).unwrap_or(root);
-    let agent = named.facts.name(SpanField::Agent).or_else(|| named.agent())?;
+    let nodes = group.spans.iter().filter_map(|span| Some((span.start.at, span.facts.name(SpanField::Node)?)));
+    let first_node = nodes.filter(|_| root.name == "LangGraph").min().map(|(_, node)| node);
+    let agent = named.facts.name(SpanField::Agent).or(first_node).or_else(|| named.agent())?;
     Some(AgentTrace { agent, start: root.start.at, end: root.until() })
 }
 
 /// Returns the first two agents that regularly follow each other. The traces are sorted by start.
-fn repeated_sequence<'a>(traces: &[AgentTrace<'a>]) -> Option<(&'a str, &'a str)> {
+fn repeated_sequence<'a>(traces: &[AgentTrace<'a>], handover: Time) -> Option<(&'a str, &'a str)> {
     let mut runs: SortedMap<&str, i32> = SortedMap::new();
     let mut handovers: SortedMap<(&str, &str), i32> = SortedMap::new();
+    let mut first_start: SortedMap<&str, Time> = SortedMap::new();
     for trace in traces {
+        first_start.entry(trace.agent).or_insert(trace.start);
         *runs.entry(trace.agent).or_default() += 1;
-        for next in followers(traces, trace) {
+        for next in followers(traces, trace, handover) {
             *handovers.entry((trace.agent, next)).or_default() += 1;
         }
         // Under heavy traffic, as many traces start just before an end as just after it.
-        for other in starting(traces, (trace.end - HANDOVER).max(trace.start + SLACK), trace.end - SLACK) {
+        for other in starting(traces, (trace.end - handover).max(trace.start + SLACK), trace.end - SLACK) {
             *handovers.entry((trace.agent, other)).or_default() -= 1;
         }
     }
     for trace in traces {
         let first = trace.agent;
         let repeats = handovers.get(&(first, first)).copied().unwrap_or(0);
-        for second in followers(traces, trace) {
+        for second in followers(traces, trace, handover) {
+            // An agent that served requests in a row before, and goes on after another, is no later stage.
+            let goes_on = handovers.get(&(second, second)).is_some_and(|&count| count > 0);
+            if goes_on && first_start.get(second) < first_start.get(first) {
+                continue;
+            }
             let count = *handovers.get(&(first, second))?;
             let possible = *runs.get(first)?.min(runs.get(second)?);
             if count >= 2 && count > 2 * repeats && f64::from(count) >= REGULAR * f64::from(possible) {
@@ -81,8 +92,8 @@ fn repeated_sequence<'a>(traces: &[AgentTrace<'a>]) -> Option<(&'a str, &'a str)
     None
 }
 
-fn followers<'a>(traces: &[AgentTrace<'a>], trace: &AgentTrace<'_>) -> SortedSet<&'a str> {
-    starting(traces, trace.end - SLACK, trace.end + HANDOVER)
+fn followers<'a>(traces: &[AgentTrace<'a>], trace: &AgentTrace<'_>, handover: Time) -> SortedSet<&'a str> {
+    starting(traces, trace.end - SLACK, trace.end + handover)
 }
 
 /// Returns the agents whose traces start between two times.
