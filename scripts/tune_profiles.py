@@ -38,9 +38,13 @@ PROBABILITIES = [
     *("test_fails", "fixes", "fix_share", "fix_only", "unfinished", "orphan", "confusion", "recall"),
     *("micro", "batch_assigned", "batch_claiming", "widens", "ahead"),
 ]
-AMOUNTS = ["helpers", "cap_s", "idle_s", "base_s", "per_file_s", "sigma_small", "sigma_large"]
+AMOUNTS = ["helpers", "cap_s", "idle_s", "base_s", "per_file_s", "sigma_small", "sigma_large", "sigma_size"]
 # A unit of tuning is 1 in the logit of a probability, and this much in the logarithm of an amount.
 LOG_UNIT = 0.4
+# Helper files are counted, but their length is not known, so they may move further.
+LOG_UNITS = {"helpers": 1.2}
+# The speedup by parallel fraction is the main result of the paper. Other findings have the weight 1.
+WEIGHTS = {"speedup assigned": 5.0}
 # The weight of a squared unit of distance from the counts, against the squared log errors of the findings.
 PULL = 0.01
 STEPS = 3
@@ -94,14 +98,15 @@ class Paper:
         return {key: cell for model, text in profiles.items() for key, cell in self.simulate(model, text).items()}
 
     def residuals(self, model: str, simulated: Cells) -> Vector:
-        """Returns the log errors of the simulated team sizes. All findings have the same weight."""
+        """Returns the weighted log errors of the simulated team sizes."""
         recorded = {key: self.recorded[key] for key in simulated}
         errors = []
-        for _, column, points, _ in self.scorer["FINDINGS"]:
+        for name, column, points, _ in self.scorer["FINDINGS"]:
             pairs = [pair for at in points if (pair := self.scorer["point"](recorded, simulated, [model], column, at))]
             # Counts near 0 would dominate otherwise.
             floor = 0.2 * fmean(real for real, _ in pairs)
-            errors += [math.log((own + floor) / (real + floor)) / math.sqrt(len(pairs)) for real, own in pairs]
+            weight = math.sqrt(WEIGHTS.get(name, 1.0) / len(pairs))
+            errors += [weight * math.log((own + floor) / (real + floor)) for real, own in pairs]
         return np.array(errors)
 
     def score(self, simulated: Cells, smallest: int = 1) -> str:
@@ -132,7 +137,7 @@ def with_habits(text: str, habits: Habits) -> str:
 
 def moved(key: str, counted: float, units: float) -> float:
     if key in AMOUNTS:
-        return round(counted * math.exp(LOG_UNIT * units), 3)
+        return round(counted * math.exp(LOG_UNITS.get(key, LOG_UNIT) * units), 3)
     odds = counted / (1 - counted) * math.exp(units)
     return round(odds / (1 + odds), 3)
 
@@ -154,18 +159,20 @@ def tune(paper: Paper, model: str, text: str, agents: int) -> Habits:
     axes = np.eye(len(keys))
     place: Vector = np.zeros(len(keys))
     errors = errors_at(place, MOVE_RUNS, TUNING_SEED)
+    probed = []
     for step in range(STEPS):
         probe, seed = PROBE * (-1) ** step, TUNING_SEED + 1 + step
         here = errors_at(place, PROBE_RUNS, seed)
-        slopes = np.array([(errors_at(place + probe * axis, PROBE_RUNS, seed) - here) / probe for axis in axes])
-        # The slopes are the expensive part, so each set serves several moves.
+        probed.append([(errors_at(place + probe * axis, PROBE_RUNS, seed) - here) / probe for axis in axes])
+        # Slopes are noisy and expensive, so the last two sets are averaged and serve several moves.
+        slopes = np.mean(probed[-2:], axis=0)
         for damping in (PULL, 2 * PULL, 8 * PULL):
             move = np.linalg.solve(slopes @ slopes.T + (PULL + damping) * axes, slopes @ errors + PULL * place)
             new_errors = errors_at(place - move, MOVE_RUNS, TUNING_SEED)
             if loss(place - move, new_errors) < loss(place, errors):
                 place, errors = place - move, new_errors
         print(f"{model}: step {step + 1}, loss {loss(place, errors):.3f}", flush=True)
-    return habits_at(place)
+    return {key: value for key, value in habits_at(place).items() if value != counted[key]}
 
 
 def published(counted: str, tuned: Habits) -> str:
