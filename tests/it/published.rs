@@ -152,7 +152,7 @@ const WITHOUT_A_PRESET: [[&str; 4]; 24] = [
 ];
 
 /// Figures that are not reproduced, with the reason.
-const NOT_REPRODUCED: [[&str; 3]; 7] = [
+const NOT_REPRODUCED: [[&str; 3]; 4] = [
     [
         "unchecked wrong claims: independent > decentralized > hybrid > centralized",
         "arXiv 2512.08296",
@@ -168,21 +168,6 @@ const NOT_REPRODUCED: [[&str; 3]; 7] = [
         "turns 2.72 (n + .5)^1.724 in a simulated run",
         "arXiv 2512.08296",
         "an agent reads all its messages in one call, and so never answers each peer in a call of its own",
-    ],
-    [
-        "teams without assignments violate more dependencies, with the learned profile of gemini-3-flash",
-        "arXiv 2603.12229",
-        "the simulated teams violate fewer; with claude-sonnet-4.6 and gpt-5.2 the order is right",
-    ],
-    [
-        "more failed tests without assignments, with learned profiles",
-        "arXiv 2603.12229",
-        "learned profiles contain no test results",
-    ],
-    [
-        "tokens outrun the speedup of assigned teams, with the learned profile of claude-sonnet-4.6",
-        "arXiv 2603.12229",
-        "the simulated speedup is larger",
     ],
 ];
 

@@ -280,12 +280,24 @@ fn learned_profiles_keep_the_orderings_of_the_paper() {
         let settings = settings.map(|(path, value)| (path.to_owned(), value.to_owned()));
         let file = ScenarioFile::open("paper", &no_files()).and_then(|file| file.with(&settings));
         let file = file.unwrap_or_else(|problems| panic!("{problems}"));
-        let result = Sweep::new(&file, 30).run(&|_| {}).unwrap_or_else(|problems| panic!("{problems}"));
+        let result = Sweep::new(&file, 100).run(&|_| {}).unwrap_or_else(|problems| panic!("{problems}"));
+        let assigned = || result.rows.iter().filter(|row| row.architecture == "preassigned");
+        let tokens: f64 = assigned().filter_map(|row| row.token_multiplier).sum();
+        let speedup: f64 = assigned().filter_map(|row| row.speedup).map(|speedup| speedup.estimate).sum();
+        assert!(tokens > speedup, "{profile}: {tokens} times the tokens for {speedup} times the speed");
         let total = |architecture: &str, metric: &str| -> f64 {
             let rows = result.rows.iter().filter(|row| row.architecture.starts_with(architecture));
             rows.map(|row| row.metric(metric).expect("runs that completed").mean).sum()
         };
-        for metric in ["makespan_s", "concurrent_writes", "rewrites_cross_agent", "deliveries", "llm_calls"] {
+        for metric in [
+            "makespan_s",
+            "concurrent_writes",
+            "rewrites_cross_agent",
+            "deliveries",
+            "llm_calls",
+            "temporal_violations",
+            "failed_tests",
+        ] {
             let (assigned, claimed) = (total("preassigned", metric), total("self_claim", metric));
             assert!(assigned < claimed, "{profile}: {metric} is {assigned} assigned and {claimed} claimed");
         }

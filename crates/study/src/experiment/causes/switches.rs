@@ -15,8 +15,8 @@ use crate::spec::Pacing;
 use crate::team::provider::TokenCounting;
 use crate::team::tool_loop::{Setup, Teamwork};
 use crate::team::{
-    Action, Agreement, ApiErrors, AssignmentRule, Batching, Claims, Consistency, Knowledge, Latency, MERGE_QUEUE,
-    Profile, ReadingSpeed, Renewal, Reports, Resource, RunBy, Variation, Verifier, View, VoteRule,
+    Action, Agreement, ApiErrors, AssignmentRule, Batching, Claims, Consistency, Habits, Knowledge, Latency,
+    MERGE_QUEUE, Profile, ReadingSpeed, Renewal, Reports, Resource, RunBy, Variation, Verifier, View, VoteRule,
 };
 
 /// A kind of cause.
@@ -49,7 +49,7 @@ static KINDS: &[CauseKind] = &[
     kind("stalls", "stalls", "without them", |trial| trial.edit_profiles(|it| it.fallibility.stall_rate = 0.0)),
     kind("forgotten_claims", "forgotten claims", "without them", |trial| {
         trial.edit_profiles(|profile| profile.fallibility.orphan_rate = 0.0);
-        trial.edit_habits(|habits| (habits.orphan, habits.confusion) = (0.0, 0.0));
+        edit_claiming_habits(trial, |habits| (habits.orphan, habits.confusion) = (0.0, 0.0));
     }),
     kind("unfinished_claims", "claims that wait for the next reply", "without them", finish_remembered_claims),
     kind("fixes", "fixes after failed tests", "without them", |trial| trial.edit_habits(|habits| habits.fixes = 0.0)),
@@ -59,7 +59,7 @@ static KINDS: &[CauseKind] = &[
     kind("wasted_calls", "calls without effect", "without them", |trial| {
         trial.edit_profiles(|it| (it.fallibility.no_progress, it.fallibility.duplicate_spawn) = (0.0, 0.0));
         trial.edit_profiles(|profile| profile.batching.ahead = 0.0);
-        trial.edit_habits(|habits| habits.ahead = 0.0);
+        edit_claiming_habits(trial, |habits| habits.ahead = 0.0);
     }),
     kind("provider_errors", "provider errors", "without them", |it| it.rules.provider.errors = ApiErrors::default()),
     kind("rate_limit", "the rate limit", "without it", |trial| remove_limits(trial, false)),
@@ -115,6 +115,8 @@ static KINDS: &[CauseKind] = &[
         let protocol = trial.scenario.architecture.spec();
         if protocol.keeps_owners && !protocol.has_lead && protocol.handlers.is_none() && trial.workers().len() > 1 {
             claim_freely(trial);
+            // The faults of claiming would hide what the assignment costs.
+            trial.edit_habits(|it| (it.unfinished, it.ahead, it.batch_claiming) = (0.0, 0.0, it.batch_assigned));
         }
     }),
     kind("rounds", "waiting for the slowest agent of a round", "without rounds", rounds),
@@ -339,10 +341,17 @@ fn errors(trial: &mut Trial) {
     trial.rules.agreement.difficulty = None;
 }
 
+/// Edits habits that act only where agents claim tasks, so that they are no cause in an assigned team.
+fn edit_claiming_habits(trial: &mut Trial, edit: impl Fn(&mut Habits)) {
+    if !trial.has_lead() && trial.scenario.architecture.spec().assigned.is_none() {
+        trial.edit_habits(edit);
+    }
+}
+
 /// Leaves a claim unfinished only if it is forgotten too. That is another cause, and stays as frequent as it was.
 fn finish_remembered_claims(trial: &mut Trial) {
     let workers = trial.workers().len();
-    trial.edit_habits(|habits| {
+    edit_claiming_habits(trial, |habits| {
         habits.unfinished *= habits.forgets(workers).min(1.0);
         if habits.unfinished > 0.0 {
             (habits.orphan, habits.confusion) = (1.0, 0.0);
