@@ -10,7 +10,6 @@ use crate::report::listed;
 use crate::report::measured::errors::finite;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
-use crate::scaling::amdahl;
 
 pub(crate) const TITLE: &str = "Language Model Teams as Distributed Systems";
 pub(crate) const CAPTION: &str = "Teams of 4 and 5 agents, recorded / simulated:";
@@ -20,8 +19,8 @@ pub(crate) const METHOD: [&str; 5] = [
      (self_claim) claims them from a board.",
     "Speedups are over one agent under the same architecture. All figures but the finished runs are means of finished runs.",
     "A recorded point is the mean of about ten runs, so it is noisy too.",
-    "A finding is missed if the simulated figure is off by more than a factor of 1.5, or if it lacks a trend of at least \
-     20 % in the recorded runs.",
+    "A finding is missed if the simulated figure is off by more than a factor of 1.5, if it lacks a trend of at least \
+     20 % in the recorded runs, or if it stays more than 10 % below Amdahl's law where they reach it.",
     "Recorded runs: github.com/emieczkowski/distributed-llm-teams, MIT License, Copyright (c) 2026 Elizabeth Mieczkowski.",
 ];
 
@@ -46,7 +45,7 @@ pub(crate) fn headline(paper: &PaperReproduction) -> Vec<String> {
     let range = |figure, architecture, fractions| {
         simulated_range(paper, figure, PaperTeams { architecture, fractions, sizes: &[4, 5] })
     };
-    let [most, least] = [0.9, 0.2].map(|p| f64::midpoint(amdahl::speedup(p, 4.0), amdahl::speedup(p, 5.0)));
+    let [most, least] = [90, 20].map(PaperReproduction::amdahl);
     vec![
         format!("brooks reproduces {matched} of {} results of \"{TITLE}\" (arXiv 2603.12229).", scores.len()),
         format!(
@@ -120,12 +119,18 @@ pub(crate) fn misses(paper: &PaperReproduction) -> String {
     if by_model.is_empty() {
         return "No finding is missed: all have the recorded trend, and are within a factor of 1.5.".to_owned();
     }
-    format!("* Missed, by more than a factor of 1.5 or in the trend: {}.", by_model.join("; "))
+    format!("* Missed, by more than a factor of 1.5 or as stated: {}.", by_model.join("; "))
 }
 
 fn missed_name(score: &FindingScore) -> String {
     let name = score.name.replace(", ", " at ");
-    if score.misses_trend() { format!("{name} (trend)") } else { name }
+    if score.misses_law {
+        format!("{name} (only the recorded teams reach Amdahl's law)")
+    } else if score.misses_trend() {
+        format!("{name} (lacks the recorded trend)")
+    } else {
+        name
+    }
 }
 
 pub(crate) fn to_json(paper: &PaperReproduction) -> Value {

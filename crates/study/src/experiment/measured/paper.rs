@@ -3,6 +3,7 @@
 use crate::experiment::measured::comparison::MeasuredComparison;
 use crate::experiment::measured::figures::{COMPLETION, SPEEDUP, TIME, TOKEN_MULTIPLIER, simulated};
 use crate::experiment::result::{PointResult, SweepResult, axis_number, short};
+use crate::scaling::amdahl;
 
 #[doc(hidden)]
 pub const CENTRALIZED: &str = "preassigned";
@@ -80,6 +81,8 @@ pub struct FindingScore {
     pub value: SideBySide,
     /// The ratio that the finding is about.
     pub trend: SideBySide,
+    /// True if the recorded teams reach Amdahl's law, and the simulated ones stay more than 10 % below it.
+    pub misses_law: bool,
 }
 
 impl FindingScore {
@@ -98,7 +101,7 @@ impl FindingScore {
 
     #[doc(hidden)]
     pub fn is_missed(&self) -> bool {
-        self.misses_trend() || self.misses_value()
+        self.misses_trend() || self.misses_value() || self.misses_law
     }
 }
 
@@ -158,6 +161,13 @@ impl PaperReproduction {
         SideBySide { recorded, simulated }
     }
 
+    /// Returns the mean of Amdahl's law for teams of four and five, at a parallel fraction in percent.
+    #[doc(hidden)]
+    pub fn amdahl(percent: u32) -> f64 {
+        let fraction = f64::from(percent) / 100.0;
+        f64::midpoint(amdahl::speedup(fraction, 4.0), amdahl::speedup(fraction, 5.0))
+    }
+
     /// Returns all findings for one model.
     #[doc(hidden)]
     pub fn findings(&self, model: usize) -> Vec<FindingScore> {
@@ -186,7 +196,12 @@ impl PaperReproduction {
                 (None, value, trend)
             }
         };
-        FindingScore { name, figure, architecture, value, trend }
+        let mut misses_law = false;
+        if let Contrast::Fraction(percent, _) = contrast {
+            let law = PaperReproduction::amdahl(percent);
+            misses_law = value.recorded >= law && value.simulated < 0.9 * law;
+        }
+        FindingScore { name, figure, architecture, value, trend, misses_law }
     }
 }
 
