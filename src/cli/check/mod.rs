@@ -14,7 +14,6 @@ pub(super) use self::job::CheckCommand;
 use self::job::{CheckJob, load};
 use self::repository::path_from_root;
 use crate::cli::args::{CheckArgs, Format};
-use crate::cli::baseline::read;
 use crate::cli::console::{CommandResult, Console, Failure, command};
 use crate::cli::progress::Progress;
 use crate::cli::threads::on_threads;
@@ -59,12 +58,11 @@ fn report_problems(console: &Console, args: &CheckArgs, problems: &[(String, u32
 
 /// Returns false for a file that is no earlier report. In `check --junit job.yaml`, the problem is the missing name of the report.
 fn may_replace(path: &Path, start: &str) -> bool {
-    match read(path) {
-        Ok(Some(bytes)) => {
-            bytes.is_empty() || bytes.starts_with(start.as_bytes()) || path.extension().is_some_and(|it| it == "xml")
-        }
-        _ => true,
+    if !path.is_file() || path.extension().is_some_and(|ending| ending == "xml") {
+        return true;
     }
+    // Opened as an input, the file would be protected from writing.
+    std::fs::read(path).is_ok_and(|bytes| bytes.is_empty() || bytes.starts_with(start.as_bytes()))
 }
 
 /// Returns the problems that kept a check from its results, each with its file and line; empty for a result.

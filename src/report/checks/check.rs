@@ -281,6 +281,10 @@ fn summary_with(entries: &[CheckResult], strict: bool, most_rows: usize) -> Stri
         }
         if let Some(checked) = entry.checked.as_ref().filter(|_| entry.shows_curves()) {
             text += &check_curves::to_markdown(&entry.scenario, &entry.axes, checked);
+            if !entry.has_judged_points() {
+                text +=
+                    "\nThese times include the provider's speed and the luck of each recording, so the steps decide.\n";
+            }
         }
     }
     for (title, mut table) in [

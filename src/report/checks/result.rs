@@ -127,14 +127,16 @@ impl CheckResult {
     /// the provider's speed, and it runs independent calls in parallel even if the application no longer does.
     pub(super) fn shows_curves(&self) -> bool {
         let Some(steps) = &self.steps else { return true };
-        let gravest = self.points().iter().map(|point| point.verdict).max();
-        let agrees = match steps.overall() {
-            Overall::Pass => true,
-            _ if steps.findings.iter().any(|finding| finding.figure == StepFigure::Overlap) => false,
-            _ if steps.is_better() => gravest == Some(CheckVerdict::Better),
-            _ => gravest == Some(CheckVerdict::Worse),
+        if steps.overall() == Overall::Pass {
+            return steps.is_repeat;
+        }
+        let verdict = if steps.is_better() { CheckVerdict::Better } else { CheckVerdict::Worse };
+        let agrees = if steps.is_repeat {
+            self.points().iter().map(|point| point.verdict).max() == Some(verdict)
+        } else {
+            self.points().iter().filter_map(PointOutcome::time).all(|time| time.verdict == verdict)
         };
-        steps.is_repeat && agrees
+        agrees && steps.findings.iter().all(|finding| finding.figure != StepFigure::Overlap)
     }
 
     pub(super) fn has_judged_points(&self) -> bool {

@@ -132,10 +132,8 @@ fn headline_names_the_new_best_team_and_the_cause() {
     let found = check(&folder, &format!("{before}rate_limits: [{{ requests_per_minute: 4, when_limited: wait }}]"));
     let best = &found["scenarios"][0]["best_teams"][0];
     assert_eq!(best["before"]["agents"], 8);
-    assert_eq!(
-        best["now"]["agents"],
-        run(&folder, "sweep job.yaml --format json").json()["answer"]["advised"]["agents"]
-    );
+    // Two agents use up the four requests of a minute.
+    assert_eq!(best["now"]["agents"], 2);
     let text = run(&folder, "check").exits(1).stdout;
     let headline: Vec<&str> = text.lines().take_while(|line| !line.is_empty()).collect();
     assert!(headline.len() == 2 && headline.iter().all(|line| line.len() <= 110), "{text}");

@@ -553,7 +553,7 @@ fn other_arrivals_are_no_regression() {
     assert!(run(&folder, "check").done().contains("scaled from 20 arrivals to 40"));
     write(10, 5, 3000);
     let text = run(&folder, "check").exits(1).stdout;
-    assert!(text.contains("cost $0.064 -> $0.084"), "{text}");
+    assert!(text.contains("cost +31.2 %"), "{text}");
 }
 
 /// Writes the requests for which `choose` returns an application.
