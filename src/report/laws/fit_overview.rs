@@ -71,7 +71,7 @@ impl CurveView<'_> {
             _ if !self.study.superlinear().is_empty() => "superlinear",
             (Some("amdahl"), _) => "Amdahl",
             (Some("gustafson"), _) => "Gustafson",
-            (Some("usl"), _) => "USL",
+            (Some("usl"), _) => "USL (Gunther)",
             (Some(law), _) => law,
             _ if self.peak().is_some() => "peaked",
             _ if self.study.breaks_off() => "breaks off",

@@ -1,6 +1,6 @@
 //! The registry of scaling laws.
 
-use crate::scaling::shapes::saturation::SATURATION;
+use crate::scaling::shapes::saturation::Saturation;
 use crate::scaling::{amdahl, gustafson, linear, usl};
 
 #[doc(hidden)]
@@ -53,6 +53,14 @@ pub static LAWS: &[Law] = &[
         curve: &usl::Usl,
     },
 ];
+
+pub(crate) static SATURATION: Law = Law {
+    name: "saturation",
+    about: "beyond some team size, the critical path or a bottleneck sets the pace",
+    equation: "X(n) = lambda / ((1 - p) + p/min(n, knee))",
+    source: "Amdahl's law, cut off as by the work-span bound",
+    curve: &Saturation,
+};
 
 /// Returns [`LAWS`] and saturation.
 #[doc(hidden)]

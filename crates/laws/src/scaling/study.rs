@@ -2,9 +2,9 @@
 
 use crate::scaling::bootstrap::{self, PeakInterval};
 use crate::scaling::confidence::{Confidence, confidence, of_curve};
+use crate::scaling::law::SATURATION;
 use crate::scaling::shapes::contest::{LEAST_SIZES, ShapeContest};
 use crate::scaling::shapes::judgement::{CurveKind, Judgement};
-use crate::scaling::shapes::saturation::SATURATION;
 use crate::scaling::shapes::trend::Trend;
 use crate::scaling::verdict::{intervals, judge_means, needs};
 use crate::scaling::{FTest, Fit, FitError, LAWS, Law, MeasurementKind, Sample, Verdict, fit, karp_flatt};

@@ -1,7 +1,7 @@
 //! The judgement of a measured curve: what it does, and which law has its shape. `sweep`, `fit` and `check` all use it.
 
+use crate::scaling::law::SATURATION;
 use crate::scaling::shapes::contest::ShapeContest;
-use crate::scaling::shapes::saturation::SATURATION;
 use crate::scaling::shapes::trend::Trend;
 use crate::scaling::verdict::{decide, intervals};
 use crate::scaling::{Fit, Interval, NoRegime, Point, PureError, Sample, Verdict, fit, law};

@@ -6,17 +6,9 @@
 use crate::engine::OrderBy;
 use crate::scaling::amdahl::{self, Amdahl};
 use crate::scaling::regression::time_models;
-use crate::scaling::{Law, Parameter, Point, ScalingLaw, Shape};
+use crate::scaling::{Parameter, Point, ScalingLaw, Shape};
 
-pub(crate) static SATURATION: Law = Law {
-    name: "saturation",
-    about: "beyond some team size, the critical path or a bottleneck sets the pace",
-    equation: "X(n) = lambda / ((1 - p) + p/min(n, knee))",
-    source: "Amdahl's law, cut off as by the work-span bound",
-    curve: &Saturation,
-};
-
-struct Saturation;
+pub(crate) struct Saturation;
 
 impl ScalingLaw for Saturation {
     fn shape(&self) -> &'static [Parameter] {

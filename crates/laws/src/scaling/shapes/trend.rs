@@ -1,6 +1,6 @@
 //! What a measured curve does, before any law is fitted: it rises, levels off, or peaks.
 
-use crate::scaling::shapes::saturation::SATURATION;
+use crate::scaling::law::SATURATION;
 use crate::scaling::{Interval, Point, fit, law};
 
 /// Relative difference within which a curve counts as level.
