@@ -74,9 +74,11 @@ pub(in crate::report) fn has_weak_point(summary: &SweepSummary) -> bool {
 pub(in crate::report) fn brief_rests_on(summary: &SweepSummary, known: &[String]) -> Option<String> {
     let study = weakest(summary)?;
     let own: Vec<String> = study.conditions.iter().filter(|it| !known.contains(it)).cloned().collect();
-    let Some((point, better)) =
-        weak_points(study).first().and_then(|it| Some((it, it.team?))).filter(|_| !own.is_empty())
-    else {
+    // Twice a limit and half the tokens are nearly the same change, so noise must not choose between them.
+    let all = weak_points(study);
+    let limit = all.iter().find(|it| it.path.starts_with("rate_limits") && it.time_lost >= 0.8 * all[0].time_lost);
+    let point = limit.or(all.first()).filter(|_| !own.is_empty());
+    let Some((point, better)) = point.and_then(|it| Some((it, it.team?))) else {
         return rests_on_line(summary);
     };
     let (change, name) = (if point.is_doubled { "twice" } else { "half" }, name(&point.path));

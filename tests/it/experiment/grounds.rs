@@ -91,10 +91,7 @@ fn slow_a_decline_names_its_cause() {
         (&[talk[0], talk[1], "team.profile.tokens.per_message=6000"], "of messages."),
     ] {
         let screen = text(&[], settings);
-        assert!(
-            ["more agents are slower"].iter().any(|falls| screen.contains(&format!("{falls} because {reason}"))),
-            "{screen}"
-        );
+        assert!(screen.contains(&format!("more agents are slower because {reason}")), "{screen}");
     }
 }
 

@@ -99,6 +99,9 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
     if panels.iter().any(|panel| !panel.bands.is_empty()) {
         sentences.push("A band is the speedup that one cause takes, measured by switching it off.".to_owned());
     }
+    if law.typical.stack().is_some_and(|stack| stack.sizes.len() < law.typical.teams.len()) {
+        sentences.push("The bands of some smaller teams are interpolated.".to_owned());
+    }
     let (best, typical) = (law.best.largest(), law.typical.largest());
     if best.speedup.estimate > 1.05 * typical.speedup.estimate {
         sentences.push(format!("At best, {} agents reach {}.", best.agents, times(best.speedup.estimate, best.law)));
@@ -172,9 +175,26 @@ fn stack_panel(summary: &SweepSummary, curve: &ShownCurve, measured: MeasuredSpe
         ..FigureLine::default()
     });
     if let Some(stack) = curve.stack() {
-        add_stack(&mut panel, stack, last.law);
+        add_stack(&mut panel, &with_all_sizes(curve, stack), last.law);
     }
     panel
+}
+
+/// Fills in the sizes that the stack of a large job leaves out, with the shares of the next larger team.
+fn with_all_sizes(curve: &ShownCurve, stack: &SpeedupStack) -> SpeedupStack {
+    let size = |team: &ShownTeam| {
+        let next = stack.sizes.iter().find(|size| size.agents >= team.agents)?;
+        let (law, speedup) = (team.law, team.speedup.estimate);
+        let share = Some((law - speedup) / (next.law - next.speedup)).filter(|share| (0.0..=1.0).contains(share));
+        let scale = if next.agents == team.agents { 1.0 } else { share.unwrap_or(0.0) };
+        let lost = next.lost.iter().map(|(cause, part)| (cause.clone(), scale * part)).collect();
+        Some(StackSize { agents: team.agents, law, speedup, lost })
+    };
+    SpeedupStack {
+        sizes: curve.teams.iter().filter_map(size).collect(),
+        runs: stack.runs,
+        is_reduced: stack.is_reduced,
+    }
 }
 
 /// Stacks the parts from the law to the curve, the largest last. A part that leads away from the curve, such as a gain of

@@ -12,9 +12,9 @@ use crate::report::wording::grounds;
 
 /// Most lines of a screen that tells the laws, and most words before its footer.
 pub(in crate::report) const LAW_SCREEN: (usize, usize) = (24, 264);
-/// The most rows and columns of the grid, and whether the limits of the advice follow it, from the fullest screen to the
-/// shortest.
-const LAYOUTS: [(usize, bool); 6] = [(8, true), (8, false), (5, false), (4, false), (3, false), (2, false)];
+/// The most rows and columns of the grid, and the most sentences on the limits of the advice, from the fullest screen to
+/// the shortest.
+const LAYOUTS: [(usize, usize); 7] = [(8, 2), (8, 1), (8, 0), (5, 1), (4, 0), (3, 0), (2, 0)];
 
 /// Returns the fullest screen that fits. It starts with the first line of `headline`, and ends with `notes` and `footer`.
 /// With more room than a screen, the result is the whole summary.
@@ -34,7 +34,7 @@ pub(crate) fn screen(
     let held = summary.parts.first().map_or(&[][..], |part| &part.best.grid.held);
     let laws = law_paragraphs(summary, held);
     let mut document = Document::default();
-    for (most, has_limits) in LAYOUTS {
+    for (most, caveats) in LAYOUTS {
         document = Document::default();
         document.wrapped_headline(opening(summary, headline)).gap();
         let mut has_marks = false;
@@ -42,7 +42,7 @@ pub(crate) fn screen(
             has_marks = grid.table.rows().iter().flatten().any(|cell| cell.shown.contains('?'));
             document.captioned_table(&grid.caption, grid.table, TableFit::Wrap);
         }
-        document.paragraphs(limits(summary).filter(|_| has_limits)).paragraphs(unsettled(summary, has_marks));
+        document.paragraphs(limits(summary, caveats)).paragraphs(unsettled(summary, has_marks));
         document.paragraphs(grounds::brief_rests_on(summary, held)).paragraphs(grounds::overload_line(summary)).gap();
         document.list("", &laws).paragraphs(notes).footer(footer);
         if document.fits(width, LAW_SCREEN.0, LAW_SCREEN.1) {
@@ -73,7 +73,7 @@ pub(in crate::report) fn closing_line(summary: &SweepSummary, more: &str) -> Str
 /// Returns the whole summary.
 pub(in crate::report) fn whole(summary: &SweepSummary, headline: &[String], detail: Detail) -> Document {
     let mut document = Document::default();
-    document.wrapped_headline(headline).paragraphs(limits(summary)).paragraphs(grounds::lines(summary)).gap();
+    document.wrapped_headline(headline).paragraphs(limits(summary, 2)).paragraphs(grounds::lines(summary)).gap();
     if let Some(grid) = grid_table(summary, detail.width) {
         let has_marks = grid.table.rows().iter().flatten().any(|cell| cell.shown.contains('?'));
         document.captioned_table(&grid.caption, grid.table, TableFit::Wrap);
@@ -103,7 +103,7 @@ pub(in crate::report) fn add_laws(document: &mut Document, summary: &SweepSummar
 }
 
 /// Says if advised teams are the largest that were tried, and if the seed matters.
-fn limits(summary: &SweepSummary) -> Option<String> {
+fn limits(summary: &SweepSummary, sentences: usize) -> Option<String> {
     let part = summary.parts.first().filter(|part| part.best.has_choice)?;
     let sizes = || part.best.winners.iter().map(|team| team.agents);
     let largest = summary.largest_team.filter(|largest| sizes().any(|(_, most)| most == *largest)).map(|largest| {
@@ -116,5 +116,5 @@ fn limits(summary: &SweepSummary) -> Option<String> {
     let varies = part.noise > 0.0 && (part.best.winners.len() > 1 || sizes().any(|(least, most)| least < most));
     let seed =
         (varies && unsettled(summary, false).is_none()).then(|| "Another seed may change close choices.".to_owned());
-    largest.into_iter().chain(seed).reduce(|first, second| first + " " + &second)
+    largest.into_iter().chain(seed).take(sentences).reduce(|first, second| first + " " + &second)
 }

@@ -141,9 +141,9 @@ impl StackBudget {
         let events = study.usual.iter().map(|run| run.events + run.refusals).sum::<u64>().max(1);
         let pairs = team.spare_runs(events);
         // A sweep of long runs has few of them, so the same effort would weigh more.
-        let share = if events > ENOUGH_EVENTS / FEW_RUNS { 2 } else { 1 };
+        let share = (1 + FEW_RUNS * events / ENOUGH_EVENTS).min(4);
         let wanted = (ENOUGH_EVENTS / events).clamp(1, MOST_RUNS);
-        (2 * pairs >= screened).then_some(StackBudget { pairs: pairs / share, wanted, screened })
+        (2 * pairs >= screened).then_some(StackBudget { pairs: (pairs / share).max(team.runs / 16), wanted, screened })
     }
 
     fn screening_runs(&self) -> u64 {

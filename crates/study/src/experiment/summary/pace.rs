@@ -5,7 +5,7 @@ use crate::experiment::summary::points::{AxisRole, mean_of};
 use crate::experiment::summary::ranking::{ConditionAdvice, Ranking, TeamKind, Yardstick};
 
 /// A kind that is at most this much slower than the fastest on average is about as fast.
-const LEVEL: f64 = 0.035;
+const LEVEL: f64 = 0.05;
 /// It may be clearly slower, by the first share, under at most the second share of the conditions.
 const EXCEPTIONS: (f64, f64) = (0.15, 0.06);
 /// It must also be advised or tied under this share of the conditions, or else cost or quality speak against it.
