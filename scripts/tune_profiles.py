@@ -179,8 +179,8 @@ def published(counted: str, tuned: Habits) -> str:
     """Returns the file of a built-in profile."""
     origin = [
         SOURCE,
-        "Counted by brooks calibrate --method parametric --agents 1..5. scripts/tune_profiles.py then tuned these values",
-        "to the findings of the same runs, so they are not measurements:",
+        "Counted by brooks calibrate --method parametric --agents 1..5. scripts/tune_profiles.py then tuned these",
+        "values to the findings of the same runs, so they are not measurements:",
         ", ".join(key for key in tuned if key in PROBABILITIES) + ",",
         ", ".join(key for key in tuned if key in AMOUNTS) + ".",
     ]

@@ -3,8 +3,8 @@ about: "google_gemini-3-flash-preview as it worked in teams of 1 to 5: learned f
 origin: >-
   Recorded runs of "Language Model Teams as Distributed Systems" (arXiv 2603.12229),
   github.com/emieczkowski/distributed-llm-teams, MIT License, Copyright (c) 2026 Elizabeth Mieczkowski.
-  Counted by brooks calibrate --method parametric --agents 1..5. scripts/tune_profiles.py then tuned these values
-  to the findings of the same runs, so they are not measurements:
+  Counted by brooks calibrate --method parametric --agents 1..5. scripts/tune_profiles.py then tuned these
+  values to the findings of the same runs, so they are not measurements:
   test_fails, fixes, fix_share, fix_only, unfinished, confusion, recall, batch_assigned, batch_claiming, widens, ahead,
   cap_s, idle_s, base_s, per_file_s, sigma_small, sigma_large, sigma_size.
 # Latency of a lead; all other agents follow behaviour.
