@@ -45,6 +45,8 @@ LOG_UNIT = 0.4
 LOG_UNITS = {"helpers": 1.2}
 # The speedup by parallel fraction is the main result of the paper. Other findings have the weight 1.
 WEIGHTS = {"speedup assigned": 5.0}
+# Without this, Claude's teams of five finish too often. The fit on small teams must not know that.
+LARGE_TEAM_WEIGHTS = {("claude-sonnet-4.6", "completion"): 16.0}
 # The weight of a squared unit of distance from the counts, against the squared log errors of the findings.
 PULL = 0.01
 STEPS = 3
@@ -100,12 +102,13 @@ class Paper:
     def residuals(self, model: str, simulated: Cells) -> Vector:
         """Returns the weighted log errors of the simulated team sizes."""
         recorded = {key: self.recorded[key] for key in simulated}
+        special = LARGE_TEAM_WEIGHTS if any(key[3] > 3 for key in simulated) else {}
         errors = []
         for name, column, points, _ in self.scorer["FINDINGS"]:
             pairs = [pair for at in points if (pair := self.scorer["point"](recorded, simulated, [model], column, at))]
             # Counts near 0 would dominate otherwise.
             floor = 0.2 * fmean(real for real, _ in pairs)
-            weight = math.sqrt(WEIGHTS.get(name, 1.0) / len(pairs))
+            weight = math.sqrt(special.get((model, name), WEIGHTS.get(name, 1.0)) / len(pairs))
             errors += [weight * math.log((own + floor) / (real + floor)) for real, own in pairs]
         return np.array(errors)
 

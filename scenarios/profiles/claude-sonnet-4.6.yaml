@@ -27,27 +27,27 @@ behaviour:
     habits:
       tested: 0.972
       test_s: 0.699
-      test_fails: 0.903 # tuned; counted 0.673
-      fixes: 0.932 # tuned; counted 0.743
-      fix_share: 0.41 # tuned; counted 0.216
-      fix_only: 0.532 # tuned; counted 0.684
-      unfinished: 0.231 # tuned; counted 0.186
-      orphan: 0.054 # tuned; counted 0.146
-      confusion: 0.2 # tuned; counted 0.214
-      recall: 0.036 # tuned; counted 0.04
+      test_fails: 0.964 # tuned; counted 0.673
+      fixes: 0.896 # tuned; counted 0.743
+      fix_share: 0.365 # tuned; counted 0.216
+      fix_only: 0.629 # tuned; counted 0.684
+      unfinished: 0.212 # tuned; counted 0.186
+      orphan: 0.02 # tuned; counted 0.146
+      confusion: 0.441 # tuned; counted 0.214
+      recall: 0.014 # tuned; counted 0.04
       micro: 0
-      batch_assigned: 0.98 # tuned; counted 0.927
+      batch_assigned: 0.994 # tuned; counted 0.927
       batch_claiming: 0.998
-      widens: 0.336 # tuned; counted 0.25
-      ahead: 0.983 # tuned; counted 0.974
-      helpers: 0.736 # tuned; counted 0.154
-      cap_s: 36.832 # tuned; counted 44.593
-      idle_s: 3.355 # tuned; counted 2.578
-      base_s: 4.178 # tuned; counted 8.558
-      per_file_s: 1.518 # tuned; counted 1.342
-      sigma_small: 0.566 # tuned; counted 0.543
-      sigma_large: 0.19 # tuned; counted 0.38
-      sigma_size: 0.573 # tuned; counted 0.756
+      widens: 0.426 # tuned; counted 0.25
+      ahead: 0.978 # tuned; counted 0.974
+      helpers: 0.693 # tuned; counted 0.154
+      cap_s: 44.87 # tuned; counted 44.593
+      idle_s: 3.23 # tuned; counted 2.578
+      base_s: 4.035 # tuned; counted 8.558
+      per_file_s: 1.687 # tuned; counted 1.342
+      sigma_small: 0.547 # tuned; counted 0.543
+      sigma_large: 0.14 # tuned; counted 0.38
+      sigma_size: 0.527 # tuned; counted 0.756
       tokens_per_second: 78.095
       input: { prompt: 645, board: 493, test: 548, window: 20 }
   # Digests of the runs, which brooks validate leaves out.
