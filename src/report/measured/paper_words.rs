@@ -123,7 +123,7 @@ pub(crate) fn misses(paper: &PaperReproduction) -> String {
 }
 
 fn missed_name(score: &FindingScore) -> String {
-    let name = score.name.replace(", ", " at ");
+    let name = score.name.replace(", ", " at ") + if score.architecture.is_none() { " ratio" } else { "" };
     if score.misses_law {
         format!("{name} (only the recorded teams reach Amdahl's law)")
     } else if score.misses_trend() {

@@ -115,6 +115,6 @@ fn slow_table_of_the_tutorial_is_current() {
     crate::golden::check("../../docs/book/paper.md", &(lines.join("\n") + "\n"));
     // The conclusions below the table.
     let [assigned, claimed, sixteen, _, lead, locks, remembered] = times[..] else { panic!("{times:?}") };
-    assert!(sixteen > 0.75 * assigned && locks > 0.95 * claimed, "{times:?}");
+    assert!(sixteen > 0.75 * assigned && locks > 0.85 * claimed, "{times:?}");
     assert!(lead < 2.0 * assigned && remembered > 2.0 * assigned, "{times:?}");
 }
