@@ -93,7 +93,12 @@ fn finding(law: &LawCurves) -> String {
 
 fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> String {
     let mut sentences = Vec::from_iter(job_line(summary));
-    let shared = shared_settings(&law.compared);
+    let mut shared = shared_settings(&law.compared);
+    // The labels of an overview leave out the architectures that are about equally fast.
+    let architecture = format!("architecture {}", law.typical.architecture);
+    if summary.needs_overview && !shared.contains(&architecture) {
+        shared.insert(0, architecture + " in the first panel");
+    }
     let with = if shared.is_empty() { String::new() } else { format!(" ({})", conditions::phrase(&shared)) };
     sentences.push(format!("Means of simulated runs{with}."));
     if panels.iter().any(|panel| !panel.bands.is_empty()) {

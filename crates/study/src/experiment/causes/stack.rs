@@ -198,6 +198,8 @@ struct StackStudy {
     /// A fixed assignment makes every delay worse, but it is the architecture under study, so it stays on.
     kept: Option<usize>,
     baseline: TeamVariants,
+    /// The causes that act on the baseline. Variants that differ only in others share its runs.
+    of_baseline: Vec<Cause>,
     /// One run of the largest team and one of the baseline, as they are.
     usual: Vec<TrialRun>,
     samplers: Samplers,
@@ -216,10 +218,12 @@ impl StackStudy {
         let usual = [team.run(0..1, &samplers), alone.run(0..1, &samplers)].concat();
         alone.limit_calls(&usual);
         let baseline = TeamVariants { trial: alone, runs: SortedMap::new(), work: 1.0 };
-        let mut study = StackStudy { causes: Vec::new(), kept: None, baseline, usual, samplers };
+        let mut study =
+            StackStudy { causes: Vec::new(), kept: None, of_baseline: Vec::new(), baseline, usual, samplers };
         let team = study.variants_of(team);
         // The serial share of the law already stands for the tasks.
         let active = [&team, &study.baseline].map(|side| Cause::active_among(&side.trial, |it| !it.is_about_tasks()));
+        study.of_baseline.clone_from(&active[1]);
         for cause in active.into_iter().flatten() {
             if !study.causes.contains(&cause) {
                 study.causes.push(cause);
@@ -251,13 +255,14 @@ impl StackStudy {
     fn speedup_with_only(&mut self, team: &mut TeamVariants, on: &[usize], runs: u64) -> Option<f64> {
         let work = team.work;
         let together = team.runs_with(on, &self.causes, runs, &self.samplers);
+        let on: Vec<usize> = on.iter().copied().filter(|&it| self.of_baseline.contains(&self.causes[it])).collect();
         if work > MUCH_MORE_WORK {
             // The small job of the baseline has most of the noise, and pairing removes little of it.
             let more = (runs * work as u64).min(2 * MOST_RUNS).max(runs);
-            let alone = self.baseline.runs_with(on, &self.causes, more, &self.samplers);
+            let alone = self.baseline.runs_with(&on, &self.causes, more, &self.samplers);
             return Some(work * mean_time(alone)? / mean_time(together)?);
         }
-        let alone = self.baseline.runs_with(on, &self.causes, runs, &self.samplers);
+        let alone = self.baseline.runs_with(&on, &self.causes, runs, &self.samplers);
         let (mut time_alone, mut time_together) = (0.0, 0.0);
         for (alone, together) in alone.iter().zip(together).filter(|(a, b)| a.is_complete && b.is_complete) {
             time_alone += alone.time;

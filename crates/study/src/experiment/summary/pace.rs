@@ -10,6 +10,8 @@ const LEVEL: f64 = 0.05;
 const EXCEPTIONS: (f64, f64) = (0.15, 0.06);
 /// It must also be advised or tied under this share of the conditions, or else cost or quality speak against it.
 const OFTEN_ADVISED: f64 = 0.2;
+/// The runs that every team gets unless it has clearly lost.
+const SURE_RUNS: usize = 10;
 
 /// The speed of one kind of team over all conditions.
 #[doc(hidden)]
@@ -35,7 +37,7 @@ pub(super) fn paces(ranking: &Ranking<'_>, groups: &[Vec<usize>], advised: &[Con
     for group in groups {
         let kinds: Vec<(usize, f64)> =
             store.groups(group, &axes).iter().filter_map(|own| fastest(ranking, own)).collect();
-        let least = kinds.iter().map(|(_, time)| *time).fold(f64::INFINITY, f64::min);
+        let least = surest_least(ranking, kinds.iter().copied()).map_or(f64::INFINITY, |(_, time)| time);
         for (point, time) in kinds {
             delays.entry(store.levels_on(point, &axes)).or_insert((point, Vec::new())).1.push(time / least - 1.0);
         }
@@ -63,5 +65,11 @@ fn fastest(ranking: &Ranking<'_>, points: &[usize]) -> Option<(usize, f64)> {
         let own = Some(&ranking.store.points[point]).filter(|own| own.agents > 1)?;
         Some((point, if own.is_scaled { ranking.value(point)?.recip() } else { ranking.time_and_cost(point)?.0 }))
     });
-    timed.min_by(|a, b| a.1.total_cmp(&b.1))
+    surest_least(ranking, timed)
+}
+
+/// Returns the point with the least time. One that adaptive runs stopped early may have been lucky, so it comes last.
+fn surest_least(ranking: &Ranking<'_>, timed: impl Iterator<Item = (usize, f64)>) -> Option<(usize, f64)> {
+    let is_unsure = |point: usize| ranking.store.points[point].scatter.runs < SURE_RUNS;
+    timed.min_by(|a, b| is_unsure(a.0).cmp(&is_unsure(b.0)).then(a.1.total_cmp(&b.1)))
 }
