@@ -7,20 +7,24 @@ use crate::cli::input::Input;
 use crate::cli::sweep::plan::PlanFile;
 use crate::cli::threads::on_threads;
 use crate::commands::{Answer, Job};
+use crate::engine::MODEL_VERSION;
 use crate::experiment::SweepResult;
 use crate::plan::ReadOptions;
 use crate::scenario::{Node, ScenarioFile, to_yaml};
 use crate::trace::native;
 use crate::trace::read::{self, CallerFiles};
 
+/// The earliest model that simulates workflows as this one does.
+const FIRST_EQUAL_MODEL: u32 = 7;
+
 fn path(folder: &Path, plan: &PlanFile) -> PathBuf {
     folder.join(format!("workflow-{}.yaml", plan.plan))
 }
 
-/// Opens the scenario that a sweep has stored in `folder`. Its answer takes a few more runs, so it needs this model.
+/// Opens the scenario that a sweep has stored in `folder`. Its answer takes a few more runs, so it needs an equal model.
 pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Result<Option<Job>, Failure> {
     let path = path(folder, plan);
-    if !path.is_file() || plan.model_note().is_some() {
+    if !path.is_file() || !(FIRST_EQUAL_MODEL..=MODEL_VERSION).contains(&plan.model_version) {
         return Ok(None);
     }
     let file = Input::open(&path.to_string_lossy(), ReadOptions::default())?.file;

@@ -320,7 +320,7 @@ fn segments(path: &syn::Path) -> Vec<String> {
 }
 
 /// Attributes and macros that bring in items without a path to them.
-const HIDING: [&str; 4] = ["include", "macro_export", "macro_use", "path"];
+const HIDING: [&str; 3] = ["include", "macro_use", "path"];
 
 fn path_line(path: &syn::Path) -> usize {
     path.segments.first().map_or(0, |segment| line(segment.ident.span()))
