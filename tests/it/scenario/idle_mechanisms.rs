@@ -88,3 +88,29 @@ fn detection_of_the_reviewer_does_not_count_for_the_workers() {
     let lead = "team.members=[{role: lead, profile: {latency: 10s, detection: 0.5}}]";
     assert!(run(&["architecture=planner_worker_judge", "error_rate=0.3", lead]).1.contains("detection"));
 }
+
+#[test]
+fn priced_default_size_is_named() {
+    assert!(run(&["prices.output=15"]).1.contains("100 output tokens"));
+    assert_eq!(run(&["prices.output=15", "workload.size=100"]), (run(&["prices.output=15"]).0, String::new()));
+}
+
+#[test]
+fn default_profile_is_named_and_never_added_by_a_remedy() {
+    let ask = |text: &str, line: &str| brooks(line).stdin(text.as_bytes()).run().exits(0);
+    let bare = "workload: { tasks: 4 }";
+    assert!(ask(bare, "run -").stderr.contains("profile plain"));
+    assert!(!ask(bare, "run - --set team.profile=plain").stderr.contains("profile plain"));
+    let mixed = "workload: { tasks: 24 }
+team: { members: [{ count: 2, profile: { latency: 10s } }, { profile: { latency: 40s } }] }";
+    let listed = ask(mixed, "sweep - -n 3 -a self_claim");
+    assert!(listed.stderr.is_empty() && !listed.stdout.contains("team.agents=5"), "{listed:?}");
+    assert!(ask(mixed, "sweep - -n 3,5 -r 2").stderr.contains("profile plain"));
+}
+
+#[test]
+fn note_on_votes_names_its_row() {
+    let line = "sweep - --set agreement.of=3 --set detection=0 --axis error_rate=0.1,0.4";
+    let notes = brooks(line).stdin(MINIMAL.as_bytes()).run().stderr;
+    assert!(notes.contains("error_rate=0.4)"), "{notes}");
+}

@@ -273,7 +273,7 @@ fn shorthands_give_the_same_runs_as_their_full_forms() {
 
 #[test]
 fn a_short_name_does_not_set_an_unlikely_key() {
-    sweep(JOB, "--set runs=7").fails(2, "one of replications, diagnosis.runs");
+    assert_eq!(sweep(JOB, "--set runs=7 --format json").json()["rows"][0]["runs"], 7);
     sweep(JOB, "--axis conflict=0,0.1").fails(2, "one of team.profile.conflict_probability, consistency");
     assert_eq!(parse(JOB).unwrap().with_axis("slots", "1,2").unwrap().axes()[0].path, "servers[0].slots");
 }

@@ -39,8 +39,14 @@ pub fn note(file: &ScenarioFile, points: &[Vec<(&str, &Node)>]) -> Option<String
     let tasks = scenario.graph.len().max(1);
     let runs = (TASKS.min(MAX_ANSWERS / agreement.of as usize) / tasks).clamp(1, MAX_RUNS);
     let (before, after) = (VoteTotals::of(&scenario, runs), VoteTotals::of(&file.at(&settings).ok()?, runs));
+    let varied = point.iter().filter(|(path, value)| {
+        *path != "agreement.of"
+            && points.iter().flatten().any(|(key, other)| key == path && other.to_string() != value.to_string())
+    });
+    let varied: Vec<String> = varied.map(|(path, value)| format!("{path}={value}")).collect();
+    let row = if varied.is_empty() { String::new() } else { format!(" (at {})", varied.join(", ")) };
     Some(format!(
-        "the vote assumes that {assumption}, but real models fail on the same tasks. With a realistic {setting}, {}. \
+        "the vote assumes that {assumption}, but real models fail on the same tasks. With a realistic {setting}, {}{row}. \
          Set that key (0 for independence), or learn it from a pilot: brooks sweep answers.csv",
         after.in_words(&before, agreement.of)
     ))

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::{RemedyGoal, Trial};
-use crate::scenario::TEAM_SIZE;
+use crate::scenario::{Node, TEAM_SIZE};
 use crate::team::{Allowed, CountedUse, Latency, MERGE_QUEUE, Renewal};
 
 /// The most candidates against each cause of a pair.
@@ -102,9 +102,19 @@ fn shorter_timeout(team: &Trial) -> Option<String> {
 }
 
 /// Returns other team sizes, which are tried if nothing else helps.
-pub(super) fn team_sizes(team: &Trial) -> Vec<String> {
+pub(super) fn team_sizes(team: &Trial, root: &Node) -> Vec<String> {
     let agents = team.rules.requests.as_ref().map_or(team.scenario.team.len(), |pool| pool.slots as usize);
-    [agents.div_ceil(2), agents + agents.div_ceil(2)].map(|agents| format!("{TEAM_SIZE}={agents}")).to_vec()
+    let mut sizes = vec![agents.div_ceil(2)];
+    if !describes_only_members(root) {
+        sizes.push(agents + agents.div_ceil(2));
+    }
+    sizes.iter().map(|agents| format!("{TEAM_SIZE}={agents}")).collect()
+}
+
+/// Returns true if further agents would get a default profile that no member has.
+fn describes_only_members(root: &Node) -> bool {
+    let members = root.get("team.members").map_or(&[][..], Node::items);
+    root.get("team.profile").is_none() && !members.is_empty() && members.iter().all(|it| it.key("profile").is_some())
 }
 
 fn for_resource(cause: &Cause, team: &Trial) -> Vec<String> {

@@ -241,7 +241,8 @@ impl<'a> CauseStudy<'a> {
         let for_both = |joint: &JointCause| self.best(&remedies::against_both(&joint.causes, &self.team, goal), goal);
         let for_one = || main.iter().find_map(|&index| Some((index, self.best(&candidates(index, goal), goal)?)));
         let for_goal = diagnosis.joint.as_ref().and_then(for_both).map(|remedy| (0, remedy)).or_else(for_one);
-        let resized = || Some((*main.first()?, self.best(&remedies::team_sizes(&self.team), goal)?));
+        let sizes = remedies::team_sizes(&self.team, self.subject.file.root());
+        let resized = || Some((*main.first()?, self.best(&sizes, goal)?));
         let mut found = Vec::from_iter(for_goal.or_else(resized));
         for on in [RemedyGoal::Cost, RemedyGoal::Quality] {
             let is_solved = found.iter().any(|(_, remedy)| remedy.effect.improves(on, NOTABLE));

@@ -1,6 +1,7 @@
 //! Notes on mechanisms that a default makes free or useless, each with the key that changes that.
 
 use crate::engine::SortedSet;
+use crate::scenario::checks::assumed_values;
 use crate::scenario::checks::unused_keys::{is_given, places};
 use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::path::canonical;
@@ -245,14 +246,19 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
     },
 ];
 
-/// Returns a note for each mechanism of the document `root` that is free or useless at all these points.
+/// Returns a note for each mechanism of the document `root` that is free or useless at all these points, and
+/// then those on assumed values.
 pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
     // Recordings supply their own tokens and faults.
     let is_recorded = |profile: &Profile| profile.learned_policy.is_some() || profile.latency == Latency::Recorded;
     if points.iter().any(|spec| spec.graph.script().is_some() || profiles(spec).any(is_recorded)) {
         return Vec::new();
     }
-    IDLE_MECHANISMS.iter().filter_map(|mechanism| mechanism.note(root, points)).collect()
+    IDLE_MECHANISMS
+        .iter()
+        .filter_map(|mechanism| mechanism.note(root, points))
+        .chain(assumed_values::notes(root, points))
+        .collect()
 }
 
 impl IdleMechanism {
@@ -285,7 +291,7 @@ fn first_given(root: &Node, path: &str) -> Option<String> {
 }
 
 /// Returns true if the document sweeps a key or sets it. A key of a profile must be set in every profile of workers.
-fn is_stated(root: &Node, path: &str) -> bool {
+pub(super) fn is_stated(root: &Node, path: &str) -> bool {
     let places = places(root, path);
     let axes = root.key("sweep").map_or(&[][..], Node::entries);
     if axes.iter().any(|(axis, _)| places.contains(&canonical(&axis.name))) {
@@ -307,7 +313,7 @@ fn is_chosen(name: &str, root: &Node, points: &[Spec<'_>]) -> bool {
     (is_named || tried.len() <= MOST_CHOSEN) && points.iter().any(|spec| spec.architecture_name == name)
 }
 
-fn profiles<'a>(spec: &Spec<'a>) -> impl Iterator<Item = &'a Profile> + use<'a> {
+pub(super) fn profiles<'a>(spec: &Spec<'a>) -> impl Iterator<Item = &'a Profile> + use<'a> {
     spec.team.iter().map(|agent| &*agent.profile)
 }
 

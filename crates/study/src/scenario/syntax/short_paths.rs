@@ -10,7 +10,7 @@ use crate::scenario::syntax::path::{canonical, reshaped_key};
 const LISTED: usize = 6;
 
 /// Names that end one key, but that people more often type for another.
-const CONFUSED: [(&str, &str); 2] = [("runs", "replications"), ("conflict", "team.profile.conflict_probability")];
+const CONFUSED: [(&str, &str); 1] = [("conflict", "team.profile.conflict_probability")];
 
 /// Completes a path. One that is complete already, or that matches no key, stays as it is.
 ///
@@ -23,6 +23,10 @@ pub(in crate::scenario) fn completed(root: &Node, path: &str, file: &str, line: 
     let full = canonical(path);
     if SCENARIO.find(full.split(['.', '[']).next().unwrap_or_default()).is_some() {
         return Ok(with_brackets(root, path));
+    }
+    if path == "runs" && root.get("diagnosis.runs").is_none() {
+        // The same shorthand as in a file.
+        return Ok("replications".to_owned());
     }
     let all = keys_ending_in(root, path);
     if let Some((key, part)) = reshaped_key(path).filter(|_| all.is_empty()) {
