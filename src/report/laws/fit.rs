@@ -99,7 +99,12 @@ impl FitReport {
     /// Says what a curve does that follows no law.
     fn without_law(&self, curve: &CurveView<'_>) -> String {
         let study = curve.study;
-        let peak = curve.peak().map(|at| format!("rises to a peak at {} and then falls", self.size(at as u64)));
+        let peak = curve.peak().map(|at| match curve.level_top() {
+            Some((from, to)) => {
+                format!("peaks on a plateau from {} to {} and then falls", self.size(from as u64), plain(to))
+            }
+            None => format!("rises to a peak at {} and then falls", self.size(at as u64)),
+        });
         match (self.superlinear(study), peak, &study.sample.points[..]) {
             (Some(superlinear), Some(peak), _) => format!("{superlinear}\nthe curve {peak}"),
             (Some(superlinear), None, _) => superlinear,

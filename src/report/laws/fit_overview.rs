@@ -10,6 +10,8 @@ use crate::table::measurements::CurveContext;
 /// Most warnings, and most sizes in one.
 const MAX_WARNINGS: usize = 2;
 const MAX_SIZES: usize = 6;
+/// Sizes with at least this share of the highest throughput are level with it.
+const LEVEL_SHARE: f64 = 0.96;
 
 /// A fitted curve with what its table says about it.
 pub(super) struct CurveView<'a> {
@@ -62,6 +64,15 @@ impl CurveView<'_> {
         let is_open =
             matches!(self.study.verdict, Verdict::NoRegime(NoRegime::Undecided { .. } | NoRegime::Irregular { .. }));
         (is_open && gain > 1.5 && self.study.declines()).then_some(top.n)
+    }
+
+    /// Returns the ends of a level stretch around the fastest size, if it has three sizes and spans a doubling.
+    pub(super) fn level_top(&self) -> Option<(f64, f64)> {
+        let (points, (top, _)) = (&self.study.sample.points, self.top());
+        let mut stretches = points.split(|point| point.x < LEVEL_SHARE * top.x);
+        let stretch = stretches.find(|stretch| stretch.iter().any(|point| point.x >= top.x))?;
+        let [first, _, .., last] = stretch else { return None };
+        (last.n >= 2.0 * first.n && last.n < points.last()?.n).then_some((first.n, last.n))
     }
 
     pub(super) fn class(&self) -> &'static str {

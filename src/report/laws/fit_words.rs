@@ -7,7 +7,7 @@ use crate::scaling::bootstrap::Resampling as Drawn;
 use crate::scaling::confidence::IntervalMethod;
 use crate::scaling::sample::Weighting;
 use crate::scaling::study::Fitted;
-use crate::scaling::{FTest, Study};
+use crate::scaling::{FTest, NoRegime, Study, Verdict};
 
 /// Difference in the information criterion at which one law is twice as likely as the other: 2 ln 2.
 const TWICE: f64 = 2.0 * std::f64::consts::LN_2;
@@ -40,7 +40,8 @@ pub(super) fn unconfirmed_fall(study: &Study) -> Option<(f64, f64)> {
     let points = &study.sample.points;
     let top = points.iter().max_by(|a, b| a.x.total_cmp(&b.x))?;
     let loss = 1.0 - points.last()?.x / top.x;
-    (loss > NOTABLE && study.follows().is_some() && !study.declines()).then_some((top.n, loss))
+    let is_irregular = matches!(study.verdict, Verdict::NoRegime(NoRegime::Irregular { .. }));
+    (loss > NOTABLE && (study.follows().is_some() || is_irregular) && !study.declines()).then_some((top.n, loss))
 }
 
 /// Returns the highest confidence that the range of the data allows, and why it is not high.

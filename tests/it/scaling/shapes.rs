@@ -48,3 +48,22 @@ fn curve_without_a_law_is_predicted_only_by_a_named_law() {
         assert!(fit(rows, &format!("--predict 8 --law {laws}"))["predicted"][0]["value"].is_number());
     }
 }
+
+#[test]
+fn end_of_a_plateau_is_no_outlier() {
+    let rows = "50,1260 100,2490 200,4900 400,5120 800,4980";
+    assert_eq!(fit(&format!("{rows} 1600,4940"), "--robust")["measurements"], 6);
+    assert_eq!(fit(&format!("{rows} 1600,49400"), "--robust")["measurements"], 5);
+}
+
+#[test]
+fn fall_without_a_law_is_located() {
+    for (rows, expected) in [
+        ("8,780 16,800 32,805 64,798 128,790 256,480", "from 8 agents to 128"),
+        ("8,770 16,590 32,580 64,575", "25 % below 8 agents"),
+    ] {
+        let table = format!("agents,throughput 1,100 2,198 4,395 {rows} ").replace(' ', "\n");
+        let screen = brooks("fit - --resamples 20").stdin(table.as_bytes()).run().done();
+        assert!(screen.contains(expected), "{screen}");
+    }
+}

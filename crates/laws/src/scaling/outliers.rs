@@ -2,6 +2,7 @@
 //! include a break.
 
 use crate::engine::math;
+use crate::scaling::regression::time_models;
 use crate::scaling::{MeasurementKind, Sample, fit, law};
 
 /// Most measurements that are searched; each needs a fit of its own.
@@ -86,6 +87,14 @@ fn curve_through(kind: MeasurementKind, rows: &[(f64, f64)]) -> Option<impl Fn(f
     Some(move |n: f64| fit.lambda() * fit.speedup(n))
 }
 
+/// Returns the throughput at each size under a ceiling, if the rows reach one.
+fn ceiling_through(kind: MeasurementKind, rows: &[(f64, f64)]) -> Option<impl Fn(f64) -> f64 + use<>> {
+    let sample = Sample::from_rows_with_power(kind, rows, Some(1.0));
+    let ceiling = time_models::ceiling(&sample.points);
+    let [shared, serial, _] = ceiling.fit.coefficients;
+    (ceiling.knee < sample.points.last()?.n).then_some(move |n: f64| 1.0 / (shared / n.min(ceiling.knee) + serial))
+}
+
 /// Returns true if one law passes near all these rows. The others may say little about the size at either end.
 fn is_one_curve(kind: MeasurementKind, rows: &[(f64, f64)], left: &[usize]) -> bool {
     let left: Vec<(f64, f64)> = left.iter().filter_map(|&index| rows.get(index).copied()).collect();
@@ -111,9 +120,21 @@ fn distance(kind: MeasurementKind, rows: &[(f64, f64)], left: &[usize], index: u
     if !own.is_finite() || own < math::ln(LEAST_FACTOR) {
         return None;
     }
+    // The USL bends down beyond a plateau, so a ceiling that fits the others better must miss the measurement too.
+    let mut expected = throughput(n);
+    if let Some(ceiling) = ceiling_through(kind, &others) {
+        let error = |&(n, value): &(f64, f64)| math::ln(kind.convert(n, value) / ceiling(n)).abs();
+        let law_error: f64 = others.iter().map(|&row| log_ratio(row).abs()).sum();
+        if others.iter().map(error).sum::<f64>() < law_error {
+            if error(&(n, value)) < math::ln(LEAST_FACTOR) {
+                return None;
+            }
+            expected = ceiling(n);
+        }
+    }
     // The median resists further outliers; for normal errors it is 0.6745 standard deviations.
     let mut errors: Vec<f64> = others.iter().map(|&row| log_ratio(row).abs()).collect();
     errors.sort_by(f64::total_cmp);
     let sd = (errors.get(errors.len() / 2)? / 0.6745).max(LEAST_LOG_SD);
-    Some(Distance { deviations: own / sd, expected: kind.convert(n, throughput(n)) })
+    Some(Distance { deviations: own / sd, expected: kind.convert(n, expected) })
 }
