@@ -93,3 +93,12 @@ fn the_advice_is_tested_outside_the_middle_condition() {
     let row = number(&sweep["answer"]["rests_on"][0]["advised_row"]) as usize;
     assert_eq!(sweep["rows"][row]["team.profile.latency"], "30s");
 }
+
+#[test]
+fn a_law_that_is_beaten_is_not_called_a_cap() {
+    for (free, is_cap) in [("after", true), ("beside", false)] {
+        let job = TWELVE.replace("fraction: 1", &format!("fraction: 0.5, free: {free}"));
+        let screen = brooks("sweep - -n 1,2,3 -r 2").stdin(job.as_bytes()).run().done();
+        assert_eq!(screen.contains(" caps "), is_cap, "{screen}");
+    }
+}

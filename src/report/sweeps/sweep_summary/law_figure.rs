@@ -11,7 +11,7 @@ use crate::report::listed;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
 use crate::report::render::chart::figure::{Figure, FigureBand, FigureLine, FigurePanel, GREY, Stroke};
 use crate::report::render::number;
-use crate::report::sweeps::sweep_summary::law_story::{curve_name, ending, job_line, told};
+use crate::report::sweeps::sweep_summary::law_story::{curve_name, ending, job_line, noise_note, told};
 use crate::report::sweeps::sweep_summary::sentences::{cost_format, serial_law};
 use crate::report::sweeps::sweep_summary::stacks::{amount, causes_of, gain_reason, part_of, times};
 use crate::report::wording::{causes, conditions};
@@ -101,6 +101,11 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
     }
     let with = if shared.is_empty() { String::new() } else { format!(" ({})", conditions::phrase(&shared)) };
     sentences.push(format!("Means of simulated runs{with}."));
+    for curve in told(summary).map(|other| &other.typical) {
+        if curve.architecture != law.typical.architecture {
+            sentences.push(format!("The {} panel shows {}.", serial_law(curve.is_scaled), curve.architecture));
+        }
+    }
     if panels.iter().any(|panel| !panel.bands.is_empty()) {
         sentences.push("A band is the speedup that one cause takes, measured by switching it off.".to_owned());
     }
@@ -109,7 +114,8 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
     }
     let (best, typical) = (law.best.largest(), law.typical.largest());
     if best.speedup.estimate > 1.05 * typical.speedup.estimate {
-        sentences.push(format!("At best, {} agents reach {}.", best.agents, times(best.speedup.estimate, best.law)));
+        let reached = times(best.speedup.estimate, best.law);
+        sentences.push(format!("At best, {} agents reach {reached}{}.", best.agents, noise_note(law)));
     }
     if law.typical.has_lead {
         sentences.push("The laws do not count the lead.".to_owned());

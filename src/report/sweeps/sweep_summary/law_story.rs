@@ -231,7 +231,8 @@ fn promise(law: &LawCurves) -> String {
     } else if serial >= 0.0005 {
         let share = if serial < 0.0095 { format!("{:.1} %", 100.0 * serial) } else { whole_percent(serial + 1e-9) };
         let article = if law.other_fractions.is_empty() { "the" } else { "a" };
-        format!("{article} serial {share} caps {team} at {limit}")
+        let caps = if law.excess.is_some() || last.is_clearly_above() { "would cap" } else { "caps" };
+        format!("{article} serial {share} {caps} {team} at {limit}")
     } else if serial.is_nan() {
         format!("{team} could reach {limit}")
     } else {
@@ -246,13 +247,18 @@ fn best_case(law: &LawCurves) -> Option<String> {
     }
     let (best, typical) = (law.best.largest().speedup.estimate, law.typical.largest());
     let is_bound = !law.typical.is_scaled && law.other_fractions.is_empty();
-    let clearly = if best > 1.001 * typical.law { " clearly" } else { "" };
+    let clearly = if law.highest > 1.001 * typical.law { " clearly" } else { "" };
     let mut clauses = Vec::from_iter(is_bound.then(|| format!("no team{clearly} beats that")));
     if best > 1.05 * typical.speedup.estimate {
         let reached = if best < typical.law { times(best, typical.law) } else { "it".to_owned() };
-        clauses.push(format!("the best reach {reached}"));
+        clauses.push(format!("the best reach {reached}{}", noise_note(law)));
     }
     (!clauses.is_empty()).then(|| conditions::capitalised(&clauses.join("; ")) + ".")
+}
+
+/// Qualifies the best speedup if some row shows a higher but less certain one.
+pub(super) fn noise_note(law: &LawCurves) -> &'static str {
+    if law.best.largest().speedup.estimate < REACHED * law.highest { ", noise aside" } else { "" }
 }
 
 fn team_name(curve: &ShownCurve) -> String {

@@ -41,6 +41,8 @@ pub struct LawCurves {
     pub other_fractions: Vec<Arc<ShownCurve>>,
     /// Of the curves with the typical parallel fraction, the one whose largest team is most surely fast.
     pub best: Arc<ShownCurve>,
+    /// The highest mean speedup of those teams. It exceeds that of `best` if a noisy mean was passed over.
+    pub highest: f64,
     /// The curve that is furthest above the law, and the index of that team, if its interval is above it too.
     pub excess: Option<(Arc<ShownCurve>, usize)>,
     /// The curve that falls most, and the size of its fastest team.
@@ -149,7 +151,11 @@ impl<'a> CurvePicker<'a> {
         // The parallel fraction of random work differs a little with the number of runs.
         let is_same_law = |curve: usize| percent[curve].abs_diff(percent[typical]) <= 1;
         let size = |curve: usize| self.store.points[self.last(curve)].agents;
-        let best = by_speedup.into_iter().find(|&curve| is_same_law(curve) && size(curve) == size(typical))?;
+        let rivals: Vec<usize> =
+            by_speedup.into_iter().filter(|&curve| is_same_law(curve) && size(curve) == size(typical)).collect();
+        let best = *rivals.first()?;
+        let speedups = rivals.iter().filter_map(|&curve| self.store.points[self.last(curve)].speedup);
+        let highest = speedups.map(|speedup| speedup.estimate).fold(0.0, f64::max);
         let ends = [ranked.iter().min_by_key(|&&it| percent[it]), ranked.iter().min_by_key(|&&it| -percent[it])];
         let other_fractions: Vec<usize> = ends.into_iter().flatten().copied().filter(|&it| !is_same_law(it)).collect();
         let (falling, excess) = (self.falling(declines), self.excess());
@@ -170,6 +176,7 @@ impl<'a> CurvePicker<'a> {
             typical: self.show(typical),
             other_fractions: other_fractions.into_iter().map(|curve| self.show(curve)).collect(),
             best: self.show(best),
+            highest,
             excess: excess.map(|(curve, team)| (self.show(curve), team)),
             falling: falling.map(|(curve, peak)| (self.show(curve), peak)),
             compared: compared.into_iter().map(|curve| self.show(curve)).collect(),
