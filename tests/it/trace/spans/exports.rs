@@ -212,3 +212,39 @@ fn the_end_of_a_request_is_no_reply_to_its_only_call() {
     let text = "run_id,start,end,event,model,input_tokens,output_tokens\nr,0,2,llm_call,gpt-4.1,1000,100\nr,0,3,request_end,,1000,100\n";
     assert_eq!(totals(&read_text("t.csv", text).0), [(1, 1000, 2000)]);
 }
+
+#[test]
+fn calls_that_outlast_their_request_get_a_warning() {
+    let ending_at = |end: f64| {
+        let request = span("t/r", "request", (0.0, end), json!({}));
+        warnings(&read(&[request, call("t/r/a", (0.0, 2.0)), call("t/r/b", (2.0, 7.0))]))
+    };
+    assert!(ending_at(2.0).contains("up to 5.0 s"));
+    assert_eq!(ending_at(6.9), "");
+}
+
+#[test]
+fn requests_that_fail_before_any_call_get_a_warning() {
+    let failing = |name: &str| {
+        let failed = span("u/s", name, (10.0, 20.0), json!({ "error.type": "TimeoutError" }));
+        warnings(&read(&[span("t/r", "request", (0.0, 2.0), json!({})), call("t/r/a", (0.0, 2.0)), failed]))
+    };
+    assert!(failing("request").contains("1 request failed"));
+    assert_eq!(failing("GET /health"), "");
+}
+
+#[test]
+fn the_cycles_of_an_agent_cannot_overlap() {
+    let spans = [
+        agent("t/r", "boss", (0.0, 9.0)),
+        span("t/r/c", "execute_event_loop_cycle", (0.0, 5.0), json!({})),
+        call("t/c/a", (0.0, 1.0)),
+        span("t/c/k", "execute_tool ask", (1.0, 5.0), json!({})),
+        agent("t/k/e", "expert", (1.0, 5.0)),
+        call("t/e/b", (1.0, 5.0)),
+        span("t/r/d", "execute_event_loop_cycle", (5.0, 9.0), json!({})),
+        call("t/d/f", (5.0, 9.0)),
+    ];
+    let sweep = run("sweep -n 4 --set workload.reading=independent --format json", &lines(&spans)).json();
+    assert_eq!(sweep["rows"][0]["makespan_s.mean"].as_f64(), Some(9.0));
+}

@@ -162,7 +162,19 @@ fn may_be_independent(children: &[SpanNode]) -> bool {
     let is_agent = children.iter().any(|child| child.is_tool)
         && is_conversation(&own_calls.filter_map(|child| child.turn).collect::<Vec<_>>());
     let is_chat = is_conversation(&turns) && !is_roll_call(children.iter());
-    children.iter().filter(|child| child.has_call).count() > 1 && !is_agent && !is_chat
+    let is_delegation = matches!(children, [call, tool] if call.step.is_some() && !call.is_tool && tool.is_tool);
+    let is_ordered = is_agent || is_chat || is_delegation || are_cycles(children);
+    children.iter().filter(|child| child.has_call).count() > 1 && !is_ordered
+}
+
+/// Returns true for an agent's loop with a span around each cycle: all end in a tool, except for its final answer.
+fn are_cycles(children: &[SpanNode]) -> bool {
+    let Some((answer, cycles)) = children.split_last() else { return false };
+    let is_cycle = |node: &SpanNode| match node.children.as_slice() {
+        [call, .., last] => !node.is_run && call.shape == answer.shape && last.is_tool,
+        _ => false,
+    };
+    answer.step.is_some() && answer.has_call && cycles.iter().all(is_cycle)
 }
 
 /// Returns true if numbered agents speak once each, such as `worker1` to `worker8`. They may only share a history.

@@ -4,7 +4,7 @@
 //! | to find | look in |
 //! |---|---|
 //! | keys of attributes and columns | [`dialects`]; their values, [`facts`] |
-//! | keys that no dialect has; checks of the reading | `discovery`, [`key_words`]; `doubts` |
+//! | keys that no dialect has; checks of the reading | `discovery`, [`key_words`]; `doubts`, `requests` |
 //! | formats of times, positions in files | [`moment`], [`position`] |
 //! | a span and its kind | `span`, `kind` |
 //! | nesting of spans | `tree`; as stored for workflows, `nesting` |
@@ -38,6 +38,7 @@ mod nesting;
 pub(super) mod position;
 mod remote;
 mod reply;
+mod requests;
 mod roles;
 mod sniff;
 mod span;
@@ -116,7 +117,8 @@ pub(super) fn traces(
     let mut groups: Vec<_> =
         groups.into_iter().map(|spans| steps::classified(&source, spans, &mut count, reading)).collect();
     count.twins += twins::merge(&mut groups);
-    let runs = joining::runs(groups);
+    let mut runs = joining::runs(groups);
+    requests::warn(&mut runs);
     let many = runs.len();
     let mut traces: Vec<Trace> =
         runs.into_iter().filter_map(|group| steps::trace(&source, group, &mut count, reading)).collect();

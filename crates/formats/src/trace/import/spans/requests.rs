@@ -1,0 +1,63 @@
+//! Requests whose own span tells another story than their calls: it ends earlier, or fails without any.
+
+use super::group::SpanGroup;
+use super::span::Span;
+use crate::engine::{SortedSet, Time};
+use crate::problem::plural;
+
+/// A call may outlast its request by this time, or by a tenth of the request, without a warning.
+const SLACK: Time = Time::from_us(100_000);
+
+/// Warns where the times or failures of the runs are not those of the requests.
+pub(super) fn warn(groups: &mut [SpanGroup]) {
+    let mut warnings = Vec::new();
+    let overruns: Vec<Time> = groups.iter().filter_map(overrun).collect();
+    if let Some(longest) = overruns.iter().max() {
+        warnings.push(format!(
+            "in {}, calls go on for up to {:.1} s after the request's span ends, and that time is counted; if nobody \
+             waits for them, record them as requests of their own",
+            plural(overruns.len(), "request"),
+            longest.as_secs()
+        ));
+    }
+    let failed = early_failures(groups);
+    if failed > 0 {
+        warnings.push(format!(
+            "{} failed before any model call; predicted times and failures cover only the others",
+            plural(failed, "request")
+        ));
+    }
+    for group in groups.iter_mut().filter(|group| has_call(group)) {
+        group.remarks.warnings.extend_from_slice(&warnings);
+    }
+}
+
+fn has_call(group: &SpanGroup) -> bool {
+    group.spans.iter().any(|span| span.infer_kind().is_call())
+}
+
+/// Returns the span around a whole run, if it was recorded to its end.
+fn request(group: &SpanGroup) -> Option<&Span> {
+    let mut roots = group.roots();
+    let root = roots.next()?;
+    let is_whole = roots.next().is_none() && root.parent.is_empty() && root.end.is_some() && !root.is_open;
+    (is_whole && !root.is_own()).then_some(root)
+}
+
+/// Returns how long calls outlast the application's own span. They may be background work, or a streamed reply.
+fn overrun(group: &SpanGroup) -> Option<Time> {
+    let root = request(group).filter(|root| root.has_no_kind() && !root.has_failed())?;
+    let ends = group.spans.iter().filter(|span| span.kind.is_call() && !span.is_open).map(Span::until);
+    // A span that saw no call end has only started the work.
+    let has_answer = ends.clone().any(|end| end <= root.until());
+    let overrun = ends.max()? - root.until();
+    (has_answer && overrun > SLACK && overrun.as_us() > root.duration().as_us() / 10).then_some(overrun)
+}
+
+/// Counts the failed requests without calls. Their names tell them from other traffic, such as health checks.
+fn early_failures(groups: &[SpanGroup]) -> usize {
+    let with_calls = groups.iter().filter(|group| has_call(group)).filter_map(request);
+    let names: SortedSet<&str> = with_calls.map(|root| root.name.as_str()).collect();
+    let others = groups.iter().filter(|group| !has_call(group)).filter_map(request);
+    others.filter(|root| root.has_failed() && !root.is_interrupt() && names.contains(&root.name.as_str())).count()
+}
