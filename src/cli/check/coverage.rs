@@ -39,7 +39,7 @@ fn add_points(job: &CheckJob, result: &mut CheckResult) {
     };
     if let Some(doubt) = doubt {
         result.omissions.push((Overall::Inconclusive, doubt));
-        let record = job.record_command(None);
+        let record = job.record_command(job.now.details.requests.is_empty().then_some(result.replications));
         result
             .advice
             .push(format!("keep the recorded values in the sweep for one check, or accept the edit: {record}"));

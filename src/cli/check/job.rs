@@ -127,6 +127,20 @@ pub(super) fn load(command: &CheckCommand, settings: &Settings) -> Result<Vec<Ch
     Ok(jobs)
 }
 
+/// Returns the subfolders of the baselines that hold JSON files. A check of all baselines does not enter them.
+pub(super) fn unchecked_folders(folder: &Path) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    for path in listed(folder, "").unwrap_or_default().into_iter().filter(|path| path.is_dir()) {
+        if listed(&path, ".json").is_ok_and(|files| !files.is_empty()) {
+            found.push(path.clone());
+        }
+        if !path.is_symlink() {
+            found.extend(unchecked_folders(&path));
+        }
+    }
+    found
+}
+
 /// Returns false for a scenario, a plan or a recording, also in JSON. A missing or damaged JSON file counts as a baseline.
 fn names_baseline(command: &CheckCommand, target: &str) -> bool {
     const KEYS: [&[u8]; 2] = [b"\"schema_version\"", b"\"model_version\""];
@@ -258,10 +272,11 @@ fn job(
 fn in_baseline(failure: Failure, baseline: Option<&(PathBuf, StoredBaseline)>) -> Failure {
     match (failure, baseline) {
         (Failure::Problems(problems), Some((path, StoredBaseline { recorded, .. })))
-            if problems
-                .list()
-                .iter()
-                .any(|problem| problem.file == recorded.source.scenario && problem.path.is_empty()) =>
+            if !Path::new(&recorded.source.scenario).exists()
+                && problems
+                    .list()
+                    .iter()
+                    .any(|problem| problem.file == recorded.source.scenario && problem.path.is_empty()) =>
         {
             let message = format!("unreadable scenario: {problems}");
             let expected = "the folder in which it was recorded".to_owned();

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use self::advice::{advise_recording, update_pending};
 pub(super) use self::job::CheckCommand;
-use self::job::{CheckJob, load};
+use self::job::{CheckJob, load, unchecked_folders};
 use self::repository::path_from_root;
 use crate::cli::args::{CheckArgs, Format};
 use crate::cli::console::{CommandResult, Console, Failure, command};
@@ -111,6 +111,13 @@ fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
         advise_recording(job, &mut entry);
         entry.repository_path = path_from_root(entry.file());
         entries.push(entry);
+    }
+    if let Some(last) = entries.last_mut().filter(|_| args.targets.is_empty()) {
+        for folder in unchecked_folders(&args.baselines) {
+            let folder = folder.display().to_string();
+            last.skip(&folder, "a subfolder of the baselines");
+            last.warn(format!("the subfolder {folder} was not checked; name it with --baselines"));
+        }
     }
     write_reports(console, args, &entries)?;
     for (entry, job) in entries.iter().zip(&jobs).filter(|_| args.github) {

@@ -29,6 +29,12 @@ struct Part<'a> {
     name: String,
     row: StepRow,
     findings: Vec<&'a StepFinding>,
+    /// False if the cost rests on assumed token counts.
+    is_counted: bool,
+}
+
+fn is_counted(found: &RequestComparison, row: &StepRow) -> bool {
+    row.step.as_ref().is_none_or(|step| step.is_tool || found.uncounted.iter().all(|(role, _)| *role != step.name))
 }
 
 fn findings_of<'a>(found: &'a RequestComparison, row: &StepRow) -> Vec<&'a StepFinding> {
@@ -50,7 +56,7 @@ fn parts(found: &RequestComparison, most: usize) -> Vec<Part<'_>> {
                 && steps.iter().filter_map(|it| it.step.as_ref()).any(|it| it.name == step.name && !it.is_tool);
             format!("{}{}", one_line(&step.name), if is_ambiguous { " (tool)" } else { "" })
         });
-        Part { name, row: row.clone(), findings: findings_of(found, row) }
+        Part { name, row: row.clone(), findings: findings_of(found, row), is_counted: is_counted(found, row) }
     };
     let (shown, others) = steps.split_at(if steps.len() > most.saturating_add(1) { most } else { steps.len() });
     let mut parts: Vec<Part<'_>> = shown.iter().map(part).collect();
@@ -58,7 +64,8 @@ fn parts(found: &RequestComparison, most: usize) -> Vec<Part<'_>> {
         let changed = others.iter().filter(|row| !findings_of(found, row).is_empty()).count();
         let changed = if changed > 0 { format!(", {changed} with findings") } else { String::new() };
         let name = format!("({}{changed})", plural(others.len(), "other step"));
-        parts.push(Part { name, row: StepRow::sum(others), findings: Vec::new() });
+        let is_counted = others.iter().all(|row| is_counted(found, row));
+        parts.push(Part { name, row: StepRow::sum(others), findings: Vec::new(), is_counted });
     }
     parts.push(part(between));
     parts
@@ -89,6 +96,7 @@ pub(super) fn table(found: &RequestComparison, most: usize) -> Table {
         name: "= request".to_owned(),
         row: StepRow::sum(&found.rows),
         findings: found.findings.iter().filter(is_general).collect(),
+        is_counted: found.changed_counts().is_none(),
     };
     // One precision for a column, so that it adds up.
     let decimals =
@@ -98,7 +106,7 @@ pub(super) fn table(found: &RequestComparison, most: usize) -> Table {
     let cost = |cost: f64| {
         if found.has_prices { format!("${cost:.*}", of_cost.max(2)) } else { number::count(cost.round() as u64) }
     };
-    for Part { name, row, findings } in parts(found, most).into_iter().chain([whole]) {
+    for Part { name, row, findings, is_counted } in parts(found, most).into_iter().chain([whole]) {
         let texts = findings.iter().map(|finding| {
             let doubt = if finding.certainty == Certainty::Clear { "" } else { " (may be chance)" };
             findings::change(found, finding) + doubt
@@ -114,7 +122,7 @@ pub(super) fn table(found: &RequestComparison, most: usize) -> Table {
             Cell::number(row.seconds[0], seconds(row.seconds[0])),
             signed(row.seconds, &seconds),
             Cell::shown(has_cost.then_some(row.cost[0]), cost),
-            if has_cost { signed(row.cost, &cost) } else { Cell::none() },
+            if has_cost && is_counted { signed(row.cost, &cost) } else { Cell::none() },
             Cell::text(texts.collect::<Vec<_>>().join("; ")).tinted(tint),
         ]);
     }

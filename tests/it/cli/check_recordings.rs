@@ -789,3 +789,35 @@ fn summary_draws_no_curve_when_calls_became_sequential() {
         assert!(summary.contains("parallel") && !summary.contains("mermaid"), "{summary}");
     }
 }
+
+#[test]
+fn lost_price_is_neither_a_saving_nor_more_tokens() {
+    let old = App { requests: 10, seed: 0, ..BASE };
+    let folder = recorded(old);
+    write_edited(&folder, old, &[("gen_ai.request.model", "other")]);
+    run(&folder, "check --allow-better").exits(4);
+    let diff = run(&folder, "diff old.jsonl app.jsonl --format json").json();
+    assert_eq!(diff["findings"], json!([]));
+    assert_eq!(diff["requests"]["change"]["tokens"], 0.0);
+    check(&folder, App { router_model: Some("own"), ..old }, "--allow-better").exits(1);
+    let diff = run(&folder, "diff old.jsonl app.jsonl --format json").json();
+    assert_eq!(diff["requests"]["change"]["cost"], 0.0);
+}
+
+#[test]
+fn lost_token_counts_show_no_change_of_cost() {
+    let old = App { requests: 10, seed: 0, ..BASE };
+    let folder = recorded(old);
+    write_edited(&folder, old, &[("gen_ai.usage.input_tokens", "other")]);
+    let text = run(&folder, "check").exits(4).stdout;
+    let total = text.lines().find(|line| line.contains("= request")).unwrap();
+    assert!(total.trim_end().ends_with('–'), "{text}");
+}
+
+#[test]
+fn baselines_in_a_subfolder_are_listed_as_not_checked() {
+    let folder = recorded(App { requests: 5, ..BASE });
+    run(&folder, "baseline record old.jsonl -n 1 -o baselines/nightly/old.json").done();
+    assert!(run(&folder, "check").done().contains("nightly was not checked"));
+    assert!(!run(&folder, "check baselines/app.json").done().contains("nightly"));
+}

@@ -98,6 +98,7 @@ impl RequestComparison {
         } else {
             doubts::of_unpaired(&sample, tolerances)
         };
+        let doubt = doubt.or_else(|| sample.priced_once.first().cloned().map(RequestDoubt::PricedOnce));
         // If the completed requests show the change, a small part of it in the failed ones is no news.
         let is_explained = findings.iter().any(|it| it.certainty == Certainty::Clear && it.is_worse());
         let of_failed = spending(&sample, tolerances, &mut bounds);

@@ -27,6 +27,8 @@ pub enum RequestDoubt {
     Unpaired { metric: &'static str, means: [f64; 2] },
     /// Another share of the requests reaches this step, and the findings vanish at an equal mix of routes.
     Mix { step: String, shares: [f64; 2] },
+    /// This role has a price in only one recording, so its cost may have changed in any way.
+    PricedOnce(String),
 }
 
 /// Examines the requests that a paired test leaves out.

@@ -147,6 +147,8 @@ pub(super) struct RequestSample<'a> {
     pub(super) has_prices: bool,
     /// The models whose calls are compared by their tokens.
     pub(super) unpriced: SortedSet<&'a str>,
+    /// The roles that have a price in only one recording. They are compared by their tokens.
+    pub(super) priced_once: Vec<String>,
     /// The prices of ordinary input and output, for each model that has them.
     pub(super) rates: SortedMap<&'a str, [f64; 2]>,
     /// Former and present names.
@@ -197,12 +199,14 @@ impl<'a> RequestSample<'a> {
             compared,
             has_prices: false,
             unpriced,
+            priced_once: Vec::new(),
             rates,
             renamed,
             uncounted,
         };
         sample.merge_aliases(price_of);
         sample.bill(price_of);
+        sample.drop_one_sided_prices();
         sample.assume_tokens();
         sample.standardise();
         sample.expose();
@@ -262,6 +266,35 @@ impl<'a> RequestSample<'a> {
                     self.unpriced.insert(model);
                 }
             }
+        }
+    }
+
+    /// Counts a role in tokens if only one recording has its price, so that a lost price does not look like a saving.
+    fn drop_one_sided_prices(&mut self) {
+        // By step and side: the replies with tokens, and those of them without a price.
+        let mut replies = vec![[[0_u32; 2]; 2]; self.names.len()];
+        for (side, requests) in self.all.iter().enumerate() {
+            let calls = requests.iter().flat_map(|request| &request.calls);
+            for call in calls.filter(|it| it.recorded.is_reply() && it.lacks_tokens().contains(&false)) {
+                replies[call.step][side][0] += 1;
+                replies[call.step][side][1] += u32::from(!self.rates.contains_key(call.model));
+            }
+        }
+        let is_priced = |[all, lacking]: [u32; 2]| all > 0 && lacking == 0;
+        let lacks_prices = |[all, lacking]: [u32; 2]| f64::from(lacking) > MOST_UNCOUNTED * f64::from(all);
+        for (step, [old, new]) in replies.into_iter().enumerate() {
+            if is_priced(old) && lacks_prices(new) || is_priced(new) && lacks_prices(old) {
+                self.priced_once.push(self.names[step].name.clone());
+                let calls = self.all.iter_mut().flatten().flat_map(|request| &mut request.calls);
+                for call in calls.filter(|call| call.step == step) {
+                    call.cost = [0.0; 2];
+                    call.unpriced = call.tokens;
+                }
+            }
+        }
+        if !self.priced_once.is_empty() {
+            let mut calls = self.all.iter().flatten().flat_map(|request| &request.calls);
+            self.has_prices = calls.any(|call| call.cost[0] + call.cost[1] > 0.0);
         }
     }
 
