@@ -15,6 +15,7 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::{self, Provenance};
 
 const MORE: &str = "Errors and method: -v. Charts: --html FILE. Beyond the paper: -n 1..16, or --set consistency=lock.";
+const FEW_RUNS: &str = "With fewer than 50 runs per point, chance decides some of these results; use --reps 200.";
 
 pub(crate) struct PaperAdvice {
     pub(crate) teams: TeamsAdvice,
@@ -66,7 +67,11 @@ impl Report for PaperAdvice {
 
 impl Advice for PaperAdvice {
     fn headline(&self) -> Vec<String> {
-        paper_words::headline(&self.paper)
+        let mut sentences = paper_words::headline(&self.paper);
+        if self.teams.result.rows.iter().any(|row| row.runs < 50) {
+            sentences.insert(1, FEW_RUNS.to_owned());
+        }
+        sentences
     }
 
     fn doubts(&self) -> Vec<FigureDoubt> {

@@ -54,13 +54,15 @@ pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> V
     } else if points == 0 {
         format!("No point of this sweep was measured in {source}.")
     } else if table.changes.is_empty() {
-        let count = if points < all { format!("{points} of {all} points") } else { plural(points, "point") };
+        let count = plural(points, "point");
+        let of_all = if points < all { format!(" (of {all} simulated)") } else { String::new() };
         let most = if table.is_of_paper() { MOST_OF_PAPER } else { MOST_FIGURES };
         let mut errors: Vec<String> = measured.figures.iter().take(most).map(error_in_words).collect();
         if measured.figures.len() > most {
             errors.push(format!("-v has {} more", measured.figures.len() - most));
         }
-        format!("Median error at {count} measured in {source}: {}.{}", errors.join("; "), unmeasured(sweep, measured))
+        let (far_off, unmeasured) = (far_off(sweep, measured).unwrap_or_default(), unmeasured(sweep, measured));
+        format!("Median error at {count} measured in {source}{of_all}: {}.{far_off}{unmeasured}", errors.join("; "))
     } else {
         format!("This sweep changes {}, so it is outside what {source} measured.", listed(&table.changes))
     };
@@ -69,6 +71,18 @@ pub(crate) fn sentences(sweep: &SweepResult, measured: &MeasuredComparison) -> V
     let prices =
         has_models.then(|| "All models have the scenario's prices, so costs only compare their tokens.".to_owned());
     std::iter::once(first).chain(prices).chain(notes).collect()
+}
+
+/// Returns a further sentence if the median of the first figure hides points that are far off.
+fn far_off(sweep: &SweepResult, measured: &MeasuredComparison) -> Option<String> {
+    let figure = measured.figures.first()?;
+    let ratio = |row: &usize| Some(simulated(&sweep.rows[*row], figure.name)? / measured.value(*row, figure.name)?);
+    let ratios = measured.rows.keys().filter_map(ratio);
+    let count = ratios.filter(|ratio: &f64| ratio.is_finite() && !(0.5..=2.0).contains(ratio)).count();
+    let is_hidden = count > 0 && 2 * count <= figure.points;
+    is_hidden.then(|| {
+        format!(" Off by more than a factor of 2: {} at {}.", figure_name(figure.name), plural(count, "point"))
+    })
 }
 
 /// Returns a further sentence with the values of the axes that have no measurement at all.

@@ -74,6 +74,20 @@ fn failed_runs_count_only_for_completion() {
 }
 
 #[test]
+fn rate_is_never_a_count_of_runs() {
+    for table in ["agents,runs,success_rate\n2,200,50\n", "agents,completion_rate\n2,50\n"] {
+        assert_eq!(compared(table, "")["values"][0]["measured"], 0.5, "{table}");
+    }
+}
+
+#[test]
+fn screen_counts_measured_points_and_those_far_off() {
+    let folder = folder_with("agents,seconds\n1,300\n2,180\n4,900\n");
+    let screen = brooks("sweep keyed.yaml").within(&folder).run().done().replace('\n', " ");
+    assert!(screen.contains("at 3 points measured") && screen.contains("time at 1 point"), "{screen}");
+}
+
+#[test]
 fn columns_match_axes() {
     let table = "setup,latency,agents,seconds\ncentralized,30,1,300\nSelf-Claim,1m,1,600\n";
     assert_result(&compared(table, "-a preassigned,self_claim --axis latency=30s,60s"), 2, 0.0, 0);
@@ -104,6 +118,8 @@ fn invalid_tables_fail_before_any_run() {
     for (table, expected) in [
         ("agents,seconds\n1,300\n2,soon\n", "soon"),
         ("agents,seconds\n1,-3\n", "-3"),
+        ("agents,runs,seconds\n1,-4,300\n", "-4"),
+        ("agents,runs,completion\n1,10,120%\n", "120%"),
         ("agents,colour\n1,red\n", "colour"),
         ("run,seconds\n1,300\n", "team sizes"),
         ("agents,seconds\n", "no measurements"),

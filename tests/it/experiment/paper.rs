@@ -35,6 +35,7 @@ fn screen_is_short_and_figure_has_every_recorded_point() {
     let folder = TempDir::new().unwrap();
     let ran = brooks("sweep paper -r 5 -o out").within(&folder).run().exits(0);
     assert!(ran.stdout.lines().count() <= 32 && !ran.stdout.contains('$'), "{}", ran.stdout);
+    assert!(ran.stdout.contains("fewer than 50 runs"), "{}", ran.stdout);
     assert!(!ran.stderr.contains("no effect"), "{}", ran.stderr);
     let figure = fs::read_to_string(folder.path().join("out/curve.svg")).unwrap();
     assert_eq!(figure.matches("<circle").count(), 90);

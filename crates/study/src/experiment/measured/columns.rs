@@ -29,6 +29,30 @@ pub(super) struct Setting<'a> {
     pub(super) column: Option<&'a ResultColumn>,
 }
 
+/// What the numbers in the column of the completion stand for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CompletionUnit {
+    Share,
+    /// Percentages that are not marked as such.
+    Percent,
+    Runs,
+}
+
+impl CompletionUnit {
+    fn of(column: &ResultColumn) -> CompletionUnit {
+        let has_word = |words: &[&str]| column.name.split('_').any(|word| words.contains(&word));
+        // The table has already turned marked percentages into shares.
+        let has_sign = column.texts.iter().flatten().chain([&column.title]).any(|text| text.contains('%'));
+        if has_sign || column.numbers.iter().flatten().all(|value| *value <= 1.0) {
+            CompletionUnit::Share
+        } else if has_word(&["rate", "ratio", "share", "pct", "percent", "percentage"]) {
+            CompletionUnit::Percent
+        } else {
+            CompletionUnit::Runs
+        }
+    }
+}
+
 /// The meaning of every column.
 pub(super) struct ColumnRoles<'a> {
     /// The axes in their order, and then the fixed values that have a column.
@@ -36,16 +60,20 @@ pub(super) struct ColumnRoles<'a> {
     pub(super) figures: Vec<(&'static str, &'a ResultColumn)>,
     /// The number of runs behind each row.
     pub(super) runs: Option<&'a ResultColumn>,
-    /// True if the completion is given as a number of those runs, and not as a share.
-    pub(super) counts_completed: bool,
+    pub(super) completion_unit: CompletionUnit,
     pub(super) unknown: Vec<&'a ResultColumn>,
 }
 
 impl<'a> ColumnRoles<'a> {
     pub(super) fn new(table: &'a ResultTable, file: &ScenarioFile) -> ColumnRoles<'a> {
         let unknown = table.columns.iter().collect();
-        let mut roles =
-            ColumnRoles { settings: Vec::new(), figures: Vec::new(), runs: None, counts_completed: false, unknown };
+        let mut roles = ColumnRoles {
+            settings: Vec::new(),
+            figures: Vec::new(),
+            runs: None,
+            completion_unit: CompletionUnit::Share,
+            unknown,
+        };
         for axis in file.axes() {
             let column = roles.take(|column| names_key(column, &axis.path));
             let labels = axis.values.iter().map(label).collect();
@@ -87,8 +115,7 @@ impl<'a> ColumnRoles<'a> {
         if self.column_of(COMPLETION).is_none() {
             self.figures.extend(outcome.map(|column| (COMPLETION, column)));
         }
-        let mut completed = self.column_of(COMPLETION).into_iter().flat_map(|column| column.numbers.iter().flatten());
-        self.counts_completed = completed.any(|value| *value > 1.0);
+        self.completion_unit = self.column_of(COMPLETION).map_or(CompletionUnit::Share, CompletionUnit::of);
     }
 
     pub(super) fn column_of(&self, figure: &str) -> Option<&'a ResultColumn> {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::measured::columns::{ColumnRoles, Setting, own_value};
+use crate::experiment::measured::columns::{ColumnRoles, CompletionUnit, Setting, own_value};
 use crate::experiment::measured::figures::COMPLETION;
 use crate::experiment::measured_curves::unpacked;
 use crate::experiment::result::short;
@@ -47,6 +47,11 @@ impl MeasuredPoints {
 
         let mut measured = MeasuredPoints { source: one_line(name).into_owned(), ..MeasuredPoints::default() };
         measured.notes.clone_from(&table.notes);
+        if let Some(column) = roles.column_of(COMPLETION).filter(|_| roles.completion_unit == CompletionUnit::Percent) {
+            measured
+                .notes
+                .push(format!("{} has values above 1, so it is read as a percentage", one_line(&column.title)));
+        }
         if measured.is_of_paper() {
             measured.changes = file.changes_to_paper();
             measured.profile = own_value(file, "team.profile");
@@ -159,6 +164,14 @@ fn check(name: &str, table: &ResultTable, roles: &ColumnRoles<'_>) -> Result<(),
             }
         }
     }
+    if let Some(column) = roles.runs {
+        for (row, text) in column.texts.iter().enumerate() {
+            let is_valid = column.numbers[row].is_some_and(|runs| runs >= 0.0);
+            if let Some(text) = text.as_ref().filter(|_| !is_valid) {
+                report(table.lines[row], &column.title, format!("\"{text}\""), "a number of runs");
+            }
+        }
+    }
     problems.sorted().or(())
 }
 
@@ -168,7 +181,7 @@ fn narrow_to_own_value(setting: &mut Setting<'_>, file: &ScenarioFile) -> String
     setting.labels.retain(|label| Some(label) == own.as_ref());
     let axis = short(setting.path.trim_end_matches(".base"));
     match setting.labels.first() {
-        Some(value) => format!("no column gives the {axis}, so the scenario's own is assumed: {value}"),
+        Some(value) => format!("no column gives the {axis}, so {value} is assumed"),
         None => format!("no column gives the {axis}, which the sweep varies"),
     }
 }
@@ -222,7 +235,11 @@ fn completion(roles: &ColumnRoles<'_>, row: usize) -> Option<f64> {
         "false" | "no" => column.numbers[row].unwrap_or(0.0),
         _ => column.numbers[row]?,
     };
-    Some(if roles.counts_completed { value / runs(roles, row).max(1.0) } else { value })
+    Some(match roles.completion_unit {
+        CompletionUnit::Share => value,
+        CompletionUnit::Percent => value / 100.0,
+        CompletionUnit::Runs => value / runs(roles, row).max(1.0),
+    })
 }
 
 /// Averages the rows of one point. As in a sweep, all figures but the completion are those of completed runs.
