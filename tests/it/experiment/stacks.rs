@@ -46,6 +46,15 @@ fn the_graph_takes_what_no_switch_removes() {
 }
 
 #[test]
+fn too_few_tasks_take_only_the_agents_without_one() {
+    let uneven = "workload: {tasks: [{id: a, time: 100s}, {id: b, time: 10s}, {id: c, time: 10s}]}\n\
+                  team: {profile: {latency: 10s}}";
+    let four = sweep(uneven, "-n 1,4 -r 2");
+    assert_part(&four, "too_few_tasks", 1.0);
+    assert_part(&four, "whole_tasks", 1.8);
+}
+
+#[test]
 fn causes_that_help_have_negative_parts() {
     let mixed = "workload: {amdahl: {tasks: 12, parallel_fraction: 1}}\n\
                  team: {members: [{count: 1, profile: {latency: 30s}}, {count: 1, profile: {latency: 10s}}]}";

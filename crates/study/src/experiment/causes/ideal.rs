@@ -36,7 +36,16 @@ pub(super) fn graph_parts(bare: &Trial, draws: u64, law: f64, speedup: f64) -> V
     if OTHER_ORDER * speedup < reachable || ideal > 0.999 * law {
         gap = (law - ideal).min(gap).max(0.0);
     }
-    parts.push((limiting_shape(bare, draws, ideal / law), gap));
+    let (shape, tasks) = (limiting_shape(bare, draws, ideal / law), bare.scenario.graph.tasks());
+    if shape.kind.key == "too_few_tasks" && tasks.iter().all(|task| task.depends_on.is_empty()) {
+        // Equal tasks would give a speedup of one each. What is missing from that is due to their sizes.
+        let by_sizes = (law.min(tasks.len() as f64) - ideal).min(gap);
+        if by_sizes > 1e-6 {
+            parts.push((Cause::whole_tasks(), by_sizes));
+            gap -= by_sizes;
+        }
+    }
+    parts.push((shape, gap));
     parts
 }
 
