@@ -150,6 +150,7 @@ impl FitReport {
             format!("{own} over the fitted value at 1 ({} over the value in the data)", number::significant(measured))
         };
         let most = limit.map_or(number::NONE.to_owned(), speedup);
+        let second_size = study.sample.points.get(1).map_or(0.0, |point| point.n);
         match fit.law.name {
             "usl" => {
                 let parts = format!("contention {}, coherency {}", range(fitted, "sigma"), range(fitted, "kappa"));
@@ -182,6 +183,11 @@ impl FitReport {
             "saturation" if study.laws.len() <= LAWS.len() && !study.levels_off() => format!(
                 "may saturate, but the data show no plateau: the fitted ceiling is a speedup of {most}; below it, p = {}",
                 range(fitted, "p"),
+            ),
+            // With one size below the knee, every knee up to the second size fits equally well.
+            "saturation" if second_size > share("knee") => format!(
+                "saturates: the speedup levels off at {most} by {}; too few smaller sizes to determine the knee or p",
+                self.size(second_size as u64),
             ),
             "saturation" => format!(
                 "saturates: the speedup levels off at {most} from about {}; below that, Amdahl's law holds with p = {}",

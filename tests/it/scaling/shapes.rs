@@ -67,3 +67,16 @@ fn fall_without_a_law_is_located() {
         assert!(screen.contains(expected), "{screen}");
     }
 }
+
+#[test]
+fn headline_states_only_what_was_measured() {
+    for (rows, expected) in [
+        ("1,365 4,500 8,502 16,496", "1.37 by 4 agents"),
+        ("1,100 2,200 4,400 8,600 16,600 32,600", "from about 6 agents"),
+        ("20,2100 25,2280 50,1980 100,1890 150,1780 500,1230 2000,525", "300.0 % longer"),
+    ] {
+        let table = format!("agents,throughput {rows} ").replace(' ', "\n");
+        let screen = brooks("fit - --resamples 20").stdin(table.as_bytes()).run().done();
+        assert!(screen.contains(expected), "{screen}");
+    }
+}

@@ -145,7 +145,7 @@ pub(super) fn decide(points: &[Point], pure: PureError, fits: &[Fit], known: &[(
     let gain = |n: f64| fit.speedup(n) / fit.speedup(first) - 1.0;
     let top = top(fit, first, largest);
     if gain(top) <= THRESHOLD {
-        return flat_or_falling(gain(top), gain(largest));
+        return flat_or_falling(best, last);
     }
     Verdict::Regime { law: fit.law.name }
 }
