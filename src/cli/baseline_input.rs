@@ -105,7 +105,7 @@ impl BaselineInput {
     }
 
     pub(super) fn has_claims(&self) -> bool {
-        self.file.asserts().next().is_some()
+        self.file.asserts().any(|(kind, node)| kind != "within_amdahl" || node.to_string() == "true")
     }
 
     /// Applies the changes of a source. `seed` replaces that of the scenario.

@@ -258,6 +258,7 @@ fn job(
             infer_cut_offs(&mut stored.details.requests, &job.now.details.requests);
         }
         compare_recordings(settings, &mut job);
+        skip_quality(settings, &mut job);
         require_metrics(settings, &mut job)?;
         match_points(command, &mut job)?;
     } else {
@@ -293,6 +294,20 @@ fn explicit_path<'a>(path: &'a Path, file: &ScenarioFile) -> Option<&'a Path> {
 
 fn problem(code: &'static str, path: &Path, message: String, expected: String) -> Problem {
     Problem { code, file: path.display().to_string(), line: 0, path: String::new(), message, expected }
+}
+
+/// Reports a tolerance of quality as not checked for recorded requests, whose simulated answers are always right.
+fn skip_quality(settings: &Settings, job: &mut CheckJob) {
+    const REASON: &str = "a recording does not show which answers are right";
+    let is_asked_for = settings.tolerances.iter().any(|(metric, _)| metric == "quality");
+    if !is_asked_for || !job.now.is_recording() || job.now.details.requests.is_empty() {
+        return;
+    }
+    job.skipped.push(Skipped::new("quality", REASON));
+    // If the steps decide, `compare_recordings` has added a note.
+    if job.steps.as_ref().is_none_or(|steps| steps.is_repeat) {
+        job.notes.push(format!("{}: quality is not compared, because {REASON}", job.now.file.name()));
+    }
 }
 
 /// Compares the requests step by step, if the baseline has others.

@@ -147,3 +147,12 @@ fn satisfied_claims_show_the_point_closest_to_the_limit() {
     let found = check(&recorded(&text), &text);
     assert_eq!([&found["asserts"][0]["at"], &found["asserts"][1]["at"]], ["1 agent", "8 agents"]);
 }
+
+#[test]
+fn disabled_assertion_does_not_replace_a_baseline() {
+    let folder = TempDir::new().unwrap();
+    for (is_enabled, code) in [(false, 3), (true, 0)] {
+        write(&folder, &format!("{}assert: [{{ within_amdahl: {is_enabled} }}]\n", scenario(30, "agents: [1, 3]")));
+        run(&folder, "check job.yaml -t 1").exits(code);
+    }
+}

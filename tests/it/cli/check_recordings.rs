@@ -821,3 +821,13 @@ fn baselines_in_a_subfolder_are_listed_as_not_checked() {
     assert!(run(&folder, "check").done().contains("nightly was not checked"));
     assert!(!run(&folder, "check baselines/app.json").done().contains("nightly"));
 }
+
+#[test]
+fn quality_of_a_recording_is_listed_as_not_checked() {
+    let folder = TempDir::new().unwrap();
+    std::fs::copy("traces/research.steps.jsonl", folder.path().join("app.steps.jsonl")).unwrap();
+    run(&folder, "baseline record app.steps.jsonl").done();
+    let skipped = |line: &str| run(&folder, line).json()["scenarios"][0]["not_checked"].to_string();
+    assert!(skipped("check --format json --tolerance quality=1%").contains("quality"));
+    assert!(!skipped("check --format json").contains("quality"));
+}
