@@ -2,6 +2,7 @@
 
 mod pictures;
 mod spending;
+mod streams;
 mod workflow;
 
 use std::fmt::Write as _;

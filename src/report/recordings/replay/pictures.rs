@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::fmt::Write as _;
 
+use super::streams::lifetimes;
 use crate::engine::{OrderBy, Time};
 use crate::report::recordings::replay::spending::{ACTIVITIES, Times, is_log, working_time};
 use crate::report::render::chart::axis::ChartAxis;
@@ -11,7 +12,7 @@ use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::report::render::number;
 use crate::report::render::xml::escaped;
 use crate::trace::check::StepIndex;
-use crate::trace::{AgentActivity, AgentLifetime, Bill, Trace, time_split};
+use crate::trace::{AgentActivity, AgentLifetime, Bill, Trace};
 
 const MARGIN: f64 = 16.0;
 /// Width of the time axis.
@@ -59,7 +60,7 @@ fn rectangle(from: f64, to: f64, y: f64, height: f64) -> String {
 
 /// Returns the timeline of a logged run, or `None` for a simulated run or one in rounds.
 pub(crate) fn log_timeline(title: &str, trace: &Trace) -> Option<String> {
-    let agents = is_log(trace).then(|| time_split(trace))?;
+    let agents = is_log(trace).then(|| lifetimes(trace))?;
     let names =
         trace.header.agents.iter().map(|agent| match agent.extra.get("x.kind").and_then(|kind| kind.as_str()) {
             Some(kind) => cut(&format!("{kind} {}", agent.name), 24),

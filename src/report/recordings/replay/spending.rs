@@ -2,12 +2,13 @@
 
 use std::cmp::Reverse;
 
+use super::streams::lifetimes;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::scenario::PriceFile;
 use crate::trace::workflow::time_outside_steps;
-use crate::trace::{AgentActivity, AgentLifetime, Bill, TokenUsage, Trace, TraceStep, time_split};
+use crate::trace::{AgentActivity, AgentLifetime, Bill, TokenUsage, Trace, TraceStep};
 
 /// Activities in display order, each with its JSON key, its label and its colour class.
 pub(super) const ACTIVITIES: [(AgentActivity, &str, &str, &str); 7] = [
@@ -51,7 +52,7 @@ struct Account {
 
 impl Spending {
     pub(super) fn of(trace: &Trace) -> Spending {
-        let agents = time_split(trace);
+        let agents = lifetimes(trace);
         let working = working_time(&agents);
         let attended = overlay(&agents, |activity| activity != AgentActivity::Agent);
         let elapsed = ACTIVITIES.map(|(activity, ..)| match activity {

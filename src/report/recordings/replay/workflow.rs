@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use super::streams::tool_pauses;
 use crate::engine::{OrderBy, SortedMap, Time};
 use crate::problem::{one_line, plural};
 use crate::report::json_seconds;
@@ -73,14 +74,21 @@ impl WorkflowRun {
         let bills: Vec<Bill> =
             trace.steps.iter().map(|step| prices.bill_steps(trace, &mut [step].into_iter())).collect();
         self.costs = bills.iter().map(|bill| bill.total().filter(|_| bill.calls > 0)).collect();
-        let steps = trace.steps.iter().zip(workflow::step_roles(trace).into_iter().zip(bills));
-        let roles = steps.filter(|(step, _)| step.is_call() || is_tool(step)).map(|(step, (name, bill))| {
+        let steps = trace.steps.iter().zip(workflow::step_roles(trace).into_iter().zip(bills)).enumerate();
+        let steps = steps.filter(|(_, (step, (_, bill)))| step.is_call() || is_tool(step) || bill.calls > 0);
+        let pauses = tool_pauses(trace);
+        let roles = steps.map(|(index, (step, (name, bill)))| {
             let (name, time) = (role_stem(&name).to_owned(), step.end - step.start);
             if is_tool(step) {
                 return RoleTotals { name, tools: 1, tool_time: time, ..RoleTotals::default() };
             }
             let tokens = step.tokens().unwrap_or_default();
-            RoleTotals { name, calls: 1, call_time: time, tokens, bill, ..RoleTotals::default() }
+            if !step.is_call() {
+                // A failed attempt is no call, but its tokens are on the bill.
+                return RoleTotals { name, tokens, bill, ..RoleTotals::default() };
+            }
+            let call_time = time - pauses.get(&index).map_or(Time::ZERO, |&(_, length)| length);
+            RoleTotals { name, calls: 1, call_time, tokens, bill, ..RoleTotals::default() }
         });
         self.roles = sum_by_name(roles);
     }
@@ -211,7 +219,7 @@ pub(super) fn role_table(runs: &[&WorkflowRun], most: usize) -> Table {
             mean(role.tool_time, role.tools),
             tokens(role.tokens.input()),
             tokens(role.tokens.output),
-            Cell::shown(role.bill.total().filter(|_| role.calls > 0), number::money),
+            Cell::shown(role.bill.total(), number::money),
         ]);
     }
     table.retain(|column, _| !column.key.contains("tool") || roles.iter().any(|role| role.tools > 0));

@@ -248,3 +248,32 @@ fn the_cycles_of_an_agent_cannot_overlap() {
     let sweep = run("sweep -n 4 --set workload.reading=independent --format json", &lines(&spans)).json();
     assert_eq!(sweep["rows"][0]["makespan_s.mean"].as_f64(), Some(9.0));
 }
+
+#[test]
+fn a_tool_inside_a_streamed_call_is_not_model_time() {
+    let spans = [
+        agent("t/r", "finder", (0.0, 10.0)),
+        call("t/r/a", (0.0, 7.0)),
+        span("t/r/b", "execute_tool search", (2.0, 6.0), json!({})),
+        call("t/r/c", (7.0, 10.0)),
+    ];
+    let result = run("replay --format json", &lines(&spans)).json();
+    let request = &result["runs"][0];
+    assert_eq!(request["wall_clock"]["model_s"].as_f64(), Some(6.0));
+    assert_eq!(request["wall_clock"]["tools_s"].as_f64(), Some(4.0));
+    assert_eq!(request["workflow"]["roles"][0]["call_s"].as_f64(), Some(6.0));
+}
+
+#[test]
+fn a_role_pays_for_its_failed_calls() {
+    let attempt = |start: u32, output: u32| {
+        json!({
+            "request_id": "r", "agent": "writer", "start": start, "end": start + 2, "model": "gpt-4.1",
+            "prompt_tokens": 1000, "completion_tokens": output, "success": output > 0,
+        })
+    };
+    let result = run("replay --format json", &lines(&[attempt(0, 0), attempt(2, 100)])).json();
+    let role = &result["runs"][0]["workflow"]["roles"][0];
+    assert_eq!(role["calls"], 1);
+    assert!((role["cost"].as_f64().unwrap() - 0.0048).abs() < 1e-9);
+}
