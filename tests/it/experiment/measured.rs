@@ -88,6 +88,24 @@ fn screen_counts_measured_points_and_those_far_off() {
 }
 
 #[test]
+fn name_of_the_table_is_no_assumption() {
+    let folder = folder_with(QUARTER_SLOWER);
+    fs::write(folder.path().join("1.csv"), QUARTER_SLOWER).unwrap();
+    let screen = |line: &str| brooks(line).within(&folder).run().done().replace('\n', " ");
+    assert_eq!(
+        screen("sweep job.yaml --measured 1.csv"),
+        screen("sweep job.yaml --measured runs.csv").replace("runs.csv", "1.csv")
+    );
+}
+
+#[test]
+fn speedup_over_a_team_gets_a_note() {
+    assert_result(&compared("agents,seconds,speedup\n2,180,1\n4,120,1.5\n", ""), 2, 0.0, 1);
+    assert_result(&compared("agents,seconds,speedup\n2,180,1.67\n4,120,2.5\n", ""), 2, 0.0, 0);
+    assert_result(&compared("agents,seconds,speedup\n1,300,1\n4,120,2.5\n", ""), 2, 0.0, 0);
+}
+
+#[test]
 fn columns_match_axes() {
     let table = "setup,latency,agents,seconds\ncentralized,30,1,300\nSelf-Claim,1m,1,600\n";
     assert_result(&compared(table, "-a preassigned,self_claim --axis latency=30s,60s"), 2, 0.0, 0);

@@ -10,7 +10,7 @@ use crate::scenario::syntax::read::read;
 
 /// Sections that describe the question or its prices instead of the simulated world.
 const OTHER_SECTIONS: &str = "name about question metric architecture limits prices baseline sweep replications \
-                              adaptive diagnosis seed check assert";
+                              adaptive diagnosis seed check assert measured";
 /// Keys that give the structure of the job or of the team, or were learned from recordings.
 const STRUCTURE: &str = "agents count tasks parallel_fraction stages width layers depth branching workflow pace of \
                          quorum topology partitions cuts crashes board behaviour prices name about origin model";

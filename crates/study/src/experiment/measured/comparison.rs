@@ -49,6 +49,8 @@ impl MeasuredComparison {
             }
         }
         let mut comparison = MeasuredComparison { table: table.clone(), rows, figures: Vec::new() };
+        let note = comparison.baseline_note(sweep);
+        comparison.table.notes.extend(note);
         let singles = comparison.single_agents(sweep);
         let measured = figures::all().filter(|figure| comparison.has(figure));
         comparison.figures = measured.map(|figure| comparison.error_of(figure, sweep, &singles)).collect();
@@ -66,6 +68,19 @@ impl MeasuredComparison {
 
     fn has(&self, figure: &str) -> bool {
         self.rows.values().any(|means| means.contains_key(figure))
+    }
+
+    /// Returns a note if the table's speedups seem to be over its smallest team, and the sweep's are over one agent.
+    fn baseline_note(&self, sweep: &SweepResult) -> Option<String> {
+        let smallest = self.rows.keys().map(|&row| sweep.rows[row].agents).min()?;
+        let mut rows = self.rows.keys().copied().filter(|&row| sweep.rows[row].agents == smallest);
+        let is_baseline = rows.all(|row| sweep.rows[row].over_one_agent && self.value(row, SPEEDUP) == Some(1.0));
+        (smallest > 1 && is_baseline).then(|| {
+            format!(
+                "the speedup of {smallest} agents is exactly 1; if that team is the baseline, the speedups cannot be \
+                 compared with the sweep's, which are over one agent"
+            )
+        })
     }
 
     /// Maps each measured row to that of one agent under the same conditions, and if possible the same architecture.
