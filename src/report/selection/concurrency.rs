@@ -44,6 +44,16 @@ pub(super) fn verdict(
     [nothing(answer, "concurrency")].into_iter().chain(if is_limited { closest } else { Some(hint) }).collect()
 }
 
+/// Suggests a higher concurrency if all that were tried are late, and up to `widest` steps can run at once.
+pub(super) fn untried(answer: &OptimalResult, widest: usize) -> Option<String> {
+    let highest = answer.teams.iter().map(|team| team.agents).max()?;
+    let time = closest(answer)?.runs.quantile(Objective::Time, answer.question.on_time);
+    let is_late = answer.best.is_none() && time > answer.question.deadline?;
+    (is_late && widest > highest as usize).then(|| {
+        format!("No concurrency above {highest} was tried, but up to {widest} steps can run at once; try -n {highest},{widest}.")
+    })
+}
+
 /// Says by which goal and limits the concurrency was chosen.
 pub(crate) fn reason(answer: &OptimalResult) -> String {
     let question = &answer.question;

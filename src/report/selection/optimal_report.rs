@@ -45,7 +45,10 @@ impl OptimalReport {
             (_, Some(line)) => vec![line],
             _ if self.terms.is_workflow => {
                 let condition = self.workflow.condition();
-                concurrency::verdict(result, self.team(), condition)
+                let widest = self.workflow.advice.as_ref().map(|advice| advice.report.answer.widest);
+                let mut lines = concurrency::verdict(result, self.team(), condition);
+                lines.extend(widest.and_then(|widest| concurrency::untried(result, widest)));
+                lines
             }
             _ if is_long => optimal::verdict(result),
             _ => optimal::short_verdict(result),

@@ -185,6 +185,18 @@ fn optimal_chooses_a_concurrency_within_limits() {
 }
 
 #[test]
+fn optimal_names_an_untried_concurrency_after_a_missed_deadline() {
+    let scenario = "workload: { items: 12, workflow: [{ role: map, time: 10s, output: 100, per: item }] }";
+    let ask = |options: &str, code| {
+        brooks(&format!("optimal - {options}")).stdin(scenario.as_bytes()).run().exits(code).stdout
+    };
+    // Six to eleven slots take 20 s, and twelve take 10 s.
+    assert!(ask("--deadline 15s", 1).contains("try -n 8,12."));
+    assert!(ask("--deadline 15s -n 8,12", 0).starts_with("Use a concurrency of 12: 10.0 s"));
+    assert!(!ask("--deadline 5s -n 8,12", 1).contains("try -n"));
+}
+
+#[test]
 fn optimal_says_what_the_recording_cannot_tell() {
     let calls = [("worker", 0.0, 2.0), ("worker", 2.0, 4.0), ("worker", 4.0, 6.0), ("worker", 6.0, 8.0)];
     let folder = recording(&request(1, &calls, false));
