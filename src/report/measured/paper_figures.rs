@@ -89,7 +89,7 @@ fn speedup_panel(paper: &PaperReproduction, model: usize, architecture: &str) ->
     let title = format!("{}, {}", paper.models[model], team_name(architecture));
     let mut panel = empty_panel(title, y_axis(SPEEDUP, "speedup"));
     panel.subtitle =
-        if architecture == CENTRALIZED { "tasks are assigned up front" } else { "agents claim tasks" }.to_owned();
+        if architecture == CENTRALIZED { "tasks are assigned up front" } else { "agents claim tasks" }.into();
     for (colour, &percent) in PAPER_FRACTIONS.iter().enumerate() {
         let law = SIZES.map(f64::from).map(|n| (n, amdahl::speedup(f64::from(percent) / 100.0, n)));
         let label = if colour == 0 { "Amdahl's law" } else { "" }.to_owned();

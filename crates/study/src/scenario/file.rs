@@ -10,7 +10,7 @@ use crate::plan::{self, Plan, ReadOptions};
 use crate::problem::suggest::suggestion;
 use crate::problem::{Problem, Problems};
 use crate::scenario::axes::{self, Axis};
-use crate::scenario::checks::{idle_mechanisms, member_notes};
+use crate::scenario::checks::{assumed_values, idle_mechanisms, member_notes};
 use crate::scenario::from_plan::workload_file::NamedPlan;
 use crate::scenario::from_plan::{PlanScenario, PlanSettings};
 use crate::scenario::keys::{Expects, SCENARIO, expected_at};
@@ -441,6 +441,7 @@ impl ScenarioFile {
             [of_times, of_pilot, of_roles, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat();
         if self.pilot.is_none() {
             notes.extend(idle_mechanisms::notes(&self.root, points));
+            notes.extend(assumed_values::notes(&self.root, points));
             notes.extend(member_notes::note(&self.root));
         }
         notes.retain(|note| !model_axis::is_about_built_in_key(&self.file, &self.root, note));

@@ -1,14 +1,17 @@
 //! Notes on defaults that determine the reported tokens and costs.
 
-use crate::scenario::checks::idle_mechanisms::{is_stated, profiles};
+use crate::scenario::checks::idle_mechanisms::{has_recording, is_stated, profiles};
 use crate::scenario::syntax::node::Node;
 use crate::spec::Spec;
 
 /// The default of `workload.size`, in tokens.
 const DEFAULT_SIZE: f64 = 100.0;
 
-pub(super) fn notes(root: &Node, points: &[Spec<'_>]) -> impl Iterator<Item = String> + use<> {
-    default_profile(root, points).into_iter().chain(default_size(root, points))
+pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
+    if has_recording(points) {
+        return Vec::new();
+    }
+    default_profile(root, points).into_iter().chain(default_size(root, points)).collect()
 }
 
 fn default_profile(root: &Node, points: &[Spec<'_>]) -> Option<String> {

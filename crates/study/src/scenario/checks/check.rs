@@ -181,7 +181,7 @@ impl<'a> Checker<'a> {
                     self.path.push(PathStep::Key(&key.name));
                     match row.parameters.iter().find(|parameter| parameter.name == key.name) {
                         None => {
-                            self.unknown(key, row.parameters.iter().map(|parameter| parameter.name), parameters, &[])
+                            self.unknown(key, row.parameters.iter().map(|parameter| parameter.name), parameters, &[]);
                         }
                         Some(parameter) if node.text().is_some_and(|text| parameter.accepts(text)) => {}
                         Some(parameter) => {

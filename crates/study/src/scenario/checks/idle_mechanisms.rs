@@ -1,7 +1,6 @@
 //! Notes on mechanisms that a default makes free or useless, each with the key that changes that.
 
 use crate::engine::SortedSet;
-use crate::scenario::checks::assumed_values;
 use crate::scenario::checks::unused_keys::{is_given, places};
 use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::path::canonical;
@@ -246,19 +245,12 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
     },
 ];
 
-/// Returns a note for each mechanism of the document `root` that is free or useless at all these points, and
-/// then those on assumed values.
+/// Returns a note for each mechanism of the document `root` that is free or useless at all these points.
 pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
-    // Recordings supply their own tokens and faults.
-    let is_recorded = |profile: &Profile| profile.learned_policy.is_some() || profile.latency == Latency::Recorded;
-    if points.iter().any(|spec| spec.graph.script().is_some() || profiles(spec).any(is_recorded)) {
+    if has_recording(points) {
         return Vec::new();
     }
-    IDLE_MECHANISMS
-        .iter()
-        .filter_map(|mechanism| mechanism.note(root, points))
-        .chain(assumed_values::notes(root, points))
-        .collect()
+    IDLE_MECHANISMS.iter().filter_map(|mechanism| mechanism.note(root, points)).collect()
 }
 
 impl IdleMechanism {
@@ -414,4 +406,10 @@ fn reads_nothing(spec: &Spec<'_>) -> bool {
 fn has_no_cache_discount(spec: &Spec<'_>) -> bool {
     let mut prices = profiles(spec).map(|profile| profile.prices.unwrap_or(spec.prices));
     prices.all(|it| it.input > 0.0 && it.cached_input >= it.input)
+}
+
+/// Returns true if a recording supplies the tokens and faults, so that defaults do not matter.
+pub(super) fn has_recording(points: &[Spec<'_>]) -> bool {
+    let is_recorded = |profile: &Profile| profile.learned_policy.is_some() || profile.latency == Latency::Recorded;
+    points.iter().any(|spec| spec.graph.script().is_some() || profiles(spec).any(is_recorded))
 }

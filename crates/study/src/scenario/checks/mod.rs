@@ -1,6 +1,6 @@
 //! Errors, hints and notes on a scenario.
 
-mod assumed_values;
+pub(super) mod assumed_values;
 pub(super) mod axis_notes;
 pub(super) mod check;
 pub(super) mod concepts;
