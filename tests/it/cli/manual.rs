@@ -34,12 +34,14 @@ fn words(command: &str) -> Vec<String> {
 fn the_readme_shows_the_first_lines_of_real_output() {
     let mut readme = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")).expect("the README");
     let shown = transcripts(&readme.replace("```text\n$ ", "```console\n$ "));
-    assert_eq!(shown.len(), 3, "the README shows an application, its capacity and a forecast");
-    assert!(readme.len() < 8_000, "{} bytes", readme.len());
+    assert_eq!(shown.len(), 6);
+    assert!(readme.contains(include_str!("../../../docs/book/examples/translate.yaml")));
+    assert!(readme.len() < 9_000, "{} bytes", readme.len());
     for (command, output) in shown {
         let words = words(&command);
-        let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).run().done();
-        let first: String = real.split_inclusive('\n').take(output.lines().count()).collect();
+        let real = brooks(&words.iter().map(String::as_str).collect::<Vec<_>>()[..]).run();
+        assert_eq!(real.code, i32::from(words[0] == "check"), "brooks {command}: {}", real.stderr);
+        let first: String = real.stdout.split_inclusive('\n').take(output.lines().count()).collect();
         if crate::golden::is_blessing() {
             readme = readme.replacen(&format!("{command}\n{output}"), &format!("{command}\n{first}"), 1);
             std::fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/README.md"), &readme).expect("written");
