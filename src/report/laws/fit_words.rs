@@ -109,7 +109,12 @@ fn evidence(study: &Study, fitted: &Fitted, is_doubted: bool) -> ((&'static str,
     } else if !has_criterion {
         text.push_str("; too few points for AICc");
     } else if least == Some(law) && margin > 0.0 {
-        let _ = write!(text, "; AICc agrees, by {margin:.1}");
+        let test_favours_rival = matches!(law, "amdahl" | "linear") && nested.is_some_and(|test| test.p < 0.05);
+        if test_favours_rival {
+            let _ = write!(text, "; but AICc prefers {law}, by {margin:.1}");
+        } else {
+            let _ = write!(text, "; AICc agrees, by {margin:.1}");
+        }
     }
     if let Some(test) = misses {
         let _ = write!(

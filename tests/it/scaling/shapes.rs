@@ -80,3 +80,12 @@ fn headline_states_only_what_was_measured() {
         assert!(screen.contains(expected), "{screen}");
     }
 }
+
+#[test]
+fn aicc_that_contradicts_the_f_test_is_not_called_agreement() {
+    let fit = fit("25,6731 50,12772 100,23539 150,32639 200,39503 300,45730", "");
+    let aicc = |law: &str| fit["laws"][law]["aicc"].as_f64().unwrap();
+    assert!(fit["f_test"]["p"].as_f64().unwrap() < 0.05);
+    assert!(aicc("amdahl") < aicc("usl"));
+    assert!(fit["verdict"]["reason"].as_str().unwrap().contains("AICc prefers amdahl, by 10.8"), "{fit}");
+}
