@@ -114,3 +114,16 @@ fn note_on_votes_names_its_row() {
     let notes = brooks(line).stdin(MINIMAL.as_bytes()).run().stderr;
     assert!(notes.contains("error_rate=0.4)"), "{notes}");
 }
+
+#[test]
+fn cost_metric_without_prices_is_named() {
+    assert!(run(&["metric=cost"]).1.contains("prices.model"));
+    assert_eq!(run(&["metric=cost", "prices.output=15", "workload.size=100"]).1, "");
+}
+
+#[test]
+fn suggested_sizes_keep_up_with_a_stream() {
+    let stream = "workload: { stream: { tasks: 200, interarrival: 3s } }\nteam: { profile: { latency: 1m } }";
+    let screen = brooks("sweep - -r 8").stdin(stream.as_bytes()).run().stdout;
+    assert!(screen.contains("--agents 20..27"), "{screen}");
+}

@@ -1,6 +1,7 @@
 //! The lines below the table of a sweep: scaling verdicts and warnings.
 
 use crate::experiment::Curve;
+use crate::experiment::causes::StreamWarning;
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
@@ -19,12 +20,21 @@ pub(super) fn warnings(view: &SweepView<'_>) -> Vec<String> {
     }
     if let Some(row) = sweep.rows.first().filter(|first| sweep.rows.iter().all(|row| row.agents == first.agents)) {
         lines.push(format!(
-            "Only one team size was run, {}; --agents 1..8 compares sizes.",
-            plural(row.agents, "agent")
+            "Only one team size was run, {}; --agents {} compares sizes.",
+            plural(row.agents, "agent"),
+            sizes_to_try(view)
         ));
     }
     lines.extend(idle_axes::sentences(sweep));
     lines
+}
+
+/// Returns a range of team sizes. For an overloaded stream, it starts at a size that keeps up.
+fn sizes_to_try(view: &SweepView<'_>) -> String {
+    match view.findings.diagnosis().and_then(|(_, diagnosis)| diagnosis.stream) {
+        Some(StreamWarning::Overloaded { enough: Ok(size), .. }) => format!("{size}..{}", size + 7),
+        _ => "1..8".to_owned(),
+    }
 }
 
 /// Returns what the speedup of each curve does, the advised one first. Response times have no speedup.

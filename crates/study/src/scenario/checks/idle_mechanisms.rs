@@ -238,6 +238,15 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         note: "{}: the cache saves no money, because cached input costs as much as other input; set prices.cached_input",
     },
     IdleMechanism {
+        asked: Asked::Values("metric", &["cost"]),
+        is_idle: |spec| {
+            let all = profiles(spec).chain(spec.rules.hard_tasks.stronger.as_deref());
+            all.map(|it| it.prices.unwrap_or(spec.prices)).all(|prices| prices.input + prices.output <= 0.0)
+        },
+        unless: &["prices", "profile.prices"],
+        note: "{}: tokens have no price; set prices.model, or prices.input and prices.output",
+    },
+    IdleMechanism {
         asked: Asked::Points(|spec| !spec.rules.servers.is_empty()),
         is_idle: |spec| spec.rules.servers.iter().all(|it| it.server.slots.is_none() && it.server.contention <= 0.0),
         unless: &["servers[].slots", "servers[].contention"],
