@@ -111,3 +111,15 @@ fn a_law_that_is_beaten_is_not_called_a_cap() {
         assert_eq!(screen.contains(" caps "), is_cap, "{screen}");
     }
 }
+
+#[test]
+fn losses_above_the_gap_come_with_the_gap() {
+    let job = "workload: {tasks: 16, size: 100 tokens}\nteam: {profile: {latency: exponential(mean=30s)}}";
+    for (runs, is_lucky) in [(6, true), (32, false)] {
+        let options = format!("-n 1,8 -a preassigned -r {runs}");
+        let gap = 8.0 - number(&sweep(job, &options)["rows"][1]["speedup.mean"]);
+        let screen = brooks(&format!("sweep - {options}")).stdin(job.as_bytes()).run().done();
+        let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(screen.contains(&format!("lost only {gap:.1}")), is_lucky, "{screen}");
+    }
+}

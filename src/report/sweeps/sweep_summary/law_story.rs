@@ -284,6 +284,10 @@ fn losses(size: &StackSize) -> Option<String> {
     let gain = gain.map(|((_, part), reason)| format!(", but gaining {} as {reason}", amount(-part, size.law)));
     // A row of few runs may have been luckier than the runs of the stack.
     let is_lucky = size.lost.iter().any(|(cause, part)| cause.is_other() && -part > 0.2 * size.all_losses());
-    let usually = if is_lucky { "usually " } else { "" };
-    (!parts.is_empty()).then(|| format!("{usually}losing {}{}", listed(&parts), gain.unwrap_or_default()))
+    let gap = size.law - size.speedup;
+    let named: f64 = size.main_losses().iter().map(|(_, part)| *part).sum();
+    let exceeds_gap = gain.is_none() && gap > 0.0 && named - gap > (0.05 * gap).max(0.15);
+    let usually = if is_lucky || exceeds_gap { "usually " } else { "" };
+    let actual = exceeds_gap.then(|| format!(" (these runs lost only {} in all)", amount(gap, size.law)));
+    (!parts.is_empty()).then(|| format!("{usually}losing {}{}", listed(&parts), gain.or(actual).unwrap_or_default()))
 }
