@@ -54,6 +54,7 @@ fn of_doubt(found: &RequestComparison, doubt: &RequestDoubt) -> String {
             format!("{requests} without a partner in the baseline averaged {now} instead of {before}")
         }
         RequestDoubt::PricedOnce(role) => format!("the cost of {} is known in only one recording", one_line(role)),
+        RequestDoubt::Untimed => "time not compared: every model call of the new recording takes 0 s".to_owned(),
         RequestDoubt::Mix { step, shares } => {
             let ([before, now], step) = (shares.map(number::percent), one_line(step));
             format!("{now} of requests reach {step} instead of {before}, which may be due to their different inputs")
@@ -400,6 +401,9 @@ pub(crate) fn advice(found: &RequestComparison) -> String {
             StepFigure::CutOff => return format!("check the token limit of {step}; to decide, record more requests"),
             _ => {}
         }
+    }
+    if matches!(found.doubt, Some(RequestDoubt::Untimed)) {
+        return "to decide, record the start and the end of each call".to_owned();
     }
     if let Some(RequestDoubt::PricedOnce(role)) = &found.doubt {
         return format!("to decide, every call of {} needs the name of a model with a price", one_line(role));

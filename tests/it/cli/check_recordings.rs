@@ -480,6 +480,13 @@ fn renamed_steps_are_compared_with_their_former_selves() {
 }
 
 #[test]
+fn lost_durations_are_no_saving() {
+    let untimed = App { provider_delay: -1.0, ..BASE };
+    let text = check(&recorded(BASE), untimed, "--allow-better").exits(4).stdout;
+    assert!(text.starts_with("inconclusive: app: time not compared"), "{text}");
+}
+
+#[test]
 fn missing_token_counts_are_no_saving() {
     let folder = recorded(BASE);
     let keys = [("cache_read.input_tokens", "a"), ("input_tokens", "b"), ("output_tokens", "c"), ("gen_ai.usage", "x")];

@@ -98,6 +98,7 @@ impl RequestComparison {
         } else {
             doubts::of_unpaired(&sample, tolerances)
         };
+        let doubt = doubts::of_lost_times(&sample).or(doubt);
         let doubt = doubt.or_else(|| sample.priced_once.first().cloned().map(RequestDoubt::PricedOnce));
         // If the completed requests show the change, a small part of it in the failed ones is no news.
         let is_explained = findings.iter().any(|it| it.certainty == Certainty::Clear && it.is_worse());
@@ -155,7 +156,19 @@ impl RequestComparison {
             uncounted: sample.uncounted.clone(),
         };
         found.is_repeat = found.is_repeat && found.doubt.is_none() && found.changed_counts().is_none();
+        found.drop_unfounded_savings();
         found
+    }
+
+    /// Drops the improvements that may only reflect lost durations or token counts.
+    fn drop_unfounded_savings(&mut self) {
+        if matches!(self.doubt, Some(RequestDoubt::Untimed)) {
+            self.findings.retain(StepFinding::is_worse);
+            self.model_slowdowns.clear();
+        }
+        if self.changed_counts().is_some() {
+            self.findings.retain(|finding| finding.is_worse() || finding.figure != StepFigure::Total(COST));
+        }
     }
 
     /// Returns a role that has token counts in one recording but lacks them in the other. Its cost may have changed in any way.

@@ -12,6 +12,8 @@ use crate::experiment::baseline::outcome::COMPLETED;
 const LEVEL: f64 = 0.02;
 /// Equal mixes must keep this share of the requests. Otherwise the routes themselves have changed.
 const LEAST_KEPT: f64 = 0.3;
+/// A coarse clock can round the replies of a mock this fast to zero.
+const INSTANT_SECONDS: f64 = 0.1;
 
 /// A reason why the compared requests do not settle the verdict.
 #[derive(Clone, Debug)]
@@ -29,6 +31,17 @@ pub enum RequestDoubt {
     Mix { step: String, shares: [f64; 2] },
     /// This role has a price in only one recording, so its cost may have changed in any way.
     PricedOnce(String),
+    /// The model calls of the new recording have lost their durations.
+    Untimed,
+}
+
+/// Returns a doubt if replies took time in the baseline, and all take none now.
+pub(super) fn of_lost_times(sample: &RequestSample<'_>) -> Option<RequestDoubt> {
+    let [before, now] = [0, 1].map(|side: usize| {
+        let calls = sample.all[side].iter().flat_map(|request| &request.calls);
+        calls.filter(|call| call.recorded.is_reply()).map(|call| call.recorded.seconds()).reduce(f64::max)
+    });
+    (before? > INSTANT_SECONDS && now? <= 0.0).then_some(RequestDoubt::Untimed)
 }
 
 /// Examines the requests that a paired test leaves out.
