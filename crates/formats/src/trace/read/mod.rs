@@ -24,7 +24,6 @@ use std::path::PathBuf;
 
 #[doc(hidden)]
 pub use collect::{Collector, Intake};
-#[cfg(feature = "cli")]
 #[doc(hidden)]
 pub use discover::unpacked_size;
 #[doc(hidden)]
@@ -33,17 +32,14 @@ pub use discover::{TraceInput, discover};
 pub use error::{ReadError, with_import_hint};
 #[doc(hidden)]
 pub use evidence::Evidence;
-#[cfg(feature = "cli")]
 #[doc(hidden)]
 pub use file_ends::FileEnds;
 #[doc(hidden)]
 pub use import::{ImportOptions, import, native_runs};
-#[cfg(feature = "cli")]
 #[doc(hidden)]
 pub use kind::{ApplicationRuns, RunCounts, RunKind, lacks_durations, require_durations};
 #[doc(hidden)]
 pub use source::CallerFiles;
-#[cfg(feature = "cli")]
 #[doc(hidden)]
 pub use source::{Entry, Memory, Source};
 
