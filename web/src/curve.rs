@@ -80,6 +80,8 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
     let stack = curves.as_ref().filter(|_| main_stack.is_none()).and_then(|it| it.stack_chart(question.is_narrow));
     let laws = curves.as_ref().map(SweepAnswer::law_sentences).unwrap_or_default();
     let told = curves.as_ref().filter(|_| !laws.is_empty());
+    // The paper's answer has no curves beside the laws, but its points are those of any sweep.
+    let has_points = curves.is_some() || answer.measured_json().is_some();
     Ok(json!({
         "name": file.name(),
         "question": file.question(),
@@ -93,8 +95,8 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
         "warnings": Vec::from_iter(adaptive_note),
         "chart": main_stack.or(outline.pictures.last().map(|(_, chart)| chart)),
         "table": outline.tables.last().map(|(_, results)| table(results)),
-        "pictures": (question.details && curves.is_some()).then(|| report.pictures()),
-        "points": if curves.is_some() { report.points() } else { String::new() },
+        "pictures": (question.details && has_points).then(|| report.pictures()),
+        "points": if has_points { report.points() } else { String::new() },
         "replications": replications,
         "wanted": wanted,
         "runs": result.rows.iter().map(|row| row.runs).sum::<usize>(),

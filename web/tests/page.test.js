@@ -57,6 +57,18 @@ test('the page opens on a speedup stack that three sliders reshape', async () =>
   assert.deepEqual(faults, []);
 });
 
+test('the paper has the findings and the points of the CLI', async () => {
+  const { page, faults } = await open(browser, `${server.address}#scenario=paper&runs=10`);
+  const printed = (await repeat(page, { format: 'table' })).replaceAll(/\s+/g, ' ');
+  assert.match(await text(page, 'advice'), /of 42 results/);
+  assert(printed.includes(await text(page, 'advice')), printed);
+  const { rows } = await repeat(page);
+  assert.deepEqual(await page.locator('#points tbody td:last-child').allTextContents(), rows.map(({ digest }) => digest));
+  await page.click('#pictures-part summary');
+  await page.locator('#pictures figure').first().waitFor();
+  assert.deepEqual(faults, []);
+});
+
 test('the copied command gives the same digests natively', async () => {
   const address = `${server.address}#scenario=conflicts&runs=30&latency=45&crashes=0.05&largest=9&compare=debate&compare=self_claim&seed=7`;
   const { page, faults } = await open(browser, address);
