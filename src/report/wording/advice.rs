@@ -132,10 +132,7 @@ pub(in crate::report) fn law_name(key: &str) -> &str {
 /// Explains a speedup above Amdahl's law; none if it is not above.
 pub(in crate::report) fn above_amdahl(speedup: f64, laws: &Laws) -> Option<&'static str> {
     if speedup > 1.005 * laws.work_span {
-        Some(
-            "the speedup exceeds the bounds because the baseline takes longer per task than the team: the bounds ignore \
-             context length, batching, faster members and chance",
-        )
+        Some("the speedup exceeds the bounds, which ignore context length, batching, faster members and chance")
     } else if speedup <= 1.005 * laws.amdahl {
         None
     } else if laws.has_tasks_beside_serial() {

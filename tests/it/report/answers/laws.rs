@@ -302,7 +302,7 @@ fn screen(scenario: &str, options: &str) -> String {
 fn members_are_slow_against_the_baseline_even_if_most_are() {
     let json = sweep(MIXED, "--axis scaling=fixed,scaled");
     assert_eq!([&json["laws"][0]["cause"], &json["laws"][1]["cause"]], ["slow_member", "slow_member"]);
-    assert!(screen(MIXED, "").contains("58 % below it, mainly because of slow team members."));
+    assert!(screen(MIXED, "").contains("losing 7.0 to slow team members."));
 }
 
 #[test]
@@ -316,7 +316,7 @@ fn limits_that_hide_each_other_are_not_blamed_on_the_tasks() {
 #[test]
 fn neither_a_slow_baseline_nor_a_dip_is_called_a_step() {
     let text = screen(&MIXED.replace("30s", "3s"), "-v");
-    assert!(text.contains("as the baseline takes longer per task") && !text.contains("in steps"), "{text}");
+    assert!(text.contains("faster than the baseline agent") && !text.contains("in steps"), "{text}");
     assert!(screen(MIXED, "-v -a preassigned").contains("dips at 3 agents"));
 }
 
