@@ -32,3 +32,13 @@ def mine(tmp_path):
         "replications: 30\n"
     )
     return path
+
+
+@pytest.fixture(scope="session", autouse=True)
+def home_with_a_ray_config(tmp_path_factory):
+    """Without this file, Ray asks the metadata services of three clouds where it runs, even with usage statistics off."""
+    home = tmp_path_factory.mktemp("home")
+    (home / "ray_bootstrap_config.yaml").write_text("{}\n")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("HOME", str(home))
+        yield
