@@ -224,13 +224,14 @@ fn calls_that_outlast_their_request_get_a_warning() {
 }
 
 #[test]
-fn requests_that_fail_before_any_call_get_a_warning() {
+fn requests_that_fail_before_any_call_are_counted_in_a_note() {
     let failing = |name: &str| {
         let failed = span("u/s", name, (10.0, 20.0), json!({ "error.type": "TimeoutError" }));
-        warnings(&read(&[span("t/r", "request", (0.0, 2.0), json!({})), call("t/r/a", (0.0, 2.0)), failed]))
+        let spans = [span("t/r", "request", (0.0, 2.0), json!({})), call("t/r/a", (0.0, 2.0)), failed];
+        run("sweep -n 1", &lines(&spans)).stderr
     };
     assert!(failing("request").contains("1 request failed"));
-    assert_eq!(failing("GET /health"), "");
+    assert!(!failing("GET /health").contains("request failed"));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use crate::problem::plural;
 /// A call may outlast its request by this time, or by a tenth of the request, without a warning.
 const SLACK: Time = Time::from_us(100_000);
 
-/// Warns where the times or failures of the runs are not those of the requests.
+/// Says where the times or failures of the runs are not those of the requests.
 pub(super) fn warn(groups: &mut [SpanGroup]) {
     let mut warnings = Vec::new();
     let overruns: Vec<Time> = groups.iter().filter_map(overrun).collect();
@@ -21,8 +21,10 @@ pub(super) fn warn(groups: &mut [SpanGroup]) {
         ));
     }
     let failed = early_failures(groups);
-    if failed > 0 {
-        warnings.push(format!(
+    if failed > 0
+        && let Some(first) = groups.iter_mut().find(|group| has_call(group))
+    {
+        first.remarks.notes.push(format!(
             "{} failed before any model call; predicted times and failures cover only the others",
             plural(failed, "request")
         ));
