@@ -156,14 +156,15 @@ impl RequestComparison {
             uncounted: sample.uncounted.clone(),
         };
         found.is_repeat = found.is_repeat && found.doubt.is_none() && found.changed_counts().is_none();
-        found.drop_unfounded_savings();
+        found.drop_unfounded_findings();
         found
     }
 
-    /// Drops the improvements that may only reflect lost durations or token counts.
-    fn drop_unfounded_savings(&mut self) {
+    /// Drops the findings that may only reflect lost durations or token counts.
+    fn drop_unfounded_findings(&mut self) {
         if matches!(self.doubt, Some(RequestDoubt::Untimed)) {
-            self.findings.retain(StepFinding::is_worse);
+            // The time that the calls have lost shows as gaps and as less overlap.
+            self.findings.retain(|it| it.is_worse() && !matches!(it.figure, StepFigure::Gaps | StepFigure::Overlap));
             self.model_slowdowns.clear();
         }
         if self.changed_counts().is_some() {
