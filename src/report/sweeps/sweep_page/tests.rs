@@ -80,8 +80,9 @@ fn the_verdict_comes_first_and_every_point_is_there() {
 
 #[test]
 fn every_built_in_scenario_has_a_page() {
-    // `teams` has more points than a page lists; tests/it/report/answers/summary.rs covers large sweeps.
-    for scenario in SCENARIOS.iter().filter(|scenario| scenario.name != "teams") {
+    // `teams` and `paper` have more points than a page details; tests/it/report/answers/summary.rs covers large sweeps.
+    let small = SCENARIOS.iter().filter(|scenario| !["teams", "paper"].contains(&scenario.name));
+    for scenario in small.chain(library::find_scenario("paper-0.6")) {
         let file = ScenarioFile::open(scenario.name, &library::no_files()).expect("built in");
         let sweep = Sweep::new(&file, 3).run(&|_| ()).expect("valid");
         let whole = page(&report(&sweep));
@@ -194,7 +195,8 @@ fn other_axes_make_facets_and_many_of_them_one_picture() {
         assert_eq!(rows(&page), 6 * copies);
         assert_eq!(page.matches("<h3>kind").count(), if copies <= 4 { copies } else { 0 });
         assert_eq!(page.contains("<h2>Which team?</h2>"), copies > 4);
-        assert_eq!(page.matches("(preassigned)").count(), 1, "one headline covers all");
+        let prose: String = page.split("<svg").filter_map(|part| part.rsplit("</svg>").next()).collect();
+        assert_eq!(prose.matches("(preassigned)").count(), 1, "one headline covers all");
         assert_eq!(report(&sweep).table().rows().len(), copies);
     }
 }
