@@ -83,7 +83,7 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
     let speedup = row.speedup.filter(|_| row.over_one_agent && has_teams_only);
     match speedup.map(|speedup| speedup.high() / team.correction.unwrap_or(1.0)) {
         Some(..CLEARLY_SLOWER) => {
-            lines[0] = format!("One agent is faster than the best team tried. That team is {summary}")
+            lines[0] = format!("One agent is faster than the best team tried. That team is {summary}");
         }
         Some(..=1.0) => lines.push("One agent alone is as fast.".to_owned()),
         _ => {}
