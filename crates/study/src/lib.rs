@@ -2,6 +2,17 @@
 //!
 //! Start with [`scenario::ScenarioFile`], which turns YAML into runs, and then [`experiment::Sweep`].
 //!
+//! ```
+//! use brooks_study::scenario::{ScenarioFile, library};
+//!
+//! let hello = ScenarioFile::open("hello", &library::no_files())?.scenario()?;
+//! let metrics = brooks_sim::simulation::simulate(&hello, 0);
+//! let json = serde_json::to_value(metrics).expect("plain data");
+//! assert_eq!(json["ending"], "completed");
+//! assert_eq!(json["makespan"], metrics.makespan.as_us());
+//! # Ok::<(), brooks_base::problem::Problems>(())
+//! ```
+//!
 //! This crate is a part of `brooks`. Items that are hidden from these pages are not promised to stay compatible.
 
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]

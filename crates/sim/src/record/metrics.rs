@@ -8,17 +8,6 @@ use crate::record::incident::{AddedFigure, INCIDENTS, IncidentCounts, IncidentKi
 pub use crate::record::budget::TimeBudget;
 
 /// Every figure of one run. Definitions: [`METRICS`]. Serialises with serde; times are microseconds.
-///
-/// ```
-/// use brooks_study::scenario::{ScenarioFile, library};
-///
-/// let hello = ScenarioFile::open("hello", &library::no_files())?.scenario()?;
-/// let metrics = brooks_sim::simulation::simulate(&hello, 0);
-/// let json = serde_json::to_value(metrics).expect("plain data");
-/// assert_eq!(json["ending"], "completed");
-/// assert_eq!(json["makespan"], metrics.makespan.as_us());
-/// # Ok::<(), brooks_base::problem::Problems>(())
-/// ```
 #[derive(Clone, Copy, PartialEq, Debug, Default, serde::Serialize, serde::Deserialize)]
 #[expect(missing_docs, reason = "METRICS says what each is")]
 pub struct Metrics {
