@@ -9,6 +9,8 @@ release: $(release)
 test playground lint python book web acceptance: install-tools
 python web acceptance langgraph baselines: readme
 web: playground book
+# Ray gives up if its nodes start slowly, as they can beside a browser.
+python: web
 # The cases have a time limit, so they run alone.
 acceptance: python lint langgraph baselines
 small-module install instructions frameworks: optimised
