@@ -144,8 +144,11 @@ fn index_start(more: &[u64]) -> usize {
 #[cold]
 fn change(more: &mut [u64], word: usize, set: u64, clear: u64) {
     let ((words, index), at) = (more.split_at_mut(index_start(more)), word - 1);
+    let was_empty = words[at] == 0;
     words[at] = words[at] & !clear | set;
-    index[at / 64] = index[at / 64] & !(1 << (at % 64)) | u64::from(words[at] != 0) << (at % 64);
+    if was_empty != (words[at] == 0) {
+        index[at / 64] ^= 1 << (at % 64);
+    }
 }
 
 impl<K: Id> IdSet<K> {

@@ -4,6 +4,8 @@
 //! events at one time neither is always first. Equal events come in the order of their scheduling. This order is part of
 //! the contract. An event is one integer, so that two events are compared as numbers.
 
+use std::collections::VecDeque;
+
 use crate::engine::Time;
 
 /// Pending event, packed: time (64 bits), class (4), tie (12), sequence number (24), slot (24).
@@ -51,13 +53,16 @@ const ARITY: usize = 4;
 /// Priority queue of pending events, earliest first, first in first out among equals.
 ///
 /// Up to 24 events are an array sorted latest first: a push shifts a few neighbours, a pop takes the last. More events are
-/// a 4-ary heap until it is empty again.
+/// a 4-ary heap until the queue is empty again. Those that are scheduled in order, such as the arrivals of a stream, wait in a
+/// line beside the heap.
 #[derive(Clone, Debug)]
 pub struct EventQueue {
-    /// Latest first; used while the heap is empty.
+    /// Latest first; used while the line is empty.
     sorted: [Event; SMALL],
     len: usize,
     heap: Vec<Event>,
+    /// Earliest first. It ends with the latest of all events, so the heap runs empty before it does.
+    line: VecDeque<Event>,
     sequence: u64,
 }
 
@@ -70,7 +75,7 @@ impl Default for EventQueue {
 impl EventQueue {
     /// Returns an empty queue.
     pub fn new() -> EventQueue {
-        EventQueue { sorted: [Event(0); SMALL], len: 0, heap: Vec::new(), sequence: 0 }
+        EventQueue { sorted: [Event(0); SMALL], len: 0, heap: Vec::new(), line: VecDeque::new(), sequence: 0 }
     }
 
     /// Removes all events and resets the sequence number; keeps the memory.
@@ -78,13 +83,14 @@ impl EventQueue {
     pub fn clear(&mut self) {
         self.len = 0;
         self.heap.clear();
+        self.line.clear();
         self.sequence = 0;
     }
 
     /// Returns the number of pending events.
     #[inline]
     pub fn len(&self) -> usize {
-        self.len + self.heap.len()
+        self.len + self.heap.len() + self.line.len()
     }
 
     /// Returns true if no event is pending.
@@ -95,7 +101,7 @@ impl EventQueue {
 
     /// Returns the pending events: earliest first, if there are at most 24.
     pub fn events(&self) -> impl Iterator<Item = Event> {
-        self.sorted[..self.len].iter().rev().chain(&self.heap).copied()
+        self.sorted[..self.len].iter().rev().chain(&self.heap).chain(&self.line).copied()
     }
 
     /// Schedules an event. `class` is below 16, `slot` below 2^24.
@@ -109,7 +115,7 @@ impl EventQueue {
     pub fn push_tied(&mut self, time: Time, class: u8, tie: u64, slot: u32) {
         let event = Event::new(time, class, tie >> (u64::BITS - TIE_BITS), self.sequence, slot);
         self.sequence += 1;
-        if self.heap.is_empty() && self.len < SMALL {
+        if self.line.is_empty() && self.len < SMALL {
             let mut at = self.len;
             self.len += 1;
             while at > 0 && self.sorted[at - 1] < event {
@@ -132,7 +138,11 @@ impl EventQueue {
     #[inline]
     #[doc(hidden)]
     pub fn peek(&self) -> Option<Event> {
-        if self.len > 0 { self.sorted.get(self.len - 1) } else { self.heap.first() }.copied()
+        if self.len > 0 {
+            return self.sorted.get(self.len - 1).copied();
+        }
+        let in_line = *self.line.front()?;
+        Some(self.heap.first().map_or(in_line, |&first| first.min(in_line)))
     }
 
     /// Removes and returns the next event.
@@ -153,16 +163,25 @@ impl EventQueue {
             kept += usize::from(self.sorted[kept].slot() != slot);
         }
         self.len = kept;
-        self.heap.retain(|event| event.slot() != slot);
-        // A sequence sorted earliest first is a heap.
-        self.heap.sort_unstable();
+        self.line.extend(self.heap.drain(..));
+        self.line.retain(|event| event.slot() != slot);
+        self.line.make_contiguous().sort_unstable();
     }
 
     #[cold]
     fn push_heap(&mut self, event: Event) {
-        // A sequence sorted earliest first is a heap.
-        self.heap.extend(self.sorted[..self.len].iter().rev());
-        self.len = 0;
+        if self.len() >= self.heap.capacity() {
+            // Either part may hold all events of a later run, which must not allocate.
+            self.heap.reserve(2 * self.len() - self.heap.len());
+            self.line.reserve(self.heap.capacity() - self.line.len());
+        }
+        if self.len > 0 {
+            self.line.extend(self.sorted[..self.len].iter().rev());
+            self.len = 0;
+        }
+        if self.line.back().is_none_or(|&latest| latest <= event) {
+            return self.line.push_back(event);
+        }
         self.heap.push(event);
         let mut at = self.heap.len() - 1;
         while at > 0 {
@@ -178,7 +197,8 @@ impl EventQueue {
 
     #[cold]
     fn pop_heap(&mut self) -> Option<Event> {
-        let first = *self.heap.first()?;
+        let in_line = *self.line.front()?;
+        let Some(&first) = self.heap.first().filter(|&&first| first <= in_line) else { return self.line.pop_front() };
         let last = self.heap.pop()?;
         let len = self.heap.len();
         if len == 0 {

@@ -52,7 +52,18 @@ pub fn choose(rule: ArrivalRule, able: &[AgentId], queues: &impl AgentQueues, dr
     match rule {
         ArrivalRule::Random => any(able, draws),
         ArrivalRule::RoundRobin => in_turn.next(),
-        ArrivalRule::ShortestQueue => in_turn.min_by_key(|&agent| queues.length(agent)),
+        ArrivalRule::ShortestQueue => {
+            let (mut best, mut shortest) = (None, u64::MAX);
+            for agent in in_turn {
+                let length = u64::from(queues.length(agent));
+                if length == 0 {
+                    return Some(agent);
+                } else if length < shortest {
+                    (best, shortest) = (Some(agent), length);
+                }
+            }
+            best
+        }
         ArrivalRule::TwoChoices => {
             let first = any(able, draws)?;
             // One of the others: the last stands in for the first.

@@ -37,8 +37,9 @@ impl ExpectedTimes {
     /// Takes the sizes and recorded costs of a graph with the same tasks.
     pub(crate) fn resize(&mut self, graph: &TaskGraph) {
         for (profile, row) in self.profiles.iter().zip(self.seconds.chunks_mut(graph.len())) {
+            let expected = profile.expected_seconds_of(graph.reference_size());
             for (seconds, task) in row.iter_mut().zip(graph.tasks()) {
-                *seconds = profile.expected_seconds(task, graph.reference_size());
+                *seconds = expected(task);
             }
         }
         self.longest.clear();

@@ -251,14 +251,24 @@ impl Default for Fallibility {
 impl Profile {
     /// Expected seconds of an attempt on a task: the call, without reading, and the tool. All random effects have mean 1.
     pub fn expected_seconds(&self, task: &Task, reference_size: f64) -> f64 {
-        let call = match &self.latency {
-            Latency::PerTask { task: dist, .. } => dist.mean() * task.size / reference_size,
-            Latency::Tokens { ttft, tokens_per_second } => {
-                ttft + (f64::from(self.tokens.overhead) + self.tokens.verbosity * task.size) / tokens_per_second
-            }
-            Latency::Recorded => task.recorded.unwrap_or_default().time.as_secs(),
-        };
-        call + self.tool.as_ref().map_or(0.0, Dist::mean)
+        self.expected_seconds_of(reference_size)(task)
+    }
+
+    /// Returns [`Profile::expected_seconds`] as a function of the task, with the means of the distributions computed once.
+    #[doc(hidden)]
+    pub fn expected_seconds_of(&self, reference_size: f64) -> impl Fn(&Task) -> f64 + Copy {
+        let tool = self.tool.as_ref().map_or(0.0, Dist::mean);
+        let mean = if let Latency::PerTask { task, .. } = &self.latency { task.mean() } else { 0.0 };
+        move |task| {
+            let call = match &self.latency {
+                Latency::PerTask { .. } => mean * task.size / reference_size,
+                Latency::Tokens { ttft, tokens_per_second } => {
+                    ttft + (f64::from(self.tokens.overhead) + self.tokens.verbosity * task.size) / tokens_per_second
+                }
+                Latency::Recorded => task.recorded.unwrap_or_default().time.as_secs(),
+            };
+            call + tool
+        }
     }
 
     /// Fewest tokens of a call on one of these tasks: uncached input, and output. None for a learned policy, whose calls have

@@ -5,6 +5,7 @@ pub(super) mod builder;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Index;
+use std::sync::Arc;
 
 use thiserror::Error;
 
@@ -16,7 +17,8 @@ use crate::workload::{ArtifactId, Task, TaskId, TaskSpec};
 #[derive(Clone, Debug, PartialEq)]
 pub struct TaskGraph {
     tasks: Vec<Task>,
-    artifacts: Vec<String>,
+    /// Shared by the graphs of all replications.
+    artifacts: Arc<Vec<String>>,
     skills: Vec<String>,
     topological: Vec<TaskId>,
     reference_size: f64,
@@ -127,8 +129,8 @@ impl TaskGraph {
         let reference_size = tasks.iter().map(|task| task.size).sum::<f64>() / tasks.len() as f64;
         Ok(TaskGraph {
             tasks,
-            artifacts: artifacts.list,
-            skills: skills.list,
+            artifacts: Arc::new(artifacts.list.into_iter().map(str::to_owned).collect()),
+            skills: skills.list.into_iter().map(str::to_owned).collect(),
             topological,
             reference_size,
             script: None,
@@ -268,23 +270,20 @@ impl Index<TaskId> for TaskGraph {
 
 /// Numbers of names, in order of first mention.
 #[derive(Default)]
-struct Names {
-    list: Vec<String>,
-    known: BTreeMap<String, u32>,
+struct Names<'a> {
+    list: Vec<&'a str>,
+    known: BTreeMap<&'a str, u32>,
 }
 
-impl Names {
-    fn id(&mut self, name: &str) -> u32 {
-        if let Some(&id) = self.known.get(name) {
-            return id;
-        }
-        let id = self.list.len() as u32;
-        self.list.push(name.to_owned());
-        self.known.insert(name.to_owned(), id);
-        id
+impl<'a> Names<'a> {
+    fn id(&mut self, name: &'a str) -> u32 {
+        *self.known.entry(name).or_insert_with(|| {
+            self.list.push(name);
+            self.list.len() as u32 - 1
+        })
     }
 
-    fn ids(&mut self, names: &[String]) -> Vec<ArtifactId> {
+    fn ids(&mut self, names: &'a [String]) -> Vec<ArtifactId> {
         let mut ids: Vec<ArtifactId> = names.iter().map(|name| ArtifactId::new(self.id(name))).collect();
         ids.sort_unstable();
         ids.dedup();
@@ -292,7 +291,10 @@ impl Names {
     }
 
     /// Returns the numbers in the order of the names, each once; none if that is ascending.
-    fn listed(&mut self, names: &[String]) -> Vec<ArtifactId> {
+    fn listed(&mut self, names: &'a [String]) -> Vec<ArtifactId> {
+        if names.len() < 2 {
+            return Vec::new();
+        }
         let mut ids: Vec<ArtifactId> = Vec::new();
         for name in names {
             let id = ArtifactId::new(self.id(name));

@@ -41,8 +41,8 @@ impl WorkBounds {
     }
 
     pub(crate) fn measure(spec: &Spec<'_>, graph: &TaskGraph) -> WorkBounds {
-        let weight = TaskWeight::of_graph(spec, graph);
-        let (work, span) = work_and_span(graph, |task| weight.of(task));
+        let weight = TaskWeight::of_graph(spec, graph).function();
+        let (work, span) = work_and_span(graph, weight);
         let parallel_fraction = spec.parallel_fraction.unwrap_or((work - span) / work);
         WorkBounds { work, span, parallel_fraction, amount: amount(spec, graph) }
     }
@@ -101,9 +101,9 @@ impl SerialShare {
             if let Some(source) = source {
                 source.redraw(spec.seed, replication, &mut graph);
             }
-            let weight = TaskWeight::of_graph(&spec, &graph);
-            serial += serial_tasks(&graph).into_iter().map(|id| weight.of(&graph[id])).sum::<f64>();
-            work += sum(&graph, |task| weight.of(task));
+            let weight = TaskWeight::of_graph(&spec, &graph).function();
+            serial += serial_tasks(&graph).into_iter().map(|id| weight(&graph[id])).sum::<f64>();
+            work += sum(&graph, weight);
         }
         SerialShare { parallel: ((work - serial) / work).max(0.0) }
     }
@@ -152,17 +152,22 @@ impl TaskWeight<'_> {
         let worker = spec.team.iter().find(|agent| agent.role == Role::Worker).or(spec.team.first());
         let Some(profile) = worker.map(|agent| &*agent.profile) else { return TaskWeight::Size };
         let seconds = TaskWeight::Seconds(profile, graph.reference_size());
-        let whole = sum(graph, |task| seconds.of(task));
+        let whole = sum(graph, seconds.function());
         let is_known = profile.learned_policy.is_none() && whole > 0.0 && whole.is_finite();
         if is_known { seconds } else { TaskWeight::Size }
     }
 
     /// Returns the weight of a task.
     pub fn of(&self, task: &Task) -> f64 {
-        match self {
-            TaskWeight::Seconds(profile, reference_size) => profile.expected_seconds(task, *reference_size),
-            TaskWeight::Size => task.size,
-        }
+        self.function()(task)
+    }
+
+    fn function(self) -> impl Fn(&Task) -> f64 + Copy {
+        let seconds = match self {
+            TaskWeight::Seconds(profile, reference_size) => Some(profile.expected_seconds_of(reference_size)),
+            TaskWeight::Size => None,
+        };
+        move |task| seconds.map_or(task.size, |seconds| seconds(task))
     }
 
     /// Returns true if weights are seconds.

@@ -20,6 +20,8 @@ pub(crate) struct Dispatch {
     last: Option<AgentId>,
     assigner: Assigner,
     candidates: Vec<AgentId>,
+    /// The task for which `candidates` were listed, if every agent counted as a worker then.
+    listed_for: Option<TaskId>,
     recipients: IdSet<AgentId>,
 }
 
@@ -112,19 +114,30 @@ impl Dispatch {
     /// Puts a task into the queue of an agent.
     fn route(&mut self, cx: &mut Context<'_>, rule: ArrivalRule, task: TaskId) {
         self.count(cx.world, task, false);
-        let is_able = |agent: &AgentId| cx.world.team.able.contains(*agent, task);
-        self.candidates.clear();
-        self.candidates.extend(View::of_all(cx.model.harness(), &cx.world.team).workers().filter(is_able));
-        if self.candidates.is_empty() {
-            // All of them are suspected.
-            self.candidates.extend(cx.agents().filter(is_able));
-        }
+        self.find_candidates(cx, task);
         let mut draws = cx.task_draws(Purpose::Choice, task, const { key_of("dispatcher") }, 0);
         let arrival = Arrival { dispatch: self, world: cx.world, task };
         let Some(agent) = dispatcher::choose(rule, &self.candidates, &arrival, &mut draws) else { return };
         (self.queued_at[task], self.last, cx.world.tasks[task].home) = (Some(agent), Some(agent), Some(agent));
         self.count(cx.world, task, true);
         hand_over(cx, task, agent);
+    }
+
+    /// Lists the agents that may get a task, unless the last list still holds.
+    fn find_candidates(&mut self, cx: &Context<'_>, task: TaskId) {
+        let (team, graph) = (&cx.world.team, cx.graph());
+        let all_work = team.lead.is_none() && team.suspects.is_empty();
+        if all_work && self.listed_for.is_some_and(|other| graph[other].skill == graph[task].skill) {
+            return;
+        }
+        self.listed_for = all_work.then_some(task);
+        let is_able = |agent: &AgentId| team.able.contains(*agent, task);
+        self.candidates.clear();
+        self.candidates.extend(View::of_all(cx.model.harness(), team).workers().filter(is_able));
+        if self.candidates.is_empty() {
+            // All of them are suspected.
+            self.candidates.extend(cx.agents().filter(is_able));
+        }
     }
 
     /// Counts a task into its agent's queue when it opens, and out when it is done.

@@ -36,7 +36,7 @@ pub(crate) fn bill_prompt(cx: &mut Context<'_>, id: AttemptId, profile: &Compile
 #[derive(Clone, Debug)]
 pub(crate) struct InputReading {
     outputs: BitMatrix<AgentId, TaskId>,
-    copies: BitMatrix<AgentId, ArtifactId>,
+    copies: BitMatrix<ArtifactId, AgentId>,
     /// Whether an artifact exists before the run: a file that one task writes and none reads is new. Empty if artifacts
     /// are free to read.
     exists: IdVec<ArtifactId, bool>,
@@ -66,23 +66,29 @@ impl InputReading {
                 task.writes.iter().for_each(|&it| exists[it] |= std::mem::replace(&mut is_written[it], true));
             }
         }
-        let (outputs, copies) = (BitMatrix::empty(agents, graph.len()), BitMatrix::empty(agents, exists.len()));
+        let (outputs, copies) = (BitMatrix::empty(agents, graph.len()), BitMatrix::empty(exists.len(), agents));
         Some(InputReading { outputs, copies, exists, sessions: IdVec::new(agents) })
     }
 
     pub(crate) fn reset(&mut self, cx: &mut Context<'_>) {
+        self.copies.clear();
         for agent in cx.agents() {
-            self.forget(cx, agent);
+            self.begin_session(cx, agent);
         }
     }
 
     /// Drops all that an agent knows, because a new process takes its place.
     #[inline]
     pub(crate) fn forget(&mut self, cx: &Context<'_>, agent: AgentId) {
+        self.begin_session(cx, agent);
+        ArtifactId::all(self.copies.rows()).for_each(|artifact| self.copies.remove(artifact, agent));
+    }
+
+    #[inline]
+    fn begin_session(&mut self, cx: &Context<'_>, agent: AgentId) {
         let unread = InputParts { briefing: cx.model.profile(agent).tokens.briefing, ..InputParts::default() };
         self.sessions[agent] = Session { history: 0, unread: Some(unread) };
         self.outputs.clear_row(agent);
-        self.copies.clear_row(agent);
     }
 
     /// Makes all copies of some artifacts outdated, except the writer's.
@@ -92,8 +98,8 @@ impl InputReading {
             return;
         }
         for &artifact in artifacts() {
-            AgentId::all(self.copies.rows()).for_each(|agent| self.copies.remove(agent, artifact));
-            self.copies.insert(writer, artifact);
+            self.copies.clear_row(artifact);
+            self.copies.insert(artifact, writer);
         }
     }
 
@@ -119,8 +125,8 @@ impl InputReading {
             if profile.tokens.per_artifact > 0 && kind == StepKind::Work {
                 cold_path();
                 for &artifact in task.reads.iter().chain(&task.writes) {
-                    if self.exists[artifact] && !self.copies.contains(agent, artifact) {
-                        self.copies.insert(agent, artifact);
+                    if self.exists[artifact] && !self.copies.contains(artifact, agent) {
+                        self.copies.insert(artifact, agent);
                         tokens = tokens.saturating_add(profile.tokens.per_artifact);
                     }
                 }

@@ -13,6 +13,7 @@ use crate::workload::{ArtifactId, RecordedCost, Task, TaskId};
 pub struct ScriptBuilder {
     /// Its tasks from `script.steps.len()` on are left from the earlier graph.
     graph: TaskGraph,
+    artifacts: Vec<String>,
     script: Script,
     /// The arrival and the first task of the request under way.
     request: (Time, u32),
@@ -22,10 +23,11 @@ impl ScriptBuilder {
     /// Starts a graph. `spare` only lends its memory.
     #[doc(hidden)]
     pub fn new(models: Arc<[String]>, spare: Option<TaskGraph>) -> ScriptBuilder {
-        let (tasks, artifacts) = spare.map(|graph| (graph.tasks, graph.artifacts)).unwrap_or_default();
-        let (skills, topological) = Default::default();
+        let (tasks, names) = spare.map(|graph| (graph.tasks, graph.artifacts)).unwrap_or_default();
+        let (artifacts, skills, topological) = Default::default();
         let graph = TaskGraph { tasks, artifacts, skills, topological, reference_size: 0.0, script: None };
-        ScriptBuilder { graph, script: Script { models, ..Script::default() }, request: (Time::ZERO, 0) }
+        let artifacts = Arc::into_inner(names).unwrap_or_default();
+        ScriptBuilder { graph, artifacts, script: Script { models, ..Script::default() }, request: (Time::ZERO, 0) }
     }
 
     /// Returns the index of a model.
@@ -43,7 +45,7 @@ impl ScriptBuilder {
     /// Appends a step. Its name is `name` and its number, as in `writer tool #12`.
     #[doc(hidden)]
     pub fn push(&mut self, name: [&str; 2], after: &[TaskId], cost: RecordedCost, step: ScriptStep) -> TaskId {
-        let (index, TaskGraph { tasks, artifacts, .. }) = (self.script.steps.len(), &mut self.graph);
+        let (index, tasks, artifacts) = (self.script.steps.len(), &mut self.graph.tasks, &mut self.artifacts);
         let id = TaskId::at(index);
         if index == tasks.len() {
             tasks.push(blank_task());
@@ -87,9 +89,10 @@ impl ScriptBuilder {
     /// Returns the graph, which must have a step.
     #[doc(hidden)]
     pub fn finish(self) -> TaskGraph {
-        let ScriptBuilder { mut graph, script, .. } = self;
+        let ScriptBuilder { mut graph, mut artifacts, script, .. } = self;
         graph.tasks.truncate(script.steps.len());
-        graph.artifacts.truncate(script.steps.len());
+        artifacts.truncate(script.steps.len());
+        graph.artifacts = Arc::new(artifacts);
         graph.topological = TaskId::all(graph.len()).collect();
         graph.reference_size = graph.tasks.iter().map(|task| task.size).sum::<f64>() / graph.len() as f64;
         TaskGraph { script: Some(Box::new(script)), ..graph }

@@ -30,6 +30,11 @@ const UNCLEAR: std::ops::Range<f64> = 0.015..0.15;
 const CLEAR_EXCESS: f64 = 0.03;
 /// At this load by the mean times alone, a growing queue is not chance.
 const FULL_LOAD: f64 = 0.99;
+/// Streams whose arrivals are averaged for that load, and for a first estimate of it.
+const DRAWS: u32 = 32;
+const ROUGH_DRAWS: u32 = 2;
+/// A first estimate below this load is too far from a full one to need refining.
+const LIGHT_LOAD: f64 = 0.75;
 /// A stream is compared with one that is this many times as long, or with a quarter of that if it is large.
 const STEADY_FACTOR: usize = 16;
 /// Most smaller teams that are tried if no larger one keeps up.
@@ -59,7 +64,8 @@ impl Subject<'_> {
         if excess(&short, &long) >= UNCLEAR.end {
             return Some(1.0 + excess(&short, &long)).filter(|load| load.is_finite());
         }
-        let least = least_load(&long.1);
+        let rough = least_load(&long.1, ROUGH_DRAWS);
+        let least = if rough < LIGHT_LOAD { rough } else { least_load(&long.1, DRAWS) };
         if excess(&short, &long) < UNCLEAR.start && least < FULL_LOAD {
             return None;
         }
@@ -116,7 +122,7 @@ impl Subject<'_> {
             }
         }
         // A smaller team may keep up, as it wastes less of what the agents share.
-        let fewest = (workers * least_load(&team)).min(workers) as u32 + 1;
+        let fewest = (workers * least_load(&team, DRAWS)).min(workers) as u32 + 1;
         let smaller = std::iter::successors(Some(fewest), |size| Some(size + size.div_ceil(4)));
         let mut smaller = smaller.take_while(|&size| size < agents).take(SMALLER_SIZES);
         Some(smaller.find(|&size| load_at(size).is_some_and(|own| own < 1.0)).ok_or(tried))
@@ -157,14 +163,13 @@ fn task_time(trial: &Trial, agent: usize) -> f64 {
 }
 
 /// Returns the load if the workers lost no time at all.
-fn least_load(trial: &Trial) -> f64 {
-    const DRAWS: u32 = 32;
+fn least_load(trial: &Trial, draws: u32) -> f64 {
     let (team, mut drawn, mut duration) = (&trial.scenario.team, trial.clone(), 0.0);
-    for replication in 0..DRAWS {
+    for replication in 0..draws {
         if let Some(source) = &trial.scenario.graphs {
             source.redraw(trial.scenario.seed, replication.into(), &mut drawn.scenario.graph);
         }
-        duration += last_arrival(&drawn) / f64::from(DRAWS);
+        duration += last_arrival(&drawn) / f64::from(draws);
     }
     let workers: Vec<usize> = trial.workers().collect();
     let alike = workers.chunk_by(|&a, &b| Arc::ptr_eq(&team[a].profile, &team[b].profile));

@@ -80,9 +80,10 @@ impl Trial {
     /// Returns the expected seconds of each task for an agent.
     pub(super) fn task_seconds(&self, agent: usize) -> Vec<f64> {
         let graph = &self.scenario.graph;
+        let expected = self.scenario.team[agent].profile.expected_seconds_of(graph.reference_size());
         let seconds = |task| match self.rules.agent_model.tool_loops() {
             Some(loops) => loops.effort(task, graph, loops.agent(agent)).mean_seconds(loops.agent(agent)),
-            None => self.scenario.team[agent].profile.expected_seconds(task, graph.reference_size()),
+            None => expected(task),
         };
         graph.tasks().iter().map(seconds).collect()
     }

@@ -11,7 +11,7 @@ use crate::engine::{IdVec, Purpose, Samplers, Time};
 use crate::record::IncidentKind;
 use crate::simulation::api::{AttemptId, AttemptState, Conflict, Context, Model, Outcome, PlannedTask, World, draw};
 use crate::team::{Consistency, MergeConflict};
-use crate::workload::{ArtifactId, Task, TaskId};
+use crate::workload::{ArtifactId, Task, TaskGraph, TaskId};
 
 #[derive(Clone, Debug)]
 pub(crate) struct History {
@@ -20,9 +20,21 @@ pub(crate) struct History {
     accepted: Vec<TaskId>,
     /// For each artifact, the length of `accepted` after its last write.
     last_write: IdVec<ArtifactId, usize>,
-    /// Whether a task says what it reads and writes. One that does not is related to all others.
-    declares: IdVec<TaskId, bool>,
+    footprints: IdVec<TaskId, Footprint>,
     branches: IdVec<AttemptId, Branch>,
+}
+
+/// The artifacts of a task, folded into 63 bits. Tasks without a common bit are unrelated.
+type Footprint = u64;
+
+/// The footprint of a task that does not say what it reads and writes, and so is related to all others.
+const UNDECLARED: Footprint = u64::MAX;
+
+fn footprint(graph: &TaskGraph, task: &Task) -> Footprint {
+    if task.reads.is_empty() && task.writes.len() == 1 && graph.artifacts()[task.writes[0].index()] == task.id {
+        return UNDECLARED;
+    }
+    task.reads.iter().chain(&task.writes).fold(0, |bits, artifact| bits | 1 << (artifact.get() % 63))
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -38,13 +50,11 @@ impl History {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let (graph, policy) = (model.graph(), model.scenario().consistency);
         let can_contradict = model.has_fault(|it| it.conflict_probability);
-        let declares =
-            |it: &Task| !it.reads.is_empty() || it.writes.len() > 1 || graph.artifacts()[it.writes[0].index()] != it.id;
         (can_contradict || matches!(policy, Consistency::Worktree { .. })).then(|| History {
             policy,
             accepted: Vec::with_capacity(2 * graph.len()),
             last_write: IdVec::new(graph.artifacts().len()),
-            declares: graph.tasks().iter().map(declares).collect(),
+            footprints: graph.tasks().iter().map(|task| footprint(graph, task)).collect(),
             branches: IdVec::default(),
         })
     }
@@ -100,10 +110,14 @@ impl History {
             return None;
         }
         let meet = |a: &[ArtifactId], b: &[ArtifactId]| a.iter().any(|artifact| b.binary_search(artifact).is_ok());
+        let own = self.footprints[task];
+        let shares_artifact = |other: TaskId| {
+            let (a, b) = (&cx.graph()[task], &cx.graph()[other]);
+            meet(&a.writes, &b.writes) || meet(&a.writes, &b.reads) || meet(&a.reads, &b.writes)
+        };
         let is_related = |other: TaskId| {
-            let (a, b, are_declared) =
-                (&cx.graph()[task], &cx.graph()[other], self.declares[task] && self.declares[other]);
-            !are_declared || meet(&a.writes, &b.writes) || meet(&a.writes, &b.reads) || meet(&a.reads, &b.writes)
+            let theirs = self.footprints[other];
+            own & theirs != 0 && (own | theirs == UNDECLARED || shares_artifact(other))
         };
         // A person reads the accepted work, not the replica of an agent.
         let reads_replica = || !self.branches[id].is_resumed && cx.world.tasks[task].person.is_none();
@@ -111,7 +125,7 @@ impl History {
         let since = &self.accepted[base.unwrap_or(self.branches[id].base)..];
         let is_unseen = |other| has_seen.as_ref().is_none_or(|has_seen| !has_seen(other));
         let is_foreign = |other| other != task && !cx.world.have_same_person(task, other);
-        let unseen = since.iter().filter(|&&other| is_foreign(other) && is_unseen(other) && is_related(other));
+        let unseen = since.iter().filter(|&&other| is_related(other) && is_foreign(other) && is_unseen(other));
         any_fails(unseen, agree, cx.commit_draws(task).nth(draw::SEMANTIC_CONFLICT)).then_some(Conflict::Semantic)
     }
 

@@ -253,9 +253,9 @@ impl Locks {
             for &(first, mut bits) in &hides[artifact.index()] {
                 // An assigned task in progress stays visible, or a lead would think its owner is free.
                 for &PlannedTask { task, .. } in &attempt.tasks {
-                    bits &=
-                        !(u64::from(cx.world.team.board.is_owned(task, attempt.agent) && task.word() == first.word())
-                            << task.bit());
+                    if task.word() == first.word() && cx.world.team.board.is_owned(task, attempt.agent) {
+                        bits &= !(1 << task.bit());
+                    }
                 }
                 cx.world.team.board.bar_all(first.word(), bits);
             }

@@ -92,8 +92,7 @@ impl Panels {
     pub(crate) fn join(&mut self, cx: &mut Context<'_>, panel: PanelId, id: AttemptId) {
         let (attempt, Request { duty, task, author, .. }) =
             (&mut cx.world.attempts[id], self.seats.panels[panel].request);
-        self.seats.panels[panel].members.push((attempt.agent, Some(id)));
-        self.seats.vacant -= 1;
+        self.seats.take(panel, attempt.agent, Some(id));
         *self.roles.entry(id) = PanelRole { panel: Some(panel), ..PanelRole::default() };
         (attempt.kind, attempt.task, attempt.client) = (StepKind::Review, task, Some(author));
         if duty == Duty::Answer {
@@ -135,8 +134,7 @@ impl Panels {
             let (seats, eligible) = (cx.model.rules().agreement.of, Eligible::Able);
             let panel =
                 self.seats.open(Request { duty: Duty::Answer, task, author, subject: Some(id), eligible, seats });
-            self.seats.panels[panel].members.push((author, None));
-            self.seats.vacant -= 1;
+            self.seats.take(panel, author, None);
             self.roles[id].panel = Some(panel);
         }
     }
@@ -185,7 +183,7 @@ impl Panels {
             }
             Some(seat) => {
                 members.remove(seat);
-                self.seats.vacant += 1;
+                self.seats.note_vacancy();
             }
         }
     }
@@ -204,7 +202,7 @@ impl Panels {
             Some(Tally::Open) => return,
             Some(Tally::ToJudge) => {
                 (panel.request.duty, panel.request.seats) = (Duty::Judge, seats + 1);
-                self.seats.vacant += 1;
+                self.seats.note_vacancy();
                 return;
             }
             Some(Tally::Undecided) => cx.emit_incident(IncidentKind::VoteUndecided, agent, Some(task)),

@@ -79,12 +79,16 @@ pub(super) struct Panel {
 }
 
 impl Panel {
+    fn is_full(&self) -> bool {
+        self.members.len() as u32 >= self.request.seats
+    }
+
     #[inline(always)]
     pub(super) fn wants(&self, world: &World, agent: AgentId) -> bool {
         let (request, suspects) = (&self.request, &world.team.suspects);
         let is_whole = suspects.is_empty() && world.agents[agent].side == 0;
         let is_trusted = |&it: &AgentId| !suspects.contains(it) && !world.divides(it, request.author);
-        if self.members.len() as u32 >= request.seats || !is_whole && !is_trusted(&agent) {
+        if self.is_full() || !is_whole && !is_trusted(&agent) {
             return false;
         }
         let trusted = || AgentId::all(world.agents.len()).filter(is_trusted);
@@ -115,6 +119,8 @@ pub(super) struct Seats {
     pub(super) panels: Slab<PanelId, Panel>,
     /// Oldest first: the panels for anybody, for the lead, and for each author. Nobody looks through another's backlog.
     lanes: Vec<VecDeque<PanelId>>,
+    /// So many of the oldest panels for anybody are known to be full.
+    full: usize,
     opened: u64,
     count: usize,
     /// The number of seats that nobody has taken.
@@ -126,7 +132,7 @@ impl Seats {
         self.panels.clear();
         self.lanes.resize(agents + 2, VecDeque::new());
         self.lanes.iter_mut().for_each(VecDeque::clear);
-        (self.vacant, self.count) = (0, 0);
+        (self.vacant, self.count, self.full) = (0, 0, 0);
     }
 
     #[inline]
@@ -145,8 +151,27 @@ impl Seats {
         let panel = self.panels.release(id);
         self.count -= 1;
         self.vacant -= panel.request.seats - panel.members.len() as u32;
-        let lane = &mut self.lanes[panel.request.lane()];
-        (0..lane.len()).find(|&place| lane[place] == id).map(|place| lane.remove(place));
+        let lane = panel.request.lane();
+        if let Some(place) = self.lanes[lane].iter().position(|&other| other == id) {
+            self.lanes[lane].remove(place);
+            self.full -= usize::from(lane == 0 && place < self.full);
+        }
+    }
+
+    /// Gives an agent a seat.
+    #[inline]
+    pub(super) fn take(&mut self, id: PanelId, agent: AgentId, attempt: Option<AttemptId>) {
+        self.panels[id].members.push((agent, attempt));
+        self.vacant -= 1;
+        while self.lanes[0].get(self.full).is_some_and(|&next| self.panels[next].is_full()) {
+            self.full += 1;
+        }
+    }
+
+    /// Notes that an open panel has lost a member or gained a seat.
+    pub(super) fn note_vacancy(&mut self) {
+        self.vacant += 1;
+        self.full = 0;
     }
 
     pub(super) fn are_all_for_the_lead(&self) -> bool {
@@ -172,7 +197,8 @@ impl Seats {
 
     #[inline(always)]
     fn search(&self, world: &World, agent: AgentId, lane: usize, oldest: &mut Option<PanelId>) {
-        for place in 0..self.lanes[lane].len() {
+        let first = if lane == 0 { self.full } else { 0 };
+        for place in first..self.lanes[lane].len() {
             let id = self.lanes[lane][place];
             if self.panels[id].wants(world, agent) {
                 return *oldest =
