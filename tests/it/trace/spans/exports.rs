@@ -118,7 +118,9 @@ fn a_stated_cost_is_shown_if_it_differs_by_over_five_percent() {
     for (stated, is_shown) in [(0.0016, true), (0.0027, false), (0.0, false)] {
         let root = span("t/r", "request", (0.0, 2.0), json!({ "llm.cost.total": stated }));
         let own = with(call("t/a", (0.0, 2.0)), "acme.cost_usd", stated);
-        for records in [vec![row("spend", stated)], vec![own], vec![root, call("t/r/a", (0.0, 2.0))]] {
+        let input = with(call("t/a", (0.0, 2.0)), "gen_ai.usage.input_cost", 0.75 * stated);
+        let parts = with(input, "gen_ai.usage.output_cost", 0.25 * stated);
+        for records in [vec![row("spend", stated)], vec![own], vec![parts], vec![root, call("t/r/a", (0.0, 2.0))]] {
             for command in ["replay", "sweep"] {
                 let text = run(command, &lines(&records)).done();
                 assert_eq!((text.contains("states"), text.contains("$0.0016")), (is_shown, is_shown), "{text}");

@@ -71,6 +71,9 @@ pub(in crate::trace) enum SpanField {
     AudioOutput,
     /// The cost that the log states.
     Cost,
+    /// Its parts, if the log states no total.
+    InputCost,
+    OutputCost,
     /// A column that may tell the sending of a call from its reply.
     Phase,
     /// A key that counts tokens, but gave neither input nor output.
@@ -264,6 +267,10 @@ const ATTRIBUTES: KeyList = &[
     ("tool_name", SpanField::Tool),
     ("ttft_ms", SpanField::FirstChunkMillis),
     ("error_class", SpanField::ErrorType),
+    ("gen_ai.usage.input_cost", SpanField::InputCost),
+    ("gen_ai.usage.output_cost", SpanField::OutputCost),
+    ("llm.cost.prompt", SpanField::InputCost),
+    ("llm.cost.completion", SpanField::OutputCost),
 ];
 
 /// Columns of tables of spans: Langfuse, Phoenix, `LangSmith`, Weave, `MLflow`, `ClickHouse`, Zipkin, the `OpenAI` Agents

@@ -259,6 +259,8 @@ impl SpanAttributes {
             SpanField::RequestedTier,
             SpanField::Provider,
             SpanField::Cost,
+            SpanField::InputCost,
+            SpanField::OutputCost,
         ] {
             lend(&[field]);
         }

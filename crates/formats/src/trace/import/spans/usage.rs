@@ -39,8 +39,9 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
 
 /// Returns the cost and the total that a span states.
 pub(super) fn stated(facts: &SpanAttributes) -> StatedUsage {
+    let sum_of_parts = || Some(facts.number(SpanField::InputCost)? + facts.number(SpanField::OutputCost)?);
     StatedUsage {
-        cost: facts.number(SpanField::Cost),
+        cost: facts.number(SpanField::Cost).or_else(sum_of_parts),
         total: facts.tokens(SpanField::Total),
         reasoning: facts.tokens(SpanField::Reasoning),
     }
