@@ -54,7 +54,7 @@ fn of_doubt(found: &RequestComparison, doubt: &RequestDoubt) -> String {
             format!("{requests} without a partner in the baseline averaged {now} instead of {before}")
         }
         RequestDoubt::PricedOnce(role) => format!("the cost of {} is known in only one recording", one_line(role)),
-        RequestDoubt::Untimed => "time not compared: every model call of the new recording takes 0 s".to_owned(),
+        RequestDoubt::Untimed => "time not compared: the new recording has model calls that take 0 s".to_owned(),
         RequestDoubt::Mix { step, shares } => {
             let ([before, now], step) = (shares.map(number::percent), one_line(step));
             format!("{now} of requests reach {step} instead of {before}, which may be due to their different inputs")

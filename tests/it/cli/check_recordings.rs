@@ -481,9 +481,10 @@ fn renamed_steps_are_compared_with_their_former_selves() {
 
 #[test]
 fn lost_durations_are_no_saving() {
-    let untimed = App { provider_delay: -1.0, ..BASE };
-    let text = check(&recorded(BASE), untimed, "--allow-better").exits(4).stdout;
-    assert!(text.starts_with("inconclusive: app: time not compared"), "{text}");
+    for untimed in [App { provider_delay: -1.0, ..BASE }, App { writer_delay: -1.0, ..BASE }] {
+        let text = check(&recorded(BASE), untimed, "--allow-better").exits(4).stdout;
+        assert!(text.starts_with("inconclusive: app: time not compared"), "{text}");
+    }
 }
 
 #[test]

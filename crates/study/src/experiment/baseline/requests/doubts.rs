@@ -14,6 +14,8 @@ const LEVEL: f64 = 0.02;
 const LEAST_KEPT: f64 = 0.3;
 /// A coarse clock can round the replies of a mock this fast to zero.
 const INSTANT_SECONDS: f64 = 0.1;
+/// So few calls without a duration cannot hide a slowdown.
+const NEGLIGIBLE_SHARE: f64 = 0.05;
 
 /// A reason why the compared requests do not settle the verdict.
 #[derive(Clone, Debug)]
@@ -31,17 +33,27 @@ pub enum RequestDoubt {
     Mix { step: String, shares: [f64; 2] },
     /// This role has a price in only one recording, so its cost may have changed in any way.
     PricedOnce(String),
-    /// The model calls of the new recording have lost their durations.
+    /// Model calls of the new recording have lost their durations.
     Untimed,
 }
 
-/// Returns a doubt if replies took time in the baseline, and all take none now.
+/// Returns a doubt if the replies of a role took time in the baseline, and all or many of them take none now.
 pub(super) fn of_lost_times(sample: &RequestSample<'_>) -> Option<RequestDoubt> {
-    let [before, now] = [0, 1].map(|side: usize| {
+    let mut by_step: SortedMap<usize, [Vec<f64>; 2]> = SortedMap::new();
+    for side in [0, 1] {
         let calls = sample.all[side].iter().flat_map(|request| &request.calls);
-        calls.filter(|call| call.recorded.is_reply()).map(|call| call.recorded.seconds()).reduce(f64::max)
-    });
-    (before? > INSTANT_SECONDS && now? <= 0.0).then_some(RequestDoubt::Untimed)
+        for call in calls.filter(|call| call.recorded.is_reply()) {
+            by_step.entry(call.step).or_default()[side].push(call.recorded.seconds());
+        }
+    }
+    let longest = |side: usize| by_step.values().flat_map(|times| &times[side]).copied().reduce(f64::max);
+    let has_lost_all = longest(0)? > INSTANT_SECONDS && longest(1)? <= 0.0;
+    let has_lost_some = |[before, now]: &[Vec<f64>; 2]| {
+        let all_took_time = !before.is_empty() && before.iter().all(|&seconds| seconds > INSTANT_SECONDS);
+        let instant = now.iter().filter(|&&seconds| seconds <= 0.0).count();
+        all_took_time && instant as f64 > NEGLIGIBLE_SHARE * now.len() as f64
+    };
+    (has_lost_all || by_step.values().any(has_lost_some)).then_some(RequestDoubt::Untimed)
 }
 
 /// Examines the requests that a paired test leaves out.
