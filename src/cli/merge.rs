@@ -61,6 +61,7 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
         return total.check_complete(args.require_complete);
     }
     let job = carry_over_scenario(console, args, &plan, &command)?;
+    stored_scenario::note_missing_runs(console, job.as_ref(), &plan);
     let answer = stored_scenario::answer(job.as_ref(), &plan, result, &command)?;
     sweep::write_findings(console, &answer, &args.output)?;
     match console.format {

@@ -28,6 +28,7 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
         console.note(&note);
     }
     let job = stored_scenario::open(&args.folder, &plan, &command())?;
+    stored_scenario::note_missing_runs(console, job.as_ref(), &plan);
     let how_to_finish = plan.how_to_finish();
     let origin = Provenance {
         plan: plan.plan.clone(),

@@ -31,6 +31,16 @@ pub(in crate::cli) fn open(folder: &Path, plan: &PlanFile, command: &str) -> Res
     Ok(Some(Job::from(file).repeated_by(command)))
 }
 
+/// Says what an answer lacks if an earlier model made its rows, and this one cannot repeat them.
+pub(in crate::cli) fn note_missing_runs(console: &Console, job: Option<&Job>, plan: &PlanFile) {
+    if plan.model_version != MODEL_VERSION && job.is_none() && !plan.focus.source.is_known() {
+        console.note(
+            "causes, tests of the advice and checks for overload are left out: they need more runs of this scenario, \
+             which this version cannot repeat; run the sweep again to get them",
+        );
+    }
+}
+
 /// Answers from stored rows. `job` is their stored scenario, if there is one.
 pub(in crate::cli) fn answer<'a>(
     job: Option<&'a Job>,

@@ -182,6 +182,17 @@ fn merging_old_shards_reproduces_every_cell() {
 }
 
 #[test]
+fn old_sweep_of_a_changed_profile_says_what_its_report_lacks() {
+    let folder = fixtures("ad496efb");
+    let lacks_causes = || brooks("report finished").within(&folder).run().exits(0).stderr.contains("are left out");
+    assert!(!lacks_causes());
+    let plan = folder.path().join("finished/plan.json");
+    let text = fs::read_to_string(&plan).unwrap();
+    fs::write(&plan, text.replace("{ base: plain, error_rate: 0.1 }", "gpt-5.2")).unwrap();
+    assert!(lacks_causes());
+}
+
+#[test]
 fn interrupted_old_sweep_stays_readable_and_is_not_resumed() {
     for (release, model) in RELEASES {
         let folder = fixtures(release);

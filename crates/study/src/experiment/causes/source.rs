@@ -41,6 +41,12 @@ impl SweepSource {
         SweepSource(Some(Arc::new(AssertUnwindSafe(file.clone()))))
     }
 
+    /// Returns true if the scenario is at hand.
+    #[doc(hidden)]
+    pub fn is_known(&self) -> bool {
+        self.0.is_some()
+    }
+
     /// Studies the point with these `labels` on these `axes`, in a sweep of so many runs.
     #[doc(hidden)]
     pub fn study<R>(
