@@ -1,4 +1,4 @@
-//! Reader of a sweep's CSV file: the table that [`rows`](crate::report::rows) writes, by column names.
+//! Reader of a sweep's CSV file: the table that `brooks::report::rows` writes, by column names.
 //!
 //! The least and the greatest value of a summary are not in the file and are read as NaN. Everything else is read
 //! exactly, except for the last digit of a half-width.
