@@ -5,6 +5,7 @@ use crate::experiment::causes::StackSize;
 use crate::problem::plural;
 use crate::report::checks::scenario::LONGEST_PLACE;
 use crate::report::listed;
+use crate::report::sweeps::sweep_summary::stacks::gain_clause;
 use crate::report::wording::advice::law_name;
 use crate::report::wording::causes;
 
@@ -52,7 +53,9 @@ impl CurveChange {
         let parts: Vec<String> =
             stack.main_losses().iter().map(|(cause, part)| format!("{part:.1} to {}", causes::name(cause))).collect();
         let (team, speedup, law) = (plural(stack.agents, "agent"), stack.speedup, stack.law);
-        Some(format!("with {team} the speedup is now {speedup:.1} of Amdahl's {law:.1}, losing {}", listed(&parts)))
+        let (relation, losses) = (if speedup > law { ", above" } else { " of" }, listed(&parts));
+        let gain = gain_clause(stack).unwrap_or_default();
+        Some(format!("with {team} the speedup is now {speedup:.1}{relation} Amdahl's {law:.1}, losing {losses}{gain}"))
     }
 
     /// Lists the conditions whose best team has moved, unless the headline says it all.

@@ -41,6 +41,19 @@ fn count(list: &Value) -> usize {
 }
 
 #[test]
+fn a_speedup_above_the_law_comes_with_its_gain() {
+    let job = "name: job\nworkload: {amdahl: {tasks: 12, parallel_fraction: 0.75, free: beside}}\n\
+               team: {profile: {latency: 10s}}\nreplications: 4\nsweep: {agents: [1, 3, 4]}\nservers: [{slots: 4}]";
+    let folder = recorded(job);
+    write(&folder, &job.replace("slots: 4", "slots: 3"));
+    let report = run(&folder, "check --format json").exits(1).stdout;
+    assert!(
+        report.contains("above Amdahl's 2.3") && report.contains("as tasks run beside the serial ones"),
+        "{report}"
+    );
+}
+
+#[test]
 fn each_kind_of_edit_has_its_verdict() {
     let folder = recorded(&scenario(30, SWEEP));
     // The edit, the verdict, and the numbers of compared and of skipped points.

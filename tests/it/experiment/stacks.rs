@@ -113,6 +113,14 @@ fn a_law_that_is_beaten_is_not_called_a_cap() {
 }
 
 #[test]
+fn a_law_that_could_be_beaten_states_its_condition() {
+    // One slot holds every team to the speed of one agent.
+    let job = TWELVE.replace("fraction: 1", "fraction: 0.5, free: beside") + "servers: [{slots: 1}]";
+    let screen = brooks("sweep - -n 1,2,3 -r 2").stdin(job.as_bytes()).run().done();
+    assert!(screen.contains("would cap 3 agents at 1.50x if nothing ran beside it"), "{screen}");
+}
+
+#[test]
 fn losses_above_the_gap_come_with_the_gap() {
     let job = "workload: {tasks: 16, size: 100 tokens}\nteam: {profile: {latency: exponential(mean=30s)}}";
     for (runs, is_lucky) in [(6, true), (32, false)] {

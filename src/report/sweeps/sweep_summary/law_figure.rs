@@ -107,7 +107,7 @@ fn caption(summary: &SweepSummary, law: &LawCurves, panels: &[FigurePanel]) -> S
         }
     }
     if panels.iter().any(|panel| !panel.bands.is_empty()) {
-        sentences.push("A band is the speedup that one cause takes, measured by switching it off.".to_owned());
+        sentences.push("A band is the speedup that one cause takes from the team.".to_owned());
     }
     if law.typical.stack().is_some_and(|stack| stack.sizes.len() < law.typical.teams.len()) {
         sentences.push("The bands of some smaller teams are interpolated.".to_owned());

@@ -12,7 +12,7 @@ use crate::report::listed;
 use crate::report::render::number::whole_percent;
 use crate::report::sweeps::sweep_summary::conclusion::{screen_laws, where_it_holds};
 use crate::report::sweeps::sweep_summary::sentences::{count, serial_law};
-use crate::report::sweeps::sweep_summary::stacks::{amount, gain_reason, loss_reason, times};
+use crate::report::sweeps::sweep_summary::stacks::{amount, gain_clause, gain_reason, loss_reason, times};
 use crate::report::wording::{causes, conditions, grounds};
 use crate::scaling::shapes::trend::{DECLINE, Trend};
 
@@ -141,7 +141,8 @@ impl LawStory<'_> {
     fn serial(&self, law: &LawCurves) -> Option<String> {
         let (curve, last) = (&law.typical, law.typical.largest());
         let part = self.summary.parts.iter().find(|part| part.is_scaled == curve.is_scaled)?;
-        let (name, promise) = (serial_law(curve.is_scaled), promise(law));
+        let is_limit = !self.summary.highlights.job().is_some_and(|job| job.overlaps_serial_part);
+        let (name, promise) = (serial_law(curve.is_scaled), promise(law, is_limit));
         let mut sentences = vec![match where_it_holds(part) {
             Some(place) => format!("{name}'s law holds {place}. {}.", conditions::capitalised(&promise)),
             None => format!("{name}'s law: {promise}."),
@@ -221,8 +222,8 @@ impl LawStory<'_> {
     }
 }
 
-/// Says what the law gives the largest team.
-fn promise(law: &LawCurves) -> String {
+/// Says what the law gives the largest team. It `is_limit` unless other tasks can run beside the serial ones.
+fn promise(law: &LawCurves, is_limit: bool) -> String {
     let (curve, last) = (&law.typical, law.typical.largest());
     let (team, limit) = (team_name(curve), times(last.law, last.law));
     let serial = 1.0 - curve.parallel_fraction;
@@ -231,8 +232,10 @@ fn promise(law: &LawCurves) -> String {
     } else if serial >= 0.0005 {
         let share = if serial < 0.0095 { format!("{:.1} %", 100.0 * serial) } else { whole_percent(serial + 1e-9) };
         let article = if law.other_fractions.is_empty() { "the" } else { "a" };
-        let caps = if law.excess.is_some() || last.is_clearly_above() { "would cap" } else { "caps" };
-        format!("{article} serial {share} {caps} {team} at {limit}")
+        let is_beaten = law.excess.is_some() || last.is_clearly_above();
+        let caps = if is_beaten || !is_limit { "would cap" } else { "caps" };
+        let condition = if is_beaten || is_limit { "" } else { " if nothing ran beside it" };
+        format!("{article} serial {share} {caps} {team} at {limit}{condition}")
     } else if serial.is_nan() {
         format!("{team} could reach {limit}")
     } else {
@@ -280,8 +283,7 @@ fn losses(size: &StackSize) -> Option<String> {
     let parts = size.main_losses().into_iter();
     let parts: Vec<String> =
         parts.map(|(cause, part)| format!("{} to {}", amount(*part, size.law), causes::name(cause))).collect();
-    let gain = size.main_gains().first().copied().zip(gain_reason(size));
-    let gain = gain.map(|((_, part), reason)| format!(", but gaining {} as {reason}", amount(-part, size.law)));
+    let gain = gain_clause(size);
     // A row of few runs may have been luckier than the runs of the stack.
     let is_lucky = size.lost.iter().any(|(cause, part)| cause.is_other() && -part > 0.2 * size.all_losses());
     let gap = size.law - size.speedup;

@@ -9,7 +9,7 @@ mod law_story;
 mod pictures;
 mod screen;
 mod sentences;
-mod stacks;
+pub(in crate::report) mod stacks;
 mod tables;
 mod trade_offs;
 

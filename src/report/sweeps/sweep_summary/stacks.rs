@@ -41,12 +41,25 @@ pub(super) fn loss_reason(size: &StackSize) -> Option<String> {
 
 /// Returns the words after "as"; none if no cause helps.
 pub(super) fn gain_reason(size: &StackSize) -> Option<String> {
+    Some(main_gain(size)?.1)
+}
+
+/// Continues a list of losses: `, but gaining 0.7 as tasks run beside the serial ones`.
+pub(in crate::report) fn gain_clause(size: &StackSize) -> Option<String> {
+    let (gain, reason) = main_gain(size)?;
+    Some(format!(", but gaining {} as {reason}", amount(gain, size.law)))
+}
+
+/// Returns the gain that best explains a speedup, and its reason.
+fn main_gain(size: &StackSize) -> Option<(f64, String)> {
     let gains = size.main_gains();
-    let known = gains.iter().find_map(|(cause, _)| GAINS.iter().find(|(key, _)| *key == cause.kind.key));
-    Some(match known {
-        Some((_, reason)) => (*reason).to_owned(),
-        None => format!("one agent loses more to {} than a team", causes::name(&gains.first()?.0)),
-    })
+    for (cause, part) in &gains {
+        if let Some((_, reason)) = GAINS.iter().find(|(key, _)| *key == cause.kind.key) {
+            return Some((-part, (*reason).to_owned()));
+        }
+    }
+    let (cause, part) = gains.first()?;
+    Some((-part, format!("one agent loses more to {} than a team", causes::name(cause))))
 }
 
 /// Returns the causes of all sizes: by their parts in the largest team, and `other` last.

@@ -3,6 +3,7 @@
 use crate::experiment::causes::switches::Cause;
 use crate::experiment::causes::trial::Trial;
 use crate::scenario::{Node, ScenarioFile};
+use crate::workload::serial::serial_tasks;
 
 /// Runs of each variant that rank the causes and choose a remedy.
 const SCREENING_RUNS: u64 = 8;
@@ -31,6 +32,8 @@ pub struct JobOutline {
     pub shared: Vec<Cause>,
     /// False if the scenario switches the diagnosis off.
     pub is_diagnosed: bool,
+    /// True if other tasks may run beside the stated serial part, so that Amdahl's law is no upper bound.
+    pub overlaps_serial_part: bool,
 }
 
 impl<'a> Subject<'a> {
@@ -49,7 +52,10 @@ impl<'a> Subject<'a> {
     pub(crate) fn outline(&self) -> Option<JobOutline> {
         let team = self.with(&[])?;
         let shared = Cause::active_among(&team, Cause::is_shared_limit);
-        Some(JobOutline { tasks: team.scenario.graph.len(), shared, is_diagnosed: self.stated_runs() != Some(0) })
+        let (graph, is_diagnosed) = (&team.scenario.graph, self.stated_runs() != Some(0));
+        let has_serial_part = team.scenario.parallel_fraction.is_some_and(|parallel| parallel < 1.0);
+        let overlaps_serial_part = has_serial_part && serial_tasks(graph).is_empty();
+        Some(JobOutline { tasks: graph.len(), shared, is_diagnosed, overlaps_serial_part })
     }
 
     /// Returns the runs that the scenario asks for.
