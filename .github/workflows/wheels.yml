@@ -23,7 +23,7 @@ jobs:
         with:
           rust-toolchain: "1.95"
           manylinux: auto
-          args: --release --locked --manifest-path python/Cargo.toml --out dist
+          args: --profile dist --locked --manifest-path python/Cargo.toml --out dist
       - run: pip install dist/*.whl && brooks forecast scenarios/plans/web-shop.md
       - uses: actions/upload-artifact@v7
         with:
