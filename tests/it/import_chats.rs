@@ -95,6 +95,24 @@ fn a_session_of_gemini_cli() {
 }
 
 #[test]
+fn mini_swe_agent_may_have_the_usage_of_any_provider() {
+    for usage in [
+        json!({"prompt_tokens": 1000, "completion_tokens": 100, "prompt_tokens_details": {"cached_tokens": 800}}),
+        json!({"prompt_tokens": 1000, "completion_tokens": 100, "cached_tokens": 800}),
+        json!({"prompt_tokens": 1000, "completion_tokens": 100, "cache_read_input_tokens": 800}),
+        json!({"prompt_tokens": 1000, "completion_tokens": 100, "prompt_cache_hit_tokens": 800}),
+        json!({"input_tokens": 1000, "output_tokens": 100, "input_tokens_details": {"cached_tokens": 800}}),
+        json!({"input_tokens": 200, "output_tokens": 100, "cache_read_input_tokens": 800}),
+        json!({"promptTokenCount": 1000, "candidatesTokenCount": 100, "cachedContentTokenCount": 800}),
+    ] {
+        let answer = json!({"role": "assistant", "content": MARKER, "extra": {"response": {"usage": usage}}});
+        let log = json!({"info": {}, "messages": [{"role": "system", "content": MARKER}, answer]});
+        let read = read("swe-agent", "a.traj.json", &log.to_string()).0.steps[0].usage;
+        assert_eq!([read.input, read.cache_read, read.output], [1000, 800, 100].map(Some), "{usage}");
+    }
+}
+
+#[test]
 fn a_session_of_opencode() {
     let millis = |seconds: u64| (START + seconds) * 1000;
     let message = |role: &str, from: u64, to: u64, parts: &Value| {

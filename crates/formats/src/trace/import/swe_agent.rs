@@ -4,13 +4,13 @@
 use serde_json::Value;
 
 use crate::engine::Time;
-use crate::table::json::{at, number, text, tokens};
+use crate::table::json::{at, number, text};
 use crate::table::{Head, ImportContext, SourceFile};
 use crate::trace::import::chat::{ChatCall, ChatRun, ChatTool, time};
 use crate::trace::import::importer::{Importer, each_alone, no_companions, no_marks};
-use crate::trace::import::spans::KeyShape;
 use crate::trace::import::spans::position::values;
-use crate::trace::model::{Quality, Trace, Usage};
+use crate::trace::import::spans::{KeyShape, usage};
+use crate::trace::model::{Quality, Trace};
 
 /// Registry entry.
 pub(super) static ROW: Importer = Importer {
@@ -107,13 +107,7 @@ fn answers(run: &mut ChatRun, messages: &[Value]) -> bool {
             }
             continue;
         }
-        let count = |key: &str| tokens(message, &format!("extra.response.usage.{key}"));
-        let usage = Usage {
-            input: count("prompt_tokens"),
-            output: count("completion_tokens"),
-            cache_read: count("prompt_tokens_details.cached_tokens").or_else(|| count("cache_read_input_tokens")),
-            cache_write: count("cache_creation_input_tokens"),
-        };
+        let usage = at(message, "extra.response.usage").map(usage::of_response).unwrap_or_default();
         let model = text(message, "extra.response.model");
         let end = now.or(run.until(agent)).unwrap_or(Time::ZERO);
         run.call(agent, end, &ChatCall { model, usage, ..ChatCall::default() });

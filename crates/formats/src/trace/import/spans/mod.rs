@@ -48,7 +48,7 @@ mod texts;
 mod tools;
 mod tree;
 mod twins;
-mod usage;
+pub(super) mod usage;
 
 use self::dialects::SpanField;
 pub(super) use self::sniff::KeyShape;

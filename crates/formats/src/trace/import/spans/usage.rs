@@ -1,9 +1,12 @@
 //! Tokens of a call. OpenTelemetry counts cached tokens as input; other conventions do not. The total or the size shows
 //! which convention applies.
 
+use serde_json::{Value, json};
+
 use super::dialects::SpanField;
 use super::facts::SpanAttributes;
 use super::kind::SpanKind;
+use super::reply;
 use super::span::Span;
 use super::tree::Tree;
 use crate::engine::SortedSet;
@@ -35,6 +38,14 @@ pub(super) fn tokens(facts: &SpanAttributes) -> Usage {
         usage.input = sum(usage.input, facts.tokens(SpanField::OtherInput));
     }
     ReportedUsage { usage, reasoning, total, excludes_cache: is_disjoint, excludes_reasoning: is_disjoint }.normalize()
+}
+
+/// Returns the tokens in the `usage` object of any provider's response.
+pub(in crate::trace::import) fn of_response(usage: &Value) -> Usage {
+    let mut facts = SpanAttributes::default();
+    reply::read(&json!({ "usage": usage }), &mut facts);
+    facts.discover(std::iter::once(("usage", usage)));
+    tokens(&facts)
 }
 
 /// Returns the cost and the total that a span states.
