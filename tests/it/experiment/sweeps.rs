@@ -153,8 +153,11 @@ fn slow_a_killed_sweep_goes_on_and_ends_with_the_same_bytes() {
     let sweep = small(&folder);
     let (whole, at) = place(&folder, "whole");
     let started = std::time::Instant::now();
-    done(&format!("{sweep} -o {at} --threads 1"));
+    // Explaining the rows takes longer than simulating them, so kills are timed by the rows.
+    let mut child = brooks(&format!("{sweep} -o {at} --threads 1")).spawn();
+    assert!(until(&mut child, || whole.join("sweep.csv").exists()));
     let took = started.elapsed().as_millis().max(20) as u64;
+    assert!(child.wait_with_output().expect("it ends").status.success());
     let times = if crate::worlds::is_slow() { 20 } else { 4 };
     let mut state = 42;
     let mut kept_something = 0;
@@ -171,8 +174,8 @@ fn slow_a_killed_sweep_goes_on_and_ends_with_the_same_bytes() {
             std::thread::sleep(Duration::from_millis(random(&mut state, took)));
             child.kill().expect("it can be killed");
             child.wait().expect("it ends");
+            kept_something += usize::from(path.join("parts").exists() && !path.join("sweep.csv").exists());
         }
-        kept_something += usize::from(path.join("parts").exists() && !path.join("sweep.csv").exists());
         done(&line);
         assert_same(&whole, &path, &format!("killed for the {time}th time"));
         let left = std::fs::read_dir(&path).expect("the folder").map(|entry| entry.expect("an entry").file_name());
