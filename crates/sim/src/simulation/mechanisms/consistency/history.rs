@@ -116,8 +116,11 @@ impl History {
             meet(&a.writes, &b.writes) || meet(&a.writes, &b.reads) || meet(&a.reads, &b.writes)
         };
         let is_related = |other: TaskId| {
+            if own == UNDECLARED {
+                return true;
+            }
             let theirs = self.footprints[other];
-            own & theirs != 0 && (own | theirs == UNDECLARED || shares_artifact(other))
+            own & theirs != 0 && (theirs == UNDECLARED || shares_artifact(other))
         };
         // A person reads the accepted work, not the replica of an agent.
         let reads_replica = || !self.branches[id].is_resumed && cx.world.tasks[task].person.is_none();

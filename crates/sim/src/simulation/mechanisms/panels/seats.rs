@@ -7,6 +7,9 @@ use crate::simulation::api::{AttemptId, Slab, World};
 use crate::team::AgentId;
 use crate::workload::TaskId;
 
+/// So many panels are searched faster than they are tracked.
+const SHORT_SEARCH: usize = 8;
+
 id! {
     /// Identity of a panel. It is reused once the panel is closed.
     PanelId
@@ -163,7 +166,7 @@ impl Seats {
     pub(super) fn take(&mut self, id: PanelId, agent: AgentId, attempt: Option<AttemptId>) {
         self.panels[id].members.push((agent, attempt));
         self.vacant -= 1;
-        while self.lanes[0].get(self.full).is_some_and(|&next| self.panels[next].is_full()) {
+        while self.full + SHORT_SEARCH < self.lanes[0].len() && self.panels[self.lanes[0][self.full]].is_full() {
             self.full += 1;
         }
     }
