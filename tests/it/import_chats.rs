@@ -107,7 +107,7 @@ fn mini_swe_agent_may_have_the_usage_of_any_provider() {
     ] {
         let answer = json!({"role": "assistant", "content": MARKER, "extra": {"response": {"usage": usage}}});
         let output = json!({"role": "user", "content": "<returncode>0</returncode>"});
-        let log = json!({"info": {}, "messages": [{"role": "system", "content": MARKER}, answer, output]});
+        let log = json!({"trajectory_format": "mini-swe-agent-1", "messages": [answer, output]});
         let read = read("swe-agent", "a.traj.json", &log.to_string()).0.steps[0].usage;
         assert_eq!([read.input, read.cache_read, read.output], [1000, 800, 100].map(Some), "{usage}");
     }
