@@ -11,7 +11,7 @@ ROOT = Path(os.environ.get("BROOKS_ROOT", Path(__file__).parents[2]))
 RELEASED = sorted(
     {
         line
-        for release in ["3cb26da", "bcbf2db", "39cf432", "bcd8bce", "46eaba39", "361973a5", "ad496efb"]
+        for release in ["3cb26da", "bcbf2db", "39cf432", "bcd8bce", "46eaba39", "361973a5", "ad496efb", "63aad375"]
         for line in (ROOT / "tests/releases" / release / "python.txt").read_text().splitlines()
     }
 )
