@@ -30,6 +30,8 @@ pub struct Stats {
     cost_by_agent: f64,
     /// The cost of a workflow, whose calls have prices of their own.
     workflow_cost: Option<f64>,
+    /// The right steps of a workflow that do not count toward the quality.
+    unjudged: u32,
     /// Set if the next step has the prices of the stronger profile, which come after those of the agents.
     is_stronger: bool,
     tasks: u32,
@@ -132,7 +134,8 @@ impl Stats {
         if metrics.ending == Ending::Completed {
             metrics.response_s = Time::from_us(self.open).as_secs() / f64::from(self.tasks.max(1));
         }
-        metrics.quality = self.right as f64 / f64::from(self.tasks.max(1));
+        let judged = self.tasks.saturating_sub(self.unjudged).max(1);
+        metrics.quality = (self.right - i64::from(self.unjudged)) as f64 / f64::from(judged);
         metrics.cost = self.workflow_cost.unwrap_or_else(|| self.cost());
         metrics
     }
@@ -195,6 +198,7 @@ impl Observer for Stats {
         self.service = Time::ZERO;
         self.waiting = WaitingByCause::default();
         self.right = 0;
+        self.unjudged = 0;
         self.unseen_ms = 0;
         self.open = 0;
         self.responses.begin(tasks);
@@ -384,6 +388,7 @@ impl Observer for Stats {
 
     fn workflow(&mut self, totals: &WorkflowTotals) {
         self.workflow_cost = Some(f64::from_bits(totals.cost_bits));
+        self.unjudged = totals.unjudged;
         let counts = &mut self.metrics.incidents;
         counts.increase(AddedFigure::Requests, totals.requests);
         counts.increase(AddedFigure::FailedRequests, totals.failed);

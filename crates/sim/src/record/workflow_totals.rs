@@ -9,6 +9,8 @@ pub struct WorkflowTotals {
     pub(crate) cost_bits: u64,
     pub(crate) requests: u32,
     pub(crate) failed: u32,
+    /// The right steps that do not count toward the quality.
+    pub(crate) unjudged: u32,
     /// The median and the 95th percentile of the time from an arrival to the answer or the failure.
     #[doc(hidden)]
     pub p50: Time,

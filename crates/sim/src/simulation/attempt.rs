@@ -38,7 +38,7 @@ pub(crate) enum Stage {
     Landing,
 }
 
-/// Who does the work of an attempt. Only an escalated task leaves the agent.
+/// Who does the work of an attempt. Only an escalated task and a workflow's own code leave the agent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum WorkedBy {
     #[default]
@@ -46,6 +46,8 @@ pub(crate) enum WorkedBy {
     /// The agent, with the stronger profile.
     Stronger,
     Person,
+    /// The program of a workflow, which makes no errors.
+    Program,
 }
 
 /// How an attempt ends.

@@ -41,7 +41,7 @@ pub(super) fn record(
         WorkedBy::Person if !is_cut => {
             cx.observer.incident(&AddedIncident::PersonStep.incident(agent, attempt.work(), now));
         }
-        WorkedBy::Agent | WorkedBy::Person => {}
+        WorkedBy::Agent | WorkedBy::Person | WorkedBy::Program => {}
     }
     let InputParts { reading, briefing, messages, history, cache_write } = bill.parts;
     if reading | briefing | messages | history | cache_write != 0 {

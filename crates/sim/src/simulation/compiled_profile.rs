@@ -141,7 +141,9 @@ impl CompiledProfile {
                 TaskCost { key, weight, output: recorded.output_tokens, input: recorded.input_tokens }
             } else {
                 let weight = task.size / graph.reference_size();
-                TaskCost { key, weight, output: self.tokens.output_of(task), input: 0 }
+                // An escalated step of a workflow has the same prompt, whichever profile answers it.
+                let input = if graph.script().is_some() { recorded.input_tokens } else { 0 };
+                TaskCost { key, weight, output: self.tokens.output_of(task), input }
             };
         }
     }

@@ -167,17 +167,18 @@ impl<'s> Model<'s> {
         match attempt.worked_by {
             WorkedBy::Agent => &self.profile(attempt.agent).attempt_faults,
             WorkedBy::Stronger => &self.profile_in(attempt).attempt_faults,
-            WorkedBy::Person => &self.faultless,
+            WorkedBy::Person | WorkedBy::Program => &self.faultless,
         }
     }
 
     /// Returns the prices of the calls of an attempt.
     pub(crate) fn prices_in(&self, attempt: &Attempt) -> Prices {
+        let stronger = self.rules().hard_tasks.stronger.as_deref().filter(|_| attempt.worked_by == WorkedBy::Stronger);
         if let Some(script) = self.graph.script() {
             let [input, cache_write, cached_input, output] = script.steps[attempt.task.index()].prices;
-            return Prices { input, cache_write, cached_input, output };
+            let of_step = Prices { input, cache_write, cached_input, output };
+            return stronger.and_then(|profile| profile.prices).unwrap_or(of_step);
         }
-        let stronger = self.rules().hard_tasks.stronger.as_deref().filter(|_| attempt.worked_by == WorkedBy::Stronger);
         stronger.unwrap_or(self.source(attempt.agent)).prices.unwrap_or(self.scenario.prices)
     }
 

@@ -23,6 +23,9 @@ pub struct ScriptStep {
     pub request: u32,
     /// Only calls go to the provider.
     pub is_call: bool,
+    /// True for program code between calls, a join, or the end of a request. The user has not asked for such a step, so it
+    /// has no faults and uses no resource.
+    pub is_program: bool,
     /// An index into [`Script::models`], for a call whose model is known.
     pub model: Option<u32>,
     /// The part of the task's time that the program spends before the call or tool.
@@ -33,6 +36,14 @@ pub struct ScriptStep {
     pub cache_write: u32,
     /// Per million tokens: input, cache writes, cache reads and output.
     pub prices: [f64; 4],
+}
+
+impl ScriptStep {
+    /// Returns a step of the program itself, such as a join.
+    #[doc(hidden)]
+    pub fn of_program() -> ScriptStep {
+        ScriptStep { is_program: true, ..ScriptStep::default() }
+    }
 }
 
 /// One run of the workflow.

@@ -3,7 +3,7 @@
 
 use crate::engine::{Purpose, Time, rng};
 use crate::record::{IncidentKind, StepKind};
-use crate::simulation::api::{AttemptId, Context, Event, Outcome, draw, step_entity};
+use crate::simulation::api::{AttemptId, Context, Event, Outcome, WorkedBy, draw, step_entity};
 use crate::team::{AgentId, Status};
 use crate::workload::TaskId;
 
@@ -23,7 +23,7 @@ pub(crate) fn settle_latency(cx: &mut Context<'_>, id: AttemptId, call_us: f64, 
     let has_faults = cx.model.profile(attempt.agent).has_mishaps;
     attempt.bill.call = Time::from_us_f64(call_us);
     attempt.bill.latency = if tool_us > 0.0 { Time::from_us_f64(call_us + tool_us) } else { attempt.bill.call };
-    if has_faults && cx.world.dictated.is_none() {
+    if has_faults && attempt.worked_by != WorkedBy::Program && cx.world.dictated.is_none() {
         draw_faults(cx, id, call_us + tool_us);
     }
 }

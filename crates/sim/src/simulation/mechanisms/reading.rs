@@ -109,11 +109,19 @@ impl InputReading {
         let (graph, board) = (cx.graph(), &cx.world.team.board);
         let Attempt { agent, kind, ref tasks, ref mut bill, .. } = cx.world.attempts[id];
         let (profile, mut tokens) = (cx.model.profile(agent), 0_u32);
+        let mut reads_dependencies = profile.tokens.reads_dependencies;
+        if let Some(script) = graph.script() {
+            if tasks.iter().any(|planned| !script.steps[planned.task.index()].is_call) {
+                return 0.0;
+            }
+            // The input of a workflow's step already includes the earlier outputs.
+            reads_dependencies = false;
+        }
         for planned in tasks {
             let task = &graph[planned.task];
             self.outputs.insert(agent, planned.task);
             for &on in &task.depends_on {
-                if self.outputs.contains(agent, on) || !profile.tokens.reads_dependencies {
+                if self.outputs.contains(agent, on) || !reads_dependencies {
                     continue;
                 }
                 let is_unwritten = board.status(on) != Status::Done && task.found_late.contains(&on);
@@ -144,7 +152,8 @@ impl InputReading {
         let sent = context.saturating_add(parts.messages);
         session.history = sent.saturating_add(bill.output_tokens).min(profile.tokens.history_limit);
         bill.input_tokens = bill.input_tokens.saturating_add(context);
-        bill.cached_tokens = profile.cached(bill.input_tokens);
+        // A recorded call may have read more from the cache than the profile's share.
+        bill.cached_tokens = bill.cached_tokens.max(profile.cached(bill.input_tokens));
         // With a prompt cache, the time depends on what is found there.
         if profile.tokens.cache_lifetime.is_none() { reading_us(profile, bill) } else { 0.0 }
     }

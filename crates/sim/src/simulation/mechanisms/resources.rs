@@ -4,7 +4,7 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{IdSet, IdVec, Purpose, Sampler, Samplers, Time};
 use crate::record::{Service, StepKind, WaitCause};
-use crate::simulation::api::{AttemptId, AttemptState, Context, Gate, Hold, Model, Outcome, World};
+use crate::simulation::api::{AttemptId, AttemptState, Context, Gate, Hold, Model, Outcome, WorkedBy, World};
 use crate::simulation::mechanisms::pool::{Pool, SHARE};
 use crate::team::{Blocks, Resource, Status};
 use crate::workload::TaskId;
@@ -126,6 +126,9 @@ impl Server {
     #[inline(always)]
     fn book(&mut self, cx: &mut Context<'_>, id: AttemptId) -> Option<Time> {
         let (attempt, now) = (&cx.world.attempts[id], cx.now());
+        if attempt.worked_by == WorkedBy::Program {
+            return None;
+        }
         let draws =
             cx.task_draws(Purpose::Service, attempt.task, self.pool.key.rotate_left(self.pool.index), attempt.ordinal);
         let is_used = attempt.kind == StepKind::Work && self.pool.share.happens(draws.nth(SHARE));

@@ -7,9 +7,9 @@ use std::ops::ControlFlow::{Break, Continue};
 
 use crate::engine::{Samplers, Time};
 use crate::record::{StepKind, WorkflowTotals};
-use crate::simulation::api::{AttemptId, Context, Gate, Hold, Model, Outcome, Size};
+use crate::simulation::api::{AttemptId, Context, Gate, Hold, Model, Outcome, Size, WorkedBy};
 use crate::team::{BilledTokens, Status};
-use crate::workload::{ScriptRequest, ScriptStep};
+use crate::workload::{ScriptRequest, ScriptStep, TaskId};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WorkflowSteps {
@@ -49,6 +49,18 @@ fn set_hidden(cx: &mut Context<'_>, request: &ScriptRequest, is_hidden: bool) {
     cx.world.wait_sets.ready_signalled |= !is_hidden;
 }
 
+/// Counts the steps of the program that are right. They cannot err, so they would dilute the errors of the other steps.
+fn unjudged_steps(cx: &Context<'_>) -> u32 {
+    let Some(script) = cx.graph().script() else { return 0 };
+    if !cx.model.has_fault(|rates| rates.error_rate + rates.conflict_probability + rates.premature_completion) {
+        return 0;
+    }
+
+    let is_right = |task: TaskId| cx.world.team.board.status(task) == Status::Done && cx.world.tasks[task].is_right;
+    let tasks = TaskId::all(script.steps.len());
+    tasks.filter(|&task| script.steps[task.index()].is_program && is_right(task)).count() as u32
+}
+
 impl WorkflowSteps {
     pub(crate) fn new(model: &Model<'_>, _: &Samplers) -> Option<Self> {
         let slots = model.rules().requests.as_ref().map(|pool| pool.slots);
@@ -65,6 +77,9 @@ impl WorkflowSteps {
     /// Takes the gap out of the time of a step, and bills its use of the cache.
     pub(crate) fn resize(&self, cx: &mut Context<'_>, id: AttemptId, size: &mut Size) {
         let Some((step, _)) = step_of(cx, id) else { return };
+        if step.is_program {
+            cx.world.attempts[id].worked_by = WorkedBy::Program;
+        }
         let bill = &mut cx.world.attempts[id].bill;
         size.call_us = (size.call_us - step.gap.as_us() as f64).max(0.0);
         if self.requests[step.request as usize].has_failed {
@@ -131,6 +146,7 @@ impl WorkflowSteps {
         let [p50, p95] = [50, 95].map(|percent| self.latencies.get(rank(percent)).copied().unwrap_or_default());
         let failed = self.requests.iter().filter(|request| request.has_failed).count() as u32;
         let (cost_bits, requests) = (self.cost.to_bits(), self.requests.len() as u32);
-        cx.observer.as_dyn().workflow(&WorkflowTotals { cost_bits, requests, failed, p50, p95 });
+        let unjudged = unjudged_steps(cx);
+        cx.observer.as_dyn().workflow(&WorkflowTotals { cost_bits, requests, failed, unjudged, p50, p95 });
     }
 }

@@ -163,6 +163,7 @@ impl WorkflowSource {
                 let scripted = ScriptStep {
                     request: 0,
                     is_call: step.is_call,
+                    is_program: !step.is_call && step.tools == 0,
                     model: step.model.and_then(|model| graph.model(&run.models[model])),
                     gap: step.gap,
                     max_tokens: step.max_tokens.unwrap_or(0),
@@ -183,7 +184,7 @@ impl WorkflowSource {
                 let before = if last.is_some() { last.as_slice() } else { &after };
                 last = Some(graph.push([&run.roles[step.role], kind], before, cost, scripted));
             }
-            let join = || graph.push(["join", ""], &after, RecordedCost::default(), ScriptStep::default());
+            let join = || graph.push(["join", ""], &after, RecordedCost::default(), ScriptStep::of_program());
             ends.push((last.unwrap_or_else(join), false));
         }
         let last: Vec<TaskId> = ends.into_iter().filter(|(_, is_awaited)| !is_awaited).map(|(id, _)| id).collect();
@@ -191,7 +192,7 @@ impl WorkflowSource {
             ["end", ""],
             &last,
             RecordedCost { time: run.tail, ..RecordedCost::default() },
-            ScriptStep::default(),
+            ScriptStep::of_program(),
         );
         graph.end_request();
     }

@@ -9,7 +9,9 @@
 use crate::engine::rng::unit;
 use crate::engine::{IdVec, Purpose, Samplers, Time};
 use crate::record::IncidentKind;
-use crate::simulation::api::{AttemptId, AttemptState, Conflict, Context, Model, Outcome, PlannedTask, World, draw};
+use crate::simulation::api::{
+    AttemptId, AttemptState, Conflict, Context, Model, Outcome, PlannedTask, WorkedBy, World, draw,
+};
 use crate::team::{Consistency, MergeConflict};
 use crate::workload::{ArtifactId, Task, TaskGraph, TaskId};
 
@@ -106,7 +108,7 @@ impl History {
         }
         let (task, agree) =
             (planned.task, 1.0 - cx.model.source(cx.world.attempts[id].agent).fallibility.conflict_probability);
-        if agree >= 1.0 || !planned.intent.completes {
+        if agree >= 1.0 || !planned.intent.completes || cx.world.attempts[id].worked_by == WorkedBy::Program {
             return None;
         }
         let meet = |a: &[ArtifactId], b: &[ArtifactId]| a.iter().any(|artifact| b.binary_search(artifact).is_ok());
