@@ -76,7 +76,7 @@ fn in_groups(console: &Console, args: &AnalyzeArgs, runs: &[RecordedRun], terms:
         for_person_s: runs.iter().map(|run| run.for_person_s).sum(),
     };
     if let Some(path) = &args.page.html {
-        console.write(path, report.page_in(report::footer_without_seed(&command()), terms).to_html().as_bytes())?;
+        console.write_html(path, report.page_in(report::footer_without_seed(&command()), terms).to_html())?;
     }
     console.emit_with_footer(&Analysis { report: &report, terms }, None, None)
 }

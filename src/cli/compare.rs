@@ -2,13 +2,14 @@
 
 use crate::cli::args::{CompareArgs, PriceArgs, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
-use crate::cli::idle_settings::{self, Question};
+use crate::cli::idle_settings;
 use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::progress::Progress;
 use crate::cli::threads;
 use crate::commands::{Changes, Job};
 use crate::experiment::compare;
 use crate::experiment::result::is_agents;
+use crate::experiment::scenario_notes::Question;
 use crate::scenario::{Node, TEAM_SIZE};
 
 #[derive(Debug, clap::Args)]
@@ -45,16 +46,13 @@ pub(super) fn compare(console: &Console, CompareCommand { args, plan, prices }: 
     })??;
     let took = progress.finish();
     console.verbose(&format!("{} runs in {:.2} s", 2 * points * replications, took.as_secs_f64()));
-    console.emit_answer(&answer, args.page.html.as_deref())?;
     let ask = |given: &ScenarioArgs| {
         let job = input.job(input.scenario_among(console, given, &args.architectures, args.between.as_deref())?);
         let variants = input::variants(job.scenario(), &args.architectures, args.between.as_deref())?;
         Ok(Question::of_teams(job.scenario(), &variants, &sizes_of(&job, args)?))
     };
-    for note in idle_settings::notes(&args.scenario, &ask) {
-        console.note(&note);
-    }
-    Ok(())
+    console.tell_later(idle_settings::notes(&args.scenario, &ask, None));
+    console.emit_answer(&answer, args.page.html.as_deref())
 }
 
 /// Returns the team sizes to compare.

@@ -10,11 +10,12 @@ use serde_json::{Value, json};
 use crate::cli::args::{Color, Format, Global};
 use crate::cli::arguments;
 use crate::cli::atomic_file::{self, ReplacesInput, WriteError};
+use crate::cli::note_log::NoteLog;
 use crate::cli::safe_output;
 use crate::commands::Answer;
-use crate::problem::{Problem, Problems, is_obeyed, one_line};
+use crate::problem::{Note, Problem, Problems, is_obeyed, one_line};
 use crate::report::answer::Audience;
-use crate::report::document::{Detail, Document, Listing, Report, WithFooter};
+use crate::report::document::{Detail, Document, Listing, Report, WithFooter, notes};
 pub(super) use crate::report::render::shell::{shell_os_word, shell_word};
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
 use crate::report::sweep_page::Provenance;
@@ -108,6 +109,7 @@ pub(super) struct Console {
     pub(super) progress: bool,
     /// First error of stdout; nothing is printed after it.
     stdout_error: Mutex<Option<Error>>,
+    notes: NoteLog,
 }
 
 impl Console {
@@ -128,6 +130,7 @@ impl Console {
             verbose: global.verbose,
             progress: !global.no_progress && !global.quiet,
             stdout_error: Mutex::new(None),
+            notes: NoteLog::default(),
         }
     }
 
@@ -183,8 +186,12 @@ impl Console {
         } else {
             self.print_report(answer);
         }
-        answer.notes(self.audience()).iter().for_each(|note| self.note(note));
-        page.map_or(Ok(()), |path| self.write(path, answer.html(&Provenance::default(), self.verbose).as_bytes()))
+        // These depend on the format, so they are not recorded.
+        for note in Note::from_lines("format", &answer.notes_for(self.audience())) {
+            self.print_note(&note);
+        }
+        self.print_waiting_notes();
+        page.map_or(Ok(()), |path| self.write_html(path, answer.html(&Provenance::default(), self.verbose)))
     }
 
     pub(super) fn audience(&self) -> Audience {
@@ -196,12 +203,17 @@ impl Console {
     }
 
     pub(super) fn write_page(&self, path: &Path, report: &dyn Report) -> CommandResult {
-        self.write(path, report.document(Detail::PAGE.verbose(self.verbose)).to_html().as_bytes())
+        self.write_html(path, report.document(Detail::PAGE.verbose(self.verbose)).to_html())
+    }
+
+    /// Writes a page, with the notes of the command at its end.
+    pub(super) fn write_html(&self, path: &Path, page: String) -> CommandResult {
+        self.write(path, notes::add_to_page(page, &self.notes()).as_bytes())
     }
 
     fn print_report(&self, report: &dyn Report) {
         match self.format {
-            Format::Json => self.print_json(&report.json()),
+            Format::Json => self.print_with_notes(report.json()),
             Format::Csv => match report.csv().as_str() {
                 "" => {}
                 csv => self.print(csv),
@@ -233,8 +245,11 @@ impl Console {
 
     /// Prints a document as Markdown if that is the format, and otherwise as text.
     pub(super) fn show(&self, document: &Document) {
-        let is_text = self.detail().is_terminal();
-        self.print(&if is_text { document.to_text(self.color, self.width) } else { document.to_markdown() });
+        if self.detail().is_terminal() {
+            self.print(&document.to_text(self.color, self.width));
+        } else {
+            self.print(&document.clone().notes(&self.notes.take_for_markdown()).to_markdown());
+        }
     }
 
     /// Prints a table in the chosen format; JSON has a list of objects under `name`, and the keys of `more` beside it.
@@ -247,7 +262,17 @@ impl Console {
         self.print_json(&crate::report::with_header(seed, command, contents));
     }
 
+    /// Prints a JSON document with the notes of the command.
     pub(super) fn print_json(&self, value: &Value) {
+        self.print_with_notes(value.clone());
+    }
+
+    fn print_with_notes(&self, value: Value) {
+        self.print_bare_json(&notes::add_to_json(value, &self.notes()));
+    }
+
+    /// Prints JSON that is not a result, such as a schema.
+    pub(super) fn print_bare_json(&self, value: &Value) {
         self.print_bytes(&safe_output::json(&format!("{value:#}")));
     }
 
@@ -258,10 +283,42 @@ impl Console {
         }
     }
 
-    /// Prints a note or a warning to stderr, unless `--quiet`.
+    /// Prints a note to stderr, unless `--quiet`, and records it for the JSON, Markdown and pages that follow.
+    pub(super) fn tell(&self, note: Note) {
+        self.print_note(&note);
+        self.record([note]);
+    }
+
+    /// Like [`tell`](Self::tell), for a string that has no code or key of its own.
     pub(super) fn note(&self, text: &str) {
-        let prefix = if text.starts_with("warning: ") { "" } else { "note: " };
-        self.status(&format!("{prefix}{}", one_line(text)));
+        self.tell(Note::from_line("general", text));
+    }
+
+    /// Records notes now, and prints them below the answer.
+    pub(super) fn tell_later(&self, notes: impl IntoIterator<Item = Note>) {
+        self.notes.add(notes, true);
+    }
+
+    /// Records notes that the caller prints in a form of its own.
+    pub(super) fn record(&self, notes: impl IntoIterator<Item = Note>) {
+        self.notes.add(notes, false);
+    }
+
+    /// Returns the notes that have been recorded.
+    pub(super) fn notes(&self) -> Vec<Note> {
+        self.notes.all()
+    }
+
+    /// Prints the notes of [`tell_later`](Self::tell_later).
+    pub(super) fn print_waiting_notes(&self) {
+        for note in self.notes.take_waiting() {
+            self.print_note(&note);
+        }
+    }
+
+    /// Prints a note to stderr without recording it.
+    pub(super) fn print_note(&self, note: &Note) {
+        self.status(&one_line(&note.to_string()));
     }
 
     /// Prints a message to stderr under `--verbose`.

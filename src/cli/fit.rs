@@ -89,7 +89,7 @@ pub(super) fn fit(console: &Console, args: &FitArgs) -> CommandResult {
     let picture = report::fit_picture::of_answer(&answer, &title);
     if let Some(path) = &args.page.html {
         let page = answer.page(&title, picture.clone(), report::footer(seed, &command));
-        console.write(path, page.to_html().as_bytes())?;
+        console.write_html(path, page.to_html())?;
     }
     if let (Some(path), Some(picture)) = (&args.svg, &picture) {
         console.write(path, picture.as_bytes())?;

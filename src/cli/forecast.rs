@@ -176,7 +176,7 @@ pub fn forecast_with(arguments: &[OsString], text: Option<&[u8]>) -> Result<Valu
     .map_err(|failure| failure.into_problems("forecast"))?;
     let mut document = ForecastReport { forecast: &forecast, command: &command }.json();
     document["text"] = render::to_text(&forecast, false, false).into();
-    Ok(document)
+    Ok(report::document::notes::add_to_json(document, &console.notes()))
 }
 
 fn compute(console: &Console, args: &ForecastArgs, text: Option<(&str, &[u8])>) -> Result<Forecast, Failure> {
@@ -308,7 +308,7 @@ fn of_scenario(
 fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, command: &str) -> CommandResult {
     if let Some(path) = &args.page.html {
         let footer = report::footer(forecast.scenario().seed(), command);
-        console.write(path, render::to_html(forecast, &footer).as_bytes())?;
+        console.write_html(path, render::to_html(forecast, &footer))?;
     }
     if let Some(path) = &args.schedule {
         console.write(path, render::to_schedule(forecast).as_bytes())?;

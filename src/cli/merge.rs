@@ -7,6 +7,7 @@ use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, repeat};
 use crate::cli::sweep::{self, Assembled, FolderLock, PlanFile, Shard, stored_model, stored_scenario};
 use crate::commands::Job;
+use crate::report::document::Report as _;
 
 pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     let mut shards: Vec<(PathBuf, PlanFile)> = Vec::new();
@@ -63,11 +64,12 @@ pub(super) fn merge(console: &Console, args: &MergeArgs) -> CommandResult {
     let job = carry_over_scenario(console, args, &plan, &command)?;
     stored_scenario::note_missing_runs(console, job.as_ref(), &plan);
     let answer = stored_scenario::answer(job.as_ref(), &plan, result, &command)?;
+    console.tell_later(answer.notes());
     sweep::write_findings(console, &answer, &args.output)?;
     match console.format {
         // The rows were printed as they passed.
         Format::Csv => {}
-        Format::Json => console.print_json(&stored_model::to_json(answer.to_json(), &plan.head(), plan.model_version)),
+        Format::Json => console.print_json(&stored_model::to_json(answer.json(), &plan.head(), plan.model_version)),
         _ => sweep::show(console, &answer)?,
     }
     total.check_complete(args.require_complete)

@@ -34,6 +34,7 @@ mod list;
 mod load;
 mod merge;
 mod new;
+mod note_log;
 mod optimal;
 mod pages;
 mod plan;
@@ -100,6 +101,10 @@ fn execute() -> u8 {
         }
         Some(command) => dispatch(&console, command, &matches),
     };
+    // Notes on a scenario would only distract from an error in it.
+    if !matches!(result, Err(console::Failure::Problems(_) | console::Failure::Usage(_))) {
+        console.print_waiting_notes();
+    }
     match result.and_then(|()| console.check_stdout()) {
         Ok(()) => exit_code::SUCCESS,
         Err(failure) => {

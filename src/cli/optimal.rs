@@ -2,7 +2,7 @@
 
 use crate::cli::args::{Goal, OptimalArgs, PriceArgs, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure};
-use crate::cli::idle_settings::{self, Question};
+use crate::cli::idle_settings;
 use crate::cli::input::{self, Input, InputFlags};
 use crate::cli::load::{self, WithLoad};
 use crate::cli::progress::Progress;
@@ -13,6 +13,7 @@ use crate::experiment::optimal::{
     DeadlineOf, FIRST, LEAST_PILOT, MOST_TEAMS, Objective, OptimalProgress, OptimalQuestion, Pays, default_pilot,
     is_stream,
 };
+use crate::experiment::scenario_notes::Question;
 use crate::experiment::variant::Variant;
 use crate::problem::quantity::{duration, money, money_per_hour, size};
 use crate::scenario::{Node, ScenarioFile};
@@ -55,8 +56,8 @@ pub(super) fn optimal(console: &Console, command: &OptimalCommand) -> CommandRes
     })??;
     let took = progress.finish().as_secs_f64();
     console.verbose(&format!("{runs} runs in {took:.2} s"));
-    console.emit_answer(&answer, args.page.html.as_deref())?;
     tell_idle_settings(console, &input, args);
+    console.emit_answer(&answer, args.page.html.as_deref())?;
     if let Some(path) = &args.svg {
         match answer.chart() {
             Some(picture) => console.write(path, picture.as_bytes())?,
@@ -103,17 +104,15 @@ fn response_limit(file: &ScenarioFile, text: &str) -> Result<f64, Failure> {
     limit("--response-time", text, &duration, "45s or 2m")
 }
 
-/// Tells which settings make no difference to the smallest and the largest team of every variant.
+/// Tells which settings make no difference to any of the teams, and the other notes on the scenario.
 fn tell_idle_settings(console: &Console, input: &Input, args: &OptimalArgs) {
     let ask = |given: &ScenarioArgs| {
         let file = input.scenario_among(console, given, &args.architectures, args.between.as_deref())?;
         let sizes = sizes(&file, args)?;
-        let ends: Vec<Node> = [sizes.first(), sizes.last()].into_iter().flatten().map(|&size| size.into()).collect();
-        Ok(Question::of_teams(&file, &variants(&file, args, &sizes)?, &ends))
+        let all: Vec<Node> = sizes.iter().map(|&size| size.into()).collect();
+        Ok(Question::of_teams(&file, &variants(&file, args, &sizes)?, &all))
     };
-    for note in idle_settings::notes(&args.scenario, &ask) {
-        console.note(&note);
-    }
+    console.tell_later(idle_settings::notes(&args.scenario, &ask, None));
 }
 
 fn question(file: &ScenarioFile, args: &OptimalArgs) -> Result<OptimalQuestion, Failure> {

@@ -9,7 +9,7 @@ use crate::cli::console::{CommandResult, Console, Failure};
 use crate::scenario;
 
 pub(super) fn schema(console: &Console) -> CommandResult {
-    console.print_json(&scenario::schema());
+    console.print_bare_json(&scenario::schema());
     Ok(())
 }
 

@@ -5,6 +5,7 @@ use crate::cli::console::{Console, Failure};
 use crate::cli::prices::Billing;
 use crate::cli::traces;
 use crate::prediction::what_if::{self, RunPicker};
+use crate::problem::Note;
 use crate::report::recordings::reproduction::reproduction_line;
 use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
@@ -83,7 +84,7 @@ impl Recording {
         traces::print_notes(console, &self.import_notes);
         self.billing.print_notes(console);
         for note in &self.scenario_notes(asked) {
-            console.note(note);
+            console.tell(Note::from_line("recording", note));
         }
     }
 }

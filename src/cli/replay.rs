@@ -83,7 +83,7 @@ pub(super) fn replay(console: &Console, options: &ReplayCommand) -> CommandResul
         console.write(path, picture.as_bytes())?;
     }
     if let Some(path) = &args.page.html {
-        console.write(path, report.page(picture, &command()).to_html().as_bytes())?;
+        console.write_html(path, report.page(picture, &command()).to_html())?;
     }
     if let (Some((trace, log)), Some(path), Some(format)) = (&drawn, &args.trace_out, &format) {
         console.write(path, format.write_recorded(trace, log).as_bytes())?;

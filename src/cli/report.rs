@@ -7,10 +7,10 @@ use serde_json::Value;
 use crate::cli::args::{Format, ReportArgs};
 use crate::cli::atomic_file;
 use crate::cli::console::{CommandResult, Console, Failure, command};
-use crate::cli::sweep::{self, stored_scenario};
+use crate::cli::sweep::{self, stored_notes, stored_scenario};
 use crate::commands::Answer;
 use crate::experiment::doubts::FigureDoubt;
-use crate::report::document::{Report, TableReport, WithFooter};
+use crate::report::document::{Report, TableReport, WithFooter, notes};
 use crate::report::footer;
 use crate::report::sweep_page::{Provenance, SweepReport, missing};
 
@@ -40,7 +40,8 @@ pub(super) fn report(console: &Console, args: &ReportArgs) -> CommandResult {
     };
     let gaps = missing(&gathered.result, &origin);
     let answer = stored_scenario::answer(job.as_ref(), &plan, gathered.result, &command())?;
-    let page = answer.html(&origin, false);
+    console.tell_later(stored_notes::read(&args.folder).unwrap_or_else(|| answer.notes()));
+    let page = notes::add_to_page(answer.html(&origin, false), &console.notes());
     if is_stdout {
         console.print(&page);
     } else {
@@ -104,6 +105,7 @@ fn print(
     if let Value::Object(json) = &mut json {
         json.insert("model_version".to_owned(), model.into());
         json.extend(whole.measured_json().map(|measured| ("measured".to_owned(), measured)));
+        json.insert("assumed".to_owned(), whole.assumed_json());
         json.insert("page".to_owned(), output.display().to_string().into());
         json.insert("doubts".to_owned(), whole.doubts().iter().map(FigureDoubt::to_json).collect());
     }
@@ -113,7 +115,7 @@ fn print(
     let summary = TableReport {
         subject: report.sweep.scenario.clone(),
         verdict,
-        method: vec![more],
+        method: whole.assumed_line().into_iter().chain([more]).collect(),
         table: Some(answer.table()),
         full: report.table_of(&answer),
         json,

@@ -5,13 +5,15 @@ use std::slice::from_ref;
 use crate::cli::args::{Format, PriceArgs, RunArgs, ScenarioArgs};
 use crate::cli::console::{CommandResult, Console, Failure, command_without, repeat};
 use crate::cli::diagram::DiagramOptions;
-use crate::cli::idle_settings::{self, Question};
+use crate::cli::idle_settings;
 use crate::cli::input::{Input, InputFlags};
 use crate::cli::step;
 use crate::cli::trace_format::TraceFormat;
 use crate::commands::RunAnswer;
 use crate::corpus::anomalies::judge;
 use crate::experiment::LoggedRun;
+use crate::experiment::scenario_notes::Question;
+use crate::problem::Note;
 use crate::record::{Ending, Log};
 use crate::report::anomalies::AnomalyReport;
 use crate::report::answer::Audience;
@@ -63,22 +65,13 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, prices, diagram }:
     let (job, page) = (input.job(file.clone()), args.page.html.as_deref());
     let audiences: Vec<Audience> = page.map(|_| Audience::People).into_iter().chain([console.audience()]).collect();
     let answer = job.run(&run, &audiences, page.is_some() || args.timeline.is_some())?;
-    console.emit_answer(&answer, page)?;
-    if let Some(note) = witness::disagreement(facts, log) {
-        console.note(&note);
-    }
-    let context = report.run.input_tokens as f64 / f64::from(report.run.llm_calls.max(1));
-    if let Some(outside) = extrapolation::outside(&[scenario], Some(context)) {
-        console.note(&outside);
-    }
-    let learned = scenario.team.iter().find_map(|agent| agent.profile.learned.as_deref());
-    let corrected = learned.zip(report.point.as_ref());
-    if let Some(note) = corrected.and_then(|(learned, point)| corrected_speedups::of_points(learned, from_ref(point))) {
-        console.note(&note);
-    }
+    console.tell_later(notes_on_run(&run));
     if report.run.llm_calls <= MAX_CALLS {
         tell_idle_settings(console, &input, args);
+    } else {
+        console.tell_later(Question::of_team(&file).reasoned_notes());
     }
+    console.emit_answer(&answer, page)?;
     if let Some((path, timeline)) = args.timeline.as_ref().zip(answer.chart()) {
         console.write(path, timeline.as_bytes())?;
     }
@@ -92,15 +85,29 @@ pub(super) fn run(console: &Console, RunCommand { args, plan, prices, diagram }:
     Ok(())
 }
 
-/// Tells which settings make no difference to the run.
-fn tell_idle_settings(console: &Console, input: &Input, args: &RunArgs) {
-    let ask = |given: &ScenarioArgs| {
-        let file = input.point(console, given, args.architecture.as_deref())?;
-        Ok(Question::new(&file, &[Vec::new()]))
-    };
-    for note in idle_settings::notes_of_run(&args.scenario, &ask, args.replication) {
-        console.note(&note);
+/// Returns the notes on what happened in the run, and on how far a learned profile can be trusted for it.
+fn notes_on_run(run: &RunAnswer<'_>) -> Vec<Note> {
+    let RunAnswer { scenario, logged: LoggedRun { facts, log, .. }, report, .. } = run;
+    let mut notes = Vec::new();
+    notes.extend(witness::disagreement(facts, log).map(|text| Note::new("disagreement", text)));
+
+    let context = report.run.input_tokens as f64 / f64::from(report.run.llm_calls.max(1));
+    notes
+        .extend(extrapolation::outside(&[scenario], Some(context)).map(|text| Note::from_line("extrapolation", &text)));
+
+    let learned = scenario.team.iter().find_map(|agent| agent.profile.learned.as_deref());
+    if let Some((learned, point)) = learned.zip(report.point.as_ref()) {
+        let corrected = corrected_speedups::of_points(learned, from_ref(point));
+        notes.extend(corrected.map(|text| Note::new("corrected-speedups", text)));
     }
+    notes
+}
+
+/// Tells which settings make no difference to the run, and the other notes on the scenario.
+fn tell_idle_settings(console: &Console, input: &Input, args: &RunArgs) {
+    let ask =
+        |given: &ScenarioArgs| Ok(Question::of_team(&input.point(console, given, args.architecture.as_deref())?));
+    console.tell_later(idle_settings::notes(&args.scenario, &ask, Some(args.replication)));
 }
 
 /// Returns the anomalies of a run, with the command that shows them; none without any, or for a long run.

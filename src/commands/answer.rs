@@ -4,20 +4,24 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
+use crate::commands::grounds::Grounds;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::{Focus, Subject};
+use crate::experiment::assumptions::Assumption;
 use crate::experiment::doubts::{FigureDoubt, of_reproduction, sentences};
 use crate::experiment::measured::{MeasuredComparison, PaperReproduction};
 use crate::prediction::answer::Findings;
+use crate::problem::Note;
 use crate::report::VERSION;
 use crate::report::answer::{Advice, Audience, PaperAdvice, TeamsAdvice};
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document, Report, notes};
 use crate::report::measured::{errors, figure};
 use crate::report::render::html::insert_section;
 use crate::report::render::table::TERMINAL_WIDTH;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::Provenance;
+use crate::report::wording::assumptions;
 
 /// The answer to a [`Job`](crate::Job). All formats give the same advice, or the same refusal.
 ///
@@ -30,6 +34,7 @@ pub struct Answer<'a> {
     /// Why no advice is given. People read that in the headline.
     refusal: Option<FigureDoubt>,
     command: String,
+    grounds: Grounds,
 }
 
 /// The formats of an answer that show the causes of its findings.
@@ -51,7 +56,44 @@ impl<'a> Answer<'a> {
             shown: Causes::InJson,
             refusal: None,
             command: command.to_owned(),
+            grounds: Grounds::default(),
         }
+    }
+
+    pub(super) fn resting_on(self, grounds: Grounds) -> Answer<'a> {
+        Answer { grounds, ..self }
+    }
+
+    /// Takes the notes and assumptions from the rows of a sweep, and from the scenario behind them if that is at hand.
+    pub(super) fn resting_on_rows(self) -> Answer<'a> {
+        let rows = self.advice.sweep().zip(self.findings.as_ref());
+        let grounds = rows.map(|(rows, findings)| Grounds::of_sweep(rows.sweep(), findings)).unwrap_or_default();
+        self.resting_on(grounds)
+    }
+
+    /// Puts the notes on the input before those on the scenario.
+    pub(super) fn with_input_notes(mut self, notes: Vec<Note>) -> Answer<'a> {
+        self.grounds.input_notes = notes;
+        self
+    }
+
+    /// Returns what the user should know about the input and the scenario, such as a key that has no effect.
+    pub fn notes(&self) -> Vec<Note> {
+        self.grounds.notes()
+    }
+
+    /// Returns the defaults that move the time, the cost, the quality or the share of finished runs by at least 10 %, the
+    /// largest effect first. The first call repeats the runs of the advised and the largest team with each default changed.
+    ///
+    /// It is empty under `diagnosis.runs: 0`, and for a job that is too large for further runs.
+    pub fn assumptions(&self) -> &[Assumption] {
+        self.grounds.assumptions().unwrap_or_default()
+    }
+
+    /// Returns the key `assumed` of the JSON document, which is null if the defaults were not studied.
+    #[doc(hidden)]
+    pub fn assumed_json(&self) -> Value {
+        self.grounds.assumptions().map_or(Value::Null, |all| all.iter().map(Assumption::to_json).collect())
     }
 
     pub(super) fn studying(self, findings: Arc<Findings>, shown: Causes) -> Answer<'a> {
@@ -72,12 +114,14 @@ impl<'a> Answer<'a> {
     pub(crate) fn from_stored(result: SweepResult, focus: &Focus, command: &str) -> Answer<'a> {
         let findings = Findings::of_teams(&result, &focus.with_overloads(&result));
         let advice = TeamsAdvice { result, findings: findings.clone(), command: command.to_owned() };
-        match findings.measured.as_ref().and_then(|measured| PaperReproduction::new(&advice.result, measured)) {
-            Some(paper) => {
-                Answer::new(PaperAdvice { teams: advice, paper }, command).studying(findings, Causes::InData)
-            }
-            None => Answer::new(advice, command).studying(findings, Causes::Everywhere),
-        }
+        let answer =
+            match findings.measured.as_ref().and_then(|measured| PaperReproduction::new(&advice.result, measured)) {
+                Some(paper) => {
+                    Answer::new(PaperAdvice { teams: advice, paper }, command).studying(findings, Causes::InData)
+                }
+                None => Answer::new(advice, command).studying(findings, Causes::Everywhere),
+            };
+        answer.resting_on_rows()
     }
 
     fn measured(&self) -> Option<(&SweepResult, &MeasuredComparison)> {
@@ -124,19 +168,20 @@ impl<'a> Answer<'a> {
 
     /// Returns what `--format markdown` prints.
     pub fn to_markdown(&self) -> String {
-        self.document(Detail::MARKDOWN).to_markdown()
+        self.document(Detail::MARKDOWN).notes(&self.notes()).to_markdown()
     }
 
     /// Returns a self-contained page.
     pub fn to_html(&self) -> String {
         let points = self.advice.sweep().map_or(0, |answer| answer.sweep().rows.len());
         let command = Some(self.command.clone()).filter(|command| !command.is_empty());
-        self.html(&Provenance { brooks: VERSION.to_owned(), points, command, ..Provenance::default() }, false)
+        let origin = Provenance { brooks: VERSION.to_owned(), points, command, ..Provenance::default() };
+        notes::add_to_page(self.html(&origin, false), &self.notes())
     }
 
     /// Returns what `--format json` prints.
     pub fn to_json(&self) -> Value {
-        self.json()
+        notes::add_to_json(self.json(), &self.notes())
     }
 
     /// Returns what `--format csv` prints.
@@ -150,7 +195,14 @@ impl<'a> Answer<'a> {
         self.study_for_people();
         let mut outline = self.advice.outline(is_narrow);
         outline.method.extend(self.measured_sentences());
+        outline.method.extend(self.assumed_line());
         outline
+    }
+
+    /// Returns the line that names the largest assumptions, for a front end with its own layout.
+    #[doc(hidden)]
+    pub fn assumed_line(&self) -> Option<String> {
+        assumptions::assumed_line(self.assumptions())
     }
 
     /// Returns the curves beside the scaling laws, if the answer shows them.
@@ -177,11 +229,12 @@ impl<'a> Answer<'a> {
         if let Some((sweep, measured)) = self.measured_to_add() {
             insert_section(&mut page, &figure::section(sweep, measured));
         }
+        assumptions::add_to_page(&mut page, self.assumptions());
         page
     }
 
     /// Returns what this audience would otherwise miss.
-    pub(crate) fn notes(&self, audience: Audience) -> Vec<String> {
+    pub(crate) fn notes_for(&self, audience: Audience) -> Vec<String> {
         let doubts = if audience == Audience::Csv { sentences(&self.doubts()) } else { Vec::new() };
         [self.advice.notes(audience), doubts].concat()
     }
@@ -214,6 +267,7 @@ impl Report for Answer<'_> {
         if let Some((sweep, measured)) = self.measured_to_add() {
             errors::add(&mut document, sweep, measured, detail);
         }
+        assumptions::add(&mut document, self.assumptions(), detail);
         document
     }
 
@@ -221,6 +275,7 @@ impl Report for Answer<'_> {
         self.study_for_programs();
         let mut document = self.advice.json();
         document["doubts"] = self.doubts().iter().map(FigureDoubt::to_json).collect();
+        document["assumed"] = self.assumed_json();
         if let Some(measured) = self.measured_json() {
             document["measured"] = measured;
         }

@@ -11,11 +11,12 @@ use crate::experiment::advice::{Focus, Subject};
 use crate::experiment::doubts::{self, FigureDoubt};
 use crate::experiment::measured::MeasuredPoints;
 use crate::experiment::pilot::PilotSweep;
+use crate::experiment::scenario_notes::Question;
 use crate::experiment::sweep::{ReplicationCount, settings_of};
 use crate::experiment::{PointResult, Sweep, SweepResult, Variant};
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{RecordedSession, Recording, Reproduction, RunPicker, WorkflowAnswer};
-use crate::problem::{Problem, Problems};
+use crate::problem::{Note, Problem, Problems};
 use crate::report::answer::{SessionAdvice, TeamsAdvice, VotesAdvice, WorkflowAdvice};
 use crate::report::recordings::reproduction::reproduction_line;
 use crate::report::recordings::workflow::{WorkflowReport, speed_doubt};
@@ -181,6 +182,27 @@ impl Job {
         &self.notes
     }
 
+    /// Returns the notes on the input: those of [`Job::notes`], and those on a plan, on prices and on the axes.
+    /// [`Answer::notes`] adds the ones that depend on the teams in question.
+    pub fn note_values(&self) -> Vec<Note> {
+        let mut notes = self.file.plan_notes();
+        notes.extend(Note::from_lines("recording", &self.notes));
+        notes.extend(self.file.assumed_prices());
+        notes.extend(self.file.axis_notes());
+        notes
+    }
+
+    /// Returns the notes of the answer to a sweep of this job, without running the sweep.
+    #[doc(hidden)]
+    pub fn notes_on(&self, sweep: &Sweep<'_>) -> Vec<Note> {
+        [self.sweep_input_notes(), Question::of_sweep(&self.file, sweep).notes()].concat()
+    }
+
+    fn sweep_input_notes(&self) -> Vec<Note> {
+        let measured = Note::from_lines("measured", &self.check_measurements().unwrap_or_default());
+        [self.note_values(), measured].concat()
+    }
+
     /// Answers as `brooks sweep` does.
     ///
     /// # Errors
@@ -223,7 +245,8 @@ impl Job {
     ///
     /// If a point is invalid.
     pub fn answer(&self, sweep: &Sweep<'_>, result: SweepResult) -> Result<Answer<'_>, Problems> {
-        self.answer_in_focus(sweep, result, &self.focus(sweep))
+        let answer = self.answer_in_focus(sweep, result, &self.focus(sweep))?;
+        Ok(answer.with_input_notes(self.sweep_input_notes()))
     }
 
     fn answer_in_focus(&self, sweep: &Sweep<'_>, result: SweepResult, focus: &Focus) -> Result<Answer<'_>, Problems> {
@@ -231,14 +254,14 @@ impl Job {
         if let Some(answer) = WorkflowAnswer::new(&self.file, sweep, &result)? {
             let advice = self.workflow_advice(answer, focus);
             let findings = advice.findings.clone();
-            return Ok(Answer::new(advice, &command).studying(findings, Causes::InJson));
+            return Ok(Answer::new(advice, &command).studying(findings, Causes::InJson).resting_on_rows());
         }
         let Some(session) = &self.session else { return Ok(Answer::from_stored(result, focus, &command)) };
         let ranges = session.what_if.answer(&self.file, sweep, result.clone())?;
         let findings = Findings::of_teams(&result, focus);
         let teams = TeamsAdvice { result, findings: findings.clone(), command };
         let advice = SessionAdvice { session, reproduction: self.reproduction, ranges, teams };
-        Ok(Answer::new(advice, &self.command).studying(findings, Causes::InJson))
+        Ok(Answer::new(advice, &self.command).studying(findings, Causes::InJson).resting_on_rows())
     }
 
     /// Answers from stored rows, which may be sampled or incomplete. `focus` was stored with them.
@@ -379,7 +402,9 @@ impl Job {
             Ok(question) => {
                 let advice =
                     VotesAdvice { sweep: PilotSweep::of(file, pilot, question)?, file, command: &self.command };
-                Computed { answer: Some(Answer::new(advice, &self.command)), notes: pilot.notes.clone() }
+                let answer =
+                    Answer::new(advice, &self.command).with_input_notes(Note::from_lines("pilot", &pilot.notes));
+                Computed { answer: Some(answer), notes: pilot.notes.clone() }
             }
             Err(reason) => {
                 let note = format!(

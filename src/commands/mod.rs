@@ -4,6 +4,7 @@ mod answer;
 mod causes;
 mod changes;
 mod dropped_files;
+mod grounds;
 mod input_kind;
 #[cfg(feature = "recordings")]
 mod inspect_pilot;

@@ -1,6 +1,7 @@
 //! One run with its log and its report.
 
 use crate::commands::answer::Answer;
+use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::experiment::advice::Focus;
 use crate::experiment::causes::Subject;
@@ -66,7 +67,8 @@ impl<'a> RunAnswer<'a> {
         DiagnosedRun::new(&self.report, self.file)
     }
 
-    /// Returns the document of `brooks run --format json`.
+    /// Returns the document of `brooks run --format json`. It does not try the keys and defaults of the scenario, so its
+    /// `assumed` is null.
     ///
     /// # Errors
     ///
@@ -74,7 +76,7 @@ impl<'a> RunAnswer<'a> {
     pub fn to_json(&self) -> Result<serde_json::Value, Problems> {
         let job = Job::from(self.file.clone());
         let answer = job.run(self, &[Audience::Json], false)?;
-        Ok(answer.to_json())
+        Ok(answer.resting_on(Grounds::without_runs(self.file, job.note_values())).to_json())
     }
 }
 
@@ -100,6 +102,7 @@ impl Job {
         let mut doubts = doubts::of_teams(file, (1, &|_| Some(Vec::new())), None, false);
         doubts.extend(doubts::of_reproduction(self.subject));
         doubts.extend(doubts::of_task_order(self.subject, run.scenario.team.len() as u32));
-        Ok(Answer::new(RunAdvice { report, diagnosed, workflow, doubts, timeline }, &self.command))
+        let advice = RunAdvice { report, diagnosed, workflow, doubts, timeline };
+        Ok(Answer::new(advice, &self.command).resting_on(Grounds::of_team(file)))
     }
 }

@@ -1,6 +1,7 @@
 //! The questions of `compare` and `optimal`. Their advice follows the same policy as that of a sweep.
 
 use crate::commands::answer::{Answer, Causes};
+use crate::commands::grounds::Grounds;
 use crate::commands::job::Job;
 use crate::experiment::advice::{Focus, Mismatch, Policy};
 use crate::experiment::compare::{self, Comparison};
@@ -99,6 +100,12 @@ impl Job {
             let (other, _) = self.workflow_among(&variants[later..], &rows.rows, replications)?;
             workflow.add_doubts(self.view(other, false, &focus).doubts());
         }
+        let advised =
+            findings.decision.only.map(|row| &rows.rows[row]).and_then(|row| {
+                Some((variants.iter().position(|variant| variant.label == row.architecture)?, row.agents))
+            });
+        let largest = rows.rows.iter().map(|row| row.agents).max().unwrap_or(1);
+        let grounds = Grounds::of_variants(file, variants, advised, largest, replications * rows.rows.len() as u64);
         let report = CompareReport {
             comparisons,
             rows,
@@ -109,7 +116,7 @@ impl Job {
             swept_sizes: (!are_sizes_given).then(|| self.swept_sizes().iter().filter_map(Node::whole).collect()),
             command: self.command.clone(),
         };
-        Ok(Answer::new(report, &self.command).studying(findings, Causes::RowInJson))
+        Ok(Answer::new(report, &self.command).studying(findings, Causes::RowInJson).resting_on(grounds))
     }
 
     /// Selects the best team. The answer on a workflow reads the first `replications` of each, as a sweep would.
@@ -161,6 +168,9 @@ impl Job {
         if deadline_of == DeadlineOf::Run && result.question.deadline.is_some() && is_stream(&self.file) {
             doubts.push(doubts::of_stream_deadline());
         }
+        let largest = result.teams.iter().map(|team| team.agents).max().unwrap_or(1);
+        let grounds =
+            Grounds::of_variants(&self.file, variants, chosen.zip(team.map(|it| it.agents)), largest, runs as u64);
         let report = OptimalReport {
             doubts,
             advised,
@@ -179,7 +189,7 @@ impl Job {
             None if is_open => SelectionEnd::Open(report.headline().swap_remove(0)),
             None => SelectionEnd::Refused(report.headline().swap_remove(0)),
         };
-        Ok(Selected { answer: Answer::new(report, &self.command).about(subject), end, runs })
+        Ok(Selected { answer: Answer::new(report, &self.command).about(subject).resting_on(grounds), end, runs })
     }
 
     /// Searches for the highest load that a workflow carries, and says whether there is one. `deadline` limits the p95.

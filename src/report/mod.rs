@@ -122,12 +122,6 @@ fn json_noise(noise: &Variances) -> serde_json::Value {
     json!({ "variance_reduction": noise.reduction(), "worth": noise.worth() })
 }
 
-/// Returns a note if an architecture is known for an effect that the model does not have.
-pub(crate) fn unmodelled_effect(architecture: &str) -> Option<&'static str> {
-    (architecture == "debate")
-        .then_some("debate: only its cost is modelled; it does not change the quality of the work")
-}
-
 /// Joins names: `a, b and c`.
 pub(crate) fn listed(names: &[impl AsRef<str>]) -> String {
     let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();

@@ -5,6 +5,7 @@ mod coverage;
 mod explanation;
 mod job;
 mod repository;
+mod scenario_notes;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -109,6 +110,7 @@ fn check_all(console: &Console, command: &CheckCommand) -> CommandResult {
         entry.allowed = Allowed { better: command.allow_better, inconclusive: command.allow_inconclusive };
         update_pending(console, args, job, &mut entry)?;
         advise_recording(job, &mut entry);
+        scenario_notes::add(console, &job.now.file, &mut entry);
         entry.repository_path = path_from_root(entry.file());
         entries.push(entry);
     }

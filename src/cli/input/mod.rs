@@ -176,15 +176,14 @@ impl Input {
     fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String]) {
         describe_plan(console, file);
         for note in self.file.setting_notes(&set.iter().filter_map(|set| set.split_once('=')).collect::<Vec<_>>()) {
-            console.note(&note);
+            console.tell(note);
         }
         match &self.recording {
             Some(recording) => recording.print_notes_under(console, file),
             None => traces::print_notes(console, &file.recording_notes()),
         }
-        let may_have_note = ["limits.cost", "prices.file"].iter().any(|path| file.root().get(path).is_some());
-        if may_have_note && let Some(note) = file.scenario().ok().and_then(|scenario| file.price_note(&scenario)) {
-            console.note(&note);
+        if let Some(note) = file.assumed_prices() {
+            console.tell(note);
         }
     }
 

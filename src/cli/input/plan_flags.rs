@@ -5,6 +5,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use crate::cli::console::Console;
 use crate::plan::{Plan, PlanEstimates, PlanTag, ReadOptions, Reading};
+use crate::problem::Note;
 use crate::scenario::ScenarioFile;
 
 /// The most warnings about a plan without `--verbose`.
@@ -51,9 +52,12 @@ impl PlanFlags {
 /// Prints what the reader of a plan could not use.
 pub(in crate::cli) fn print_warnings(console: &Console, plan: &Plan) {
     let shown = if console.verbose { usize::MAX } else { MAX_WARNINGS };
-    for warning in plan.warnings().iter().take(shown) {
-        console.status(&format!("warning: {warning}"));
+    let warnings: Vec<Note> =
+        plan.warnings().iter().map(|warning| Note::warning("plan", warning.to_string())).collect();
+    for warning in warnings.iter().take(shown) {
+        console.print_note(warning);
     }
+    console.record(warnings);
     if plan.warnings().len() > shown {
         console.status(&format!("warning: and {} more; -v lists them", plan.warnings().len() - shown));
     }
@@ -62,9 +66,8 @@ pub(in crate::cli) fn print_warnings(console: &Console, plan: &Plan) {
 /// Says how the plan behind a scenario was read, if there is one.
 pub(in crate::cli) fn describe_plan(console: &Console, file: &ScenarioFile) {
     if let Some(plan) = file.plan() {
-        console.note(&format!("{}: {}", plan.path(), plan.summary()));
-        if let Some(selection) = plan.selection() {
-            console.note(&format!("read as tasks: {selection}"));
+        for note in file.plan_notes().into_iter().filter(|note| !note.is_warning()) {
+            console.tell(note);
         }
         print_warnings(console, plan);
     }

@@ -12,6 +12,7 @@ use crate::cli::sweep::stream::SweepJob;
 use crate::cli::sweep::totals::{SHOWN, SUMMARISED, Total};
 use crate::cli::threads::on_threads;
 use crate::experiment::{Sweep, SweepResult};
+use crate::problem::Note;
 use crate::report::corrected_speedups;
 use crate::report::render::number;
 use crate::report::sweep_page::Provenance;
@@ -35,18 +36,17 @@ pub(super) fn answer(job: SweepJob<'_>, result: SweepResult, total: &Total, outp
     }
     let note = sweep.learned().and_then(|learned| corrected_speedups::of_points(&learned, &result.rows));
     let answer = on_threads(args.threads, || question.answer(sweep, result))??;
+    // The screen has the corrected speedups itself.
+    if console.format != Format::Csv && (console.verbose || console.format != Format::Table) {
+        console.tell_later(note.map(|text| Note::new("corrected-speedups", text)));
+    }
     output.map_or(Ok(()), |folder| write_findings(console, &answer, folder))?;
     if !job.streams_csv() {
         show(console, &answer)?;
-    }
-    if let Some(note) =
-        note.filter(|_| console.format != Format::Csv && (console.verbose || console.format != Format::Table))
-    {
-        console.note(&note);
     }
     let Some(path) = page else { return Ok(()) };
     let PlanFile { plan, brooks, points, command, .. } =
         PlanFile::new(sweep, question.focus(sweep), &job.input.files_read(), None, Shard::WHOLE);
     let origin = Provenance { plan, brooks, points, in_folder: output.is_some(), command, missing_shards: None };
-    console.write(path, answer.html(&origin, console.verbose).as_bytes())
+    console.write_html(path, answer.html(&origin, console.verbose))
 }

@@ -24,6 +24,7 @@ mod sensitivity;
 mod shard;
 mod show;
 pub(super) mod stored_model;
+pub(super) mod stored_notes;
 pub(super) mod stored_scenario;
 mod stream;
 mod totals;
@@ -31,12 +32,14 @@ mod verify;
 
 use crate::cli::args::{PriceArgs, ScenarioArgs, SweepArgs};
 use crate::cli::console::{CommandResult, Console};
-use crate::cli::idle_settings::{self, Question};
+use crate::cli::idle_settings;
 use crate::cli::input::{Input, InputFlags};
 use crate::cli::sweep::stream::SweepJob;
 use crate::cli::traces::pilot::asks_for_votes;
 use crate::commands::Job;
 use crate::experiment::Sweep;
+use crate::experiment::scenario_notes::Question;
+use crate::problem::Note;
 
 pub(super) use assemble::{Assembled, assemble};
 pub(super) use folder::shards;
@@ -87,7 +90,7 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
     }
     let job = measured::with_table(prepare::with_axes(&unchanged, args)?, given.measured.as_deref())?;
     for note in job.scenario().axis_notes() {
-        console.note(&note);
+        console.tell(note);
     }
     if pilot::answer(console, args, &job)? {
         return Ok(());
@@ -107,6 +110,9 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
     }
     prepare::check(console, args, &sweep)?;
     answer::check_page(args.page.html.as_deref(), &sweep)?;
+    if args.shard.is_none() {
+        console.tell_later(scenario_notes(console, &input, args));
+    }
     let job = SweepJob { console, args, input: &input, question: &job, sweep: &sweep };
     let totals = match &args.output {
         Some(output) => in_folder::run(job, output)?,
@@ -118,7 +124,7 @@ pub(super) fn sweep(console: &Console, given: &SweepCommand) -> CommandResult {
     if job.streams_csv() || totals.total.points > totals::SHOWN {
         note_doubts(console, job.question, &sweep);
     }
-    tell_idle_settings(console, &input, args);
+    console.print_waiting_notes();
     if args.verify {
         verify::verify(job, &totals)?;
     }
@@ -132,22 +138,14 @@ fn note_doubts(console: &Console, job: &Job, sweep: &Sweep<'_>) {
     }
 }
 
-/// Tells which settings make no difference to runs all over the sweep.
-fn tell_idle_settings(console: &Console, input: &Input, args: &SweepArgs) {
-    /// Points that are tried.
-    const TRIED: usize = 16;
+/// Returns the notes on the scenario and on the settings of the command line, at the points of the sweep.
+fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Note> {
     let ask = |given: &ScenarioArgs| {
         let args = SweepArgs { scenario: given.clone(), ..args.clone() };
         let file = input.scenario_under(console, given, args.architecture.as_deref())?;
         let job = prepare::with_axes(&input.job(file), &args)?;
         let sweep = prepare::with_design(prepare::sweep(&job, &args)?, job.scenario(), &args)?;
-        let tried = TRIED.min(sweep.points());
-        // Even steps alone could meet the same value of the last axis every time.
-        let number = |place: usize| place * sweep.points() / tried + place % (sweep.points() / tried);
-        let points: Vec<_> = (0..tried).map(|place| sweep.point(number(place))).collect();
-        Ok(Question::new(job.scenario(), &points))
+        Ok(Question::of_sweep(job.scenario(), &sweep))
     };
-    for note in idle_settings::notes(&args.scenario, &ask) {
-        console.note(&note);
-    }
+    idle_settings::notes(&args.scenario, &ask, None)
 }

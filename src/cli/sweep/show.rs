@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::cli::args::Format;
 use crate::cli::console::{CommandResult, Console};
+use crate::cli::sweep::stored_notes;
 use crate::cli::sweep::totals::{SUMMARISED, Total};
 use crate::commands::Answer;
 use crate::experiment::summary::SweepSummary;
@@ -37,6 +38,7 @@ pub(in crate::cli) fn write_findings(console: &Console, answer: &Answer<'_>, fol
     if let Some(chart) = answer.measured_chart() {
         console.write(&folder.join("measured.svg"), chart.as_bytes())?;
     }
+    stored_notes::write(console, answer.assumed_json(), folder)?;
     write_files(console, answer.chart(), answer.sweep(false).as_ref().map(SweepAnswer::summary), folder)
 }
 
@@ -69,12 +71,13 @@ pub(in crate::cli) fn show_totals(
             summary.study_gaps(console.format == Format::Json);
         }
         if let Some(folder) = output {
+            stored_notes::write(console, Value::Null, folder)?;
             write_files(console, sweep_summary::main_picture(summary, None, true), Some(summary), folder)?;
         }
     }
     console.emit(&FinishedSweep { result, total, output, command }, None)?;
     let Some((path, summary)) = page.zip(total.summary.as_ref()) else { return Ok(()) };
-    console.write(path, summary_page(&result.scenario, summary, &report::footer(result.seed, command)).as_bytes())
+    console.write_html(path, summary_page(&result.scenario, summary, &report::footer(result.seed, command)))
 }
 
 struct FinishedSweep<'a> {

@@ -146,7 +146,7 @@ fn print(console: &Console, args: &ValidateArgs, report: &ValidateReport<'_>) ->
     let seed = report.validation.plan.seed;
     let footer = report::footer(seed, &repeat(seed));
     if let Some(path) = &args.page.html {
-        console.write(path, validate_page::to_html(report, &footer).as_bytes())?;
+        console.write_html(path, validate_page::to_html(report, &footer))?;
     }
     console.emit_with_footer(report, Some(seed), None)
 }

@@ -150,7 +150,7 @@ impl Document {
     }
 
     /// Adds a [gap](Self::gap), unless there is one.
-    pub(super) fn end_section(&mut self) -> &mut Document {
+    pub(crate) fn end_section(&mut self) -> &mut Document {
         if matches!(self.blocks.last(), Some(Block::Gap)) { self } else { self.gap() }
     }
 

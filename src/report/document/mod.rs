@@ -5,6 +5,7 @@ mod blocks;
 mod common;
 mod html;
 mod markdown;
+pub(crate) mod notes;
 mod report;
 mod terminal;
 

@@ -1,11 +1,11 @@
 //! The sentences of a pilot's answer.
 
 use crate::experiment::pilot::{POINT, PilotSweep, RESAMPLES, VoteAdvice, VoteRow};
+use crate::problem::Note;
 use crate::problem::{one_line, plural};
 use crate::report::render::number;
 use crate::scaling::Ranged;
 use crate::scaling::votes::shared_difficulty::{TYPICAL_CORRELATION, TYPICAL_OPTIONS};
-use crate::table::answers::WARNING;
 use crate::team::VoteRule;
 
 pub(super) fn rule_key(rule: VoteRule) -> &'static str {
@@ -198,8 +198,8 @@ pub(super) fn curve_caption(sweep: &PilotSweep<'_>, team: &[usize], rule: VoteRu
 
 /// Returns the doubts about how the input was read, for a page. A terminal shows them with the other notes.
 pub(super) fn warnings(sweep: &PilotSweep<'_>) -> Vec<String> {
-    let doubts = sweep.pilot.notes.iter().filter_map(|note| note.strip_prefix(WARNING));
-    doubts.map(|doubt| format!("Warning: {doubt}.")).collect()
+    let notes = Note::from_lines("pilot", &sweep.pilot.notes);
+    notes.iter().filter(|note| note.is_warning()).map(|note| format!("Warning: {}.", note.text())).collect()
 }
 
 /// Returns a warning for each parameter that the pilot does not determine for some team.

@@ -48,6 +48,12 @@ pub(crate) fn insert_section(page: &mut String, section: &str) {
     page.insert_str(place, section);
 }
 
+/// Puts a section after all others of a page.
+pub(crate) fn append_section(page: &mut String, section: &str) {
+    let place = page.rfind("</body>").unwrap_or(page.len());
+    page.insert_str(place, section);
+}
+
 /// Returns a table under its caption. It scrolls if the page is narrower.
 pub(crate) fn table(table: &Table, caption: &str) -> String {
     region(table, caption, true)

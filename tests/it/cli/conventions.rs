@@ -362,6 +362,7 @@ fn a_sweep_gives_the_same_bytes() {
             ".lock",
             "curve.svg",
             "laws.csv",
+            "notes.json",
             "parts",
             "plan.json",
             "points.csv",

@@ -19,11 +19,6 @@ const CASES: &[(&[&str], &str, &str)] = &[
     (&["propagation=1"], "workload.chain", CHAIN),
     (&["escalation={after: 1, person: 1m}"], "error_rate", "error_rate=0.3"),
     (&["failure.breaker={failures: 1, pause: 1m}"], "error_rate", "error_rate=0.3"),
-    (&["architecture=debate"], "per_message", "per_message=100"),
-    (&["architecture=consensus"], "per_message", "per_message=100"),
-    (&["architecture=contract_net"], "per_message", "per_message=100"),
-    (&["architecture=hierarchical"], "per_message", "per_message=100"),
-    (&["architecture=lead_dynamic"], "tokens.system", "tokens.system=100"),
     (&["team.members=[{role: lead}]"], "set architecture", "architecture=lead_assigned"),
     (&["team.members=[{skills: [a]}]"], "tasks[].skill", "workload={tasks: [{id: t, skill: a}]}"),
     (&["team.members=[{profile: {error_rate: 0.1}}]"], "latency", "team.members[0].profile.latency=20s"),
@@ -32,15 +27,12 @@ const CASES: &[(&[&str], &str, &str)] = &[
     (&["architecture=debate", "network.topology=ring"], "network.delay", "network.delay=1s"),
     (&["architecture=single_writer"], "writes", SHARED),
     (&["consistency=lock"], "writes", SHARED),
-    (&["consistency={worktree: {}}"], "worktree.merge", "consistency.worktree.merge=5s"),
     (&["failure.detector={}"], "crash_rate", "crash_rate=0.2"),
     (&["failure.detector={}", "crash_rate=0.2", "profile.recovery=1h"], "reassign", "failure.reassign=true"),
-    (&["failure.checkpoint=2s", "crash_rate=0.2"], "checkpoint_cost", "checkpoint_cost=1s"),
     (&["profile.recovery=1m"], "crash_rate", "crash_rate=0.2"),
     (&["profile.stall=1m"], "stall_rate", "stall_rate=0.2"),
     (&["profile.lease=1m"], "orphan_rate", "orphan_rate=0.2"),
     (&["input_tokens_per_minute=10k"], "tokens.system", "tokens.system=100"),
-    (&["prices.input=3", "tokens.system=900", "cached_share=0.5"], "cached_input", "prices.cached_input=1"),
     (&["metric=quality", "error_rate=0.3"], "detection", "detection=0"),
     (&["order=longest_first"], "workload.size", "workload.size=uniform(10..900)"),
     (&["per_message=100"], "set architecture", "architecture=debate"),
@@ -90,22 +82,17 @@ fn detection_of_the_reviewer_does_not_count_for_the_workers() {
 }
 
 #[test]
-fn priced_default_size_is_named() {
-    assert!(run(&["prices.output=15"]).1.contains("100 output tokens"));
-    assert_eq!(run(&["prices.output=15", "workload.size=100"]), (run(&["prices.output=15"]).0, String::new()));
-}
-
-#[test]
 fn default_profile_is_named_and_never_added_by_a_remedy() {
     let ask = |text: &str, line: &str| brooks(line).stdin(text.as_bytes()).run().exits(0);
     let bare = "workload: { tasks: 4 }";
-    assert!(ask(bare, "run -").stderr.contains("profile plain"));
-    assert!(!ask(bare, "run - --set team.profile=plain").stderr.contains("profile plain"));
+    assert!(ask(bare, "run -").stdout.contains("profile plain"));
+    assert!(!ask(bare, "run - --set team.profile=plain").stdout.contains("profile plain"));
     let mixed = "workload: { tasks: 24 }
 team: { members: [{ count: 2, profile: { latency: 10s } }, { profile: { latency: 40s } }] }";
     let listed = ask(mixed, "sweep - -n 3 -a self_claim");
     assert!(listed.stderr.is_empty() && !listed.stdout.contains("team.agents=5"), "{listed:?}");
-    assert!(ask(mixed, "sweep - -n 3,5 -r 2").stderr.contains("profile plain"));
+    assert!(!listed.stdout.contains("profile plain"), "{listed:?}");
+    assert!(ask(mixed, "sweep - -n 3,5 -r 2").stdout.contains("profile plain"));
 }
 
 #[test]

@@ -119,7 +119,16 @@ fn commas_in_a_distribution_do_not_split_it() {
 
 #[test]
 fn notes_axes_that_mislead() {
-    let notes = |path: &str, values: &str| parse(JOB).unwrap().with_axis(path, values).unwrap().axis_notes().concat();
+    let notes = |path: &str, values: &str| {
+        parse(JOB)
+            .unwrap()
+            .with_axis(path, values)
+            .unwrap()
+            .axis_notes()
+            .iter()
+            .map(brooks::Note::line)
+            .collect::<String>()
+    };
     assert!(notes("error_rate", "0..0.3").ends_with("ends at 0; write '0..0.3 by 0.1'"));
     assert!(notes("latency.mean", "1s..2.5s").ends_with("ends at 2s; write '1s..2.5s by 0.3'"));
     assert!(notes("error_rate", "0.1,10%").contains("0.1 is listed more than once"));
@@ -205,7 +214,15 @@ fn reads_other_spellings_of_an_axis() {
         |path, values| axis(path, values).unwrap().axes()[0].values.iter().map(ToString::to_string).collect::<Vec<_>>();
     assert_eq!(values("error_rate", "[0, 0.2]"), ["0", "0.2"]);
     assert_eq!(values("latency.mean", "30s..2m by 45s"), ["30s", "75s", "120s"]);
-    assert!(axis("latency.mean", "60s,1m").unwrap().axis_notes().concat().contains("60s is listed more than once"));
+    assert!(
+        axis("latency.mean", "60s,1m")
+            .unwrap()
+            .axis_notes()
+            .iter()
+            .map(brooks::Note::line)
+            .collect::<String>()
+            .contains("60s is listed more than once")
+    );
     for range in ["0:0.3:0.1", "0:0.1:0.3"] {
         assert!(axis("error_rate", range).err().unwrap().ends_with("write '0..0.3 by 0.1'"));
     }

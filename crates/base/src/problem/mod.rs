@@ -2,6 +2,7 @@
 
 mod decimal;
 mod duration;
+mod note;
 mod one_line;
 pub mod quantity;
 pub mod suggest;
@@ -10,6 +11,7 @@ use std::fmt;
 
 #[doc(hidden)]
 pub use decimal::shifted;
+pub use note::{Note, NoteLevel};
 pub use one_line::{is_obeyed, one_line};
 
 /// Most problems kept of one file; further ones are counted.

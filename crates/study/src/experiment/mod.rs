@@ -17,6 +17,7 @@
 //! | fit scaling laws to a table of measurements | [`measured_curves`] |
 
 pub mod advice;
+pub mod assumptions;
 pub mod attribution;
 pub mod baseline;
 pub(crate) mod batches;
@@ -47,6 +48,8 @@ pub mod pilot;
 pub mod refused;
 pub mod replication;
 pub mod result;
+#[doc(hidden)]
+pub mod scenario_notes;
 pub mod sensitivity;
 pub mod solo_baseline;
 mod spend;

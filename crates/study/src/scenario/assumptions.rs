@@ -104,7 +104,7 @@ impl Collector<'_> {
 }
 
 /// Returns true if one path is the other, or leads to it.
-fn overlap(one: &str, other: &str) -> bool {
+pub(crate) fn overlap(one: &str, other: &str) -> bool {
     let leads_to = |outer: &str, inner: &str| {
         inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
     };

@@ -8,9 +8,9 @@ use crate::architecture::Registry;
 use crate::engine::OrderBy;
 use crate::plan::{self, Plan, ReadOptions};
 use crate::problem::suggest::suggestion;
-use crate::problem::{Problem, Problems};
+use crate::problem::{Note, Problem, Problems};
 use crate::scenario::axes::{self, Axis};
-use crate::scenario::checks::{assumed_values, idle_mechanisms, member_notes};
+use crate::scenario::checks::{idle_mechanisms, job_kinds, member_notes};
 use crate::scenario::from_plan::workload_file::NamedPlan;
 use crate::scenario::from_plan::{PlanScenario, PlanSettings};
 use crate::scenario::keys::{Expects, SCENARIO, expected_at};
@@ -433,18 +433,30 @@ impl ScenarioFile {
 
     /// Returns notes on keys that do not act on these points, or not as a reader might expect.
     #[doc(hidden)]
-    pub fn key_notes(&self, points: &[Spec<'_>]) -> Vec<String> {
-        let of_times = task_times::notes(self.source(&self.root), points);
-        let of_pilot = self.pilot().map(|pilot| pilot.simulation_notes(&self.root, points)).unwrap_or_default();
-        let of_roles = self.workflow().map(|workflow| workflow.notes(&self.root, self.axes())).unwrap_or_default();
-        let mut notes =
-            [of_times, of_pilot, of_roles, unused_keys::notes(&self.root, points), hard_tasks::notes(points)].concat();
+    pub fn key_notes(&self, points: &[Spec<'_>]) -> Vec<Note> {
+        let mut notes = task_times::notes(self.source(&self.root), points);
+        if let Some(pilot) = self.pilot() {
+            notes.extend(Note::from_lines("pilot", &pilot.simulation_notes(&self.root, points)));
+        }
+        if let Some(workflow) = self.workflow() {
+            notes.extend(workflow.notes(&self.root, self.axes()));
+        }
+        notes.extend(unused_keys::notes(&self.root, points));
+        notes.extend(hard_tasks::notes(points));
+
         if self.pilot.is_none() {
-            notes.extend(idle_mechanisms::notes(&self.root, points));
-            notes.extend(assumed_values::notes(&self.root, points));
+            if !self.has_recorded_steps() {
+                notes.extend(idle_mechanisms::notes(&self.root, points));
+            }
             notes.extend(member_notes::note(&self.root));
         }
-        notes.retain(|note| !model_axis::is_about_built_in_key(&self.file, &self.root, note));
+        // The text of a plan's scenario is not the user's, nor is that of a built-in one.
+        if self.plan.is_none() || self.root.get("workload.file").is_some() {
+            let is_users = |note: &Note| !note.key().is_some_and(|key| self.is_built_in_value(key));
+            notes.extend(job_kinds::notes(&self.root, points).into_iter().filter(is_users));
+        }
+
+        notes.retain(|note| !note.key().is_some_and(|key| model_axis::is_built_in_key(&self.file, &self.root, key)));
         notes
     }
 
@@ -633,7 +645,7 @@ impl ScenarioFile {
         let earlier = self.workloads.get(&workload_key).filter(|_| is_shareable);
         let keep = Keep {
             graph: if same_graph { Some(&self.parts) } else { earlier.as_ref().map(|earlier| &earlier.parts) },
-            team: (!settings.iter().any(|(path, _)| path.starts_with("team"))).then_some(&self.parts),
+            team: (!settings.iter().any(|(path, _)| changes_team(path))).then_some(&self.parts),
         };
         let parts = resolve::parts(self.source(&root), &given, Some(keep), (&self.registry, self.runs()))?;
         let resolved = Arc::new(ResolvedSettings { parts, root: (!same_graph).then(|| root.into_owned()) });
@@ -646,6 +658,11 @@ impl ScenarioFile {
     fn source<'a>(&'a self, root: &'a Node) -> ScenarioDocument<'a> {
         ScenarioDocument { file: &self.file, root, files: &self.files }
     }
+}
+
+/// Returns true if a setting may change a profile. The lifetime in the prices is also that of a tool loop's cache.
+fn changes_team(path: &str) -> bool {
+    path.starts_with("team") || ["prices", "prices.cache_lifetime"].contains(&path)
 }
 
 /// Parses the value that the command line gives for `path`. It has no position in a file.

@@ -8,6 +8,7 @@ mod axes;
 mod axis_values;
 mod checks;
 pub mod compatibility;
+mod defaults;
 pub mod extrapolation;
 mod file;
 mod from_plan;
@@ -20,6 +21,7 @@ mod model_axis;
 #[doc(hidden)]
 pub mod pilot;
 mod price_file;
+mod profile_chain;
 mod resolve;
 mod resolver;
 mod schema;
@@ -28,11 +30,15 @@ mod syntax;
 mod work;
 mod workflow;
 
-pub(crate) use assumptions::{Assumption, assumptions};
+pub(crate) use assumptions::{Assumption, assumptions, overlap};
 pub use axes::{Axis, MAX_POINTS};
 pub use axis_values::MAX_VALUES;
 #[doc(hidden)]
 pub use checks::concepts::concept_hint;
+pub(crate) use checks::unused_keys::is_given;
+pub(crate) use defaults::UnsetDefault;
+#[doc(hidden)]
+pub use defaults::assumed_defaults;
 pub use file::{Baseline, ScenarioFile, about, given_by};
 pub(crate) use from_plan::{CI, PlanScenario, REVIEW, SETUPS, median_share, rewrite, team_sizes};
 pub use from_plan::{MinuteLimits, PlanSettings, Quota, SharedFiles};

@@ -19,9 +19,8 @@ pub(super) fn make_way(file: &str, root: &mut Node, path: &str) {
     }
 }
 
-/// Returns true for a note on a key that `paper` has for `sonnet-like`, which is no fault of the user's.
-pub(super) fn is_about_built_in_key(file: &str, root: &Node, note: &str) -> bool {
-    let Some((path, _)) = note.split_once(':') else { return false };
+/// Returns true for a key that `paper` has for `sonnet-like`. A note on it is no fault of the user's.
+pub(super) fn is_built_in_key(file: &str, root: &Node, path: &str) -> bool {
     let is_swept = root.key("sweep").is_some_and(|axes| axes.key(path).is_some());
     is_paper(file) && !is_swept && root.get(path).is_some_and(|value| value.line > 0)
 }

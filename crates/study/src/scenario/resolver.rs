@@ -24,7 +24,10 @@ pub(super) struct ScenarioDocument<'a> {
 impl ScenarioDocument<'_> {
     /// Returns a problem of the value at `path`, located where that value was given.
     pub(super) fn problem(self, code: &'static str, path: &str, message: impl Into<String>, expected: &str) -> Problem {
-        let line = self.root.get(path).map_or(0, |node| node.line);
+        // A value that the document lacks may come from an axis of its sweep.
+        let axes = self.root.key("sweep").map_or(&[][..], Node::entries);
+        let on_axis = || axes.iter().find(|(axis, _)| axis.name.starts_with(path)).map(|(axis, _)| axis.line);
+        let line = self.root.get(path).map(|node| node.line).or_else(on_axis).unwrap_or(0);
         Problem::new(code, file_at(self.file, line), line, path, message, expected)
     }
 }

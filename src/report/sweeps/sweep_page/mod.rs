@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use crate::engine::Digest;
 use crate::experiment::SweepResult;
 use crate::experiment::advice::Focus;
+use crate::experiment::scenario_notes::unmodelled_effect;
 use crate::experiment::summary::SweepSummary;
 use crate::report::VERSION;
 use crate::report::answer::data;
@@ -25,8 +26,8 @@ use crate::report::sweeps::sweep_answer::SweepAnswer;
 use crate::report::sweeps::sweep_page::facets::Layout;
 pub use crate::report::sweeps::sweep_page::provenance::Provenance;
 pub(crate) use crate::report::sweeps::sweep_page::words::missing;
+use crate::report::sweeps::sweep_summary;
 use crate::report::wording::{causes, grounds};
-use crate::report::{sweeps::sweep_summary, unmodelled_effect};
 
 #[doc(hidden)]
 pub use crate::compat::paths::report_sweep_page::*;

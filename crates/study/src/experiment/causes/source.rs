@@ -47,6 +47,11 @@ impl SweepSource {
         self.0.is_some()
     }
 
+    #[doc(hidden)]
+    pub fn file(&self) -> Option<&ScenarioFile> {
+        self.0.as_deref().map(|file| &file.0)
+    }
+
     /// Studies the point with these `labels` on these `axes`, in a sweep of so many runs.
     #[doc(hidden)]
     pub fn study<R>(

@@ -1,6 +1,7 @@
 //! Notes on axes and settings that do something other than what they seem to say.
 
 use crate::engine::SortedSet;
+use crate::problem::Note;
 use crate::scenario::axes::Axis;
 use crate::scenario::axis_values;
 use crate::scenario::checks::unused_keys::is_given;
@@ -16,7 +17,7 @@ const LATENCIES: [&str; 2] = ["team.profile.latency", "team.profile.latency.task
 impl ScenarioFile {
     /// Returns notes on the axes: a range that stops short of its end, repeated values, and distributions that lose their spread.
     #[doc(hidden)]
-    pub fn axis_notes(&self) -> Vec<String> {
+    pub fn axis_notes(&self) -> Vec<Note> {
         let written = self.root().key("sweep").map_or(&[][..], Node::entries);
         let of_axis = |(axis, (_, node)): (&Axis, &(_, Node))| {
             let of_values = node.text().map_or_else(|| repeated(axis), |range| short_range(axis, range));
@@ -29,7 +30,7 @@ impl ScenarioFile {
 
     /// Returns a note for each of these settings that replaces a distribution by a constant.
     #[doc(hidden)]
-    pub fn setting_notes(&self, settings: &[(&str, &str)]) -> Vec<String> {
+    pub fn setting_notes(&self, settings: &[(&str, &str)]) -> Vec<Note> {
         let setting = |(path, text): &(&str, &str)| (canonical(&self.full_path(path.trim())), Node::from(text.trim()));
         let settings: Vec<(String, Node)> = settings.iter().map(setting).collect();
         let has_spread = |path: &str| settings.iter().any(|(other, _)| *other == spread_of(path));
@@ -37,7 +38,7 @@ impl ScenarioFile {
         constants.filter_map(|(path, value)| self.lost_spread(path, value)).collect()
     }
 
-    fn lost_spread(&self, path: &str, value: &Node) -> Option<String> {
+    fn lost_spread(&self, path: &str, value: &Node) -> Option<Note> {
         let (is_random, what, key) = if LATENCIES.contains(&path) {
             let scenario = self.scenario().ok()?;
             let Latency::PerTask { task, .. } = &scenario.team.last()?.profile.latency else { return None };
@@ -47,10 +48,11 @@ impl ScenarioFile {
             (!matches!(given, Written::Here(dist) if dist.is_constant()), "the values lose", path)
         };
         (is_random && !is_given(self.root(), &spread_of(path))).then(|| {
-            format!(
-                "{path}: {value} is a constant, so {what} their spread; {key}.mean={value} keeps it, and \
-                 constant({value}) confirms that you want none"
-            )
+            let remark = format!(
+                "{value} is a constant, so {what} their spread; {key}.mean={value} keeps it, and constant({value}) \
+                 confirms that you want none"
+            );
+            Note::about("lost-spread", path, remark)
         })
     }
 }
@@ -64,19 +66,18 @@ fn is_plain_value(path: &str, value: &Node) -> bool {
     distribution_at(path).is_some_and(|unit| unit.read(&value.to_string()).is_ok_and(|amount| amount > 0.0))
 }
 
-fn short_range(axis: &Axis, range: &str) -> Option<String> {
+fn short_range(axis: &Axis, range: &str) -> Option<Note> {
     let (step, last) = (axis_values::missing_step(range)?, axis.values.last()?);
-    Some(format!(
-        "warning: {}: {range} goes in steps of 1, so it ends at {last}; write '{range} by {step}'",
-        axis.label
-    ))
+    let text = format!("{}: {range} goes in steps of 1, so it ends at {last}; write '{range} by {step}'", axis.label);
+    Some(Note::warning("axis", text).with_key(&axis.path))
 }
 
-fn repeated(axis: &Axis) -> Option<String> {
+fn repeated(axis: &Axis) -> Option<Note> {
     let mut seen = SortedSet::new();
     let value = axis.values.iter().find(|value| !seen.insert(value.to_string()))?;
-    Some(format!(
+    let text = format!(
         "{}: {value} is listed more than once; it has a row each time, but counts once in the advice",
         axis.label
-    ))
+    );
+    Some(Note::new("axis", text).with_key(&axis.path))
 }

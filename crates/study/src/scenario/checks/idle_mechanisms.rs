@@ -1,7 +1,9 @@
 //! Notes on mechanisms that a default makes free or useless, each with the key that changes that.
 
 use crate::engine::SortedSet;
-use crate::scenario::checks::unused_keys::{is_given, places};
+use crate::problem::Note;
+use crate::scenario::checks::job_kinds::is_workflow;
+use crate::scenario::checks::unused_keys::{first_given, places};
 use crate::scenario::syntax::node::Node;
 use crate::scenario::syntax::path::canonical;
 use crate::spec::Spec;
@@ -18,8 +20,8 @@ enum Asked {
     Values(&'static str, &'static [&'static str]),
     /// It names one of these architectures.
     Architectures(&'static [&'static str]),
-    /// Some of its points are like this.
-    Points(fn(&Spec<'_>) -> bool),
+    /// Some of its points are like this. The note is about this key.
+    Points(&'static str, fn(&Spec<'_>) -> bool),
 }
 
 struct IdleMechanism {
@@ -35,42 +37,42 @@ struct IdleMechanism {
 const IDLE_MECHANISMS: &[IdleMechanism] = &[
     // Quality.
     IdleMechanism {
-        asked: Asked::Points(has_review),
+        asked: Asked::Points("verification", has_review),
         is_idle: never_errs,
         unless: &["profile.error_rate", "profile.conflict_probability"],
         note: "verification: a review has nothing to find, because no agent makes errors; set error_rate, and a detection \
                below 1, in the workers' profile",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| has_review(spec) && !never_errs(spec)),
+        asked: Asked::Points("verification", |spec| has_review(spec) && !never_errs(spec)),
         is_idle: leaves_no_errors,
         unless: &["profile.detection"],
         note: "verification: a review has nothing to find, because workers catch all their own errors; set detection \
                below 1 in their profile",
     },
     IdleMechanism {
-        asked: Asked::Points(has_vote),
+        asked: Asked::Points("agreement", has_vote),
         is_idle: never_errs,
         unless: &["profile.error_rate"],
         note: "agreement: a vote corrects nothing, because no agent makes errors; set error_rate and detection: 0 in the \
                profile",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| has_vote(spec) && !never_errs(spec)),
+        asked: Asked::Points("agreement", |spec| has_vote(spec) && !never_errs(spec)),
         is_idle: leaves_no_errors,
         unless: &["profile.detection"],
         note: "agreement: a vote cannot raise the quality, because agents catch and redo every wrong result anyway; set \
                detection: 0 in the profile",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| spec.rules.quality.propagation > 0.0),
+        asked: Asked::Points("propagation", |spec| spec.rules.quality.propagation > 0.0),
         is_idle: leaves_no_errors,
         unless: &["profile.detection"],
         note: "propagation: no effect, because no wrong output gets past its author; the profile needs an error_rate and \
                a detection below 1",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| spec.rules.quality.propagation > 0.0),
+        asked: Asked::Points("propagation", |spec| spec.rules.quality.propagation > 0.0),
         is_idle: has_independent_tasks,
         unless: &[],
         note: "propagation: no effect, because no task depends on another; use workload.chain, or depends_on",
@@ -97,7 +99,7 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         note: "{}: no effect, because all tasks have the same size; give workload.size a distribution",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| has_lead_calls(spec) && spec.team[0].role == Role::Lead),
+        asked: Asked::Points("team.members", |spec| has_lead_calls(spec) && spec.team[0].role == Role::Lead),
         is_idle: lead_outruns_team,
         unless: &["baseline"],
         note: "one agent alone is the lead, whose latency makes it faster than all workers together; if that is only its time \
@@ -110,20 +112,7 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         note: "{}: no effect, because agents that claim tasks send no messages; set architecture, such as to debate",
     },
     IdleMechanism {
-        asked: Asked::Points(has_peer_messages),
-        is_idle: |spec| profiles(spec).all(|it| it.tokens.per_message == 0),
-        unless: &["profile.tokens.per_message"],
-        note: "{}: messages cost no tokens; set tokens.per_message in the profile to their length",
-    },
-    IdleMechanism {
-        asked: Asked::Points(has_lead_calls),
-        is_idle: |spec| has_no_prompt(&spec.team[0].profile) && spec.team[0].profile.tokens.overhead == 0,
-        unless: &["profile.tokens.system", "profile.tokens.per_message"],
-        note: "{}: the lead assigns and monitors tasks for no tokens; set tokens.system and tokens.per_message in its \
-               profile",
-    },
-    IdleMechanism {
-        asked: Asked::Points(|spec| spec.is_team() && spec.team[0].role == Role::Lead),
+        asked: Asked::Points("team.members", |spec| spec.is_team() && spec.team[0].role == Role::Lead),
         is_idle: |spec| !spec.architecture.spec().has_lead,
         unless: &["architecture"],
         note: "role: the lead is an ordinary worker under {}; set architecture to lead_assigned or lead_dynamic",
@@ -163,38 +152,26 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
                workload.tasks[].writes",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| spec.consistency != Consistency::default() && !spec.has_tool_loops()),
+        asked: Asked::Points("consistency", |spec| spec.consistency != Consistency::default() && has_files(spec)),
         is_idle: shares_no_artifact,
         unless: &[],
         note: "consistency: no writes collide, because each task writes its own file; list shared ones in \
                workload.tasks[].writes",
     },
-    IdleMechanism {
-        asked: Asked::Points(|spec| matches!(spec.consistency, Consistency::Worktree { .. }) && !spec.has_tool_loops()),
-        is_idle: |spec| {
-            spec.resources.last().and_then(|queue| queue.service.as_ref()).is_none_or(|it| it.mean() <= 0.0)
-        },
-        unless: &["consistency.worktree.merge"],
-        note: "consistency.worktree: a merge takes no time; set consistency.worktree.merge",
-    },
     // Failures.
     IdleMechanism {
-        asked: Asked::Points(|spec| spec.rules.failure.detector.is_some_and(|it| it.run_by == RunBy::Harness)),
+        asked: Asked::Points("failure.detector", |spec| {
+            spec.rules.failure.detector.is_some_and(|it| it.run_by == RunBy::Harness)
+        }),
         is_idle: |spec| !spec.can_crash() && !has_fault(spec, |it| it.stall_rate + it.omission),
         unless: &["profile.crash_rate", "profile.stall_rate", "network"],
         note: "failure.detector: nothing to detect, because no agent crashes; set crash_rate in the profile",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| spec.rules.failure.detector.is_some() && spec.can_crash()),
+        asked: Asked::Points("failure.detector", |spec| spec.rules.failure.detector.is_some() && spec.can_crash()),
         is_idle: |spec| !spec.rules.failure.reassign && spec.architecture.spec().handlers.is_none(),
         unless: &["failure.reassign", "failure.failover"],
         note: "failure.detector: a suspected agent keeps its tasks; set failure.reassign to true",
-    },
-    IdleMechanism {
-        asked: Asked::Points(|spec| spec.rules.failure.checkpoint.every.is_some() && spec.can_crash()),
-        is_idle: |spec| spec.rules.failure.checkpoint.cost.as_us() == 0,
-        unless: &["failure.checkpoint_cost"],
-        note: "failure.checkpoint: checkpoints are free; set failure.checkpoint_cost",
     },
     IdleMechanism {
         asked: Asked::Keys(&["profile.recovery", "profile.half_crash"]),
@@ -217,10 +194,6 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
     // The provider.
     IdleMechanism {
         asked: Asked::Keys(&[
-            "prices.input",
-            "prices.model",
-            "profile.prices.input",
-            "profile.prices.model",
             "rate_limits[].tokens_per_minute",
             "rate_limits[].input_tokens_per_minute",
             "profile.input_tokens_per_second",
@@ -232,12 +205,6 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         note: "{}: calls have no input tokens to count; set tokens.system in the profile to the length of the prompt",
     },
     IdleMechanism {
-        asked: Asked::Keys(&["profile.tokens.cached_share", "profile.tokens.cache_lifetime"]),
-        is_idle: has_no_cache_discount,
-        unless: &["prices.cached_input", "profile.prices.cached_input"],
-        note: "{}: the cache saves no money, because cached input costs as much as other input; set prices.cached_input",
-    },
-    IdleMechanism {
         asked: Asked::Values("metric", &["cost"]),
         is_idle: |spec| {
             let all = profiles(spec).chain(spec.rules.hard_tasks.stronger.as_deref());
@@ -247,7 +214,7 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
         note: "{}: tokens have no price; set prices.model, or prices.input and prices.output",
     },
     IdleMechanism {
-        asked: Asked::Points(|spec| !spec.rules.servers.is_empty()),
+        asked: Asked::Points("servers", |spec| !spec.rules.servers.is_empty()),
         is_idle: |spec| spec.rules.servers.iter().all(|it| it.server.slots.is_none() && it.server.contention <= 0.0),
         unless: &["servers[].slots", "servers[].contention"],
         note: "servers: no effect, because any number of calls run at full speed; set slots or contention",
@@ -255,7 +222,7 @@ const IDLE_MECHANISMS: &[IdleMechanism] = &[
 ];
 
 /// Returns a note for each mechanism of the document `root` that is free or useless at all these points.
-pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
+pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<Note> {
     if has_recording(points) {
         return Vec::new();
     }
@@ -263,7 +230,7 @@ pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String
 }
 
 impl IdleMechanism {
-    fn note(&self, root: &Node, points: &[Spec<'_>]) -> Option<String> {
+    fn note(&self, root: &Node, points: &[Spec<'_>]) -> Option<Note> {
         let mut concerned: Vec<&Spec<'_>> = points.iter().collect();
         let subjects: Vec<String> = match self.asked {
             Asked::Keys(paths) => paths.iter().filter_map(|path| first_given(root, path)).collect(),
@@ -274,7 +241,7 @@ impl IdleMechanism {
             Asked::Architectures(names) => {
                 names.iter().filter(|name| is_chosen(name, root, points)).map(ToString::to_string).collect()
             }
-            Asked::Points(has_mechanism) => {
+            Asked::Points(_, has_mechanism) => {
                 concerned.retain(|spec| has_mechanism(spec));
                 let names: SortedSet<&str> = concerned.iter().map(|spec| spec.architecture_name).collect();
                 names.into_iter().map(str::to_owned).collect()
@@ -283,16 +250,21 @@ impl IdleMechanism {
         if subjects.is_empty() || concerned.is_empty() || self.unless.iter().any(|path| is_stated(root, path)) {
             return None;
         }
-        concerned.into_iter().all(self.is_idle).then(|| self.note.replace("{}", &subjects.join(", ")))
+        if !concerned.into_iter().all(self.is_idle) {
+            return None;
+        }
+
+        let key = match self.asked {
+            Asked::Keys(_) => subjects[0].as_str(),
+            Asked::Values(key, _) | Asked::Points(key, _) => key,
+            Asked::Architectures(_) => "architecture",
+        };
+        Some(Note::new("idle-mechanism", self.note.replace("{}", &subjects.join(", "))).with_key(key))
     }
 }
 
-fn first_given(root: &Node, path: &str) -> Option<String> {
-    places(root, path).into_iter().find(|place| is_given(root, place))
-}
-
 /// Returns true if the document sweeps a key or sets it. A key of a profile must be set in every profile of workers.
-pub(super) fn is_stated(root: &Node, path: &str) -> bool {
+fn is_stated(root: &Node, path: &str) -> bool {
     let places = places(root, path);
     let axes = root.key("sweep").map_or(&[][..], Node::entries);
     if axes.iter().any(|(axis, _)| places.contains(&canonical(&axis.name))) {
@@ -314,7 +286,7 @@ fn is_chosen(name: &str, root: &Node, points: &[Spec<'_>]) -> bool {
     (is_named || tried.len() <= MOST_CHOSEN) && points.iter().any(|spec| spec.architecture_name == name)
 }
 
-pub(super) fn profiles<'a>(spec: &Spec<'a>) -> impl Iterator<Item = &'a Profile> + use<'a> {
+fn profiles<'a>(spec: &Spec<'a>) -> impl Iterator<Item = &'a Profile> + use<'a> {
     spec.team.iter().map(|agent| &*agent.profile)
 }
 
@@ -380,14 +352,9 @@ fn shares_no_artifact(spec: &Spec<'_>) -> bool {
     spec.graph.tasks().iter().flat_map(|task| &task.writes).all(|artifact| users[artifact.index()] == 1)
 }
 
-/// Returns true if the agents themselves write messages other than assignments and reports to a lead.
-fn has_peer_messages(spec: &Spec<'_>) -> bool {
-    let protocol = spec.architecture.spec();
-    let talks = match protocol.handlers {
-        Some(run_by) => run_by == RunBy::Agents,
-        None => protocol.sends_messages() && !protocol.has_lead,
-    };
-    talks && spec.is_team() && !spec.has_tool_loops()
+/// Returns true if tasks write files whose consistency matters. Coding agents merge branches instead.
+fn has_files(spec: &Spec<'_>) -> bool {
+    !spec.has_tool_loops() && !is_workflow(spec)
 }
 
 fn has_lead_calls(spec: &Spec<'_>) -> bool {
@@ -409,16 +376,12 @@ fn has_no_prompt(profile: &Profile) -> bool {
 
 fn reads_nothing(spec: &Spec<'_>) -> bool {
     let reads_outputs = profiles(spec).any(|it| it.tokens.reads_dependencies) && !has_independent_tasks(spec);
-    !spec.has_tool_loops() && !reads_outputs && profiles(spec).all(has_no_prompt)
+    !spec.has_tool_loops() && !is_workflow(spec) && !reads_outputs && profiles(spec).all(has_no_prompt)
 }
 
-fn has_no_cache_discount(spec: &Spec<'_>) -> bool {
-    let mut prices = profiles(spec).map(|profile| profile.prices.unwrap_or(spec.prices));
-    prices.all(|it| it.input > 0.0 && it.cached_input >= it.input)
-}
-
-/// Returns true if a recording supplies the tokens and faults, so that defaults do not matter.
-pub(super) fn has_recording(points: &[Spec<'_>]) -> bool {
+/// Returns true if a recorded session supplies the tokens and faults, so that defaults do not matter.
+fn has_recording(points: &[Spec<'_>]) -> bool {
     let is_recorded = |profile: &Profile| profile.learned_policy.is_some() || profile.latency == Latency::Recorded;
-    points.iter().any(|spec| spec.graph.script().is_some() || profiles(spec).any(is_recorded))
+    // The slots of a workflow have a recorded latency even if the user has written its steps.
+    points.iter().any(|spec| !is_workflow(spec) && profiles(spec).any(is_recorded))
 }

@@ -1,12 +1,13 @@
 //! Notes on members whose own profile differs from the team's in more than it says.
 
+use crate::problem::Note;
 use crate::scenario::syntax::node::Node;
 
 /// The keys without which a profile is fast or free.
 const ESSENTIAL: [&str; 4] = ["latency", "tokens", "prices", "tool_loop"];
 
 /// Points out the first member that seems to expect its profile to extend the team's, which it replaces.
-pub(in crate::scenario) fn note(root: &Node) -> Option<String> {
+pub(in crate::scenario) fn note(root: &Node) -> Option<Note> {
     let members = root.get("team.members")?.items();
     let plain = Node::from("plain");
     let listed: i128 = members.iter().map(|member| member.key("count").and_then(Node::whole).unwrap_or(1)).sum();
@@ -15,7 +16,8 @@ pub(in crate::scenario) fn note(root: &Node) -> Option<String> {
     let team = root.get("team.profile").or(has_plain_agents.then_some(&plain))?;
     members.iter().enumerate().find_map(|(index, member)| {
         let advice = missing(member.key("profile")?, team)?;
-        Some(format!("team.members[{index}].profile: it replaces the team's profile and inherits nothing; {advice}"))
+        let remark = format!("it replaces the team's profile and inherits nothing; {advice}");
+        Some(Note::about("meaning", &format!("team.members[{index}].profile"), remark))
     })
 }
 

@@ -1,11 +1,12 @@
 //! Errors, hints and notes on a scenario.
 
-pub(super) mod assumed_values;
 pub(super) mod axis_notes;
 pub(super) mod check;
 pub(super) mod concepts;
+pub(super) mod given_keys;
 pub(super) mod hints;
 pub(super) mod idle_mechanisms;
+pub(super) mod job_kinds;
 pub(super) mod mechanism_checks;
 pub(super) mod member_notes;
 pub(super) mod recording_notes;

@@ -1,5 +1,6 @@
-//! The notes on the recording that a scenario names.
+//! The notes on the recording or the plan that a scenario names.
 
+use crate::problem::Note;
 use crate::scenario::file::ScenarioFile;
 use crate::scenario::price_file::PriceFile;
 use crate::trace::BillCheck;
@@ -15,6 +16,25 @@ impl ScenarioFile {
         let table = own.as_ref().unwrap_or(PriceFile::built_in());
         let caveats = if is_repriced { Vec::new() } else { table.caveats(&runs.billed, "workload.prices") };
         [&notes[..], &caveats].concat()
+    }
+
+    /// Says how the plan behind the scenario was read, and what could not be used.
+    #[doc(hidden)]
+    pub fn plan_notes(&self) -> Vec<Note> {
+        let Some(plan) = self.plan() else { return Vec::new() };
+
+        let mut notes = vec![Note::new("plan", format!("{}: {}", plan.path(), plan.summary()))];
+        notes.extend(plan.selection().map(|selection| Note::new("plan", format!("read as tasks: {selection}"))));
+        notes.extend(plan.warnings().iter().map(|warning| Note::warning("plan", warning.to_string())));
+        notes
+    }
+
+    /// Returns a note if the prices of the scenario's own team are assumed, or matched only by a prefix.
+    #[doc(hidden)]
+    pub fn assumed_prices(&self) -> Option<Note> {
+        let key = ["prices.file", "limits.cost"].into_iter().find(|path| self.root().get(path).is_some())?;
+        let text = self.price_note(&self.scenario().ok()?)?;
+        Some(Note::from_line("prices", &text).with_key(key))
     }
 
     /// Compares the recording with the figures that it states. Other prices for all calls are meant to change the cost.

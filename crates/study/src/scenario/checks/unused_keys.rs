@@ -1,8 +1,9 @@
 //! Notes on keys that a scenario gives, but that its agent model or its pacing has no use for.
 
+use crate::problem::Note;
 use crate::scenario::syntax::node::Node;
 use crate::spec::{Pacing, Spec};
-use crate::team::Resource;
+use crate::team::{Consistency, Resource};
 
 /// Keys that some scenarios have no use for.
 struct Unused {
@@ -12,7 +13,7 @@ struct Unused {
     because: &'static str,
 }
 
-const UNUSED: [Unused; 10] = [
+const UNUSED: &[Unused] = &[
     Unused {
         paths: &["profile.habits.test_s"],
         when: |spec| spec.resources.iter().any(Resource::is_test_runner),
@@ -68,25 +69,66 @@ const UNUSED: [Unused; 10] = [
         when: |spec| spec.is_all_learned() && !reads_cache(spec),
         because: "learned agents read from a cache only if their profile has tokens.cached_share",
     },
+    Unused {
+        paths: &["prices.cached_input", "profile.prices.cached_input", "rate_limits[].counts_cached"],
+        when: |spec| !spec.is_all_learned() && !reads_cache(spec),
+        because: "no input is read from a cache; set tokens.cached_share in the profile",
+    },
+    Unused {
+        paths: &["limits.rounds"],
+        when: |spec| spec.pacing == Pacing::Async,
+        because: "there are no rounds; set pacing: rounds",
+    },
+    Unused {
+        paths: &["consistency"],
+        when: |spec| spec.graph.script().is_some() && !matches!(spec.consistency, Consistency::Worktree { .. }),
+        because: "the steps of a workflow share no files",
+    },
+    Unused {
+        paths: &["profile.input_tokens_per_second", "profile.cached_tokens_per_second"],
+        when: |spec| spec.graph.script().is_some() && spec.team[0].profile.tokens.briefing == 0,
+        because: "the time of a workflow's step already includes reading its input",
+    },
+    Unused {
+        paths: &["profile.tokens.verbosity", "profile.tokens.overhead"],
+        when: |spec| spec.graph.script().is_some() && !spec.architecture.spec().sends_messages(),
+        because: "each step of a workflow has its own output tokens",
+    },
 ];
 
-fn writes_cache(spec: &Spec<'_>) -> bool {
-    spec.has_tool_loops() || spec.team.iter().any(|agent| agent.profile.tokens.cache_lifetime.is_some())
+pub(in crate::scenario) fn writes_cache(spec: &Spec<'_>) -> bool {
+    let mut steps = spec.graph.script().into_iter().flat_map(|script| &script.steps);
+    spec.has_tool_loops()
+        || spec.team.iter().any(|agent| agent.profile.tokens.cache_lifetime.is_some())
+        || steps.any(|step| step.cache_write > 0)
 }
 
-fn reads_cache(spec: &Spec<'_>) -> bool {
-    writes_cache(spec) || spec.team.iter().any(|agent| agent.profile.tokens.cached_share > 0.0)
+pub(in crate::scenario) fn reads_cache(spec: &Spec<'_>) -> bool {
+    let mut steps = spec.graph.script().into_iter().flat_map(|script| &script.steps);
+    let mut profiles = spec.team.iter().map(|agent| &agent.profile).chain(&spec.rules.hard_tasks.stronger);
+    writes_cache(spec) || profiles.any(|it| it.tokens.cached_share > 0.0) || steps.any(|step| step.cache_read > 0)
 }
 
 /// Returns a note for each key of the document `root` that none of these points has a use for.
-pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<String> {
-    let note = |row: &Unused| {
-        let places = row.paths.iter().flat_map(|path| places(root, path));
+pub(in crate::scenario) fn notes(root: &Node, points: &[Spec<'_>]) -> Vec<Note> {
+    UNUSED.iter().filter_map(|row| row.note(root, points)).collect()
+}
+
+impl Unused {
+    fn note(&self, root: &Node, points: &[Spec<'_>]) -> Option<Note> {
+        let places = self.paths.iter().flat_map(|path| places(root, path));
         let given: Vec<String> = places.filter(|path| is_given(root, path)).collect();
-        let is_unused = !given.is_empty() && !points.is_empty() && points.iter().all(row.when);
-        is_unused.then(|| format!("{}: no effect, because {}", given.join(", "), row.because))
-    };
-    UNUSED.iter().filter_map(note).collect()
+        let key = given.first()?;
+        if points.is_empty() || !points.iter().all(self.when) {
+            return None;
+        }
+        Some(Note::new("no-effect", format!("{}: no effect, because {}", given.join(", "), self.because)).with_key(key))
+    }
+}
+
+/// Returns the first of the [`places`] of a path that the document sets or sweeps.
+pub(super) fn first_given(root: &Node, path: &str) -> Option<String> {
+    places(root, path).into_iter().find(|place| is_given(root, place))
 }
 
 /// Returns the paths that a path of the table stands for.
@@ -102,8 +144,10 @@ pub(super) fn places(root: &Node, path: &str) -> Vec<String> {
     }
 }
 
-/// Returns true if the document sets a path, or sweeps over it.
-pub(in crate::scenario) fn is_given(root: &Node, path: &str) -> bool {
+/// Returns true if the document sets a path, or sweeps over it or over a key within it.
+pub(crate) fn is_given(root: &Node, path: &str) -> bool {
     let axes = root.key("sweep").map_or(&[][..], Node::entries);
-    root.get(path).is_some() || axes.iter().any(|(axis, _)| axis.name == path)
+    let is_within =
+        |axis: &str| axis.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']));
+    root.get(path).is_some() || axes.iter().any(|(axis, _)| is_within(&axis.name))
 }

@@ -15,7 +15,7 @@ pub(super) static PRICES: Section = section(
             "cache_lifetime",
             Expects::OneOf(&[("5m", "the standard price"), ("1h", "the one-hour price")]),
             "(5m; for a model, that of the tool loop)",
-            "Lifetime for which cache writes are billed.",
+            "Lifetime for which cache writes are billed. A tool loop's cache expires then too, unless your own profile sets `tool_loop.cache_lifetime`.",
         ),
         key("input", PRICE, "0", "Input tokens."),
         key("cache_write", PRICE, "(as input)", "Input tokens written to the cache."),

@@ -122,6 +122,10 @@ impl CodingTeam {
         } else {
             return Ok(());
         };
+        if workload.workflow.is_some() {
+            let message = "this does not apply to a workflow, whose steps have their own times".to_owned();
+            return Err(problem(source, &path, message, "the time of each step, or roles.NAME.time_factor"));
+        }
         let message = "this needs agents with a tool loop".to_owned();
         Err(problem(source, &path, message, "team: { profile: coding-agent }, or another profile with tool_loop"))
     }

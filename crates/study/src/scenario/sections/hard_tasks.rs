@@ -1,8 +1,8 @@
 //! The keys `error_correlation` and `escalation`, and their reader.
 
 use crate::engine::SortedSet;
-use crate::problem::Problems;
 use crate::problem::quantity::Unit;
+use crate::problem::{Note, Problems};
 use crate::scenario::keys::profile::PROFILE_OR_NAME;
 use crate::scenario::keys::{Expects, MAX_AGENTS, Section, key, needed, section};
 use crate::scenario::resolver::{Resolver, ScenarioDocument, value_or_default};
@@ -83,26 +83,25 @@ pub(in crate::scenario) fn check(rules: &Rules, team: &[Agent], source: Scenario
 }
 
 /// Returns notes on settings that do not act on these points as a reader might expect.
-pub(in crate::scenario) fn notes(points: &[Spec<'_>]) -> Vec<String> {
-    points.iter().flat_map(notes_on).collect::<SortedSet<_>>().into_iter().map(str::to_owned).collect()
+pub(in crate::scenario) fn notes(points: &[Spec<'_>]) -> Vec<Note> {
+    points.iter().flat_map(notes_on).collect::<SortedSet<_>>().into_iter().collect()
 }
 
-fn notes_on(point: &Spec<'_>) -> Vec<&'static str> {
+fn notes_on(point: &Spec<'_>) -> Vec<Note> {
     let (hard, mut notes) = (&point.rules.hard_tasks, Vec::new());
     let Some(own) = point.team.last().map(|agent| &agent.profile) else { return Vec::new() };
     let profiles = || point.team.iter().map(|agent| &agent.profile).chain(&hard.stronger);
     if hard.correlation > 0.0 && profiles().all(|it| it.fallibility.error_rate == 0.0) {
-        notes.push("error_correlation: no effect, because no profile has an error_rate");
+        notes.push(Note::about("no-effect", "error_correlation", "no effect, because no profile has an error_rate"));
     }
     // The success rate of a task is Beta(a, b), and the mean number of its attempts is infinite unless a > 1.
     let last = &hard.stronger.as_ref().unwrap_or(own).fallibility;
     let is_endless = (1.0 - last.error_rate) * (1.0 - hard.correlation) <= hard.correlation;
     if hard.correlation > 0.0 && last.error_rate > 0.0 && last.detection >= 1.0 && is_endless && hard.person.is_none() {
-        notes.push(if point.rules.agreement.of > 1 {
-            "error_correlation: some tasks almost never succeed, so runs may stall; detection: 0 accepts every vote"
-        } else {
-            "error_correlation: some tasks almost never succeed, so runs may stall; see escalation.person"
-        });
+        let advice =
+            if point.rules.agreement.of > 1 { "detection: 0 accepts every vote" } else { "see escalation.person" };
+        let remark = format!("some tasks almost never succeed, so runs may stall; {advice}");
+        notes.push(Note::about("meaning", "error_correlation", remark));
     }
     let of_agent = |it: &Profile| {
         let (faults, tokens) = (&it.fallibility, it.tokens);
@@ -111,7 +110,8 @@ fn notes_on(point: &Spec<'_>) -> Vec<&'static str> {
         (rates, context, it.variation, it.reading)
     };
     if hard.stronger.as_ref().is_some_and(|stronger| of_agent(stronger) != of_agent(own)) {
-        notes.push("escalation.profile: crashes, stalls, variation and reading remain those of the agent");
+        let remark = "crashes, stalls, variation and reading remain those of the agent";
+        notes.push(Note::about("meaning", "escalation.profile", remark));
     }
     notes
 }

@@ -9,6 +9,7 @@ use crate::scenario::checks::check;
 use crate::scenario::keys::profile::PROFILE;
 use crate::scenario::learned_profile::{calibration, habits};
 use crate::scenario::library::{self, PROFILES};
+use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::resolver::{GivenKey, Resolver, stem};
 use crate::scenario::syntax::distribution::{with_cv, with_mean};
 use crate::scenario::syntax::node::{Node, NodeKind, quoted};
@@ -55,7 +56,19 @@ impl Resolver<'_> {
         let profile = Arc::new(self.any_profile(node, path, 0));
         let given = std::mem::take(&mut self.of_a_lead);
         let of_a_lead = if profile.learned_policy.is_some() { given.into() } else { Arc::default() };
-        ResolvedProfile { profile, of_a_lead, tool_loop: self.tool_loop.take().map(Arc::new) }
+        let mut tool_loop = self.tool_loop.take();
+        if let Some(agent) = &mut tool_loop {
+            agent.cache_lifetime = self.billed_cache_lifetime(node).unwrap_or(agent.cache_lifetime);
+        }
+        ResolvedProfile { profile, of_a_lead, tool_loop: tool_loop.map(Arc::new) }
+    }
+
+    /// Returns the seconds for which a profile's cache writes are billed, unless the user has chosen another expiry.
+    fn billed_cache_lifetime(&self, profile: &Node) -> Option<f64> {
+        let chain = ProfileChain::new(profile, self.files);
+        let prices = chain.get("prices").or_else(|| self.root.key("prices"))?;
+        let lifetime = seconds(prices.key("cache_lifetime")?)?;
+        (!chain.is_chosen("tool_loop.cache_lifetime")).then_some(lifetime)
     }
 
     /// Returns the built-in profile of this name.

@@ -45,7 +45,12 @@ pub(in crate::scenario) static TOOL_LOOP: Section = section(
         key("first_cached", Expects::Probability, "0.75", "Share of a fresh context that is read from the cache."),
         key("cache_miss", Expects::Probability, "0", "Share of the previous input that a call has to write again."),
         key("uncached", Expects::Probability, "0", "Share of new input billed as plain input, not as a cache write."),
-        key("cache_lifetime", Expects::Duration, "1h", "Idle or tool time after which the context is written again."),
+        key(
+            "cache_lifetime",
+            Expects::Duration,
+            "(`prices.cache_lifetime`, else 1h)",
+            "Idle or tool time after which the context is written again.",
+        ),
         key("compact_at", TOKENS, "167000", "Context size above which it is compacted."),
         key("compact_to", TOKENS, "52000", "Context size after a compaction."),
         key("compact_time", Expects::Duration, "66s", "Time of a compaction."),

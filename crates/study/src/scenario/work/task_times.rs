@@ -1,5 +1,6 @@
 //! `workload.pace`, and notes on task sizes that coding or learned agents treat differently than a reader might expect.
 
+use crate::problem::Note;
 use crate::scenario::checks::unused_keys::is_given;
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
 use crate::scenario::syntax::node::Node;
@@ -47,7 +48,7 @@ fn flow(node: &Node) -> String {
 }
 
 /// Returns the notes on a document, given some of its points.
-pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_>]) -> Vec<String> {
+pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_>]) -> Vec<Note> {
     let root = source.root;
     let loops = || points.iter().filter_map(|point| Some((point, &**point.rules.agent_model.tool_loops()?)));
     let axes = || root.key("sweep").map_or(&[][..], Node::entries).iter().map(|(axis, _)| axis.name.as_str());
@@ -61,13 +62,13 @@ pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_
         |(point, it): (&Spec<'_>, &LoopSettings)| !(1..point.graph.len()).contains(&it.efforts.listed.len());
     let size = sizes.find(|path| is_given(root, path));
     if let Some(path) = size.as_ref().filter(|_| loops().any(is_relative)) {
-        notes.push(format!(
-            "{path}: for coding agents, sizes only weigh tasks against each other, so a common size has no effect; \
-             set workload.time or workload.calls"
-        ));
+        let remark = "for coding agents, sizes only weigh tasks against each other, so a common size has no effect; \
+                      set workload.time or workload.calls";
+        notes.push(Note::about("no-effect", path, remark));
     }
     if let Some(path) = size.filter(|_| points.iter().any(Spec::is_all_learned)) {
-        notes.push(format!("{path}: learned agents take the time of their recordings, so a common size has no effect"));
+        let remark = "learned agents take the time of their recordings, so a common size has no effect";
+        notes.push(Note::about("no-effect", &path, remark));
     }
 
     let tasks = root.get("workload.tasks").map_or(&[][..], Node::items);
@@ -78,15 +79,13 @@ pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_
         || axes().any(|axis| axis.ends_with("profile") || axis.ends_with("profile.latency"))
         || members.iter().any(|member| member.key("profile").is_some());
     if let Some(time) = default_time(source) {
-        notes.push(format!(
-            "tasks without a time take {time}, the mean latency of the team; workload.time sets another"
-        ));
+        let text =
+            format!("tasks without a time take {time}, the mean latency of the team; workload.time sets another");
+        notes.push(Note::new("meaning", text).with_key("workload.time"));
     } else if has_times && sets_speed && points.iter().any(|point| !point.has_tool_loops()) {
-        notes.push(
-            "stated task times hold for every agent, so a latency gives only their spread and the time of idle calls; \
-             to let the latency decide, give the tasks a size instead"
-                .to_owned(),
-        );
+        let text = "stated task times hold for every agent, so a latency gives only their spread and the time of idle calls; \
+             to let the latency decide, give the tasks a size instead";
+        notes.push(Note::new("meaning", text).with_key("team.profile.latency"));
     }
 
     let is_timed =
@@ -101,11 +100,9 @@ pub(in crate::scenario) fn notes(source: ScenarioDocument<'_>, points: &[Spec<'_
         root.get("workload.file").and_then(|_| built_in()).is_some_and(|it| it.seconds_per_call().to_bits() != first)
     };
     if first.is_some_and(|first| paces.any(|pace| pace != first) || axes().any(is_pace) || differs_from_plan(first)) {
-        notes.push(
-            "stated task times hold for every agent, so a slower model makes fewer calls instead of taking longer; \
-             set workload.pace to the profile that the times are for, such as coding-agent"
-                .to_owned(),
-        );
+        let text = "stated task times hold for every agent, so a slower model makes fewer calls instead of taking longer; \
+             set workload.pace to the profile that the times are for, such as coding-agent";
+        notes.push(Note::new("meaning", text).with_key("workload.pace"));
     }
     notes
 }

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::engine::{Dist, Sampler, SortedMap, SortedSet};
-use crate::problem::Problems;
 use crate::problem::quantity::Unit;
+use crate::problem::{Note, Problems};
 use crate::scenario::axes::Axis;
 use crate::scenario::library::Files;
 use crate::scenario::resolver::{Resolver, ScenarioDocument};
@@ -168,8 +168,10 @@ impl ResolvedWorkflow {
     }
 
     /// Returns notes on the settings of roles, in the scenario and on its axes.
-    pub(in crate::scenario) fn notes(&self, root: &Node, axes: &[Axis]) -> Vec<String> {
-        self.about_roles(root, axes, roles::note)
+    pub(in crate::scenario) fn notes(&self, root: &Node, axes: &[Axis]) -> Vec<Note> {
+        let mut notes = self.about_roles(root, axes, roles::note);
+        notes.extend(roles::price_notes(root, axes, &self.roles(), self.recording().is_some()));
+        notes
     }
 
     /// Returns the models that those settings move a role to or from, and whose speed was not recorded.
@@ -183,12 +185,7 @@ impl ResolvedWorkflow {
         self.with_names(|names| roles::unknown_speed(names, path, value).is_some())
     }
 
-    fn about_roles(
-        &self,
-        root: &Node,
-        axes: &[Axis],
-        say: fn(StepNames<'_>, &str, &Node) -> Option<String>,
-    ) -> Vec<String> {
+    fn about_roles<T>(&self, root: &Node, axes: &[Axis], say: fn(StepNames<'_>, &str, &Node) -> Option<T>) -> Vec<T> {
         let swept = axes.iter().flat_map(|axis| axis.values.iter().map(|value| (axis.path.clone(), value)));
         let given = root.key("roles").map(|roles| ("roles".to_owned(), roles));
         let settings = given.into_iter().chain(swept).flat_map(|(path, value)| leaves(path, value));

@@ -1,8 +1,9 @@
 //! Resolves and checks the keys `roles` and `tools`.
 
-use crate::engine::SortedMap;
-use crate::problem::one_line;
+use crate::engine::{SortedMap, SortedSet};
 use crate::problem::suggest::suggestion;
+use crate::problem::{Note, one_line};
+use crate::scenario::axes::Axis;
 use crate::scenario::resolver::Resolver;
 use crate::scenario::syntax::node::{Node, NodeKey, quoted};
 use crate::scenario::workflow::changes::{StepChanges, names_role, role_key, speeds, unrecorded_length};
@@ -99,10 +100,47 @@ impl Resolver<'_> {
 }
 
 /// Returns a note if a setting of a role does less than it may seem to.
-pub(super) fn note(known: StepNames<'_>, path: &str, _: &Node) -> Option<String> {
+pub(super) fn note(known: StepNames<'_>, path: &str, _: &Node) -> Option<Note> {
     let role = path.strip_prefix("roles.")?.strip_suffix(".max_rounds")?;
     let text = format!("{path}: {role} never runs twice in a row, so nothing changes");
-    (known.rounds(&role_key(role)).1 <= 1).then(|| one_line(&text).into_owned())
+    (known.rounds(&role_key(role)).1 <= 1).then(|| Note::new("no-effect", one_line(&text)).with_key(path))
+}
+
+/// Warns if the model of a role does not set its price, or if it leaves the other `roles` of a listed workflow free.
+pub(super) fn price_notes(root: &Node, axes: &[Axis], roles: &[String], is_recorded: bool) -> Vec<Note> {
+    let named = root.key("roles").map_or(&[][..], Node::entries);
+    let given = |key: &str| -> Vec<&str> {
+        let in_file = named.iter().filter(|(_, role)| role.key(key).is_some()).map(|(name, _)| name.name.as_str());
+        let on_axes = axes.iter().filter_map(|axis| {
+            let (name, rest) = axis.path.strip_prefix("roles.")?.split_once('.')?;
+            rest.starts_with(key).then_some(name)
+        });
+        in_file.chain(on_axes).collect()
+    };
+    let with_models = given("model");
+    let with_prices = given("prices");
+
+    if root.key("prices").is_some() {
+        let overridden: SortedSet<&str> = with_models.into_iter().filter(|role| !with_prices.contains(role)).collect();
+        return overridden.into_iter().map(overridden_model).collect();
+    }
+
+    let priced: Vec<String> = with_models.iter().chain(&with_prices).map(|role| role_key(role)).collect();
+    let is_free = |role: &&String| !priced.iter().any(|name| names_role(name, role));
+    let free: Vec<&str> = roles.iter().filter(is_free).map(String::as_str).collect();
+    if is_recorded || priced.is_empty() || free.is_empty() {
+        return Vec::new();
+    }
+    let text = format!("roles: the cost leaves out every role without a model or prices: {}", free.join(", "));
+    vec![Note::warning("prices", one_line(&text)).with_key("roles")]
+}
+
+fn overridden_model(role: &str) -> Note {
+    let key = format!("roles.{role}.model");
+    let text = format!(
+        "{key}: its calls are still billed at the scenario's prices; roles.{role}.prices.model bills them at the model's"
+    );
+    Note::warning("prices", one_line(&text)).with_key(key)
 }
 
 /// Names the model whose speed is unknown, if a setting moves a role to or from one that made no such call.

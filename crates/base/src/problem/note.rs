@@ -1,0 +1,139 @@
+//! Notes: what the user should know about an input or an answer, although it is not an error.
+
+use std::borrow::Cow;
+use std::fmt;
+
+use serde_json::{Value, json};
+
+/// Marks a warning in the released lists of strings.
+const WARNING_PREFIX: &str = "warning: ";
+
+/// How much attention a [`Note`] needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum NoteLevel {
+    /// It helps to read the answer.
+    Note,
+    /// The figures may be wrong, or may not be the ones that were asked for.
+    Warning,
+}
+
+impl NoteLevel {
+    /// Returns `note` or `warning`.
+    pub fn name(self) -> &'static str {
+        match self {
+            NoteLevel::Note => "note",
+            NoteLevel::Warning => "warning",
+        }
+    }
+}
+
+/// A remark on an input or an answer. Programs should rely on its level, code and key, because its text may change.
+///
+/// ```
+/// use brooks_base::problem::Note;
+///
+/// let note = Note::new("no-effect", "nobody crashes").with_key("failure.checkpoint");
+/// assert_eq!(note.key(), Some("failure.checkpoint"));
+/// assert_eq!(note.to_string(), "note: nobody crashes");
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Note {
+    level: NoteLevel,
+    code: Cow<'static, str>,
+    key: Option<String>,
+    text: String,
+}
+
+impl Note {
+    /// Creates a note of the level [`NoteLevel::Note`].
+    pub fn new(code: &'static str, text: impl Into<String>) -> Note {
+        Note { level: NoteLevel::Note, code: code.into(), key: None, text: text.into() }
+    }
+
+    /// Creates a note of the level [`NoteLevel::Warning`].
+    pub fn warning(code: &'static str, text: impl Into<String>) -> Note {
+        Note { level: NoteLevel::Warning, ..Note::new(code, text) }
+    }
+
+    /// Creates a note whose text starts with its key.
+    #[doc(hidden)]
+    pub fn about(code: &'static str, key: &str, remark: impl fmt::Display) -> Note {
+        Note::new(code, format!("{key}: {remark}")).with_key(key)
+    }
+
+    /// Names the scenario key, column or flag that the note is about.
+    #[must_use]
+    pub fn with_key(self, key: impl Into<String>) -> Note {
+        Note { key: Some(key.into()), ..self }
+    }
+
+    /// Converts an entry of a released list of strings, such as the notes of an importer. Reverses [`Note::line`].
+    #[doc(hidden)]
+    pub fn from_line(code: &'static str, line: &str) -> Note {
+        match line.strip_prefix(WARNING_PREFIX) {
+            Some(text) => Note::warning(code, text),
+            None => Note::new(code, line),
+        }
+    }
+
+    /// Converts all entries of such a list.
+    #[doc(hidden)]
+    pub fn from_lines(code: &'static str, lines: &[String]) -> Vec<Note> {
+        lines.iter().map(|line| Note::from_line(code, line)).collect()
+    }
+
+    /// Reverses [`Note::to_json`].
+    #[doc(hidden)]
+    pub fn from_json(value: &Value) -> Option<Note> {
+        let level = if value["level"] == NoteLevel::Warning.name() { NoteLevel::Warning } else { NoteLevel::Note };
+        Some(Note {
+            level,
+            code: value["code"].as_str()?.to_owned().into(),
+            key: value["key"].as_str().map(str::to_owned),
+            text: value["text"].as_str()?.to_owned(),
+        })
+    }
+
+    /// Returns the level.
+    pub fn level(&self) -> NoteLevel {
+        self.level
+    }
+
+    /// Returns true if the level is [`NoteLevel::Warning`].
+    pub fn is_warning(&self) -> bool {
+        self.level == NoteLevel::Warning
+    }
+
+    /// Returns the kind of note, such as `no-effect`.
+    pub fn code(&self) -> &str {
+        &self.code
+    }
+
+    /// Returns the scenario key, column or flag that the note is about.
+    pub fn key(&self) -> Option<&str> {
+        self.key.as_deref()
+    }
+
+    /// Returns the sentence, without the level.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns the note as the functions that return strings have it: the text, after `warning: ` for a warning.
+    pub fn line(&self) -> String {
+        let prefix = if self.is_warning() { WARNING_PREFIX } else { "" };
+        format!("{prefix}{}", self.text)
+    }
+
+    /// Returns an object with the keys `level`, `code`, `key` and `text`.
+    pub fn to_json(&self) -> Value {
+        json!({ "level": self.level.name(), "code": self.code(), "key": self.key(), "text": self.text() })
+    }
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}: {}", self.level.name(), self.text)
+    }
+}

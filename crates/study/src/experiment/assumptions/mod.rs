@@ -1,0 +1,120 @@
+//! The defaults that move an answer, found by repeating the runs of its teams with each default changed.
+
+mod comparison;
+mod study;
+mod teams;
+
+use serde_json::{Value, json};
+
+pub use teams::StudiedTeams;
+
+/// A default that the scenario leaves unset, and that moves its answer.
+#[derive(Clone, Debug)]
+pub struct Assumption {
+    key: String,
+    text: &'static str,
+    other_value: String,
+    effects: Vec<AssumptionEffect>,
+}
+
+/// What another value of a default does to one figure of one team.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct AssumptionEffect {
+    /// The size of the team.
+    pub agents: u32,
+    /// Its architecture.
+    pub architecture: String,
+    /// The figure that moves.
+    pub figure: MovedFigure,
+    /// Its mean under the default.
+    pub before: f64,
+    /// Its mean under the other value, on the same random numbers.
+    pub after: f64,
+    /// The number of runs behind each mean.
+    pub runs: usize,
+}
+
+/// A figure that an assumption can move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MovedFigure {
+    /// Seconds of the job; the response time of a stream, or the p95 of requests under load.
+    Time,
+    /// The cost of a run.
+    Cost,
+    /// Input and output tokens, if they have no price.
+    Tokens,
+    /// The share of runs, or of requests, that finish.
+    Finished,
+    /// The share of tasks that are right.
+    Quality,
+}
+
+impl MovedFigure {
+    /// Returns its name in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            MovedFigure::Time => "time_s",
+            MovedFigure::Cost => "cost",
+            MovedFigure::Tokens => "tokens",
+            MovedFigure::Finished => "finished",
+            MovedFigure::Quality => "quality",
+        }
+    }
+
+    fn is_share(self) -> bool {
+        matches!(self, MovedFigure::Finished | MovedFigure::Quality)
+    }
+}
+
+impl AssumptionEffect {
+    /// Returns the change on a scale from 0 to 1, on which halving and doubling are equally large.
+    fn size(&self) -> f64 {
+        let scale = if self.figure.is_share() { 1.0 } else { self.before.max(self.after) };
+        (self.after - self.before).abs() / scale
+    }
+
+    fn to_json(&self) -> Value {
+        json!({
+            "agents": self.agents,
+            "architecture": self.architecture,
+            "figure": self.figure.name(),
+            "before": self.before,
+            "after": self.after,
+            "runs": self.runs,
+        })
+    }
+}
+
+impl Assumption {
+    /// Returns the key that replaces the default, as `--set` takes it.
+    pub fn key(&self) -> &str {
+        &self.key
+    }
+
+    /// Returns what is assumed, such as `a lead's assignment takes as long as a task`.
+    pub fn text(&self) -> &str {
+        self.text
+    }
+
+    /// Returns the value that was tried instead.
+    pub fn other_value(&self) -> &str {
+        &self.other_value
+    }
+
+    /// Returns the figures that this value moves, the largest change first. There is at least one.
+    pub fn effects(&self) -> &[AssumptionEffect] {
+        &self.effects
+    }
+
+    /// Returns an object with the keys `key`, `text`, `other_value` and `effects`.
+    pub fn to_json(&self) -> Value {
+        let effects: Value = self.effects.iter().map(AssumptionEffect::to_json).collect();
+        json!({ "key": self.key, "text": self.text, "other_value": self.other_value, "effects": effects })
+    }
+
+    fn size(&self) -> f64 {
+        self.effects.first().map_or(0.0, AssumptionEffect::size)
+    }
+}

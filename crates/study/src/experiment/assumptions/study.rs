@@ -1,0 +1,215 @@
+//! Reruns a team with each of its defaults changed, adding runs only where the result is still open.
+
+use std::ops::Range;
+
+use crate::engine::{Digest, OrderBy, Samplers, Time};
+use crate::experiment::Replications;
+use crate::experiment::assumptions::comparison::{Change, Outcome};
+use crate::experiment::assumptions::teams::StudiedTeams;
+use crate::experiment::assumptions::{Assumption, AssumptionEffect, MovedFigure};
+use crate::record::{AddedFigure, Ending, IncidentKind, Metrics};
+use crate::scenario::{Node, ScenarioFile, UnsetDefault};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+
+/// The numbers of runs after which a comparison may end.
+const LOOKS: [u64; 5] = [3, 6, 16, 40, 100];
+/// The look at which a comparison starts if the team's runs are all alike, if they vary, and if only some finish.
+const FIRST_LOOK_IF_ALIKE: usize = 0;
+const FIRST_LOOK_IF_RANDOM: usize = 1;
+const FIRST_LOOK_IF_FAILING: usize = 2;
+/// The events that one look at all defaults may take even for a single run: about a twentieth of a second.
+const FREE_EVENTS: u64 = 300_000;
+/// For a larger job, the runs of the answer divided by this.
+const SHARE_OF_RUNS: u64 = 4;
+
+impl StudiedTeams {
+    /// Returns the defaults that move a figure of any of the teams, the largest effect first. Returns `None` if the
+    /// scenario switches the diagnosis off, or if the job is too large for further runs.
+    pub fn assumptions(&self) -> Option<Vec<Assumption>> {
+        if self.file.root().get("diagnosis.runs").and_then(Node::whole) == Some(0) {
+            return None;
+        }
+
+        let samplers = Samplers::default();
+        let mut found: Vec<Assumption> = Vec::new();
+        for point in &self.points {
+            let point: Vec<(&str, &Node)> = point.iter().map(|(path, value)| (path.as_str(), value)).collect();
+            let Ok(scenario) = self.file.at(&point) else { continue };
+            let defaults = self.file.unset_defaults(&point, &Spec::of(&scenario));
+            if defaults.is_empty() {
+                continue;
+            }
+
+            let variants = (defaults.len() * self.points.len()) as u64;
+            let mut study = TeamStudy::new(&self.file, &point, scenario, &samplers, self.runs, variants)?;
+            for assumption in defaults.iter().filter_map(|default| study.change(default)) {
+                match found.iter_mut().find(|known| known.key == assumption.key) {
+                    Some(known) => known.effects.extend(assumption.effects),
+                    None => found.push(assumption),
+                }
+            }
+        }
+
+        for assumption in &mut found {
+            assumption.effects.order_by(|a, b| b.size().total_cmp(&a.size()));
+        }
+        found.order_by(|a, b| b.size().total_cmp(&a.size()));
+        Some(found)
+    }
+}
+
+/// A scenario and the outcomes of its first replications.
+struct Trial {
+    scenario: Scenario,
+    outcomes: Vec<Outcome>,
+    /// The events of its longest run, which is what a run costs to simulate.
+    events: u64,
+}
+
+impl Trial {
+    fn new(scenario: Scenario) -> Trial {
+        Trial { scenario, outcomes: Vec::new(), events: 1 }
+    }
+
+    fn extend_to(&mut self, runs: u64, samplers: &Samplers) {
+        let missing: Range<u64> = self.outcomes.len() as u64..runs;
+        if missing.is_empty() {
+            return;
+        }
+
+        let spec = Spec::of(&self.scenario);
+        let has_requests = spec.rules.requests.is_some();
+        let has_loops = spec.has_tool_loops();
+        let tasks = self.scenario.graph.tasks();
+        let is_stream = 2 * tasks.iter().filter(|task| task.release > Time::ZERO).count() > tasks.len();
+
+        Replications::run_on(&self.scenario, missing, samplers, Digest::default(), |run| {
+            // The calls of a coding agent are computed in bulk.
+            let steps = if has_loops { 3 * run.attempts } else { run.llm_calls };
+            let refusals = run.incidents.of(IncidentKind::CallRefused);
+            let events = u64::from(steps) + u64::from(run.agents) + u64::from(refusals) + run.deliveries;
+            self.events = self.events.max(events);
+            self.outcomes.push(outcome(run, has_requests, is_stream));
+        });
+    }
+}
+
+fn outcome(run: &Metrics, has_requests: bool, is_stream: bool) -> Outcome {
+    let added = |figure| f64::from(run.incidents.added(figure));
+    let is_complete = run.ending == Ending::Completed;
+    let answered = 1.0 - added(AddedFigure::FailedRequests) / added(AddedFigure::Requests).max(1.0);
+    let time = match (has_requests, is_stream) {
+        (true, _) => added(AddedFigure::RequestP95Ms) / 1e3,
+        (false, true) => run.response_s,
+        (false, false) => run.makespan.as_secs(),
+    };
+
+    Outcome {
+        is_complete,
+        finished: if is_complete { answered } else { 0.0 },
+        time,
+        cost: run.cost,
+        tokens: (run.input_tokens + run.output_tokens) as f64,
+        quality: run.quality,
+    }
+}
+
+/// The study of one team.
+struct TeamStudy<'a> {
+    file: &'a ScenarioFile,
+    point: &'a [(&'a str, &'a Node)],
+    usual: Trial,
+    /// The numbers of runs after which a comparison may end.
+    looks: Vec<u64>,
+    samplers: &'a Samplers,
+}
+
+impl<'a> TeamStudy<'a> {
+    /// Returns `None` if the budget does not allow two runs for each of the `variants`.
+    fn new(
+        file: &'a ScenarioFile,
+        point: &'a [(&'a str, &'a Node)],
+        scenario: Scenario,
+        samplers: &'a Samplers,
+        runs_of_answer: u64,
+        variants: u64,
+    ) -> Option<TeamStudy<'a>> {
+        let affordable = |events: u64| (FREE_EVENTS / events).max(runs_of_answer / SHARE_OF_RUNS) / variants;
+        if affordable((scenario.graph.len() + scenario.team.len()) as u64) < 2 {
+            return None;
+        }
+
+        let mut usual = Trial::new(scenario);
+        usual.extend_to(1, samplers);
+        let most = affordable(usual.events);
+        if most < 2 {
+            return None;
+        }
+
+        usual.extend_to(LOOKS[FIRST_LOOK_IF_FAILING].min(most), samplers);
+        let first = &usual.outcomes[0];
+        let first_look = if usual.outcomes.iter().any(|run| run.is_complete != first.is_complete) {
+            FIRST_LOOK_IF_FAILING
+        } else if usual.outcomes.iter().any(|run| run != first) {
+            FIRST_LOOK_IF_RANDOM
+        } else {
+            FIRST_LOOK_IF_ALIKE
+        };
+
+        let mut looks: Vec<u64> = LOOKS[first_look..].iter().map(|&runs| runs.min(most)).collect();
+        looks.dedup();
+        Some(TeamStudy { file, point, usual, looks, samplers })
+    }
+
+    /// Returns the assumption if another value of the default moves a figure of this team.
+    fn change(&mut self, default: &UnsetDefault) -> Option<Assumption> {
+        let mut settings = self.point.to_vec();
+        settings.extend(default.paths.iter().map(|path| (path.as_str(), &default.other)));
+        // The key may not go with the other settings, such as a burst without a limit on requests.
+        let mut changed = Trial::new(self.file.at(&settings).ok()?);
+
+        let figures = self.figures(default);
+        let mut changes = Vec::new();
+        for &runs in &self.looks {
+            self.usual.extend_to(runs, self.samplers);
+            changed.extend_to(runs, self.samplers);
+
+            let compare = |&figure: &MovedFigure| Change::between(figure, &self.usual.outcomes, &changed.outcomes);
+            changes = figures.iter().filter_map(compare).collect();
+            if changes.iter().any(Change::is_rankable) || changes.iter().all(Change::is_small) {
+                break;
+            }
+        }
+
+        let effects: Vec<AssumptionEffect> = changes.iter().filter(|it| it.moves()).map(|it| self.effect(it)).collect();
+        if effects.is_empty() {
+            return None;
+        }
+        let key = default.paths[0].clone();
+        Some(Assumption { key, text: default.assumes, other_value: default.other.to_string(), effects })
+    }
+
+    /// Returns the figures that an answer shows, and that a default can therefore move.
+    fn figures(&self, default: &UnsetDefault) -> Vec<MovedFigure> {
+        let mut figures = vec![MovedFigure::Time, MovedFigure::Finished, MovedFigure::Quality];
+        if self.usual.outcomes.iter().any(|run| run.cost > 0.0) {
+            figures.push(MovedFigure::Cost);
+        } else if default.counts_without_prices {
+            figures.push(MovedFigure::Tokens);
+        }
+        figures
+    }
+
+    fn effect(&self, change: &Change) -> AssumptionEffect {
+        let scenario = &self.usual.scenario;
+        AssumptionEffect {
+            agents: scenario.team.len() as u32,
+            architecture: scenario.architecture_name.clone(),
+            figure: change.figure,
+            before: change.before,
+            after: change.after,
+            runs: change.runs,
+        }
+    }
+}

@@ -1,0 +1,239 @@
+//! Settings without effect, found by leaving each one out and repeating the runs.
+
+use std::cell::OnceCell;
+use std::ops::Range;
+
+use crate::engine::{Digest, Samplers};
+use crate::experiment::Replications;
+use crate::experiment::scenario_notes::question::{Question, scenario_at};
+use crate::problem::Note;
+use crate::record::Metrics;
+use crate::scenario::{Node, ScenarioFile, overlap};
+use crate::simulation::Scenario;
+use crate::spec::Spec;
+
+/// The code of a note on a setting that changes nothing.
+pub const NO_EFFECT: &str = "no-effect";
+
+/// Keys that describe or judge runs and do not change them. A limit is among them, because a run could go on for long
+/// without it.
+const NOT_OF_RUNS: &str =
+    "measured name about question metric replications adaptive diagnosis baseline assert check sweep prices limits";
+/// Keys of a file that are not tried: they say what the job is, or only label something.
+const NOT_TRIED: &str = "workload architecture seed scaling agents count name about origin role base prices behaviour";
+/// Keys that only group others.
+const GROUPS: [&str; 3] = ["team", "profile", "members"];
+/// The most tasks in all runs that test one setting.
+const MOST_TASKS: usize = 200_000;
+/// The most runs of a point.
+const MOST_RUNS: usize = 20;
+/// Trying a key builds the workload again, so the keys of a larger job are not tried.
+const MOST_TASKS_FOR_KEYS: usize = 2_000;
+
+/// Returns false for a key that only describes or judges runs.
+pub fn changes_runs(path: &str) -> bool {
+    !is_among(NOT_OF_RUNS, path.split(['.', '[']).next().unwrap_or_default())
+}
+
+fn is_among(names: &str, name: &str) -> bool {
+    names.split(' ').any(|listed| listed == name)
+}
+
+pub(super) fn of_setting(
+    question: &Question,
+    without: &Question,
+    setting: &str,
+    replication: Option<u64>,
+) -> Option<Note> {
+    // A setting that replaces an axis decides which points there are.
+    if question.points != without.points {
+        return None;
+    }
+
+    let runs = Runs::new(question, replication).same_under(&without.file)?;
+    Some(Note::new(NO_EFFECT, format!("--set {setting}: {}", in_words(runs))).with_key(question.path_of(setting)))
+}
+
+/// Returns a note for each key of the file that changes the settings but none of the runs, unless a `known` note covers it.
+pub(super) fn notes(question: &Question, known: &[Note]) -> Vec<Note> {
+    let file = &question.file;
+    let runs = Runs::new(question, None);
+    let Some(first) = runs.points.first().and_then(|point| point.scenario(question)) else { return Vec::new() };
+
+    // The user has not written the keys that come from a pilot, a plan or a recorded session.
+    let is_generated = file.pilot().is_some()
+        || file.root().get("workload.trace").is_some()
+        || file.plan().is_some() && file.root().get("workload.file").is_none();
+    // Each try would read a learned profile again, and the keys that it ignores are refused anyway.
+    let is_learned = first.team.iter().any(|agent| agent.profile.learned_policy.is_some());
+    if is_generated || is_learned || first.graph.len() > MOST_TASKS_FOR_KEYS {
+        return Vec::new();
+    }
+
+    let mut search = KeySearch { runs: &runs, known, found: Vec::new() };
+    search.visit("", file.root());
+    search.found
+}
+
+fn in_words(runs: usize) -> String {
+    if runs == 1 { "the run is the same without it".to_owned() } else { format!("{runs} runs are the same without it") }
+}
+
+struct KeySearch<'a> {
+    runs: &'a Runs<'a>,
+    known: &'a [Note],
+    found: Vec<Note>,
+}
+
+impl KeySearch<'_> {
+    /// Tries the keys within a value, the outer ones first.
+    fn visit(&mut self, parent: &str, value: &Node) {
+        for (index, item) in value.items().iter().enumerate() {
+            self.visit(&format!("{parent}[{index}]"), item);
+        }
+
+        for (key, inner) in value.entries() {
+            let path = if parent.is_empty() { key.name.clone() } else { format!("{parent}.{}", key.name) };
+            if is_among(NOT_TRIED, &key.name) || !changes_runs(&path) {
+                continue;
+            }
+            let is_settled = !GROUPS.contains(&key.name.as_str()) && self.settle(parent, &key.name, &path);
+            if !is_settled {
+                self.visit(&path, inner);
+            }
+        }
+    }
+
+    /// Tries one key. Returns true if nothing is left to say about the keys within it.
+    fn settle(&mut self, parent: &str, name: &str, path: &str) -> bool {
+        let question = self.runs.question;
+        let file = &question.file;
+        let is_swept = file.axes().iter().any(|axis| overlap(&axis.path, path))
+            || question.sample().iter().flatten().any(|(varied, _)| overlap(&file.full_path(varied), path));
+        if is_swept {
+            return false;
+        }
+        if self.known.iter().filter_map(Note::key).any(|key| overlap(key, path)) {
+            return true;
+        }
+
+        let Some(without) = file.without_key(parent, name) else { return false };
+        // Writing out a default is no mistake.
+        if self.runs.has_same_settings(&without) {
+            return true;
+        }
+        let Some(runs) = self.runs.same_under(&without) else { return false };
+
+        if !file.is_built_in_value(path) && !matters_in_own_sweep(question, &without) {
+            self.found.push(Note::about(NO_EFFECT, path, in_words(runs)));
+        }
+        true
+    }
+}
+
+/// Returns true if a key matters in the file's own sweep, of which a command such as `run` asks only for a part.
+fn matters_in_own_sweep(question: &Question, without: &ScenarioFile) -> bool {
+    let whole = Question::of_file(&question.file);
+    !question.file.axes().is_empty()
+        && whole.points != question.points
+        && Runs::new(&whole, None).same_under(without).is_none()
+}
+
+/// The runs of a question, simulated when they are first needed.
+struct Runs<'a> {
+    question: &'a Question,
+    points: Vec<PointRuns>,
+    /// The only replication that matters, if there is one.
+    replication: Option<u64>,
+    samplers: Samplers,
+}
+
+struct PointRuns {
+    index: usize,
+    scenario: OnceCell<Option<Scenario>>,
+    first: OnceCell<Vec<Metrics>>,
+    later: OnceCell<Vec<Metrics>>,
+}
+
+impl PointRuns {
+    fn new(index: usize) -> PointRuns {
+        PointRuns { index, scenario: OnceCell::new(), first: OnceCell::new(), later: OnceCell::new() }
+    }
+
+    fn scenario(&self, question: &Question) -> Option<&Scenario> {
+        self.scenario.get_or_init(|| scenario_at(&question.file, &question.points[self.index])).as_ref()
+    }
+}
+
+impl<'a> Runs<'a> {
+    fn new(question: &'a Question, replication: Option<u64>) -> Runs<'a> {
+        let points = (0..question.points.len()).map(PointRuns::new).collect();
+        Runs { question, points, replication, samplers: Samplers::default() }
+    }
+
+    /// Returns true if another file resolves to the same settings at the first point.
+    fn has_same_settings(&self, other: &ScenarioFile) -> bool {
+        let own = self.points[0].scenario(self.question);
+        own.zip(scenario_at(other, &self.question.points[0])).is_some_and(|(own, other)| are_alike(own, &other))
+    }
+
+    /// Returns how many runs were compared, if all are the same under another file.
+    fn same_under(&self, other: &ScenarioFile) -> Option<usize> {
+        let first = self.replication.unwrap_or(0);
+        let mut pairs = Vec::new();
+        let mut tasks = 0;
+
+        // Most settings change the very first run, so every point gets one run before any gets more.
+        for point in &self.points {
+            let (own, other) =
+                match (point.scenario(self.question), scenario_at(other, &self.question.points[point.index])) {
+                    (Some(own), Some(other)) if own.graph.len() == other.graph.len() => (own, other),
+                    (None, None) => continue,
+                    _ => return None,
+                };
+            tasks += own.graph.len();
+            // The points that are left may differ, so nothing can be claimed.
+            if tasks > MOST_TASKS || !self.are_same(&point.first, [own, &other], first..first + 1) {
+                return None;
+            }
+            pairs.push((point, own, other));
+        }
+
+        let mut compared = pairs.len();
+        if self.replication.is_none() {
+            let later = 1..(MOST_TASKS / tasks.max(1)).min(MOST_RUNS) as u64;
+            for (point, own, other) in pairs.iter().take(self.question.sample().len()) {
+                if !self.are_same(&point.later, [own, other], later.clone()) {
+                    return None;
+                }
+                compared += later.clone().count();
+            }
+        }
+        (compared > 0).then_some(compared)
+    }
+
+    fn are_same(&self, known: &OnceCell<Vec<Metrics>>, [own, other]: [&Scenario; 2], numbers: Range<u64>) -> bool {
+        *known.get_or_init(|| self.simulate(own, numbers.clone())) == self.simulate(other, numbers)
+    }
+
+    fn simulate(&self, scenario: &Scenario, numbers: Range<u64>) -> Vec<Metrics> {
+        let mut runs = Vec::new();
+        Replications::run_on(scenario, numbers, &self.samplers, Digest::default(), |run| runs.push(*run));
+        runs
+    }
+}
+
+/// Compares everything that the tried keys can change.
+fn are_alike(one: &Scenario, other: &Scenario) -> bool {
+    let same_team = one.team.len() == other.team.len()
+        && one.team.iter().zip(&other.team).all(|(a, b)| a.profile == b.profile && a.skills == b.skills);
+    let same_work = one.graph.tasks() == other.graph.tasks() && one.graph.script() == other.graph.script();
+
+    same_team
+        && same_work
+        && one.pacing == other.pacing
+        && one.consistency == other.consistency
+        && one.dependency_check == other.dependency_check
+        && one.resources == other.resources
+        && Spec::of(one).rules == Spec::of(other).rules
+}

@@ -1,0 +1,36 @@
+//! The notes on a scenario at the points that a command asks about. Every front end gets them from here.
+
+mod idle_keys;
+mod model_limits;
+mod question;
+
+pub use idle_keys::{NO_EFFECT, changes_runs};
+pub use model_limits::unmodelled_effect;
+pub use question::Question;
+
+use crate::problem::Note;
+
+impl Question {
+    /// Returns all notes. The keys of the scenario are tried by leaving them out, which takes a few runs each.
+    pub fn notes(&self) -> Vec<Note> {
+        self.notes_besides(&[])
+    }
+
+    /// Like [`Question::notes`], but does not try the keys that the `known` notes are about.
+    pub fn notes_besides(&self, known: &[Note]) -> Vec<Note> {
+        let reasoned = self.reasoned_notes();
+        let idle = idle_keys::notes(self, &[known, &reasoned].concat());
+        [reasoned, idle].concat()
+    }
+
+    /// Returns the notes that follow from the settings, without trying each key.
+    pub fn reasoned_notes(&self) -> Vec<Note> {
+        model_limits::notes(self)
+    }
+
+    /// Returns a note if the question has the same runs as `without`, which lacks the setting `--set SETTING`.
+    /// `replication` is the only run that the command shows, if there is just one.
+    pub fn idle_setting(&self, without: &Question, setting: &str, replication: Option<u64>) -> Option<Note> {
+        idle_keys::of_setting(self, without, setting, replication)
+    }
+}

@@ -1,0 +1,182 @@
+//! Notes on effects that a reader might expect of a scenario, and that the model does not have.
+
+use crate::engine::{Digest, Samplers};
+use crate::experiment::scenario_notes::idle_keys::NO_EFFECT;
+use crate::experiment::scenario_notes::question::{Question, borrowed, scenario_at};
+use crate::experiment::{Replications, independent_errors, oversized_calls};
+use crate::problem::Note;
+use crate::record::IncidentKind;
+use crate::scenario::{ScenarioFile, is_given};
+use crate::simulation::Scenario;
+use crate::spec::{BoardPlacement, Spec};
+use crate::team::{Agreement, Consistency, Knowledge};
+
+const NOT_MODELLED: &str = "not-modelled";
+/// The runs that show whether calls use up their attempts at a rate limit, and the most tasks of each.
+const LIMITED_RUNS: u64 = 2;
+const MOST_LIMITED_TASKS: usize = 2_000;
+
+pub(super) fn notes(question: &Question) -> Vec<Note> {
+    let file = &question.file;
+    let scenarios: Vec<Scenario> = question.sample().iter().filter_map(|point| scenario_at(file, point)).collect();
+    let specs: Vec<Spec<'_>> = scenarios.iter().map(Spec::of).collect();
+
+    let mut notes: Vec<Note> = idle_network(&specs).into_iter().collect();
+    notes.extend(idle_reactions(&specs));
+    notes.extend(file.key_notes(&specs));
+    notes.extend(scenarios.first().and_then(|largest| last_attempt(file, largest)));
+
+    if specs.iter().any(|spec| spec.rules.agreement.of > 1) {
+        let points: Vec<_> = question.sample().iter().map(borrowed).collect();
+        let text = independent_errors::note(file, &points);
+        notes.extend(text.map(|text| Note::new("independent-errors", text).with_key("error_correlation")));
+    }
+    let oversized = specs.first().and_then(oversized_calls::note);
+    notes.extend(oversized.map(|text| Note::new(NOT_MODELLED, text).with_key("rate_limits")));
+
+    for note in specs.iter().filter(|spec| spec.is_team()).flat_map(of_messages) {
+        if !notes.contains(&note) {
+            notes.push(note);
+        }
+    }
+    notes
+}
+
+/// Returns a sentence if an architecture is known for an effect that the model does not have.
+pub fn unmodelled_effect(architecture: &str) -> Option<&'static str> {
+    (architecture == "debate")
+        .then_some("debate: only its cost is modelled; it does not change the quality of the work")
+}
+
+/// Returns notes on reactions to failures that cannot happen.
+fn idle_reactions(specs: &[Spec<'_>]) -> Vec<Note> {
+    let mut notes = Vec::new();
+
+    if !specs.iter().any(Spec::can_crash) && specs.iter().any(|it| it.rules.failure.checkpoint.every.is_some()) {
+        let remark = "saves nothing, because no agent crashes; set crash_rate in the profile";
+        notes.push(Note::about(NO_EFFECT, "failure.checkpoint", remark));
+    }
+
+    let has_victim = |it: &Spec<'_>| it.is_team() || it.rules.failure.crashes.iter().all(|crash| crash.agent == 0);
+    if !specs.is_empty() && !specs.iter().any(has_victim) {
+        notes.push(Note::about(NO_EFFECT, "failure.crashes", "only those of agent 0 apply, because it works alone"));
+    }
+
+    let mut teams = specs.iter().filter(|it| it.is_team() && it.rules.failure.failover).peekable();
+    if teams.peek().is_some() && teams.all(|it| !it.architecture.spec().has_lead) {
+        notes.push(Note::about(NO_EFFECT, "failure.failover", "there is no lead to replace"));
+    }
+    notes
+}
+
+/// Says what happens after the last attempt of a call, where a user of workflows would expect the run to fail.
+fn last_attempt(file: &ScenarioFile, scenario: &Scenario) -> Option<Note> {
+    let spec = Spec::of(scenario);
+    if spec.graph.script().is_some() {
+        return None;
+    }
+
+    let root = file.root();
+    let key =
+        ["retry.attempts", "retry.budget", "api_errors", "rate_limits"].into_iter().find(|key| is_given(root, key))?;
+    let can_fail = is_given(root, "api_errors") || is_given(root, "rate_limits") && runs_out_of_attempts(scenario);
+    if !can_fail || file.is_built_in_value(key) {
+        return None;
+    }
+
+    let outcome =
+        if spec.has_tool_loops() { "the coding agent goes on with its task" } else { "its task starts again" };
+    let remark = format!("when a call has used up its attempts, {outcome}; only in a workflow does the request fail");
+    Some(Note::about("meaning", key, remark))
+}
+
+fn runs_out_of_attempts(scenario: &Scenario) -> bool {
+    if scenario.graph.len() > MOST_LIMITED_TASKS {
+        return false;
+    }
+
+    let mut has_given_up = false;
+    Replications::run_on(scenario, 0..LIMITED_RUNS, &Samplers::default(), Digest::default(), |run| {
+        has_given_up |= run.incidents.of(IncidentKind::CallRefused) > run.incidents.of(IncidentKind::CallRetried);
+    });
+    has_given_up
+}
+
+/// Returns a note on the architectures for which a network is described that carries no messages, or whose order and
+/// guarantees change nothing, as every message arrives at once.
+fn idle_network(specs: &[Spec<'_>]) -> Option<Note> {
+    let mut silent: Vec<&str> = Vec::new();
+    for spec in specs {
+        let network = &spec.rules.network;
+        let has_board = has_placed_board(spec);
+        if !network.is_described() && !has_board {
+            continue;
+        }
+        if network.is_perfect() {
+            let remark = "no effect: without delay and loss every message arrives at once, whatever its order and \
+                          delivery; set network.delay";
+            return Some(Note::about(NO_EFFECT, "network", remark));
+        }
+
+        // A replicated board that stays available uses the network only to split.
+        let board_listens =
+            has_board && (!network.disruptions.is_empty() || network.board != BoardPlacement::Available);
+        if spec.is_team() && !has_messages(spec) && !board_listens {
+            silent.push(spec.architecture_name);
+        }
+    }
+    silent.sort_unstable();
+    silent.dedup();
+
+    let (last, others) = silent.split_last()?;
+    let names = if others.is_empty() { (*last).to_owned() } else { format!("{} and {last}", others.join(", ")) };
+    Some(
+        Note::new(NO_EFFECT, format!("network: no effect under {names}, where agents send no messages"))
+            .with_key("network"),
+    )
+}
+
+/// Returns the notes on what the messages of a team do not change.
+fn of_messages(spec: &Spec<'_>) -> Vec<Note> {
+    let mut notes = Vec::new();
+    notes.extend(
+        unmodelled_effect(spec.architecture_name).map(|text| Note::new(NOT_MODELLED, text).with_key("architecture")),
+    );
+
+    if spec.team.iter().any(|agent| agent.profile.fallibility.omission > 0.0) && !waits_for_messages(spec) {
+        let text = "omission: agents get their tasks from the board, so nobody waits for an omitted message";
+        notes.push(Note::new(NOT_MODELLED, text).with_key("team.profile.omission"));
+    }
+
+    let network = &spec.rules.network;
+    let is_disrupted = !network.disruptions.is_empty();
+    let is_bypassed = !network.is_perfect() && has_messages(spec) && !waits_for_messages(spec);
+    if (is_disrupted || is_bypassed) && !has_placed_board(spec) {
+        let when = if is_disrupted { "even during a partition" } else { "without delay or loss" };
+        let remark = format!("every agent reaches the task board, {when}; network.board places or replicates it");
+        notes.push(Note::about(NOT_MODELLED, "network", remark));
+    }
+    notes
+}
+
+/// Returns true if an agent needs a message before it starts a task.
+fn waits_for_messages(spec: &Spec<'_>) -> bool {
+    let protocol = spec.architecture.spec();
+    protocol.handlers.is_some()
+        || protocol.has_lead && protocol.assigned.is_none()
+        || spec.rules.knowledge == Knowledge::MessagesOnly
+}
+
+fn has_placed_board(spec: &Spec<'_>) -> bool {
+    spec.rules.network.board != BoardPlacement::Everywhere
+}
+
+fn has_messages(spec: &Spec<'_>) -> bool {
+    let rules = &spec.rules;
+    spec.architecture.spec().sends_messages()
+        || rules.failure.detector.is_some()
+        || rules.quality.verification.is_some()
+        || rules.agreement != Agreement::default()
+        || matches!(rules.knowledge, Knowledge::Gossip { .. })
+        || matches!(spec.consistency, Consistency::Eventual { .. })
+}

@@ -1,0 +1,137 @@
+//! The points that a command asks about, in an order that does not depend on how the user listed them.
+
+use std::cmp::Reverse;
+
+use crate::engine::{OrderBy, SortedSet, key_of};
+use crate::experiment::doubts::PointSettings;
+use crate::experiment::result::is_agents;
+use crate::experiment::sweep::settings_of;
+use crate::experiment::{Sweep, SweepResult, Variant};
+use crate::scenario::{Node, ScenarioFile};
+use crate::simulation::Scenario;
+
+/// A larger sweep is thinned to about this many points first.
+const MOST_POINTS: usize = 512;
+/// The points that are looked at closely.
+const SAMPLE: usize = 32;
+
+/// A scenario and some of its points.
+#[derive(Clone)]
+#[doc(hidden)]
+pub struct Question {
+    pub(super) file: ScenarioFile,
+    /// The points that cover all values of all axes come first, starting with the largest teams.
+    pub(super) points: Vec<PointSettings>,
+}
+
+impl Question {
+    /// Asks about the one team that the file describes.
+    pub fn of_team(file: &ScenarioFile) -> Question {
+        Question { file: file.clone(), points: vec![Vec::new()] }
+    }
+
+    /// Asks about the file's own sweep.
+    pub fn of_file(file: &ScenarioFile) -> Question {
+        Question::of_sweep(file, &Sweep::new(file, 1))
+    }
+
+    pub fn of_sweep(file: &ScenarioFile, sweep: &Sweep<'_>) -> Question {
+        Question::new(file, thinned(sweep.points()).map(|number| owned(&sweep.point(number))).collect())
+    }
+
+    /// Asks about the points of a finished sweep.
+    pub fn of_rows(file: &ScenarioFile, result: &SweepResult) -> Question {
+        let point = |row: usize| settings_of(file, &result.axes, &result.rows[row].axes);
+        Question::new(file, thinned(result.rows.len()).filter_map(point).collect())
+    }
+
+    /// Asks about every variant at every team size.
+    pub fn of_teams(file: &ScenarioFile, variants: &[Variant], sizes: &[Node]) -> Question {
+        let point =
+            |number: usize| owned(&variants[number / sizes.len()].at(&[("agents", &sizes[number % sizes.len()])]));
+        Question::new(file, thinned(variants.len() * sizes.len()).map(point).collect())
+    }
+
+    fn new(file: &ScenarioFile, points: Vec<PointSettings>) -> Question {
+        Question { file: file.clone(), points: covering_first(points) }
+    }
+
+    /// Returns the full path of a setting `PATH=VALUE`.
+    pub fn path_of(&self, setting: &str) -> String {
+        self.file.full_path(setting.split('=').next().unwrap_or_default().trim())
+    }
+
+    /// Returns the points that are looked at closely.
+    pub(super) fn sample(&self) -> &[PointSettings] {
+        &self.points[..self.points.len().min(SAMPLE)]
+    }
+}
+
+pub(super) fn borrowed(point: &PointSettings) -> Vec<(&str, &Node)> {
+    point.iter().map(|(path, value)| (path.as_str(), value)).collect()
+}
+
+/// Returns the scenario of a point, unless the file refuses it.
+pub(super) fn scenario_at(file: &ScenarioFile, point: &PointSettings) -> Option<Scenario> {
+    file.at(&borrowed(point)).ok()
+}
+
+fn owned(point: &[(&str, &Node)]) -> PointSettings {
+    point.iter().map(|&(path, value)| (path.to_owned(), value.clone())).collect()
+}
+
+/// Returns the numbers of all points, or of an even sample of too many.
+fn thinned(points: usize) -> impl Iterator<Item = usize> {
+    let taken = points.min(MOST_POINTS);
+    // Even steps alone could meet the same value of the last axis every time.
+    (0..taken).map(move |place| place * points / taken + place % (points / taken))
+}
+
+/// A point with what orders it.
+struct Candidate {
+    settings: PointSettings,
+    size: Option<i128>,
+    /// Each setting other than the size, as text.
+    values: Vec<String>,
+    /// Breaks ties, and spreads the points that no value needs.
+    shuffle: u64,
+    is_taken: bool,
+}
+
+impl Candidate {
+    fn new(settings: PointSettings) -> Candidate {
+        let size = settings.iter().find(|(path, _)| is_agents(path)).and_then(|(_, value)| value.whole());
+        let others = settings.iter().filter(|(path, _)| !is_agents(path));
+        let values: Vec<String> = others.map(|(path, value)| format!("{path}={value}")).collect();
+        let shuffle = values.iter().fold(key_of(&format!("{size:?}")), |sum, value| sum.wrapping_add(key_of(value)));
+
+        Candidate { settings, size, values, shuffle, is_taken: false }
+    }
+}
+
+/// Orders points by their content: first the largest team for each value of an axis, then the smallest, then the rest.
+fn covering_first(points: Vec<PointSettings>) -> Vec<PointSettings> {
+    let mut candidates: Vec<Candidate> = points.into_iter().map(Candidate::new).collect();
+    let mut ordered = Vec::with_capacity(candidates.len());
+
+    candidates.order_by_key(|it| (Reverse(it.size), it.shuffle));
+    take_covering(&mut candidates, &mut ordered);
+    candidates.reverse();
+    take_covering(&mut candidates, &mut ordered);
+
+    candidates.order_by_key(|it| it.shuffle);
+    ordered.extend(candidates.into_iter().map(|it| it.settings));
+    ordered
+}
+
+/// Moves the first candidate, and each later one that has a value which those before it lack.
+fn take_covering(candidates: &mut Vec<Candidate>, ordered: &mut Vec<PointSettings>) {
+    let mut seen = SortedSet::new();
+    for (place, candidate) in candidates.iter_mut().enumerate() {
+        candidate.is_taken = place == 0;
+        for value in &candidate.values {
+            candidate.is_taken |= seen.insert(value.clone());
+        }
+    }
+    ordered.extend(candidates.extract_if(.., |it| it.is_taken).map(|it| it.settings));
+}

@@ -1,0 +1,14 @@
+//! Defaults that are not neutral: they describe somebody's agents or provider, and the user's may differ.
+
+mod point;
+mod table;
+
+pub(crate) use point::UnsetDefault;
+
+use crate::scenario::defaults::table::DEFAULTS;
+
+/// Returns the key of each default that is not neutral, and what it assumes.
+#[doc(hidden)]
+pub fn assumed_defaults() -> impl Iterator<Item = (&'static str, &'static str)> {
+    DEFAULTS.iter().map(|row| (row.key, row.assumes))
+}

@@ -1,0 +1,128 @@
+//! Finds the defaults that one point of a scenario relies on.
+
+use crate::scenario::defaults::table::{AssumedDefault, DEFAULTS, OtherValue, Team};
+use crate::scenario::file::ScenarioFile;
+use crate::scenario::profile_chain::ProfileChain;
+use crate::scenario::sections::organisation;
+use crate::scenario::syntax::node::{Node, NodeKind};
+use crate::scenario::syntax::path::{base_of_point, canonical, put};
+use crate::spec::Spec;
+
+const TEAM_PROFILE: &str = "team.profile";
+
+/// A default that a point leaves unset.
+pub(crate) struct UnsetDefault {
+    /// Where it can be set: once, or in each profile or list entry that lacks it.
+    pub(crate) paths: Vec<String>,
+    pub(crate) assumes: &'static str,
+    /// Its neutral value, or else the most plausible other one.
+    pub(crate) other: Node,
+    /// False if it only scales the tokens, which matters only if they have a price.
+    pub(crate) counts_without_prices: bool,
+}
+
+impl ScenarioFile {
+    /// Returns the defaults that may affect a point, whose resolved form is `spec`.
+    pub(crate) fn unset_defaults(&self, point: &[(&str, &Node)], spec: &Spec<'_>) -> Vec<UnsetDefault> {
+        let given = document_at(self.root(), point);
+        let Ok(organised) = organisation::organised(self.name(), &given) else { return Vec::new() };
+        let team = Team { spec, root: &organised };
+        let places = Places { given: &given, organised: &organised, profiles: self.profiles_in_use(&given, spec) };
+
+        let mut found = Vec::new();
+        for row in DEFAULTS.iter().filter(|row| (row.applies)(&team)) {
+            for mut paths in places.of(row) {
+                paths.retain(|path| point.iter().all(|(swept, _)| canonical(swept) != *path));
+                if !paths.is_empty()
+                    && let Some(other) = other_value(row, &given)
+                {
+                    let AssumedDefault { assumes, counts_without_prices, .. } = *row;
+                    found.push(UnsetDefault { paths, assumes, other, counts_without_prices });
+                }
+            }
+        }
+        found
+    }
+
+    /// Returns the path and the layers of each profile that an agent of the team has.
+    fn profiles_in_use(&self, root: &Node, spec: &Spec<'_>) -> Vec<(String, ProfileChain)> {
+        let mut profiles = Vec::new();
+        let mut described = 0;
+        for (index, member) in root.get("team.members").map_or(&[][..], Node::items).iter().enumerate() {
+            if let Some(profile) = member.key("profile") {
+                profiles.push((format!("team.members[{index}].profile"), ProfileChain::new(profile, self.files())));
+                described += member.key("count").and_then(Node::whole).unwrap_or(1);
+            }
+        }
+
+        if spec.team.len() as i128 > described {
+            let plain = Node::from("plain");
+            let chain = ProfileChain::new(root.get(TEAM_PROFILE).unwrap_or(&plain), self.files());
+            profiles.push((TEAM_PROFILE.to_owned(), chain));
+        }
+        profiles
+    }
+}
+
+fn other_value(row: &AssumedDefault, root: &Node) -> Option<Node> {
+    match row.other {
+        OtherValue::Written(text) => ScenarioFile::setting(row.key, text).ok().map(|(_, value)| value),
+        OtherValue::OfInputPrice(factor) => {
+            // Rounded, so that a tenth of 3 reads 0.3.
+            let price = (factor * root.get("prices.input")?.number()? * 1e6).round() / 1e6;
+            Some(Node::new(NodeKind::Float(price)))
+        }
+    }
+}
+
+/// Returns the document with the settings of a point.
+fn document_at(root: &Node, point: &[(&str, &Node)]) -> Node {
+    let mut document = base_of_point(root, true);
+    for (path, value) in point {
+        let path = canonical(path);
+        // Setting a part of a latency also writes its other parts, which would then look as if the user had set them.
+        let is_part_of_latency = path.contains(".latency.") && document.get("team.profile.latency").is_some();
+        if !is_part_of_latency {
+            // The point has been resolved, so its paths are valid.
+            let _ = put(&mut document, &path, (*value).clone());
+        }
+    }
+    document
+}
+
+/// The parts of a document in which a default can be set.
+struct Places<'a> {
+    given: &'a Node,
+    /// The document with the settings that its architecture brings.
+    organised: &'a Node,
+    profiles: Vec<(String, ProfileChain)>,
+}
+
+impl Places<'_> {
+    /// Returns the paths at which a row is unset. The paths of one group are changed together.
+    fn of(&self, row: &AssumedDefault) -> Vec<Vec<String>> {
+        if row.key == TEAM_PROFILE && self.profiles.iter().all(|(path, _)| path != TEAM_PROFILE) {
+            return Vec::new();
+        }
+        if let Some(key) = row.key.strip_prefix("team.profile.") {
+            let lacking = self.profiles.iter().filter(|(_, chain)| chain.get(key).is_none());
+            return vec![lacking.map(|(path, _)| format!("{path}.{key}")).collect()];
+        }
+        if let Some((list, key)) = row.key.split_once("[].") {
+            let entries = self.given.get(list).map_or(&[][..], Node::items);
+            let paths = (0..entries.len()).map(|index| format!("{list}[{index}].{key}"));
+            return vec![paths.filter(|path| self.is_unset(path)).collect()];
+        }
+        if let Some((map, key)) = row.key.split_once(".*.") {
+            let entries = self.organised.get(map).map_or(&[][..], Node::entries);
+            let paths = entries.iter().map(|(name, _)| format!("{map}.{}.{key}", name.name));
+            return paths.filter(|path| self.is_unset(path)).map(|path| vec![path]).collect();
+        }
+
+        if self.is_unset(row.key) { vec![vec![row.key.to_owned()]] } else { Vec::new() }
+    }
+
+    fn is_unset(&self, path: &str) -> bool {
+        self.given.get(path).is_none()
+    }
+}

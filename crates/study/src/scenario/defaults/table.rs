@@ -1,0 +1,267 @@
+//! The one table of the defaults that are not neutral. `tests/neutral_defaults.txt` classifies all other keys.
+
+use crate::scenario::checks::unused_keys::{reads_cache, writes_cache};
+use crate::scenario::syntax::node::Node;
+use crate::spec::{Pacing, Spec};
+use crate::team::{Consistency, Fallibility, Latency};
+
+/// A default, and the value that is tried in its place.
+pub(super) struct AssumedDefault {
+    /// As in the reference: `team.profile.` stands for every profile, `[]` for every entry and `*` for every name.
+    pub(super) key: &'static str,
+    /// Its neutral value, or else the most plausible other one.
+    pub(super) other: OtherValue,
+    /// Completes "Assumed: ".
+    pub(super) assumes: &'static str,
+    /// Saves the runs where the default cannot matter.
+    pub(super) applies: fn(&Team<'_>) -> bool,
+    /// False if it only scales the tokens, which matters only if they have a price.
+    pub(super) counts_without_prices: bool,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum OtherValue {
+    Written(&'static str),
+    /// This factor times `prices.input`.
+    OfInputPrice(f64),
+}
+
+const fn row(
+    key: &'static str,
+    other: &'static str,
+    assumes: &'static str,
+    applies: fn(&Team<'_>) -> bool,
+) -> AssumedDefault {
+    AssumedDefault { key, other: OtherValue::Written(other), assumes, applies, counts_without_prices: true }
+}
+
+const fn price(
+    key: &'static str,
+    factor: f64,
+    assumes: &'static str,
+    applies: fn(&Team<'_>) -> bool,
+) -> AssumedDefault {
+    AssumedDefault { other: OtherValue::OfInputPrice(factor), ..row(key, "", assumes, applies) }
+}
+
+impl AssumedDefault {
+    const fn needing_prices(self) -> AssumedDefault {
+        AssumedDefault { counts_without_prices: false, ..self }
+    }
+}
+
+#[rustfmt::skip]
+pub(super) const DEFAULTS: &[AssumedDefault] = &[
+    // Agents that make one call for each task.
+    row("team.profile", "{ latency: 30s }",
+        "agents are the example profile plain, with its random task times and long prompts", |team| team.has_calls()),
+    row("team.profile.latency", "30s", "a task takes 10 s", |team| team.has_calls() && !team.states("time")),
+    row("team.profile.latency.idle", "2s", "a lead's assignment takes as long as a task",
+        |team| team.has_timed_tasks() && team.has_lead()),
+    row("team.profile.latency.idle", "2s", "a call that only talks or waits takes as long as a task",
+        |team| team.has_timed_tasks() && !team.has_lead() && team.has_idle_calls()),
+    row("team.profile.latency.per", "attempt", "a slow task is just as slow in every attempt",
+        |team| team.has_timed_tasks() && (team.gives("failure.hedge") || team.gives("agreement"))),
+    row("workload.size", "1000 tokens", "a task writes 100 tokens",
+        |team| team.has_calls() && !team.states("size") && !team.states("file") && !team.states("trace"))
+        .needing_prices(),
+    row("team.profile.tokens.system", "2000", "calls have no prompt", |team| team.has_calls()).needing_prices(),
+    row("team.profile.tokens.per_message", "300", "messages cost no tokens",
+        |team| team.has_calls() && team.spec.is_team() && team.spec.architecture.spec().sends_messages()),
+
+    // Faults.
+    row("team.profile.detection", "0", "agents notice and redo every error of their own",
+        |team| team.has_fault(|rates| rates.error_rate + rates.conflict_probability + rates.premature_completion)),
+    row("team.profile.recovery", "0s", "a crashed agent is back after 30 s", |team| team.spec.can_crash()),
+    row("team.profile.stall", "10s", "a stall lasts 60 s", |team| team.has_fault(|rates| rates.stall_rate)),
+    row("team.profile.lease", "60s", "a forgotten claim is never released",
+        |team| team.has_fault(|rates| rates.orphan_rate)),
+    row("failure.detector.timeout", "120s", "an agent is suspected after 30 s of silence",
+        |team| team.gives("failure.detector")),
+    row("failure.checkpoint_cost", "2s", "checkpoints are free",
+        |team| team.gives("failure.checkpoint") && team.spec.can_crash()),
+
+    // Coordination.
+    row("architecture.lead_dynamic.per_call", "one", "the lead assigns all ready tasks in one call",
+        |team| team.is_under("lead_dynamic")),
+    row("architecture.hierarchical.run_by", "harness", "every assignment down the tree takes a model call",
+        |team| team.is_under("hierarchical")),
+    row("architecture.contract_net.run_by", "harness", "every tender and bid takes a model call",
+        |team| team.is_under("contract_net")),
+    row("architecture.debate.rounds", "1", "a debate has two rounds", |team| team.is_under("debate")),
+    row("pacing.rounds.idle_calls", "false", "agents without work are called in every round",
+        |team| team.spec.pacing != Pacing::Async && team.spec.is_team() && !team.spec.is_all_learned()),
+    row("network.resend", "10s", "a lost message is sent again after 2 s", |team| team.gives("network.loss")),
+    row("consistency.lock.held", "write", "locks are held for a whole call",
+        |team| team.chooses("consistency", "lock")),
+    row("consistency.advisory.repair", "0.5", "a repair takes 22 % of a call",
+        |team| team.chooses("consistency", "advisory")),
+    row("consistency.worktree.conflict", "0", "30 % of the merges that meet another change conflict",
+        |team| team.has_branches()),
+    row("consistency.worktree.rebase", "0.5", "a rebase takes 20 % of a call", |team| team.has_branches()),
+    row("consistency.worktree.merge", "10s", "a merge takes no time",
+        |team| team.has_branches() && !team.gives("consistency.worktree.merge")),
+    row("consistency.worktree.merge", "0s", "a merge takes 10 s", |team| team.is_under("merge_queue")),
+
+    // Reviews, votes and shared resources.
+    row("verification.cost", "0", "a review takes 20 % of a task's time and output", |team| team.has_review()),
+    row("verification.recall", "1", "a review finds 80 % of the errors", |team| team.has_review()),
+    row("verification.false_positives", "0", "a review sends back 5 % of the right outputs", |team| team.has_review()),
+    row("verification.members", "5", "a panel has three members", |team| team.chooses("verification.by", "panel")),
+    row("agreement.of", "1", "each task is answered three times", |team| team.spec.architecture_name == "independent"),
+    row("escalation.people", "4", "one person takes all escalated tasks", |team| team.gives("escalation.person")),
+    row("resources.*.capacity", "2", "the resource serves one agent at a time", |_| true),
+    row("resources.*.blocks", "nobody", "an agent waits idle until the resource has served it", |_| true),
+    row("resources.merging.service", "0s", "a merge takes 10 s",
+        |team| team.is_under("worktrees") || team.is_under("peers")),
+
+    // The provider.
+    row("rate_limits[].when_limited", "wait", "a call over the rate limit fails instead of waiting", |_| true),
+    row("rate_limits[].burst", "1", "a whole minute's calls may come at once", |_| true),
+    row("rate_limits[].counts_cached", "true", "cached input does not count toward the rate limit", |_| true),
+    row("quotas[].used", "0.5", "the quota is untouched at the start", |_| true),
+    row("servers[].contention", "0.1", "calls on one server do not slow each other down", |_| true),
+    row("api_errors.timeout", "10s", "an unanswered call is abandoned after 60 s",
+        |team| team.gives("api_errors.timeout_rate")),
+    row("retry.attempts", "10", "a call gets three attempts", |team| team.can_fail()),
+    row("retry.backoff", "1s", "pauses before retries double from 1 s to 60 s", |team| team.can_fail()),
+    row("workload.requests.interarrival", "2s", "all requests arrive at once", |team| team.gives("workload.requests")),
+
+    // Prices.
+    price("prices.cached_input", 0.1, "cached input costs as much as other input",
+        |team| team.gives("prices.input") && reads_cache(team.spec)),
+    price("prices.cache_write", 1.25, "writing to the cache costs no more than other input",
+        |team| team.gives("prices.input") && writes_cache(team.spec) && !team.gives("prices.cache_lifetime")),
+    row("prices.cache_lifetime", "5m", "the cache lasts, and is billed, as in the agents' profile",
+        |team| team.gives("prices.model") && team.has_loops()),
+
+    // Coding agents.
+    row("workload.uncertainty.job", "0", "a whole job may take about 30 % more or less than stated",
+        |team| team.has_loops() && team.states_effort()),
+    row("workload.uncertainty.task", "0", "each task may take about 30 % more or less than stated",
+        |team| team.has_loops() && team.states_effort()),
+    row("team.profile.tool_loop.calls", "15", "a typical task takes 30 calls",
+        |team| team.has_loops() && !team.gives("workload.time") && !team.gives("workload.calls")),
+    row("team.profile.tool_loop.job_spread", "0", "jobs differ widely in size",
+        |team| team.has_loops() && !team.gives("workload.time") && !team.gives("workload.calls")),
+    row("team.profile.tool_loop.pace_spread", "0", "the time per call varies by about 25 % between tasks",
+        |team| team.has_loops()),
+    row("team.profile.tool_loop.output", "300", "a call writes 430 tokens", |team| team.has_loops()),
+    row("team.profile.tool_loop.tokens_per_second", "150", "the model writes 118 tokens a second",
+        |team| team.has_loops()),
+    row("team.profile.tool_loop.call_time", "1s", "a call takes 1.7 s besides its output", |team| team.has_loops()),
+    row("team.profile.tool_loop.tool_time", "0s", "tools take 2.5 s after each call", |team| team.has_loops()),
+    row("team.profile.tool_loop.context", "10k", "a fresh context has 33,000 tokens", |team| team.has_loops()),
+    row("team.profile.tool_loop.growth", "500", "each call adds 1,100 tokens to the context", |team| team.has_loops()),
+    row("team.profile.tool_loop.first_cached", "0", "75 % of a fresh context is already cached",
+        |team| team.has_loops()),
+    row("team.profile.tool_loop.cache_lifetime", "5m", "the cache lasts an hour",
+        |team| team.has_loops() && !team.gives("prices.cache_lifetime")),
+    row("team.profile.tool_loop.compact_at", "1000k", "a context is compacted at 167,000 tokens",
+        |team| team.has_loops()),
+    row("team.profile.tool_loop.keep_context", "0", "an agent keeps a context below 80,000 tokens for its next task",
+        |team| team.has_loops()),
+    row("team.profile.tool_loop.orientation", "0", "a fresh context needs four calls to catch up",
+        |team| team.has_loops()),
+
+    // Teams of coding agents.
+    row("teamwork.dispatch", "0s", "starting an agent in a worktree takes 111 s",
+        |team| team.has_teamwork() && !team.has_lead()),
+    row("teamwork.spawn", "0s", "a lead needs 11 s to hand out a task", |team| team.has_teamwork() && team.has_lead()),
+    row("teamwork.synthesis", "0s", "a lead needs 20 s to read its subagents' results",
+        |team| team.has_teamwork() && team.has_lead()),
+    row("teamwork.report", "0", "taking a task and reporting on it costs a teammate about five calls",
+        |team| team.has_teamwork() && team.has_lead()),
+    row("teamwork.chatter", "0", "agents talk about each other's tasks even if those are unrelated",
+        |team| team.has_teamwork()),
+    row("teamwork.talk", "0", "talking about an overlapping task takes up to nine calls",
+        |team| team.has_teamwork() && team.states("writes")),
+    row("teamwork.integrate", "0", "integrating an overlapping task takes up to 57 % of its calls",
+        |team| team.has_teamwork() && team.states("writes")),
+    row("teamwork.plan", "0", "a lead needs up to 25 calls to divide the job",
+        |team| team.has_teamwork() && team.has_lead() && team.states("writes")),
+    row("teamwork.resolve", "0", "resolving a merge conflict takes about four calls",
+        |team| team.has_teamwork() && team.states("writes")),
+    row("teamwork.unknown_overlap", "0", "tasks that name no files overlap by 5 %", |team| team.has_teamwork()),
+    row("teamwork.unknown_conflict", "0", "8 % of concurrent tasks that name no files conflict",
+        |team| team.has_teamwork()),
+];
+
+/// One point of a scenario.
+pub(super) struct Team<'a> {
+    pub(super) spec: &'a Spec<'a>,
+    /// Its document, with the settings that its architecture brings.
+    pub(super) root: &'a Node,
+}
+
+impl Team<'_> {
+    fn gives(&self, path: &str) -> bool {
+        self.root.get(path).is_some()
+    }
+
+    /// Returns true if the value at `path` is this word, with or without parameters.
+    fn chooses(&self, path: &str, word: &str) -> bool {
+        self.root.get(path).is_some_and(|value| value.text() == Some(word) || value.key(word).is_some())
+    }
+
+    /// Returns true if the workload has a key of this name at any depth.
+    fn states(&self, name: &str) -> bool {
+        self.root.key("workload").is_some_and(|workload| has_key(workload, name))
+    }
+
+    fn states_effort(&self) -> bool {
+        self.states("time") || self.states("calls")
+    }
+
+    fn is_under(&self, architecture: &str) -> bool {
+        self.spec.is_team() && self.spec.architecture_name == architecture
+    }
+
+    /// Returns true if every agent makes one call for each task, as its profile describes.
+    fn has_calls(&self) -> bool {
+        let mut profiles = self.spec.team.iter().map(|agent| &agent.profile);
+        !self.has_loops() && profiles.all(|it| it.learned_policy.is_none() && it.latency != Latency::Recorded)
+    }
+
+    fn has_timed_tasks(&self) -> bool {
+        self.has_calls() && matches!(self.spec.team[0].profile.latency, Latency::PerTask { .. })
+    }
+
+    fn has_lead(&self) -> bool {
+        self.spec.is_team() && self.spec.architecture.spec().has_lead
+    }
+
+    fn has_idle_calls(&self) -> bool {
+        let talks = self.spec.architecture.spec().sends_messages() || self.gives("failure.detector");
+        self.spec.is_team() && (talks || self.spec.pacing != Pacing::Async)
+    }
+
+    fn has_loops(&self) -> bool {
+        self.spec.has_tool_loops()
+    }
+
+    fn has_teamwork(&self) -> bool {
+        self.has_loops() && self.spec.is_team()
+    }
+
+    fn has_review(&self) -> bool {
+        self.spec.rules.quality.verification.is_some()
+    }
+
+    fn has_branches(&self) -> bool {
+        self.spec.is_team() && matches!(self.spec.consistency, Consistency::Worktree { .. })
+    }
+
+    fn has_fault(&self, rate: fn(&Fallibility) -> f64) -> bool {
+        self.spec.team.iter().any(|agent| rate(&agent.profile.fallibility) > 0.0)
+    }
+
+    fn can_fail(&self) -> bool {
+        self.gives("api_errors") || self.gives("rate_limits")
+    }
+}
+
+fn has_key(node: &Node, name: &str) -> bool {
+    node.entries().iter().any(|(key, value)| key.name == name || has_key(value, name))
+        || node.items().iter().any(|item| has_key(item, name))
+}

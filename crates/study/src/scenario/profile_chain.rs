@@ -1,0 +1,58 @@
+//! The documents that make up a profile: its own keys, and those of its bases.
+
+use crate::scenario::library::{self, Files, PROFILES};
+use crate::scenario::syntax::node::Node;
+use crate::scenario::syntax::read::read;
+
+/// The resolver refuses a longer chain.
+const MOST_LAYERS: usize = 20;
+/// `brooks calibrate` writes all of these keys, which a person hardly does.
+const KEYS_OF_LEARNED: [&str; 3] = ["origin", "tool_loop.pace_spread", "tool_loop.uncached"];
+
+struct Layer {
+    keys: Node,
+    is_built_in: bool,
+}
+
+/// The layers of a profile. Earlier ones override later ones.
+pub(in crate::scenario) struct ProfileChain(Vec<Layer>);
+
+impl ProfileChain {
+    /// Follows a name, a path or a map through its bases. A layer that cannot be read ends the chain.
+    pub(in crate::scenario) fn new(profile: &Node, files: &Files) -> ProfileChain {
+        let mut layers = Vec::new();
+        let mut next = Some(profile.clone());
+
+        while let Some(layer) = next.take().and_then(|node| read_layer(node, files)) {
+            if layers.len() < MOST_LAYERS {
+                next = layer.keys.key("base").cloned();
+            }
+            layers.push(layer);
+        }
+        ProfileChain(layers)
+    }
+
+    /// Returns the value that applies at a path within the profile.
+    pub(in crate::scenario) fn get(&self, path: &str) -> Option<&Node> {
+        self.0.iter().find_map(|layer| layer.keys.get(path))
+    }
+
+    /// Returns true if the value at a path is the user's choice, and not that of a built-in or learned profile.
+    pub(in crate::scenario) fn is_chosen(&self, path: &str) -> bool {
+        let Some(layer) = self.0.iter().find(|layer| layer.keys.get(path).is_some()) else { return false };
+        let is_learned = KEYS_OF_LEARNED.iter().all(|key| layer.keys.get(key).is_some());
+        // A value from the command line has no line, and may have been set within a learned profile.
+        let is_set = layer.keys.get(path).is_some_and(|value| value.line == 0);
+
+        is_set || !(layer.is_built_in || is_learned)
+    }
+}
+
+fn read_layer(node: Node, files: &Files) -> Option<Layer> {
+    let Some(name) = node.text() else { return Some(Layer { keys: node, is_built_in: false }) };
+
+    match library::find(PROFILES, name) {
+        Some(built_in) => Some(Layer { keys: read(name, built_in.text.as_bytes()).ok()?, is_built_in: true }),
+        None => Some(Layer { keys: read(name, &files(name).ok()?).ok()?, is_built_in: false }),
+    }
+}

@@ -1,0 +1,67 @@
+//! What an answer rests on besides its runs: the notes on its input and scenario, and the defaults that move it.
+
+use std::sync::OnceLock;
+
+use crate::experiment::assumptions::{Assumption, StudiedTeams};
+use crate::experiment::scenario_notes::Question;
+use crate::experiment::{SweepResult, Variant};
+use crate::prediction::answer::Findings;
+use crate::problem::Note;
+use crate::scenario::ScenarioFile;
+
+/// Both take further runs, which are made once, by the first format that shows them.
+#[derive(Default)]
+pub(super) struct Grounds {
+    pub(super) input_notes: Vec<Note>,
+    /// `None` if the scenario is not at hand, or if the command line finds these notes together with its own.
+    question: Option<Question>,
+    scenario_notes: OnceLock<Vec<Note>>,
+    teams: Option<StudiedTeams>,
+    assumptions: OnceLock<Option<Vec<Assumption>>>,
+}
+
+impl Grounds {
+    pub(super) fn of_sweep(result: &SweepResult, findings: &Findings) -> Grounds {
+        let Some(file) = findings.focus.source.file() else { return Grounds::default() };
+        // Of several conditions, the middle one stands for all.
+        let advised = &findings.decision.advised;
+        let row = advised.get(advised.len() / 2).map(|advised| advised.row);
+
+        Grounds {
+            question: Some(Question::of_rows(file, result)),
+            teams: Some(StudiedTeams::of_rows(file, result, row)),
+            ..Grounds::default()
+        }
+    }
+
+    pub(super) fn of_team(file: &ScenarioFile) -> Grounds {
+        Grounds { teams: Some(StudiedTeams::of_team(file)), ..Grounds::default() }
+    }
+
+    /// See [`StudiedTeams::of_variants`].
+    pub(super) fn of_variants(
+        file: &ScenarioFile,
+        variants: &[Variant],
+        advised: Option<(usize, u32)>,
+        largest: u32,
+        runs: u64,
+    ) -> Grounds {
+        Grounds { teams: Some(StudiedTeams::of_variants(file, variants, advised, largest, runs)), ..Grounds::default() }
+    }
+
+    /// Has only the notes that follow from the settings, for a caller that simulates many single runs.
+    pub(super) fn without_runs(file: &ScenarioFile, input_notes: Vec<Note>) -> Grounds {
+        let scenario_notes = OnceLock::from(Question::of_team(file).reasoned_notes());
+        Grounds { input_notes, scenario_notes, ..Grounds::default() }
+    }
+
+    pub(super) fn notes(&self) -> Vec<Note> {
+        let of_scenario = self.scenario_notes.get_or_init(|| self.question.iter().flat_map(Question::notes).collect());
+        self.input_notes.iter().chain(of_scenario).cloned().collect()
+    }
+
+    /// Returns `None` if the defaults were not studied.
+    pub(super) fn assumptions(&self) -> Option<&[Assumption]> {
+        self.assumptions.get_or_init(|| self.teams.as_ref()?.assumptions()).as_deref()
+    }
+}

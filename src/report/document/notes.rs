@@ -1,0 +1,59 @@
+//! Adds the notes of a command to its Markdown, its page and its JSON.
+
+use serde_json::Value;
+
+use crate::engine::OrderBy;
+use crate::problem::{Note, one_line, plural};
+use crate::report::document::blocks::Document;
+use crate::report::render::html::append_section;
+use crate::report::render::xml::escaped;
+
+const HEADING: &str = "Notes";
+/// A folder of logs can have a note for each file. People get this many, the warnings first.
+const MOST_SHOWN: usize = 30;
+
+impl Document {
+    /// Adds a section with the notes, unless there are none.
+    pub(crate) fn notes(&mut self, notes: &[Note]) -> &mut Document {
+        if notes.is_empty() { self } else { self.heading(HEADING).list("", &lines(notes)) }
+    }
+}
+
+pub(crate) fn add_to_page(mut page: String, notes: &[Note]) -> String {
+    if !notes.is_empty() {
+        append_section(&mut page, &list_section(HEADING, &lines(notes)));
+    }
+    page
+}
+
+/// Returns a heading and a list as HTML.
+pub(in crate::report) fn list_section(heading: &str, lines: &[String]) -> String {
+    let items: String = lines.iter().map(|line| ["<li>", &escaped(line), "</li>\n"].concat()).collect();
+    format!("<h2>{heading}</h2>\n<ul>\n{items}</ul>\n")
+}
+
+/// Adds the notes to a document, or to each document of a list.
+pub(crate) fn add_to_json(document: Value, notes: &[Note]) -> Value {
+    match document {
+        Value::Array(documents) => documents.into_iter().map(|document| add_to_json(document, notes)).collect(),
+        Value::Object(mut keys) => {
+            // Some released documents have strings under `notes`, which programs may rely on.
+            let key = if keys.contains_key("notes") { "note_details" } else { "notes" };
+            keys.insert(key.to_owned(), notes.iter().map(Note::to_json).collect());
+            Value::Object(keys)
+        }
+        other => other,
+    }
+}
+
+fn lines(notes: &[Note]) -> Vec<String> {
+    let mut ordered: Vec<&Note> = notes.iter().collect();
+    ordered.order_by_key(|note| !note.is_warning());
+
+    let shown = ordered.iter().take(MOST_SHOWN);
+    let mut lines: Vec<String> = shown.map(|note| one_line(&note.to_string()).into_owned()).collect();
+    if notes.len() > MOST_SHOWN {
+        lines.push(format!("and {}, which JSON lists", plural(notes.len() - MOST_SHOWN, "more note")));
+    }
+    lines
+}
