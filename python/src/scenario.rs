@@ -184,7 +184,7 @@ impl Scenario {
     /// Notes on axes that mislead, such as a range that stops short of its end.
     #[getter]
     fn axis_notes(&self) -> Vec<String> {
-        self.file().axis_notes()
+        self.file().axis_notes().iter().map(brooks::Note::line).collect()
     }
 
     /// Checks the table of measurements, and returns the notes on it. Raises `TableError`.
